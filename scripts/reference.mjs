@@ -1,4 +1,4 @@
-// npm run reference: writes docs/reference from the docstrings of what the package exports.
+// npm run reference: writes docs/reference from the docstrings of what the package exports, and from the server's flags and metrics.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -154,3 +154,6 @@ for (const [face, source] of Object.entries(FACES)) {
   writeFileSync(join(folder, `${face === 'index' ? 'quoin' : face}.md`), pageOf(face, declarationsOf(text)));
 }
 rmSync(types, { recursive: true });
+const { flagsPage, metricsPage } = await import('../dist/scripts/reference-pages.js');
+writeFileSync(join(folder, 'flags.md'), flagsPage());
+writeFileSync(join(folder, 'metrics.md'), metricsPage());

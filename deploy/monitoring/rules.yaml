@@ -1,5 +1,6 @@
-# Prometheus alerting rules for Quoin. They assume that the members of one cluster share the labels `namespace` and `job`.
-# Each runbook is a path in Quoin's repository.
+# Prometheus alerting rules for Quoin. They need only the members' own metrics. Give each cluster its own `job`, or its
+# own `namespace` if your targets have that label. `description` has the first remedy, and `runbook` names the section of the
+# manual that has the rest.
 groups:
   - name: quoin
     rules:
@@ -10,7 +11,8 @@ groups:
           severity: critical
         annotations:
           summary: The member {{ $labels.instance }} has no leader.
-          runbook: docs/OPERATING.md#a-member-is-down-or-has-no-leader
+          description: It serves no writes. Run "quoinctl doctor", and then start the members that are down, or repair the network between them.
+          runbook: See "A member is down or has no leader" in Quoin's operating manual.
       - alert: QuoinClusterDown
         expr: max by (namespace, job) (max_over_time(etcd_server_has_leader[1d])) unless on (namespace, job) etcd_server_has_leader
         for: 2m
@@ -18,15 +20,26 @@ groups:
           severity: critical
         annotations:
           summary: No member of {{ $labels.job }} can be scraped.
-          runbook: docs/OPERATING.md#a-member-is-down-or-has-no-leader
+          description: Check that the members run, and that Prometheus reaches their metrics port. If they do not start, the end of their logs says why.
+          runbook: See "A member is down or has no leader" in Quoin's operating manual.
+      # A member that is cut off reports all others as down, so its reports count only if nobody has a leader.
+      # etcd and Quoin 0.3 report no names, so the text falls back to the ID.
       - alert: QuoinMemberDown
-        expr: count by (namespace, job, Remote) (etcd_network_active_peers == 0) > 0
+        expr: |-
+          count by (namespace, job, Remote) (
+            etcd_network_active_peers == 0
+            unless on (namespace, job, instance) (etcd_server_has_leader == 0 and on (namespace, job) etcd_server_has_leader == 1)
+          ) * on (namespace, job, Remote) group_left (member) (
+            topk by (namespace, job, Remote) (1, quoin_peer_info)
+            or on (namespace, job, Remote) group by (namespace, job, Remote) (etcd_network_active_peers)
+          )
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: The member {{ $labels.Remote }} of {{ $labels.job }} is down or cut off.
-          runbook: docs/OPERATING.md#a-member-is-down-or-has-no-leader
+          summary: The member {{ with $labels.member }}{{ . }} ({{ $labels.Remote }}){{ else }}{{ $labels.Remote }}{{ end }} of {{ $labels.job }} is down or cut off.
+          description: Another failure may stop the cluster. Read the end of the member's log, and start it again. "quoinctl doctor" says how to replace it.
+          runbook: See "A member is down or has no leader" in Quoin's operating manual.
       - alert: QuoinLeaderChanges
         expr: max by (namespace, job) (increase(etcd_server_leader_changes_seen_total[15m])) > 4
         for: 5m
@@ -34,7 +47,8 @@ groups:
           severity: warning
         annotations:
           summary: The leader of {{ $labels.job }} changes often.
-          runbook: docs/OPERATING.md#a-member-is-slow
+          description: Run "quoinctl doctor" to see whether a disk, the CPU or the network is too slow.
+          runbook: See "A member is slow" in Quoin's operating manual.
       - alert: QuoinProposalsFail
         expr: increase(etcd_server_proposals_failed_total[15m]) > 5
         for: 15m
@@ -42,7 +56,8 @@ groups:
           severity: warning
         annotations:
           summary: Writes keep failing on {{ $labels.instance }}.
-          runbook: docs/OPERATING.md#a-member-is-slow
+          description: Run "quoinctl doctor". The usual causes are a lost leader and an overloaded member.
+          runbook: See "A member is slow" in Quoin's operating manual.
       - alert: QuoinSlowDisk
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.1
         for: 10m
@@ -50,7 +65,8 @@ groups:
           severity: warning
         annotations:
           summary: The disk of {{ $labels.instance }} is slow.
-          runbook: docs/OPERATING.md#a-member-is-slow
+          description: Give the log a faster disk, or one of its own with --wal-dir.
+          runbook: See "A member is slow" in Quoin's operating manual.
       - alert: QuoinSlowApply
         expr: rate(etcd_server_slow_apply_total[5m]) > 0.1
         for: 10m
@@ -58,7 +74,8 @@ groups:
           severity: warning
         annotations:
           summary: Many requests are slow to apply on {{ $labels.instance }}.
-          runbook: docs/OPERATING.md#a-member-is-slow
+          description: Run "quoinctl top" to find the client that sends large ranges, deletes or transactions.
+          runbook: See "A member is slow" in Quoin's operating manual.
       - alert: QuoinEventLoopBusy
         expr: nodejs_eventloop_lag_p99_seconds > 0.2 and on (namespace, job, instance) etcd_server_has_leader
         for: 10m
@@ -66,7 +83,8 @@ groups:
           severity: warning
         annotations:
           summary: The member {{ $labels.instance }} is short of CPU time.
-          runbook: docs/OPERATING.md#a-member-is-slow
+          description: Remove its CPU limit, or reduce the load. "quoinctl top" shows the heaviest clients.
+          runbook: See "A member is slow" in Quoin's operating manual.
       - alert: QuoinFewDescriptors
         expr: process_open_fds / process_max_fds > 0.8 and on (namespace, job, instance) etcd_server_has_leader
         for: 10m
@@ -74,14 +92,16 @@ groups:
           severity: warning
         annotations:
           summary: The member {{ $labels.instance }} is running out of file descriptors.
-          runbook: docs/OPERATING.md#a-member-is-slow
+          description: Raise its limit on open files, or find the client that leaks connections.
+          runbook: See "A member is slow" in Quoin's operating manual.
       - alert: QuoinAlarmRaised
         expr: max by (namespace, job, alarm_type) (etcd_debugging_server_alarms) == 1
         labels:
           severity: critical
         annotations:
           summary: The alarm {{ $labels.alarm_type }} stops the writes to {{ $labels.job }}.
-          runbook: docs/OPERATING.md#alarms
+          description: Run "quoinctl doctor", which names the member and prints the commands. For NOSPACE, delete keys, compact, and disarm the alarm.
+          runbook: See "Alarms" in Quoin's operating manual.
       - alert: QuoinQuotaNearlyUsed
         expr: max by (namespace, job) (etcd_mvcc_db_total_size_in_use_in_bytes / (etcd_server_quota_backend_bytes > 0)) > 0.8
         for: 5m
@@ -89,7 +109,8 @@ groups:
           severity: warning
         annotations:
           summary: The data of {{ $labels.job }} takes {{ $value | humanizePercentage }} of the quota.
-          runbook: docs/OPERATING.md#alarms
+          description: Writes stop at 100%. Delete keys and compact, set --auto-compaction-retention, or raise --quota-backend-bytes.
+          runbook: See "Alarms" in Quoin's operating manual.
       - alert: QuoinMemoryNearlyUsed
         expr: quoin_memory_needed_bytes and (quoin_data_memory_bytes + quoin_watcher_memory_bytes) / quoin_data_memory_limit_bytes > 0.75
         for: 5m
@@ -97,24 +118,97 @@ groups:
           severity: warning
         annotations:
           summary: Data and watchers are outgrowing the memory of {{ $labels.instance }}, which needs {{ $value | humanize1024 }}B.
-          runbook: docs/OPERATING.md#memory
+          description: Writes stop when the data no longer fits. Give the members that much memory, or delete keys and compact.
+          runbook: See "Memory" in Quoin's operating manual.
       - alert: QuoinFilesRepaired
         expr: time() - quoin_automatic_action_last_timestamp_seconds{action=~"repair-.+"} < 3600
         labels:
           severity: warning
         annotations:
           summary: The member {{ $labels.instance }} has repaired damaged files.
-          runbook: docs/OPERATING.md#damaged-files
+          description: Run "quoinctl doctor" to see what was damaged. Check the kernel log, and replace the disk if it happens again.
+          runbook: See "Damaged files" in Quoin's operating manual.
+  - name: quoin-host
+    rules:
+      - alert: QuoinMemberRestarts
+        expr: |-
+          changes(process_start_time_seconds[1h]) >= 3
+          and on (namespace, job, instance) max_over_time(etcd_server_has_leader[1h])
+        labels:
+          severity: warning
+        annotations:
+          summary: The member {{ $labels.instance }} has restarted {{ $value }} times in an hour.
+          description: Read the end of its log from before the last restart. If that gives no reason, check whether it was killed for lack of memory or by a liveness probe.
+          runbook: See "A member keeps restarting" in Quoin's operating manual.
+      - alert: QuoinDiskFillingUp
+        expr: |-
+          quoin_disk_free_bytes < 0.5 * quoin_disk_size_bytes
+          and predict_linear(quoin_disk_free_bytes[1h], 4 * 3600) < 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The {{ $labels.volume }} volume of {{ $labels.instance }} has {{ $value | humanize1024 }}B free, and will be full within four hours at this rate.
+          description: Find out what grows. If it is the database, delete keys, compact and defragment. Otherwise delete other files, or enlarge the volume.
+          runbook: See "A full disk" in Quoin's operating manual.
+      # A repair needs room for two more copies of the database. A member that waits does not report its size.
+      - alert: QuoinDiskSpaceLow
+        expr: |-
+          quoin_disk_free_bytes < 0.2 * quoin_disk_size_bytes
+          unless quoin_disk_free_bytes >= on (namespace, job, instance) group_left ()
+            (2 ^ 30 + 2 * max by (namespace, job, instance) (etcd_mvcc_db_total_size_in_bytes or 0 * quoin_disk_size_bytes))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The {{ $labels.volume }} volume of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free.
+          description: A repair or a defragmentation may not fit. Enlarge the volume, or delete other files on it. "quoinutl copies list" shows old data that the member keeps.
+          runbook: See "A full disk" in Quoin's operating manual.
+      - alert: QuoinDiskNearlyFull
+        expr: quoin_disk_free_bytes < 0.1 * quoin_disk_size_bytes and quoin_disk_free_bytes < 2 ^ 28
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The {{ $labels.volume }} volume of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free.
+          description: The member stops when it is full. Enlarge the volume, or delete other files on it. "quoinutl copies list" shows old data that the member keeps.
+          runbook: See "A full disk" in Quoin's operating manual.
+      # A short-lived certificate is renewed automatically, so it is reported only in the last part of its life.
+      - alert: QuoinCertificateExpiresSoon
+        expr: |-
+          quoin_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+          and quoin_certificate_expiry_timestamp_seconds - time()
+            < 0.25 * (quoin_certificate_expiry_timestamp_seconds - quoin_certificate_start_timestamp_seconds)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A certificate in --{{ $labels.flag }} of {{ $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
+          description: Write a new certificate to the same file. The member uses it without a restart. Remove an old CA from its bundle once nothing depends on it.
+          runbook: See "A certificate expires" in Quoin's operating manual.
+      - alert: QuoinCertificateExpiring
+        expr: |-
+          quoin_certificate_expiry_timestamp_seconds - time() < 3 * 86400
+          and quoin_certificate_expiry_timestamp_seconds - time()
+            < 0.1 * (quoin_certificate_expiry_timestamp_seconds - quoin_certificate_start_timestamp_seconds)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A certificate in --{{ $labels.flag }} of {{ $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
+          description: Connections that verify an expired certificate fail. Write a new one to the same file now. The member uses it without a restart.
+          runbook: See "A certificate expires" in Quoin's operating manual.
   - name: quoin-membership
     rules:
       - alert: QuoinVotersMissing
-        expr: max by (namespace, job) (quoin_members_wanted) - max by (namespace, job) (quoin_members_voting) > 0
+        expr: min by (namespace, job, member) (quoin_wanted_member_missing) == 1
         for: 10m
         labels:
           severity: critical
         annotations:
-          summary: The cluster {{ $labels.job }} lacks {{ $value }} of its wanted voters.
-          runbook: docs/OPERATING.md#the-members-are-not-the-wanted-ones
+          summary: The wanted member {{ $labels.member }} is not a voter of {{ $labels.job }}.
+          description: The cluster keeps fewer copies than wanted. Start the member. If it runs, "quoinctl doctor" with its endpoint shows why it does not join.
+          runbook: See "The members are not the wanted ones" in Quoin's operating manual.
       - alert: QuoinListsDiffer
         expr: count by (namespace, job) (count by (namespace, job, wanted_digest) (quoin_member_info{wanted_digest!=""})) > 1
         for: 15m
@@ -122,7 +216,8 @@ groups:
           severity: warning
         annotations:
           summary: The members of {{ $labels.job }} have {{ $value }} different lists of wanted members.
-          runbook: docs/OPERATING.md#the-members-are-not-the-wanted-ones
+          description: Give every member the same --initial-cluster and size.
+          runbook: See "The members are not the wanted ones" in Quoin's operating manual.
       - alert: QuoinHistoriesDiffer
         expr: count by (namespace, job) (count by (namespace, job, cluster_id, history) (quoin_member_info{history!=""})) > 1
         for: 2m
@@ -130,7 +225,8 @@ groups:
           severity: critical
         annotations:
           summary: The members of {{ $labels.job }} hold {{ $value }} different histories.
-          runbook: docs/OPERATING.md#members-disagree-about-their-cluster
+          description: They are separate clusters, and both may accept writes. Delete nothing, and run "quoinctl doctor" with the endpoints of all members.
+          runbook: See "Members disagree about their cluster" in Quoin's operating manual.
       - alert: QuoinConflict
         expr: max_over_time(quoin_conflicts[2m]) > 0
         for: 5m
@@ -138,7 +234,8 @@ groups:
           severity: critical
         annotations:
           summary: The member {{ $labels.instance }} refuses another process (conflict {{ $labels.kind }}).
-          runbook: docs/OPERATING.md#members-disagree-about-their-cluster
+          description: Delete nothing, and run "quoinctl doctor" with the endpoints of all members.
+          runbook: See "Members disagree about their cluster" in Quoin's operating manual.
       - alert: QuoinForcedStart
         expr: quoin_forced_start == 1
         for: 15m
@@ -146,7 +243,8 @@ groups:
           severity: warning
         annotations:
           summary: The member {{ $labels.instance }} still runs with --force-new-cluster.
-          runbook: docs/OPERATING.md#members-disagree-about-their-cluster
+          description: Remove the flag and restart the member, because each start with it splits the member off.
+          runbook: See "Members disagree about their cluster" in Quoin's operating manual.
       - alert: QuoinMemberStuck
         expr: quoin_member_phase{phase=~"waiting|repairing"} == 1
         for: 15m
@@ -154,14 +252,16 @@ groups:
           severity: warning
         annotations:
           summary: The member {{ $labels.instance }} has been {{ $labels.phase }} for 15 minutes.
-          runbook: docs/OPERATING.md#a-member-waits-or-repairs
+          description: Its log and /readyz on its metrics port give the reason and the ways out.
+          runbook: See "A member waits or repairs" in Quoin's operating manual.
       - alert: QuoinRepairsRepeat
         expr: quoin_recoveries >= 3
         labels:
           severity: critical
         annotations:
           summary: The member {{ $labels.instance }} has needed {{ $value }} repairs in short succession. Its disk may be failing.
-          runbook: docs/OPERATING.md#a-member-waits-or-repairs
+          description: Check the kernel log for I/O errors, and replace the disk.
+          runbook: See "A member waits or repairs" in Quoin's operating manual.
   - name: quoin-backup
     rules:
       - alert: QuoinBackupBehind
@@ -171,7 +271,8 @@ groups:
           severity: critical
         annotations:
           summary: The backup of {{ $labels.job }} is {{ $value | humanizeDuration }} behind.
-          runbook: docs/OPERATING.md#the-backup-is-behind
+          description: Newer writes are not in the archive. The leader's log has the cause after "the backup failed; retrying". Once that is fixed, the backup catches up.
+          runbook: See "The backup is behind" in Quoin's operating manual.
       - alert: QuoinBackupFailing
         expr: quoin_backup_failing == 1
         for: 15m
@@ -179,14 +280,16 @@ groups:
           severity: warning
         annotations:
           summary: A backup task of {{ $labels.instance }} keeps failing.
-          runbook: docs/OPERATING.md#the-backup-is-behind
+          description: Its log has the cause after "the backup failed; retrying". Check the address, the credentials and the free space of the archive.
+          runbook: See "The backup is behind" in Quoin's operating manual.
       - alert: QuoinBackupDamaged
         expr: max by (namespace, job) (quoin_backup_damaged) == 1
         labels:
           severity: warning
         annotations:
           summary: The scheduled verification found damage in the backup of {{ $labels.job }}.
-          runbook: docs/OPERATING.md#the-backup-is-behind
+          description: Run "quoinutl backup verify" to see what can still be restored.
+          runbook: See "The backup is behind" in Quoin's operating manual.
       - alert: QuoinBackupForked
         expr: max by (namespace, job) (quoin_backup_forked or quoin_standby_forked) == 1
         for: 5m
@@ -194,21 +297,24 @@ groups:
           severity: warning
         annotations:
           summary: Two clusters have written to the backup of {{ $labels.job }}.
-          runbook: docs/OPERATING.md#the-backup-is-behind
+          description: Find the other cluster with "quoinutl backup list", and give it its own --backup-url.
+          runbook: See "The backup is behind" in Quoin's operating manual.
       - alert: QuoinBackupLost
         expr: max by (namespace, job) (quoin_backup_timeline_lost) == 1
         labels:
           severity: warning
         annotations:
           summary: The earlier backup of {{ $labels.job }} has vanished. Its volume may not be mounted.
-          runbook: docs/OPERATING.md#the-backup-is-behind
+          description: Check that the volume is mounted, and that nothing else deletes objects in the archive.
+          runbook: See "The backup is behind" in Quoin's operating manual.
       - alert: QuoinBackupClock
         expr: quoin_backup_clock_suspect == 1
         labels:
           severity: warning
         annotations:
           summary: The clock of {{ $labels.instance }} has stepped, or differs from that of the backup's previous uploader or bucket.
-          runbook: docs/OPERATING.md#the-backup-is-behind
+          description: Check its time synchronization. Restore to a revision instead of a time near the step.
+          runbook: See "The backup is behind" in Quoin's operating manual.
       - alert: QuoinStandbyBehind
         expr: quoin_standby_lag_seconds > 180 or quoin_standby_failing == 1
         for: 5m
@@ -216,4 +322,5 @@ groups:
           severity: warning
         annotations:
           summary: The standby {{ $labels.instance }} does not keep up with its archive.
-          runbook: docs/OPERATING.md#the-backup-is-behind
+          description: Read its log, and check that it reaches the archive and that the cluster still uploads.
+          runbook: See "The backup is behind" in Quoin's operating manual.

@@ -22,6 +22,12 @@ export { RevisionTimes } from './inspection/revision-times.js';
 export { CallMetrics } from './metrics/call-metrics.js';
 export { writeConditionMetrics } from './metrics/condition-metrics.js';
 export type { Exposition } from './metrics/exposition.js';
+export {
+  type CertificateValidity,
+  type HostFacts,
+  type VolumeSpace,
+  writeHostMetrics,
+} from './metrics/host-metrics.js';
 export { type MeasuredMember, writeMemberMetrics } from './metrics/member-metrics.js';
 export {
   type BreakdownMember,

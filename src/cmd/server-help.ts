@@ -3,7 +3,7 @@ import { SERVER_FLAGS } from '../embed/flags/server-flags.js';
 import type { FlagSpec } from '../flags/go-flags.js';
 import { type HelpGroup, helpSections } from '../flags/help-groups.js';
 
-const GROUPS: readonly HelpGroup[] = [
+export const FLAG_GROUPS: readonly HelpGroup[] = [
   [
     'Common flags',
     ...['name', 'data-dir', 'listen-client-urls', 'advertise-client-urls', 'listen-peer-urls'],
@@ -24,7 +24,7 @@ const GROUPS: readonly HelpGroup[] = [
     'tls-*',
   ],
   ['Peer TLS', 'peer-*'],
-  ['Authentication and access', 'auth-*', 'bcrypt-cost', 'cors', 'host-whitelist'],
+  ['Authentication and access', 'root-password-file', 'auth-*', 'bcrypt-cost', 'cors', 'host-whitelist'],
   [
     'Storage and compaction',
     ...['wal-dir', 'quota-*', '*compaction-*', 'snapshot-*', 'backend-*', 'bootstrap-*', 'corrupt-*'],
@@ -39,7 +39,16 @@ const GROUPS: readonly HelpGroup[] = [
     'enable-pprof',
     '*distributed-tracing*',
   ],
-  ['Requests and connections', 'listen-*', 'max-*', '*grpc-*', 'socket-*', 'watch-*', 'raft-*'],
+  [
+    'Requests and connections',
+    'listen-*',
+    'max-*',
+    '*grpc-*',
+    'socket-*',
+    'watch-*',
+    'raft-*',
+    '*-rate-limits',
+  ],
 ];
 
 function flagLines(specs: readonly FlagSpec[]): string {
@@ -58,7 +67,7 @@ export function serverHelp(): string {
     'Usage: quoin [flags]\n       quoin gateway start [flags]\n       quoin grpc-proxy start [flags]',
     'Without flags, quoin runs one member on localhost:2379. Each flag is shown with its default.\n' +
       'A variable such as ETCD_DATA_DIR or QUOIN_DATA_DIR can take the place of a flag.',
-    helpSections(GROUPS, working, ({ name }) => name, flagLines),
+    helpSections(FLAG_GROUPS, working, ({ name }) => name, flagLines),
     `Accepted for compatibility with etcd, but without effect:\n${flagLines(withoutEffect)}`,
   ].join('\n\n');
 }

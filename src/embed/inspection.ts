@@ -4,6 +4,7 @@ import {
   ClusterView,
   type Endpoint,
   type Exposition,
+  type HostFacts,
   inspectionService,
   knownCaller,
   memberReport,
@@ -26,6 +27,7 @@ export interface InspectionSetup {
   readonly consoleUrl: string | undefined;
   readonly closing: Closing;
   readonly condition: () => Condition;
+  readonly host: () => HostFacts;
   readonly fatal: (error: Error) => void;
 }
 

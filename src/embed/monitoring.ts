@@ -13,15 +13,15 @@ import {
   type WatchTimes,
   whyNotReady,
   writeConditionMetrics,
+  writeHostMetrics,
   writeMemberMetrics,
 } from '../api/index.js';
-import type { Condition } from '../lifecycle/index.js';
 import { fileDescriptorLimit, RuntimeMetrics } from '../node/runtime/runtime-metrics.js';
-import type { AutomaticActions } from '../server/index.js';
 import { CallCounters, type ServiceTable } from '../transport/index.js';
 import { API_VERSION } from '../wire/index.js';
 import { shownCommandLine } from './config/secrets.js';
 import type { ServerConfig } from './config/server-config.js';
+import type { InspectionSetup } from './inspection.js';
 import type { OpenMember } from './open-member.js';
 
 export interface Monitoring {
@@ -38,7 +38,7 @@ export interface Monitoring {
 export function openMonitoring(
   context: ApiContext,
   open: OpenMember,
-  { actions, condition }: { readonly actions: AutomaticActions; readonly condition: () => Condition },
+  { actions, condition, host }: Pick<InspectionSetup, 'actions' | 'condition' | 'host'>,
   services: ServiceTable,
   watchTimes: WatchTimes,
   { hasExtensiveMetrics, featureGates }: Pick<ServerConfig, 'hasExtensiveMetrics' | 'featureGates'>,
@@ -62,6 +62,7 @@ export function openMonitoring(
   const writeMetrics = (out: Exposition): void => {
     writeMemberMetrics(out, measured);
     writeConditionMetrics(out, condition(), member);
+    writeHostMetrics(out, host());
     open.backup?.writeMetrics(out);
   };
   const metrics = metricsEndpoint(writeMetrics, () => runtime.text());

@@ -344,7 +344,15 @@ export class Server {
     const tracing = await startTracing(config, member, log, closing);
     open.backup = await backupOf(config, storage, { ...listeners, member, report, log, closing });
     const condition = () => report.condition();
-    const setup = { actions: this.actions, peerTls, consoleUrl, closing, fatal, condition };
+    const setup = {
+      actions: this.actions,
+      peerTls,
+      consoleUrl,
+      closing,
+      fatal,
+      condition,
+      host: listeners.host,
+    };
     const api = openApi(config, log, open, setup);
     this.#context = api.context;
     servePeers(open, api, peerListeners, opening);

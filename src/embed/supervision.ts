@@ -1,5 +1,6 @@
 /** The supervisor's settings and ports for a real server, apart from the member itself. */
 import { createHash } from 'node:crypto';
+import type { HostFacts } from '../api/index.js';
 import { LEGACY_PROTOCOL } from '../legacy/index.js';
 import type {
   Closing,
@@ -21,6 +22,7 @@ import { OutsideClient, RepairPeerNetwork } from '../peer/index.js';
 import type { LogSink } from '../platform/index.js';
 import type { ServerConfig } from './config/server-config.js';
 import { isSecure } from './config/urls.js';
+import { readHostFacts } from './host-facts.js';
 import { ClientListeners } from './listeners/client-listeners.js';
 import { MetricsListeners } from './listeners/metrics-listeners.js';
 import { PeerListeners } from './listeners/peer-listener.js';
@@ -66,6 +68,7 @@ export interface Listeners {
   readonly connections: OpenConnections;
   readonly peerTls: ReloadingFiles;
   readonly peerClient: PeerClient;
+  readonly host: () => HostFacts;
 }
 
 export interface ListenerParts {
@@ -91,13 +94,14 @@ export async function bindListeners({
   const condition = () => report.condition();
   const clients = new ClientListeners(config, tls.clients, log, connections, condition);
   const peers = new PeerListeners(config, tls.peers, log, connections, () => report.headers());
-  const metrics = new MetricsListeners(config, tls.clients, log, connections, condition);
+  const host = () => readHostFacts(files, tls);
+  const metrics = new MetricsListeners(config, tls.clients, log, connections, condition, host);
   const all = [clients, peers, metrics];
   const close = async (): Promise<void> => void (await Promise.all(all.map((each) => each.close(0))));
   closing.add(close);
   for (const each of all) await each.bind();
   if (closing.hasBegun) closing.add(close);
-  return { clients, peers, metrics, connections, peerTls: tls.peers, peerClient };
+  return { clients, peers, metrics, connections, peerTls: tls.peers, peerClient, host };
 }
 
 /** Clients are turned away, so that they move to other members. */

@@ -7,19 +7,27 @@ function matches(pattern: string, name: string): boolean {
   return new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(name);
 }
 
-/** Returns one section for each group that has items. An item is listed once, under the first name that matches it. */
+/** Returns the groups that have items. An item is listed once, under the first name that matches it. */
+export function groupItems<Item>(
+  groups: readonly HelpGroup[],
+  items: readonly Item[],
+  nameOf: (item: Item) => string,
+): { heading: string; taken: Item[] }[] {
+  const left = new Set(items);
+  const take = (pattern: string): Item[] =>
+    [...left].filter((item) => matches(pattern, nameOf(item)) && left.delete(item));
+  return [...groups, ['Other', '*'] as const]
+    .map(([heading, ...names]) => ({ heading, taken: names.flatMap(take) }))
+    .filter(({ taken }) => taken.length > 0);
+}
+
 export function helpSections<Item>(
   groups: readonly HelpGroup[],
   items: readonly Item[],
   nameOf: (item: Item) => string,
   linesOf: (items: readonly Item[]) => string,
 ): string {
-  const left = new Set(items);
-  const take = (pattern: string): Item[] =>
-    [...left].filter((item) => matches(pattern, nameOf(item)) && left.delete(item));
-  return [...groups, ['Other', '*'] as const]
-    .map(([heading, ...names]) => ({ heading, taken: names.flatMap(take) }))
-    .filter(({ taken }) => taken.length > 0)
+  return groupItems(groups, items, nameOf)
     .map(({ heading, taken }) => `${heading}:\n${linesOf(taken)}`)
     .join('\n\n');
 }

@@ -5,6 +5,7 @@ import { CONDITION_PATH } from '../../wire/index.js';
 import { conditionMessage, publicCondition } from '../inspection/condition.js';
 import { writeConditionMetrics } from '../metrics/condition-metrics.js';
 import { EXPOSITION_CONTENT_TYPE, Exposition } from '../metrics/exposition.js';
+import { type HostFacts, writeHostMetrics } from '../metrics/host-metrics.js';
 import { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from './endpoint.js';
 
 const JSON_HEADERS = { 'Content-Type': 'application/json' };
@@ -31,10 +32,11 @@ export function whyNotReady({ reason }: Condition): string {
   return reason === '' ? '' : `${reason}\n`;
 }
 
-function metricsText(condition: Condition): string {
+function metricsText(condition: Condition, host: HostFacts | undefined): string {
   const out = new Exposition();
   out.gauge('etcd_server_has_leader', 'Whether or not a leader exists. 1 is existence, 0 is not.', 0);
   writeConditionMetrics(out, condition, undefined);
+  if (host !== undefined) writeHostMetrics(out, host);
   return out.text();
 }
 
@@ -42,7 +44,7 @@ function metricsText(condition: Condition): string {
  * Health and metrics. A member that waits or repairs is alive, so a liveness probe must not have it killed. One that opens
  * its database may block for minutes, so a startup probe must not succeed before that is over.
  */
-export function notServingEndpoints(condition: () => Condition): Endpoint[] {
+export function notServingEndpoints(condition: () => Condition, host?: () => HostFacts): Endpoint[] {
   const headers = { 'Content-Type': EXPOSITION_CONTENT_TYPE };
   const notReady = (): HttpResponse => ({ status: 503, headers: TEXT_HEADERS, body: phaseLine(condition()) });
   const isOpening = ({ phase, reason }: Condition): boolean => phase === 'starting' && reason === '';
@@ -50,7 +52,10 @@ export function notServingEndpoints(condition: () => Condition): Endpoint[] {
     conditionEndpoint(condition),
     ['/livez', (_request, respond) => respond(isOpening(condition()) ? notReady() : ALIVE)],
     ['/health', (_request, respond) => respond({ status: 503, headers: JSON_HEADERS, body: NO_LEADER })],
-    ['/metrics', (_request, respond) => respond({ status: 200, headers, body: metricsText(condition()) })],
+    [
+      '/metrics',
+      (_request, respond) => respond({ status: 200, headers, body: metricsText(condition(), host?.()) }),
+    ],
     ['/', (_request, respond) => respond(notReady())],
   ];
 }

@@ -141,7 +141,7 @@ export class CallMetrics {
     );
     out.histograms(
       'grpc_server_handling_seconds',
-      'Time that the server took to handle a call, in seconds.',
+      'Time that the server took to handle a call, in seconds. It needs --metrics=extensive.',
       methods.flatMap(({ labels, counters: { handlingSeconds } }) =>
         handlingSeconds === undefined ? [] : [[labels, handlingSeconds]],
       ),

@@ -2,7 +2,7 @@
 import type { Condition, Conflict } from '../../lifecycle/index.js';
 import type { Member } from '../../server/index.js';
 import { conditionMessage } from '../inspection/condition.js';
-import type { Exposition } from './exposition.js';
+import type { Exposition, Labels } from './exposition.js';
 
 const PHASES: readonly Condition['phase'][] = ['starting', 'waiting', 'repairing', 'serving'];
 const CONFLICT_KINDS: readonly Conflict['kind'][] = ['history', 'cluster', 'twin'];
@@ -14,25 +14,25 @@ export function writeConditionMetrics(
   member: Member | undefined,
 ): void {
   const { name, clusterId, history, wantedCount, wantedDigest } = conditionMessage(condition);
-  out.series('quoin_member_info', 'gauge', 'The identity of this member. A label is empty while unknown.', [
-    [{ name, cluster_id: clusterId, history, wanted_digest: wantedDigest }, 1],
-  ]);
+  out.series(
+    'quoin_member_info',
+    'gauge',
+    'The identity of this member. A label is empty while unknown. Equal lists of wanted members have equal digests.',
+    [[{ name, cluster_id: clusterId, history, wanted_digest: wantedDigest }, 1]],
+  );
   out.series(
     'quoin_member_phase',
     'gauge',
-    '1 for the phase that this member is in, and 0 for the others.',
+    '1 for the phase that this member is in (starting, waiting, repairing or serving), and 0 for the others.',
     PHASES.map((phase) => [{ phase }, Number(phase === condition.phase)]),
   );
   if (wantedCount > 0)
     out.gauge('quoin_members_wanted', 'The number of members that the autopilot wants.', wantedCount);
-  if (member !== undefined) {
-    const voters = member.machine.cluster.list().filter(({ isLearner }) => !isLearner);
-    out.gauge('quoin_members_voting', 'The number of voters that this member knows.', voters.length);
-  }
+  if (member !== undefined) writeMembership(out, member, condition.wanted ?? []);
   out.series(
     'quoin_conflicts',
     'gauge',
-    'The processes that this member has refused to work with in the last minute.',
+    'The processes that this member has refused to work with in the last minute, by kind: history, cluster or twin.',
     CONFLICT_KINDS.map((kind) => [{ kind }, condition.conflicts.filter((each) => each.kind === kind).length]),
   );
   out.gauge('quoin_copies', 'The number of copies in the data directory.', condition.copies.count);
@@ -46,5 +46,32 @@ export function writeConditionMetrics(
     'quoin_forced_start',
     '1 if this process was started with --force-new-cluster.',
     Number(condition.isForced),
+  );
+}
+
+/** `wanted` has entries of the form `NAME=URL`. */
+function writeMembership(out: Exposition, member: Member, wanted: readonly string[]): void {
+  const members = member.machine.cluster.list();
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  out.gauge('quoin_members_voting', 'The number of voters that this member knows.', voters.length);
+  out.series(
+    'quoin_peer_info',
+    'gauge',
+    'Always 1; the labels are the ID and the name of each member that has started, including this one.',
+    members
+      .filter(({ name }) => name !== '')
+      .map(({ id, name }): [Labels, number] => [{ Remote: id.toString(16), member: name }, 1]),
+  );
+  // A voter has no name until it has started.
+  const isVoter = (name: string): boolean =>
+    voters.some(
+      (voter) => voter.name === name || voter.peerUrls.some((url) => wanted.includes(`${name}=${url}`)),
+    );
+  const names = new Set(wanted.map((each) => each.split('=')[0]!));
+  out.series(
+    'quoin_wanted_member_missing',
+    'gauge',
+    '1 for each wanted member that is not a voter, and 0 for the others.',
+    [...names].map((name) => [{ member: name }, Number(!isVoter(name))]),
   );
 }

@@ -8,7 +8,7 @@ export function writeMemoryMetrics(
 ): void {
   out.gauge(
     'quoin_data_memory_bytes',
-    'The memory of the index and the leases, with the room to delete all keys.',
+    'The memory of keys, revisions and leases, with the room to delete all keys.',
     dataBytes,
   );
   out.gauge(

@@ -74,8 +74,13 @@ function writeTraffic(out: Exposition, all: PeerEntries): void {
       counted.map(([peer, counters]) => [{ [label]: idText(peer) }, value(counters)]),
     );
   };
-  each('etcd_network_peer_sent_bytes_total', 'Bytes sent.', 'To', (peer) => peer.sentBytes);
-  each('etcd_network_peer_received_bytes_total', 'Bytes received.', 'From', (peer) => peer.receivedBytes);
+  each('etcd_network_peer_sent_bytes_total', 'Bytes sent to another member.', 'To', (peer) => peer.sentBytes);
+  each(
+    'etcd_network_peer_received_bytes_total',
+    'Bytes received from another member.',
+    'From',
+    (peer) => peer.receivedBytes,
+  );
   each(
     'etcd_network_peer_sent_failures_total',
     'Messages that could not be sent.',

@@ -6,12 +6,17 @@ export function writeTrafficMetrics(
   out: Exposition,
   { shares, reads, writes, room, files, unsent, intake }: Traffic,
 ): void {
-  out.series('quoin_requests_waiting', 'gauge', 'The number of requests that wait, by what they wait for.', [
-    [{ for: 'disk' }, files?.waitingCount ?? 0],
-    [{ for: 'memory' }, room.waitingCount + intake.waitingCount],
-    [{ for: 'read' }, reads.waitingCount],
-    [{ for: 'write' }, writes.waitingCount],
-  ]);
+  out.series(
+    'quoin_requests_waiting',
+    'gauge',
+    'The number of requests that wait for their turn to read or write, or for memory or disk.',
+    [
+      [{ for: 'disk' }, files?.waitingCount ?? 0],
+      [{ for: 'memory' }, room.waitingCount + intake.waitingCount],
+      [{ for: 'read' }, reads.waitingCount],
+      [{ for: 'write' }, writes.waitingCount],
+    ],
+  );
   out.counter(
     'quoin_requests_delayed_total',
     'The total number of times that a request had to wait.',

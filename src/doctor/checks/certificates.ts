@@ -1,5 +1,5 @@
 /** Certificates that have expired, or will soon. */
-import type { CertificateFacts, Facts } from '../facts.js';
+import { type CertificateFacts, type Facts, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 
 const DAY_MS = 86_400_000;
@@ -9,7 +9,11 @@ const LEFT_PART_MIN = 0.25;
 
 export function checkCertificates({ nowMs, endpoints, members, ownCertificates }: Facts): Finding[] {
   const shown = [...endpoints, ...members.flatMap((member) => member.endpoints)];
-  const all = [...shown.map(({ certificate }) => certificate), ...ownCertificates];
+  const all = [
+    ...shown.map(({ certificate }) => certificate),
+    ...ownCertificates,
+    ...members.flatMap(reportedBy),
+  ];
   const bySource = new Map(all.flatMap((each) => (each === undefined ? [] : [[each.source, each]])));
   return [...bySource.values()].flatMap((certificate) => {
     const leftMs = certificate.untilMs - nowMs;
@@ -17,6 +21,20 @@ export function checkCertificates({ nowMs, endpoints, members, ownCertificates }
     const lifetimeMs = certificate.untilMs - certificate.fromMs;
     return leftMs < Math.min(LEFT_MS_MIN, lifetimeMs * LEFT_PART_MIN) ? [ending(certificate, leftMs)] : [];
   });
+}
+
+/** The certificates that a member has in its files, without the one that an endpoint has shown already. */
+function reportedBy(member: MemberFacts): CertificateFacts[] {
+  const { metrics, endpoints } = member;
+  const isShown = (seconds: number): boolean =>
+    endpoints.some(({ certificate }) => certificate?.untilMs === seconds * 1000);
+  return (metrics?.samples('quoin_certificate_expiry_timestamp_seconds') ?? [])
+    .filter(({ labels, value }) => labels['flag'] !== 'cert-file' || !isShown(value))
+    .map(({ labels, value }) => ({
+      source: `${nameOf(member)} (--${labels['flag']})`,
+      fromMs: (metrics?.sum('quoin_certificate_start_timestamp_seconds', labels) ?? 0) * 1000,
+      untilMs: value * 1000,
+    }));
 }
 
 const REMEDY =
@@ -28,7 +46,7 @@ function expired({ source, untilMs }: CertificateFacts): Finding {
     code: 'certificate-expired',
     subjects: [source],
     problem: `the certificate expired on ${dayOf(untilMs)}`,
-    reason: 'Clients that verify the certificate cannot connect.',
+    reason: 'Clients and members that verify the certificate cannot connect.',
     remedy: REMEDY,
     commands: [],
   };

@@ -1,4 +1,5 @@
-/** Disks that are too slow for a log that every write waits for. */
+/** Disks that are nearly full, or too slow for a log that every write waits for. */
+import { bytesText } from '../../platform/index.js';
 import { type Facts, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 
@@ -7,6 +8,14 @@ const COUNT_MIN = 100;
 /** One slow operation between two readings may be chance. */
 const RECENT_COUNT_MIN = 2;
 const STALLED_SECONDS_MIN = 2;
+/**
+ * A disk is short of space only if both the share and the bytes are low, so that neither a small empty disk nor a large
+ * one with plenty of room is reported. deploy/monitoring/rules.yaml has the same limits.
+ */
+const LOW = { part: 0.2, bytes: 2 ** 30 };
+const CRITICAL = { part: 0.1, bytes: 2 ** 28 };
+/** A repair needs room for this many further copies of the database. */
+const SPARE_COPIES = 2;
 
 interface Operation {
   /** The common part of the names of its metrics. */
@@ -40,7 +49,11 @@ const COMMITS: Operation = {
 
 export function checkDisks({ members }: Facts): Finding[] {
   return members
-    .flatMap((member) => [stalled(member) ?? slow(member, LOG_WRITES), slow(member, COMMITS)])
+    .flatMap((member) => [
+      stalled(member) ?? slow(member, LOG_WRITES),
+      slow(member, COMMITS),
+      ...nearlyFull(member),
+    ])
     .filter((finding) => finding !== undefined);
 }
 
@@ -58,6 +71,27 @@ function recentSeconds({ metrics, earlierMetrics }: MemberFacts, { metric }: Ope
     return (metrics?.sum(name) ?? Number.NaN) - (earlierMetrics?.sum(name) ?? Number.NaN);
   };
   return grown('count') >= RECENT_COUNT_MIN ? grown('sum') / grown('count') : undefined;
+}
+
+function nearlyFull(member: MemberFacts): Finding[] {
+  const { metrics, status } = member;
+  return (metrics?.samples('quoin_disk_free_bytes') ?? []).flatMap(({ labels, value: free }): Finding[] => {
+    const size = metrics?.sum('quoin_disk_size_bytes', labels) ?? 0;
+    if (free >= Math.min(size * LOW.part, LOW.bytes + SPARE_COPIES * (status?.dbSize ?? 0))) return [];
+    const disk = labels['volume'] === 'wal' ? 'the log' : 'the data directory';
+    return [
+      {
+        severity: free < Math.min(size * CRITICAL.part, CRITICAL.bytes) ? 'error' : 'warning',
+        code: 'disk-nearly-full',
+        subjects: [nameOf(member)],
+        problem: `the disk of ${disk} has only ${bytesText(free)} of ${bytesText(size)} free`,
+        reason: 'A member stops when its disk is full. A repair or a defragmentation needs room before that.',
+        remedy:
+          'Enlarge the disk, or delete other files on it. "quoinutl copies list" shows old data that the member keeps.',
+        commands: [],
+      },
+    ];
+  });
 }
 
 function stalled(member: MemberFacts): Finding | undefined {

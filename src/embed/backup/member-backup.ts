@@ -57,17 +57,21 @@ export async function openBackup(
   });
   return {
     start: () => uploader.start(),
-    writeMetrics: (out) => writeMetrics(out, uploader.status, config.intervalMs),
+    writeMetrics: (out) => writeBackupMetrics(out, uploader.status, config.intervalMs),
   };
 }
 
-function writeMetrics(out: Exposition, status: BackupStatus, intervalMs: number): void {
+export function writeBackupMetrics(out: Exposition, status: BackupStatus, intervalMs: number): void {
   const gauge = (name: string, help: string, value: number | boolean): void =>
     out.gauge(`quoin_backup_${name}`, help, Number(value));
   const counter = (name: string, help: string, value: number): void =>
     out.counter(`quoin_backup_${name}`, help, value);
   const lagSeconds = Math.max(Date.now() - status.safeTime, 0) / 1000;
-  gauge('lag_seconds', 'Age of the last moment that this member knows to be in the archive.', lagSeconds);
+  gauge(
+    'lag_seconds',
+    'Age of the last moment that this member knows to be in the archive. Use the lowest value of all members.',
+    lagSeconds,
+  );
   gauge('interval_seconds', 'How often new changes are uploaded.', intervalMs / 1000);
   gauge('uploader', 'Whether this member is the one that uploads.', status.isUploader);
   gauge('failing', "Whether this member's last attempt at a backup task has failed.", status.errors.size > 0);
@@ -92,7 +96,7 @@ function writeMetrics(out: Exposition, status: BackupStatus, intervalMs: number)
   );
   gauge(
     'clock_suspect',
-    "Whether this member's clock has stepped within a day, or differs from the archive's.",
+    "Whether this member's clock has stepped within a day, or differs from the previous uploader's or the bucket's.",
     status.isClockSuspect,
   );
   counter('clock_steps_total', "Steps of this member's clock.", status.clockSteps);

@@ -2,12 +2,15 @@
 import {
   type Endpoint,
   type Exposition,
+  type HostFacts,
   HttpRouter,
   metricsEndpoint,
   StandbyServices,
   TEXT_HEADERS,
+  writeHostMetrics,
 } from '../../api/index.js';
 import type { Followed, Follower } from '../../backup/index.js';
+import type { MemberFiles } from '../../lifecycle/index.js';
 import { systemClock } from '../../node/clock.js';
 import { gunzip } from '../../node/gunzip.js';
 import { createHttpServer } from '../../node/http/http-server.js';
@@ -18,6 +21,7 @@ import { fileDescriptorLimit, RuntimeMetrics } from '../../node/runtime/runtime-
 import { type HttpRequest, type LogSink, type Respond, timeText } from '../../platform/index.js';
 import { API_VERSION } from '../../wire/index.js';
 import type { ServerConfig } from '../config/server-config.js';
+import { readHostFacts } from '../host-facts.js';
 import { ClientListeners } from '../listeners/client-listeners.js';
 import type { HeldListeners } from '../listeners/held-listeners.js';
 import { answerHttp2 } from '../listeners/http2-exchange.js';
@@ -59,16 +63,19 @@ export class StandbyServer {
     });
   }
 
-  async open(dataDir: string): Promise<void> {
+  async open(files: Pick<MemberFiles, 'folders' | 'copies'>): Promise<void> {
     const { config, log, onFatal } = this.#parts;
-    const tls = await openTls(config, dataDir, log);
+    const tls = await openTls(config, files.folders.path, log);
     const connections = new OpenConnections(fileDescriptorLimit(), log);
     const clients = new ClientListeners(config, tls.clients, log, connections, undefined);
     const metrics = new MetricsListeners(config, tls.clients, log, connections, undefined);
     this.#listeners = [clients, metrics];
     await clients.bind();
     await metrics.bind();
-    const router = new HttpRouter(undefined, this.#endpoints());
+    const router = new HttpRouter(
+      undefined,
+      this.#endpoints(() => readHostFacts(files, tls)),
+    );
     const handle = (request: HttpRequest, respond: Respond): void => router.handle(request, respond);
     metrics.serveHttp(createHttpServer(handle));
     clients.serve({
@@ -101,15 +108,21 @@ export class StandbyServer {
     return Math.round(this.#parts.follower.lagMs) / 1000;
   }
 
-  #endpoints(): Endpoint[] {
+  #endpoints(host: () => HostFacts): Endpoint[] {
     const runtime = new RuntimeMetrics();
     const status = (): number => (this.#copy === undefined ? 503 : 200);
     const headers = { 'Content-Type': 'application/json' };
+    const write = (out: Exposition): void => {
+      writeHostMetrics(out, host());
+      writeStandbyMetrics(out, {
+        isFailing: this.#parts.error() !== undefined,
+        isForked: this.#parts.follower.isForked,
+        lagSeconds: this.#lagSeconds,
+        revision: this.#copy?.replica.point.revision,
+      });
+    };
     return [
-      metricsEndpoint(
-        (out) => this.#writeMetrics(out),
-        () => runtime.text(),
-      ),
+      metricsEndpoint(write, () => runtime.text()),
       ['/livez', (_, respond) => respond({ status: 200, headers: TEXT_HEADERS, body: 'ok\n' })],
       [
         '/readyz',
@@ -138,24 +151,27 @@ export class StandbyServer {
     };
     return { health: 'true', reason: '', standby };
   }
+}
 
-  #writeMetrics(out: Exposition): void {
-    out.gauge(
-      'quoin_standby_failing',
-      'Whether the last poll of the archive has failed.',
-      Number(this.#parts.error() !== undefined),
-    );
-    out.gauge(
-      'quoin_standby_forked',
-      'Whether two clusters have written to the archive.',
-      Number(this.#parts.follower.isForked),
-    );
-    if (this.#copy === undefined) return;
-    out.gauge(
-      'quoin_standby_lag_seconds',
-      'Age of the last moment up to which the standby is known to be complete.',
-      this.#lagSeconds,
-    );
-    out.gauge('quoin_standby_revision', 'Revision of the standby.', this.#copy.replica.point.revision);
-  }
+interface StandbyFigures {
+  readonly isFailing: boolean;
+  readonly isForked: boolean;
+  readonly lagSeconds: number;
+  /** Undefined until the backup is loaded. */
+  readonly revision: number | undefined;
+}
+
+export function writeStandbyMetrics(
+  out: Exposition,
+  { isFailing, isForked, lagSeconds, revision }: StandbyFigures,
+): void {
+  out.gauge('quoin_standby_failing', 'Whether the last poll of the archive has failed.', Number(isFailing));
+  out.gauge('quoin_standby_forked', 'Whether two clusters have written to the archive.', Number(isForked));
+  if (revision === undefined) return;
+  out.gauge(
+    'quoin_standby_lag_seconds',
+    'Age of the last moment up to which the standby is known to be complete.',
+    lagSeconds,
+  );
+  out.gauge('quoin_standby_revision', 'Revision of the standby.', revision);
 }

@@ -145,7 +145,7 @@ class Standby {
     );
     const server = new StandbyServer({ config, log, follower, error: () => this.#error, onFatal });
     try {
-      await server.open(storage.folders.path);
+      await server.open(storage);
       server.serve(resumed);
       log.log('info', 'ready to serve serializable reads as a standby', { url: this.#archive.store.url });
       onServing();

@@ -1,6 +1,6 @@
 /** The ports of `--listen-metrics-urls`: health and metrics, for monitoring without access to the client port. */
 import type { Server } from 'node:http';
-import { HttpRouter, notServingEndpoints } from '../../api/index.js';
+import { type HostFacts, HttpRouter, notServingEndpoints } from '../../api/index.js';
 import type { Condition } from '../../lifecycle/index.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
@@ -17,6 +17,7 @@ export class MetricsListeners extends HeldListeners {
     log: LogSink,
     connections: OpenConnections,
     condition: (() => Condition) | undefined,
+    host?: () => HostFacts,
   ) {
     super({
       urls: config.listenMetricsUrls,
@@ -30,7 +31,7 @@ export class MetricsListeners extends HeldListeners {
       keepalive: { minTimeMs: 0, permitWithoutStream: false, intervalMs: 0, timeoutMs: 0 },
     });
     if (condition !== undefined)
-      this.answerEarly(closingServer(new HttpRouter(undefined, notServingEndpoints(condition))));
+      this.answerEarly(closingServer(new HttpRouter(undefined, notServingEndpoints(condition, host))));
   }
 
   /** Serves plain HTTP alone. */

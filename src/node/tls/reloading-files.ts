@@ -15,6 +15,7 @@ import { certificateBlocks } from './pem.js';
 import { RevocationList } from './revocation-list.js';
 import { asksForCertificate, hasCertificate, type TlsSettings } from './settings.js';
 import { systemAuthorities } from './system-authorities.js';
+import { earliestValidity, type Validity } from './validity.js';
 
 /** The files cannot be used. `message` is for the operator. */
 export class TlsFileError extends Error {
@@ -30,6 +31,8 @@ export interface TlsMaterial {
   /** Authorities for the other side: those of the file, or those of the system. */
   authorities(): AuthorityPool;
   readonly revoked: RevocationList | undefined;
+  /** One for each file with certificates. They are parsed at the first call. */
+  validities(): readonly Validity[];
 }
 
 /**
@@ -106,11 +109,20 @@ export class ReloadingFiles implements TlsSource {
     const clientPair =
       settings.clientCertFile === '' ? pair : readPair(settings.clientCertFile, settings.clientKeyFile);
     let client = this.#paths.length === 0 ? undefined : contextOf(base, clientPair);
+    let validities: readonly Validity[] | undefined;
+    const blocksOf = (each: Pair | undefined) =>
+      each === undefined ? [] : certificateBlocks(each.cert.content);
     return {
       server: pair === undefined ? undefined : contextOf(base, pair),
       client: () => (client ??= contextOf(base)),
       authorities: () => trusted?.pool ?? systemAuthorities(),
       revoked: this.#readRevoked(),
+      validities: () =>
+        (validities ??= [
+          earliestValidity('cert-file', blocksOf(pair)),
+          earliestValidity('client-cert-file', clientPair === pair ? [] : blocksOf(clientPair)),
+          earliestValidity('trusted-ca-file', trusted?.blocks ?? []),
+        ].filter((each) => each !== undefined)),
     };
   }
 

@@ -41,6 +41,7 @@ export class TlsPems implements TlsSource {
       client: () => context,
       authorities: () => trusted ?? systemAuthorities(),
       revoked: undefined,
+      validities: () => [],
     };
   }
 

@@ -53,12 +53,20 @@ const memoryUse = (percent: number) => ({
   quoin_memory_bytes: 256 * 2 ** 20,
   quoin_memory_needed_bytes: 320 * 2 ** 20,
 });
+const MIB = 2 ** 20;
+const withDisk = (freeMib: number, sizeMib: number): Facts =>
+  withCounters({
+    'quoin_disk_free_bytes{volume="data"}': freeMib * MIB,
+    'quoin_disk_size_bytes{volume="data"}': sizeMib * MIB,
+  });
 const learner = memberWith(4, { isLearner: true });
 const backing = metricsWith({ quoin_backup_lag_seconds: 1 });
 
 const WELL: readonly (readonly [string, Facts])[] = [
   ['three members', factsOf([a, b, c])],
   ['data that takes half of its memory', withCounters(memoryUse(50))],
+  ['a small disk that is half empty', withDisk(50, 100)],
+  ['a large disk with a small share but much room', withDisk(20_000, 1_000_000)],
   ['five members', factsOf([1, 2, 3, 4, 5].map((id) => memberWith(id)))],
   ['a single member', factsOf([a])],
   [
@@ -296,6 +304,15 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
   ],
   ['two voters and a learner', factsOf([a, b, learner]), 'learner-not-promoted'],
   ['data near the limit of the memory', withCounters(memoryUse(80)), 'memory-nearly-used'],
+  ['a disk that is nearly full', withDisk(900, 8000), 'disk-nearly-full'],
+  [
+    'an authority for peers that ends soon',
+    withCounters({
+      'quoin_certificate_start_timestamp_seconds{flag="peer-trusted-ca-file"}': NOW_MS / 1000 - 3e7,
+      'quoin_certificate_expiry_timestamp_seconds{flag="peer-trusted-ca-file"}': NOW_MS / 1000 + 1e6,
+    }),
+    'certificate-ends-soon',
+  ],
   ['few descriptors left', withCounters({ process_open_fds: 1000 }), 'descriptors-nearly-used'],
 ];
 
@@ -310,6 +327,17 @@ for (const [name, facts, ...codes] of TROUBLES) {
     }
   });
 }
+
+test('a filling disk is a warning first, and then an error', () => {
+  const shown = (facts: Facts) =>
+    diagnose(facts).map(({ severity, subjects, problem }) => `${severity} ${subjects}: ${problem}`);
+  assert.deepEqual(shown(withDisk(900, 8000)), [
+    'warning c: the disk of the data directory has only 944 MB of 8.4 GB free',
+  ]);
+  assert.deepEqual(shown(withDisk(1, 8000)), [
+    'error c: the disk of the data directory has only 1.0 MB of 8.4 GB free',
+  ]);
+});
 
 test('a member that others are connected with is not taken for dead', () => {
   const metrics = metricsWith({ 'etcd_network_active_peers{Local="1",Remote="3"}': 1 });

@@ -162,6 +162,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   'disk-commit-slow': ['数据库提交缓慢', DISK],
   'disk-sync-slow past': ['启动以来曾出现日志写入缓慢', DISK],
   'disk-commit-slow past': ['启动以来曾出现数据库提交缓慢', DISK],
+  'disk-nearly-full': [
+    '磁盘即将写满',
+    '请扩容磁盘或删除其他文件。quoinutl copies list 会列出成员保留的旧数据。',
+  ],
   'disk-stalled': ['磁盘没有响应', '请检查磁盘是否已满，以及内核日志中是否有 I/O 错误。'],
   'leader-changes': [
     '领导者频繁更换',

@@ -15,6 +15,12 @@ spec:
         # A pod's address changes at every restart, and its name does not.
         - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
         - {targetLabel: job, replacement: {{ include "quoin.fullname" $ }}}
+        {{- with .relabelings }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      {{- with .metricRelabelings }}
+      metricRelabelings: {{- toYaml . | nindent 8 }}
+      {{- end }}
 {{- end }}
 {{- end }}
 {{- with .Values.metrics.prometheusRule }}

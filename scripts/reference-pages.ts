@@ -1,0 +1,143 @@
+/** The references of the server's flags and metrics, for `npm run reference`. */
+import {
+  CallMetrics,
+  writeConditionMetrics,
+  writeHostMetrics,
+  writeMemberMetrics,
+} from '../src/api/index.js';
+import { Exposition, type Labels } from '../src/api/metrics/exposition.js';
+import { FLAG_GROUPS } from '../src/cmd/server-help.js';
+import { writeBackupMetrics } from '../src/embed/backup/member-backup.js';
+import { writeStandbyMetrics } from '../src/embed/backup/standby-server.js';
+import { SERVER_FLAGS } from '../src/embed/flags/server-flags.js';
+import type { FlagSpec } from '../src/flags/go-flags.js';
+import { groupItems } from '../src/flags/help-groups.js';
+import type { Condition } from '../src/lifecycle/index.js';
+import { RPC_METHODS } from '../src/wire/index.js';
+
+const GENERATED = 'This page is generated from the source by `npm run reference`.';
+const OWN_MARK = ' Quoin only.';
+
+const code = (text: string): string => (text === '' ? '' : `\`${text}\``);
+const prose = (text: string): string => text.replace(/[*|<$]/g, '\\$&').replace(/--[a-z][\w=-]*\w/g, code);
+
+function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}
+
+function flagTable(specs: readonly FlagSpec[]): string {
+  const rows = specs.map((spec) => [
+    code(`--${spec.name}`),
+    spec.kind,
+    code(String(spec.default)),
+    prose(spec.usage.replace(OWN_MARK, '')),
+  ]);
+  return table(['Flag', 'Type', 'Default', 'Meaning'], rows);
+}
+
+export function flagsPage(): string {
+  const all = [...SERVER_FLAGS.values()].filter(({ status }) => status !== 'legacy');
+  const working = all.filter(({ status }) => status !== 'accepted');
+  const sections = (isOwn: boolean): string[] =>
+    groupItems(
+      FLAG_GROUPS,
+      working.filter(({ usage }) => usage.endsWith(OWN_MARK) === isOwn),
+      ({ name }) => name,
+    ).flatMap(({ heading, taken }) => [`### ${heading}`, flagTable(taken)]);
+  const ignored = all.filter(({ status }) => status === 'accepted');
+  return `${[
+    '# Server flags',
+    GENERATED,
+    'Each flag is also a variable and a key of the configuration file: `--data-dir` is `ETCD_DATA_DIR` or `QUOIN_DATA_DIR`, and\n' +
+      '`data-dir` in a file like [this sample](../../deploy/quoin.yml). [COMPATIBILITY.md](../COMPATIBILITY.md#server-flags) has the\n' +
+      'rules, and the flags of older etcd releases. For the proxies and the tools, use `--help`.',
+    "## Quoin's own flags",
+    'etcd does not know these, so remove them before you go back to it.',
+    ...sections(true),
+    "## etcd's flags",
+    ...sections(false),
+    '### Accepted, but without effect',
+    table(
+      ['Flag', 'Reason'],
+      ignored.map(({ name, usage }) => [code(`--${name}`), prose(usage)]),
+    ),
+  ].join('\n\n')}\n`;
+}
+
+/**
+ * Stands for every part of a member: each property and each result is itself, it counts as 1, and it is a list that is not
+ * empty. The writers therefore also report the metrics that a real member has only after some event.
+ */
+const ANYTHING = new Proxy(() => {}, {
+  apply: () => ANYTHING,
+  get(_, key): unknown {
+    if (key === Symbol.toPrimitive) return () => 1;
+    const list = [ANYTHING, ANYTHING];
+    if (key === Symbol.iterator) return () => list.values();
+    if (key === 'map')
+      return (change: (item: unknown) => unknown) =>
+        Object.assign(list.map(change), { filter: () => ANYTHING });
+    return ANYTHING;
+  },
+}) as never;
+
+/** Records what is written instead of printing it. */
+class Catalogue extends Exposition {
+  readonly rows = new Map<string, readonly string[]>();
+
+  override series(
+    name: string,
+    type: string,
+    help: string,
+    samples: Iterable<readonly [Labels, unknown]>,
+  ): void {
+    const [first] = samples;
+    if (first === undefined) throw new Error(`${name} has no sample, so its labels are unknown`);
+    this.rows.set(name, [code(name), type, Object.keys(first[0]).map(code).join(', '), prose(help)]);
+  }
+
+  override histograms(name: string, help: string, samples: Iterable<readonly [Labels, unknown]>): void {
+    this.series(name, 'histogram', help, samples);
+  }
+}
+
+const CONDITION: Condition = {
+  ...{ name: 'a', phase: 'serving', reason: '', isForced: false, recoveries: 0, conflicts: [] },
+  ...{ clusterId: '1', memberId: '1', history: '1', wanted: ['a=http://a'], copies: { count: 0, bytes: 0 } },
+};
+
+export function metricsPage(): string {
+  const out = new Catalogue();
+  const calls = new CallMetrics(
+    ANYTHING,
+    RPC_METHODS.map(({ path }) => path),
+  );
+  writeMemberMetrics(out, Object.create(ANYTHING, { calls: { value: calls } }));
+  writeConditionMetrics(out, CONDITION, ANYTHING);
+  writeHostMetrics(out, ANYTHING);
+  writeBackupMetrics(out, ANYTHING, 1);
+  writeStandbyMetrics(out, ANYTHING);
+  const names = [...out.rows.keys()].sort();
+  const section = (pattern: RegExp): string =>
+    table(
+      ['Metric', 'Type', 'Labels', 'Meaning'],
+      names.filter((name) => pattern.test(name)).map((name) => out.rows.get(name)!),
+    );
+  return `${[
+    '# Metrics',
+    GENERATED,
+    'A member serves these at `/metrics`. One with labels appears when it first has a value. A member that waits or repairs\n' +
+      'reports only its condition, disks and certificates. [OPERATING.md](../OPERATING.md#monitoring) describes the alerts.',
+    "## Quoin's own metrics",
+    section(/^quoin_(?!backup_|standby_)/),
+    '### Backup and standby',
+    'These need `--backup-url` or `--standby`. A standby reports only its own, its disks and its certificates.',
+    section(/^quoin_(backup|standby)_/),
+    "## etcd's metrics",
+    '[COMPATIBILITY.md](../COMPATIBILITY.md#metrics-and-log) lists the differences.',
+    section(/^(?!quoin_)/),
+    '## The process',
+    "Members and standbys also have the usual metrics of Prometheus' client libraries: `process_*`, `os_fd_*`, `promhttp_*`, and\n" +
+      "`nodejs_*` in place of etcd's `go_*`.",
+  ].join('\n\n')}\n`;
+}

@@ -1,0 +1,48 @@
+/** The metrics of a member's disks and certificates, which etcd does not have. */
+import type { Exposition, Labels } from './exposition.js';
+
+export interface VolumeSpace {
+  /** `wal` only if the log has a file system of its own. */
+  readonly volume: 'data' | 'wal';
+  readonly freeBytes: number;
+  readonly sizeBytes: number;
+}
+
+export interface CertificateValidity {
+  /** The flag that names the file, without its dashes. */
+  readonly flag: string;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+export interface HostFacts {
+  readonly volumes: readonly VolumeSpace[];
+  readonly certificates: readonly CertificateValidity[];
+}
+
+export function writeHostMetrics(out: Exposition, { volumes, certificates }: HostFacts): void {
+  out.series(
+    'quoin_disk_free_bytes',
+    'gauge',
+    'The space that the member can still use on the volume "data", and on "wal" if the log has its own.',
+    volumes.map(({ volume, freeBytes }): [Labels, number] => [{ volume }, freeBytes]),
+  );
+  out.series(
+    'quoin_disk_size_bytes',
+    'gauge',
+    'The size of the volume.',
+    volumes.map(({ volume, sizeBytes }): [Labels, number] => [{ volume }, sizeBytes]),
+  );
+  out.series(
+    'quoin_certificate_expiry_timestamp_seconds',
+    'gauge',
+    'The earliest Unix time at which a certificate in the file of this TLS flag expires.',
+    certificates.map(({ flag, untilMs }): [Labels, number] => [{ flag }, untilMs / 1000]),
+  );
+  out.series(
+    'quoin_certificate_start_timestamp_seconds',
+    'gauge',
+    'The Unix time from which the certificate that expires first is valid.',
+    certificates.map(({ flag, fromMs }): [Labels, number] => [{ flag }, fromMs / 1000]),
+  );
+}
