@@ -50,7 +50,8 @@ export function flagsPage(): string {
     GENERATED,
     'Each flag is also a variable and a key of the configuration file: `--data-dir` is `ETCD_DATA_DIR` or `QUOIN_DATA_DIR`, and\n' +
       '`data-dir` in a file like [this sample](../../deploy/quoin.yml). [COMPATIBILITY.md](../COMPATIBILITY.md#server-flags) has the\n' +
-      'rules, and the flags of older etcd releases. For the proxies and the tools, use `--help`.',
+      'rules, and the flags of older etcd releases. In a file, a duration is a number of nanoseconds, as in etcd. Only those of\n' +
+      '`backup-*` may also have a unit. For the proxies and the tools, use `--help`.',
     "## Quoin's own flags",
     'etcd does not know these, so remove them before you go back to it.',
     ...sections(true),

@@ -4,7 +4,14 @@
  * on the command line, with commas.
  */
 import { isMap, isScalar, isSeq, type ParsedNode, Scalar } from 'yaml';
-import { type FlagKind, type FlagSpec, type FlagValue, INTEGER_MAX } from '../../flags/go-flags.js';
+import {
+  type FlagKind,
+  type FlagSpec,
+  type FlagValue,
+  INTEGER_MAX,
+  parseDuration,
+} from '../../flags/go-flags.js';
+import { BACKUP_FLAGS } from '../flags/backup-flags.js';
 import { plainScalar } from './yaml-scalar.js';
 
 const NANOSECONDS_PER_MS = 1e6;
@@ -77,6 +84,13 @@ export function fileValue(
       if (json.kind !== 'string') return mistyped(at, json.kind, wanted);
       return json.value === '' ? [] : json.value.split(',').map((item) => item.trim());
     default: {
+      // etcd does not have these keys, so they may also be written as on the command line.
+      if (
+        json.kind === 'string' &&
+        spec.kind === 'duration' &&
+        BACKUP_FLAGS.some(([name]) => name === spec.name)
+      )
+        return parseDuration(json.value) ?? mistyped(at, json.kind, wanted);
       if (json.kind !== 'number') return mistyped(at, json.kind, wanted);
       const isWhole = Number.isInteger(json.value) && Math.abs(json.value) <= INTEGER_MAX;
       if (!isWhole || (spec.kind === 'uint' && json.value < 0)) {

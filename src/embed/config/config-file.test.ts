@@ -289,3 +289,11 @@ test("every flag's default can be written in a file", () => {
     assert.deepEqual(parseConfigFile(`${spec.name}: ${value === '*' ? '"*"' : value}`, 'c').unknown, []);
   }
 });
+
+test("the backup's durations may have a unit, or be nanoseconds like etcd's", () => {
+  assert.deepEqual(valuesOf('backup-retention: 24h\nbackup-interval: 2000000000'), {
+    'backup-retention': 86_400_000,
+    'backup-interval': 2000,
+  });
+  assert.match(problemOf('backup-retention: a week'), /backup-retention of type time.Duration/);
+});
