@@ -7,7 +7,7 @@ import type { Cluster } from './cluster.js';
 import { isUndecidable } from './fork-check.js';
 import { Incidents } from './incidents.js';
 import { type State, stateText } from './model.js';
-import type { Incident } from './plan.js';
+import type { Incident, Plan } from './plan.js';
 import { isForked, orRefusal, reportsFork, Standby } from './product.js';
 import { EPOCH_MS, World } from './world.js';
 
@@ -33,8 +33,8 @@ class BackupRun {
   #standbyState: State | undefined;
   #recoveryMs = 0;
 
-  constructor(seed: number) {
-    const world = new World(seed);
+  constructor(seed: number, plan: Plan | undefined) {
+    const world = new World(seed, plan);
     this.#world = world;
     this.#auditor = new Auditor(world);
     this.#incidents = new Incidents(world, this.#auditor);
@@ -204,7 +204,7 @@ class BackupRun {
   }
 }
 
-/** Runs one seed. The result says what went wrong, if anything. */
-export function simulateBackup(seed: number): Promise<BackupResult> {
-  return new BackupRun(seed).run(seed);
+/** Runs one seed, which draws the plan unless one is given. The result says what went wrong, if anything. */
+export function simulateBackup(seed: number, plan?: Plan): Promise<BackupResult> {
+  return new BackupRun(seed, plan).run(seed);
 }

@@ -44,9 +44,9 @@ export class World {
   hasHealed = false;
   violation: Error | undefined;
 
-  constructor(seed: number) {
+  constructor(seed: number, plan?: Plan) {
     this.prng = new Prng(seed);
-    this.plan = drawPlan(this.prng);
+    this.plan = plan ?? drawPlan(this.prng);
     this.bucket = new Bucket(this.queue, this.prng, this.plan.bucket);
   }
 

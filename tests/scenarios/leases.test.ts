@@ -1,0 +1,50 @@
+/** Leases on simulated time, where the moment of an expiry can be asserted. */
+import assert from 'node:assert/strict';
+import { scenario, type Three } from './cluster.js';
+
+scenario('2,000 leases stay while they are kept alive, and then expire with their keys', async (cluster) => {
+  const { client } = (await cluster.launch(1))[0]!;
+  const ids = Array.from({ length: 2000 }, (_, i) => BigInt(i + 1));
+  await Promise.all(ids.map((id) => client.grant(id, 3).then(() => client.put(`key/${id}`, 'v', id))));
+  const renewals = client.keepAlive(ids, 1000);
+  await cluster.sleep(5100);
+  renewals.stop();
+  assert.deepEqual(renewals.ttls, Array(10_000).fill(3));
+  await cluster.sleep(2800);
+  assert.equal(await client.count(), 2000);
+  await cluster.sleep(3000);
+  assert.equal(await client.count(), 0);
+});
+
+scenario(
+  "a lease's remaining time and its keep-alive stream survive the loss of the leader",
+  async (cluster) => {
+    const machines = await cluster.launch(3);
+    const leader = await cluster.leader();
+    const { client } = machines.find((each) => each !== leader)!;
+    await Promise.all([client.grant(7n, 600), client.grant(8n, 4), client.grant(9n, 4)]);
+    await Promise.all([client.put('kept', 'v', 8n), client.put('left', 'v', 9n)]);
+    const { ttls } = client.keepAlive([8n], 500);
+    await cluster.sleep(3000);
+    const before = await client.timeToLive(7n);
+    leader.die('kill');
+    await cluster.leader();
+    const after = await client.timeToLive(7n);
+    assert.ok(after <= before + 1, `${before} s were left, then ${after} s`);
+    await cluster.sleep(7000);
+    assert.deepEqual([await client.get('kept'), await client.get('left')], ['v', undefined]);
+    assert.ok(ttls.length >= 19 && ttls.every((ttl) => ttl === 4), `${ttls}`);
+  },
+);
+
+scenario('a lease outlasts a time without a majority, and then expires', async (cluster) => {
+  const [a, b, c] = (await cluster.launch(3)) as Three;
+  await a.client.grant(1n, 10);
+  await a.client.put('key', 'v', 1n);
+  for (const each of [b, c]) each.die('power-failure');
+  await cluster.sleep(60_000);
+  await cluster.start(b, c);
+  assert.equal(await a.client.get('key'), 'v');
+  await cluster.sleep(13_000);
+  assert.equal(await a.client.get('key'), undefined);
+});
