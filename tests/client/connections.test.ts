@@ -90,7 +90,7 @@ scenario(
       [error['reason'], error['code'], error['mayHaveBeenDone']],
       ['DEADLINE_EXCEEDED', 4, true],
     );
-    while (servers[0]!.cancelled === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+    await eventually(() => servers[0]!.cancelled > 0);
   },
 );
 
@@ -157,7 +157,7 @@ scenario('metadata of the caller goes along', [[]], async ({ servers, connect })
 scenario('a closed client refuses, and ends what is open', [['ignore']], async ({ servers, connect }) => {
   const client = connect();
   const open = failureOf(client.put('a', '1'));
-  while (servers[0]!.requests.length === 0) await new Promise((resolve) => setTimeout(resolve, 1));
+  await eventually(() => servers[0]!.requests.length > 0);
   client.close();
   assert.deepEqual([(await open)['reason'], (await open)['mayHaveBeenDone']], ['CLOSED', true]);
   const late = await failureOf(client.put('a', '1'));

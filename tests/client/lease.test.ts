@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '../harness/index.js';
 import { failureOf, runScenarios, type Scenarios } from './scenarios.js';
 
 const scenarios: Scenarios = {
@@ -13,12 +14,14 @@ const scenarios: Scenarios = {
     assert.equal((lease.signal.reason as Error).name, 'LeaseLostError');
   },
   'it outlives its time, as it is kept alive': async ({ client, keys }) => {
-    const lease = await client.lease({ ttl: 2 });
-    await keys.put('a', '1', { lease });
-    await sleep(lease.ttl * 1000 + 1500);
-    assert.equal(lease.isAlive, true);
-    assert.equal((await keys.get('a'))?.value, '1');
-    await lease.revoke();
+    // If the machine stalls for the whole TTL, the lease rightly expires, and the attempt begins again.
+    await eventually(async () => {
+      await using lease = await client.lease({ ttl: 2 });
+      await keys.put('a', '1', { lease });
+      await sleep(lease.ttl * 1000 + 1500);
+      assert.equal(lease.isAlive, true);
+      assert.equal((await keys.get('a'))?.value, '1');
+    });
   },
   'it is lost when somebody else revokes it': async ({ client }) => {
     const lease = await client.lease({ ttl: 2 });
@@ -33,10 +36,7 @@ const scenarios: Scenarios = {
     await keys.put('a', '1', { lease });
     lease.release();
     assert.equal(lease.signal.aborted, true);
-    for (let i = 0; (await keys.get('a')) !== undefined; i++) {
-      assert.ok(i < 300, 'the key should be gone');
-      await sleep(100);
-    }
+    await eventually(async () => assert.equal(await keys.get('a'), undefined));
   },
   'await using revokes': async ({ client, keys }) => {
     {

@@ -10,13 +10,13 @@ import { describe, test } from 'node:test';
 import { SERVER_FLAGS } from '../../src/embed/flags/server-flags.js';
 import { connect } from '../harness/clients/client.js';
 import {
+  eventually,
   findServer,
   freePort,
   MemberProcess,
   programUnderTest,
   runCommand,
   skipWithoutServer,
-  sleep,
   tempDir,
 } from '../harness/index.js';
 
@@ -152,11 +152,9 @@ describe(
         const path = fileOf(`etcd:\n\n${lines.map((line) => `${indent}${line}\n`).join('\n')}`);
         const member = await MemberProcess.prepare(program, { flags: [`--config-file=${path}`] });
         member.spawn();
-        const deadline = Date.now() + 30_000;
-        while ((await secureGet(`${url}/health`)) !== 200) {
-          assert.ok(Date.now() < deadline && member.exited === undefined, member.log);
-          await sleep(50);
-        }
+        await eventually(async () => (await secureGet(`${url}/health`)) === 200, {
+          details: () => member.log,
+        });
         await member.stop();
       });
     }

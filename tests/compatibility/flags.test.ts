@@ -16,7 +16,6 @@ import {
   runCommand,
   skipUnless,
   skipWithoutServer,
-  sleep,
   tempDir,
 } from '../harness/index.js';
 
@@ -150,16 +149,12 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
     const flags = [`--listen-client-http-urls=${http}`];
     const member = await MemberProcess.prepare(program, { flags });
     member.spawn();
-    const deadline = Date.now() + 20_000;
     const status = (url: string): Promise<number | undefined> =>
       httpGet(`${url}/health`, 3000).then(
         (answer) => answer.status,
         () => undefined,
       );
-    while ((await status(http)) !== 200) {
-      assert.ok(Date.now() < deadline && member.exited === undefined, member.log);
-      await sleep(20);
-    }
+    await eventually(async () => (await status(http)) === 200, { details: () => member.log });
     const client = connect(member.endpoint);
     assert.equal((await client.kv.put({ key: 'a' })).header?.revision, 2);
     client.close();

@@ -1,6 +1,6 @@
 /** Data directories of earlier releases open without loss. testdata/README.md describes them. */
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { summarizeAll } from '../../src/backup/index.js';
@@ -13,7 +13,6 @@ import {
   type Message,
   RawClient,
   removeDir,
-  sleep,
   tempDir,
 } from '../harness/index.js';
 import { unpackReleased } from './released-data.js';
@@ -113,6 +112,17 @@ async function check(client: RawClient, release: Release): Promise<void> {
   assert.equal(await range(reader, 'big'), '7 etcdserver: permission denied');
 }
 
+/** Kills the member at its first write to the database after it has logged the start of the conversion. */
+async function killDuringConversion(member: MemberProcess): Promise<void> {
+  const changedAt = (): bigint => statSync(join(member.dataDir, 'member', 'db'), { bigint: true }).mtimeNs;
+  const isConverted = (): boolean => member.log.includes('the database has the current format');
+  member.spawn();
+  await eventually(() => member.log.includes('converting the database'));
+  const before = changedAt();
+  await eventually(() => changedAt() !== before || isConverted());
+  await member.kill9();
+}
+
 for (const release of RELEASES) {
   test(`the data of ${release.title} opens with its keys, history, lease, users and permissions`, async (t) => {
     const members: MemberProcess[] = [];
@@ -126,14 +136,10 @@ for (const release of RELEASES) {
       const dataDir = unpackReleased(release.commit, name);
       members.push(await MemberProcess.prepare('quoin', { name, dataDir, ...(peerPort && { peerPort }) }));
     }
-    // The conversion to the current format is killed a moment after it has begun.
     const logged = (text: string): Promise<boolean> =>
       eventually(() => members.every(({ log }) => log.includes(text)));
     if (release.isCurrent !== true) {
-      for (const member of members) member.spawn();
-      await logged('converting the database');
-      await sleep(30);
-      await Promise.all(members.map((member) => member.kill9()));
+      await Promise.all(members.map(killDuringConversion));
     }
     // The last start reads what the others wrote, and does without the index image.
     for (const signal of ['SIGKILL', 'SIGTERM'] as const) {

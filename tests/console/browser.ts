@@ -5,13 +5,18 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
-import { eventually, type MemberProcess, REPOSITORY_ROOT, skipUnless } from '../harness/index.js';
+import {
+  eventually,
+  type MemberProcess,
+  REPOSITORY_ROOT,
+  skipUnless,
+  WAIT_TIMEOUT_MS,
+} from '../harness/index.js';
 import { CHROMIUM_FLAGS, findChromium } from '../lab/page.js';
 
 export const CONSOLE_FLAG = '--listen-console-urls=http://127.0.0.1:0';
 
 /** Only a test that fails waits this long. */
-const WAIT_MS = 30_000;
 
 export const skipWithoutBrowser = skipUnless(
   findChromium() !== undefined && existsSync(join(REPOSITORY_ROOT, 'dist/console/index.html')),
@@ -39,7 +44,7 @@ export class ConsoleBrowser {
       locale: 'en',
       reducedMotion: 'reduce',
     });
-    context.setDefaultTimeout(WAIT_MS);
+    context.setDefaultTimeout(WAIT_TIMEOUT_MS);
     const page = await context.newPage();
     page.on('pageerror', (error) => this.problems.push(String(error.stack)));
     page.on('dialog', (dialog) => this.problems.push(`a script opened a dialog: ${dialog.message()}`));
@@ -71,7 +76,7 @@ export async function serveConsole(...flags: string[]): Promise<{ link: string; 
   process.once('exit', () => child.kill('SIGKILL'));
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
-  const link = await eventually(() => /^Console: (\S+)\n/m.exec(output)?.[1] ?? assert.fail(output), 20_000);
+  const link = await eventually(() => /^Console: (\S+)\n/m.exec(output)?.[1] ?? assert.fail(output));
   return { link, process: child };
 }
 

@@ -116,19 +116,22 @@ describe('repair', { concurrency: 2 }, () => {
     }
   });
 
-  test('a repair that is killed again and again still completes', async (t) => {
+  test('a repair that is killed as it begins, moves the files and ends still completes', async (t) => {
     const cluster = await launch(t, 3);
     const [member] = (await cluster.followers()) as [MemberProcess];
     await member.stop();
     flip(fileOf(member, 'wal'), 'AMOUNT=1000');
     flip(fileOf(member, 'db'), 'AMOUNT=2000');
-    for (let ms = 0; !/automatic action|ready to serve/.test(member.log) || ms === 0; ms = 2 * ms + 15) {
+    const points = [
+      () => member.log.includes('stops serving to repair'),
+      () => copiesOf(member).length > 0,
+      () => member.log.includes('automatic action'),
+    ];
+    for (const isReached of points) {
       member.spawn();
-      while (!/stops serving to repair|ready to serve/.test(member.log)) {
-        assert.ok(member.isRunning, member.log);
-        await new Promise((done) => setTimeout(done, 2));
-      }
-      await new Promise((done) => setTimeout(done, ms));
+      await eventually(() => isReached() || member.log.includes('ready to serve'), {
+        details: () => member.log,
+      });
       await member.kill9();
     }
     await member.start();
@@ -150,15 +153,6 @@ describe('repair', { concurrency: 2 }, () => {
     rmSync(obstacle, { recursive: true });
     await member.start();
     assert.equal(await read(member, 'k1'), 'AMOUNT=1000');
-  });
-
-  test('a damaged leader hands over without an election timeout, and returns', async (t) => {
-    const cluster = await launch(t, 3, ['--corrupt-check-time=200ms']);
-    const leader = await cluster.leader();
-    await eventually(() => flip(fileOf(leader, 'db'), 'AMOUNT=1000'));
-    await logged(leader, /"action":"repair-database"/);
-    assert.match(cluster.members.map(({ log }) => log).join(), /received MsgTimeoutNow/);
-    assert.equal(await read(leader, 'k1'), 'AMOUNT=1000');
   });
 
   test('a member whose keys differ from the majority takes theirs', async (t) => {

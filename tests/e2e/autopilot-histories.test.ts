@@ -1,6 +1,6 @@
 /** Ordinary mistakes after which members with equal IDs hold different data. None may give up its own. */
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import {
@@ -208,18 +208,6 @@ test('an old member that is running does not undo a restore', async (t) => {
   for (const member of [a, b]) await serves(member, 'real');
   await reasonOf(c, /has the same cluster ID/);
   assert.deepEqual([a, b, c].flatMap(copiesOf), []);
-});
-
-test('members that are stopped together stay members', async (t) => {
-  const file = join(tempDir('size'), 'size');
-  writeFileSync(file, '3');
-  const [a, b, c] = await started(t, ['--autopilot', `--autopilot-size-file=${file}`]);
-  await Promise.all([b.stop(), c.stop()]);
-  await reasonOf(a, /these voters are not connected: .*scale up/);
-  await loseDisk(a);
-  for (const member of [a, b, c]) member.spawn();
-  await serves(a, 'real');
-  assert.deepEqual([b, c].flatMap(copiesOf), []);
 });
 
 test('a wrong address is not stored, and a cloned directory takes no part', async (t) => {

@@ -46,7 +46,7 @@ export async function conditionOf({ peerUrl }: MemberProcess): Promise<Condition
 }
 
 export function logs(member: MemberProcess, pattern: RegExp): Promise<void> {
-  return eventually(() => assert.match(member.log, pattern), 30_000);
+  return eventually(() => assert.match(member.log, pattern));
 }
 
 /** Runs quoinctl, which must succeed, and returns its output. */
@@ -87,7 +87,7 @@ export async function settled(members: readonly MemberProcess[], tls?: TlsAccess
     return members.map(({ name }) => voters.find((each) => each.name === name)!.id);
   };
   try {
-    return await eventually(async () => (await Promise.all(members.map(check)))[0]!, 45_000);
+    return await eventually(async () => (await Promise.all(members.map(check)))[0]!);
   } catch (error) {
     const tails = members.map(({ name, log }) => `--- ${name}\n${log.slice(-2500)}`);
     throw new Error(`${(error as Error).message}\n${tails.join('\n')}`);

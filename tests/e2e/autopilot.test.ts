@@ -1,4 +1,4 @@
-/** Clusters that manage their own members. Nobody runs a membership command, except to stage a learner. */
+/** The autopilot with real processes, files, TLS and etcd members. tests/scenarios has its other rules. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
@@ -21,6 +21,7 @@ import {
   skipWithoutServer,
   TestAuthority,
   tempDir,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 import {
   conditionOf,
@@ -70,7 +71,6 @@ async function newcomer(
   t: TestContext,
   name: string,
   others: readonly MemberProcess[],
-  more: { dataDir?: string; flags?: string[] } = {},
 ): Promise<MemberProcess> {
   const peerPort = await freePort();
   const entries = [
@@ -78,11 +78,10 @@ async function newcomer(
     `${name}=http://127.0.0.1:${peerPort}`,
   ];
   const options = {
-    ...more,
     name,
     peerPort,
     initialCluster: entries.join(),
-    flags: [...FAST, ...flags, ...(more.flags ?? [])],
+    flags: [...FAST, ...flags],
   };
   const member = await MemberProcess.prepare('quoin', options);
   t.after(() => (member.isRunning ? member.kill9() : undefined));
@@ -148,86 +147,25 @@ test(
   },
 );
 
-test('the size alone scales a cluster from 1 to 3, 5, 3, 1 and 3', async (t) => {
+test('a change of the size file adds and removes members, whose processes exit', async (t) => {
   const file = join(tempDir('size'), 'size');
   writeFileSync(file, '1\n');
-  const { members } = await prepare(t, { size: 5, flags: [...flags, `--autopilot-size-file=${file}`] });
+  const { members } = await prepare(t, { flags: [...flags, `--autopilot-size-file=${file}`] });
   const [a, b, c] = members as Three;
-  const three = [a, b, c];
   await a.start();
   await ctl(a, 'put', 'key', 'kept');
-  await a.stop();
-  writeFileSync(file, '3\n');
-  // The two new members are a majority of the list.
-  for (const member of [b, c]) member.spawn();
-  for (const member of [b, c])
-    await logs(member, /a new cluster needs 3 members.*missing: m1 \([^)]*\)\. If/);
-  a.spawn();
-  await settled(three);
-  writeFileSync(file, '5\n');
-  for (const member of members.slice(3)) member.spawn();
-  await settled(members);
-  // The members are gone before the others learn the new size.
-  await Promise.all(members.slice(3).map((member) => member.kill9()));
-  writeFileSync(file, '3\n');
-  await settled(three);
-  writeFileSync(file, '1\n');
-  for (const member of [b, c]) assert.equal((await member.waitExit(45_000)).code, 0);
-  await settled([a]);
-  await ctl(a, 'put', 'alone', 'too');
-  // They return with the data of their removed ids.
-  writeFileSync(file, '3\n');
-  for (const member of [b, c]) member.spawn();
-  await settled(three);
+  for (const round of [1, 2]) {
+    writeFileSync(file, '3\n');
+    for (const member of [b, c]) member.spawn();
+    await settled(members);
+    assert.equal(await ctl(c, 'get', 'key', '--print-value-only'), 'kept');
+    if (round === 2) break;
+    writeFileSync(file, '1\n');
+    for (const member of [b, c]) assert.equal((await member.waitExit(WAIT_TIMEOUT_MS)).code, 0);
+    await settled([a]);
+  }
+  // They have returned with the data of their removed IDs.
   assert.equal(copiesOf(c).length, 1);
-  assert.equal(await ctl(c, 'get', '', '--prefix', '--print-value-only'), 'too\nkept');
-});
-
-test('two empty members do not outvote the one that has the data', async (t) => {
-  const cluster = await prepare(t, { flags });
-  await cluster.start();
-  const [a, b, c] = cluster.members as Three;
-  await ctl(a, 'put', 'key', 'kept');
-  await Promise.all([loseDisk(b), loseDisk(c)]);
-  await a.stop();
-  for (const member of [b, c]) member.spawn();
-  await logs(b, /missing: m1 \([^)]*\)\. If/);
-  a.spawn();
-  for (const member of [b, c]) await logs(member, /no working majority/);
-  await a.kill9();
-  a.addFlags('--force-new-cluster');
-  a.spawn();
-  await settled(cluster.members);
-  assert.equal(await ctl(b, 'get', 'key', '--print-value-only'), 'kept');
-});
-
-test('a member may move with or without its data, but not while its name is in use', async (t) => {
-  const cluster = await prepare(t, { flags });
-  await cluster.start();
-  const [a, b, c] = cluster.members as Three;
-  const before = await settled(cluster.members);
-  await c.stop();
-  const moved = await newcomer(t, c.name, [a, b], { dataDir: c.dataDir });
-  moved.spawn();
-  assert.deepEqual(await settled([a, b, moved]), before);
-  const twin = await newcomer(t, b.name, [a, moved]);
-  twin.spawn();
-  await logs(twin, /another member is named m2/);
-  await eventually(() =>
-    assert.match(a.log + b.log + moved.log, /a second process, at .* has the name of member m2/),
-  );
-  await b.kill9();
-  await settled([a, twin, moved]);
-});
-
-test('a member that the cluster cannot reach is not added', async (t) => {
-  const cluster = await prepare(t, { flags });
-  await cluster.start();
-  const elsewhere = `--listen-peer-urls=http://127.0.0.1:${await freePort()}`;
-  const stuck = await newcomer(t, 'stuck', cluster.members, { flags: [elsewhere] });
-  stuck.spawn();
-  await logs(stuck, /the cluster does not reach this member/);
-  assert.equal((await listedBy(cluster.members[0]!)).length, 3);
 });
 
 test('a silent learner is removed to admit the next member', async (t) => {
@@ -241,18 +179,6 @@ test('a silent learner is removed to admit the next member', async (t) => {
   b.spawn();
   await logs(b, /removed member .* blocks the next member/);
   await settled(cluster.members);
-});
-
-test('all members may move at once', async (t) => {
-  const [old, next] = [await prepare(t, { flags }), await prepare(t, { flags })];
-  await old.start();
-  const before = await settled(old.members);
-  await old.stop('SIGTERM');
-  next.members.forEach((member, i) => {
-    member.addFlags(`--data-dir=${old.members[i]!.dataDir}`);
-    member.spawn();
-  });
-  assert.deepEqual(await settled(next.members), before);
 });
 
 test("an operator's learner stays a learner, and does not block healing; auth keeps strangers out", async (t) => {

@@ -34,8 +34,7 @@ test('a write that failed for want of a leader is not carried out later', { skip
   try {
     await client.kv.put({ key: 'k', value: 'before' });
     for (const other of others) await other.kill9();
-    const hasNoLeader = async (): Promise<boolean> => (await client.maintenance.status()).leader === 0n;
-    for (let tries = 0; !(await hasNoLeader()) && tries < 500; tries++) await sleep(20);
+    await eventually(async () => (await client.maintenance.status()).leader === 0n);
     const failed = await Promise.all([
       // One is given up by its client, one by the member.
       outcome(client.kv.put({ key: 'k', value: 'stale' }, { timeoutMs: 500 })),

@@ -25,7 +25,6 @@ import {
   RawClient,
   revisionNow,
   skipWithoutServer,
-  sleep,
   tempDir,
 } from '../harness/index.js';
 
@@ -47,8 +46,6 @@ describe('damaged files', { skip }, () => {
     const client = new RawClient(member.endpoint);
     for (let i = 0; i < VALUES; i++) await put(client, `k${i}`, contentOf(i));
     revision = await revisionNow(client);
-    // The backend commits within 100 ms of the last put; then a graceful stop.
-    await sleep(300);
     client.close();
     await member.stop('SIGTERM');
   });
@@ -210,7 +207,6 @@ describe('damaged files', { skip }, () => {
     cpSync(join(early, 'member', 'wal'), join(old, 'wal'), { recursive: true });
     await member.start();
     for (let i = 0; i < 20; i++) await put(client, 'a', `later ${i}`);
-    await sleep(300);
     client.close();
     await member.stop('SIGTERM');
     rmSync(join(early, 'member', 'wal'), { recursive: true });

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
+  eventually,
   freePort,
   get,
   httpGet,
@@ -12,7 +13,6 @@ import {
   put,
   RawClient,
   skipWithoutServer,
-  sleep,
   TcpRelay,
   withLatency,
 } from '../harness/index.js';
@@ -68,13 +68,7 @@ class FarCluster {
 test('three members 200 ms apart connect by TLS', { skip }, async () => {
   const cluster = await FarCluster.launch(200, []);
   try {
-    const deadline = Date.now() + DEADLINE_MS;
-    let links = 0;
-    while (links < SIZE * (SIZE - 1)) {
-      assert.ok(Date.now() < deadline, `${links} links stand after ${DEADLINE_MS} ms`);
-      await sleep(100);
-      links = await cluster.links().catch(() => 0);
-    }
+    await eventually(async () => assert.equal(await cluster.links(), SIZE * (SIZE - 1)));
   } finally {
     await cluster.close();
   }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import {
   type CommandResult,
+  eventually,
   findServer,
   freePort,
   httpGet,
@@ -126,14 +127,6 @@ describe('flags', { skip: skipWithoutServer(program) }, () => {
     started.push(again);
     again.spawn();
     // The last occurrence wins: the member listens where the added flags say.
-    const deadline = Date.now() + 15_000;
-    let status = 0;
-    while (status !== 200 && Date.now() < deadline) {
-      status = await httpGet(`${member.clientUrl}/health`, 1000).then(
-        (answer) => answer.status,
-        () => 0,
-      );
-    }
-    assert.equal(status, 200, again.log);
+    await eventually(() => member.isHealthy(), { details: () => again.log });
   });
 });

@@ -7,7 +7,7 @@ import { WebSocket } from 'ws';
 import { Prng } from '../../src/stdx/index.js';
 import { RPC_METHODS } from '../../src/wire/index.js';
 import { LineStream, post, postJson } from '../harness/clients/gateway.js';
-import { eventually, httpGet, MemberProcess, sleep } from '../harness/index.js';
+import { eventually, httpGet, MemberProcess } from '../harness/index.js';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
 const BODIES = Number(process.env['QUOIN_GATEWAY_BODIES'] ?? 10_000);
@@ -95,12 +95,7 @@ describe('the JSON gateway', () => {
       const { body } = await httpGet(`${url}/metrics`);
       return Number(/^etcd_debugging_mvcc_watcher_total (\S+)$/m.exec(body)?.[1] ?? Number.NaN);
     };
-    const settle = async (count: number): Promise<void> => {
-      for (let tries = 0; (await watchers()) !== count; tries++) {
-        assert.ok(tries < 500, `there are ${await watchers()} watchers`);
-        await sleep(20);
-      }
-    };
+    const settle = (count: number) => eventually(async () => assert.equal(await watchers(), count));
     await settle(0);
     const stream = new LineStream(url, '/v3/watch');
     stream.send({ create_request: { key: base64('gone') } });

@@ -5,10 +5,10 @@ import { connect } from '../harness/clients/client.js';
 import {
   ClusterProcess,
   channelCredentials,
+  eventually,
   freePort,
   httpGet,
   skipWithoutServer,
-  sleep,
   TestAuthority,
 } from '../harness/index.js';
 
@@ -21,7 +21,7 @@ test('the learner limit of the member that gets the request applies to all', opt
   for (const [i, member] of cluster.members.entries()) member.addFlags(`--max-learners=${3 - i}`);
   await cluster.start();
   const { clientUrl, endpoint } = cluster.members[0]!;
-  while (!(await httpGet(`${clientUrl}/version`)).body.includes('"etcdcluster":"3.6')) await sleep(50);
+  await eventually(async () => (await httpGet(`${clientUrl}/version`)).body.includes('"etcdcluster":"3.6'));
   const [asked, other] = [connect(endpoint), connect(cluster.members[1]!.endpoint)];
   for (const client of [asked, other]) t.after(() => client.close());
   const add = async () =>

@@ -1,88 +1,32 @@
-/** Leases by the thousand, and what becomes of them when the leader goes. `dist/tests/robustness/leases.js` does more of it. */
+/** Leases on real processes. tests/scenarios checks when they expire, and `npm run leases` keeps tens of thousands alive. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  ClusterProcess,
-  call,
-  decode,
-  encode,
-  MemberProcess,
-  type Message,
-  programUnderTest,
-  RawClient,
-  skipWithoutServer,
-  sleep,
-} from '../harness/index.js';
-import { leaseLoad } from '../robustness/lease-load.js';
+import { connect } from '../harness/clients/client.js';
+import { ClusterProcess, eventually, programUnderTest, skipWithoutServer } from '../harness/index.js';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);
 
-test('leases that are kept alive stay, left alone they go with their keys', { skip }, async () => {
-  const member = await MemberProcess.launch(program);
-  try {
-    const result = await leaseLoad({
-      endpoints: member.endpoint,
-      leases: 2000,
-      ttlSeconds: 3,
-      holdSeconds: 5,
-      connections: 3,
-    });
-    assert.deepEqual(result.faults, []);
-    assert.deepEqual([result.leasesKept, result.keysKept], [2000, 2000]);
-    assert.ok(result.keepAlives >= 10_000, `${result.keepAlives} keep-alives`);
-    assert.ok(Number.isFinite(result.lastGoneMs), 'keys were left');
-  } finally {
-    await member.stop('SIGKILL');
-  }
+test('a keep-alive stream outlasts the leader, and the next leader expires leases', { skip }, async (t) => {
+  const cluster = await ClusterProcess.launch(program, { size: 3 });
+  t.after(() => cluster.stop());
+  const leader = await cluster.leader();
+  const client = connect((await cluster.followers())[0]!.endpoint);
+  t.after(() => client.close());
+  const grant = async (key: string, ttl: number): Promise<bigint> => {
+    const { id } = await client.lease.grant({ ttl });
+    await client.kv.put({ key, lease: id });
+    return id;
+  };
+  const id = await grant('kept', 600);
+  await eventually(() => grant('left', 2));
+  const stream = client.lease.keepAlive();
+  stream.send({ id });
+  assert.equal((await stream.must()).ttl, 600);
+  await leader.kill9();
+  await eventually(async () => assert.equal((await client.kv.range({ key: 'left' })).count, 0));
+  stream.send({ id });
+  assert.equal((await stream.must()).ttl, 600);
+  assert.equal((await client.kv.range({ key: 'kept' })).count, 1);
+  stream.cancel();
 });
-
-const lease = async (client: RawClient, method: string, request: Message): Promise<Message> => {
-  const body = await client.unary(`/etcdserverpb.Lease/${method}`, encode(`${method}Request`, request));
-  assert.equal(body.code, 0, `${method}: ${body.message}`);
-  return decode(`${method}Response`, body.body!);
-};
-
-test(
-  "a lease's remaining time and its keep-alive stream survive the loss of the leader",
-  { skip: skip || (program === 'etcd' ? 'etcd begins anew with the full time' : false) },
-  async () => {
-    const cluster = await ClusterProcess.launch(program, { size: 3 });
-    try {
-      const leader = await cluster.leader();
-      const other = cluster.members.find((member) => member !== leader)!;
-      const client = new RawClient(other.endpoint);
-      await lease(client, 'LeaseGrant', { ID: 7, TTL: 600 });
-      await lease(client, 'LeaseGrant', { ID: 8, TTL: 4 });
-      await lease(client, 'LeaseGrant', { ID: 9, TTL: 4 });
-      for (const [key, id] of [
-        ['kept', 8],
-        ['left', 9],
-      ] as const) {
-        const put = { key: Buffer.from(key), value: Buffer.from('v'), lease: id };
-        await call(client, 'Put', 'Put', put);
-      }
-      const answers: number[] = [];
-      const stream = client.stream('/etcdserverpb.Lease/LeaseKeepAlive', (body) => {
-        answers.push(Number(decode('LeaseKeepAliveResponse', body)['TTL']));
-      });
-      const keeping = setInterval(() => stream.send(encode('LeaseKeepAliveRequest', { ID: 8 })), 500);
-      await sleep(3000);
-      const before = Number((await lease(client, 'LeaseTimeToLive', { ID: 7 }))['TTL']);
-      await leader.kill9();
-      await cluster.leader();
-      const after = Number((await lease(client, 'LeaseTimeToLive', { ID: 7 }))['TTL']);
-      assert.ok(after <= before + 1, `${before} s were left, then ${after} s`);
-      await sleep(7000);
-      clearInterval(keeping);
-      const kept = await call(client, 'Range', 'Range', { key: Buffer.from('kept') });
-      const left = await call(client, 'Range', 'Range', { key: Buffer.from('left') });
-      assert.deepEqual([(kept['kvs'] as Message[]).length, left['kvs']], [1, undefined]);
-      assert.ok(answers.length > 5 && answers.every((ttl) => ttl === 4), `answers ${answers}`);
-      stream.cancel();
-      client.close();
-    } finally {
-      await cluster.stop();
-    }
-  },
-);

@@ -2,10 +2,11 @@
  * Locks and elections as a list of calls whose outcomes are written down, one line each, so that two programs can be
  * compared and one can be held against what it must say. Calls may go through different members of a cluster.
  */
+import assert from 'node:assert/strict';
 import type { KeyValue, LeaderKey, LeaderResponse, ResponseHeader } from '../../src/wire/index.js';
 import { connect, type TestClient } from '../harness/clients/client.js';
 import type { RpcStream } from '../harness/clients/stream.js';
-import { sleep, WAIT_TIMEOUT_MS } from '../harness/index.js';
+import { eventually, sleep, WAIT_TIMEOUT_MS } from '../harness/index.js';
 
 const ROOT = { name: 'root', password: 'secret' };
 const USER = { name: 'u', password: 'password' };
@@ -87,13 +88,7 @@ export class LocksScenario {
   }
 
   async #untilKeys(prefix: string, count: number): Promise<void> {
-    const givenUpAt = Date.now() + WAIT_TIMEOUT_MS;
-    for (;;) {
-      const keys = await this.#keysUnder(prefix);
-      if (keys.length === count) return;
-      if (Date.now() > givenUpAt) throw new Error(`not ${count} keys under ${prefix}, but ${keys}`);
-      await sleep(20);
-    }
+    await eventually(async () => assert.equal((await this.#keysUnder(prefix)).length, count), { pollMs: 20 });
   }
 
   #lock(name: string, lease: bigint, timeoutMs = WAIT_TIMEOUT_MS): Promise<unknown> {

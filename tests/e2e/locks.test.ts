@@ -7,11 +7,10 @@ import { LockRequest } from '../../src/wire/index.js';
 import { connect, type TestClient } from '../harness/clients/client.js';
 import {
   ClusterProcess,
+  eventually,
   MemberProcess,
   programUnderTest,
   skipWithoutServer,
-  sleep,
-  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 import { LocksScenario } from './locks-scenario.js';
 
@@ -32,13 +31,7 @@ async function keysUnder({ kv }: TestClient, name: string): Promise<string[]> {
 }
 
 async function untilKeys(client: TestClient, name: string, expected: readonly string[]): Promise<void> {
-  const givenUpAt = Date.now() + WAIT_TIMEOUT_MS;
-  for (;;) {
-    const keys = await keysUnder(client, name);
-    if (keys.join() === expected.join()) return;
-    assert.ok(Date.now() < givenUpAt, `not ${expected} under ${name}, but ${keys}`);
-    await sleep(20);
-  }
+  await eventually(async () => assert.deepEqual(await keysUnder(client, name), expected), { pollMs: 20 });
 }
 
 /** Asks for a lock over a connection that can break. */

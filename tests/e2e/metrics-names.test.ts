@@ -1,9 +1,9 @@
 /** Dashboards and alerts ask for etcd's metrics by name: those of 3.5, and what came with 3.6 and 3.7. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isDeepStrictEqual } from 'node:util';
 import { connect } from '../harness/clients/client.js';
 import {
+  eventually,
   httpGet,
   MemberProcess,
   type MetricFamily,
@@ -11,8 +11,6 @@ import {
   parseMetrics,
   removeDir,
   skipWithoutServer,
-  sleep,
-  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 /** Without a prefix: `etcd_`. */
@@ -95,9 +93,7 @@ test(
         };
       };
       const expected = { puts: 5, ranges: 7, refused: 1, alarms: 1, events: 5, control: 1 };
-      const deadline = Date.now() + WAIT_TIMEOUT_MS;
-      while (!isDeepStrictEqual(await counts(), expected) && Date.now() < deadline) await sleep(20);
-      assert.deepEqual(await counts(), expected);
+      await eventually(async () => assert.deepEqual(await counts(), expected));
       const names = NAMES.trim().split(/\s+/).flatMap(expand);
       const there = await scrape(member);
       const missing = [...names.map((name) => `etcd_${name}`), ...OTHERS].filter((name) => !there.has(name));

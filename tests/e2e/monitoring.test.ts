@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
+  eventually,
   freePort,
   httpGet,
   MemberProcess,
   programUnderTest,
   skipWithoutServer,
-  sleep,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -25,17 +25,7 @@ test(
       flags: [`--listen-metrics-urls=http://127.0.0.1:${metricsPort}`],
     });
     const url = `http://127.0.0.1:${metricsPort}`;
-    const metrics = async (): Promise<string> => {
-      const deadline = Date.now() + 30_000;
-      for (;;) {
-        try {
-          return (await httpGet(`${url}/metrics`, 5000)).body;
-        } catch (error) {
-          if (Date.now() > deadline || !member.isRunning) throw error;
-          await sleep(50);
-        }
-      }
-    };
+    const metrics = () => eventually(async () => (await httpGet(`${url}/metrics`, 5000)).body);
     try {
       member.spawn();
       assert.match(await metrics(), /^etcd_server_has_leader 0$/m);

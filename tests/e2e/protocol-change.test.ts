@@ -2,7 +2,13 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { connect } from '../../src/exports/client.js';
-import { ClusterProcess, httpGet, type MemberProcess, skipWithoutServer, sleep } from '../harness/index.js';
+import {
+  ClusterProcess,
+  eventually,
+  httpGet,
+  type MemberProcess,
+  skipWithoutServer,
+} from '../harness/index.js';
 
 async function speaksEtcd({ peerUrl }: MemberProcess): Promise<boolean> {
   return (await httpGet(`${peerUrl}/raft/probing`, 3000)).status === 200;
@@ -40,13 +46,8 @@ describe('from the own peer protocol to that of etcd', { skip: skipWithoutServer
     await restart(second, '--peer-protocol=etcd');
     assert.equal(await speaksEtcd(second), false, 'one is not told yet');
     await restart(third, '--peer-protocol=etcd');
-    for (const member of members) {
-      const deadline = Date.now() + 20_000;
-      while (!(await speaksEtcd(member))) {
-        assert.ok(Date.now() < deadline, `${member.name} does not speak it:\n${cluster.describe()}`);
-        await sleep(50);
-      }
-    }
+    for (const member of members)
+      await eventually(() => speaksEtcd(member), { details: () => cluster.describe() });
     // It comes back with a log of both kinds of words, or with a state.
     await first.kill9();
     await first.start();

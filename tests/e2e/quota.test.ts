@@ -9,7 +9,6 @@ import {
   MemberProcess,
   programUnderTest,
   skipWithoutServer,
-  sleep,
 } from '../harness/index.js';
 import { MAINTENANCE_EXPECTED } from './maintenance-expected.js';
 import { MaintenanceScenario } from './maintenance-scenario.js';
@@ -108,12 +107,11 @@ describe('quota', { skip: skipWithoutServer(program) }, () => {
       await makeRoom(clients[2]!);
       if (program === 'etcd') for (const client of clients) await client.maintenance.defragment({});
       for (const client of clients) {
-        // The others remove what was compacted a little later, and say once more that they are full if asked before.
-        for (let tries = 0; (await failure(client.kv.put({ key: 'small' }))) !== 'OK'; tries++) {
-          assert.ok(tries < 100, 'there is room again');
-          await sleep(50);
+        // The others finish the compaction a little later, and raise the alarm again if a put comes before.
+        await eventually(async () => {
           await endAlarms(client);
-        }
+          await client.kv.put({ key: 'small' });
+        });
       }
       for (const client of clients) client.close();
     } finally {

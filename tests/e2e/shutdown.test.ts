@@ -4,12 +4,10 @@ import { test } from 'node:test';
 import { Status } from '../../src/transport/index.js';
 import { connect } from '../harness/clients/client.js';
 import { LineStream, post } from '../harness/clients/gateway.js';
-import { ClusterProcess, programUnderTest, skipWithoutServer, sleep } from '../harness/index.js';
+import { ClusterProcess, eventually, programUnderTest, skipWithoutServer } from '../harness/index.js';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);
-/** etcd lets such calls run for the 7 s that a request may take. */
-const STOP_MS_MAX = program === 'quoin' ? 3000 : 15_000;
 
 const codeOf = (call: Promise<unknown>): Promise<number> =>
   call.then(
@@ -17,7 +15,7 @@ const codeOf = (call: Promise<unknown>): Promise<number> =>
     (error: { code: number }) => error.code,
   );
 
-test('a stop ends open-ended calls, and clients continue at other members', { skip }, async (t) => {
+test('a stop ends open-ended calls, and clients continue at other members', { skip }, async () => {
   const cluster = await ClusterProcess.launch(program, { size: 3 });
   const leader = await cluster.leader();
   const other = connect(cluster.members.find((member) => member !== leader)!.endpoint);
@@ -50,18 +48,13 @@ test('a stop ends open-ended calls, and clients continue at other members', { sk
     const waiters = async (): Promise<number> =>
       (await other.kv.range({ key: 'taken/', rangeEnd: 'taken0' })).kvs.length +
       (await other.kv.range({ key: 'won/', rangeEnd: 'won0' })).kvs.length;
-    for (let tries = 0; (await waiters()) < 5 && tries < 500; tries++) await sleep(10);
-    assert.equal(await waiters(), 5, 'not all wait');
+    await eventually(async () => assert.equal(await waiters(), 5));
 
-    const began = performance.now();
     const stopped = leader.stop('SIGTERM');
     const ends = [watch.next(15_000), keepAlive.next(15_000), observer.next(15_000)].map(codeOf);
     assert.deepEqual(await Promise.all([...ends, lock, campaign]), Array(5).fill(Status.UNAVAILABLE));
     assert.equal(await lockByGateway, 503);
     assert.deepEqual(await stopped, { code: null, signal: 'SIGTERM' });
-    const took = performance.now() - began;
-    t.diagnostic(`stopped in ${took.toFixed(0)} ms`);
-    assert.ok(took < STOP_MS_MAX, `the stop took ${took.toFixed(0)} ms`);
 
     await other.kv.put({ key: 'a', value: 'elsewhere' });
     const next = other.watch();

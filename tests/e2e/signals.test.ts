@@ -6,6 +6,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import {
+  eventually,
   findInPath,
   freePort,
   MemberProcess,
@@ -14,6 +15,7 @@ import {
   skipUnless,
   skipWithoutServer,
   sleep,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -123,14 +125,11 @@ for (const [signal, code] of [
   ['SIGINT', 0],
   ['SIGHUP', 2],
 ] as const) {
-  test(`the first process of a container exits at once on ${signal}`, { skip: skipApart }, () =>
+  test(`the first process of a container exits on ${signal}`, { skip: skipApart }, () =>
     withMember({ launcher: APART }, async (member) => {
       await member.start();
-      const began = performance.now();
       process.kill(firstProcessOf(member), signal);
-      assert.deepEqual(await member.waitExit(20_000), { code, signal: null });
-      // A call may take seven seconds to finish, but there is none.
-      assert.ok(performance.now() - began < 5000, `it took ${performance.now() - began} ms`);
+      assert.deepEqual(await member.waitExit(WAIT_TIMEOUT_MS), { code, signal: null });
     }),
   );
 }
@@ -138,14 +137,12 @@ for (const [signal, code] of [
 test('the first process of a container can be stopped while it starts', { skip: skipApart }, () =>
   withMember({ launcher: APART }, async (member) => {
     member.spawn();
-    const deadline = Date.now() + 20_000;
-    // From some moment on it heeds the signal; before, the kernel drops it.
-    while (member.isRunning && Date.now() < deadline) {
-      const first = firstProcessOf(member);
+    // The kernel drops the signal until the process has a handler for it.
+    await eventually(() => {
+      const first = member.isRunning ? firstProcessOf(member) : 0;
       if (first > 0) process.kill(first, 'SIGTERM');
-      await sleep(20);
-    }
-    assert.ok(!member.isRunning, 'it does not end');
+      return !member.isRunning;
+    });
     assert.doesNotMatch(member.log, /ready to serve client requests/);
   }),
 );

@@ -19,8 +19,8 @@ import {
   remove,
   revisionNow,
   skipWithoutServer,
-  sleep,
   tempDir,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -56,14 +56,13 @@ test(
     try {
       member.spawn();
       const early: Promise<number>[] = [];
-      const deadline = Date.now() + 15_000;
-      // A connection that is refused came before the port was open; each that was accepted must get its answer.
-      while (!member.log.includes('ready to serve client requests') && Date.now() < deadline) {
+      // A refused connection came before the port was open. Each accepted one must get a response.
+      await eventually(() => {
         early.push(
-          httpGet(`${member.clientUrl}/health`, 10_000).then((answer) => answer.status, refusedOrThrow),
+          httpGet(`${member.clientUrl}/health`, WAIT_TIMEOUT_MS).then(({ status }) => status, refusedOrThrow),
         );
-        await sleep(2);
-      }
+        return member.log.includes('ready to serve client requests');
+      });
       const statuses = await Promise.all(early);
       assert.deepEqual(
         [...new Set(statuses)].filter((status) => ![REFUSED, 200, 503].includes(status)),
@@ -130,10 +129,8 @@ test('a stop by signal waits for calls in progress, and ends watches', { skip },
       const answer = await client.unary('/etcdserverpb.KV/Put', body);
       if (answer.code === 0) acknowledged.push(i);
     });
-    await sleep(1);
-    const began = performance.now();
-    await member.stop('SIGTERM');
-    assert.ok(performance.now() - began < 10_000, 'the stop took ten seconds');
+    await Promise.race(puts);
+    assert.deepEqual(await member.stop('SIGTERM'), { code: null, signal: 'SIGTERM' });
     await Promise.all(puts);
     await eventually(() => stream.ended !== undefined, { details: () => 'the watch has not ended' });
     await member.start();

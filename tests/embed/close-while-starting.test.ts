@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { readServerConfig } from '../../src/embed/config/server-config.js';
 import { openInMemory } from '../../src/embed/memory-storage.js';
 import { Server } from '../../src/embed/server.js';
-import { freePort } from '../harness/index.js';
+import { eventually, freePort } from '../harness/index.js';
 
 test('closing a server that waits for other members also ends its start', { timeout: 10_000 }, async () => {
   const [client, own, absent] = [await freePort(), await freePort(), await freePort()];
@@ -28,8 +28,7 @@ test('closing a server that waits for other members also ends its start', { time
     openStorage: openInMemory,
   });
   const started = server.start();
-  while (!lines.includes('this member has no data and is waiting for its peers'))
-    await new Promise((resolve) => setTimeout(resolve, 5));
+  await eventually(() => lines.includes('this member has no data and is waiting for its peers'));
   await server.close();
   await started;
   assert.equal(server.isServing, false);

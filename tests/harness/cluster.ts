@@ -10,12 +10,13 @@
  *     await cluster.agree();
  *     await cluster.stop();
  */
+import assert from 'node:assert/strict';
 import { freePort } from './free-port.js';
 import { type MemberOptions, MemberProcess } from './member-process.js';
 import type { Program } from './programs.js';
 import { decode, encode, type Message } from './proto-codec.js';
 import { RawClient } from './raw-client.js';
-import { sleep } from './wait.js';
+import { eventually, WAIT_TIMEOUT_MS } from './wait.js';
 
 export interface ClusterOptions
   extends Pick<MemberOptions, 'env' | 'readyTimeoutMs' | 'flags' | 'tls' | 'path'> {
@@ -126,32 +127,21 @@ export class ClusterProcess {
    * The running member that says that it leads, once a majority of all members follow it in its term. Fails after
    * `timeoutMs`.
    */
-  async leader(timeoutMs = 15_000): Promise<MemberProcess> {
-    const deadline = Date.now() + timeoutMs;
-    for (;;) {
-      const found = await this.#findLeader();
-      if (found !== undefined) return found;
-      if (Date.now() > deadline) throw new Error(`no leader in ${timeoutMs} ms:\n${this.describe()}`);
-      await sleep(POLL_MS);
-    }
+  leader(timeoutMs = WAIT_TIMEOUT_MS): Promise<MemberProcess> {
+    const find = async () =>
+      (await this.#findLeader()) ?? assert.fail(`there is no leader:\n${this.describe()}`);
+    return eventually(find, { timeoutMs, pollMs: POLL_MS });
   }
 
   /** Moves the lead to a voter, and waits until a majority follows it. */
-  async lead(member: MemberProcess, timeoutMs = 60_000): Promise<void> {
-    const deadline = Date.now() + timeoutMs;
-    let refusal = 'it gives no status';
-    for (let from = await this.leader(timeoutMs); from !== member; from = await this.leader(timeoutMs)) {
-      if (Date.now() > deadline) throw new Error(`${member.name} does not take the lead: ${refusal}`);
-      const status = await this.status(member);
-      if (status === undefined) continue;
-      const request = encode('MoveLeaderRequest', { targetID: status.memberId });
-      try {
-        await unary(from, '/etcdserverpb.Maintenance/MoveLeader', request, CHANGE_TIMEOUT_MS);
-      } catch (error) {
-        refusal = (error as Error).message;
-        await sleep(10 * POLL_MS);
-      }
-    }
+  async lead(member: MemberProcess, timeoutMs = WAIT_TIMEOUT_MS): Promise<void> {
+    await eventually(async () => {
+      const from = await this.leader(timeoutMs);
+      if (from === member) return true;
+      const request = encode('MoveLeaderRequest', { targetID: (await this.status(member))!.memberId });
+      await unary(from, '/etcdserverpb.Maintenance/MoveLeader', request, CHANGE_TIMEOUT_MS);
+      return false;
+    }, timeoutMs);
   }
 
   /** Running members that do not lead. */
@@ -172,26 +162,24 @@ export class ClusterProcess {
   }
 
   /** Waits until all running members have applied the same index, and their hashes of all keys are equal; gives that hash. */
-  async agree(timeoutMs = 20_000): Promise<number> {
-    const deadline = Date.now() + timeoutMs;
-    for (;;) {
+  agree(timeoutMs = WAIT_TIMEOUT_MS): Promise<number> {
+    return eventually(async () => {
       const running = this.running;
       const statuses = await Promise.all(running.map((member) => this.status(member)));
+      const shown = statuses.map(
+        (status, i) => `${running[i]!.name}: ${JSON.stringify(status, withBigints)}`,
+      );
       const applied = new Set(statuses.map((status) => status?.appliedIndex));
-      if (applied.size === 1 && !applied.has(undefined)) {
-        const hashes = await Promise.all(
-          running.map((member) => hashOf(member, Math.max(timeoutMs, HASH_TIMEOUT_MS))),
-        );
-        if (new Set(hashes).size === 1) return hashes[0]!;
-      }
-      if (Date.now() > deadline) {
-        const shown = statuses.map(
-          (status, i) => `${running[i]!.name}: ${JSON.stringify(status, withBigints)}`,
-        );
-        throw new Error(`the members do not agree after ${timeoutMs} ms:\n${shown.join('\n')}`);
-      }
-      await sleep(5 * POLL_MS);
-    }
+      assert.ok(
+        applied.size === 1 && !applied.has(undefined),
+        `the members do not agree:\n${shown.join('\n')}`,
+      );
+      const hashes = await Promise.all(
+        running.map((member) => hashOf(member, Math.max(timeoutMs, HASH_TIMEOUT_MS))),
+      );
+      assert.equal(new Set(hashes).size, 1, `the members do not agree on their hashes:\n${shown.join('\n')}`);
+      return hashes[0]!;
+    }, timeoutMs);
   }
 
   /**
@@ -217,17 +205,11 @@ export class ClusterProcess {
       peerURLs: [peerUrl],
       isLearner: options.isLearner ?? false,
     });
-    const deadline = Date.now() + (options.timeoutMs ?? 20_000);
-    for (;;) {
-      try {
-        await unary(via, '/etcdserverpb.Cluster/MemberAdd', request, CHANGE_TIMEOUT_MS);
-        break;
-      } catch (error) {
-        if (await this.#knows(via, peerUrl)) break;
-        if (Date.now() > deadline) throw error;
-        await sleep(10 * POLL_MS);
-      }
-    }
+    await eventually(async () => {
+      await unary(via, '/etcdserverpb.Cluster/MemberAdd', request, CHANGE_TIMEOUT_MS).catch(async (error) => {
+        if (!(await this.#knows(via, peerUrl))) throw error;
+      });
+    }, options.timeoutMs);
     const known = (await membersOf(via)).flatMap((each) =>
       (each['peerURLs'] as string[]).map((url) => `${String(each['name'] ?? '') || name}=${url}`),
     );
@@ -258,41 +240,23 @@ export class ClusterProcess {
   }
 
   /** Makes a learner a voter, as soon as it has caught up. */
-  async promote(via: MemberProcess, learner: MemberProcess, timeoutMs = 30_000): Promise<void> {
-    const deadline = Date.now() + timeoutMs;
-    for (;;) {
-      try {
-        const found = (await membersOf(via)).find((each) =>
-          (each['peerURLs'] as string[]).includes(learner.peerUrl),
-        );
-        if (found?.['isLearner'] !== true) return;
-        const request = encode('MemberPromoteRequest', { ID: found['ID'] });
-        await unary(via, '/etcdserverpb.Cluster/MemberPromote', request, CHANGE_TIMEOUT_MS);
-        return;
-      } catch (error) {
-        if (Date.now() > deadline) throw error;
-        await sleep(10 * POLL_MS);
-      }
-    }
+  async promote(via: MemberProcess, learner: MemberProcess, timeoutMs = WAIT_TIMEOUT_MS): Promise<void> {
+    await eventually(async () => {
+      const found = await entryOf(learner, via);
+      if (found?.['isLearner'] !== true) return;
+      const request = encode('MemberPromoteRequest', { ID: found['ID'] });
+      await unary(via, '/etcdserverpb.Cluster/MemberPromote', request, CHANGE_TIMEOUT_MS);
+    }, timeoutMs);
   }
 
   /** Removes a member by MemberRemove through `via`; its process goes on until it learns of it. */
-  async remove(via: MemberProcess, member: MemberProcess, timeoutMs = 20_000): Promise<void> {
-    const deadline = Date.now() + timeoutMs;
-    for (;;) {
-      try {
-        const found = (await membersOf(via)).find((each) =>
-          (each['peerURLs'] as string[]).includes(member.peerUrl),
-        );
-        if (found === undefined) break;
-        const request = encode('MemberRemoveRequest', { ID: found['ID'] });
-        await unary(via, '/etcdserverpb.Cluster/MemberRemove', request, CHANGE_TIMEOUT_MS);
-        break;
-      } catch (error) {
-        if (Date.now() > deadline) throw error;
-        await sleep(10 * POLL_MS);
-      }
-    }
+  async remove(via: MemberProcess, member: MemberProcess, timeoutMs = WAIT_TIMEOUT_MS): Promise<void> {
+    await eventually(async () => {
+      const found = await entryOf(member, via);
+      if (found === undefined) return;
+      const request = encode('MemberRemoveRequest', { ID: found['ID'] });
+      await unary(via, '/etcdserverpb.Cluster/MemberRemove', request, CHANGE_TIMEOUT_MS);
+    }, timeoutMs);
     this.members.splice(this.members.indexOf(member), 1);
   }
 
@@ -318,6 +282,10 @@ function memberOptions(cluster: ClusterOptions, member: MemberOptions): MemberOp
     ...(cluster.env === undefined ? {} : { env: cluster.env }),
     ...(cluster.readyTimeoutMs === undefined ? {} : { readyTimeoutMs: cluster.readyTimeoutMs }),
   };
+}
+
+async function entryOf({ peerUrl }: MemberProcess, via: MemberProcess): Promise<Message | undefined> {
+  return (await membersOf(via)).find((each) => (each['peerURLs'] as string[]).includes(peerUrl));
 }
 
 async function membersOf(member: MemberProcess): Promise<Message[]> {

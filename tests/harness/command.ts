@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { WAIT_TIMEOUT_MS } from './wait.js';
 
 export interface CommandResult {
   readonly code: number | null;
@@ -20,7 +21,7 @@ export function runCommand(
   args: readonly string[],
   options: CommandOptions = {},
 ): Promise<CommandResult> {
-  const timeoutMs = options.timeoutMs ?? 20_000;
+  const timeoutMs = options.timeoutMs ?? WAIT_TIMEOUT_MS;
   return new Promise((resolve, reject) => {
     const child = spawn(path, [...args], {
       env: { ...process.env, ...options.env },

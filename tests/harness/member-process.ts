@@ -11,7 +11,7 @@ import { httpGet } from './http-get.js';
 import { findServer, type Program } from './programs.js';
 import { tempDir } from './temp-dir.js';
 import type { TlsAccess } from './tls.js';
-import { sleep } from './wait.js';
+import { eventually, WAIT_TIMEOUT_MS } from './wait.js';
 
 export interface MemberOptions {
   /** The executable. Default: the one that is found for the program. */
@@ -96,7 +96,7 @@ export class MemberProcess {
     this.#peersUseTls = options.tls?.peers ?? false;
     this.initialCluster = options.initialCluster ?? `${this.name}=${this.peerUrl}`;
     this.#flags = options.flags ?? [];
-    this.#readyTimeoutMs = options.readyTimeoutMs ?? 60_000;
+    this.#readyTimeoutMs = options.readyTimeoutMs ?? WAIT_TIMEOUT_MS;
     this.#env = options.env ?? {};
     this.#path = options.path;
     this.#launcher = options.launcher ?? [];
@@ -216,19 +216,14 @@ export class MemberProcess {
   }
 
   async waitReady(timeoutMs = this.#readyTimeoutMs): Promise<void> {
-    const deadline = Date.now() + timeoutMs;
-    for (;;) {
-      if (this.#exited !== undefined) {
-        throw new Error(
-          `${this.program} ended with ${describeExit(this.#exited)} before it served:\n${tail(this.log)}`,
-        );
-      }
-      if (await this.isHealthy()) return;
-      if (Date.now() > deadline) {
-        throw new Error(`${this.program} does not serve after ${timeoutMs} ms:\n${tail(this.log)}`);
-      }
-      await sleep(5);
-    }
+    const serves = (): Promise<boolean> => {
+      if (this.#exited === undefined) return this.isHealthy();
+      throw new Error(
+        `${this.program} ended with ${describeExit(this.#exited)} before it served:\n${tail(this.log)}`,
+      );
+    };
+    const details = (): string => `${this.program} does not serve:\n${tail(this.log)}`;
+    await eventually(serves, { timeoutMs, pollMs: 15, details });
   }
 
   async isHealthy(): Promise<boolean> {
@@ -241,7 +236,7 @@ export class MemberProcess {
   }
 
   /** Sends a signal and waits for the end. */
-  async stop(signal: NodeJS.Signals = 'SIGTERM', timeoutMs = 15_000): Promise<ExitStatus> {
+  async stop(signal: NodeJS.Signals = 'SIGTERM', timeoutMs = WAIT_TIMEOUT_MS): Promise<ExitStatus> {
     const child = this.#child;
     if (child === undefined || this.#exit === undefined) throw new Error('the member was never started');
     if (this.#exited !== undefined) return this.#exited;

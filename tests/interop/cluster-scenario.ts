@@ -3,15 +3,12 @@
  * same for every program: ids, ports, versions, sizes, indexes and times are replaced by names.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { connect } from '../harness/clients/client.js';
 import {
   ClusterProcess,
   eventually,
   type MemberProcess,
   type Program,
   runCommand,
-  sleep,
-  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const ENVIRONMENT = { ETCDCTL_API: '3' };
@@ -136,8 +133,7 @@ export class ClusterScenario {
 
   async #withoutQuorum(first: MemberProcess, second: MemberProcess, third: MemberProcess): Promise<void> {
     await Promise.all([second.kill9(), third.kill9()]);
-    // A leader without followers steps down after an election time-out.
-    await sleep(2500);
+    await eventually(async () => (await this.#cluster.status(first))?.leader === 0n);
     await this.#ctl(first, 'get', 'two of three', '--consistency=s');
     await this.#ctl(first, '--command-timeout=2s', 'get', 'two of three');
     await this.#ctl(first, '--command-timeout=2s', 'put', 'two of three', 'are gone');
@@ -156,20 +152,7 @@ export class ClusterScenario {
 
   /** Moves the lead until the member has it. */
   async #leadBy(member: MemberProcess): Promise<void> {
-    const deadline = Date.now() + WAIT_TIMEOUT_MS;
-    for (;;) {
-      const leader = await this.#cluster.leader();
-      if (leader === member) return;
-      if (Date.now() > deadline) throw new Error(`${member.name} does not get the lead`);
-      const client = connect(leader.endpoint);
-      try {
-        await client.maintenance.moveLeader({ targetId: this.#ids.get(member.name)! });
-      } catch {
-        await sleep(100);
-      } finally {
-        client.close();
-      }
-    }
+    await this.#cluster.lead(member);
   }
 
   #ctl(member: MemberProcess, ...args: string[]): Promise<void> {

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import {
   ClusterProcess,
   encode,
+  eventually,
   findEtcdServers,
   get,
   httpGet,
@@ -54,13 +55,8 @@ async function versionsOf(member: MemberProcess): Promise<{ etcdserver: string; 
 }
 
 async function untilVersion(cluster: ClusterProcess, version: string): Promise<void> {
-  const deadline = Date.now() + WAIT_TIMEOUT_MS;
-  for (;;) {
-    const all = await Promise.all(cluster.members.map(versionsOf));
-    if (all.every(({ etcdcluster }) => etcdcluster === version)) return;
-    assert.ok(Date.now() < deadline, `the cluster is not of version ${version}: ${JSON.stringify(all)}`);
-    await sleep(50);
-  }
+  for (const member of cluster.members)
+    await eventually(async () => assert.equal((await versionsOf(member)).etcdcluster, version));
 }
 
 /** Each member leads, and takes writes that all others read. */

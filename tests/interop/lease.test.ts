@@ -5,13 +5,13 @@ import { after, before, describe, test } from 'node:test';
 import {
   ClusterProcess,
   type CommandResult,
+  eventually,
   findEtcdProgram,
   findInPath,
   programUnderTest,
   runCommand,
   skipUnless,
   skipWithoutServer,
-  sleep,
   versionOf,
 } from '../harness/index.js';
 
@@ -82,13 +82,9 @@ for (const path of clients) {
 
       test('a lease without keep-alives expires, and its keys are deleted', async () => {
         assert.match(await ok('lease', 'grant', '1'), / granted with TTL\(2s\)\n$/);
-        const id = await grant(2);
-        await ok('put', 'ends', 'v', `--lease=${id}`);
-        const givenUpAt = Date.now() + 10_000;
-        while ((await ok('get', 'ends')) !== '') {
-          assert.ok(Date.now() < givenUpAt, 'the key is there still');
-          await sleep(100);
-        }
+        // On a slow machine the lease may expire before the put.
+        await eventually(async () => ok('put', 'ends', 'v', `--lease=${await grant(2)}`));
+        await eventually(async () => assert.equal(await ok('get', 'ends'), ''));
         assert.equal(await ok('lease', 'list'), 'found 0 leases\n');
       });
 

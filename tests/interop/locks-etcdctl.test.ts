@@ -17,7 +17,6 @@ import {
   skipUnless,
   skipWithoutServer,
   versionOf,
-  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -88,8 +87,7 @@ for (const path of etcdctls) {
       const count = async (name: string): Promise<number> =>
         (await client.kv.range({ key: `${name}/`, rangeEnd: `${name}0`, countOnly: true })).count;
       const untilCount = async (name: string, expected: number): Promise<void> => {
-        const givenUpAt = Date.now() + WAIT_TIMEOUT_MS;
-        while ((await count(name)) !== expected) assert.ok(Date.now() < givenUpAt, `${expected} in ${name}`);
+        await eventually(async () => assert.equal(await count(name), expected));
       };
 
       test('a lock goes from etcdctl to a caller of the service, and on to etcdctl', async () => {

@@ -25,17 +25,8 @@ describe('leases in a cluster of etcd and Quoin', { skip }, () => {
     await cluster.stop();
   });
 
-  async function lead(member: MemberProcess): Promise<void> {
-    for (let leader = await cluster.leader(); leader !== member; leader = await cluster.leader()) {
-      const targetId = (await cluster.status(member))!.memberId;
-      const asked = connect(leader.endpoint);
-      await asked.maintenance.moveLeader({ targetId }).catch(() => sleep(100));
-      asked.close();
-    }
-  }
-
   async function pastItsHalf(leader: MemberProcess): Promise<bigint> {
-    await lead(leader);
+    await cluster.lead(leader);
     const { id } = await client.lease.grant({ ttl: TTL });
     await sleep(TTL * 600);
     return id;
@@ -56,13 +47,13 @@ describe('leases in a cluster of etcd and Quoin', { skip }, () => {
   test('a renewal by a leader of etcd’s holds under one of Quoin’s', async () => {
     const id = await pastItsHalf(etcd);
     await renew(id);
-    await lead(quoin);
+    await cluster.lead(quoin);
     await assertRenewed(id);
   });
 
   test('an etcd leader fully renews a lease that ran down under a Quoin leader', async () => {
     const id = await pastItsHalf(quoin);
-    await lead(etcd);
+    await cluster.lead(etcd);
     await renew(id);
     await assertRenewed(id);
   });
@@ -72,10 +63,10 @@ describe('leases in a cluster of etcd and Quoin', { skip }, () => {
     await other.start();
     await cluster.remove(quoin, etcd);
     await etcd.stop('SIGKILL');
-    await lead(other);
+    await cluster.lead(other);
     const { id } = await client.lease.grant({ ttl: 100 });
     await sleep(4000);
-    await lead(quoin);
+    await cluster.lead(quoin);
     assert.ok((await client.lease.timeToLive({ id })).ttl < 98);
   });
 });

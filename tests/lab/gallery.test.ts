@@ -8,7 +8,7 @@ import { interfaceTexts as interfaceEnglish } from '../../web/lab/i18n/en/interf
 import { eventTexts as eventsChinese } from '../../web/lab/i18n/zh-cn/events.js';
 import { galleryTexts as chinese } from '../../web/lab/i18n/zh-cn/gallery.js';
 import { interfaceTexts as interfaceChinese } from '../../web/lab/i18n/zh-cn/interface.js';
-import { skipUnless, sleep } from '../harness/index.js';
+import { eventually, skipUnless, WAIT_TIMEOUT_MS } from '../harness/index.js';
 import { LabBrowser, type LabPage, type Language, labObstacle } from './page.js';
 
 const obstacle = labObstacle();
@@ -65,15 +65,14 @@ for (const language of ['en', 'zh-CN'] as const) {
       // It stops where the rule is seen to break, which may be before a pause.
       await lab.fast();
       const bar = lab.page.getByTestId('caption-bar');
-      const deadline = Date.now() + 60_000;
-      while ((await bar.getAttribute('data-ended')) !== 'true' && Date.now() < deadline) {
+      await eventually(async () => {
+        if ((await bar.getAttribute('data-ended')) === 'true') return true;
         if ((await bar.getAttribute('data-paused')) === 'true') {
           await lab.page.keyboard.press('ArrowRight');
           await lab.fast();
         }
-        await sleep(200);
-      }
-      await lab.until('caption-bar', 'data-ended', 'true');
+        return false;
+      }, 2 * WAIT_TIMEOUT_MS);
       const seen = await lab.violations();
       assert.ok(
         seen.some((name) => broken.invariants.some((known) => known === name)),
@@ -122,8 +121,7 @@ test('a new cluster ends the scenario', { skip, timeout: 180_000 }, async () => 
   await lab.fast();
   const timeMs = async (): Promise<number> =>
     Number(await lab.page.evaluate('window.__lab.session.view().timeMs'));
-  for (let look = 0; look < 600 && (await timeMs()) < BEYOND_MS; look++) await sleep(100);
-  assert.ok((await timeMs()) >= BEYOND_MS);
+  await eventually(async () => (await timeMs()) >= BEYOND_MS);
   await lab.close();
 });
 

@@ -1,7 +1,4 @@
-/**
- * The Lab's page by what its issue asks of it: size, barriers, width, keys, no request that leaves its origin, frames and
- * jumps. Times depend on what else the machine does: they are printed, and only far outliers fail.
- */
+/** The Lab's page: its size, accessibility, width, keys and origins. `npm run bench:lab` measures its speed. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -12,13 +9,6 @@ import { REPOSITORY_ROOT } from '../harness/index.js';
 import { LabBrowser, type LabPage, labObstacle } from './page.js';
 
 const BUNDLE_BYTES_MAX = 372_000;
-/** The goal is 17 ms on a quiet machine; this is for one that runs other tests as well. */
-const FRAME_MS_MAX = 250;
-/** The goal is 100 ms. */
-const JUMP_MS_MAX = 1_000;
-const JUMPS = 20;
-const LONG_RUN_EVENTS = 100_000;
-const FIRST_MESSAGE_MS_MAX = 20_000;
 
 const obstacle = labObstacle();
 if (obstacle !== undefined && process.env['QUOIN_REQUIRE_ALL'] === '1') throw new Error(obstacle);
@@ -227,68 +217,9 @@ test('a new cluster follows a replayed simulation', { skip, timeout: 60_000 }, a
   await lab.close();
 });
 
-test('seven members at normal speed move smoothly', { skip, timeout: 120_000 }, async () => {
-  const lab = await browser.open();
-  const frames = (await lab.page.evaluate(`(async () => {
-    const { session } = __lab;
-    await session.load({ ...session.script(), size: 7 }, { untilMs: 3000 });
-    session.setSpeed(1);
-    session.play();
-    const frames = [];
-    await new Promise((done) => {
-      let last = 0;
-      const frame = (time) => {
-        if (last > 0) frames.push(time - last);
-        last = time;
-        if (frames.length < 300) requestAnimationFrame(frame);
-        else done();
-      };
-      requestAnimationFrame(frame);
-    });
-    session.pause();
-    return frames.sort((a, b) => a - b);
-  })()`)) as number[];
-  const median = frames[Math.floor(frames.length / 2)]!;
-  console.log(`frames of 7 members: median ${median.toFixed(1)} ms, 95th ${frames[285]!.toFixed(1)} ms`);
-  assert.ok(median < FRAME_MS_MAX, `${median} ms`);
-  await lab.close();
-});
-
-test('a run of 100,000 events is scrubbed without a visible stall', { skip, timeout: 300_000 }, async () => {
-  const lab = await browser.open();
-  const jumps = (await lab.page.evaluate(`(async () => {
-    const { session } = __lab;
-    await session.load(session.script(), { untilEvent: ${LONG_RUN_EVENTS} });
-    const jumps = [];
-    for (let i = 0; i < ${JUMPS}; i++) {
-      const event = (i * 7919 * 13) % ${LONG_RUN_EVENTS};
-      const started = performance.now();
-      session.seek(event);
-      // Reading a size lays the page out, which is part of what the reader waits for.
-      document.body.getBoundingClientRect();
-      jumps.push(performance.now() - started);
-      if (session.view().event !== event) throw new Error('not there');
-      await new Promise((drawn) => requestAnimationFrame(drawn));
-    }
-    return jumps.sort((a, b) => a - b);
-  })()`)) as number[];
-  const median = jumps[Math.floor(jumps.length / 2)]!;
-  console.log(
-    `jumps in 100,000 events: median ${median.toFixed(1)} ms, longest ${jumps.at(-1)!.toFixed(1)} ms`,
-  );
-  assert.ok(median < JUMP_MS_MAX, `${median} ms`);
-  await lab.close();
-});
-
-test('the first message flies soon after the page is there', { skip, timeout: 120_000 }, async () => {
+test('the page starts playing by itself', { skip, timeout: 120_000 }, async () => {
   const lab = await browser.open();
   await lab.page.getByTestId('message').first().waitFor({ state: 'attached' });
-  const ms = (await lab.page.evaluate(
-    `performance.now() - performance.getEntriesByType('navigation')[0].domInteractive`,
-  )) as number;
-  // The goal is 1.5 s on a quiet machine.
-  console.log(`first message in flight at most ${ms.toFixed(0)} ms after the page was there`);
-  assert.ok(ms < FIRST_MESSAGE_MS_MAX, `${ms} ms`);
   await lab.click('next');
   await lab.page.locator('[data-testid="member"][data-state="down"]').waitFor();
   await lab.close();

@@ -13,7 +13,14 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { parseArgs } from 'node:util';
-import { eventually, type Program, programUnderTest, skipWithoutServer, sleep } from '../harness/index.js';
+import {
+  eventually,
+  type Program,
+  programUnderTest,
+  skipWithoutServer,
+  sleep,
+  WAIT_TIMEOUT_MS,
+} from '../harness/index.js';
 import { NetnsMember, type Refusal } from './member.js';
 import { Network, whyNoNetwork } from './network.js';
 
@@ -24,6 +31,7 @@ const { values } = parseArgs({
     guests: { type: 'string', default: '0' },
     leader: { type: 'string' },
     only: { type: 'string', default: '' },
+    timed: { type: 'boolean', default: false },
   },
   allowPositionals: true,
 });
@@ -32,9 +40,9 @@ const program = (quoinMembers > 0 ? 'etcd' : (values.program ?? programUnderTest
 const skip = whyNoNetwork() ?? skipWithoutServer(program);
 
 /** etcd 3.5 takes up to 5.5 s: TCP's own retransmissions have become rare, and it dials anew only then. */
-const RECOVERY_MS_MAX = program === 'etcd' ? 8000 : 3000;
+const RECOVERY_MS_MAX = !values.timed ? WAIT_TIMEOUT_MS : program === 'etcd' ? 8000 : 3000;
 /** Pre-vote and election take one to two time-outs of a second each, a few when votes are split. */
-const ELECTION_MS_MAX = 10_000;
+const ELECTION_MS_MAX = values.timed ? 10_000 : WAIT_TIMEOUT_MS;
 /** etcd gives up after 5 s and two election time-outs. */
 const MINORITY_CALL_MS = 12_000;
 /** A leader without followers steps down after an election time-out, and a follower without a leader asks for votes. */
@@ -139,7 +147,7 @@ async function assertMinority(context: Diagnostics, member: NetnsMember, hearsOt
 /** The cables are whole again: everything works at every member soon. */
 async function healAndCheck(context: Diagnostics): Promise<void> {
   network.heal();
-  const took = await Promise.all(members.map((member) => untilWritten(member, 20_000)));
+  const took = await Promise.all(members.map((member) => untilWritten(member, WAIT_TIMEOUT_MS)));
   context.diagnostic(
     `written at every member ${took.map((ms) => ms.toFixed(0)).join(', ')} ms after healing`,
   );

@@ -11,13 +11,13 @@ import { createInterface } from 'node:readline';
 import { after, before, test } from 'node:test';
 import { startServer } from '../../src/exports/server.js';
 import {
+  eventually,
   freePort,
   httpGet,
   installedEtcdctls,
   REPOSITORY_ROOT,
   removeDir,
   runCommand,
-  sleep,
   tempDir,
 } from '../harness/index.js';
 
@@ -47,14 +47,7 @@ async function projectWith(name: string, source: string): Promise<string> {
 }
 
 async function served(url: string): Promise<void> {
-  for (const deadline = Date.now() + MINUTES; Date.now() < deadline; await sleep(50)) {
-    const status = await httpGet(url).then(
-      (answer) => answer.status,
-      () => 0,
-    );
-    if (status === 200) return;
-  }
-  assert.fail(`${url} does not answer`);
+  await eventually(async () => assert.equal((await httpGet(url)).status, 200), MINUTES);
 }
 
 function ended(child: ChildProcess): Promise<void> {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import {
   ClusterProcess,
+  eventually,
   findServer,
   freePort,
   httpGet,
@@ -47,10 +48,7 @@ describe('quoin gateway', { skip: skipWithoutServer(programUnderTest()) }, () =>
     }
     assert.match(gateway.log, new RegExp(`deactivated endpoint.*${first!.endpoint}`));
     await first!.start();
-    for (let i = 0; i < 300 && !gateway.log.includes('"activated"'); i++) {
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-    assert.match(gateway.log, new RegExp(`"activated".*${first!.endpoint}`));
+    await eventually(() => assert.match(gateway.log, new RegExp(`"activated".*${first!.endpoint}`)));
   });
 
   test('SIGTERM stops it', async () => {

@@ -5,13 +5,13 @@ import { type Client, connect } from '../../src/exports/client.js';
 import {
   ClusterProcess,
   type CommandResult,
+  eventually,
   findServer,
   freePort,
   httpGet,
   programUnderTest,
   runCommand,
   skipWithoutServer,
-  sleep,
   TestAuthority,
   tempDir,
 } from '../harness/index.js';
@@ -112,8 +112,7 @@ describe('quoin grpc-proxy', { skip: skipWithoutServer(program) }, () => {
     );
     const urls = async (): Promise<string[]> =>
       (await one!.client.members.list()).flatMap(({ clientUrls }) => clientUrls).sort();
-    for (let i = 0; i < 200 && (await urls()).length < 2; i++) await sleep(25);
-    assert.deepEqual(await urls(), ['one:1', 'two:2']);
+    await eventually(async () => assert.deepEqual(await urls(), ['one:1', 'two:2']));
     const entry = JSON.parse((await direct.get('proxies/one:1'))!.value) as Record<string, unknown>;
     assert.deepEqual([entry['Op'], entry['Addr']], [0, 'one:1']);
     await two!.proxy.stop();

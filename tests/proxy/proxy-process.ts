@@ -1,11 +1,11 @@
 /** `quoin gateway` or `quoin grpc-proxy` as a process of its own, which is killed when the test process exits. */
+import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { connect } from 'node:net';
-import { findServer, freePort, sleep } from '../harness/index.js';
+import { eventually, findServer, freePort } from '../harness/index.js';
 
 export type ProxyKind = 'gateway' | 'grpc-proxy';
 
-const READY_TIMEOUT_MS = 30_000;
 const running = new Set<ChildProcess>();
 
 process.on('exit', () => {
@@ -57,12 +57,9 @@ export class ProxyProcess {
         resolve(signal ?? String(code));
       });
     });
-    const deadline = Date.now() + READY_TIMEOUT_MS;
-    while (!(await takesConnections(this.port))) {
-      if (!this.isRunning || Date.now() > deadline)
-        throw new Error(`the ${this.kind} is not up:\n${this.log}`);
-      await sleep(10);
-    }
+    const details = (): string => `the ${this.kind} is not up:\n${this.log}`;
+    const listens = () => (this.isRunning ? takesConnections(this.port) : assert.fail(details()));
+    await eventually(listens, { pollMs: 15, details });
   }
 
   /** Sends a signal and waits for the end; gives the signal or the exit code by which it ended. */

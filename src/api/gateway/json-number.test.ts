@@ -28,13 +28,11 @@ test('numbers as long as a request may be are looked at once, not once for each 
   const digits = 9_000_000;
   const zeros = '0'.repeat(digits);
   const ones = '1'.repeat(digits);
-  const began = performance.now();
+  // A quadratic algorithm would take hours, and so run into the test's timeout.
   assert.equal(integerOf(`0.${zeros}1`), undefined);
   assert.equal(integerOf(`7.${zeros}`), 7n);
   assert.equal(integerOf(`1${zeros}`), undefined);
   assert.equal(integerOf(`${ones}e-${ones}`), undefined);
   assert.equal(quotedIntegerOf(`${ones}_`), undefined);
   assert.equal(quotedIntegerOf(`1.${ones}_`), undefined);
-  // Each takes milliseconds; what grows with the square would take hours.
-  assert.ok(performance.now() - began < 60_000);
 });

@@ -6,13 +6,13 @@ import { delimiter, dirname, join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { connect } from '../../../src/exports/client.js';
 import {
+  eventually,
   findEtcdProgram,
   freePort,
   httpGet,
   REPOSITORY_ROOT,
   runCommand,
   skipWithoutServer,
-  sleep,
   tempDir,
 } from '../../harness/index.js';
 
@@ -104,14 +104,12 @@ class Host {
   }
 
   async waitReady(): Promise<void> {
-    for (const deadline = Date.now() + 60_000; ; await sleep(50)) {
-      const isHealthy = await httpGet(`http://127.0.0.1:${this.clientPort}/health`, 3000).then(
-        ({ status }) => status === 200,
-        () => false,
-      );
-      if (isHealthy) return;
-      assert.ok(Date.now() < deadline && this.#server?.exitCode === null, this.#log.slice(-2000));
-    }
+    await eventually(async () => {
+      const { status } = await httpGet(`http://127.0.0.1:${this.clientPort}/health`, 3000).catch(() => ({
+        status: 0,
+      }));
+      assert.equal(status, 200, this.#log.slice(-2000));
+    });
   }
 
   async stop(): Promise<void> {
@@ -232,15 +230,7 @@ describe('docs/MIGRATING.md', { skip }, () => {
 });
 
 /** etcd refuses changes of its members for a while after the last one. */
-async function retried(work: () => Promise<void>): Promise<void> {
-  for (const deadline = Date.now() + 60_000; ; await sleep(500)) {
-    try {
-      return await work();
-    } catch (error) {
-      if (Date.now() > deadline) throw error;
-    }
-  }
-}
+const retried = (work: () => Promise<void>): Promise<void> => eventually(work, { pollMs: 500 });
 
 function compareLogs(a: string, b: string): number {
   const positionOf = (output: string): number[] => {

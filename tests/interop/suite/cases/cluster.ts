@@ -1,5 +1,5 @@
 /** Cluster: lists of members and every change of them, good and bad; learners; and what goes without a quorum. */
-import { sleep } from '../../../harness/index.js';
+import { eventually, sleep } from '../../../harness/index.js';
 import { CaseList } from '../case.js';
 import type { Role } from '../cluster.js';
 import type { Conversation } from '../conversation.js';
@@ -240,21 +240,18 @@ learners.add(
 );
 learners.add('promote', async (t) => {
   const ID = await join(t);
-  const givenUpAt = Date.now() + 60_000;
-  for (;;) {
+  await eventually(async () => {
     const { code, message } = await t.attempt('Cluster/MemberPromote', { ID });
-    if (code === 0) break;
-    if (Date.now() > givenUpAt) throw new Error(`not promoted: ${code} ${message}`);
-    await sleep(100);
+    if (code === 0) return;
     await put(t, 'b=1');
-  }
+    throw new Error(`not promoted: ${code} ${message}`);
+  });
   await t.call('Cluster/MemberPromote', { ID }, { label: 'again' });
   await t.call('Cluster/MemberList');
   // It learns of its promotion by applying it.
-  while ((await t.attempt('Maintenance/Status', {}, { at: 'joined' })).answer?.['isLearner'] === true) {
-    if (Date.now() > givenUpAt) throw new Error('it stays a learner');
-    await sleep(50);
-  }
+  await eventually(
+    async () => (await t.attempt('Maintenance/Status', {}, { at: 'joined' })).answer?.['isLearner'] !== true,
+  );
   await t.call('KV/Put', { key: 'a', value: 'it votes' }, { at: 'joined' });
 });
 learners.add('update', async (t) => {
@@ -268,13 +265,10 @@ async function loseQuorum(t: Conversation): Promise<void> {
   await put(t, 'a=1');
   await t.do('Lease/LeaseGrant', { ID: 7, TTL: 1000 });
   await Promise.all([t.cluster.member('leader').kill9(), t.cluster.member('other').kill9()]);
-  const givenUpAt = Date.now() + 20_000;
-  while (Date.now() < givenUpAt) {
+  await eventually(async () => {
     const { answer } = await t.attempt('Maintenance/Status');
-    if (answer !== undefined && (answer['leader'] ?? '0') === '0') return;
-    await sleep(50);
-  }
-  throw new Error('the follower still knows a leader');
+    return answer !== undefined && (answer['leader'] ?? '0') === '0';
+  });
 }
 quorum.add('what can be answered', async (t) => {
   await loseQuorum(t);

@@ -1,5 +1,5 @@
 /** Lock and Election: queues of keys in the order of their creation. */
-import { sleep, WAIT_TIMEOUT_MS } from '../../../harness/index.js';
+import { eventually, sleep } from '../../../harness/index.js';
 import { CaseList } from '../case.js';
 import type { Outcome } from '../channel.js';
 import type { Conversation } from '../conversation.js';
@@ -16,14 +16,10 @@ async function grants(t: Conversation, ...ids: readonly number[]): Promise<void>
 
 /** Waits until so many keys are queued under the name. */
 async function queued(t: Conversation, name: string, count: number): Promise<void> {
-  const givenUpAt = Date.now() + WAIT_TIMEOUT_MS;
-  for (;;) {
-    const answer = await t.do('KV/Range', { key: `${name}/`, range_end: `${name}0`, count_only: true });
-    if (Number(answer['count'] ?? 0) === count) return;
-    if (Date.now() > givenUpAt)
-      throw new Error(`${String(answer['count'] ?? 0)} keys under ${name}, not ${count}`);
-    await sleep(10);
-  }
+  const request = { key: `${name}/`, range_end: `${name}0`, count_only: true };
+  await eventually(async () => Number((await t.do('KV/Range', request))['count'] ?? 0) === count, {
+    pollMs: 10,
+  });
 }
 
 locks.add('a free one', async (t) => {

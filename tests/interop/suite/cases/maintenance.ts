@@ -1,6 +1,7 @@
 /** Maintenance and Health. */
+import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { sleep } from '../../../harness/index.js';
+import { eventually, sleep } from '../../../harness/index.js';
 import { CaseList } from '../case.js';
 import type { Conversation } from '../conversation.js';
 import type { Fields } from '../rpc.js';
@@ -98,12 +99,10 @@ for (const kind of ['NOSPACE', 'CORRUPT']) {
 
 /** The kinds of the alarms, once there is one: it is raised beside the refusal, not before it. */
 async function raised(t: Conversation): Promise<unknown[]> {
-  const givenUpAt = Date.now() + 20_000;
-  for (;;) {
+  return eventually(async () => {
     const { alarms: found } = (await t.do('Maintenance/Alarm')) as { alarms?: Fields[] };
-    if (found !== undefined || Date.now() > givenUpAt) return (found ?? []).map(({ alarm: kind }) => kind);
-    await sleep(50);
-  }
+    return (found ?? assert.fail('no alarm is raised')).map(({ alarm: kind }) => kind);
+  });
 }
 
 alarms.add(
