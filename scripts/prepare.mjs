@@ -87,7 +87,7 @@ export function ensureBuilt() {
 }
 
 /** It takes seconds; a start of the server must not wait for one that hangs. */
-const PAGE_BUILD_MS_MAX = 120_000;
+const PAGE_BUILD_MS_MAX = 300_000;
 const PAGES = { lab: 'Raft Lab', console: 'console' };
 
 /** Builds pages into dist/NAME, by default all. Returns false, with the reason shown, if that fails. */
@@ -97,13 +97,28 @@ export function buildPages(names = Object.keys(PAGES)) {
   return spawnSync(process.execPath, [join(root, 'scripts', 'pages.mjs'), ...names], options).status === 0;
 }
 
-/** Builds the pages that are older than their sources. The server works without them, so a failure is not fatal. */
-export function ensurePages() {
+/** Builds the pages that are older than their sources. Returns false if that fails. */
+function buildStalePages() {
   const newest = Math.max(newestSource(join(root, 'web')), newestSource(join(root, 'src')));
   const stale = Object.keys(PAGES).filter((name) => {
     const built = statSync(join(root, 'dist', name, 'index.html'), { throwIfNoEntry: false });
     return built === undefined || built.mtimeMs < newest;
   });
-  if (stale.length > 0 && !buildPages(stale))
-    console.error('The server starts without the pages that were not built.');
+  return stale.length === 0 || buildPages(stale);
+}
+
+/** The server works without the pages, so a failure is not fatal. */
+export function ensurePages() {
+  if (!buildStalePages()) console.error('The server starts without the pages that were not built.');
+}
+
+/** Builds everything that is published, unless it is current. */
+export function ensurePackage() {
+  if (!buildStalePages()) {
+    console.error('The package was not built: the build of its pages failed or ran out of time.');
+    process.exit(1);
+  }
+  // Every other build removes this file.
+  if (!existsSync(join(root, 'dist/package/THIRD-PARTY-LICENSES.txt')))
+    run(process.execPath, [join(root, 'scripts/bundle.mjs'), '--whole']);
 }
