@@ -10,7 +10,10 @@ import { damagedMembers } from './hashes.js';
 import { notServing } from './recoveries.js';
 
 export function checkMembers(facts: Facts): Finding[] {
-  return facts.members.flatMap((member) => {
+  const inside = facts.members.filter((member) => hasInternalName(facts, member));
+  // If a member responds at its advertised URL, clients are meant to be here too.
+  const isOutside = inside.length > 0 && !facts.members.some(respondsAsAdvertised);
+  const findings = facts.members.flatMap((member) => {
     if (idlePhaseOf(member) !== undefined) return [notServing(nameOf(member), conditionOf(member))];
     if (member.name === '' && member.clientUrls.length === 0) return [unstarted(facts, member)];
     // The finding about the quorum or the leader covers a member that cannot grant a login.
@@ -20,8 +23,47 @@ export function checkMembers(facts: Facts): Finding[] {
     const isRefused =
       member.status === undefined && member.endpoints.some(({ state }) => state === 'refused');
     if (isRefused || !isAlive(facts, member)) return [down(facts, member)];
+    if (isOutside && inside.includes(member)) return [];
     return [...wrongUrls(member), ...loopbackUrls(facts, member)];
   });
+  return isOutside ? [...findings, internalNames(inside)] : findings;
+}
+
+const UNKNOWN_HOST = /ENOTFOUND|EAI_AGAIN|no such host|failure in name resolution/;
+
+function advertisedEndpoints({ clientUrls, endpoints }: MemberFacts): EndpointFacts[] {
+  const advertised = new Set(clientUrls.map(addressKey));
+  return endpoints.filter(({ endpoint }) => advertised.has(addressKey(endpoint)));
+}
+
+function respondsAsAdvertised(member: MemberFacts): boolean {
+  return advertisedEndpoints(member).some(({ status }) => status !== undefined);
+}
+
+/** The member advertises the name by which its peers reach it, which is unknown here, as outside a network of containers. */
+function hasInternalName(facts: Facts, member: MemberFacts): boolean {
+  const endpoints = advertisedEndpoints(member);
+  return (
+    facts.members.length > 1 &&
+    isAlive(facts, member) &&
+    endpoints.every(({ problem }) => UNKNOWN_HOST.test(problem)) &&
+    endpoints.some(({ endpoint }) => member.peerUrls.some((url) => hostOf(url) === hostOf(endpoint)))
+  );
+}
+
+function internalNames(members: readonly MemberFacts[]): Finding {
+  const unchecked = members.filter(({ status }) => status === undefined).map(nameOf);
+  const gap =
+    unchecked.length === 0 ? '' : ` The data and disks of ${unchecked.join(', ')} were not checked.`;
+  return {
+    severity: 'warning',
+    code: 'advertised-url-internal',
+    subjects: members.map(nameOf),
+    problem: `advertised by names that resolve only within the cluster's network: ${members.flatMap(({ clientUrls }) => clientUrls).join(', ')}`,
+    reason: `Clients here must not take addresses from the member list.${gap}`,
+    remedy: 'Give clients here the address of every member in --endpoints, or run them within that network.',
+    commands: [],
+  };
 }
 
 /** Endpoints that belong to no member that is known. */
@@ -168,11 +210,10 @@ function down(facts: Facts, member: MemberFacts): Finding {
 
 /** The member is alive, so if it does not respond at a URL, either the URL or the route to it is wrong. */
 function wrongUrls(member: MemberFacts): Finding[] {
-  const advertised = new Set(member.clientUrls.map(addressKey));
-  return member.endpoints.flatMap(({ endpoint, status, problem, condition }) => {
+  return advertisedEndpoints(member).flatMap(({ endpoint, status, problem, condition }) => {
     // A member of another history is at its address, but refuses this cluster's login.
     if (status === undefined && condition?.memberId === member.id.toString(16)) return [];
-    if (!advertised.has(addressKey(endpoint)) || status?.header?.memberId === member.id) return [];
+    if (status?.header?.memberId === member.id) return [];
     const what =
       status === undefined ? `but does not respond there: ${problem}` : 'where another member responds';
     return [

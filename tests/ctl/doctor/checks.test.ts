@@ -20,6 +20,16 @@ const [a, b, c] = [memberWith(1), memberWith(2), memberWith(3)];
 /** c with other facts beside a and b. */
 const withC = (changes: Partial<MemberFacts>, more: Partial<Facts> = {}): Facts =>
   factsOf([a, b, memberWith(3, changes)], more);
+/** A member that is reached through a published port, and advertises a name that is unknown here. */
+const inContainer = (member: MemberFacts, peerHost = member.name): MemberFacts => ({
+  ...member,
+  peerUrls: [`http://${peerHost}:2380`],
+  clientUrls: [`http://${member.name}:2379`],
+  endpoints: [
+    endpointWith(`127.0.0.1:${member.id}2379`, { status: member.status! }),
+    endpointWith(`http://${member.name}:2379`, { state: 'closed', problem: 'ENOTFOUND' }),
+  ],
+});
 const withStatus = (changes: Parameters<typeof statusWith>[1]): Facts =>
   withC({ status: statusWith(3n, changes) });
 const withCounters = (changes: Parameters<typeof metricsWith>[0]): Facts =>
@@ -161,6 +171,18 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
         endpointWith('http://c.wrong:2379', { state: 'closed', problem: 'ENOTFOUND' }),
       ],
     }),
+    'advertised-url-wrong',
+  ],
+  [
+    'names of a network of containers',
+    factsOf([a, b, c].map((each) => inContainer(each))),
+    'advertised-url-internal',
+  ],
+  ['one such name beside addresses that respond', factsOf([a, b, inContainer(c)]), 'advertised-url-wrong'],
+  [
+    'a name that the peers do not use either',
+    factsOf([inContainer(a), inContainer(b), inContainer(c, 'other')]),
+    'advertised-url-internal',
     'advertised-url-wrong',
   ],
   [

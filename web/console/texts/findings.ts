@@ -122,6 +122,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '公布的客户端 URL 无法访问',
     '请使用客户端能访问的 --advertise-client-urls 重启它。',
   ],
+  'advertised-url-internal': [
+    '公布的名称只能在集群的网络内解析',
+    '请在 --endpoints 中列出每个成员的地址，或在该网络内运行客户端。',
+  ],
   'advertised-url-loopback': [
     '公布的是回环地址',
     '其他主机上的客户端无法访问它。请使用正确的 --advertise-client-urls 重启它。',
