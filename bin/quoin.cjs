@@ -14,6 +14,12 @@ else stopping.push('SIGHUP');
 // The kernel gives the first process of a container no default: it could not be stopped before it has handlers.
 if (process.pid === 1) for (const signal of stopping) process.on(signal, () => process.exit(2));
 process.env.UV_THREADPOOL_SIZE ??= '8';
+// The name that pgrep and top show. `process.title` would also overwrite the command line.
+try {
+  if (process.platform === 'linux') require('node:fs').writeFileSync('/proc/self/comm', 'quoin');
+} catch {
+  // A sandbox may have no /proc, or a read-only one.
+}
 
 const built = require('node:path').join(__dirname, '../dist/package');
 if (!require('node:fs').existsSync(`${built}/quoin.cjs`)) {
