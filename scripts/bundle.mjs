@@ -109,8 +109,9 @@ export async function bundlePrograms(root) {
 }
 
 async function bundleMember(root, folder) {
-  await build(root, folder, inputsOf(root, MEMBER, 'js'), MEMBER_OUTPUT);
+  const modules = await build(root, folder, inputsOf(root, MEMBER, 'js'), MEMBER_OUTPUT);
   await compile(root, join(folder, 'member/member.cjs'));
+  return modules;
 }
 
 async function compile(root, file) {
@@ -120,8 +121,11 @@ async function compile(root, file) {
 
 /** Unused modules are dropped regardless of their side effects, which here only fill tables. */
 async function bundleTool(root, folder) {
-  await build(root, folder, inputsOf(root, TOOL, 'js'), TOOL_OUTPUT, [], { moduleSideEffects: false });
+  const modules = await build(root, folder, inputsOf(root, TOOL, 'js'), TOOL_OUTPUT, [], {
+    moduleSideEffects: false,
+  });
   await compile(root, join(folder, 'shared', `${TOOL_START}.cjs`));
+  return modules;
 }
 
 /**
@@ -132,8 +136,7 @@ export async function bundlePackage(root) {
     const faces = inputsOf(root, FACES, 'js');
     const esm = { format: 'esm', chunkFileNames: 'shared/[name]-[hash].js' };
     const modules = await build(root, fresh, { ...inputsOf(root, PROGRAMS, 'js'), ...faces }, esm);
-    await bundleMember(root, fresh);
-    await bundleTool(root, fresh);
+    modules.push(...(await bundleMember(root, fresh)), ...(await bundleTool(root, fresh)));
     const chunkFileNames = 'shared/[name]-[hash].cjs';
     await build(root, fresh, faces, { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames });
     await bundleTypes(root, fresh, FACES);
@@ -270,15 +273,19 @@ export function licencesOf(root, modules) {
   const notes = [...folders].sort().map((folder) => {
     const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
     const file = readdirSync(folder).find((entry) => /^licen[cs]e/i.test(entry));
-    const text = file === undefined ? `License: ${license}` : readFileSync(join(folder, file), 'utf8');
+    // The text of the Apache licence names no owner, so ours serves for a package that leaves it out.
+    if (file === undefined && license !== 'Apache-2.0')
+      throw new Error(`${name} is bundled, but ${folder} has no licence file`);
+    const text = readFileSync(file === undefined ? join(root, 'LICENSE') : join(folder, file), 'utf8');
     return `${name} ${version}\n(${relative(root, folder)})\n\n${text.trim()}\n`;
   });
   return `Quoin's programs contain code of these packages:\n\n${notes.join(`\n${'-'.repeat(80)}\n\n`)}`;
 }
 
+/** A part of a package can have a package.json too, but no version. */
 function isPackage(folder) {
   const path = join(folder, 'package.json');
-  return existsSync(path) && JSON.parse(readFileSync(path, 'utf8')).name !== undefined;
+  return existsSync(path) && JSON.parse(readFileSync(path, 'utf8')).version !== undefined;
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

@@ -1,15 +1,20 @@
 /** The file system and the settings of Quoin's image, and of the variant that stands in for etcd's. */
-import { chmodSync, cpSync, existsSync, mkdirSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { chmodSync, cpSync, mkdirSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
 import { API_VERSION, QUOIN_VERSION } from '../../src/wire/version.js';
+import { distributionOf, packagesOf } from './components.js';
 import { type Layer, layerOf, type RunConfig } from './oci.js';
-import { filesBelow, INSTALLED_AT, type Payload, PROGRAMS, useDirectLaunchers } from './payload.js';
+import { INSTALLED_AT, type Payload, PROGRAMS, useDirectLaunchers } from './payload.js';
+import { maintainerOf, type Publisher, revision } from './publisher.js';
 import { foldersOfLibraries, isNative, type Libraries, librariesOf } from './runtime.js';
-import { copyFile, link, ReleaseError, run, writeFile } from './tools.js';
+import { SBOM_NAME, sbomOf } from './sbom.js';
+import { BUILD_DATE, copyFile, filesBelow, link, REPOSITORY, ReleaseError, run, writeFile } from './tools.js';
 
 /** Bitnami's image had this user, so its volumes stay usable. */
 const USER_ID = 1001;
 const HOME = '/var/lib/quoin';
+
+const ENTRY_POINT = `${INSTALLED_AT}/entrypoint.mjs`;
 
 const ETCD_NAMES = { etcd: 'quoin', etcdctl: 'quoinctl', etcdutl: 'quoinutl' };
 
@@ -17,12 +22,31 @@ const ETCD_NAMES = { etcd: 'quoin', etcdctl: 'quoinctl', etcdutl: 'quoinutl' };
 const COMMON = {
   Env: ['PATH=/usr/local/bin', 'UV_THREADPOOL_SIZE=8'],
   ExposedPorts: { '2379/tcp': {}, '2380/tcp': {} },
-  Labels: {
-    'org.opencontainers.image.title': 'Quoin',
-    'org.opencontainers.image.version': QUOIN_VERSION,
-    'org.opencontainers.image.licenses': 'Apache-2.0',
-  },
+  Entrypoint: [`${INSTALLED_AT}/node/bin/node`, '--disable-sigusr1', ENTRY_POINT],
 };
+
+/** What is not known is left out. */
+export function labelsOf(publisher: Publisher): Record<string, string> {
+  const { repository, maintainerName } = publisher;
+  const labels = {
+    title: 'Quoin',
+    description: 'A distributed key-value store that can replace etcd',
+    version: QUOIN_VERSION,
+    licenses: 'Apache-2.0',
+    created: BUILD_DATE.toISOString(),
+    revision: revision(),
+    url: repository,
+    source: repository,
+    documentation: repository && `${repository}/tree/v${QUOIN_VERSION}/docs`,
+    vendor: maintainerName,
+    authors: maintainerOf(publisher),
+  };
+  return Object.fromEntries(
+    Object.entries(labels).flatMap(([name, value]) =>
+      value ? [[`org.opencontainers.image.${name}`, value]] : [],
+    ),
+  );
+}
 
 export interface Variant {
   readonly repository: string;
@@ -87,6 +111,22 @@ function publicAuthorities({ runtime }: Payload): string {
   return run(node, ['-p', 'tls.rootCertificates.join("\\n")']);
 }
 
+/** Adds the licences of the files that come from a distribution, and lists their packages where scanners look in images without dpkg. */
+function describeSystem({ runtime, components }: Payload, root: string, files: readonly string[]): void {
+  const packages = packagesOf(runtime, files);
+  for (const { name, licenceFiles, dpkgStatus } of packages) {
+    for (const path of licenceFiles) {
+      const folder = path.includes('/common-licenses/') ? 'common-licenses' : `doc/${name}`;
+      copyFile(path, join(root, 'usr/share', folder, basename(path)));
+    }
+    if (dpkgStatus !== undefined) writeFile(join(root, 'var/lib/dpkg/status.d', name), dpkgStatus);
+  }
+  const distribution = distributionOf(runtime);
+  const fields = Object.entries({ NAME: 'Quoin', PRETTY_NAME: `Quoin ${QUOIN_VERSION}`, ...distribution });
+  writeFile(join(root, 'etc/os-release'), fields.map(([name, value]) => `${name}="${value}"\n`).join(''));
+  writeFile(join(root, INSTALLED_AT, SBOM_NAME), sbomOf([...components, ...packages], distribution));
+}
+
 export function buildRoot(payload: Payload, root: string): void {
   const installed = join(root, INSTALLED_AT);
   cpSync(payload.folder, installed, { recursive: true });
@@ -95,13 +135,12 @@ export function buildRoot(payload: Payload, root: string): void {
   for (const [name, program] of Object.entries(names)) {
     link(join(root, 'usr/local/bin', name), relative('/usr/local/bin', join(INSTALLED_AT, 'bin', program)));
   }
-  addLibraries(root, systemLibrariesOf(payload));
-  for (const [path, source] of payload.runtime.systemScripts) copyFile(source, join(root, path));
-  for (const path of ['/usr/share/doc/libc6/copyright', '/usr/share/doc/libstdc++6/copyright'].filter(
-    existsSync,
-  )) {
-    copyFile(path, join(root, path));
-  }
+  copyFile(join(REPOSITORY, 'dist/scripts/release/entrypoint.js'), join(root, ENTRY_POINT));
+  const libraries = systemLibrariesOf(payload);
+  addLibraries(root, libraries);
+  const { systemScripts } = payload.runtime;
+  for (const [path, source] of systemScripts) copyFile(source, join(root, path));
+  describeSystem(payload, root, [...libraries.values(), ...systemScripts.values()]);
   for (const [path, text] of Object.entries(SYSTEM_FILES)) writeFile(join(root, path), text);
   writeFile(join(root, 'etc/ssl/certs/ca-certificates.crt'), publicAuthorities(payload));
   for (const path of ['tmp', 'var/lib']) mkdirSync(join(root, path), { recursive: true });

@@ -3,13 +3,18 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } fro
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { QUOIN_VERSION } from '../../src/wire/version.js';
 import { downloadNode } from './download.js';
 import { writeArchive, writeDebianPackage } from './host-packages.js';
-import { buildRoot, layersOf, VARIANTS } from './image.js';
+import { buildRoot, labelsOf, layersOf, VARIANTS } from './image.js';
+import { manualsAndCompletions } from './manuals.js';
 import { writeImage } from './oci.js';
-import { buildPayload, type Payload } from './payload.js';
+import { buildPayload, INSTALLED_AT, type Payload } from './payload.js';
+import { type Publisher, REGISTRY, readPublisher, requirePublishable } from './publisher.js';
+import { writeChart, writeNpmPackage } from './registry-packages.js';
 import { ARCHITECTURES, type Architecture, inspectRuntime, type Runtime } from './runtime.js';
-import { REPOSITORY, ReleaseError, sha256OfFile, writeFile } from './tools.js';
+import { SBOM_NAME } from './sbom.js';
+import { copyFile, REPOSITORY, ReleaseError, sha256OfFile, writeFile } from './tools.js';
 
 const OPTIONS = {
   out: { type: 'string', default: join(REPOSITORY, 'dist/release') },
@@ -22,12 +27,13 @@ const OPTIONS = {
     type: 'string',
     default: 'https://github.com/nodejs/release-keys/raw/HEAD/gpg/pubring.kbx',
   },
+  tag: { type: 'string' },
   help: { type: 'boolean' },
 } as const;
 
-const USAGE = `Usage: npm run release -- [image] [archive] [deb] [rootfs] [flags]
+const USAGE = `Usage: npm run release -- [image] [archive] [deb] [npm] [chart] [rootfs] [flags]
 
-Builds the OCI images, the archives and the Debian packages, or only those that are named.
+Builds the OCI images, the archives, the Debian packages, the npm package and the chart, or only those that are named.
 "rootfs" is the image's file system as a folder, for deploy/image/Containerfile.
 
   --out FOLDER             where the files go (default dist/release)
@@ -36,9 +42,10 @@ Builds the OCI images, the archives and the Debian packages, or only those that 
   --node-version VERSION   the release to download (default ${OPTIONS['node-version'].default})
   --node-mirror URL        where to download it (default ${OPTIONS['node-mirror'].default})
   --node-keyring FILE|URL  the keys that may have signed it (default: the keyring of nodejs/release-keys)
-  --node PATH              use this Node.js instead of downloading one; once for each architecture`;
+  --node PATH              use this Node.js instead of downloading one; once for each architecture
+  --tag TAG                fail unless this checkout may be published as that tag (docs/RELEASING.md)`;
 
-const KINDS = ['image', 'archive', 'deb', 'rootfs'];
+const KINDS = ['image', 'archive', 'deb', 'npm', 'chart', 'rootfs'];
 
 function readCommandLine() {
   try {
@@ -77,13 +84,26 @@ async function runtimesOf(flags: Flags, scratch: string): Promise<Runtime[]> {
 
 const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;
 
-function writeImages(payloads: readonly Payload[], registry: string, out: string, scratch: string): void {
+const report = (path: string): void => console.log(`${path} (${megabytes(statSync(path).size)})`);
+
+function writeImages(
+  payloads: readonly Payload[],
+  registry: string,
+  publisher: Publisher,
+  out: string,
+  scratch: string,
+): void {
   const platforms = payloads.map((payload) => {
     const { architecture } = payload.runtime;
     const root = join(scratch, architecture, 'root');
     buildRoot(payload, root);
+    copyFile(
+      join(root, INSTALLED_AT, SBOM_NAME),
+      join(out, `quoin-${QUOIN_VERSION}-image-${architecture}.cdx.json`),
+    );
     return { architecture, layers: layersOf(root) };
   });
+  const Labels = labelsOf(publisher);
   const sizes = platforms.map(({ architecture, layers }) => {
     return `${architecture} ${megabytes(layers.reduce((sum, { compressed }) => sum + compressed.length, 0))}`;
   });
@@ -93,7 +113,7 @@ function writeImages(payloads: readonly Payload[], registry: string, out: string
     writeImage(
       path,
       name,
-      platforms.map((platform) => ({ ...platform, config })),
+      platforms.map((platform) => ({ ...platform, config: { ...config, Labels } })),
       scratch,
     );
     console.log(`${path}: ${name} (${sizes.join(', ')})`);
@@ -106,31 +126,50 @@ async function release(scratch: string): Promise<void> {
   const unknown = positionals.find((word) => !KINDS.includes(word));
   if (unknown !== undefined)
     throw new ReleaseError(`cannot build "${unknown}"; choose from ${KINDS.join(', ')}`);
-  if (!/^(localhost|[a-z\d-]+(?=[.:]))[a-z\d.-]*(:\d+)?(\/[a-z\d._-]+)*$/.test(flags.registry)) {
+  if (!REGISTRY.test(flags.registry)) {
     throw new ReleaseError('--registry must begin with a host name, as in registry.example.com/team');
   }
   if (process.platform !== 'linux')
     throw new ReleaseError('a release is built on Linux, or with the Containerfile');
-  const kinds = positionals.length > 0 ? positionals : ['image', 'archive', 'deb'];
+  const publisher = readPublisher();
+  if (flags.tag !== undefined) {
+    requirePublishable(publisher, flags.tag);
+    if (flags.node !== undefined)
+      throw new ReleaseError('--tag needs the signed download of Node.js, so leave out --node');
+  }
+  const kinds = positionals.length > 0 ? positionals : KINDS.filter((kind) => kind !== 'rootfs');
   const out = resolve(flags.out);
-  const payloads = (await runtimesOf(flags, scratch)).map((runtime) => {
+  const needsNode = kinds.some((kind) => kind !== 'npm' && kind !== 'chart');
+  const payloads = (needsNode ? await runtimesOf(flags, scratch) : []).map((runtime) => {
     console.log(`Node.js ${runtime.version} for ${runtime.architecture}`);
     return buildPayload(runtime, join(scratch, runtime.architecture));
   });
   mkdirSync(out, { recursive: true });
-  if (kinds.includes('image')) writeImages(payloads, flags.registry, out, scratch);
-  for (const payload of payloads) {
-    const { architecture } = payload.runtime;
-    const report = (path: string): void => console.log(`${path} (${megabytes(statSync(path).size)})`);
-    if (kinds.includes('archive')) report(writeArchive(payload, out, join(scratch, architecture)));
-    if (kinds.includes('deb')) report(writeDebianPackage(payload, out, join(scratch, architecture)));
-    if (!kinds.includes('rootfs')) continue;
-    const root = join(out, `rootfs-${architecture}`);
+  if (kinds.includes('image')) writeImages(payloads, flags.registry, publisher, out, scratch);
+  if (kinds.includes('archive') || kinds.includes('deb')) {
+    const common = { publisher, shared: await manualsAndCompletions() };
+    for (const payload of payloads) {
+      const { architecture } = payload.runtime;
+      const folder = join(scratch, architecture);
+      if (kinds.includes('archive')) report(writeArchive(payload, common, out, folder));
+      if (kinds.includes('deb')) report(writeDebianPackage(payload, common, out, folder));
+      copyFile(
+        join(payload.folder, SBOM_NAME),
+        join(out, `quoin-${QUOIN_VERSION}-linux-${architecture}.cdx.json`),
+      );
+    }
+  }
+  if (kinds.includes('npm')) report(writeNpmPackage(publisher, out, scratch));
+  if (kinds.includes('chart')) report(writeChart(publisher, out, scratch));
+  for (const payload of kinds.includes('rootfs') ? payloads : []) {
+    const root = join(out, `rootfs-${payload.runtime.architecture}`);
     if (existsSync(root)) throw new ReleaseError(`${root} exists already`);
     buildRoot(payload, root);
     console.log(root);
   }
-  const files = readdirSync(out).filter((name) => /^(quoin|etcd)[-_].*\.(tar|gz|deb)$/.test(name));
+  const files = readdirSync(out)
+    .sort()
+    .filter((name) => /^(quoin|etcd)[-_].*\.(tar|t?gz|deb|json)$/.test(name));
   writeFile(
     join(out, 'SHA256SUMS'),
     files.map((name) => `${sha256OfFile(join(out, name))}  ${name}\n`).join(''),

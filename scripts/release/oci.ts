@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Architecture } from './runtime.js';
-import { FILE_TIME, sha256, tar, writeFile } from './tools.js';
+import { BUILD_DATE, sha256, tar, writeFile } from './tools.js';
 
 export interface Layer {
   readonly compressed: Buffer;
@@ -15,6 +15,7 @@ export interface Layer {
 export interface RunConfig {
   readonly User: string;
   readonly Env: readonly string[];
+  readonly Entrypoint?: readonly string[];
   readonly Cmd: readonly string[];
   readonly WorkingDir?: string;
   readonly ExposedPorts?: Readonly<Record<string, object>>;
@@ -56,7 +57,7 @@ export function writeImage(
     mediaType: `${MEDIA}.${type}.v1+json`,
     ...fields,
   });
-  const created = new Date(1000 * Number(FILE_TIME)).toISOString();
+  const created = BUILD_DATE.toISOString();
   const parts = images.map(({ architecture, layers, config }) => {
     const platform = { architecture, os: 'linux' };
     const rootfs = { type: 'layers', diff_ids: layers.map(({ diffId }) => diffId) };
@@ -66,7 +67,9 @@ export function writeImage(
     };
     return { content, manifest: { ...addJson('manifest', documentOf('manifest', content)), platform } };
   });
-  const index = addJson('index', documentOf('index', { manifests: parts.map(({ manifest }) => manifest) }));
+  const manifests = parts.map(({ manifest }) => manifest);
+  // Registries describe an image for several architectures by the annotations of its index.
+  const index = addJson('index', documentOf('index', { manifests, annotations: images[0].config.Labels }));
   const annotations = { 'io.containerd.image.name': name, 'org.opencontainers.image.ref.name': name };
   // Docker without containerd's image store reads only manifest.json, which has room for one architecture.
   const pathOf = ({ digest }: { digest: string }): string => `blobs/${digest.replace(':', '/')}`;

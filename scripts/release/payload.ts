@@ -1,9 +1,19 @@
 /** The folder that every kind of release contains: Quoin, its native modules, and Node.js in `node`. */
-import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import {
+  bundledPackages,
+  type Component,
+  distinct,
+  installedPackages,
+  LICENCE_FILE,
+  nodeComponent,
+  packagesOf,
+} from './components.js';
 import { ARCHITECTURES, isNative, type Runtime } from './runtime.js';
-import { copyFile, REPOSITORY, ReleaseError, run, writeFile } from './tools.js';
+import { SBOM_NAME, sbomOf } from './sbom.js';
+import { copyFile, copyFolder, filesBelow, REPOSITORY, ReleaseError, run, writeFile } from './tools.js';
 
 /** Where the image and the Debian package have it. */
 export const INSTALLED_AT = '/usr/lib/quoin';
@@ -11,22 +21,19 @@ export const INSTALLED_AT = '/usr/lib/quoin';
 export const TOOLS = ['quoinctl', 'quoinutl', 'quoin-bench'];
 export const PROGRAMS = ['quoin', ...TOOLS];
 
-export interface Payload {
+const BUNDLES = ['dist/package', 'dist/lab', 'dist/console'];
+
+interface Copy {
   readonly folder: string;
   readonly runtime: Runtime;
 }
 
-export function filesBelow(folder: string): string[] {
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-  return names.filter((name) => statSync(join(folder, name)).isFile());
-}
-
-function copyFolder(source: string, target: string, isWanted: (name: string) => boolean): void {
-  for (const name of filesBelow(source).filter(isWanted)) copyFile(join(source, name), join(target, name));
+export interface Payload extends Copy {
+  readonly components: readonly Component[];
 }
 
 /** Installs the locked dependencies for the architecture, without sources and without the binaries of other systems. */
-function addDependencies({ folder, runtime }: Payload, scratch: string): void {
+function addDependencies({ folder, runtime }: Copy, scratch: string): void {
   const cpu = ARCHITECTURES[runtime.architecture].node;
   for (const name of ['package.json', 'package-lock.json'])
     copyFile(join(REPOSITORY, name), join(scratch, name));
@@ -42,12 +49,12 @@ function addDependencies({ folder, runtime }: Payload, scratch: string): void {
     if (name.startsWith('.')) return false;
     return name.endsWith('.node')
       ? isOwnBinary(name)
-      : /\.([cm]?js|json)$|^(licen[cs]e|notice)/i.test(basename(name));
+      : /\.([cm]?js|json)$/.test(name) || LICENCE_FILE.test(basename(name));
   });
 }
 
 /** V8 accepts only a code cache of its own. Without one the programs start a little later. */
-function compileForRuntime({ folder, runtime }: Payload): void {
+function compileForRuntime({ folder, runtime }: Copy): void {
   const compiler = pathToFileURL(join(REPOSITORY, 'dist/src/node/runtime/compiled-file.js')).href;
   const built = join(folder, 'dist/package');
   for (const name of filesBelow(built).filter((each) => each.endsWith('.v8'))) {
@@ -58,20 +65,30 @@ function compileForRuntime({ folder, runtime }: Payload): void {
   }
 }
 
-/** Debugging information is a tenth of the size. `strip` knows only this machine's architecture. */
-function stripLibraries({ folder, runtime }: Payload): void {
-  if (!isNative(runtime.architecture)) return;
-  for (const name of filesBelow(folder).filter((each) => /\.node$|\.so[.\d]*$/.test(each))) {
-    const path = join(folder, name);
-    if (run('readelf', ['--wide', '--sections', path]).includes('.debug_info'))
-      run('strip', ['--strip-debug', path]);
+/** Symbols and debugging information are a tenth of the size. Another architecture is stripped only if its binutils are installed. */
+function stripBinaries({ folder, runtime: { architecture } }: Copy): void {
+  const strip = isNative(architecture) ? 'strip' : `/usr/bin/${ARCHITECTURES[architecture].triplet}-strip`;
+  if (!isNative(architecture) && !existsSync(strip)) return;
+  const binaries = filesBelow(folder).filter((name) => /^node\/(bin|lib)\/|\.node$/.test(name));
+  run(strip, ['--strip-unneeded', ...binaries], folder);
+}
+
+/** Returns the components. The texts of the bundled packages are beside their bundles already. */
+function addLicences({ folder, runtime }: Copy, project: string): Component[] {
+  const node = nodeComponent(runtime);
+  const copied = [node, ...packagesOf(runtime, runtime.ownLibraries.values()), ...installedPackages(project)];
+  copyFile(node.licenceFiles[0], join(folder, 'node/LICENSE'));
+  for (const { name, version, licenceFiles } of copied) {
+    for (const path of licenceFiles)
+      copyFile(path, join(folder, 'licenses', `${name}-${version}`, basename(path)));
   }
+  return distinct([...copied, ...BUNDLES.flatMap((part) => bundledPackages(join(folder, part)))]);
 }
 
 export function buildPayload(runtime: Runtime, scratch: string): Payload {
   const folder = join(scratch, 'payload');
-  const payload = { folder, runtime };
-  for (const part of ['dist/package', 'dist/lab', 'dist/console', 'bin']) {
+  const copy = { folder, runtime };
+  for (const part of [...BUNDLES, 'bin']) {
     if (!existsSync(join(REPOSITORY, part)))
       throw new ReleaseError(`${part} is missing: run "npm run build"`);
     copyFolder(join(REPOSITORY, part), join(folder, part), (name) => !/\.d\.c?ts$/.test(name));
@@ -79,12 +96,13 @@ export function buildPayload(runtime: Runtime, scratch: string): Payload {
   for (const name of ['package.json', 'LICENSE']) copyFile(join(REPOSITORY, name), join(folder, name));
   copyFile(runtime.path, join(folder, 'node/bin/node'), 0o755);
   for (const [name, path] of runtime.ownLibraries) copyFile(path, join(folder, 'node/lib', name));
-  const licence = join(runtime.prefix, 'LICENSE');
-  if (existsSync(licence)) copyFile(licence, join(folder, 'node/LICENSE'));
-  addDependencies(payload, join(scratch, 'dependencies'));
-  stripLibraries(payload);
-  compileForRuntime(payload);
-  return payload;
+  const project = join(scratch, 'dependencies');
+  addDependencies(copy, project);
+  const components = addLicences(copy, project);
+  writeFile(join(folder, SBOM_NAME), sbomOf(components));
+  stripBinaries(copy);
+  compileForRuntime(copy);
+  return { ...copy, components };
 }
 
 function replaceFirstLine(path: string, text: string): void {

@@ -1,7 +1,16 @@
 /** Files and programs, as all parts of a release use them. */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { chmodSync, copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -10,8 +19,16 @@ export const REPOSITORY = join(dirname(fileURLToPath(import.meta.url)), '../../.
 /** A problem that the user can fix. It is printed without a stack. */
 export class ReleaseError extends Error {}
 
-/** The time of every file, so that the same input gives the same bytes. */
-export const FILE_TIME = process.env['SOURCE_DATE_EPOCH'] || '946684800';
+/** Undefined if git fails, as it does outside a clone. */
+export function git(...words: string[]): string | undefined {
+  const { status, stdout } = spawnSync('git', words, { cwd: REPOSITORY, encoding: 'utf8' });
+  return status === 0 ? stdout.trim() : undefined;
+}
+
+/** The time of every file is that of the commit, so that the same input gives the same bytes. */
+const FILE_TIME = process.env['SOURCE_DATE_EPOCH'] || git('log', '-1', '--format=%ct') || '946684800';
+
+export const BUILD_DATE = new Date(1000 * Number(FILE_TIME));
 
 /** Returns the program's output. */
 export function run(program: string, words: readonly string[], cwd?: string): string {
@@ -33,6 +50,15 @@ export function copyFile(source: string, path: string, mode = 0o644): void {
   mkdirSync(dirname(path), { recursive: true });
   copyFileSync(source, path);
   chmodSync(path, mode);
+}
+
+export function filesBelow(folder: string): string[] {
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
+  return names.filter((name) => statSync(join(folder, name)).isFile());
+}
+
+export function copyFolder(source: string, target: string, isWanted = (_name: string) => true): void {
+  for (const name of filesBelow(source).filter(isWanted)) copyFile(join(source, name), join(target, name));
 }
 
 export function link(path: string, target: string): void {

@@ -47,7 +47,7 @@ function specOf({
     root: { path: root, readonly: true },
     process: {
       user: { uid, gid },
-      args,
+      args: [...(config.Entrypoint ?? []), ...args],
       env: [...config.Env, ...env],
       cwd: config.WorkingDir,
       noNewPrivileges: true,

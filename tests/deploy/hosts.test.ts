@@ -1,7 +1,7 @@
 /** The archive and the Debian package. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readlinkSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readFileSync, readlinkSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { QUOIN_VERSION } from '../../src/wire/version.js';
@@ -33,6 +33,9 @@ test(
     ]) {
       symlinkSync(join(folder, name, 'bin', program), join(links, link));
     }
+    const readme = readFileSync(join(folder, name, 'README.md'), 'utf8');
+    for (const [path] of readme.matchAll(/(?<=[ `])(deploy|docs)\/[\w.]+\w/g))
+      readFileSync(join(folder, name, path));
     const env = { PATH: links };
     const output = async (program: string, ...words: string[]): Promise<string> => {
       const { code, stdout, stderr } = await runCommand(join(links, program), words, {

@@ -1,5 +1,6 @@
 /** The amd64 images under runc. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -24,9 +25,17 @@ function start(t: TestContext, options: ContainerOptions): Container {
 const serves = (container: Container): Promise<void> =>
   eventually(() => assert.match(container.log, /ready to serve client requests/), 120_000);
 
+/** The user is a random one of group 0, as on OpenShift, and the volume is made as an engine makes it. */
 async function servesAndRepairs(t: TestContext, base: Base): Promise<void> {
-  const volume = newVolume();
-  const options = { ...base, mounts: { '/var/lib/quoin': volume }, env: ['ETCD_ROOT_PASSWORD=secret'] };
+  const volume = join(tempDir('volume'), 'quoin');
+  execFileSync('cp', ['-a', join(base.root, 'var/lib/quoin'), volume]);
+  const config = { ...base.config, User: '1000680000:0' };
+  const options = {
+    ...base,
+    config,
+    mounts: { '/var/lib/quoin': volume },
+    env: ['ETCD_ROOT_PASSWORD=secret'],
+  };
   const first = start(t, options);
   await serves(first);
   await assert.rejects(first.exec('quoinctl', 'put', 'key', 'value'), /user name is empty/);
@@ -44,6 +53,7 @@ async function servesAndRepairs(t: TestContext, base: Base): Promise<void> {
   assert.equal(await eventually(read, 120_000), 'key\nvalue');
   await eventually(() => assert.match(second.log, /"signal":"SIGBUS"/));
   assert.match(readFileSync(`/proc/${await second.pid()}/cmdline`, 'utf8'), /--disable-sigusr1/);
+  assert.equal(readFileSync(`/proc/${await second.pid()}/comm`, 'utf8'), 'quoin\n');
 }
 
 async function staysWithinLimit(t: TestContext, base: Base): Promise<void> {
@@ -53,7 +63,7 @@ async function staysWithinLimit(t: TestContext, base: Base): Promise<void> {
     `--advertise-client-urls=${url}`,
     `--listen-peer-urls=${peerUrl}`,
   ];
-  const args = ['quoin', ...flags, '--backup-url=archive'];
+  const args = [...flags, '--backup-url=archive'];
   const container = start(t, { ...base, args, mounts: { '/var/lib/quoin': newVolume() }, network: 'host' });
   await serves(container);
   const heapBytes = Number(await container.exec(NODE, '-p', 'v8.getHeapStatistics().heap_size_limit'));
@@ -80,7 +90,7 @@ interface Service {
 async function runsComposeFile(t: TestContext, base: Base, name: string): Promise<void> {
   const text = readFileSync(join(REPOSITORY_ROOT, 'deploy/compose/compose.yaml'), 'utf8');
   const expanded = text
-    .replace(/\$\{ETCD_ROOT_PASSWORD.*\}/, 'secret')
+    .replace(/\$\{ETCD_ROOT_PASSWORD:-\}/, 'secret')
     .replace(/\$\{ETCD_\w+:-(\w+)\}/g, '$1');
   const services = Object.entries<Service>(parse(expanded, { merge: true }).services);
   const hosts = join(tempDir('hosts'), 'hosts');
@@ -100,6 +110,31 @@ async function runsComposeFile(t: TestContext, base: Base, name: string): Promis
   await eventually(() => members[0].exec(...services[0][1].healthcheck.test.slice(1)));
   const listed = await eventually(() => members[0].exec('quoinctl', '--user=root:secret', 'member', 'list'));
   assert.equal(listed.match(/, started, /g)?.length, 3);
+
+  // Like the host, this container reaches the ports, but does not know the members' names.
+  const network = { ofProcess: await members[0].pid() };
+  for (const endpoints of ['127.0.0.1:2379', '127.0.0.1:2379,127.0.0.2:2379,127.0.0.3:2379']) {
+    const args = ['quoinctl', '--user=root:secret', `--endpoints=${endpoints}`, 'doctor'];
+    const doctor = start(t, { ...base, args, network });
+    await doctor.ended;
+    assert.match(doctor.log, /resolve only within/);
+    assert.doesNotMatch(doctor.log, /does not respond|is not running/);
+  }
+}
+
+async function takesFlagsOrProgram(t: TestContext, base: Base): Promise<void> {
+  const cases: [args: string[], code: number, output: RegExp, env?: string[]][] = [
+    [['--version'], 0, /^etcd Version: 3/],
+    [['etcdctl', 'version'], 0, /^etcdctl version: 3/],
+    [[NODE, '-p', 'process.pid + process.argv[1]', 'a b'], 0, /^1a b\n$/],
+    [['sh'], 127, /has no program "sh"/],
+    [[], 1, /ETCD_ROOT_PASSWORD is set but empty/, ['ETCD_ROOT_PASSWORD=']],
+  ];
+  for (const [args, code, output, env = []] of cases) {
+    const container = start(t, { ...base, args, env });
+    assert.equal(await container.ended, code, container.log);
+    assert.match(container.log, output);
+  }
 }
 
 async function standsInForEtcd(t: TestContext, root: string): Promise<void> {
@@ -128,9 +163,10 @@ test('the image', { skip: skipWithoutRelease('runc') }, async (t) => {
   assert.ok(readdirSync(join(root, 'usr/lib')).includes('ld-linux-x86-64.so.2'));
   const options = { skip: (await containerProblem(root)) ?? false };
   const base = { root, config };
-  await t.test('serves as a read-only user, stops on SIGTERM and survives a fault', options, (t) =>
+  await t.test('serves read-only as a random user, stops on SIGTERM and survives a fault', options, (t) =>
     servesAndRepairs(t, base),
   );
+  await t.test('takes flags for the server, or a program', options, (t) => takesFlagsOrProgram(t, base));
   await t.test('stores more data than its 256 MiB of memory', options, (t) => staysWithinLimit(t, base));
   await t.test('forms the cluster of the compose file', options, (t) => runsComposeFile(t, base, name));
   await t.test("has a variant that replaces etcd's image", options, (t) => standsInForEtcd(t, root));
@@ -145,13 +181,14 @@ test('the Containerfile has the settings of the images', () => {
       .split('\n');
     const expected = [
       `ENV ${config.Env.join(' ')}`,
+      `ENTRYPOINT ${JSON.stringify(config.Entrypoint)}`,
       `USER ${config.User}`,
       `WORKDIR ${config.WorkingDir}`,
       ...Object.keys(config.Volumes ?? {}).map((path) => `VOLUME ${path}`),
       `CMD ${JSON.stringify(config.Cmd)}`,
     ];
     assert.deepEqual(
-      lines.filter((line) => /^(ENV|USER|WORKDIR|VOLUME|CMD) /.test(line)),
+      lines.filter((line) => /^(ENV|ENTRYPOINT|USER|WORKDIR|VOLUME|CMD) /.test(line)),
       expected,
     );
   }
