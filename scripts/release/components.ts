@@ -125,9 +125,8 @@ function debianComponent(runtime: Runtime, entry: string): Component {
   const copyright = join(systemOf(runtime), 'usr/share/doc', name, 'copyright');
   if (!existsSync(copyright)) throw missingLicence(name, `${copyright} does not exist`);
   // A cross package repeats a library of another source, under whose name vulnerabilities are listed.
-  const repeated = name.endsWith('-cross')
-    ? /\b(glibc|gcc-\d+) \(= (.*?)\)/.exec(field('Built-Using') ?? '')
-    : null;
+  const original = name.startsWith('libc6') ? /(glibc) \(= (.*?)\)/ : /(gcc-\d+) \(= (.*?)\)/;
+  const repeated = name.endsWith('-cross') ? original.exec(field('Built-Using') ?? '') : null;
   const source = repeated ? `${repeated[1]} (${repeated[2]})` : (field('Source') ?? name);
   const cited = [...readText(copyright).matchAll(/common-licenses\/([\w.-]*\w)/g)];
   const { ID, VERSION_ID } = distributionOf(runtime);

@@ -1,6 +1,6 @@
 /** The publisher's addresses, the licence check and the comparison of builds, on files of the test's own. */
 import assert from 'node:assert/strict';
-import { chmodSync } from 'node:fs';
+import { chmodSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
@@ -32,6 +32,11 @@ const FILLED: Publisher = {
   securityContact: 'security@example.com',
 };
 
+const runtimeIn = (prefix: string): Runtime => ({
+  ...{ path: join(prefix, 'bin/node'), prefix, architecture: 'amd64', version: '24.0.0' },
+  ...{ ownLibraries: new Map(), systemScripts: new Map() },
+});
+
 test('nothing may be published with an empty or malformed address, or under another tag', () => {
   for (const field of Object.keys(FILLED)) {
     const publish = () => requirePublishable({ ...FILLED, [field]: '' }, `v${QUOIN_VERSION}`);
@@ -57,14 +62,7 @@ test('a missing licence of Node.js, a library or an npm package is an error', ()
   const prefix = tempDir('node');
   const path = join(prefix, 'bin/node');
   writeFile(path, '');
-  const runtime: Runtime = {
-    path,
-    prefix,
-    architecture: 'amd64',
-    version: '24.0.0',
-    ownLibraries: new Map(),
-    systemScripts: new Map(),
-  };
+  const runtime = runtimeIn(prefix);
   assert.throws(() => nodeComponent(runtime), /the licence of Node\.js is missing/);
   assert.throws(() => packagesOf(runtime, [path]), /belongs to no package/);
   writeFile(join(prefix, 'LICENSE'), 'text');
@@ -73,6 +71,20 @@ test('a missing licence of Node.js, a library or an npm package is an error', ()
   writeFile(join(prefix, 'package-lock.json'), JSON.stringify({ packages: { 'node_modules/bare': {} } }));
   writeFile(join(prefix, 'node_modules/bare/package.json'), '{"name":"bare","version":"1.0.0"}');
   assert.throws(() => installedPackages(prefix), /the licence of bare is missing/);
+});
+
+test('the C library of a cross package is listed as glibc', () => {
+  const system = realpathSync(tempDir('system'));
+  const files = {
+    'usr/lib/libc.so.6': '',
+    'usr/share/doc/libc6-arm64-cross/copyright': 'text',
+    'var/lib/dpkg/info/libc6-arm64-cross.list': '/.\n/usr/lib/libc.so.6\n',
+    'var/lib/dpkg/status':
+      'Package: libc6-arm64-cross\nArchitecture: all\nVersion: 1cross1\nBuilt-Using: gcc-12 (= 12.2), glibc (= 2.36)\n',
+  };
+  for (const [name, text] of Object.entries(files)) writeFile(join(system, name), text);
+  const [{ purl }] = packagesOf(runtimeIn(join(system, 'usr')), [join(system, 'usr/lib/libc.so.6')]);
+  assert.match(purl, /upstream=glibc%402\.36$/);
 });
 
 test('builds may differ in the code caches, and in nothing else', { skip }, () => {
