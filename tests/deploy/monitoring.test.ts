@@ -77,18 +77,28 @@ function inputOf({ series }: AlertCase, state: 'good' | 'bad', ...more: string[]
   });
 }
 
-/** The case in a plain Prometheus, and in Kubernetes beside a healthy cluster of the same name. */
-function unitTestsOf({ alert, labels, annotations }: Rule, each: AlertCase): object[] {
-  const unitTest = (input_series: object[], place: Labels): object => {
-    const expected = {
-      exp_labels: { job: 'quoin', ...place, ...labels, ...each.labels },
-      exp_annotations: { ...annotations, summary: each.summary },
-    };
-    const alert_rule_test = [{ alertname: alert, eval_time: '30m', exp_alerts: [expected] }];
-    return { interval: '1m', input_series, alert_rule_test };
+/**
+ * Each case in Kubernetes beside a healthy cluster of the same name, and the first one also without a namespace. They share
+ * one test, because promtool opens a database for each.
+ */
+function unitTestOf({ alert, labels, annotations }: Rule): object {
+  const cases = CASES[alert];
+  const expected = (each: AlertCase, place: Labels): object => ({
+    exp_labels: { job: 'quoin', ...place, ...labels, ...each.labels },
+    exp_annotations: { ...annotations, summary: each.summary },
+  });
+  const input_series = cases.flatMap((each, i) => [
+    ...inputOf(each, 'bad', `namespace="bad-${i}"`),
+    ...inputOf(each, 'good', `namespace="good-${i}"`),
+  ]);
+  const exp_alerts = cases.map((each, i) => expected(each, { namespace: `bad-${i}` }));
+  input_series.push(...inputOf(cases[0], 'bad'));
+  exp_alerts.push(expected(cases[0], {}));
+  return {
+    interval: '1m',
+    input_series,
+    alert_rule_test: [{ alertname: alert, eval_time: '30m', exp_alerts }],
   };
-  const both = [...inputOf(each, 'bad', 'namespace="x"'), ...inputOf(each, 'good', 'namespace="y"')];
-  return [unitTest(inputOf(each, 'bad'), {}), unitTest(both, { namespace: 'x' })];
 }
 
 test(
@@ -96,7 +106,7 @@ test(
   { skip: skipWithout('promtool') },
   async () => {
     assert.deepEqual(Object.keys(CASES).sort(), rules.map(({ alert }) => alert).sort());
-    const tests = rules.flatMap((rule) => CASES[rule.alert].flatMap((each) => unitTestsOf(rule, each)));
+    const tests = rules.map(unitTestOf);
     const file = join(tempDir('rules'), 'test.yaml');
     writeFileSync(file, JSON.stringify({ rule_files: [RULES], tests }));
     const { code, stdout, stderr } = await runCommand('promtool', ['test', 'rules', file], {
