@@ -2,7 +2,7 @@
  * Turns authentication on before a member serves clients, with the requests that an operator would send. Each step
  * follows from the member's state, so several members can do this at once, and a kill at any point is harmless.
  */
-import { type AuthStore, ROOT } from '../auth/index.js';
+import { type AuthStore, type Credentials, ROOT } from '../auth/index.js';
 import type { Closing } from '../lifecycle/index.js';
 import { systemClock } from '../node/clock.js';
 import type { LogSink, PasswordHasher } from '../platform/index.js';
@@ -60,18 +60,41 @@ async function nextRequest(auth: AuthStore, password: string, hasher: PasswordHa
 }
 
 /** Resolves with the error, or with undefined on success. */
-function propose(member: Member, { kind, body }: Request): Promise<string | undefined> {
+function propose(member: Member, { kind, body }: Request, caller?: Credentials): Promise<string | undefined> {
   return new Promise((resolve) => {
-    member.propose(kind, body, 0, body.length, {
-      reply: () => resolve(undefined),
-      finish: (_code, message) => resolve(message),
-    });
+    member.propose(
+      kind,
+      body,
+      0,
+      body.length,
+      {
+        reply: () => resolve(undefined),
+        finish: (_code, message) => resolve(message),
+      },
+      caller,
+    );
   });
+}
+
+/** The request carries the auth revision, and raises it. So it has an effect only once, however long the flag stays. */
+async function resetPassword(
+  member: Member,
+  hashedPassword: string,
+  revision: number,
+  log: LogSink,
+): Promise<void> {
+  const request = requestOf(RequestKind.AUTH_USER_CHANGE_PASSWORD, AuthUserChangePasswordRequest, {
+    name: ROOT,
+    hashedPassword,
+  });
+  const error = await propose(member, request, { user: ROOT, revision });
+  if (error === undefined) log.log('warn', 'the root password has been reset', {});
+  else log.log('warn', 'failed to reset the root password', { error });
 }
 
 /** If there is a root password, resolves when authentication is on or the member has stopped. The member must be ready. */
 export async function requireRootPassword(
-  { rootPassword: password, bcryptCost }: ServerConfig,
+  { rootPassword: password, resetRootPasswordAt, bcryptCost }: ServerConfig,
   member: Member,
   log: LogSink,
   closing: Closing,
@@ -91,13 +114,15 @@ export async function requireRootPassword(
     reported = error;
     await new Promise<void>((resolve) => void systemClock.setTimer(RETRY_MS, resolve));
   }
+  if (resetRootPasswordAt === machine.auth.revision)
+    await resetPassword(member, encodeBase64(await hasher.hash(password)), resetRootPasswordAt, log);
   if (await hasPassword(machine.auth, password, hasher)) {
     log.log('info', 'authentication is on, with the configured root password', {});
   } else {
     log.log(
       'warn',
       'authentication was already on, and root keeps its own password instead of the configured one',
-      {},
+      { 'to-replace-it': `--reset-root-password-at=${machine.auth.revision}` },
     );
   }
 }

@@ -66,6 +66,31 @@ test('a restart keeps a changed password, and locks a store that was opened', as
   assert.equal(await ctl(member, '--user=root:changed', 'user', 'list'), 'ann\nroot');
 });
 
+test('a lost password is reset once, however long the flag stays', async (t) => {
+  const env = { ETCD_ROOT_PASSWORD: PASSWORD };
+  const [member] = (await prepare(t, { size: 1, flags: ['--bcrypt-cost=4'], env })).members;
+  const restart = async (): Promise<void> => {
+    await member.kill9();
+    await startsLocked(member);
+  };
+  const losePassword = async (): Promise<void> => {
+    await ctl(member, AS_ROOT, 'auth', 'disable');
+    await ctl(member, 'user', 'delete', 'root');
+    await ctl(member, 'user', 'add', 'root:lost');
+    await ctl(member, 'auth', 'enable');
+    await restart();
+    await logs(member, /root keeps its own password/);
+  };
+  await startsLocked(member);
+  await losePassword();
+  member.addFlags(/--reset-root-password-at=\d+/.exec(member.log)![0]);
+  await restart();
+  await assert.rejects(ctl(member, '--user=root:lost', 'get', 'key'), /authentication failed/);
+  await losePassword();
+  await ctl(member, '--user=root:lost', 'get', 'key');
+  assert.throws(() => readServerConfig(['--reset-root-password-at=4'], {}), /needs --root-password-file/);
+});
+
 test('the password counts beside a configuration file, and an unusable one is refused', () => {
   const passwordOf = (words: string[], env: Record<string, string>): string | undefined => {
     const command = readServerConfig(words, env);

@@ -1,9 +1,9 @@
 /**
- * `--restore-from` for a member without data. If the cluster is running, the member joins it and the archive is not
- * read. Otherwise the founders agree on a new cluster as usual. Its ID includes the restored state, so they can agree
- * only if they have all found the same one.
+ * `--restore-from` for a member without data. If the cluster is running, the member joins it and the archive or snapshot
+ * file is not read. Otherwise the founders agree on a new cluster as usual. Its ID includes the restored state, so they
+ * can agree only if they have all found the same one.
  */
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type Archive,
@@ -34,6 +34,7 @@ import { restoreFolder } from './folders.js';
 import { sha1 } from './founding.js';
 import { installState, type Origin, tokenFor } from './install.js';
 import { readOwnArchive, refuseOlderState } from './newer-backup.js';
+import { checkSnapshotFile, installSnapshotFile } from './snapshot-file.js';
 
 /** While the founders wait for each other, the archive is read again this often, in case it has grown. */
 const ORIGIN_AGE_MS_MAX = 3000;
@@ -61,24 +62,90 @@ interface Found {
   readonly foundAt: number;
 }
 
+/** An archive or a snapshot file. */
+interface Source {
+  /** The token of the new cluster. It includes the state that this member would restore. */
+  token(): Promise<string>;
+  /** Creates the member's data, with the help of the restore folder. */
+  install(start: FirstStart): Promise<void>;
+  close(): void;
+}
+
 /** Resolves with the ports for opening the member, whose data has been restored if it is a founder. */
 export async function startFromArchive(
   parts: FirstStartParts,
   restore: RestoreConfig,
   portsWith: PortsWith,
 ): Promise<OpeningPorts> {
-  const archive = await openArchive(restore.location, restore.keyFile);
-  parts.closing.add(() => archive.store.close());
+  const { location, keyFile } = restore;
+  const source =
+    location.kind === 'folder' && statSync(location.path, { throwIfNoEntry: false })?.isFile()
+      ? snapshotSource(parts, location.path)
+      : new ArchiveSource(parts, restore, await openArchive(location, keyFile));
+  parts.closing.add(() => source.close());
   try {
-    return await new ArchiveStart(parts, restore, archive).run(portsWith);
+    return await startFrom(source, parts, portsWith);
   } catch (error) {
     throw parts.closing.hasBegun ? new AbandonedError() : error;
   } finally {
-    archive.store.close();
+    source.close();
   }
 }
 
-class ArchiveStart {
+async function startFrom(
+  source: Source,
+  parts: FirstStartParts,
+  portsWith: PortsWith,
+): Promise<OpeningPorts> {
+  const { opening, storage, closing } = parts;
+  const folder = restoreFolder(storage.folders);
+  // An interrupted restore may have left its database.
+  for (const path of [storage.folders.backendPath, folder]) rmSync(path, { recursive: true, force: true });
+  const ports = portsWith(() => source.token());
+  const start = await (ports.enrol?.() ?? withoutAutopilot(source, parts, ports));
+  if (start.founders.length === 0) return { ...ports, enrol: async () => start };
+  opening.noteWaiting('the member is restoring its data');
+  mkdirSync(folder, 0o700);
+  const installed = source.install(start).then(() => rmSync(folder, { recursive: true }));
+  closing.add(async () => {
+    source.close();
+    await installed.catch(() => {});
+  });
+  await installed;
+  return ports;
+}
+
+async function withoutAutopilot(
+  source: Source,
+  { config, log: sink }: FirstStartParts,
+  { http, waiting }: OpeningPorts,
+): Promise<FirstStart> {
+  const ports = { sha1, clock: systemClock, sink, http, waiting, resolveHost };
+  const others = [...config.initialCluster].flatMap(([name, urls]) => (name === config.name ? [] : urls));
+  const exists =
+    config.initialClusterState === 'existing' ||
+    (await fetchRemoteCluster(others, http, ASK_PEER_MS, undefined)) !== undefined;
+  if (exists) return firstStart({ ...config, initialClusterState: 'existing' }, ports);
+  return firstStart({ ...config, initialClusterToken: await source.token() }, ports);
+}
+
+function snapshotSource({ config, storage, log }: FirstStartParts, path: string): Source {
+  let hash: string | undefined;
+  return {
+    async token() {
+      hash ??= await checkSnapshotFile(path, config);
+      return `${config.initialClusterToken} restored from ${hash}`;
+    },
+    async install(start) {
+      log.log('info', 'restoring from the snapshot file', { path });
+      const revision = await installSnapshotFile(path, storage, start);
+      log.log('info', 'restored from the snapshot file', { revision });
+    },
+    close() {},
+  };
+}
+
+class ArchiveSource implements Source {
   readonly #parts: FirstStartParts;
   readonly #restore: RestoreConfig;
   readonly #archive: Archive;
@@ -91,41 +158,16 @@ class ArchiveStart {
     this.#archive = archive;
   }
 
-  async run(portsWith: PortsWith): Promise<OpeningPorts> {
-    const { opening, storage, closing } = this.#parts;
-    // An interrupted restore may have left its database.
-    for (const path of [storage.folders.backendPath, restoreFolder(storage.folders)])
-      rmSync(path, { recursive: true, force: true });
-    const ports = portsWith(() => this.#token());
-    const start = await (ports.enrol?.() ?? this.#withoutAutopilot(ports));
-    if (start.founders.length === 0) return { ...ports, enrol: async () => start };
-    opening.noteWaiting('the member is restoring its data from the archive');
-    const installed = this.#install(start);
-    closing.add(async () => {
-      this.#archive.store.close();
-      await installed.catch(() => {});
-    });
-    await installed;
-    return ports;
-  }
-
   readonly #warn = (message: string): void => {
     if (!this.#warned.has(message)) this.#parts.log.log('warn', message);
     this.#warned.add(message);
   };
 
-  async #withoutAutopilot({ http, waiting }: OpeningPorts): Promise<FirstStart> {
-    const { config, log: sink } = this.#parts;
-    const ports = { sha1, clock: systemClock, sink, http, waiting, resolveHost };
-    const others = [...config.initialCluster].flatMap(([name, urls]) => (name === config.name ? [] : urls));
-    const exists =
-      config.initialClusterState === 'existing' ||
-      (await fetchRemoteCluster(others, http, ASK_PEER_MS, undefined)) !== undefined;
-    if (exists) return firstStart({ ...config, initialClusterState: 'existing' }, ports);
-    return firstStart({ ...config, initialClusterToken: await this.#token() }, ports);
+  close(): void {
+    this.#archive.store.close();
   }
 
-  async #token(): Promise<string> {
+  async token(): Promise<string> {
     if (this.#found === undefined || systemClock.now() - this.#found.foundAt > ORIGIN_AGE_MS_MAX) {
       const { target, timelineId } = this.#restore;
       const { backup } = this.#parts.config;
@@ -155,11 +197,10 @@ class ArchiveStart {
     return tokenFor(this.#parts.config.initialClusterToken, this.#found.origin);
   }
 
-  async #install(start: FirstStart): Promise<void> {
+  async install(start: FirstStart): Promise<void> {
     const { log, storage, closing } = this.#parts;
     const { summary, origin } = must(this.#found, 'a founder has read the archive');
     const workspace = new NodeWorkspace(restoreFolder(storage.folders));
-    mkdirSync(workspace.path, 0o700);
     log.log('info', 'restoring from the archive', {
       url: this.#archive.store.url,
       timeline: origin.timeline,
@@ -186,7 +227,6 @@ class ArchiveStart {
       origin,
       start,
     );
-    rmSync(workspace.path, { recursive: true });
     log.log('info', 'restored from the archive', {
       restored: pointText(replica.point),
       'new-revision': origin.newRevision,

@@ -45,6 +45,9 @@ export function readRootPassword(flags: ResolvedFlags, environment: Environment)
   const password = path === undefined ? given : readPasswordFile(path);
   if (password === undefined) refuseEmptySetting(flags, environment);
   if (password === '') refuse(`--root-password-file: ${path} is empty`);
+  if (password === undefined && flags.value('reset-root-password-at')) {
+    refuse('--reset-root-password-at needs --root-password-file or ETCD_ROOT_PASSWORD');
+  }
   if (password !== undefined && Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
     refuse(`the root password must have at most ${PASSWORD_BYTES_MAX} bytes`);
   }

@@ -87,6 +87,8 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly bcryptCost: number;
   /** If set, authentication is turned on before clients are served. */
   readonly rootPassword: string | undefined;
+  /** The auth revision at which root gets `rootPassword` although authentication is on. 0 for none. */
+  readonly resetRootPasswordAt: number;
   readonly enableGrpcGateway: boolean;
   /**
    * The protocol of a new cluster, etcd's by default. A running cluster switches once all its members have this
@@ -198,6 +200,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     preVote: flags.value('pre-vote') as boolean,
     initialElectionTickAdvance: flags.value('initial-election-tick-advance') as boolean,
     forceNewCluster: flags.value('force-new-cluster') as boolean,
+    resetRootPasswordAt: flags.value('reset-root-password-at') as number,
     strictReconfigCheck: flags.value('strict-reconfig-check') as boolean,
     maxLearners: number('max-learners'),
     snapshotCount: positiveOr(10_000, 'snapshot-count'),

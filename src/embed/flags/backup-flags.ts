@@ -27,7 +27,7 @@ export const BACKUP_FLAGS: readonly (readonly [
     'restore-from',
     'string',
     '',
-    'Archive from which a new cluster starts. It is ignored if the cluster exists.',
+    'Archive or snapshot file from which a new cluster starts. It is ignored if the cluster exists.',
   ],
   [
     'restore-to-time',

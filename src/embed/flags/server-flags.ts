@@ -239,6 +239,13 @@ const ROWS: readonly Row[] = [
     'works',
     'File with a password for root. If authentication is off, it is turned on before clients are served. Quoin only.',
   ],
+  [
+    'reset-root-password-at',
+    'uint',
+    '0',
+    'works',
+    'Gives root the configured password if the auth revision is still this one, which the log names. Quoin only.',
+  ],
   // Observability
   ['logger', 'string', 'zap', 'works', "Logger; only 'zap', etcd's log format, is supported."],
   ['log-level', 'string', 'info', 'works', 'Log level: debug, info, warn, error, panic or fatal.'],
