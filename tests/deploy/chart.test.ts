@@ -1,64 +1,15 @@
 /** What the Helm chart renders. `npm run kubernetes` runs it. */
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { parse, parseAllDocuments } from 'yaml';
-import { readServerConfig, type ServerConfig } from '../../src/embed/config/server-config.js';
+import { parse } from 'yaml';
 import { QUOIN_VERSION } from '../../src/wire/version.js';
-import { REPOSITORY_ROOT, runCommand, tempDir } from '../harness/index.js';
+import { REPOSITORY_ROOT } from '../harness/index.js';
+import { BITNAMI, CHART, configOf, helm, type Objects, render, setOf } from './chart-support.js';
 import { skipWithout } from './release-files.js';
 
-const CHART = join(REPOSITORY_ROOT, 'deploy/helm/quoin');
 const RULES = join(REPOSITORY_ROOT, 'deploy/monitoring/rules.yaml');
-const BITNAMI = `--values=${CHART}/values-bitnami.yaml`;
-
-/** Rendered objects by kind and name, as in `Service/db-quoin`. */
-type Objects = Record<string, ReturnType<typeof parse>>;
-
-/** Words that are not flags are values to set. */
-async function helm(command: readonly string[], words: readonly string[]): Promise<string> {
-  const flags = words.map((word) => (word.startsWith('--') ? word : `--set=${word}`));
-  const { code, stdout, stderr } = await runCommand('helm', [...command, CHART, ...flags], {
-    timeoutMs: 120_000,
-  });
-  if (code !== 0) throw new Error(stdout + stderr);
-  return stdout;
-}
-
-async function render(...words: string[]): Promise<Objects> {
-  const text = await helm(['template', '--namespace=apps', 'db'], words);
-  const objects = parseAllDocuments(text).map((document) => document.toJS());
-  return Object.fromEntries(objects.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
-}
-
-const setOf = (objects: Objects) => Object.values(objects).find(({ kind }) => kind === 'StatefulSet').spec;
-
-/** Gives the first pod's variables to the server's own parser, and checks that every file that they name is mounted. */
-function configOf(objects: Objects): ServerConfig {
-  const { env, volumeMounts } = setOf(objects).template.spec.containers[0];
-  const size = join(tempDir('chart'), 'size');
-  writeFileSync(size, '3');
-  const environment: Record<string, string> = {};
-  const pod = setOf(objects).serviceName.replace('headless', '0');
-  for (const { name, value = '' } of env) {
-    assert.equal(environment[name], undefined, `${name} is set twice`);
-    for (const [folder] of value.matchAll(/\/etc\/quoin\/\w+|\/var\/\w+\/quoin/g)) {
-      assert.ok(
-        volumeMounts.some(({ mountPath }: { mountPath: string }) => mountPath === folder),
-        `${folder} is not mounted`,
-      );
-    }
-    environment[name] = /(SIZE|PASSWORD)_FILE$/.test(name) ? size : value.replace('$(POD_NAME)', pod);
-  }
-  const command = readServerConfig([], environment);
-  assert.ok(command.kind === 'run');
-  assert.deepEqual(
-    command.flags.notes.filter(({ level }) => level !== 'info'),
-    [],
-  );
-  return command.config;
-}
 
 const MISTAKES: readonly (readonly [values: string, error: RegExp])[] = [
   ['replicaCount=2', /replicaCount.*1, 3, 5/],
@@ -77,6 +28,11 @@ const MISTAKES: readonly (readonly [values: string, error: RegExp])[] = [
   ['auth.peer.existingSecret=a,auth.peer.certManager.issuerRef.name=b', /only one of existingSecret/],
   ['metrics.prometheusRule.file=rules.yaml', /--set-file/],
   ['image.repository=bitnamilegacy/etcd', /needs Quoin's image/],
+  ['auth.tls.enabled=true', /only parent charts read/],
+  ['livenessProbe.periodSecond=3', /periodSecond/],
+  ['startFromSnapshot.enabled=true', /needs startFromSnapshot.existingClaim/],
+  ['recovery.hold={quoin-0}', /the pods are db-quoin-0, /],
+  ['recovery.survivor=db-quoin-0', /recovery.index go together/],
   ['disasterRecovery.enabled=true', /continuous backup/],
   [`fullnameOverride=${'a'.repeat(53)}`, /at most 52 characters/],
 ];
@@ -109,7 +65,7 @@ describe('the chart', { skip: skipWithout('helm'), concurrency: 2 }, () => {
   test('gives three protected members by default, whose pods do not change with their number', async () => {
     const [three, five] = await Promise.all([render(), render('replicaCount=5')]);
     const { rootPassword, peerTls, autopilot } = configOf(three);
-    assert.ok(rootPassword !== undefined && peerTls.clientCertAuth);
+    assert.ok(rootPassword !== undefined && peerTls.clientCertAuth && peerTls.skipClientSanVerification);
     assert.deepEqual(autopilot?.candidates.get('db-quoin-2'), [
       'https://db-quoin-2.db-quoin-headless.apps.svc.cluster.local:2380',
     ]);

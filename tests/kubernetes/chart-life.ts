@@ -6,8 +6,9 @@ import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { eventually, sleep } from '../harness/index.js';
-import { apply, CHART, field, helm, kubectl, run, SLOWLY, secret, step } from './commands.js';
+import { CHART, claim, field, helm, kubectl, namespace, run, SLOWLY, secret, step } from './commands.js';
 import { ctr, QUOIN_IMAGE } from './images.js';
+import { followManual } from './manual.js';
 import { Release } from './release.js';
 import { Writer } from './writer.js';
 
@@ -27,7 +28,7 @@ const upgrade = (...flags: string[]): Promise<string> =>
   helm('upgrade', 'quoin', CHART, '--reuse-values', ...flags);
 
 async function install(): Promise<void> {
-  await helm('install', 'quoin', CHART);
+  await followManual('Install', 1);
   const password = await secret('quoin', 'etcd-root-password');
   release.options = { user: { name: 'root', password } };
   await release.settle(3);
@@ -35,10 +36,7 @@ async function install(): Promise<void> {
     release.use((client) => client.get('key'), {}),
     /user name is empty/,
   );
-  assert.equal(
-    await kubectl('exec', 'quoin-0', '--', 'etcdctl', `--user=root:${password}`, 'put', 'a', 'b'),
-    'OK',
-  );
+  assert.equal(await release.use((client) => client.get('greeting')), 'hello');
 }
 
 async function deleteVolume(): Promise<void> {
@@ -136,9 +134,17 @@ const scaleByKubectl = (): Promise<void> =>
     () => kubectl('scale', 'statefulset/quoin', '--replicas=3'),
   );
 
+/** As fast as the disruption budget allows. */
+async function evictAll(): Promise<void> {
+  for (const name of ['quoin-0', 'quoin-1', 'quoin-2']) {
+    const path = `/api/v1/namespaces/${namespace()}/pods/${name}/eviction`;
+    const eviction = JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } });
+    await eventually(() => run('kubectl', ['create', `--raw=${path}`, '-f', '-'], eviction), SLOWLY);
+  }
+}
+
 async function upgradeImage(): Promise<void> {
-  const spec = { accessModes: ['ReadWriteMany'], resources: { requests: { storage: '1Gi' } } };
-  await apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'archive' }, spec });
+  await claim('archive');
   await kubectl(
     'create',
     'secret',
@@ -210,6 +216,7 @@ async function restore(writer: Writer): Promise<string> {
   const oldestMs = Math.max(0, ...lost);
   assert.ok(oldestMs <= BACKUP_LOSS_MS_MAX, `a write is lost that was ${oldestMs} ms old`);
   await release.use((client) => client.put('restored', 'yes'));
+  await helm('test', 'quoin');
   return `${lost.length} writes of the last ${oldestMs} ms are missing`;
 }
 
@@ -223,7 +230,7 @@ export async function chartLife(): Promise<void> {
       await release.agree(size);
       return writer.check();
     });
-  await disturb('delete a pod', () => kubectl('delete', 'pod/quoin-1'));
+  await disturb('evict each pod', evictAll);
   await disturb('delete a volume', deleteVolume);
   await disturb('corrupt a database', corruptDatabase);
   await disturb('scale to 5', () => scale(5), 5);
@@ -237,5 +244,4 @@ export async function chartLife(): Promise<void> {
   await disturb('kubectl scale to 1, and back to 3', scaleByKubectl);
   await disturb('delete all pods at once', () => kubectl('delete', 'pods', ALL));
   await step('delete everything and restore the backup', () => restore(writer));
-  await helm('uninstall', 'quoin');
 }

@@ -1,5 +1,7 @@
 /** The command-line tools of Kubernetes, and the steps of a scenario. Time limits allow for a very busy machine. */
 import assert from 'node:assert/strict';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { REPOSITORY_ROOT, runCommand } from '../harness/index.js';
 
@@ -8,8 +10,30 @@ export const ADMIN_CONFIG = '/etc/kubernetes/super-admin.conf';
 
 const POD_TIMEOUT_MS = 360_000;
 
+/** Scenarios run at the same time. Each has a namespace, which its commands get from their configuration. */
+const scenario = new AsyncLocalStorage<string>();
+const configOf = (name: string): string => `/etc/kubernetes/namespace-${name}.conf`;
+
+export const namespace = (): string => scenario.getStore() ?? 'default';
+
+export async function inNamespace(name: string, act: () => Promise<void>): Promise<void> {
+  await kubectl('create', 'namespace', name);
+  await kubectl('label', `namespace/${name}`, 'pod-security.kubernetes.io/enforce=restricted');
+  copyFileSync(ADMIN_CONFIG, configOf(name));
+  await kubectl(
+    'config',
+    `--kubeconfig=${configOf(name)}`,
+    'set-context',
+    '--current',
+    `--namespace=${name}`,
+  );
+  await scenario.run(name, act);
+}
+
 export async function run(program: string, words: readonly string[], input = ''): Promise<string> {
-  const options = { env: { KUBECONFIG: ADMIN_CONFIG }, input, timeoutMs: POD_TIMEOUT_MS };
+  const name = scenario.getStore();
+  const env = { KUBECONFIG: name === undefined ? ADMIN_CONFIG : configOf(name) };
+  const options = { env, input, timeoutMs: POD_TIMEOUT_MS };
   const { code, stdout, stderr } = await runCommand(program, words, options);
   assert.equal(code, 0, `${program} ${words.join(' ')}: ${stderr}`);
   return stdout.trim();
@@ -20,6 +44,11 @@ export const helm = (...words: string[]): Promise<string> => run('helm', words);
 
 export async function apply(...items: object[]): Promise<void> {
   await run('kubectl', ['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+}
+
+export function claim(name: string): Promise<void> {
+  const spec = { accessModes: ['ReadWriteMany'], resources: { requests: { storage: '1Gi' } } };
+  return apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name }, spec });
 }
 
 export const field = (object: string, path: string): Promise<string> =>
@@ -36,7 +65,8 @@ export async function secret(name: string, key: string): Promise<string> {
 export const SLOWLY = { timeoutMs: POD_TIMEOUT_MS, pollMs: 1500 };
 
 /** Prints the step with its duration and with what it reports. */
-export async function step(title: string, act: () => Promise<unknown>): Promise<void> {
+export async function step(name: string, act: () => Promise<unknown>): Promise<void> {
+  const title = scenario.getStore() === undefined ? name : `${namespace()}: ${name}`;
   const began = Date.now();
   const result = await act().catch((error: unknown) => {
     console.log(`FAIL ${title}`);

@@ -1,26 +1,59 @@
 /** Runs within the namespaces that `main.ts` has made. */
+import { join } from 'node:path';
 import { chartLife } from './chart-life.js';
-import { kubectl, step } from './commands.js';
+import { inNamespace, kubectl, step } from './commands.js';
 import { fromBitnami } from './from-bitnami.js';
 import { moveStoreBack, moveStoreToQuoin } from './kubeadm-store.js';
 import { startNode } from './node.js';
-import { furnishSandbox, type Setup } from './sandbox.js';
+import { fromSnapshot, fullVolume, lostMajority, lostPassword, lostVolumes } from './recovery.js';
+import { furnishSandbox, SCENARIOS, type Setup } from './sandbox.js';
+
+/** The scenarios mostly wait for DNS and the kubelet. */
+const AT_A_TIME = 3;
+
+const PLAYS: Record<(typeof SCENARIOS)[number], (folder: string) => Promise<void>> = {
+  chart: chartLife,
+  bitnami: (folder) => fromBitnami(folder, false),
+  bitnami8: (folder) => fromBitnami(folder, true),
+  survivor: lostMajority,
+  backup: lostVolumes,
+  snapshot: fromSnapshot,
+  full: fullVolume,
+  password: lostPassword,
+};
 
 const setup = JSON.parse(process.argv[2]) as Setup;
-const isChosen = (name: string): boolean => setup.only.length === 0 || setup.only.includes(name);
+const waiting = SCENARIOS.filter((name) => setup.only.length === 0 || setup.only.includes(name));
+let hasFailed = false;
+
+async function report(error: unknown): Promise<void> {
+  hasFailed = true;
+  const tails =
+    'logs --selector=app.kubernetes.io/instance --all-containers --prefix --ignore-errors --tail=8';
+  const looks = ['get pods', 'get events --field-selector=type=Warning', tails];
+  const texts = looks.map((line) => kubectl(...line.split(' '), '--request-timeout=20s').catch(String));
+  console.error(error, `\n${(await Promise.all(texts)).join('\n')}`);
+}
+
+/** A failure does not stop the other scenarios. */
+async function playWaiting(): Promise<void> {
+  while (waiting.length > 0) {
+    const name = waiting.shift()!;
+    await inNamespace(name, async () => {
+      await PLAYS[name](join(setup.folder, name)).catch(report);
+      await kubectl('delete', 'statefulsets', '--all');
+    });
+  }
+}
 
 furnishSandbox(setup.folder);
 console.log(`The logs are in ${setup.folder}/var/log.`);
 try {
   await step('start a node with kubeadm and etcd', () => startNode(setup));
   await step("change the image line of Kubernetes' store to Quoin", moveStoreToQuoin);
-  if (isChosen('chart')) await chartLife();
-  if (isChosen('bitnami')) await fromBitnami(setup.folder);
+  await Promise.all(Array.from({ length: AT_A_TIME }, playWaiting));
   await step("hand Kubernetes' store back to etcd", moveStoreBack);
-  process.exit(0);
 } catch (error) {
-  console.error(error);
-  for (const kind of ['pods', 'events'])
-    console.error(await kubectl('get', kind, '--request-timeout=20s').catch(String));
-  process.exit(1);
+  await report(error);
 }
+process.exit(hasFailed ? 1 : 0);

@@ -9,7 +9,7 @@ import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { eventually, findEtcdProgram, findInPath, REPOSITORY_ROOT, tempDir } from '../harness/index.js';
-import { CONTROLLERS, KUBELET_SYSCTLS, type Setup } from './sandbox.js';
+import { CONTROLLERS, KUBELET_SYSCTLS, SCENARIOS, type Setup } from './sandbox.js';
 
 const PROGRAMS = [
   'kubeadm',
@@ -66,8 +66,8 @@ const { values } = parseArgs({
     only: { type: 'string', multiple: true, default: [] },
   },
 });
-if (values.only.some((name) => name !== 'chart' && name !== 'bitnami')) {
-  throw new Error('--only must be "chart" or "bitnami"');
+if (values.only.some((name) => !SCENARIOS.some((known) => known === name))) {
+  throw new Error(`--only must be one of ${SCENARIOS.join(', ')}`);
 }
 if (process.getuid?.() !== 0) refuse('This needs root');
 if (!CONTROLLERS.includes('memory')) refuse('This needs cgroup v1');

@@ -8,7 +8,7 @@ import { loadImages, PAUSE_IMAGE, REAL_ETCD_TAG } from './images.js';
 import { BRIDGE, NODE_ADDRESS, NODE_NAME, POD_RANGE, SERVICE_RANGE, type Setup } from './sandbox.js';
 
 const PKI = '/etc/kubernetes/pki';
-const VOLUMES = 24;
+const VOLUMES = 48;
 
 export const volumeFolder = (name: string): string => `/var/lib/volumes/${name}`;
 
@@ -134,19 +134,19 @@ function startControllers(): void {
     conntrack: { maxPerCore: 0, tcpEstablishedTimeout: '0s', tcpCloseWaitTimeout: '0s' },
   });
   start('kube-proxy', { config: proxy });
-  // This is kubeadm's configuration with its cache, but without an upstream server.
-  const zone = `kubernetes cluster.local in-addr.arpa {\nkubeconfig ${ADMIN_CONFIG}\npods insecure\nttl 30\n}`;
+  // This is kubeadm's configuration with its cache, but without an upstream server and without reverse records.
+  const zone = `kubernetes cluster.local {\nkubeconfig ${ADMIN_CONFIG}\npods insecure\nttl 30\n}`;
   start('coredns', { conf: write('/etc/Corefile', `.:53 {\nbind ${NODE_ADDRESS}\n${zone}\ncache 30\n}\n`) });
 }
 
 /** Each volume is used once, so a new claim always gets an empty one. */
-function addVolumes(): Promise<void> {
+export function addVolumes(storageClassName: string, count: number): Promise<void> {
   const here = { key: 'kubernetes.io/hostname', operator: 'In', values: [NODE_NAME] };
-  const volumes = Array.from({ length: VOLUMES }, (_, number) => {
-    const name = `volume-${number}`;
+  const volumes = Array.from({ length: count }, (_, number) => {
+    const name = `${storageClassName}-${number}`;
     mkdirSync(volumeFolder(name), { recursive: true });
     const spec = {
-      storageClassName: 'local',
+      storageClassName,
       capacity: { storage: '8Gi' },
       accessModes: ['ReadWriteOnce', 'ReadWriteMany'],
       local: { path: volumeFolder(name) },
@@ -154,7 +154,8 @@ function addVolumes(): Promise<void> {
     };
     return { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name }, spec };
   });
-  const metadata = { name: 'local', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } };
+  const annotations = { 'storageclass.kubernetes.io/is-default-class': String(storageClassName === 'local') };
+  const metadata = { name: storageClassName, annotations };
   const provisioner = 'kubernetes.io/no-provisioner';
   return apply({ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata, provisioner }, ...volumes);
 }
@@ -169,9 +170,8 @@ export async function startNode(setup: Setup): Promise<string> {
   startApiServer();
   await eventually(() => kubectl('get', '--raw=/readyz'), SLOWLY);
   startControllers();
-  await addVolumes();
+  await addVolumes('local', VOLUMES);
   await eventually(() => kubectl('wait', '--for=condition=Ready', `node/${NODE_NAME}`), SLOWLY);
   await eventually(() => kubectl('get', 'serviceaccount/default'), SLOWLY);
-  await kubectl('label', 'namespace/default', 'pod-security.kubernetes.io/enforce=restricted');
   return run('kubelet', ['--version']);
 }

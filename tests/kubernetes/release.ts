@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type Client, type ClientOptions, connect } from '../../src/exports/client.js';
 import { eventually, httpGet } from '../harness/index.js';
-import { field, kubectl, SLOWLY } from './commands.js';
+import { field, kubectl, namespace, SLOWLY } from './commands.js';
 import { volumeFolder } from './node.js';
 
 interface Pod {
@@ -21,11 +21,11 @@ export class Release {
   }
 
   get endpoint(): string {
-    return `${this.name}.default.svc.cluster.local:2379`;
+    return `${this.name}.${namespace()}.svc.cluster.local:2379`;
   }
 
   hostOf(number: number): string {
-    return `${this.name}-${number}.${this.name}-headless.default.svc.cluster.local`;
+    return `${this.name}-${number}.${this.name}-headless.${namespace()}.svc.cluster.local`;
   }
 
   /** Connects through the Service. */

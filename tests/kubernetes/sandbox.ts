@@ -16,6 +16,18 @@ export interface Setup {
   readonly only: readonly string[];
 }
 
+/** The values of `--only`, with the longest first. */
+export const SCENARIOS = [
+  'chart',
+  'bitnami8',
+  'snapshot',
+  'bitnami',
+  'survivor',
+  'backup',
+  'full',
+  'password',
+] as const;
+
 export const NODE_NAME = 'node';
 export const NODE_ADDRESS = '10.244.0.1';
 export const POD_RANGE = '10.244.0.0/24';

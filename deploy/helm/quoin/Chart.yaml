@@ -6,3 +6,7 @@ version: 0.4.0
 appVersion: 0.4.0
 kubeVersion: ">=1.27.0-0"
 keywords: [etcd, key-value, raft]
+annotations:
+  artifacthub.io/category: database
+  artifacthub.io/license: Apache-2.0
+  artifacthub.io/operator: "false"

@@ -1,4 +1,4 @@
-# Values that Bitnami's etcd chart also has keep their names and meanings. docs/DEPLOYING.md explains the tasks.
+# Values that Bitnami's etcd chart also has keep their names and meanings. README.md explains the tasks.
 
 # The number of members: 1, 3 or 5. Change it with `helm upgrade`, because the members do not follow `kubectl scale`.
 replicaCount: 3
@@ -9,7 +9,7 @@ shrinkHook:
   enabled: true
   # Helm's --timeout, five minutes by default, must be a minute longer than this.
   timeoutSeconds: 240
-  # For example to keep a service mesh from adding a container that never ends.
+  # For the pods of all hooks and of `helm test`, for example to keep a service mesh from adding a container that never ends.
   podLabels: {}
   podAnnotations: {}
 
@@ -100,25 +100,44 @@ backup:
   # A verification needs as much memory again as the member.
   verifyInterval: ""
 
-# Starts a new cluster from an archive. Members that have data, or find their cluster running, ignore this.
+# Starts a new cluster from an archive or a snapshot file. Members that have data, or find their cluster running, ignore this.
 restore:
   enabled: false
-  # The default is the archive of `backup`.
+  # A URL, or a path in the pods. The default is the archive of `backup`.
   from: ""
   # The default is the latest state.
   toTime: ""
   toRevision: 0
   timeline: ""
 
+# The same as `restore`, for a snapshot file on a claim that all members can mount at once.
+startFromSnapshot:
+  enabled: false
+  existingClaim: ""
+  snapshotFilename: ""
+
+# A pod reads these when it starts. Changing them restarts no pod.
+recovery:
+  # Names of pods that wait in their init container "recovery", where you can run quoinutl.
+  hold: []
+  # After a lost majority: the pod that becomes the only member, provided that its data is still at this index.
+  survivor: ""
+  index: 0
+  # Gives root the password of the secret, provided that the auth revision is still this one.
+  resetRootPasswordAt: 0
+
 persistence:
   enabled: true
   # Empty for the default class, and "-" for none.
   storageClass: ""
+  # An upgrade to a larger size enlarges the claims, if their class allows it.
   size: 8Gi
   accessModes: [ReadWriteOnce]
   annotations: {}
   labels: {}
   selector: {}
+# whenDeleted and whenScaled, each Retain or Delete. By default all claims are retained.
+persistentVolumeClaimRetentionPolicy: {}
 
 # The heap and the caches are sized by the memory limit.
 resources:
@@ -132,7 +151,20 @@ service:
   type: ClusterIP
   ports:
     client: 2379
+  nodePorts:
+    client: ""
   annotations: {}
+  # These are passed to the Service, and the IP families also to the headless one.
+  clusterIP: ""
+  sessionAffinity: ""
+  externalTrafficPolicy: ""
+  loadBalancerIP: ""
+  loadBalancerClass: ""
+  loadBalancerSourceRanges: []
+  ipFamilyPolicy: ""
+  ipFamilies: []
+  headless:
+    annotations: {}
 
 serviceAccount:
   create: true
@@ -142,6 +174,31 @@ serviceAccount:
 # Lets a drain evict one member at a time.
 pdb:
   create: true
+  # Either of these replaces the default, which is a maxUnavailable of 1.
+  minAvailable: ""
+  maxUnavailable: ""
+
+# How long the cluster's DNS may return a pod's old address. A rollout waits this long after each pod, and an evicted pod keeps
+# voting until all others have run this long.
+minReadySeconds: 30
+# The default is minReadySeconds plus 45.
+terminationGracePeriodSeconds: ""
+updateStrategy:
+  type: RollingUpdate
+
+# These two cannot change in a StatefulSet, and exist for releases of Bitnami's chart.
+podManagementPolicy: Parallel
+# false for a release of its chart 8. Needed only if the chart is rendered without access to the cluster.
+# selectByComponent: true
+
+# Each takes `enabled` and the timing fields of a probe. The startup and liveness probes get /livez, and the readiness probe /readyz.
+startupProbe: {}
+livenessProbe: {}
+readinessProbe: {}
+# Each replaces the whole probe. The image has no shell.
+customStartupProbe: {}
+customLivenessProbe: {}
+customReadinessProbe: {}
 
 networkPolicy:
   # Only members can reach the peer port.
@@ -157,7 +214,11 @@ metrics:
   serviceMonitor:
     enabled: false
     interval: 30s
+    scrapeTimeout: ""
     labels: {}
+    # These follow the chart's own, which set `instance` and `job`.
+    relabelings: []
+    metricRelabelings: []
   prometheusRule:
     # A file of rules, as in --set-file metrics.prometheusRule.file=deploy/monitoring/rules.yaml
     file: ""
@@ -183,10 +244,16 @@ nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []
 priorityClassName: ""
+schedulerName: ""
+runtimeClassName: ""
+hostAliases: []
 podAnnotations: {}
 podLabels: {}
+# For all objects. Pods get only the labels.
 commonLabels: {}
+commonAnnotations: {}
 
+# On OpenShift the user and the groups are left out. global.compatibility.openshift.adaptSecurityContext can be "force" or "disabled".
 podSecurityContext:
   enabled: true
   fsGroup: 1001
@@ -204,9 +271,19 @@ containerSecurityContext:
   seccompProfile:
     type: RuntimeDefault
 
-# Every flag of the server has a variable, such as ETCD_QUOTA_BACKEND_BYTES. These replace the chart's own.
+# Every flag of the server has a variable, such as ETCD_QUOTA_BACKEND_BYTES. These replace the chart's own. Only extraEnvVars can replace
+# those with the pod's name: ETCD_NAME, the two advertised URLs and the instance ID of traces.
 extraEnvVars: []
 extraEnvVarsCM: ""
 extraEnvVarsSecret: ""
 extraVolumes: []
 extraVolumeMounts: []
+extraVolumeClaimTemplates: []
+
+# These may contain templates.
+sidecars: []
+initContainers: []
+# A preStop hook replaces the chart's own, which spaces out evictions.
+lifecycleHooks: {}
+# Further objects.
+extraDeploy: []

@@ -5,14 +5,37 @@
 {{- if or (gt (len $name) 52) (not (regexMatch "^[a-z]([a-z0-9-]*[a-z0-9])?$" $name)) }}
   {{- fail (printf "The name %q must be a DNS label of at most 52 characters that begins with a letter. Set fullnameOverride." $name) }}
 {{- end }}
-{{- if regexMatch "^bitnami[a-z]*/etcd$" $values.image.repository }}
+{{- if and .Chart.IsRoot (include "quoin.foreignImage" .) }}
   {{- fail "This chart needs Quoin's image. Remove Bitnami's image.registry, image.repository and image.tag from your values." }}
+{{- end }}
+{{- if .Chart.IsRoot }}
+  {{- range $path, $value := dict "name" $values.name "prefix" $values.prefix "timeout" $values.timeout "auth.tls" $values.auth.tls }}
+    {{- if $value }}
+      {{- fail (printf "%s is a value that only parent charts read. It has no effect here, so remove it." $path) }}
+    {{- end }}
+  {{- end }}
 {{- end }}
 {{- if ($values.disasterRecovery | default dict).enabled }}
   {{- fail "disasterRecovery is replaced by a continuous backup. Set backup.url or backup.existingClaim instead." }}
 {{- end }}
-{{- if ($values.startFromSnapshot | default dict).enabled }}
-  {{- fail "startFromSnapshot is not supported. A release that has data does not need it, and restore.enabled starts from a backup." }}
+{{- with $values.startFromSnapshot }}
+  {{- if and .enabled (not (and .existingClaim .snapshotFilename)) }}
+    {{- fail "startFromSnapshot.enabled needs startFromSnapshot.existingClaim and startFromSnapshot.snapshotFilename." }}
+  {{- end }}
+  {{- if and .enabled $values.restore.enabled }}
+    {{- fail "Set only one of startFromSnapshot.enabled and restore.enabled." }}
+  {{- end }}
+{{- end }}
+{{- with $values.recovery }}
+  {{- if ne (empty .survivor) (empty .index) }}
+    {{- fail "recovery.survivor and recovery.index go together. The index is in the output of \"quoinutl copies list\" in the held pod." }}
+  {{- end }}
+  {{- if and .resetRootPasswordAt (not (include "quoin.passwordSecret" $)) }}
+    {{- fail "recovery.resetRootPasswordAt needs auth.rbac.create=true." }}
+  {{- end }}
+{{- end }}
+{{- if and $values.pdb.minAvailable $values.pdb.maxUnavailable }}
+  {{- fail "Set only one of pdb.minAvailable and pdb.maxUnavailable." }}
 {{- end }}
 {{- if and $values.backup.url $values.backup.existingClaim }}
   {{- fail "Set only one of backup.url and backup.existingClaim." }}
@@ -66,9 +89,13 @@
 {{- range dig "spec" "template" "spec" "containers" list $running }}
   {{- range .env }}
     {{- if and (eq .name "ETCD_INITIAL_ADVERTISE_PEER_URLS") (ne (hasPrefix "https" .value) $.Values.auth.peer.secureTransport) }}
-      {{- fail "auth.peer.secureTransport cannot change in a running cluster. Keep it, or restore a backup into a new release." }}
+      {{- fail "auth.peer.secureTransport cannot change in a running cluster. Keep it (Bitnami's default is false), or restore a backup into a new release." }}
     {{- end }}
   {{- end }}
+{{- end }}
+{{- $policy := dig "spec" "podManagementPolicy" "Parallel" $running }}
+{{- if and (ne $policy (.Values.podManagementPolicy | default "Parallel")) (or $running (and .Release.IsInstall (not (include "quoin.isOffline" .)))) }}
+  {{- fail (printf "podManagementPolicy must be %s. It cannot change, and a new cluster forms only if its pods start together." $policy) }}
 {{- end }}
 {{- if and .Release.IsUpgrade .Chart.IsRoot (not $running) }}
   {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}

@@ -46,6 +46,10 @@ ETCD_INITIAL_ADVERTISE_PEER_URLS: {{ $peers }}://$(POD_NAME).{{ $domain }}:2380
 {{- /* The issuer may also sign the certificates of clients. */}}
 ETCD_PEER_CERT_ALLOWED_CN: {{ include "quoin.fullname" . }}-peer
 {{- end }}
+{{- if and (include "quoin.tlsSecret" (dict "root" . "side" "peer")) (not $values.auth.peer.existingSecret) }}
+{{- /* The authority or the name already shows that a peer is a member. Its address would need reverse DNS. */}}
+ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION: "true"
+{{- end }}
 
 {{- if include "quoin.passwordSecret" . }}
 ETCD_ROOT_PASSWORD_FILE: /etc/quoin/password/{{ include "quoin.passwordKey" . }}
@@ -79,6 +83,9 @@ ETCD_BACKUP_VERIFY_INTERVAL: {{ $values.backup.verifyInterval | quote }}
 {{- end }}
 {{- if $values.backup.keySecret }}
 ETCD_BACKUP_KEY_FILE: /etc/quoin/backup/backup.key
+{{- end }}
+{{- if ($values.startFromSnapshot).enabled }}
+ETCD_RESTORE_FROM: {{ print "/init-snapshot/" $values.startFromSnapshot.snapshotFilename | quote }}
 {{- end }}
 {{- with $values.restore }}
 {{- if .enabled }}

@@ -30,12 +30,17 @@ spec:
 {{- else }}
 {{- $authority = genCA (print $commonName "-ca") 7300 }}
 {{- end }}
+{{- /* The next rendering would lock out all clients with another authority. Members follow their own. */}}
+{{- $isFinal := and (eq $side "client") (include "quoin.isOffline" $) }}
 {{- $certificate := genSignedCert $commonName nil $names 3650 $authority }}
 ---
 apiVersion: v1
 kind: Secret
 metadata: {{- include "quoin.metadata" (dict "root" $ "name" (print $commonName "-ca")) | nindent 2 }}
 type: kubernetes.io/tls
+{{- if $isFinal }}
+immutable: true
+{{- end }}
 data:
   tls.crt: {{ b64enc $authority.Cert }}
   tls.key: {{ b64enc $authority.Key }}
@@ -44,6 +49,9 @@ apiVersion: v1
 kind: Secret
 metadata: {{- include "quoin.metadata" (dict "root" $ "name" $secret) | nindent 2 }}
 type: kubernetes.io/tls
+{{- if $isFinal }}
+immutable: true
+{{- end }}
 data:
   ca.crt: {{ b64enc $authority.Cert }}
   tls.crt: {{ b64enc $certificate.Cert }}

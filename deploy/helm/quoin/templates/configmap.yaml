@@ -4,3 +4,10 @@ kind: ConfigMap
 metadata: {{- include "quoin.metadata" (dict "root" . "suffix" "-cluster") | nindent 2 }}
 data:
   size: {{ .Values.replicaCount | quote }}
+{{- with (include "quoin.variables" . | fromJson).envFrom }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "quoin.metadata" (dict "root" $ "suffix" "-variables") | nindent 2 }}
+data: {{- toYaml . | nindent 2 }}
+{{- end }}

@@ -21,6 +21,9 @@ spec:
       {{- with .metricRelabelings }}
       metricRelabelings: {{- toYaml . | nindent 8 }}
       {{- end }}
+      {{- with .scrapeTimeout }}
+      scrapeTimeout: {{ . }}
+      {{- end }}
 {{- end }}
 {{- end }}
 {{- with .Values.metrics.prometheusRule }}

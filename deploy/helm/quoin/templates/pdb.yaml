@@ -3,7 +3,11 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {{- include "quoin.metadata" (dict "root" .) | nindent 2 }}
 spec:
-  maxUnavailable: 1
+  {{- with .Values.pdb.minAvailable }}
+  minAvailable: {{ . }}
+  {{- else }}
+  maxUnavailable: {{ .Values.pdb.maxUnavailable | default 1 }}
+  {{- end }}
   selector:
     matchLabels: {{- include "quoin.selector" . | nindent 6 }}
 {{- end }}

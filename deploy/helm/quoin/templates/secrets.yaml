@@ -8,6 +8,11 @@
 apiVersion: v1
 kind: Secret
 metadata: {{- include "quoin.metadata" (dict "root" . "annotations" (dict "helm.sh/resource-policy" "keep")) | nindent 2 }}
+{{- if and (not $rbac.rootPassword) (include "quoin.isOffline" .) }}
+# The next rendering will have another password. Applying it must fail, because this may be the only copy of root's.
+# To render repeatedly, set auth.rbac.existingSecret.
+immutable: true
+{{- end }}
 data:
   etcd-root-password: {{ b64enc $rbac.rootPassword | default $stored | default (randAlphaNum 24 | b64enc) | quote }}
 {{- end }}

@@ -2,20 +2,8 @@
 {{- include "quoin.checkUpgrade" . }}
 {{- $name := include "quoin.fullname" . }}
 {{- $global := .Values.global | default dict }}
-{{- /* Each of these is mounted below /etc/quoin, unless its name is empty. */}}
-{{- $secrets := dict
-  "password" (include "quoin.passwordSecret" .)
-  "token" (include "quoin.tokenSecret" .)
-  "client" (include "quoin.tlsSecret" (dict "root" . "side" "client"))
-  "peer" (include "quoin.tlsSecret" (dict "root" . "side" "peer"))
-  "backup" .Values.backup.keySecret
-}}
-{{- $environment := include "quoin.environment" . | fromYaml }}
-{{- with $environment.Error }}{{ fail . }}{{ end }}
-{{- range .Values.extraEnvVars }}
-{{- $_ := unset $environment .name }}
-{{- if eq .name "ETCD_ROOT_PASSWORD" }}{{ fail "Set auth.rbac.rootPassword or auth.rbac.existingSecret instead of ETCD_ROOT_PASSWORD." }}{{ end }}
-{{- end }}
+{{- $minReady := include "quoin.minReadySeconds" . }}
+{{- $helper := list (include "quoin.node" .) "/etc/quoin/recovery/pod.mjs" }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {{- include "quoin.metadata" (dict "root" .) | nindent 2 }}
@@ -23,30 +11,41 @@ spec:
   replicas: {{ .Values.replicaCount }}
   serviceName: {{ $name }}-headless
   # No member is ready until a majority runs.
-  podManagementPolicy: Parallel
+  podManagementPolicy: {{ .Values.podManagementPolicy | default "Parallel" }}
   # DNS may return a pod's old address for this long. Two pods that restart sooner cannot find each other.
-  minReadySeconds: 30
+  minReadySeconds: {{ $minReady }}
+  {{- $strategy := merge dict (.Values.updateStrategy | default dict) (dict "type" "RollingUpdate") }}
+  {{- if eq $strategy.type "RollingUpdate" }}
+  {{- /* Without a partition, a deleted pod would return with the old template. */}}
+  {{- $_ := set $strategy "rollingUpdate" (merge (dict "partition" 0) ($strategy.rollingUpdate | default dict)) }}
+  {{- end }}
+  updateStrategy: {{ toJson $strategy }}
+  {{- with .Values.persistentVolumeClaimRetentionPolicy }}
+  {{- if dig "enabled" true . }}
+  persistentVolumeClaimRetentionPolicy: {{ omit . "enabled" | toJson }}
+  {{- end }}
+  {{- end }}
   selector:
     matchLabels: {{- include "quoin.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- merge (include "quoin.selector" . | fromYaml) .Values.podLabels .Values.commonLabels | toYaml | nindent 8 }}
-      {{- $scraping := ternary (dict "prometheus.io/scrape" "true" "prometheus.io/port" "2381") dict .Values.metrics.enabled }}
-      {{- with merge dict .Values.podAnnotations $scraping }}
-      annotations: {{- toYaml . | nindent 8 }}
+      labels: {{- include "quoin.labels" (dict "root" . "labels" .Values.podLabels) | nindent 8 }}
+      {{- $annotations := ternary (dict "prometheus.io/scrape" "true" "prometheus.io/port" "2381") dict .Values.metrics.enabled }}
+      {{- $_ := set $annotations "kubectl.kubernetes.io/default-container" "quoin" }}
+      {{- with (include "quoin.variables" . | fromJson).envFrom }}
+      {{- $_ := set $annotations "checksum/variables" (toJson . | sha256sum) }}
       {{- end }}
+      annotations: {{- merge dict (.Values.podAnnotations | default dict) $annotations | toYaml | nindent 8 }}
     spec:
       serviceAccountName: {{ include "quoin.serviceAccount" . }}
       automountServiceAccountToken: false
       # A Service named etcd or quoin would add variables with the prefix of the server's own.
       enableServiceLinks: false
-      # A stopping member hands over its leadership, and finishes its requests and its backup.
-      terminationGracePeriodSeconds: 45
+      # A stopping member may linger. Then it hands over its leadership, and finishes its requests and its backup.
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | default (add 45 $minReady) | int }}
       {{- include "quoin.pullSecrets" . | nindent 6 }}
-      {{- if .Values.podSecurityContext.enabled }}
-      securityContext: {{- omit .Values.podSecurityContext "enabled" | toYaml | nindent 8 }}
-      {{- end }}
-      {{- range $field := list "affinity" "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" }}
+      {{- include "quoin.securityContext" (list . .Values.podSecurityContext) | nindent 6 }}
+      {{- range $field := list "affinity" "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" "schedulerName" "runtimeClassName" "hostAliases" }}
       {{- with get $.Values $field }}
       {{ $field }}: {{- tpl (toYaml .) $ | nindent 8 }}
       {{- end }}
@@ -61,88 +60,46 @@ spec:
           preferredDuringSchedulingIgnoredDuringExecution: {{- list (dict "weight" 100 "podAffinityTerm" $term) | toYaml | nindent 12 }}
           {{- end }}
       {{- end }}
+      initContainers:
+        {{- include "quoin.rendered" (list . .Values.initContainers) | nindent 8 }}
+        - name: recovery
+          command: {{ append $helper "prepare" | toJson }}
+          {{- include "quoin.container" . | nindent 10 }}
       containers:
         - name: quoin
-          image: {{ include "quoin.image" . | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [quoin]
-          env:
-            - name: POD_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
-            {{- range $variable, $value := $environment }}
-            {{- if $value }}
-            - name: {{ $variable }}
-              value: {{ $value | quote }}
-            {{- end }}
-            {{- end }}
-            {{- with .Values.extraEnvVars }}
-            {{- tpl (toYaml .) $ | nindent 12 }}
-            {{- end }}
-          {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret .Values.backup.credentialsSecret }}
-          envFrom:
-            {{- with .Values.extraEnvVarsCM }}
-            - configMapRef:
-                name: {{ tpl . $ }}
-            {{- end }}
-            {{- range compact (list .Values.extraEnvVarsSecret .Values.backup.credentialsSecret) }}
-            - secretRef:
-                name: {{ tpl . $ }}
-            {{- end }}
-          {{- end }}
+          {{- include "quoin.container" . | nindent 10 }}
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
             - {name: metrics, containerPort: 2381}
-          # /livez needs no quorum, and also responds while a member waits for its peers, restores or repairs its files.
-          # It does not succeed while the member opens or takes over a database, which may take long.
-          startupProbe:
-            httpGet: {path: /livez, port: metrics}
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 1800
-          livenessProbe:
-            httpGet: {path: /livez, port: metrics}
-            periodSeconds: 15
-            timeoutSeconds: 10
-            failureThreshold: 8
-          readinessProbe:
-            httpGet: {path: /readyz, port: metrics}
-            periodSeconds: 3
-            timeoutSeconds: 3
-            failureThreshold: 3
-          resources: {{- toYaml .Values.resources | nindent 12 }}
-          {{- if .Values.containerSecurityContext.enabled }}
-          securityContext: {{- omit .Values.containerSecurityContext "enabled" | toYaml | nindent 12 }}
+          {{- include "quoin.probes" . | trim | nindent 10 }}
+          {{- $hooks := include "quoin.rendered" (list . .Values.lifecycleHooks) | fromYaml }}
+          {{- if and (ne $minReady "0") (not $hooks.preStop) }}
+          {{- $_ := set $hooks "preStop" (dict "exec" (dict "command" (append $helper "linger"))) }}
           {{- end }}
-          volumeMounts:
-            - {name: data, mountPath: /var/lib/quoin}
-            - {name: tmp, mountPath: /tmp}
-            - {name: cluster, mountPath: /etc/quoin/cluster, readOnly: true}
-            {{- range $volume, $secret := $secrets }}
-            {{- if $secret }}
-            - {name: {{ $volume }}, mountPath: /etc/quoin/{{ $volume }}, readOnly: true}
-            {{- end }}
-            {{- end }}
-            {{- if .Values.backup.existingClaim }}
-            - {name: archive, mountPath: /var/backups/quoin}
-            {{- end }}
-            {{- with .Values.extraVolumeMounts }}
-            {{- tpl (toYaml .) $ | nindent 12 }}
-            {{- end }}
+          {{- with $hooks }}
+          lifecycle: {{ toJson . }}
+          {{- end }}
+        {{- include "quoin.rendered" (list . .Values.sidecars) | nindent 8 }}
       volumes:
         - name: tmp
           emptyDir: {}
-        - name: cluster
+        {{- range list "cluster" "recovery" }}
+        - name: {{ . }}
           configMap:
-            name: {{ $name }}-cluster
-        {{- range $volume, $secret := $secrets }}
-        {{- if $secret }}
+            name: {{ $name }}-{{ . }}
+        {{- end }}
+        {{- range $volume, $secret := include "quoin.secrets" . | fromYaml }}
         - name: {{ $volume }}
           secret:
             secretName: {{ $secret | quote }}
         {{- end }}
+        {{- if (.Values.startFromSnapshot).enabled }}
+        - name: snapshot
+          persistentVolumeClaim:
+            claimName: {{ .Values.startFromSnapshot.existingClaim | quote }}
+            readOnly: true
         {{- end }}
         {{- with .Values.backup.existingClaim }}
         - name: archive
@@ -163,7 +120,7 @@ spec:
         name: data
         {{- range $field, $value := pick . "annotations" "labels" }}
         {{- with $value }}
-        {{ $field }}: {{- toYaml . | nindent 10 }}
+        {{ $field }}: {{- tpl (toYaml .) $ | nindent 10 }}
         {{- end }}
         {{- end }}
       spec:
@@ -172,10 +129,11 @@ spec:
           requests:
             storage: {{ .size }}
         {{- with .selector }}
-        selector: {{- toYaml . | nindent 10 }}
+        selector: {{- tpl (toYaml .) $ | nindent 10 }}
         {{- end }}
         {{- with $global.storageClass | default .storageClass | default $global.defaultStorageClass }}
         storageClassName: {{ ternary "" . (eq . "-") | quote }}
         {{- end }}
+    {{- include "quoin.rendered" (list $ $.Values.extraVolumeClaimTemplates) | nindent 4 }}
   {{- end }}
   {{- end }}

@@ -1,0 +1,123 @@
+/**
+ * The helper in each member's pod, whose image has no shell:
+ *
+ *   prepare       the init container: waits while the pod is held, and makes a survivor the only member
+ *   linger        the preStop hook: keeps this member's vote until the others can find each other
+ *   write FILE    saves the standard input
+ *   read FILE     prints a file
+ *   delete FILE   deletes a file
+ *
+ * The settings are in a file beside it, so changing them restarts no pod.
+ */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createReadStream, createWriteStream, readFileSync, renameSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const PAUSE_MS = 250;
+const REQUEST_MS = 2000;
+
+const [, script, command, file] = process.argv;
+const { env } = process;
+const pod = env.POD_NAME;
+
+/** `members` has the URL of each pod's metrics port. The kubelet updates the file. */
+const settings = () => JSON.parse(readFileSync(join(dirname(script), 'settings.json'), 'utf8'));
+const others = () => Object.entries(settings().members).filter(([name]) => name !== pod);
+const onLoopback = (urls) => urls.replaceAll('//0.0.0.0:', '//127.0.0.1:');
+const ownUrl = () => onLoopback(env.ETCD_LISTEN_METRICS_URLS).split(',')[0];
+
+/** Resolves with undefined unless the request succeeds. */
+function get(url) {
+  return fetch(url, { signal: AbortSignal.timeout(REQUEST_MS) })
+    .then((response) => response.text().then((text) => (response.ok ? text : undefined)))
+    .catch(() => undefined);
+}
+
+const isReady = async (url) => (await get(`${url}/readyz`)) !== undefined;
+
+async function hold() {
+  const isHeld = () => settings().hold.includes(pod);
+  if (isHeld()) console.log(`${pod} is held until it is taken out of recovery.hold.`);
+  while (isHeld()) await sleep(PAUSE_MS);
+}
+
+/** Every write, election and forced start raises the index. So values that are left over match no later state. */
+async function reasonNotToForce(index) {
+  for (const [name, url] of others()) if (await isReady(url)) return `${name} has a working majority`;
+  const words = ['copies', 'list', '--write-out=json', `--data-dir=${env.ETCD_DATA_DIR}`];
+  if (env.ETCD_WAL_DIR) words.push(`--wal-dir=${env.ETCD_WAL_DIR}`);
+  try {
+    const { inUse } = JSON.parse(execFileSync('quoinutl', words, { stdio: ['ignore', 'pipe', 'inherit'] }));
+    if (inUse?.index === undefined) return 'it has no data';
+    return inUse.index === index ? undefined : `its data is at index ${inUse.index}, not at ${index}`;
+  } catch {
+    return 'its data cannot be read';
+  }
+}
+
+/** The member runs once on loopback. Its own container never has the flag, so a restart cannot repeat this. */
+async function force() {
+  const forced = { ...env, ETCD_FORCE_NEW_CLUSTER: 'true' };
+  for (const name of ['CLIENT', 'PEER', 'METRICS'].map((port) => `ETCD_LISTEN_${port}_URLS`))
+    forced[name] = onLoopback(env[name]);
+  const member = spawn('quoin', { env: forced, stdio: 'inherit' });
+  const exited = once(member, 'exit');
+  while (!(await isReady(ownUrl()))) {
+    if (member.exitCode !== null || member.signalCode !== null)
+      throw new Error('The forced start has failed.');
+    await sleep(PAUSE_MS);
+  }
+  member.kill();
+  await exited;
+  console.log(`${pod} is now the only member. Pods without data will join it.`);
+}
+
+async function prepare() {
+  // Process 1 ignores a signal for which it has no handler.
+  process.once('SIGTERM', () => process.exit(1));
+  await hold();
+  const { survivor, index } = settings();
+  if (survivor !== pod) return;
+  const reason = await reasonNotToForce(index);
+  if (reason === undefined) await force();
+  else console.log(`recovery.survivor is ignored, and ${pod} starts as usual, because ${reason}.`);
+}
+
+/** DNS may return a restarted pod's old address for a while. A disruption budget does not wait for that. */
+async function linger() {
+  const { lingerMs } = settings();
+  const isSettled = async ([, url]) => {
+    const started = /^process_start_time_seconds (\S+)/m.exec((await get(`${url}/metrics`)) ?? '');
+    return started !== null && Date.now() - 1000 * Number(started[1]) >= lingerMs;
+  };
+  const deadline = performance.now() + lingerMs;
+  while (performance.now() < deadline && (await isReady(ownUrl()))) {
+    if ((await Promise.all(others().map(isSettled))).every(Boolean)) return;
+    await sleep(4 * PAUSE_MS);
+  }
+}
+
+async function write() {
+  try {
+    await pipeline(process.stdin, createWriteStream(`${file}.part`, { mode: 0o600, flush: true }));
+    renameSync(`${file}.part`, file);
+  } finally {
+    rmSync(`${file}.part`, { force: true });
+  }
+}
+
+const COMMANDS =
+  file === undefined
+    ? { prepare, linger }
+    : { write, read: () => pipeline(createReadStream(file), process.stdout), delete: () => rmSync(file) };
+
+try {
+  if (!Object.hasOwn(COMMANDS, command)) throw new Error('Give "write FILE", "read FILE" or "delete FILE".');
+  await COMMANDS[command]();
+} catch (error) {
+  console.error(error.message);
+  process.exitCode = 1;
+}

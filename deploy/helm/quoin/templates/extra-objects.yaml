@@ -1,0 +1,4 @@
+{{- range .Values.extraDeploy }}
+---
+{{ include "quoin.rendered" (list $ .) }}
+{{- end }}

@@ -1,0 +1,26 @@
+{{- $name := include "quoin.fullname" . }}
+{{- $recovery := .Values.recovery | default dict }}
+{{- $members := dict }}
+{{- range until (int .Values.replicaCount) }}
+{{- $_ := set $members (printf "%s-%d" $name .) (printf "http://%s-%d.%s:2381" $name . (include "quoin.domain" $)) }}
+{{- end }}
+{{- range compact (append ($recovery.hold | default list) $recovery.survivor) }}
+{{- if not (hasKey $members .) }}
+{{- fail (printf "The values under recovery name %s, but the pods are %s." . (keys $members | sortAlpha | join ", ")) }}
+{{- end }}
+{{- end }}
+{{- $settings := dict
+  "members" $members
+  "hold" ($recovery.hold | default list)
+  "survivor" ($recovery.survivor | default "")
+  "index" (int64 $recovery.index)
+  "lingerMs" (mul 1000 (include "quoin.minReadySeconds" .))
+}}
+# A pod reads this when it starts. It is not in the pods' template, because a rollout would stall in a cluster that is down.
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "quoin.metadata" (dict "root" . "suffix" "-recovery") | nindent 2 }}
+data:
+  settings.json: {{ toJson $settings | quote }}
+  reset-root-password-at: {{ int64 $recovery.resetRootPasswordAt | default "" | quote }}
+  pod.mjs: | {{- .Files.Get "files/pod.mjs" | trim | nindent 4 }}
