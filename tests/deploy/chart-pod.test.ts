@@ -14,7 +14,7 @@ test('a survivor becomes the only member once, and never beside a working majori
   const [survivor] = members;
   await Promise.all(members.map((member) => member.start()));
   await ctl(survivor, 'put', 'key', 'kept');
-  for (const member of members) await member.kill9();
+  for (const member of members) await member.stop();
 
   let status = 200;
   const peer = createServer((_, response) => response.writeHead(status).end());

@@ -13,7 +13,7 @@ export function blocksOf(heading: string, language = 'sh'): string[] {
 }
 
 /** The folder in which the scenario's commands run. */
-export const workFolder = (): string => `/var/lib/work/${namespace()}`;
+export const workFolder = (): string => `/var/lib/scenarios/${namespace()}`;
 
 /** Runs one block, with the README's functions and the variables that the reader is told to set. Returns its output. */
 export function followManual(

@@ -35,7 +35,7 @@ function refuseEmptySetting(flags: ResolvedFlags, environment: Environment): voi
  * Undefined if none is given. Unlike all others, these variables also count beside a configuration file, because
  * ignoring them would leave the store open. Throws {@link ConfigError}.
  */
-export function readRootPassword(flags: ResolvedFlags, environment: Environment): string | undefined {
+function readRootPassword(flags: ResolvedFlags, environment: Environment): string | undefined {
   const given = variableValue(environment, 'root-password');
   const path =
     (flags.value('root-password-file') as string) || variableValue(environment, 'root-password-file');
@@ -45,11 +45,23 @@ export function readRootPassword(flags: ResolvedFlags, environment: Environment)
   const password = path === undefined ? given : readPasswordFile(path);
   if (password === undefined) refuseEmptySetting(flags, environment);
   if (password === '') refuse(`--root-password-file: ${path} is empty`);
-  if (password === undefined && flags.value('reset-root-password-at')) {
-    refuse('--reset-root-password-at needs --root-password-file or ETCD_ROOT_PASSWORD');
-  }
   if (password !== undefined && Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
     refuse(`the root password must have at most ${PASSWORD_BYTES_MAX} bytes`);
   }
   return password;
+}
+
+export interface RootConfig {
+  readonly rootPassword: string | undefined;
+  readonly resetRootPasswordAt: number;
+}
+
+/** Throws {@link ConfigError}. */
+export function readRootConfig(flags: ResolvedFlags, environment: Environment): RootConfig {
+  const rootPassword = readRootPassword(flags, environment);
+  const resetRootPasswordAt = flags.value('reset-root-password-at') as number;
+  if (rootPassword === undefined && resetRootPasswordAt !== 0) {
+    refuse('--reset-root-password-at needs --root-password-file or ETCD_ROOT_PASSWORD');
+  }
+  return { rootPassword, resetRootPasswordAt };
 }

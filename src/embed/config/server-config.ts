@@ -31,7 +31,7 @@ import {
   resolveFile,
   resolveFlags,
 } from './resolved-flags.js';
-import { readRootPassword } from './root-password.js';
+import { type RootConfig, readRootConfig } from './root-password.js';
 import { type ShownSettings, shownSettings } from './shown-settings.js';
 import { checkSecureUrls, readTls, type TlsConfig } from './tls.js';
 import { UrlError } from './urls.js';
@@ -171,7 +171,7 @@ function peerVersionOf(text: string, maxLearners: number): Pick<ServerConfig, 'p
   );
 }
 
-function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig | 'rootPassword'> {
+function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig | keyof RootConfig> {
   const text = (name: string): string => flags.value(name) as string;
   const number = (name: string): number => flags.value(name) as number;
   const list = (name: string): readonly string[] => flags.value(name) as readonly string[];
@@ -200,7 +200,6 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     preVote: flags.value('pre-vote') as boolean,
     initialElectionTickAdvance: flags.value('initial-election-tick-advance') as boolean,
     forceNewCluster: flags.value('force-new-cluster') as boolean,
-    resetRootPasswordAt: flags.value('reset-root-password-at') as number,
     strictReconfigCheck: flags.value('strict-reconfig-check') as boolean,
     maxLearners: number('max-learners'),
     snapshotCount: positiveOr(10_000, 'snapshot-count'),
@@ -293,7 +292,7 @@ export function readServerConfig(argv: readonly string[], environment: Environme
     file === undefined ? resolveFlags(parsed, environment) : resolveFile(file, readConfigFile(file));
   try {
     const config = { ...toConfig(flags), ...readBackup(flags, environment) };
-    return { kind: 'run', config: { ...config, rootPassword: readRootPassword(flags, environment) }, flags };
+    return { kind: 'run', config: { ...config, ...readRootConfig(flags, environment) }, flags };
   } catch (error) {
     if (error instanceof UrlError || error instanceof AutoCompactionError || error instanceof AuthTokenError)
       throw new ConfigError(error.message, 1);
