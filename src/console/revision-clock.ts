@@ -1,4 +1,5 @@
 /** When the console first saw each revision. That gives times to changes on etcd, and on a member that has restarted. */
+import { partitionPoint } from '../stdx/index.js';
 import { OBSERVATION_IDLE_MS } from './limits.js';
 
 /** At this many rows the older half is dropped. Without a page open, half of them last a day. */
@@ -34,12 +35,7 @@ export class RevisionClock {
   /** Returns 0 if the time is unknown, and `nowMs` for a revision that is newer than the last observation. */
   timeOf(revision: number, nowMs: number): number {
     const rows = this.#rows;
-    let low = 0;
-    for (let high = rows.length; low < high; ) {
-      const middle = (low + high) >>> 1;
-      if (rows[middle]!.revision < revision) low = middle + 1;
-      else high = middle;
-    }
+    const low = partitionPoint(rows, (row) => row.revision < revision);
     return rows[low]?.atMs ?? (nowMs - this.#notedAtMs > GAP_MS_MAX ? 0 : nowMs);
   }
 }

@@ -2,7 +2,7 @@
  * Remembers which user's request made each recent revision. The table is local and in memory, and is no part of the
  * state. Consecutive revisions of one user share a row, so applying an entry usually costs one comparison of names.
  */
-import { compareSlices, copyOf, decodeLossless, EMPTY_BYTES } from '../stdx/index.js';
+import { compareSlices, copyOf, decodeLossless, EMPTY_BYTES, partitionPoint } from '../stdx/index.js';
 import type { ReplicatedRequestView } from '../wire/index.js';
 
 /** At this many rows the older half is dropped. A row takes 16 bytes, and its name if that is not shared. */
@@ -50,12 +50,6 @@ export class RevisionAuthors {
   /** Empty if it is not known. */
   userOf(revision: number): string {
     if (revision > this.#revision) return '';
-    let low = 0;
-    for (let high = this.#firsts.length; low < high; ) {
-      const middle = (low + high) >>> 1;
-      if (this.#firsts[middle]! <= revision) low = middle + 1;
-      else high = middle;
-    }
-    return this.#users[low - 1] ?? '';
+    return this.#users[partitionPoint(this.#firsts, (first) => first <= revision) - 1] ?? '';
   }
 }

@@ -54,6 +54,7 @@ export {
 } from './key-span.js';
 export { decodeLossless, encodeLossless } from './lossless-text.js';
 export { mergeSorted } from './merge-sort.js';
+export { partitionPoint } from './partition-point.js';
 export {
   discardPieces,
   type FilePiece,

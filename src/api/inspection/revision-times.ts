@@ -2,6 +2,7 @@
  * Says about when this member applied a revision. Revisions carry no time, so the member samples its revision once a
  * second. The table is local and in memory.
  */
+import { partitionPoint } from '../../stdx/index.js';
 import { REVISION_TIME_PRECISION, REVISION_TIMES_MAX } from './limits.js';
 
 interface Row {
@@ -27,12 +28,7 @@ export class RevisionTimes {
   /** Returns the time of the first sample that includes the revision, `nowMs` if none does yet, or 0 if it is unknown. */
   timeOf(revision: number, nowMs: number): number {
     const rows = this.#rows;
-    let low = 0;
-    for (let high = rows.length; low < high; ) {
-      const middle = (low + high) >>> 1;
-      if (rows[middle]!.revision < revision) low = middle + 1;
-      else high = middle;
-    }
+    const low = partitionPoint(rows, (row) => row.revision < revision);
     return low === 0 ? 0 : Math.round(rows[low]?.wallTimeMs ?? nowMs);
   }
 
