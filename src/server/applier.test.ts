@@ -58,7 +58,7 @@ test('a batch that takes longer than expected is counted and logged, its entries
 });
 
 /** Applies `count` awaited entries of the given size and duration. Returns the responses per event-loop iteration. */
-function answersByTurn(count: number, bytes: number, takesMs: number): number[] {
+function responsesByIteration(count: number, bytes: number, takesMs: number): number[] {
   const clock = new ManualClock();
   const machine = {
     apply: () => void clock.advance(takesMs),
@@ -88,7 +88,42 @@ function answersByTurn(count: number, bytes: number, takesMs: number): number[] 
 }
 
 test('a batch with many responses or slow entries is applied over several iterations', () => {
-  assert.deepEqual(answersByTurn(300, 10, 0), [128, 128, 44]);
-  assert.deepEqual(answersByTurn(5, 4096, 0), [5]);
-  assert.deepEqual(answersByTurn(5, 4096, 1), [2, 2, 1]);
+  assert.deepEqual(responsesByIteration(300, 10, 0), [128, 128, 44]);
+  assert.deepEqual(responsesByIteration(5, 4096, 0), [5]);
+  assert.deepEqual(responsesByIteration(5, 4096, 1), [2, 2, 1]);
+});
+
+test('a response whose temporary file is lost fails its request, and the applier continues', () => {
+  const clock = new ManualClock();
+  const pieces = [{ file: { read: () => false }, start: 0, length: 8 }];
+  const machine = {
+    appliedIndex: 0,
+    isBusy: false,
+    apply: () => void Object.assign(machine, { isBusy: true }),
+    resume: () =>
+      Object.assign(machine, { isBusy: false, appliedIndex: 1 }) && { refusal: undefined, pieces },
+    authors: { note: () => {} },
+    alarms: { list: () => [] },
+    store: { slice: { begin: () => {}, isOver: false } },
+  } as unknown as StateMachine;
+  const parts = { node: {} as RaftNode, machine, clock, sink: { log: () => {} }, entries: etcdEntries() };
+  const proposals = new Proposals(0, etcdEntries());
+  const errors: unknown[] = [];
+  const waiter = {
+    reply: () => assert.fail('replied'),
+    finish: (...error: unknown[]) => void errors.push(error),
+  };
+  const body = PutRequest.toBytes(PutRequest.create({ key: Uint8Array.of(1) }));
+  proposals.add(RequestKind.PUT, body, 0, body.length, waiter);
+  const applier = new Applier(
+    { ...parts, counters: new MemberCounters() },
+    proposals,
+    {} as Reconfiguration,
+    {},
+  );
+  applier.apply(proposals.takeBatch().map(({ kind, data }) => ({ index: 1, term: 1, kind, data })));
+  clock.runDeferred();
+  assert.equal(applier.resume().length, 1);
+  const text = 'etcdserver: the request was applied, but the temporary file of a response is gone';
+  assert.deepEqual(errors, [[13, text]]);
 });

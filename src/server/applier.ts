@@ -5,7 +5,7 @@
 import { type Clock, durationText, type LogSink, SlowRequestLines } from '../platform/index.js';
 import { type Entry, EntryKind, type RaftNode } from '../raft/index.js';
 import type { StateMachine } from '../state-machine/index.js';
-import { assert, ByteWriter, discardPieces, joinPieces } from '../stdx/index.js';
+import { assert, ByteWriter, discardPieces, joinPieces, LostPieceError, type Piece } from '../stdx/index.js';
 import { type Refusal, ReplicatedRequestView, RequestKind } from '../wire/index.js';
 import { AppliedLog } from './applied-logging.js';
 import type { MemberHistory } from './history/member-history.js';
@@ -22,6 +22,10 @@ import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Proposals } from './proposals.js';
 import type { EntryFormat } from './protocol.js';
 import type { Timeline } from './timeline.js';
+import type { Waiter } from './waiter.js';
+
+/** gRPC's status code. */
+const INTERNAL = 13;
 
 export interface ApplierParts {
   readonly node: RaftNode;
@@ -282,8 +286,7 @@ export class Applier {
     } else if (waiter.replyPieces !== undefined) {
       waiter.replyPieces(pieces);
     } else {
-      const message = joinPieces(pieces);
-      waiter.reply(message, 0, message.length);
+      replyJoined(waiter, pieces);
     }
     return true;
   }
@@ -296,4 +299,16 @@ export class Applier {
     const mayBeExpiry = request.kind === RequestKind.LEASE_REVOKE && protocol.usesEtcdFormat;
     authors.note(store.revision, request.hasCredentials && !mayBeExpiry ? request : undefined);
   }
+}
+
+/** A temporary file that cannot be read costs one client its response. It must not stop the member. */
+function replyJoined(waiter: Waiter, pieces: readonly Piece[]): void {
+  let message: Uint8Array;
+  try {
+    message = joinPieces(pieces);
+  } catch (error) {
+    if (!(error instanceof LostPieceError)) throw error;
+    return waiter.finish(INTERNAL, `etcdserver: the request was applied, but ${error.message}`);
+  }
+  waiter.reply(message, 0, message.length);
 }
