@@ -1,6 +1,7 @@
 /**
  * The CPU time per request of two builds or settings of Quoin, for differences of a few percent. Both are saturated at the
- * same time on one core, so that they see the same machine, and each round starts new processes.
+ * same time on one core, so that they see the same machine, and each round starts new processes. For the quiet rows, the
+ * processes of all rounds run at once and get their puts in rotation.
  *
  * usage: npm run bench:overhead -- [--base PATH] [--sampling-rate N] [--members 1] [--rounds 8] [--only WORD]
  *
@@ -13,7 +14,7 @@ import { parseArgs } from 'node:util';
 import { call, PUT } from '../src/bench/index.js';
 import { encodeUtf8 } from '../src/stdx/index.js';
 import { Collector } from '../tests/diagnostics/collector.js';
-import { findServer, tempDir } from '../tests/harness/index.js';
+import { findServer, sleep, tempDir } from '../tests/harness/index.js';
 import { Contender } from './contender.js';
 import { grpcFrame, runH2load } from './h2load.js';
 import { requestOf } from './loads.js';
@@ -31,6 +32,9 @@ const { values: flags } = parseArgs({
 });
 
 const RECORD = { key: encodeUtf8('abcdefgh'), value: new Uint8Array(256).fill(0x76) };
+const QUIET_SECONDS = 60;
+const PUTS_PER_SECOND = 20;
+const QUIET_ROWS = ['quiet, per idle second', `quiet, ${PUTS_PER_SECOND} puts/s of 1 kB`];
 const members = Number(flags.members);
 const folder = tempDir('overhead');
 
@@ -65,11 +69,33 @@ async function saturate(contender: Contender, [kind, count]: (typeof LOADS)[numb
 
 async function launch(label: string, program: string, serverFlags: readonly string[]): Promise<Contender> {
   const contender = await Contender.launch(label, program, members, serverFlags);
-  for (const pid of contender.pids) execFileSync('taskset', ['--all-tasks', '--pid', '1', String(pid)]);
   const connection = await contender.connect();
   await call(connection, PUT, RECORD);
   connection.close();
   return contender;
+}
+
+/** Returns the CPU time of each process in microseconds, per idle second and per put, as `bench:quiet` does for two. */
+async function runQuietly(all: readonly Contender[]): Promise<number[][]> {
+  const usedBy = async (units: number, load: () => Promise<unknown>): Promise<number[]> => {
+    const before = all.map(({ pids }) => runningMs(pids));
+    await load();
+    return all.map(({ pids }, at) => (1000 * (runningMs(pids) - before[at]!)) / units);
+  };
+  // A start is followed by garbage collections and a scrub.
+  await sleep(QUIET_SECONDS * 500);
+  const idle = await usedBy(QUIET_SECONDS, () => sleep(QUIET_SECONDS * 1000));
+  const connections = await Promise.all(all.map((contender) => contender.connect()));
+  const count = QUIET_SECONDS * PUTS_PER_SECOND;
+  const puts = await usedBy(count, async () => {
+    for (let i = 0; i < count; i++) {
+      const request = { key: encodeUtf8(`quiet/${i}`), value: new Uint8Array(1000) };
+      for (const connection of connections)
+        await Promise.all([call(connection, PUT, request), sleep(1000 / PUTS_PER_SECOND / all.length)]);
+    }
+  });
+  for (const connection of connections) connection.close();
+  return [idle, puts];
 }
 
 const collector = await Collector.start();
@@ -77,8 +103,11 @@ const rate = flags['sampling-rate'];
 const tracing = rate === undefined ? [] : [...collector.flags, `--distributed-tracing-sampling-rate=${rate}`];
 const own = findServer('quoin')!;
 const samples = LOADS.map((): [number[], number[]] => [[], []]);
-for (let round = 0; round < Number(flags.rounds); round++) {
-  const pair = await Promise.all([launch('base', flags.base ?? own, []), launch('quoin', own, tracing)]);
+const launchPair = () => Promise.all([launch('base', flags.base ?? own, []), launch('quoin', own, tracing)]);
+for (let round = 0; round < Number(flags.rounds) && LOADS.length > 0; round++) {
+  const pair = await launchPair();
+  for (const pid of pair.flatMap(({ pids }) => pids))
+    execFileSync('taskset', ['--all-tasks', '--pid', '1', String(pid)]);
   for (const [at, load] of LOADS.entries()) {
     const order = round % 2 === 0 ? [0, 1] : [1, 0];
     // The compiler and the files take two runs to settle.
@@ -88,9 +117,18 @@ for (let round = 0; round < Number(flags.rounds); round++) {
   await Promise.all(pair.map((contender) => contender.stop('SIGKILL')));
   collector.exports.length = 0;
 }
+const names: string[] = LOADS.map(([kind]) => kind);
+if ('quiet'.includes(flags.only)) {
+  const all: Contender[] = [];
+  for (let round = 0; round < Number(flags.rounds); round++) all.push(...(await launchPair()));
+  for (const figures of await runQuietly(all))
+    samples.push([figures.filter((_, at) => at % 2 === 0), figures.filter((_, at) => at % 2 === 1)]);
+  names.push(...QUIET_ROWS);
+  await Promise.all(all.map((contender) => contender.stop('SIGKILL')));
+}
 collector.close();
 const rows = samples.map(([base, quoin], at) => [
-  LOADS[at]![0],
+  names[at]!,
   median(base).toFixed(2),
   median(quoin).toFixed(2),
   formatRatio(pairedRatio(base, quoin)),

@@ -4,15 +4,18 @@ import { realImmediate, runDeferred, serverWork } from './runtime/deferred-work.
 /** The time of day, also while a program's tests fake `Date`. */
 export const realWallTime: () => number = Date.now;
 
+/** The global is a getter, which would cost a call for each reading of the clock. */
+const ownProcess = process;
+
 /** A time-out of Node.js has 31 bits of milliseconds (24.8 days); a longer one would fire at once. */
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 /** The system's time. `defer` is `setImmediate`: it runs when the input of one poll has been handled. */
 export const systemClock: Clock = {
   now(): number {
-    // `performance` is slower, and would load one more Node.js module.
-    const [seconds, nanoseconds] = process.hrtime();
-    return seconds * 1e3 + nanoseconds / 1e6;
+    // `performance` is slower, and would load one more Node.js module. Destructuring is slow in unoptimized code.
+    const time = ownProcess.hrtime();
+    return time[0] * 1e3 + time[1] / 1e6;
   },
   wallTime: () => Date.now(),
   setTimer(ms: number, fn: () => void): Timer {

@@ -118,7 +118,7 @@ export class Member {
     this.guard = new StorageGuard(options, { ...parts, proposals, schedule, fail });
     const writer = new LogWriter({
       ...parts,
-      onDurable: (orders) => this.#onDurable(orders),
+      onDurable: (orders, now) => this.#onDurable(orders, now),
       onFailure: fail,
     });
     this.#writer = writer;
@@ -471,10 +471,10 @@ export class Member {
     this.#reads.release(this.machine.appliedIndex);
   }
 
-  #onDurable(orders: readonly WriteOrder[]): void {
+  #onDurable(orders: readonly WriteOrder[], now: number): void {
     if (this.#failed) return;
     this.#guard(() => {
-      this.#updates.noteDurable(orders);
+      this.#updates.noteDurable(orders, now);
       this.#publication.noteDurable();
       this.#process();
       // Schedule the requests that arrived during the write or in reaction to its responses.

@@ -39,15 +39,18 @@ export interface Period {
 export class Periods {
   readonly #past: Period[] = [];
   #since = NEVER;
+  #lastEnd = Number.NEGATIVE_INFINITY;
 
   /** The period may begin in the future. */
   begin(at: number): void {
-    this.#since = Math.max(at, this.#past.at(-1)?.to ?? at);
+    this.#since = at > this.#lastEnd ? at : this.#lastEnd;
   }
 
   end(now: number): void {
-    if (now - this.#since >= PERIOD_MS_MIN && this.#past.push({ from: this.#since, to: now }) > PERIODS_MAX)
-      this.#past.shift();
+    if (now - this.#since >= PERIOD_MS_MIN) {
+      if (this.#past.push({ from: this.#since, to: now }) > PERIODS_MAX) this.#past.shift();
+      this.#lastEnd = now;
+    }
     this.#since = NEVER;
   }
 
@@ -105,7 +108,7 @@ export class Timeline {
   /** `isAwaited` says whether any local request waits for an entry. */
   noteUpdate({ entries, hardState, snapshot }: Update, isOnLeader: boolean, isAwaited: boolean): void {
     if (snapshot !== null) this.noteApplied(NEVER);
-    if (entries.length > 0) this.#truncate(entries[0]!.index);
+    if (entries.length > 0 && this.#appends.length > 0) this.#truncate(entries[0]!.index);
     if (entries.length > 0 && isAwaited) {
       this.#appends.push({
         isOnLeader,
@@ -115,7 +118,7 @@ export class Timeline {
         entries,
         indexes: undefined,
         firstIndex: entries[0]!.index,
-        lastIndex: entries.at(-1)!.index,
+        lastIndex: entries[entries.length - 1]!.index,
         commitIndex: 0,
       });
     }
@@ -140,18 +143,19 @@ export class Timeline {
     }
   }
 
-  noteDurable(entries: readonly Entry[]): void {
+  noteDurable(entries: readonly Entry[], now: number): void {
     for (let at = this.#appends.length - 1; at >= 0; at--) {
       const append = this.#appends[at]!;
       if (append.durableAt !== NEVER) return;
-      if (append.entries === entries) append.durableAt = this.#clock.now();
+      if (append.entries === entries) append.durableAt = now;
     }
   }
 
   noteApplied(index: number): void {
     const appends = this.#appends;
     while (appends.length > 0 && appends[0]!.lastIndex <= index) {
-      const applied = appends.shift()!;
+      // `pop` is much cheaper than `shift`, and a quiet member has one append at a time.
+      const applied = appends.length === 1 ? appends.pop()! : appends.shift()!;
       applied.entries = NO_ENTRIES;
       applied.indexes = undefined;
     }

@@ -83,16 +83,22 @@ export class UpdateHandler {
     this.#parts.writer.write(order);
   }
 
+  /** Most lists of an update are empty, and in a quiet member's unoptimized code even an empty loop costs several calls. */
   #carryOut(update: Update): void {
     const { node, proposals, timeline } = this.#parts;
     if (update.softState !== null) this.#parts.onLeader(update.softState.leader);
-    timeline.noteUpdate(update, node.role === 'leader', proposals.waitingCount > 0);
-    for (const message of update.messages) this.#send(message);
+    if (update.entries.length > 0 || update.hardState !== null || update.snapshot !== null)
+      timeline.noteUpdate(update, node.role === 'leader', proposals.waitingCount > 0);
+    if (update.messages.length > 0) for (const message of update.messages) this.#send(message);
     this.#order(update);
-    for (const { context, index } of update.readStates) this.#parts.reads.confirm(context, index);
-    for (const context of update.readsDropped) this.#parts.reads.drop(context);
+    if (update.readStates.length + update.readsDropped.length > 0) this.#settleReads(update);
     if (update.committedEntries.length > 0)
       this.noteApplied(this.#parts.applier.apply(update.committedEntries));
+  }
+
+  #settleReads({ readStates, readsDropped }: Update): void {
+    for (const { context, index } of readStates) this.#parts.reads.confirm(context, index);
+    for (const context of readsDropped) this.#parts.reads.drop(context);
   }
 
   #send(message: Message): void {
@@ -139,16 +145,16 @@ export class UpdateHandler {
   }
 
   #acknowledge(append: AppendWork): void {
-    this.#sendOthers(append.responses);
+    if (append.responses.length > 0) this.#sendOthers(append.responses);
     this.#parts.node.step({ kind: 'persisted', append });
   }
 
   /** The log writer has made these writes durable. */
-  noteDurable(orders: readonly WriteOrder[]): void {
+  noteDurable(orders: readonly WriteOrder[], now: number): void {
     for (const { hardState, entries, snapshot, append } of orders) {
       if (snapshot !== null) this.#install(snapshot);
       this.#parts.log.append(entries);
-      this.#parts.timeline.noteDurable(entries);
+      this.#parts.timeline.noteDurable(entries, now);
       if (hardState !== null) this.#parts.log.setHardState(hardState);
       if (append !== null) this.#acknowledge(append);
     }

@@ -4,6 +4,7 @@ import { describe, type TestContext, test } from 'node:test';
 import { connect } from '../../src/exports/client.js';
 import { encodeUtf8 } from '../../src/stdx/index.js';
 import {
+  ClusterProcess,
   encode,
   eventually,
   findEtcdServers,
@@ -222,6 +223,25 @@ describe('tracing', { skip: skipWithoutServer('quoin') }, () => {
     await eventually(() => assert.ok(collector.exports.length > 0));
     assert.equal((await member.stop()).signal, 'SIGTERM');
     assert.ok(collector.spans.length < 5000, 'most of the 10,000 spans are dropped');
+  });
+
+  test('without a leader, a failed put is traced as waiting for an election, under the given service name', async (t) => {
+    const collector = await Collector.start();
+    t.after(() => collector.close());
+    const flags = [...collector.flags, ALL, '--distributed-tracing-service-name=store'];
+    const cluster = await ClusterProcess.launch('quoin', { flags });
+    t.after(() => cluster.stop());
+    const [alone, ...others] = cluster.members as [MemberProcess, ...MemberProcess[]];
+    for (const other of others) await other.kill9();
+    await eventually(async () => (await cluster.status(alone))?.leader === 0n);
+    const client = new RawClient(alone.endpoint);
+    t.after(() => client.close());
+    assert.notEqual((await client.unary(PUT, putOf('k'), { 'grpc-timeout': '500m' })).code, 0);
+    await alone.stop();
+    const call = collector.spans.find(({ name }) => name === PUT.slice(1))!;
+    assert.deepEqual([call.isError, call.resource['service.name']], [true, 'store']);
+    const steps = collector.spans.filter(({ traceId }) => traceId === call.traceId).map(({ name }) => name);
+    assert.ok(steps.includes('election') && !steps.includes('log-sync'), `${steps}`);
   });
 
   test('a member serves although its collector is absent or its address is malformed', async (t) => {

@@ -29,7 +29,7 @@ export interface LogWriterParts {
   readonly sink: LogSink;
   readonly counters: MemberCounters;
   readonly timeline?: Timeline;
-  readonly onDurable: (orders: readonly WriteOrder[]) => void;
+  readonly onDurable: (orders: readonly WriteOrder[], now: number) => void;
   /** Called when the log is broken. Nothing may be acknowledged afterwards. */
   readonly onFailure: (error: Error) => void;
 }
@@ -149,7 +149,7 @@ export class LogWriter {
     }
     const { snapshot } = this.#writing[0]!;
     const marker: SnapshotMarker | undefined = snapshot ?? undefined;
-    this.#append(hardState, entries, marker);
+    this.#append(hardState, entries, marker, this.#since);
   }
 
   /** Takes the orders for one write. A snapshot is written alone, because the entries around it are not contiguous. */
@@ -170,9 +170,9 @@ export class LogWriter {
     hardState: HardState | undefined,
     entries: readonly Entry[],
     marker: SnapshotMarker | undefined,
+    began = this.#parts.clock.now(),
   ): void {
     const { wal, clock, counters } = this.#parts;
-    const began = clock.now();
     const done = (error?: Error): void => {
       const tookMs = clock.now() - began;
       counters.logWriteSeconds.observe(tookMs / 1000);
@@ -190,7 +190,7 @@ export class LogWriter {
     const orders = this.#writing;
     this.#writing = [];
     this.#busy = false;
-    this.#parts.onDurable(orders);
+    this.#parts.onDurable(orders, now);
     if (!this.#busy) this.#start();
     if (!this.#busy) this.#onIdle?.();
   }
