@@ -2,40 +2,61 @@
 import { join } from 'node:path';
 import { call, type LoadConnection, STATUS } from '../src/bench/index.js';
 import { connectForLoad } from '../src/cmd/bench-connect.js';
-import { freePort, MemberProcess, tempDir } from '../tests/harness/index.js';
+import { freePort, MemberProcess, type TestAuthority, tempDir } from '../tests/harness/index.js';
 
 /** A member with a large database may need long to stop. */
 const STOP_TIMEOUT_MS = 600_000;
+
+async function tlsFlags(authority: TestAuthority): Promise<string[]> {
+  const { cert, key } = await authority.issue();
+  return [`--cert-file=${cert}`, `--key-file=${key}`, ...(await authority.peerFlags())];
+}
 
 export class Contender {
   readonly label: string;
   /** Milliseconds from the start of the processes to the first healthy answer of all members. */
   readyMs = 0;
+  /** The authority of the servers' certificates, if they use TLS. */
+  readonly caFile: string | undefined;
   readonly #members: readonly MemberProcess[];
   #leader: MemberProcess | undefined;
 
-  private constructor(label: string, members: readonly MemberProcess[]) {
+  private constructor(label: string, members: readonly MemberProcess[], caFile: string | undefined) {
     this.label = label;
+    this.caFile = caFile;
     this.#members = members;
   }
 
+  /** With an authority, clients and peers use TLS, and peers also present certificates. */
   static async launch(
     label: string,
     program: string,
     memberCount: number,
-    flags: readonly string[] = [],
+    given: readonly string[] = [],
+    authority?: TestAuthority,
   ): Promise<Contender> {
+    const flags = [...given, ...(authority === undefined ? [] : await tlsFlags(authority))];
+    const secure = authority && { tls: { peers: true, clients: { ca: authority.ca } } };
+    const scheme = secure === undefined ? 'http' : 'https';
     const peerPorts: number[] = [];
     for (let i = 0; i < memberCount; i++) peerPorts.push(await freePort());
-    const initialCluster = peerPorts.map((port, i) => `m${i + 1}=http://127.0.0.1:${port}`).join(',');
+    const initialCluster = peerPorts.map((port, i) => `m${i + 1}=${scheme}://127.0.0.1:${port}`).join(',');
     const members: MemberProcess[] = [];
     for (const [i, peerPort] of peerPorts.entries()) {
       const folder = tempDir(`versus-${label}`);
       const files = { dataDir: join(folder, 'member.etcd'), logFile: join(folder, 'server.log') };
-      const options = { ...files, path: program, name: `m${i + 1}`, peerPort, initialCluster, flags };
+      const options = {
+        ...files,
+        ...secure,
+        path: program,
+        name: `m${i + 1}`,
+        peerPort,
+        initialCluster,
+        flags,
+      };
       members.push(await MemberProcess.prepare(label === 'etcd' ? 'etcd' : 'quoin', options));
     }
-    const contender = new Contender(label, members);
+    const contender = new Contender(label, members, authority?.ca);
     await contender.start();
     return contender;
   }
@@ -59,14 +80,18 @@ export class Contender {
   }
 
   connect(): Promise<LoadConnection> {
-    return connectForLoad({ host: '127.0.0.1', port: this.#leader!.clientPort });
+    return this.#connectTo(this.#leader!);
   }
 
   /** A connection to each member. */
   connectToAll(): Promise<LoadConnection[]> {
-    return Promise.all(
-      this.#members.map(({ clientPort }) => connectForLoad({ host: '127.0.0.1', port: clientPort })),
-    );
+    return Promise.all(this.#members.map((member) => this.#connectTo(member)));
+  }
+
+  #connectTo({ clientPort }: MemberProcess): Promise<LoadConnection> {
+    const { caFile } = this;
+    const tls = caFile === undefined ? undefined : { caFile, certFile: '', keyFile: '', skipVerify: false };
+    return connectForLoad({ host: '127.0.0.1', port: clientPort }, tls);
   }
 
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
@@ -75,7 +100,7 @@ export class Contender {
 
   async #findLeader(): Promise<MemberProcess> {
     for (const member of this.#members) {
-      const connection = await connectForLoad({ host: '127.0.0.1', port: member.clientPort });
+      const connection = await this.#connectTo(member);
       const status = await call(connection, STATUS, {});
       connection.close();
       if (status.leader === status.header?.memberId) return member;

@@ -6,9 +6,9 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { REPOSITORY_ROOT, sleep, tempDir } from '../tests/harness/index.js';
+import { sleep } from '../tests/harness/index.js';
+import { goProgram } from './go-program.js';
 import { type Figures, type Load, measure, report, withPair } from './paired-loads.js';
 
 const { values: flags } = parseArgs({
@@ -20,9 +20,7 @@ const { values: flags } = parseArgs({
   },
 });
 
-const SOURCE = join(REPOSITORY_ROOT, 'bench', 'go-client');
 const SETTLE_MS = 300;
-const program = join(tempDir('go-client'), 'go-client');
 
 function callsBeside(name: string, spinnerCount: number): Load {
   return {
@@ -33,7 +31,7 @@ function callsBeside(name: string, spinnerCount: number): Load {
       );
       try {
         await sleep(SETTLE_MS);
-        return JSON.parse(execFileSync(program, [leaderEndpoint], { encoding: 'utf8' })) as Figures;
+        return JSON.parse(execFileSync(goProgram('.'), [leaderEndpoint], { encoding: 'utf8' })) as Figures;
       } finally {
         for (const spinner of spinners) spinner.kill('SIGKILL');
       }
@@ -42,7 +40,7 @@ function callsBeside(name: string, spinnerCount: number): Load {
 }
 
 try {
-  execFileSync('go', ['build', '-o', program], { cwd: SOURCE, stdio: 'inherit' });
+  goProgram('.');
   const loads = [callsBeside('quiet', 0), callsBeside('busy', availableParallelism())];
   await withPair({ etcd: flags.etcd, quoin: flags.quoin, members: 1 }, async (pair) => {
     report(await measure(pair, loads, Number(flags.rounds)), flags.json);

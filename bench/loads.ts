@@ -1,8 +1,9 @@
-/** The loads of the comparison: h2load with 1,000 calls in flight on 100 connections, and quoin-bench. */
+/** The loads of the comparison: h2load with 1,000 calls in flight on 100 connections, quoin-bench, and etcd's Go client. */
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import {
   callUnary,
   encodePut,
@@ -12,7 +13,7 @@ import {
   RANGE_PATH,
   TXN_PATH,
 } from '../src/bench/index.js';
-import { EMPTY_BYTES, encodeUtf8, Prng } from '../src/stdx/index.js';
+import { decodeUtf8, EMPTY_BYTES, encodeUtf8, Prng } from '../src/stdx/index.js';
 import {
   Compare,
   CompareResult,
@@ -23,11 +24,13 @@ import {
 } from '../src/wire/index.js';
 import { sleep } from '../tests/harness/index.js';
 import type { Contender } from './contender.js';
+import { goProgram } from './go-program.js';
 import { grpcFrame, type H2loadRun, runH2load } from './h2load.js';
 import { cpuSeconds } from './process-usage.js';
 
 /** A server under load. */
-export type LoadTarget = Pick<Contender, 'label' | 'leaderEndpoint' | 'pids' | 'connect'>;
+export type LoadTarget = Pick<Contender, 'label' | 'leaderEndpoint' | 'pids' | 'connect'> &
+  Partial<Pick<Contender, 'caFile'>>;
 
 export interface LoadContext {
   readonly contender: LoadTarget;
@@ -75,6 +78,9 @@ const BENCH_PROGRAM = fileURLToPath(new URL('../src/cmd/quoin-bench.js', import.
 type RequestKind = 'serializable range' | 'linearizable range' | 'put' | 'compare and put';
 
 const isWrite = (kind: RequestKind): boolean => kind === 'put' || kind === 'compare and put';
+
+const urlOf = ({ caFile, leaderEndpoint }: LoadTarget): string =>
+  `${caFile === undefined ? 'http' : 'https'}://${leaderEndpoint}`;
 
 /** Runs a load; `charge` is the servers' processor time for it, in microseconds. */
 async function charged<R>(
@@ -131,7 +137,7 @@ function h2loadOf(
       const amount: Pick<H2loadRun, 'requests' | 'seconds'> = isWrite(kind)
         ? { requests: Math.max(connections, Math.ceil(writesPerSecond * context.seconds)) }
         : { seconds: Math.ceil(context.seconds) };
-      const url = `http://${context.contender.leaderEndpoint}${path}`;
+      const url = `${urlOf(context.contender)}${path}`;
       const lengthBefore = await answerLength(context.contender, path, bytes);
       const { result, charge } = await charged(context.contender, () =>
         runH2load({ url, bodyPath, connections, streams, ...amount }),
@@ -176,6 +182,7 @@ function quoinBenchOf(kind: RequestKind, clients: number, conns: number): Load {
           : ['range', key, `--consistency=${kind === 'serializable range' ? 's' : 'l'}`];
       const args = [
         `--endpoints=${context.contender.leaderEndpoint}`,
+        `--cacert=${context.contender.caFile ?? ''}`,
         `--conns=${conns}`,
         `--clients=${clients}`,
         `--total=${total}`,
@@ -206,6 +213,29 @@ function runQuoinBench(args: readonly string[]): Promise<JsonReport> {
     });
   });
 }
+
+/** One client of etcd's Go library with many goroutines on its one connection, as in a Kubernetes API server. */
+function goClientOf(kind: 'linearizable range' | 'put'): Load {
+  return {
+    name: `Go client ${kind}`,
+    async run({ contender, key, value, seconds }) {
+      const args = [
+        urlOf(contender),
+        contender.caFile ?? '',
+        kind,
+        decodeUtf8(key),
+        `${value.length}`,
+        `${seconds}s`,
+      ];
+      const program = goProgram('load');
+      const { result, charge } = await charged(contender, () => promisify(execFile)(program, args));
+      const { done, perSecond, p50, p99 } = JSON.parse(result.stdout);
+      return { perSecond, cpuMicros: charge / done, latencyMs: { p50, p99 } };
+    },
+  };
+}
+
+export const GO_LOADS: readonly Load[] = [goClientOf('linearizable range'), goClientOf('put')];
 
 export const LOADS: readonly Load[] = [
   h2loadOf('serializable range'),

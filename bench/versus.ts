@@ -1,7 +1,7 @@
 /**
  * Real etcd and Quoin side by side on this machine, under the same load, one right after the other, round by round.
  *
- * usage: npm run bench:versus -- [--members N] [--rounds N] [--seconds N] [--only WORD] [--debian] [--etcd PATH] [--json FILE]
+ * usage: npm run bench:versus -- [--members N] [--tls] [--rounds N] [--seconds N] [--only REGEXP] [--debian] [--etcd PATH] [--json FILE]
  *
  * `--debian` loads this machine's package index into both first, and tells memory and start time with it. `--etcd` is
  * etcd's program or its folder (else QUOIN_ETCD, else PATH). `--seconds` is about how long a load takes against etcd.
@@ -19,9 +19,9 @@ import { loadStanzas } from '../scripts/debian/load.js';
 import { parseStanzas, readIndex } from '../scripts/debian/stanzas.js';
 import { call, PUT, RANGE } from '../src/bench/index.js';
 import { encodeUtf8, equalBytes } from '../src/stdx/index.js';
-import { findEtcdProgram, findInPath, findServer } from '../tests/harness/index.js';
+import { findEtcdProgram, findInPath, findServer, TestAuthority } from '../tests/harness/index.js';
 import { Contender } from './contender.js';
-import { LARGE_PUTS, LOADS, type Load } from './loads.js';
+import { GO_LOADS, LARGE_PUTS, LOADS, type Load } from './loads.js';
 import {
   formatVersus,
   type LoadSamples,
@@ -40,6 +40,7 @@ const { values: flags } = parseArgs({
     rounds: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '3' },
     only: { type: 'string', default: '' },
+    tls: { type: 'boolean', default: false },
     debian: { type: 'boolean', default: false },
     etcd: { type: 'string' },
     quoin: { type: 'string' },
@@ -71,18 +72,21 @@ async function main(): Promise<void> {
   const members = countOf('members');
   const rounds = countOf('rounds');
   const work = mkdtempSync(join(tmpdir(), 'quoin-versus-'));
+  const authority = flags.tls ? await TestAuthority.make('authority') : undefined;
+  const hasGo = findInPath('go') !== undefined;
+  if (!hasGo) skip("Go for the rows of etcd's Go client");
   const launched: Contender[] = [];
   try {
     for (const [label, program] of [
       ['etcd', etcd],
       ['quoin', quoin],
     ] as const) {
-      launched.push(await Contender.launch(label, program, members));
+      launched.push(await Contender.launch(label, program, members, [], authority));
     }
     const pair = [launched[0]!, launched[1]!] as const;
     const processes: ProcessFigures[] = [];
     if (flags.debian) processes.push(...(await loadDebian(pair)));
-    const samples = [...(await measure(pair, LOADS, rounds, work))];
+    const samples = [...(await measure(pair, hasGo ? [...LOADS, ...GO_LOADS] : LOADS, rounds, work))];
     for (const contender of pair) processes.push(await processFigures(contender, 'after the loads'));
     samples.push(...(await measure(pair, [LARGE_PUTS], rounds, work)));
     const report = { members, rounds, samples, processes };
@@ -121,7 +125,7 @@ async function measure(
   rounds: number,
   work: string,
 ): Promise<readonly LoadSamples[]> {
-  const loads = all.filter(({ name }) => name.includes(flags.only));
+  const loads = all.filter(({ name }) => new RegExp(flags.only).test(name));
   const samples: LoadSamples[] = loads.map(({ name }) => ({ name, results: [[], []] }));
   const seconds = countOf('seconds');
   for (const contender of pair) await preload(contender);
