@@ -52,6 +52,12 @@ export function writeChart(publisher: Publisher, out: string, scratch: string): 
     ...(maintainerOf(publisher) ? ([['maintainers', [{ name, email }]]] as const) : []),
   ]);
   editYaml(join(folder, 'values.yaml'), registry ? [['image.registry', registry]] : []);
+  if (repository) {
+    // Artifact Hub shows the README without the repository around it.
+    const readme = join(folder, 'README.md');
+    const base = `${repository}/blob/v${QUOIN_VERSION}/`;
+    writeFile(readme, readFileSync(readme, 'utf8').replaceAll('](../../../', `](${base}`));
+  }
   const path = join(out, `quoin-chart-${QUOIN_VERSION}.tgz`);
   tar(path, join(scratch, 'chart'), ['quoin'], 0, ['--gzip']);
   return path;

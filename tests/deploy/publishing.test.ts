@@ -56,6 +56,7 @@ test("the publisher's addresses reach the labels, the security policy and the ch
   const yamlOf = (name: string) => parse(run('tar', ['-xOf', chart, `quoin/${name}`]));
   assert.deepEqual(yamlOf('Chart.yaml').maintainers, [{ name: 'Example', email: 'quoin@example.com' }]);
   assert.equal(yamlOf('values.yaml').image.registry, FILLED.registry);
+  assert.doesNotMatch(run('tar', ['-xzOf', chart, 'quoin/README.md']), /\]\(\.\./);
 });
 
 test('a missing licence of Node.js, a library or an npm package is an error', () => {

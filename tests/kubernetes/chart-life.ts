@@ -36,7 +36,7 @@ async function install(): Promise<void> {
     release.use((client) => client.get('key'), {}),
     /user name is empty/,
   );
-  assert.equal(await release.use((client) => client.get('greeting')), 'hello');
+  assert.equal((await release.use((client) => client.get('greeting')))?.value, 'hello');
 }
 
 async function deleteVolume(): Promise<void> {
