@@ -145,7 +145,8 @@ export async function fromBitnami(folder: string, isChart8: boolean): Promise<vo
     await release.settle(3);
     await release.agree(3);
     const kept = [...(await release.memberIds())].filter(([name, id]) => before.get(name) === id);
-    assert.equal(kept.length, isChart8 ? 0 : 3);
+    // etcd refuses a removal while it does not reach another member, so a hook may fail.
+    assert.equal(kept.length < 3, isChart8, `${kept.length} members have kept their IDs`);
     assert.equal(await secret(NAME, 'etcd-root-password'), PASSWORD);
     assert.equal(await secret(`${NAME}-jwt-token`, 'jwt-token.pem'), tokenKey);
     await helm('test', 'old');
