@@ -16,6 +16,13 @@ start_quoin() {
   echo $! > /run/quoin.pid
 }
 
+is_running() { [ -e /run/quoin.pid ] && kill -0 "$(cat /run/quoin.pid)" 2> /dev/null; }
+
+stop_quoin() {
+  ! is_running || kill "$(cat /run/quoin.pid)"
+  while is_running; do sleep 0.1; done
+}
+
 case "$(basename "$0") $*" in
   'sudo '*) exec "$@" ;;
   'ssh '*) exec nsenter --target "$(cat "$state/$1/pid")" --net --mount env -i -C "$state/$1/home" HOME="$state/$1/home" PATH="$PATH" sh -c "${*:2}" ;;
@@ -30,16 +37,14 @@ case "$(basename "$0") $*" in
     ;;
   'apt-get install '*' prometheus') mkdir -p /etc/prometheus ;;
   'apt-get update' | 'apt-get install '* | 'systemctl enable quoin') ;;
-  'systemctl start --no-block quoin') start_quoin ;;
+  'systemctl start --no-block quoin') is_running || start_quoin ;;
+  'systemctl restart --no-block quoin') stop_quoin; start_quoin ;;
   'systemctl start quoin')
     : > "$HOME/quoin.log"
     start_quoin
     until grep -q 'ready to serve client requests' "$HOME/quoin.log"; do kill -0 $! && sleep 0.1 || exit; done
     ;;
-  'systemctl stop quoin')
-    kill "$(cat /run/quoin.pid)"
-    while kill -0 "$(cat /run/quoin.pid)" 2> /dev/null; do sleep 0.1; done
-    ;;
+  'systemctl stop quoin') stop_quoin ;;
   'systemctl restart prometheus')
     prometheus --config.file=/etc/prometheus/prometheus.yml --storage.tsdb.path="$HOME/tsdb" < /dev/null &> "$HOME/prometheus.log" &
     ;;

@@ -100,6 +100,9 @@ test('the tutorial works from its first command to its last', { skip }, async (t
       const output = await machines.run(`${starts[i] ?? CONTINUE}\n${script}`);
       if (shown !== undefined) assert.match(output, patternOf(shown), `${script}\n${output}`);
     };
+    // A reader's first attempt may name a bucket that cannot be reached.
+    if (script.includes('backup-url: '))
+      await machines.run(`${CONTINUE}; BACKUP_URL='s3://typo?endpoint=http://localhost:1'\n${script}`);
     await (REPEATABLE.test(script) ? eventually(step) : step());
   }
 
@@ -111,6 +114,12 @@ test('the tutorial works from its first command to its last', { skip }, async (t
   const before = await machines.run(expiry);
   await machines.run(`${CONTINUE}\n${blocks.find(([, commands]) => commands!.includes('-days 365 '))![1]}`);
   assert.notEqual(await machines.run(expiry), before);
+
+  const secrets = `${CONTINUE}; cat root-password app-password backup.key ca.key ca.crt`;
+  const kept = await machines.run(secrets);
+  for (const [, commands] of blocks.filter(([, each]) => /openssl rand|-keyout ca\.key/.test(each!)))
+    await machines.run(`${CONTINUE}; set +e\n${commands}\ntrue`);
+  assert.equal(await machines.run(secrets), kept, 'a repeated step must not replace a secret');
 });
 
 test('the sample configuration has no unknown key, and describes a secure member', () => {
