@@ -23,12 +23,17 @@ groups:
           description: Check that the members run, and that Prometheus reaches their metrics port. If they do not start, the end of their logs says why.
           runbook: See "A member is down or has no leader" in Quoin's operating manual.
       # A member that is cut off reports all others as down, so its reports count only if nobody has a leader.
+      # etcd keeps reporting a removed member as down, so a member counts only if it is still known, or nobody lists them.
       # etcd and Quoin 0.3 report no names, so the text falls back to the ID.
       - alert: QuoinMemberDown
         expr: |-
           count by (namespace, job, Remote) (
             etcd_network_active_peers == 0
             unless on (namespace, job, instance) (etcd_server_has_leader == 0 and on (namespace, job) etcd_server_has_leader == 1)
+            unless (
+              etcd_network_active_peers and on (namespace, job) etcd_network_known_peers
+              unless on (namespace, job, Remote) etcd_network_known_peers == 1
+            )
           ) * on (namespace, job, Remote) group_left (member) (
             topk by (namespace, job, Remote) (1, quoin_peer_info)
             or on (namespace, job, Remote) group by (namespace, job, Remote) (etcd_network_active_peers)

@@ -56,6 +56,17 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
       { Remote: '3c', member: 'c' },
       'The member c (3c) of quoin is down or cut off.',
     ),
+    // An etcd member keeps reporting a peer that was removed, which Quoin no longer knows.
+    one(
+      {
+        [PEER_C]: steady(0),
+        'etcd_network_known_peers,instance="b",Remote="1a"': steady(1),
+        'etcd_network_known_peers,instance="b",Remote="3c"': ['1x10 stale', '1x40'],
+        etcd_server_has_leader: steady(1),
+      },
+      { Remote: '3c' },
+      'The member 3c of quoin is down or cut off.',
+    ),
     // Nobody has a leader, and nobody reports names.
     one(
       { [PEER_C]: steady(1, 0), etcd_server_has_leader: steady(1, 0) },
