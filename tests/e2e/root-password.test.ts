@@ -110,10 +110,10 @@ test('the password counts beside a configuration file, and an unusable one is re
   }
   assert.equal(passwordOf([], { ETCD_ROOT_PASSWORD: 'a', ALLOW_NONE_AUTHENTICATION: 'yes' }), 'a');
   assert.throws(() => passwordOf(['--root-password-file='], {}), /is set but empty/);
-  assert.throws(
-    () => passwordOf([`--config-file=${fileWith('root-password-file: ""\n')}`], {}),
-    /is set but empty/,
-  );
+  const inFile = (line: string) => () => passwordOf([`--config-file=${fileWith(`${line}\n`)}`], {});
+  assert.throws(inFile('root-password-file: ""'), /is set but empty/);
+  assert.throws(inFile('root-password-file:'), /is set but empty/);
+  assert.throws(inFile('root-password: secret'), /root-password is not a setting; use root-password-file/);
   assert.equal(passwordOf(config, { ETCD_ROOT_PASSWORD: 'a' }), 'a');
   assert.equal(passwordOf(config, { ETCD_ROOT_PASSWORD_FILE: fileWith('b\r\n') }), 'b');
   assert.equal(passwordOf([`--config-file=${fileWith(`root-password-file: ${fileWith('c')}\n`)}`], {}), 'c');
@@ -127,5 +127,7 @@ test('an empty setting for the key of the backup is an error', () => {
   const backup = '--backup-url=archive';
   assert.throws(() => readServerConfig([backup], { ETCD_BACKUP_KEY_FILE: '' }), /KEY_FILE is set but empty/);
   assert.throws(() => readServerConfig([backup, '--backup-key-file='], {}), /key-file is set but empty/);
+  const file = fileWith('backup-url: archive\nbackup-key-file:\n');
+  assert.throws(() => readServerConfig([`--config-file=${file}`], {}), /key-file is set but empty/);
   assert.equal(readServerConfig([], { ETCD_BACKUP_KEY_FILE: '' }).kind, 'run');
 });

@@ -50,6 +50,9 @@ const JSON_FIELDS: ReadonlySet<string> = new Set([
   'host-whitelist',
 ]);
 
+/** Without a value these count as empty, which is an error. Their defaults would leave the data unprotected. */
+const SECRET_FILES: ReadonlySet<string> = new Set(['root-password-file', 'backup-key-file']);
+
 const ROOT_KEY = 'etcd';
 
 type FilePair = Pair<ParsedNode, ParsedNode | null>;
@@ -145,6 +148,7 @@ class ConfigFileReader {
       this.#fail(at, `cannot unmarshal ${found} into Go struct field ${field} of type ${wanted}`),
     );
     if (value !== undefined) this.#values.set(flag, value);
+    else if (SECRET_FILES.has(flag)) this.#values.set(flag, '');
   }
 
   /**
@@ -187,7 +191,15 @@ class ConfigFileReader {
   }
 
   #note(key: string, pair: FilePair): void {
-    this.#unknown.push({ key, offset: pair.key.range[0] });
+    const offset = pair.key.range[0];
+    // The name of ETCD_ROOT_PASSWORD suggests this key, and ignoring it would leave the store open.
+    if (key === 'root-password') {
+      throw new ConfigError(
+        `root-password is not a setting; use root-password-file or ETCD_ROOT_PASSWORD (${this.#position(offset)})`,
+        1,
+      );
+    }
+    this.#unknown.push({ key, offset });
   }
 
   #position(offset: number): string {
