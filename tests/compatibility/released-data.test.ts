@@ -112,14 +112,13 @@ async function check(client: RawClient, release: Release): Promise<void> {
   assert.equal(await range(reader, 'big'), '7 etcdserver: permission denied');
 }
 
-/** Kills the member at its first write to the database after it has logged the start of the conversion. */
+/** Kills a converting member at its next write to the database. */
 async function killDuringConversion(member: MemberProcess): Promise<void> {
   const changedAt = (): bigint => statSync(join(member.dataDir, 'member', 'db'), { bigint: true }).mtimeNs;
-  const isConverted = (): boolean => member.log.includes('the database has the current format');
-  member.spawn();
-  await eventually(() => member.log.includes('converting the database'));
   const before = changedAt();
-  await eventually(() => changedAt() !== before || isConverted());
+  await eventually(
+    () => changedAt() !== before || member.log.includes('the database has the current format'),
+  );
   await member.kill9();
 }
 
@@ -139,6 +138,9 @@ for (const release of RELEASES) {
     const logged = (text: string): Promise<boolean> =>
       eventually(() => members.every(({ log }) => log.includes(text)));
     if (release.isCurrent !== true) {
+      for (const member of members) member.spawn();
+      // A member begins only while its peers run, so none may be killed before.
+      await logged('converting the database');
       await Promise.all(members.map(killDuringConversion));
     }
     // The last start reads what the others wrote, and does without the index image.

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parseConfigFile } from '../../src/embed/config/config-file.js';
 import { readServerConfig } from '../../src/embed/config/server-config.js';
-import { eventually, REPOSITORY_ROOT, runCommand, tempDir } from '../harness/index.js';
+import { eventually, REPOSITORY_ROOT, runCommand, tempDir, WAIT_TIMEOUT_MS } from '../harness/index.js';
 import { skipWithout } from './release-files.js';
 
 const BLOCK_TIMEOUT_MS = 180_000;
@@ -65,6 +65,7 @@ async function startMachines(t: TestContext): Promise<Machines | string> {
     'env',
     '-i',
     `HOME=${state}/admin/home`,
+    `ETCDCTL_COMMAND_TIMEOUT=${WAIT_TIMEOUT_MS}ms`,
     `PATH=${state}/bin:/usr/bin:/usr/sbin:${process.env['PATH']}`,
   ];
   const shell = (text: string) =>
