@@ -1,13 +1,14 @@
 /** The init container of the chart's pods, with a real member's data. `npm run kubernetes` runs it in pods. */
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ctl, listedBy, prepare } from '../e2e/autopilot-support.js';
-import { freePort, REPOSITORY_ROOT, runCommand, tempDir } from '../harness/index.js';
+import { eventually, freePort, REPOSITORY_ROOT, runCommand, tempDir } from '../harness/index.js';
 
 test('a survivor becomes the only member once, and never beside a working majority', async (t) => {
   const { members } = await prepare(t, { size: 2 });
@@ -53,4 +54,37 @@ test('a survivor becomes the only member once, and never beside a working majori
   await survivor.start();
   assert.equal((await listedBy(survivor)).length, 1);
   assert.equal(await ctl(survivor, 'get', 'key', '--print-value-only'), 'kept');
+});
+
+test('a held pod with data is not released beside a survivor, unless that value is left over', async (t) => {
+  const [member] = (await prepare(t, { size: 1 })).members;
+  await member.start();
+  await member.stop();
+  const folder = tempDir('pod');
+  copyFileSync(join(REPOSITORY_ROOT, 'deploy/helm/quoin/files/pod.mjs'), join(folder, 'pod.mjs'));
+  const set = (hold: string[], survivor: string): void => {
+    writeFileSync(join(folder, 'new'), JSON.stringify({ members: {}, hold, survivor, index: 9 }));
+    renameSync(join(folder, 'new'), join(folder, 'settings.json'));
+  };
+  const PATH = `${REPOSITORY_ROOT}/bin:${process.env['PATH']}`;
+  const holdAndRelease = async (survivorBefore: string) => {
+    set(['own'], survivorBefore);
+    const env = { PATH, POD_NAME: 'own', ETCD_DATA_DIR: member.dataDir };
+    const child = spawn(process.execPath, [join(folder, 'pod.mjs'), 'prepare'], { env });
+    t.after(() => child.kill());
+    const pod = { log: '', exited: once(child, 'close') };
+    child.stdout.on('data', (chunk) => {
+      pod.log += chunk;
+    });
+    await eventually(() => assert.match(pod.log, /is held/));
+    set([], 'other');
+    return pod;
+  };
+
+  assert.deepEqual(await (await holdAndRelease('other')).exited, [0, null]);
+  const pod = await holdAndRelease('');
+  await eventually(() => assert.match(pod.log, /still has data/));
+  const setAside = ['copies', 'set-aside', `--data-dir=${member.dataDir}`];
+  assert.equal((await runCommand(join(REPOSITORY_ROOT, 'bin/quoinutl'), setAside)).code, 0);
+  assert.deepEqual(await pod.exited, [0, null]);
 });

@@ -24,6 +24,8 @@ interface Pod {
 interface Scene {
   /** Undefined if there is no StatefulSet. */
   readonly replicas: number | undefined;
+  /** The StatefulSet has been deleted without its pods. */
+  readonly isOrphaned?: boolean;
   readonly size: number;
   readonly timeoutMs?: number;
   /** `stated` is the size in the ConfigMap. Undefined for a pod that is down. */
@@ -45,7 +47,7 @@ function metricsOf({ members, wanted }: Pod): string {
 }
 
 /** Returns the exit code, the output, and the sizes that the hook has stated. */
-async function play(t: TestContext, { replicas, size, timeoutMs = 60_000, pod }: Scene) {
+async function play(t: TestContext, { replicas, isOrphaned, size, timeoutMs = 60_000, pod }: Scene) {
   const authority = await TestAuthority.make('kubernetes');
   const { cert, key } = await authority.issue();
   const account = tempDir('account');
@@ -64,8 +66,8 @@ async function play(t: TestContext, { replicas, size, timeoutMs = 60_000, pod }:
         if (data !== undefined) stated.push(Number(data.size));
         managedFields = metadata?.managedFields ?? [{ manager: request.url!.split('fieldManager=')[1] }];
       }
-      response.statusCode =
-        request.headers.authorization !== 'Bearer token' ? 401 : replicas === undefined ? 404 : 200;
+      const isMissing = replicas === undefined || (isOrphaned && request.url!.includes('statefulsets'));
+      response.statusCode = request.headers.authorization !== 'Bearer token' ? 401 : isMissing ? 404 : 200;
       response.end(
         JSON.stringify({ spec: { replicas }, metadata: { managedFields }, data: { size: String(replicas) } }),
       );
@@ -151,4 +153,10 @@ test('the hook states no size in a cluster that is down', async (t) => {
   });
   assert.deepEqual(outcome, [1]);
   assert.match(errors, /Repair it with replicaCount=3/);
+});
+
+test('the hook also protects pods whose StatefulSet has been deleted', async (t) => {
+  const pod = (number: number, stated: number): Pod | undefined =>
+    number < stated ? { isReady: true, members: stated } : undefined;
+  assert.deepEqual((await play(t, { replicas: 3, isOrphaned: true, size: 1, pod })).outcome, [0, 1]);
 });

@@ -65,6 +65,7 @@ export async function lostMajority(): Promise<void> {
     await logs('quoin-0', /survivor is ignored/, 'recovery');
     await holds(release, 'old', 'new');
     assert.deepEqual(await release.memberIds(), members);
+    await followManual('Recovery', 1);
   });
 }
 

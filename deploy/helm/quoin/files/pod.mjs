@@ -11,7 +11,15 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createReadStream, createWriteStream, readFileSync, renameSync, rmSync } from 'node:fs';
+import {
+  createReadStream,
+  createWriteStream,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -42,6 +50,27 @@ async function hold() {
   const isHeld = () => settings().hold.includes(pod);
   if (isHeld()) console.log(`${pod} is held until it is taken out of recovery.hold.`);
   while (isHeld()) await sleep(PAUSE_MS);
+}
+
+/**
+ * Pods that are released with their data beside a survivor could form a second cluster. A survivor that was already named
+ * when this pod started may be left over, and must not keep it down.
+ */
+async function waitUntilSetAside(atStart) {
+  const isOtherNamed = () => {
+    const { survivor, index } = settings();
+    return survivor !== '' && survivor !== pod && (survivor !== atStart.survivor || index !== atStart.index);
+  };
+  // quoinutl would take the lock that "copies set-aside" needs.
+  const log = env.ETCD_WAL_DIR || join(env.ETCD_DATA_DIR, 'member/wal');
+  const mustWait = () =>
+    isOtherNamed() && existsSync(log) && readdirSync(log).some((name) => name.endsWith('.wal'));
+  if (mustWait()) {
+    console.log(
+      `${pod} still has data, but recovery.survivor is ${settings().survivor}. It waits until you run "quoinutl copies set-aside" here, or clear that value.`,
+    );
+  }
+  while (mustWait()) await sleep(PAUSE_MS);
 }
 
 /** Every write, election and forced start raises the index. So values that are left over match no later state. */
@@ -78,7 +107,9 @@ async function force() {
 async function prepare() {
   // Process 1 ignores a signal for which it has no handler.
   process.once('SIGTERM', () => process.exit(1));
+  const atStart = settings();
   await hold();
+  await waitUntilSetAside(atStart);
   const { survivor, index } = settings();
   if (survivor !== pod) return;
   const reason = await reasonNotToForce(index);

@@ -107,9 +107,10 @@ async function putBack(stated, configMap) {
 }
 
 async function shrink() {
-  const replicas = (await kubernetes(STATEFUL_SET))?.spec.replicas ?? 0;
-  if (replicas <= size) return console.log('No pod will be taken away.');
   const configMap = await kubernetes(CONFIG_MAP);
+  // The pods outlive a StatefulSet that is deleted to change its volumes.
+  const replicas = (await kubernetes(STATEFUL_SET))?.spec.replicas ?? Number(configMap?.data.size ?? 0);
+  if (replicas <= size) return console.log('No pod will be taken away.');
   if (configMap === undefined)
     throw new Error(`These pods are of another chart. Upgrade with replicaCount=${replicas} first.`);
   const pods = await lookAtAll(replicas);

@@ -6,7 +6,7 @@ spec:
   {{- with .Values.pdb.minAvailable }}
   minAvailable: {{ . }}
   {{- else }}
-  maxUnavailable: {{ .Values.pdb.maxUnavailable | default 1 }}
+  maxUnavailable: {{ ternary 0 (.Values.pdb.maxUnavailable | default 1) (eq (toString .Values.pdb.maxUnavailable) "0") }}
   {{- end }}
   selector:
     matchLabels: {{- include "quoin.selector" . | nindent 6 }}

@@ -9,12 +9,15 @@
 {{- fail (printf "The values under recovery name %s, but the pods are %s." . (keys $members | sortAlpha | join ", ")) }}
 {{- end }}
 {{- end }}
+{{- $linger := include "quoin.minReadySeconds" . }}
+{{- /* The member needs the end of the grace period to hand over its leadership. */}}
+{{- with .Values.terminationGracePeriodSeconds }}{{ $linger = min $linger (max 0 (sub . 15)) }}{{ end }}
 {{- $settings := dict
   "members" $members
   "hold" ($recovery.hold | default list)
   "survivor" ($recovery.survivor | default "")
   "index" (int64 $recovery.index)
-  "lingerMs" (mul 1000 (include "quoin.minReadySeconds" .))
+  "lingerMs" (mul 1000 $linger)
 }}
 # A pod reads this when it starts. It is not in the pods' template, because a rollout would stall in a cluster that is down.
 apiVersion: v1
