@@ -7,7 +7,8 @@
 //   --skip-slow                  leaves out the slow tier
 //   --list                       prints the files instead of running them
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { ensureBuilt, ensureInstalled, ensurePages, root } from './prepare.mjs';
 
@@ -26,12 +27,15 @@ if (flags.has('--all')) ensurePages();
 
 const tiers = JSON.parse(readFileSync(join(root, 'tests', 'tiers.json'), 'utf8'));
 
+const isInTier = (source, tier) => tiers[tier].some((start) => source.startsWith(start));
+const isQuick = (source) => isInTier(source, 'quick') && !isInTier(source, 'notQuick');
+
 function isSelected(source) {
-  const isIn = (tier) => tiers[tier].some((start) => source.startsWith(start));
+  const isIn = (tier) => isInTier(source, tier);
   if (flags.has('--skip-slow') && isIn('slow')) return false;
   if (parts.some((part) => source.includes(part))) return true;
   if (flags.has('--slow') && isIn('slow')) return true;
-  if (flags.has('--quick') && isIn('quick') && !isIn('notQuick')) return true;
+  if (flags.has('--quick') && isQuick(source)) return true;
   if (parts.length > 0 || flags.has('--slow') || flags.has('--quick')) return false;
   return flags.has('--all') || !(isIn('slow') || isIn('system'));
 }
@@ -68,6 +72,27 @@ const TIMEOUT_MS = 15 * 60_000;
 /** Many tests wait for clocks and disks: three at a time keep two processors busy. */
 const CONCURRENCY = 3;
 
+/** Starting a process and loading the modules takes longer than most quick tests, so this many files share one. */
+const BATCH_FILES = 30;
+
+/** Returns the files to run: the given ones, with the quick ones replaced by batches in the folder. */
+function batched(paths, folder) {
+  // Simulations must run before the runner has started a test in their process.
+  const isShared = (path) => isQuick(sourceOf(path)) && !readFileSync(path, 'utf8').includes('unhooked-test');
+  const shared = paths.filter(isShared);
+  const batches = [];
+  for (let at = 0; at < shared.length; at += BATCH_FILES) {
+    const suites = shared
+      .slice(at, at + BATCH_FILES)
+      .map(
+        (path) => `describe(${JSON.stringify(sourceOf(path))}, () => void require(${JSON.stringify(path)}));`,
+      );
+    batches.push(join(folder, `${at}.test.cjs`));
+    writeFileSync(batches.at(-1), ["const { describe } = require('node:test');", ...suites].join('\n'));
+  }
+  return [...batches, ...paths.filter((path) => !shared.includes(path))];
+}
+
 const REPORTERS = [
   'spec',
   ...(process.env.QUOIN_LISTED_SKIPS_ONLY === '1' ? ['./scripts/skipped-tests.mjs'] : []),
@@ -75,6 +100,7 @@ const REPORTERS = [
 // Tests start test runs of their own, in other folders.
 delete process.env.QUOIN_LISTED_SKIPS_ONLY;
 
+const batchFolder = mkdtempSync(join(tmpdir(), 'quoin-tests-'));
 const result = spawnSync(
   process.execPath,
   [
@@ -82,11 +108,12 @@ const result = spawnSync(
     `--test-concurrency=${CONCURRENCY}`,
     `--test-timeout=${TIMEOUT_MS}`,
     ...REPORTERS.flatMap((name) => [`--test-reporter=${name}`, '--test-reporter-destination=stdout']),
-    ...files,
+    ...batched(files, batchFolder),
   ],
   {
     cwd: root,
     stdio: 'inherit',
   },
 );
+rmSync(batchFolder, { recursive: true });
 process.exit(result.status ?? 1);
