@@ -131,3 +131,15 @@ test('an empty setting for the key of the backup is an error', () => {
   assert.throws(() => readServerConfig([`--config-file=${file}`], {}), /key-file is set but empty/);
   assert.equal(readServerConfig([], { ETCD_BACKUP_KEY_FILE: '' }).kind, 'run');
 });
+
+test('a backup key that a configuration file overrides causes a warning', () => {
+  const warns = (text: string, env: Record<string, string> = { ETCD_BACKUP_KEY_FILE: 'key' }): boolean => {
+    const command = readServerConfig([`--config-file=${fileWith(text)}`], env);
+    assert.ok(command.kind === 'run');
+    return command.flags.notes.some(({ message }) => message.includes('the backup is not encrypted'));
+  };
+  assert.equal(warns('backup-url: archive\n'), true);
+  assert.equal(warns('backup-url: archive\n', {}), false);
+  assert.equal(warns('backup-url: archive\nbackup-key-file: key\n'), false);
+  assert.equal(warns('name: a\n'), false);
+});

@@ -69,7 +69,7 @@ export function configFileOf(parsed: ParsedFlags, environment: Environment): str
 }
 
 /** Resolves the settings from the file at `path`, ignoring flags and environment. Throws {@link ConfigError}. */
-export function resolveFile(path: string, text: string): ResolvedFlags {
+export function resolveFile(path: string, text: string, environment: Environment): ResolvedFlags {
   const file = parseConfigFile(text, path);
   const notes: ConfigNote[] = [
     {
@@ -84,6 +84,15 @@ export function resolveFile(path: string, text: string): ResolvedFlags {
       level: 'warn',
       message: 'unknown key in the configuration file',
       fields: { key, position },
+    });
+  }
+  const isPlain = file.values.get('backup-url') && !file.values.get('backup-key-file');
+  if (isPlain && variableValue(environment, 'backup-key-file') !== undefined) {
+    notes.push({
+      level: 'warn',
+      message:
+        'the backup is not encrypted, because ETCD_BACKUP_KEY_FILE is ignored; set backup-key-file in the configuration file',
+      fields: { path },
     });
   }
   return resolved(file.values, true, notes);

@@ -289,7 +289,9 @@ export function readServerConfig(argv: readonly string[], environment: Environme
   if (parsed.given.get('version') === true) return { kind: 'version' };
   const file = configFileOf(parsed, environment);
   const flags =
-    file === undefined ? resolveFlags(parsed, environment) : resolveFile(file, readConfigFile(file));
+    file === undefined
+      ? resolveFlags(parsed, environment)
+      : resolveFile(file, readConfigFile(file), environment);
   try {
     const config = { ...toConfig(flags), ...readBackup(flags, environment) };
     return { kind: 'run', config: { ...config, ...readRootConfig(flags, environment) }, flags };
