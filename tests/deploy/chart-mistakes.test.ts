@@ -49,6 +49,22 @@ describe('the chart after a mistake', { skip: skipWithout('helm'), concurrency: 
     assert.equal(await resizes('persistence.size=20Gi,persistence.enabled=false'), false);
   });
 
+  test("braces in annotations are text, except on the claims of Bitnami's users", async () => {
+    const text = '{{ .Release.Name }}';
+    const values = ['persistence.annotations', 'podAnnotations', 'service.annotations']
+      .map((name) => `${name}.note=a ${text}`)
+      .join(',');
+    const notes = async (name: string): Promise<string[]> => {
+      const objects = await render(`${values},nameOverride=${name}`);
+      const { volumeClaimTemplates, template } = objects[`StatefulSet/db-${name}`].spec;
+      return [volumeClaimTemplates[0], template, objects[`Service/db-${name}`]].map(
+        ({ metadata }) => metadata.annotations.note,
+      );
+    };
+    assert.deepEqual(await notes('quoin'), [`a ${text}`, `a ${text}`, `a ${text}`]);
+    assert.deepEqual(await notes('etcd'), ['a db', `a ${text}`, `a ${text}`]);
+  });
+
   test('a budget of 0 is kept, and a short grace period leaves time to stop', async () => {
     const objects = await render('pdb.maxUnavailable=0,terminationGracePeriodSeconds=20');
     assert.equal(objects['PodDisruptionBudget/db-quoin'].spec.maxUnavailable, 0);

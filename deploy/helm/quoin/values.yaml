@@ -133,6 +133,7 @@ persistence:
   # An upgrade to a larger size enlarges the claims, if their class allows it.
   size: 8Gi
   accessModes: [ReadWriteOnce]
+  # These are read as templates only if the chart has the name or alias "etcd", as in place of Bitnami's.
   annotations: {}
   labels: {}
   selector: {}

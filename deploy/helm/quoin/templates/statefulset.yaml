@@ -118,10 +118,16 @@ spec:
   volumeClaimTemplates:
     - metadata:
         name: data
-        {{- range $field, $value := pick . "annotations" "labels" }}
-        {{- with $value }}
-        {{ $field }}: {{- tpl (toYaml .) $ | nindent 10 }}
+        {{- with .annotations }}
+        {{- /* Braces may be meant for another tool. Only Bitnami's users expect a template here. */}}
+        {{- if has "etcd" (list $.Chart.Name $.Values.nameOverride) }}
+        annotations: {{- tpl (toYaml .) $ | nindent 10 }}
+        {{- else }}
+        annotations: {{- toYaml . | nindent 10 }}
         {{- end }}
+        {{- end }}
+        {{- with .labels }}
+        labels: {{- tpl (toYaml .) $ | nindent 10 }}
         {{- end }}
       spec:
         accessModes: {{ toJson .accessModes }}
