@@ -8,7 +8,10 @@ import { REPOSITORY_ROOT, runCommand } from '../harness/index.js';
 export const CHART = join(REPOSITORY_ROOT, 'deploy/helm/quoin');
 export const ADMIN_CONFIG = '/etc/kubernetes/super-admin.conf';
 
-const POD_TIMEOUT_MS = 360_000;
+const POD_TIMEOUT_MS = 600_000;
+
+/** One block of the manual can restart all pods and then wait ten minutes for them. */
+const COMMAND_TIMEOUT_MS = 900_000;
 
 /** Scenarios run at the same time. Each has a namespace, which its commands get from their configuration. */
 const scenario = new AsyncLocalStorage<string>();
@@ -33,7 +36,7 @@ export async function inNamespace(name: string, act: () => Promise<void>): Promi
 export async function run(program: string, words: readonly string[], input = ''): Promise<string> {
   const name = scenario.getStore();
   const env = { KUBECONFIG: name === undefined ? ADMIN_CONFIG : configOf(name) };
-  const options = { env, input, timeoutMs: POD_TIMEOUT_MS };
+  const options = { env, input, timeoutMs: COMMAND_TIMEOUT_MS };
   const { code, stdout, stderr } = await runCommand(program, words, options);
   assert.equal(code, 0, `${program} ${words.join(' ')}: ${stderr}`);
   return stdout.trim();
