@@ -22,8 +22,7 @@ x-member: &member
     start_period: 1m
 
 x-environment: &environment
-  # Members of release 0.4 or later refuse to start if this is empty. Compose does not check it, so that `ps` and `down` need no password.
-  ETCD_ROOT_PASSWORD: ${ETCD_ROOT_PASSWORD:-}
+  ETCD_ROOT_PASSWORD: ${ETCD_ROOT_PASSWORD:?set ETCD_ROOT_PASSWORD to the password for root}
   ETCD_AUTOPILOT: "true"
   ETCD_AUTO_COMPACTION_RETENTION: 24h
   ETCD_DATA_DIR: /var/lib/quoin/data
