@@ -90,7 +90,7 @@ interface Service {
 async function runsComposeFile(t: TestContext, base: Base, name: string): Promise<void> {
   const text = readFileSync(join(REPOSITORY_ROOT, 'deploy/compose/compose.yaml'), 'utf8');
   const expanded = text
-    .replace(/\$\{ETCD_ROOT_PASSWORD:-\}/, 'secret')
+    .replace(/\$\{ETCD_ROOT_PASSWORD:\?[^}]+\}/, 'secret')
     .replace(/\$\{ETCD_\w+:-(\w+)\}/g, '$1');
   const services = Object.entries<Service>(parse(expanded, { merge: true }).services);
   const hosts = join(tempDir('hosts'), 'hosts');
