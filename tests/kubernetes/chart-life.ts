@@ -6,7 +6,19 @@ import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { eventually, sleep } from '../harness/index.js';
-import { CHART, claim, field, helm, kubectl, namespace, run, SLOWLY, secret, step } from './commands.js';
+import {
+  CHART,
+  claim,
+  field,
+  helm,
+  kubectl,
+  namespace,
+  replace,
+  run,
+  SLOWLY,
+  secret,
+  step,
+} from './commands.js';
 import { ctr, QUOIN_IMAGE } from './images.js';
 import { followManual } from './manual.js';
 import { Release } from './release.js';
@@ -41,7 +53,7 @@ async function install(): Promise<void> {
 
 async function deleteVolume(): Promise<void> {
   const before = await release.memberIds();
-  await kubectl('delete', 'pvc/data-quoin-0', 'pod/quoin-0');
+  await replace('pvc/data-quoin-0', 'pod/quoin-0');
   await release.settle(3);
   assert.notEqual((await release.memberIds()).get('quoin-0'), before.get('quoin-0'));
 }
@@ -95,7 +107,7 @@ async function failToShrink(): Promise<void> {
       async () => assert.match(await release.page(number, 'metrics'), /^quoin_members_wanted 5$/m),
       SLOWLY,
     );
-  await kubectl('delete', 'pod/quoin-1');
+  await replace('pod/quoin-1');
   await release.settle(5);
   assert.deepEqual(await release.memberIds(), members);
 }
@@ -124,7 +136,7 @@ async function loseTwoPods(
 
 const stopTwoPods = (): Promise<void> =>
   loseTwoPods(
-    () => kubectl('cordon', 'node').then(() => kubectl('delete', 'pod/quoin-1', 'pod/quoin-2')),
+    () => kubectl('cordon', 'node').then(() => replace('pod/quoin-1', 'pod/quoin-2')),
     () => kubectl('uncordon', 'node'),
   );
 
@@ -242,6 +254,6 @@ export async function chartLife(): Promise<void> {
   await disturb('rotate the certificates', rotateCertificates);
   await disturb('stop pods 1 and 2 together', stopTwoPods);
   await disturb('kubectl scale to 1, and back to 3', scaleByKubectl);
-  await disturb('delete all pods at once', () => kubectl('delete', 'pods', ALL));
+  await disturb('delete all pods at once', () => replace('pods', ALL));
   await step('delete everything and restore the backup', () => restore(writer));
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { REPOSITORY_ROOT, runCommand } from '../harness/index.js';
+import { eventually, REPOSITORY_ROOT, runCommand } from '../harness/index.js';
 
 export const CHART = join(REPOSITORY_ROOT, 'deploy/helm/quoin');
 export const ADMIN_CONFIG = '/etc/kubernetes/super-admin.conf';
@@ -44,6 +44,13 @@ export async function run(program: string, words: readonly string[], input = '')
 
 export const kubectl = (...words: string[]): Promise<string> => run('kubectl', words);
 export const helm = (...words: string[]): Promise<string> => run('helm', words);
+
+/** Deletes objects that a controller replaces. kubectl's own wait goes by name, and never ends if it misses the replacement. */
+export async function replace(...objects: string[]): Promise<void> {
+  await kubectl('delete', ...objects, '--wait=false');
+  const list = () => kubectl('get', ...objects, '--ignore-not-found', '-o', 'json');
+  await eventually(async () => !(await list()).includes('deletionTimestamp'), SLOWLY);
+}
 
 export async function apply(...items: object[]): Promise<void> {
   await run('kubectl', ['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { copyFileSync, readdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { eventually } from '../harness/index.js';
-import { CHART, claim, field, helm, kubectl, run, SLOWLY, secret, step } from './commands.js';
+import { CHART, claim, field, helm, kubectl, replace, run, SLOWLY, secret, step } from './commands.js';
 import { followManual, workFolder } from './manual.js';
 import { addVolumes, volumeFolder } from './node.js';
 import { Release } from './release.js';
@@ -15,7 +15,7 @@ const put = (release: Release, key: string): Promise<unknown> =>
   eventually(() => release.use((client) => client.put(`data/${key}`, key)), SLOWLY);
 
 const loseVolumes = (...numbers: number[]): Promise<string> =>
-  kubectl('delete', ...numbers.flatMap((number) => [`pvc/data-quoin-${number}`, `pod/quoin-${number}`]));
+  replace(...numbers.flatMap((number) => [`pvc/data-quoin-${number}`, `pod/quoin-${number}`]));
 
 const logs = (pod: string, pattern: RegExp, container = 'quoin'): Promise<void> =>
   eventually(async () => assert.match(await kubectl('logs', pod, '-c', container), pattern), SLOWLY);
@@ -61,7 +61,7 @@ export async function lostMajority(): Promise<void> {
   await step('restart all pods with those values', async () => {
     await put(release, 'new');
     const members = await release.memberIds();
-    await kubectl('delete', 'pods', ALL);
+    await replace('pods', ALL);
     await logs('quoin-0', /survivor is ignored/, 'recovery');
     await holds(release, 'old', 'new');
     assert.deepEqual(await release.memberIds(), members);
