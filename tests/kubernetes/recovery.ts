@@ -14,7 +14,7 @@ const NUMBERS = [0, 1, 2];
 const put = (release: Release, key: string): Promise<unknown> =>
   eventually(() => release.use((client) => client.put(`data/${key}`, key)), SLOWLY);
 
-const loseVolumes = (...numbers: number[]): Promise<string> =>
+const loseVolumes = (...numbers: number[]): Promise<void> =>
   replace(...numbers.flatMap((number) => [`pvc/data-quoin-${number}`, `pod/quoin-${number}`]));
 
 const logs = (pod: string, pattern: RegExp, container = 'quoin'): Promise<void> =>
