@@ -24,7 +24,7 @@ const MEMBER_COLUMNS: readonly Column<MemberRates>[] = [
   { title: 'ROLE', isText: true, cell: roleOf },
   { title: 'REQ/S', cell: ({ requestsPerSecond }) => rateText(requestsPerSecond) },
   {
-    title: 'RESPONSE',
+    title: 'ANSWER',
     cell: ({ sample }) => (sample.status === undefined ? UNKNOWN : msText(sample.answerMs)),
   },
   { title: 'SYNC', cell: ({ syncSeconds }) => secondsText(syncSeconds) },
@@ -79,7 +79,7 @@ const PREFIX_COLUMNS: readonly Column<BusyPrefix>[] = [
 ];
 
 const LEGEND =
-  "REQ/S, REQUEST: from the members' metrics. RESPONSE: response time measured from here. SYNC, COMMIT, P99: 99th percentile. LOAD: estimated share of the member's time. WRITES BELOW: estimated from a sample of the changes.";
+  "REQ/S, REQUEST: from the members' metrics. ANSWER: response time measured from here. SYNC, COMMIT, P99: 99th percentile. LOAD: estimated share of the member's time. WRITES BELOW: estimated from a sample of the changes.";
 
 export function frameLines({ sample, rates, busy, time }: Frame, width: number): string[] {
   const clock = time.toTimeString().slice(0, 8);
