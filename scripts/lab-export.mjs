@@ -2,7 +2,7 @@
 // names the directory.
 import { cpSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { buildPages, ensureInstalled, root } from './prepare.mjs';
+import { buildStalePages, ensureInstalled, root } from './prepare.mjs';
 
 const README = `The Raft Lab of Quoin, as files.
 
@@ -35,7 +35,7 @@ if (foreign.length > 0) {
   );
   process.exit(1);
 }
-if (!buildPages(['lab'])) process.exit(1);
+if (!buildStalePages(['lab'])) process.exit(1);
 // Asset names contain a content hash, so old files would otherwise accumulate.
 rmSync(join(target, 'assets'), { recursive: true, force: true });
 cpSync(join(root, 'dist', 'lab'), target, { recursive: true });

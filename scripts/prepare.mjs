@@ -63,7 +63,8 @@ function newestSource(folder) {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) newest = Math.max(newest, newestSource(path));
-    else if (/\.(tsx?|css|html|mjs)$/.test(entry.name)) newest = Math.max(newest, statSync(path).mtimeMs);
+    else if (/\.(tsx?|css|html|mjs|svg|txt)$/.test(entry.name))
+      newest = Math.max(newest, statSync(path).mtimeMs);
   }
   return newest;
 }
@@ -98,9 +99,10 @@ export function buildPages(names = Object.keys(PAGES)) {
 }
 
 /** Builds the pages that are older than their sources. Returns false if that fails. */
-function buildStalePages() {
-  const newest = Math.max(newestSource(join(root, 'web')), newestSource(join(root, 'src')));
-  const stale = Object.keys(PAGES).filter((name) => {
+export function buildStalePages(names = Object.keys(PAGES)) {
+  const lockedAt = statSync(join(root, 'package-lock.json')).mtimeMs;
+  const newest = Math.max(newestSource(join(root, 'web')), newestSource(join(root, 'src')), lockedAt);
+  const stale = names.filter((name) => {
     const built = statSync(join(root, 'dist', name, 'index.html'), { throwIfNoEntry: false });
     return built === undefined || built.mtimeMs < newest;
   });

@@ -10,7 +10,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import { ensureBuilt, ensureInstalled, ensurePages, root } from './prepare.mjs';
+import { buildStalePages, ensureBuilt, ensureInstalled, root } from './prepare.mjs';
 
 const FLAGS = ['--quick', '--slow', '--all', '--skip-slow', '--list'];
 const flags = new Set(process.argv.slice(2).filter((word) => word.startsWith('-')));
@@ -23,7 +23,7 @@ if (unknown !== undefined) {
 
 ensureInstalled();
 ensureBuilt();
-if (flags.has('--all')) ensurePages();
+if (flags.has('--all') && !buildStalePages()) process.exit(1);
 
 const tiers = JSON.parse(readFileSync(join(root, 'tests', 'tiers.json'), 'utf8'));
 
