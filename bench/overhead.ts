@@ -3,7 +3,7 @@
  * same time on one core, so that they see the same machine, and each round starts new processes. For the quiet rows, the
  * processes of all rounds run at once and get their puts in rotation.
  *
- * usage: npm run bench:overhead -- [--base PATH] [--sampling-rate N] [--members 1] [--rounds 8] [--only WORD]
+ * usage: npm run bench:overhead -- [--base PATH] [--sampling-rate N] [--members 1] [--rounds 8] [--only REGEXP]
  *
  * `--base` is the other build, by default this one. With `--sampling-rate`, this build traces that many calls per million.
  */
@@ -32,13 +32,16 @@ const { values: flags } = parseArgs({
 });
 
 const RECORD = { key: encodeUtf8('abcdefgh'), value: new Uint8Array(256).fill(0x76) };
+/** The compiler and the files settle during the first. The second spans several major garbage collections and commits. */
+const WARM_UP_UNITS = 2;
+const MEASURED_UNITS = 5;
 const QUIET_SECONDS = 60;
 const PUTS_PER_SECOND = 20;
 const QUIET_ROWS = ['quiet, per idle second', `quiet, ${PUTS_PER_SECOND} puts/s of 1 kB`];
 const members = Number(flags.members);
 const folder = tempDir('overhead');
 
-/** Each load with its number of requests to one member. */
+/** Each load with a unit of requests to one member. */
 const LOADS = (
   [
     ['serializable range', 100_000],
@@ -46,10 +49,14 @@ const LOADS = (
     ['put', 45_000],
     ['compare and put', 36_000],
   ] as const
-).filter(([kind]) => kind.includes(flags.only));
+).filter(([kind]) => new RegExp(flags.only).test(kind));
 
 /** Returns the microseconds of CPU time per request. */
-async function saturate(contender: Contender, [kind, count]: (typeof LOADS)[number]): Promise<number> {
+async function saturate(
+  contender: Contender,
+  [kind, count]: (typeof LOADS)[number],
+  times: number,
+): Promise<number> {
   const { path, bytes } = requestOf(kind, RECORD);
   const bodyPath = join(folder, `${contender.label}.bin`);
   writeFileSync(bodyPath, grpcFrame(bytes));
@@ -60,7 +67,7 @@ async function saturate(contender: Contender, [kind, count]: (typeof LOADS)[numb
     bodyPath,
     connections: 8,
     streams: 64,
-    requests: Math.ceil(count / members),
+    requests: Math.ceil((times * count) / members),
   });
   if (done === 0 || answerBytes < 20 * done)
     throw new Error(`${contender.label}, ${kind}: requests have failed`);
@@ -98,6 +105,14 @@ async function runQuietly(all: readonly Contender[]): Promise<number[][]> {
   return [idle, puts];
 }
 
+/** The machine's speed drifts between rounds, so the pairs' ratios say more than the ratio of the medians. */
+function meanRatioText(base: readonly number[], quoin: readonly number[]): string {
+  const ratios = quoin.map((each, round) => each / base[round]!);
+  const mean = ratios.reduce((sum, ratio) => sum + ratio) / ratios.length;
+  const variance = ratios.reduce((sum, ratio) => sum + (ratio - mean) ** 2, 0) / (ratios.length - 1);
+  return `${mean.toFixed(3)} ± ${Math.sqrt(variance / ratios.length).toFixed(3)}`;
+}
+
 const collector = await Collector.start();
 const rate = flags['sampling-rate'];
 const tracing = rate === undefined ? [] : [...collector.flags, `--distributed-tracing-sampling-rate=${rate}`];
@@ -110,15 +125,16 @@ for (let round = 0; round < Number(flags.rounds) && LOADS.length > 0; round++) {
     execFileSync('taskset', ['--all-tasks', '--pid', '1', String(pid)]);
   for (const [at, load] of LOADS.entries()) {
     const order = round % 2 === 0 ? [0, 1] : [1, 0];
-    // The compiler and the files take two runs to settle.
-    for (let run = 0; run < 2; run++) await Promise.all(order.map((side) => saturate(pair[side]!, load)));
-    await Promise.all(order.map(async (side) => samples[at]![side]!.push(await saturate(pair[side]!, load))));
+    await Promise.all(order.map((side) => saturate(pair[side]!, load, WARM_UP_UNITS)));
+    await Promise.all(
+      order.map(async (side) => samples[at]![side]!.push(await saturate(pair[side]!, load, MEASURED_UNITS))),
+    );
   }
   await Promise.all(pair.map((contender) => contender.stop('SIGKILL')));
   collector.exports.length = 0;
 }
 const names: string[] = LOADS.map(([kind]) => kind);
-if ('quiet'.includes(flags.only)) {
+if (new RegExp(flags.only).test('quiet')) {
   const all: Contender[] = [];
   for (let round = 0; round < Number(flags.rounds); round++) all.push(...(await launchPair()));
   for (const figures of await runQuietly(all))
@@ -132,5 +148,11 @@ const rows = samples.map(([base, quoin], at) => [
   median(base).toFixed(2),
   median(quoin).toFixed(2),
   formatRatio(pairedRatio(base, quoin)),
+  meanRatioText(base, quoin),
 ]);
-console.log(formatColumns([['CPU us per request', 'base', 'quoin', 'ratio (min-max)'], ...rows]));
+console.log(
+  formatColumns([
+    ['CPU us per request', 'base', 'quoin', 'ratio (min-max)', 'mean of pairs ± its error'],
+    ...rows,
+  ]),
+);
