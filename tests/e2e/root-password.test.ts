@@ -123,23 +123,21 @@ test('the password counts beside a configuration file, and an unusable one is re
   assert.throws(() => passwordOf([], { ETCD_ROOT_PASSWORD: 'a'.repeat(73) }), /at most 72 bytes/);
 });
 
-test('an empty setting for the key of the backup is an error', () => {
-  const backup = '--backup-url=archive';
-  assert.throws(() => readServerConfig([backup], { ETCD_BACKUP_KEY_FILE: '' }), /KEY_FILE is set but empty/);
-  assert.throws(() => readServerConfig([backup, '--backup-key-file='], {}), /key-file is set but empty/);
-  const file = fileWith('backup-url: archive\nbackup-key-file:\n');
-  assert.throws(() => readServerConfig([`--config-file=${file}`], {}), /key-file is set but empty/);
-  assert.equal(readServerConfig([], { ETCD_BACKUP_KEY_FILE: '' }).kind, 'run');
-});
-
-test('a backup key that a configuration file overrides causes a warning', () => {
-  const warns = (text: string, env: Record<string, string> = { ETCD_BACKUP_KEY_FILE: 'key' }): boolean => {
-    const command = readServerConfig([`--config-file=${fileWith(text)}`], env);
+test('a backup whose key setting is empty or ignored starts with a warning', () => {
+  const warns = (words: string[], env: Record<string, string> = {}): boolean => {
+    const command = readServerConfig(words, env);
     assert.ok(command.kind === 'run');
     return command.flags.notes.some(({ message }) => message.includes('the backup is not encrypted'));
   };
-  assert.equal(warns('backup-url: archive\n'), true);
-  assert.equal(warns('backup-url: archive\n', {}), false);
-  assert.equal(warns('backup-url: archive\nbackup-key-file: key\n'), false);
-  assert.equal(warns('name: a\n'), false);
+  const backup = '--backup-url=archive';
+  const file = (text: string): string[] => [`--config-file=${fileWith(text)}`];
+  const variable = { ETCD_BACKUP_KEY_FILE: 'key' };
+  assert.equal(warns([backup], { ETCD_BACKUP_KEY_FILE: '' }), true);
+  assert.equal(warns([backup, '--backup-key-file=']), true);
+  assert.equal(warns(file('backup-url: archive\nbackup-key-file:\n')), true);
+  assert.equal(warns(file('backup-url: archive\n'), variable), true);
+  assert.equal(warns([backup]), false);
+  assert.equal(warns([backup], variable), false);
+  assert.equal(warns([], { ETCD_BACKUP_KEY_FILE: '' }), false);
+  assert.equal(warns(file('backup-url: archive\nbackup-key-file: key\n'), variable), false);
 });

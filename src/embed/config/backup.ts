@@ -3,7 +3,7 @@ import type { BackupSettings, Target } from '../../backup/index.js';
 import { type Location, LocationError, parseLocation } from '../../node/backup/location.js';
 import { parseTime, TimeTextError } from '../../platform/index.js';
 import { ConfigError } from './config-error.js';
-import { type Environment, emptyVariable, type ResolvedFlags } from './resolved-flags.js';
+import type { Environment, ResolvedFlags } from './resolved-flags.js';
 
 export interface ArchiveConfig {
   readonly url: string;
@@ -46,19 +46,10 @@ export function readBackup(flags: ResolvedFlags, environment: Environment): Back
     }
   };
   const backup = archiveOf('backup-url');
-  if (backup?.keyFile === '') refuseEmptyKeyFile(flags, environment);
   return {
     backup: backup && { ...backup, ...readSettings(flags) },
     restore: readRestore(flags, archiveOf('restore-from')),
   };
-}
-
-/** Whoever names the setting wants encryption, and would get a backup in plain text. */
-function refuseEmptyKeyFile(flags: ResolvedFlags, environment: Environment): void {
-  const variable = flags.isFromFile ? undefined : emptyVariable(environment, 'backup-key-file');
-  const empty = flags.isSet('backup-key-file') ? '--backup-key-file' : variable;
-  if (empty !== undefined)
-    fail(`${empty} is set but empty. Name a key file, or remove the setting for a backup without encryption`);
 }
 
 function readSettings(flags: ResolvedFlags): BackupSettings {

@@ -50,7 +50,7 @@ const JSON_FIELDS: ReadonlySet<string> = new Set([
   'host-whitelist',
 ]);
 
-/** Without a value these count as empty, which is an error. Their defaults would leave the data unprotected. */
+/** Without a value these count as empty, which is reported. Their defaults would leave the data unprotected. */
 const SECRET_FILES: ReadonlySet<string> = new Set(['root-password-file', 'backup-key-file']);
 
 const ROOT_KEY = 'etcd';

@@ -68,6 +68,19 @@ export function configFileOf(parsed: ParsedFlags, environment: Environment): str
   return (parsed.given.get('config-file') as string | undefined) || variableValue(environment, 'config-file');
 }
 
+/** Whoever names the key's setting wants encryption. Release 0.3 started in these cases, so they are not errors. */
+function plainBackupNotes(values: ReadonlyMap<string, FlagValue>, environment: Environment): ConfigNote[] {
+  if (!values.get('backup-url') || values.get('backup-key-file')) return [];
+  const isEmpty =
+    values.has('backup-key-file') || emptyVariable(environment, 'backup-key-file') !== undefined;
+  const isIgnored = variableValue(environment, 'backup-key-file') !== undefined;
+  if (!isEmpty && !isIgnored) return [];
+  const cause = isIgnored
+    ? 'ETCD_BACKUP_KEY_FILE is ignored; set backup-key-file in the configuration file'
+    : 'the setting for its key file is empty';
+  return [{ level: 'warn', message: `the backup is not encrypted, because ${cause}`, fields: {} }];
+}
+
 /** Resolves the settings from the file at `path`, ignoring flags and environment. Throws {@link ConfigError}. */
 export function resolveFile(path: string, text: string, environment: Environment): ResolvedFlags {
   const file = parseConfigFile(text, path);
@@ -86,15 +99,7 @@ export function resolveFile(path: string, text: string, environment: Environment
       fields: { key, position },
     });
   }
-  const isPlain = file.values.get('backup-url') && !file.values.get('backup-key-file');
-  if (isPlain && variableValue(environment, 'backup-key-file') !== undefined) {
-    notes.push({
-      level: 'warn',
-      message:
-        'the backup is not encrypted, because ETCD_BACKUP_KEY_FILE is ignored; set backup-key-file in the configuration file',
-      fields: { path },
-    });
-  }
+  notes.push(...plainBackupNotes(file.values, environment));
   return resolved(file.values, true, notes);
 }
 
@@ -136,6 +141,7 @@ export function resolveFlags(parsed: ParsedFlags, environment: Environment): Res
       });
     }
   }
+  notes.push(...plainBackupNotes(values, environment));
   return resolved(values, false, notes);
 }
 
