@@ -112,14 +112,13 @@ async function check(client: RawClient, release: Release): Promise<void> {
   assert.equal(await range(reader, 'big'), '7 etcdserver: permission denied');
 }
 
-/** Kills a converting member at its next write to the database. */
-async function killDuringConversion(member: MemberProcess): Promise<void> {
+/** Waits for a converting member's next write to its database. */
+function nextWriteOf(member: MemberProcess): Promise<boolean> {
   const changedAt = (): bigint => statSync(join(member.dataDir, 'member', 'db'), { bigint: true }).mtimeNs;
   const before = changedAt();
-  await eventually(
+  return eventually(
     () => changedAt() !== before || member.log.includes('the database has the current format'),
   );
-  await member.kill9();
 }
 
 for (const release of RELEASES) {
@@ -139,9 +138,10 @@ for (const release of RELEASES) {
       eventually(() => members.every(({ log }) => log.includes(text)));
     if (release.isCurrent !== true) {
       for (const member of members) member.spawn();
-      // A member begins only while its peers run, so none may be killed before.
       await logged('converting the database');
-      await Promise.all(members.map(killDuringConversion));
+      // A member begins only while its peers run, so none may be killed before all have written.
+      await Promise.all(members.map(nextWriteOf));
+      await Promise.all(members.map((member) => member.kill9()));
     }
     // The last start reads what the others wrote, and does without the index image.
     for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
