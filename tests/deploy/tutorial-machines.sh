@@ -16,8 +16,8 @@ for name in apt-get dpkg npm scp ssh sudo systemctl; do ln -s ../checkout/tests/
 
 own_files() {
   for folder in etc usr var; do
-    mkdir -p "$state/$1/"{upper,work}"/$folder"
-    mount -t overlay overlay -o "lowerdir=/$folder,upperdir=$state/$1/upper/$folder,workdir=$state/$1/work/$folder" "/$folder"
+    mkdir -p "$state/$1/"{upper,scratch}"/$folder"
+    mount -t overlay overlay -o "lowerdir=/$folder,upperdir=$state/$1/upper/$folder,workdir=$state/$1/scratch/$folder" "/$folder"
   done
   mount -t tmpfs tmpfs /run
   mkdir "$state/$1/home"
