@@ -28,7 +28,8 @@ export class ByteReader {
   }
 
   reset(buf: Uint8Array, pos = 0, end: number = buf.length): void {
-    this.buf = buf;
+    // Consecutive messages often share a buffer, and storing a new object in an old one costs a write barrier.
+    if (this.buf !== buf) this.buf = buf;
     this.pos = pos;
     this.end = end;
   }

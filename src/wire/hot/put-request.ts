@@ -58,7 +58,8 @@ export class PutRequestView {
   }
 
   #clear(buf: Uint8Array, start: number): void {
-    this.buf = buf;
+    // The comparison saves a write barrier, as in `ByteReader.reset`.
+    if (this.buf !== buf) this.buf = buf;
     this.keyStart = this.keyEnd = start;
     this.valueStart = this.valueEnd = start;
     this.lease = NO_LEASE;

@@ -101,7 +101,8 @@ export class RangeRequestView {
   }
 
   #clear(buf: Uint8Array, start: number): void {
-    this.buf = buf;
+    // The comparison saves a write barrier, as in `ByteReader.reset`.
+    if (this.buf !== buf) this.buf = buf;
     this.keyStart = this.keyEnd = start;
     this.rangeEndStart = this.rangeEndEnd = start;
     this.limit = 0;

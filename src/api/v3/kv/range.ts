@@ -37,10 +37,11 @@ const start = new RangePage(RANGE_START_BYTES, RANGE_START_VISITS);
 
 /** The state machine's `fillQuery` for a view: one function for both shapes would slow the most frequent request down. */
 function fillQuery(): void {
-  query.keyBuf = view.buf;
+  // The comparisons save write barriers, as in `ByteReader.reset`.
+  if (query.keyBuf !== view.buf) query.keyBuf = view.buf;
+  if (query.rangeEndBuf !== view.buf) query.rangeEndBuf = view.buf;
   query.keyStart = view.keyStart;
   query.keyEnd = view.keyEnd;
-  query.rangeEndBuf = view.buf;
   query.rangeEndStart = view.rangeEndStart;
   query.rangeEndEnd = view.rangeEndEnd;
   query.limit = view.limit;
