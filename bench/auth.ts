@@ -51,7 +51,7 @@ const { values: flags } = parseArgs({
 
 const CONNECTIONS = 100;
 const STREAMS = 10;
-/** Prefix and header of any answer. */
+/** Prefix and header of any response. */
 const RESPONSE_BYTES_MIN = 20;
 const ROLES = 10;
 const PASSWORD = 'a password';
@@ -89,7 +89,7 @@ async function drive(
   frame.set(request, 5);
   writeFileSync(bodyPath, frame);
   const before = cpuSeconds([member.pid]);
-  const { perSecond, done, failed, answerBytes } = await runH2load({
+  const { perSecond, done, failed, responseBytes } = await runH2load({
     url: `${member.clientUrl}${path}`,
     bodyPath,
     connections: CONNECTIONS,
@@ -97,9 +97,9 @@ async function drive(
     seconds: Number(flags.seconds),
     headers: token === undefined ? [] : [`token: ${token}`],
   });
-  // A refusal is an answer without a message.
-  if (failed > 0 || answerBytes < done * RESPONSE_BYTES_MIN)
-    throw new Error(`${name}: not all responses are OK (${failed} of ${done} failed, ${answerBytes} bytes)`);
+  // A refusal is a response without a message.
+  if (failed > 0 || responseBytes < done * RESPONSE_BYTES_MIN)
+    throw new Error(`${name}: not all responses are OK (${failed} of ${done} failed, ${responseBytes} bytes)`);
   return { perSecond, cpuMicroseconds: ((cpuSeconds([member.pid]) - before) * 1e6) / done };
 }
 

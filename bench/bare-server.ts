@@ -34,8 +34,8 @@ export const PUT_RESPONSE = PutResponse.toBytes(PutResponse.create({ header: HEA
 
 const HEALTHY = 'HTTP/1.1 200 OK\r\nContent-Length: 17\r\nConnection: close\r\n\r\n{"health":"true"}';
 
-export function answering(answer: Uint8Array): MethodHandler {
-  return { kind: 'unary', handle: (call) => call.reply(answer, 0, answer.length) };
+export function answering(response: Uint8Array): MethodHandler {
+  return { kind: 'unary', handle: (call) => call.reply(response, 0, response.length) };
 }
 
 /** On the loopback address; resolves with the port. To HTTP/1.1 it says that it is healthy. */

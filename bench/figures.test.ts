@@ -19,7 +19,7 @@ test("h2load's figures are read, and anything else is refused", () => {
     perSecond: 23956.03,
     done: 19999,
     failed: 9,
-    answerBytes: 6240000,
+    responseBytes: 6240000,
   });
   assert.throws(() => parseH2load('h2load: command not found'), /h2load printed no/);
 });

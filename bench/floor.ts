@@ -60,13 +60,13 @@ function write(): void {
   });
 }
 
-function logging(answer: Uint8Array): MethodHandler {
+function logging(response: Uint8Array): MethodHandler {
   return {
     kind: 'unary',
     handle(call, buf, start, end) {
       gathering.bytes.raw(buf, start, end);
       gathering.calls.push(call);
-      gathering.answers.push(answer);
+      gathering.answers.push(response);
       if (!isBusy) setImmediate(write);
       isBusy = true;
     },
@@ -85,8 +85,8 @@ function watch(call: StreamCall): void {
   call.onMessage = (buf, start) => {
     const isNew = buf[start] === CREATE_REQUEST;
     if (isNew) watching.push(call);
-    const answer = isNew ? CREATED : PROGRESS;
-    call.send(answer, 0, answer.length);
+    const response = isNew ? CREATED : PROGRESS;
+    call.send(response, 0, response.length);
   };
 }
 

@@ -64,9 +64,9 @@ const largeRange: Load = {
     peakBytesSinceLastCall(contender.pids);
     const before = cpuSeconds(contender.pids);
     const request = { key: base64('doc/'), range_end: base64('doc0') };
-    const { answerBytes } = await send(contender, 'range', request, ['-c1', `-n${READS}`]);
-    if (answerBytes < READS * KEYS * VALUE_BYTES)
-      throw new Error(`${contender.label}: only ${answerBytes} bytes`);
+    const { responseBytes } = await send(contender, 'range', request, ['-c1', `-n${READS}`]);
+    if (responseBytes < READS * KEYS * VALUE_BYTES)
+      throw new Error(`${contender.label}: only ${responseBytes} bytes`);
     await sleep(SETTLE_MS);
     return {
       'CPU ms': ((cpuSeconds(contender.pids) - before) * 1000) / READS,

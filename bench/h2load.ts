@@ -1,6 +1,6 @@
 /**
  * Runs h2load (nghttp2) on one gRPC method. h2load sees HTTP only: an error of the server travels in trailers under
- * HTTP status 200. It does count the bytes of the answers, so the caller compares those with a checked answer.
+ * HTTP status 200. It does count the bytes of the responses, so the caller compares those with a checked response.
  */
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -28,8 +28,8 @@ export interface H2loadResult {
   readonly done: number;
   /** Requests that did not end with HTTP status 2xx. */
   readonly failed: number;
-  /** DATA payload of all answers. */
-  readonly answerBytes: number;
+  /** DATA payload of all responses. */
+  readonly responseBytes: number;
 }
 
 export async function runH2load(run: H2loadRun): Promise<H2loadResult> {
@@ -49,7 +49,7 @@ export function grpcFrame(message: Uint8Array): Uint8Array {
   return frame;
 }
 
-/** Long answers, one after the other, to a reader that drops them: one in Node.js takes more time than the server. */
+/** Long responses, one after the other, to a reader that drops them: one in Node.js takes more time than the server. */
 export function drainResponses(url: string, request: Uint8Array, requests: number): Promise<H2loadResult> {
   const bodyPath = join(tempDir('h2load'), 'request.bin');
   writeFileSync(bodyPath, grpcFrame(request));
@@ -67,6 +67,6 @@ export function parseH2load(output: string): H2loadResult {
     perSecond: pick(/^finished in .*?, ([\d.]+) req\/s,/m),
     done,
     failed: done - pick(/^status codes: (\d+) 2xx,/m),
-    answerBytes: pick(/^traffic: .*\((\d+)\) data/m),
+    responseBytes: pick(/^traffic: .*\((\d+)\) data/m),
   };
 }

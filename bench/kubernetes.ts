@@ -45,8 +45,8 @@ function updates(name: string, clients: number, calls: number): Load {
       return closedLoop(contender, clients, calls, async (connection, client) => {
         const key = keys[client]!;
         revisions[client] ??= await revisionOf(connection, key);
-        const answer = await callUnary(connection, TXN.path, encodeUpdate(key, revisions[client]!, OBJECT));
-        const revision = revisionOfUpdate(answer);
+        const response = await callUnary(connection, TXN.path, encodeUpdate(key, revisions[client]!, OBJECT));
+        const revision = revisionOfUpdate(response);
         if (revision === undefined)
           throw new Error(`${contender.label}: somebody else has written ${client}`);
         revisions[client] = revision;
@@ -175,7 +175,7 @@ const snapshot: Load = {
     puts.take();
     const began = performance.now();
     const url = `http://${contender.leaderEndpoint}/etcdserverpb.Maintenance/Snapshot`;
-    const { answerBytes: bytes } = await drainResponses(url, EMPTY_BYTES, SNAPSHOTS);
+    const { responseBytes: bytes } = await drainResponses(url, EMPTY_BYTES, SNAPSHOTS);
     if (bytes < SNAPSHOTS * SNAPSHOT_KEYS * OBJECT.length)
       throw new Error(`${contender.label}: a snapshot failed`);
     const seconds = (performance.now() - began) / 1000;

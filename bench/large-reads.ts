@@ -104,8 +104,8 @@ const putsBesideLists: Load = {
     const limit = Math.ceil(LIST_BYTES / MANY_VALUE_BYTES);
     const request = RANGE.request.create({ key: encodeUtf8('many/'), rangeEnd: encodeUtf8('many0'), limit });
     const url = `http://${contender.leaderEndpoint}${RANGE.path}`;
-    const { answerBytes, done, perSecond } = await drainResponses(url, RANGE.request.toBytes(request), 10);
-    const bytes = answerBytes / done;
+    const { responseBytes, done, perSecond } = await drainResponses(url, RANGE.request.toBytes(request), 10);
+    const bytes = responseBytes / done;
     const beside = puts.take();
     await puts.stop();
     connection.close();

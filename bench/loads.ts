@@ -138,16 +138,16 @@ function h2loadOf(
         ? { requests: Math.max(connections, Math.ceil(writesPerSecond * context.seconds)) }
         : { seconds: Math.ceil(context.seconds) };
       const url = `${urlOf(context.contender)}${path}`;
-      const lengthBefore = await answerLength(context.contender, path, bytes);
+      const lengthBefore = await responseLength(context.contender, path, bytes);
       const { result, charge } = await charged(context.contender, () =>
         runH2load({ url, bodyPath, connections, streams, ...amount }),
       );
-      const lengthAfter = await answerLength(context.contender, path, bytes);
-      // Revisions grow under puts, so an answer's length lies between those of the calls before and after. What was
+      const lengthAfter = await responseLength(context.contender, path, bytes);
+      // Revisions grow under puts, so a response's length lies between those of the calls before and after. What was
       // in flight at the end may have been counted in part.
       const bytesMin = result.done * lengthBefore;
       const bytesMax = (result.done + connections * streams) * lengthAfter;
-      const complete = result.answerBytes >= bytesMin && result.answerBytes <= bytesMax;
+      const complete = result.responseBytes >= bytesMin && result.responseBytes <= bytesMax;
       if (result.failed > 0 || result.done === 0 || !complete) {
         throw new Error(
           `${context.contender.label}, ${kind}: not all responses are OK: ${JSON.stringify(result)}`,
@@ -159,7 +159,7 @@ function h2loadOf(
 }
 
 /** Bytes of the framed answer to one call, which must end with status OK. */
-async function answerLength(contender: LoadTarget, path: string, request: Uint8Array): Promise<number> {
+async function responseLength(contender: LoadTarget, path: string, request: Uint8Array): Promise<number> {
   const connection = await contender.connect();
   try {
     return 5 + (await callUnary(connection, path, request)).length;

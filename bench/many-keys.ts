@@ -50,11 +50,11 @@ const anyKey = (): Uint8Array => keyOf(prng.below(KEYS));
 
 const WHOLE_RECORDS = { serializable: false, keysOnly: false, countOnly: false };
 
-/** The answer is not decoded: the clients would take more of the processors than the server. */
+/** The response is not decoded: the clients would take more of the processors than the server. */
 async function getAnyKey(connection: LoadConnection): Promise<void> {
   const request = encodeRange({ key: anyKey(), rangeEnd: EMPTY_BYTES, limit: 0, ...WHOLE_RECORDS });
-  const answer = await callUnary(connection, RANGE_PATH, request);
-  if (answer.length < FIRST_KEY.length + VALUE.length) throw new Error('a key is missing');
+  const response = await callUnary(connection, RANGE_PATH, request);
+  if (response.length < FIRST_KEY.length + VALUE.length) throw new Error('a key is missing');
 }
 
 const LOADS: readonly Load[] = [

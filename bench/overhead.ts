@@ -62,14 +62,14 @@ async function saturate(
   writeFileSync(bodyPath, grpcFrame(bytes));
   const before = runningMs(contender.pids);
   const url = `http://${contender.leaderEndpoint}${path}`;
-  const { done, answerBytes } = await runH2load({
+  const { done, responseBytes } = await runH2load({
     url,
     bodyPath,
     connections: 8,
     streams: 64,
     requests: Math.ceil((times * count) / members),
   });
-  if (done === 0 || answerBytes < 20 * done)
+  if (done === 0 || responseBytes < 20 * done)
     throw new Error(`${contender.label}, ${kind}: requests have failed`);
   return (1000 * (runningMs(contender.pids) - before)) / done;
 }

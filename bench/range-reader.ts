@@ -1,4 +1,4 @@
-/** Reads ranges whole in a thread of its own, so that the answers do not hold up a measurement beside it. */
+/** Reads ranges whole in a thread of its own, so that the responses do not hold up a measurement beside it. */
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { encodeRange, type LoadConnection, parseEndpoint, RANGE_PATH } from '../src/bench/index.js';
 import { connectForLoad } from '../src/cmd/bench-connect.js';
@@ -32,7 +32,7 @@ export function readRanges(task: RangeTask): Promise<RangesRead> {
   });
 }
 
-/** One range; resolves with the bytes of its answer. */
+/** One range; resolves with the bytes of its response. */
 export function readRange(connection: LoadConnection, request: Uint8Array): Promise<number> {
   return new Promise((resolve, reject) => {
     connection.unary(

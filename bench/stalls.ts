@@ -65,7 +65,7 @@ const interval = (prefix: string) => ({ key: encodeUtf8(`${prefix}/`), rangeEnd:
 
 interface Scene {
   readonly connection: LoadConnection;
-  /** Resolves with the answer; fails unless the status is OK. */
+  /** Resolves with the response; fails unless the status is OK. */
   ask(path: string, message: Uint8Array): Promise<Uint8Array>;
 }
 
@@ -76,8 +76,8 @@ interface Kind {
 
 function ask(connection: LoadConnection, path: string, message: Uint8Array): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
-    const done = (status: number, text: string, answer: Uint8Array, start: number, end: number): void => {
-      if (status === Status.OK) resolve(answer.subarray(start, end));
+    const done = (status: number, text: string, response: Uint8Array, start: number, end: number): void => {
+      if (status === Status.OK) resolve(response.subarray(start, end));
       else reject(new Error(`${path}: ${status} ${text}`));
     };
     connection.unary(path, message, undefined, done, TIMEOUT_MS);

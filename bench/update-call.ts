@@ -30,8 +30,8 @@ export function encodeUpdate(key: Uint8Array, modRevision: number, value: Uint8A
 }
 
 /** Of a TxnResponse {1 header {3 revision}, 2 succeeded}; undefined if it has not succeeded. */
-export function revisionOfUpdate(answer: Uint8Array): number | undefined {
-  const reader = new ByteReader(answer);
+export function revisionOfUpdate(response: Uint8Array): number | undefined {
+  const reader = new ByteReader(response);
   let revision = 0;
   while (!reader.done) {
     const tag = reader.tag();

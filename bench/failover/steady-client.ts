@@ -51,8 +51,8 @@ export class SteadyClient {
   async #send({ kind, method, message }: (typeof CALLS)[number]): Promise<Request> {
     const began = performance.now();
     try {
-      const answer = await callUnary(this.#connection, method.path, message, undefined, TIMEOUT_MS);
-      if (kind === 'put') this.term = Math.max(this.term, Number(PUT.answer.decode(answer).header?.raftTerm));
+      const response = await callUnary(this.#connection, method.path, message, undefined, TIMEOUT_MS);
+      if (kind === 'put') this.term = Math.max(this.term, Number(PUT.answer.decode(response).header?.raftTerm));
       return { kind, began, ended: performance.now(), hasFailed: false };
     } catch {
       return { kind, began, ended: performance.now(), hasFailed: true };

@@ -52,13 +52,13 @@ function watchVersions(
     };
     stream.onStatus = (_, message) => end(new Error(`the watch ended: ${message}`));
     stream.onMessage = (buf, start, stop) => {
-      const answer = WatchResponse.decode(buf.slice(start, stop));
-      if (answer.canceled) {
-        const compacted = answer.compactRevision > 0 ? `, compacted up to ${answer.compactRevision}` : '';
-        end(new Error(`the watch was refused: ${answer.cancelReason}${compacted}`));
+      const response = WatchResponse.decode(buf.slice(start, stop));
+      if (response.canceled) {
+        const compacted = response.compactRevision > 0 ? `, compacted up to ${response.compactRevision}` : '';
+        end(new Error(`the watch was refused: ${response.cancelReason}${compacted}`));
         return;
       }
-      for (const { kv } of answer.events) if (kv !== undefined) versions.push(kv);
+      for (const { kv } of response.events) if (kv !== undefined) versions.push(kv);
       if ((versions.at(-1)?.modRevision ?? 0) >= newest.modRevision) end();
     };
     const createRequest = WatchCreateRequest.create({ key, startRevision: newest.createRevision });

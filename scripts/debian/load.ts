@@ -24,10 +24,10 @@ export async function loadStanzas(
       const success = batch.map(({ name, value }) =>
         RequestOp.create({ requestPut: PutRequest.create({ key: keyOf(name), value }) }),
       );
-      const answer = await call(connection, TXN, { success });
-      if (!answer.succeeded || answer.responses.length !== batch.length) {
+      const response = await call(connection, TXN, { success });
+      if (!response.succeeded || response.responses.length !== batch.length) {
         throw new Error(
-          `a transaction of ${batch.length} puts was answered with ${answer.responses.length} results`,
+          `a transaction of ${batch.length} puts was answered with ${response.responses.length} results`,
         );
       }
       records += batch.length;

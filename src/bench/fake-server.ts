@@ -46,9 +46,9 @@ export class FakeServer {
           onDone(14, 'connection lost', EMPTY_BYTES, 0, 0);
           return;
         }
-        this.#receive({ path, message: message.slice(), metadata }, (status, text, answer, start, end) => {
+        this.#receive({ path, message: message.slice(), metadata }, (status, text, response, start, end) => {
           if (--left < 0) open = false;
-          if (open) onDone(status, text, answer, start, end);
+          if (open) onDone(status, text, response, start, end);
           else onDone(14, 'connection lost', EMPTY_BYTES, 0, 0);
         });
       },
@@ -64,8 +64,8 @@ export class FakeServer {
   #receive(call: FakeCall, onDone: UnaryDone): void {
     this.calls.push(call);
     this.#queue.push(() => {
-      const [status, text, answer] = this.#handler(call);
-      onDone(status, text, answer ?? EMPTY_BYTES, 0, answer?.length ?? 0);
+      const [status, text, response] = this.#handler(call);
+      onDone(status, text, response ?? EMPTY_BYTES, 0, response?.length ?? 0);
     });
     this.inFlightMax = Math.max(this.inFlightMax, this.#queue.length);
     this.#schedule();
@@ -77,7 +77,7 @@ export class FakeServer {
     setImmediate(() => {
       this.#scheduled = false;
       this.#nowMs += this.#latencyMs;
-      for (const answer of this.#queue.splice(0)) answer();
+      for (const respond of this.#queue.splice(0)) respond();
     });
   }
 }

@@ -87,7 +87,7 @@ export class Histogram {
   percentileMs(percent: number): number {
     assert(percent > 0 && percent <= 100, 'percentile out of range');
     if (this.#count === 0) return 0;
-    // The sample of 0-based rank i is the answer for the smallest i with i · 100 / n >= percent; the last one at most.
+    // The sample of 0-based rank i is the response for the smallest i with i · 100 / n >= percent; the last one at most.
     const rank = Math.min(this.#count - 1, Math.ceil((percent * this.#count) / 100));
     let seen = 0;
     for (let bucket = 0; bucket < BUCKETS; bucket++) {

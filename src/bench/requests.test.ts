@@ -96,20 +96,20 @@ test("the values of a watch response's events are read", () => {
   out.intField(2, 7);
   out.bytesFieldAlways(11, event('first'));
   out.bytesFieldAlways(11, event('second'));
-  const answer = new WatchResponseReader();
-  answer.decode(out.buf, 1, out.len);
+  const response = new WatchResponseReader();
+  response.decode(out.buf, 1, out.len);
   const texts: string[] = [];
-  for (let i = 0; i < answer.values.length; i += 2) {
-    texts.push(Buffer.from(out.buf.subarray(answer.values[i], answer.values[i + 1])).toString());
+  for (let i = 0; i < response.values.length; i += 2) {
+    texts.push(Buffer.from(out.buf.subarray(response.values[i], response.values[i + 1])).toString());
   }
   assert.deepEqual(texts, ['first', 'second']);
-  assert.equal(answer.created, false);
+  assert.equal(response.created, false);
 
   const created = new ByteWriter();
   created.boolField(3, true);
   created.boolField(4, true);
   created.stringField(6, 'why');
-  answer.decode(created.buf, 0, created.len);
-  assert.deepEqual([answer.created, answer.canceled, answer.cancelReason], [true, true, 'why']);
-  assert.equal(answer.values.length, 0);
+  response.decode(created.buf, 0, created.len);
+  assert.deepEqual([response.created, response.canceled, response.cancelReason], [true, true, 'why']);
+  assert.equal(response.values.length, 0);
 });

@@ -105,8 +105,8 @@ export function encodeAuthenticate(name: string, password: string): Uint8Array {
 }
 
 /** The token of an AuthenticateResponse. */
-export function decodeToken(answer: Uint8Array): string {
-  const reader = new ByteReader(answer);
+export function decodeToken(response: Uint8Array): string {
+  const reader = new ByteReader(response);
   let token = '';
   while (!reader.done) {
     const tag = reader.tag();

@@ -97,8 +97,8 @@ export function callUnary(
       path,
       message,
       metadata,
-      (status, statusMessage, answer, start, end) => {
-        if (status === Status.OK) resolve(answer.subarray(start, end));
+      (status, statusMessage, response, start, end) => {
+        if (status === Status.OK) resolve(response.subarray(start, end));
         else reject(new CallError(status, statusMessage));
       },
       timeoutMs,

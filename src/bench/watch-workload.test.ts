@@ -70,8 +70,8 @@ class WatchServer {
     return stream;
   }
 
-  #send(stream: LoadStream, answer: Partial<WatchResponse>): void {
-    const bytes = WatchResponse.toBytes(WatchResponse.create(answer));
+  #send(stream: LoadStream, response: Partial<WatchResponse>): void {
+    const bytes = WatchResponse.toBytes(WatchResponse.create(response));
     stream.onMessage?.(bytes, 0, bytes.length);
   }
 }

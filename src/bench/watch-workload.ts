@@ -89,7 +89,7 @@ export class WatchLoad {
     const { connections, metadata } = this.#session;
     const stream = connections[index % connections.length]!.stream(WATCH_PATH, metadata);
     this.#streams.push(stream);
-    const answer = new WatchResponseReader();
+    const response = new WatchResponseReader();
     const key = new Uint8Array(this.#options.count('key-size'));
     let opened = 0;
     let sentMs = 0;
@@ -105,15 +105,15 @@ export class WatchLoad {
         this.#streamEnded(status, text, reject);
       };
       stream.onMessage = (buf, start, end) => {
-        answer.decode(buf, start, end);
-        if (answer.canceled) reject(new Error(`watch refused: ${answer.cancelReason}`));
-        if (answer.created) {
+        response.decode(buf, start, end);
+        if (response.canceled) reject(new Error(`watch refused: ${response.cancelReason}`));
+        if (response.created) {
           this.creation.latencies.record(this.#now() - sentMs);
           this.createdCount++;
           if (++opened === count) resolve();
           else createNext();
         }
-        if (answer.values.length > 0) this.#eventsArrived(buf, answer.values);
+        if (response.values.length > 0) this.#eventsArrived(buf, response.values);
       };
       createNext();
     });

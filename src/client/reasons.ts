@@ -17,7 +17,7 @@ type OwnReason =
   | 'CANCELLED'
   /** No endpoint could be reached in the time the request had. */
   | 'UNREACHABLE'
-  /** The connection broke before the answer came. */
+  /** The connection broke before the response came. */
   | 'CONNECTION_LOST'
   /** The client was closed. */
   | 'CLOSED'

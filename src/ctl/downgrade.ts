@@ -9,9 +9,9 @@ export async function askDowngrade(call: Call, name: string, action: DowngradeAc
   if (needsVersion && version === '') throw badArguments('TARGET_VERSION not provided');
   if (call.args.length > (needsVersion ? 1 : 0)) throw badArguments('too many arguments');
   const client = await call.connect();
-  const answer = await client.rpc.maintenance.downgrade({ action, version });
+  const response = await client.rpc.maintenance.downgrade({ action, version });
   call.print({
-    ...messageFormats(DowngradeResponse, answer),
-    simple: (out) => out.line(`Downgrade ${name} success, cluster version ${answer.version}`),
+    ...messageFormats(DowngradeResponse, response),
+    simple: (out) => out.line(`Downgrade ${name} success, cluster version ${response.version}`),
   });
 }

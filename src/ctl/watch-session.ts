@@ -26,11 +26,11 @@ export class WatchSession {
     for (;;) {
       const stream = this.#open();
       try {
-        for await (const answer of stream) {
-          this.#follow(answer);
-          if (answer.created && !answer.canceled) continue;
-          yield answer;
-          if (answer.canceled) return;
+        for await (const response of stream) {
+          this.#follow(response);
+          if (response.created && !response.canceled) continue;
+          yield response;
+          if (response.canceled) return;
         }
       } catch (error) {
         if (!isEtcdError(error) || !isPassing(error.reason)) throw error;

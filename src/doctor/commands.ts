@@ -6,12 +6,12 @@ import { type Facts, leaderOf, type MemberFacts, nameOf, responding } from './fa
 const QUICK_DEFRAGMENTATION_BYTES_MAX = 100_000_000;
 const LONG_TIMEOUT = ' --command-timeout=30m';
 
-export function answeringAt({ id, endpoints }: MemberFacts): string {
+export function respondingAt({ id, endpoints }: MemberFacts): string {
   return endpoints.find(({ status }) => status?.header?.memberId === id)?.endpoint ?? 'ENDPOINT';
 }
 
 export function endpointsFlag(members: readonly MemberFacts[]): string {
-  return `--endpoints=${shellWord(members.map(answeringAt).join(','))}`;
+  return `--endpoints=${shellWord(members.map(respondingAt).join(','))}`;
 }
 
 /**

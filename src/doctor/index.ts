@@ -2,7 +2,7 @@ export { type RecentAction, recentActions } from './actions.js';
 export { recentSyncSeconds } from './checks/disks.js';
 export { checkHashes } from './checks/hashes.js';
 export { countedBytes, quotaOf } from './checks/space.js';
-export { answeringAt } from './commands.js';
+export { respondingAt } from './commands.js';
 export { voicesOf } from './conditions.js';
 export { diagnose } from './diagnose.js';
 export { isCertificateProblem, mayBeCutOff, type Rejection, rejectionBy, rejectionOf } from './evidence.js';

@@ -121,9 +121,9 @@ test('a removed member learns of its removal, and one of another cluster is only
 
 test('peer requests about leases, learners, hashes and versions are served', async () => {
   const [{ network }, b] = await pair();
-  const answer = <T>(ask: (done: (answer: T) => void) => void): Promise<T> => new Promise(ask);
-  assert.deepEqual(await answer((done) => network.leases.renew(2n, [5n, 0n, 7n], done)), [5, 0, 7]);
-  const lease = await answer((done) => network.leases.timeToLive(2n, 9n, true, done));
+  const respond = <T>(ask: (done: (respond: T) => void) => void): Promise<T> => new Promise(ask);
+  assert.deepEqual(await respond((done) => network.leases.renew(2n, [5n, 0n, 7n], done)), [5, 0, 7]);
+  const lease = await respond((done) => network.leases.timeToLive(2n, 9n, true, done));
   assert.deepEqual(lease, {
     ttl: 9,
     grantedTtl: 60,
@@ -131,27 +131,27 @@ test('peer requests about leases, learners, hashes and versions are served', asy
   });
   const outcomes = await Promise.all(
     [0n, 1n, 2n, 3n, 4n].map((id) =>
-      answer<PromotionOutcome | undefined>((done) => network.questions.promote(2n, id, 'token', done)),
+      respond<PromotionOutcome | undefined>((done) => network.questions.promote(2n, id, 'token', done)),
     ),
   );
   assert.deepEqual(
     outcomes.map((outcome) => outcome && (outcome.refusal ?? 'promoted')),
     [undefined, 'promoted', Reason.MEMBER_NOT_FOUND, Reason.MEMBER_NOT_LEARNER, Reason.LEARNER_NOT_READY],
   );
-  const hash = await answer((done) => network.questions.hashKv(2n, 50, done));
+  const hash = await respond((done) => network.questions.hashKv(2n, 50, done));
   assert.deepEqual(hash, { revision: 50, compactRevision: -1, hash: 4_000_000_000 });
-  assert.equal(await answer((done) => network.questions.hashKv(2n, 101, done)), undefined);
-  const versions = await answer((done) => network.questions.versions(2n, done));
+  assert.equal(await respond((done) => network.questions.hashKv(2n, 101, done)), undefined);
+  const versions = await respond((done) => network.questions.versions(2n, done));
   assert.deepEqual(versions, { server: '3.5.30', cluster: '3.5.0' });
   await b.close();
-  assert.equal(await answer((done) => network.questions.versions(2n, done)), undefined);
+  assert.equal(await respond((done) => network.questions.versions(2n, done)), undefined);
 });
 
 test("HTTP requests to the peer port get etcd's responses", async () => {
   const [a] = await pair();
   const ask = async (path: string, init?: RequestInit): Promise<string> => {
-    const answer = await fetch(`${a.url}${path}`, init);
-    return `${answer.status} ${await answer.text()}`.trim();
+    const response = await fetch(`${a.url}${path}`, init);
+    return `${response.status} ${await response.text()}`.trim();
   };
   const own = {
     'X-Server-Version': '3.5.30',

@@ -28,7 +28,7 @@ export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
   /** `major.minor.patch` that the members have agreed upon; empty if they have not. */
   clusterVersion(): string;
   /** Yields true if a downgrade is in progress, or undefined if that cannot be determined. */
-  isDowngrading(done: (answer: boolean | undefined) => void): void;
+  isDowngrading(done: (response: boolean | undefined) => void): void;
   /** The member's report for the inspection service of its peers. */
   readonly report?: Endpoint;
   /** The network gets each request first, because it has its own paths. */
@@ -56,9 +56,9 @@ export function peerEndpoints(source: PeerEndpointsSource): HttpHandler {
     '/downgrade/enabled',
     (request, respond) => {
       if (request.method !== 'GET') return respond(METHOD_NOT_ALLOWED);
-      source.isDowngrading((answer) => {
-        const status = answer === undefined ? 500 : 200;
-        const body = answer === undefined ? 'failed to get downgrade enabled status\n' : String(answer);
+      source.isDowngrading((response) => {
+        const status = response === undefined ? 500 : 200;
+        const body = response === undefined ? 'failed to get downgrade enabled status\n' : String(response);
         respond({ status, headers: { ...TEXT_HEADERS, ...ofCluster }, body });
       });
     },

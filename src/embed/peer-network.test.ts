@@ -72,9 +72,9 @@ test('a snapshot arrives over sockets', async () => {
 test('lease requests reach the leader over sockets', async () => {
   const [a] = await pair();
   const ttls = new Promise((resolve) => a.network.leases.renew(2n, [5n, 6n], resolve));
-  const answer = new Promise((resolve) => a.network.leases.timeToLive(2n, 9n, true, resolve));
+  const response = new Promise((resolve) => a.network.leases.timeToLive(2n, 9n, true, resolve));
   assert.deepEqual(await ttls, [5, 6]);
-  assert.deepEqual(await answer, {
+  assert.deepEqual(await response, {
     ttl: 9,
     grantedTtl: 60,
     keys: [{ bytes: encodeLeaseKeys([Uint8Array.of(7)]), block: undefined }],

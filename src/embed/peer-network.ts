@@ -44,7 +44,7 @@ export interface ServedPeerNetwork extends PeerNetwork {
   /** The largest message that connections by HTTP/2 must let in. */
   readonly messageBytesMax: number;
   /** Serves an HTTP/1.1 request. Returns false if the path does not belong to the network. */
-  serve?(request: HttpRequest, respond: (answer: HttpReply) => void, view: ClusterView): boolean;
+  serve?(request: HttpRequest, respond: (response: HttpReply) => void, view: ClusterView): boolean;
 }
 
 /** Starts a connection to a peer URL. Returns undefined for an unsupported URL, and throws if Node.js rejects it. */

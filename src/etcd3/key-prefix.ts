@@ -1,4 +1,4 @@
-/** The prefix of a namespace, put before the keys of requests and taken off those of answers. */
+/** The prefix of a namespace, put before the keys of requests and taken off those of responses. */
 import { endOfPrefix, ZERO_KEY } from './range.js';
 
 export interface KeySelection {

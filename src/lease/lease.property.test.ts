@@ -1,6 +1,6 @@
 /**
  * Several members with a log between them, each with its own delay, and leaders that change: a lease never ends before
- * its time has passed since the last answer a client had, and always ends some time after. What leaders say may be lost,
+ * its time has passed since the last response a client had, and always ends some time after. What leaders say may be lost,
  * late, or reach the log through a later leader.
  */
 import assert from 'node:assert/strict';

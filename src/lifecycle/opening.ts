@@ -176,8 +176,8 @@ export class Opening {
     const { intention, history, files } = this.#shared;
     if (intention === undefined || stored === undefined || hasUrlIn(stored, intention.settings.peerUrls))
       return;
-    const answers = withoutForeign(await this.#newCursor().ask(stored.peerUrls), history);
-    const theirs = responseAt(answers, stored.peerUrls)?.report;
+    const responses = withoutForeign(await this.#newCursor().ask(stored.peerUrls), history);
+    const theirs = responseAt(responses, stored.peerUrls)?.report;
     const id = stored.id.toString(16);
     const isRunning =
       theirs?.instance !== this.report.instance && (theirs?.memberId ?? theirs?.condition?.memberId) === id;

@@ -84,9 +84,9 @@ test('a stuck candidate of a higher term is freed by its leader (check-quorum)',
   const stale = { kind: 'heartbeat', from: 3n, to: 1n, term: 1, commit: 0, readRound: 0 } as const;
   bench.receive(stale);
   const { append } = bench.take();
-  const answer = append!.responses[0]!;
-  assert.equal(answer.kind, 'append-response');
-  assert.equal(answer.kind === 'append-response' && answer.term, 2, 'the answer carries our higher term');
+  const response = append!.responses[0]!;
+  assert.equal(response.kind, 'append-response');
+  assert.equal(response.kind === 'append-response' && response.term, 2, 'the answer carries our higher term');
 });
 
 test('votes are refused to shorter logs, and given once a term', () => {

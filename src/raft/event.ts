@@ -24,7 +24,7 @@ export type RaftEvent =
   /**
    * Asks for an index at which a read is linearizable (thesis 6.4). `context` must be above every context this node
    * has used before; begin with a random or time-derived high part, so that it also differs from those of an earlier
-   * run. The answer comes in {@link Update.readStates} or {@link Update.readsDropped}.
+   * run. The response comes in {@link Update.readStates} or {@link Update.readsDropped}.
    */
   | { readonly kind: 'read-index'; readonly context: bigint }
   /** The write of {@link Update.append} is durable. Acks may come late and in any order, also after a truncation. */

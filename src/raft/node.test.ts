@@ -168,10 +168,10 @@ test('a response to a read counts once, and only while the read is pending', () 
   bench.append(BASE, BASE_TERM, [], BASE);
   bench.node.step({ kind: 'read-index', context: 10n });
   bench.take();
-  const answer = { kind: 'read-index-response', from: 2n, to: 1n, index: 5, reject: false } as const;
-  bench.receive({ ...answer, context: 9n });
-  bench.receive({ ...answer, context: 10n });
-  bench.receive({ ...answer, context: 10n });
+  const response = { kind: 'read-index-response', from: 2n, to: 1n, index: 5, reject: false } as const;
+  bench.receive({ ...response, context: 9n });
+  bench.receive({ ...response, context: 10n });
+  bench.receive({ ...response, context: 10n });
   assert.deepEqual(bench.take().readStates, [{ context: 10n, index: 5 }]);
   assert.throws(() => bench.node.step({ kind: 'read-index', context: 10n }), AssertionError);
 });
@@ -204,17 +204,17 @@ test('a heartbeat commits no more than its receiver is known to hold', () => {
 test('a heartbeat response of an earlier round confirms no later read', () => {
   const bench = new Bench().lead();
   bench.ack(2n, 6);
-  const answer = (from: NodeId, readRound: number) =>
+  const respond = (from: NodeId, readRound: number) =>
     bench.receive({ kind: 'heartbeat-response', from, to: 1n, term: 2, readRound });
   bench.node.step({ kind: 'read-index', context: 1n });
   bench.take();
   bench.node.step({ kind: 'read-index', context: 2n });
   bench.take();
-  answer(2n, 1);
+  respond(2n, 1);
   assert.deepEqual(bench.take().readStates, [{ context: 1n, index: 6 }]);
-  answer(3n, 1);
+  respond(3n, 1);
   assert.equal(bench.node.hasUpdate(), false);
-  answer(3n, 2);
+  respond(3n, 2);
   assert.deepEqual(bench.take().readStates, [{ context: 2n, index: 6 }]);
 });
 
@@ -327,8 +327,8 @@ test('a follower that is far behind gets a few megabytes per step, so that the l
   const data = new Uint8Array(1024 * 1024);
   const log = Array.from({ length: 40 }, (_, i) => ({ ...entry(BASE + 1 + i, 2), data }));
   const bench = new Bench({}, log).lead();
-  const answer = { kind: 'append-response', from: 2n, to: 1n, term: bench.node.term } as const;
-  bench.receive({ ...answer, index: BASE + 40, reject: true, hintIndex: BASE, hintTerm: BASE_TERM });
+  const response = { kind: 'append-response', from: 2n, to: 1n, term: bench.node.term } as const;
+  bench.receive({ ...response, index: BASE + 40, reject: true, hintIndex: BASE, hintTerm: BASE_TERM });
   bench.take();
   const megabytesAfter = (acknowledged: number): number => {
     bench.ack(2n, acknowledged);

@@ -69,7 +69,7 @@ export class Applier {
   readonly #reconfiguration: Reconfiguration;
   readonly #entries: EntryFormat;
   readonly #request = new ReplicatedRequestView();
-  readonly #answer = new ByteWriter(64 * 1024);
+  readonly #response = new ByteWriter(64 * 1024);
   /** Queued entries. The first may be partly applied. */
   #rest: readonly Entry[] = NO_ENTRIES;
   /** True if a caller waits for the partly applied entry. */
@@ -79,7 +79,7 @@ export class Applier {
   #isMembershipChanged = false;
   #hasFinished = false;
   /** The number of responses sent in the current slice. */
-  #answers = 0;
+  #responses = 0;
 
   /** `next` is called in a later event-loop iteration when there is work for {@link resume}. */
   constructor(
@@ -152,7 +152,7 @@ export class Applier {
     const sliceBegan = this.#clock.now();
     this.#began ??= sliceBegan;
     store.slice.begin();
-    this.#answers = 0;
+    this.#responses = 0;
     let count = 0;
     while (count < entries.length) {
       const entry = entries[count]!;
@@ -160,7 +160,7 @@ export class Applier {
       if (!isApplied) break;
       count++;
       this.observer?.applied(entry, store.revision);
-      if (store.slice.isOver || this.#answers === SLICE_RESPONSES) break;
+      if (store.slice.isOver || this.#responses === SLICE_RESPONSES) break;
       if (isLong(entry) && this.#clock.now() - sliceBegan >= SLICE_MS) break;
     }
     assert(count < entries.length || !this.#machine.isBusy, 'an entry with slices left stays in the queue');
@@ -238,19 +238,19 @@ export class Applier {
       this.#noteRequest(request, refusal);
       return true;
     }
-    this.#answers++;
+    this.#responses++;
     waiter.enter?.('apply', this.#timeline?.timesOf(entry.index));
-    const answer = this.#answer;
-    answer.reset();
-    const refusal = machine.apply(entry, request, answer);
+    const response = this.#response;
+    response.reset();
+    const refusal = machine.apply(entry, request, response);
     if (machine.isBusy) {
       this.#proposals.wait(request.requestId, waiter);
       return this.#beginLong(true);
     }
     this.#noteRequest(request, refusal);
     if (refusal !== undefined) waiter.finish(refusal.code, refusal.message);
-    else waiter.reply(answer.buf, 0, answer.len);
-    answer.resetWithin(RESPONSE_BYTES_KEPT);
+    else waiter.reply(response.buf, 0, response.len);
+    response.resetWithin(RESPONSE_BYTES_KEPT);
     return true;
   }
 
@@ -272,7 +272,7 @@ export class Applier {
   /** Runs another slice of the partly applied entry. Returns true if it was the last. */
   #applyMore(entry: Entry): boolean {
     assert(entry.index === this.#machine.appliedIndex + 1, 'the partly applied entry is resumed');
-    const outcome = this.#machine.resume(this.#isAwaited ? this.#answer : undefined);
+    const outcome = this.#machine.resume(this.#isAwaited ? this.#response : undefined);
     if (outcome === undefined) return false;
     const { refusal, pieces } = outcome;
     const request = this.#request;

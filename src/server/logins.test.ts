@@ -49,8 +49,8 @@ class FakeMember {
     };
     const refusal = applyAuth(this.auth, listener, { ...entry, nameBytesMax: 1024 });
     if (refusal !== undefined) return waiter.finish(refusal.code, refusal.message);
-    const answer = AuthenticateResponse.toBytes({ header: undefined, token });
-    waiter.reply(answer, 0, answer.length);
+    const response = AuthenticateResponse.toBytes({ header: undefined, token });
+    waiter.reply(response, 0, response.length);
   }
 
   readBarrier(done: (refusal: undefined) => void): void {

@@ -98,15 +98,15 @@ test('a request on a disk that hangs times out, and may still happen', async () 
 test('reads that arrive without a leader are served once there is one', async () => {
   const fixture = new MemberFixture(new Prng(2));
   await fixture.open();
-  const answers: (Refusal | undefined)[] = [];
-  fixture.member.readBarrier((refusal) => answers.push(refusal));
+  const responses: (Refusal | undefined)[] = [];
+  fixture.member.readBarrier((refusal) => responses.push(refusal));
   fixture.clock.runDeferred();
-  assert.equal(answers.length, 0);
+  assert.equal(responses.length, 0);
   await fixture.finish(fixture.member.start());
-  await fixture.until(() => answers.length === 1);
-  assert.equal(answers[0], undefined);
-  fixture.member.readBarrier((refusal) => answers.push(refusal));
-  assert.equal(answers.length, 2, 'a sole leader answers in place');
+  await fixture.until(() => responses.length === 1);
+  assert.equal(responses[0], undefined);
+  fixture.member.readBarrier((refusal) => responses.push(refusal));
+  assert.equal(responses.length, 2, 'a sole leader answers in place');
   await fixture.close();
 });
 

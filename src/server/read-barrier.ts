@@ -35,7 +35,7 @@ export class ReadBarrier {
   /** Rounds that are requested but not yet confirmed. */
   #asked: Round[] = [];
   /** The latest read index request, until it is answered. */
-  #question: { readonly context: bigint; readonly askedAt: number } | undefined;
+  #request: { readonly context: bigint; readonly askedAt: number } | undefined;
   /** Rounds that are confirmed but whose index is not applied yet. */
   #confirmed: Round[] = [];
   #context: bigint;
@@ -61,7 +61,7 @@ export class ReadBarrier {
 
   /** Returns the context for a new read index request, if reads are waiting and no request is outstanding. */
   nextContext(now: number): bigint | undefined {
-    if (this.#question !== undefined || (this.#waiting.length === 0 && this.#asked.length === 0)) {
+    if (this.#request !== undefined || (this.#waiting.length === 0 && this.#asked.length === 0)) {
       return undefined;
     }
     assert(
@@ -69,7 +69,7 @@ export class ReadBarrier {
       'rounds are queued in the order of their contexts',
     );
     const context = ++this.#context;
-    this.#question = { context, askedAt: now };
+    this.#request = { context, askedAt: now };
     if (this.#waiting.length > 0) {
       this.#asked.push({ context, reads: this.#waiting, index: undefined });
       this.#waiting = [];
@@ -93,24 +93,24 @@ export class ReadBarrier {
 
   /** Handles a dropped request, which is retried with a new context. */
   drop(context: bigint): void {
-    if (this.#question?.context !== context) return;
+    if (this.#request?.context !== context) return;
     this.#counters.failedReadIndexes++;
-    this.#question = undefined;
+    this.#request = undefined;
   }
 
   /** Retries a request made before `time`. The request or its response may be lost, or the leader may be gone. */
   reask(time: number): void {
-    if (this.#question === undefined || this.#question.askedAt > time) return;
+    if (this.#request === undefined || this.#request.askedAt > time) return;
     this.#counters.slowReadIndexes++;
     this.#sink?.log('warn', 'waiting for ReadIndex response took too long, retrying', {
-      'sent-request-id': this.#question.context,
+      'sent-request-id': this.#request.context,
     });
-    this.#question = undefined;
+    this.#request = undefined;
   }
 
   /** Forgets the outstanding request if it is answered or no read waits for it. */
   #forgetRequest(answered?: bigint): void {
-    if (this.#question?.context === answered || this.#asked.length === 0) this.#question = undefined;
+    if (this.#request?.context === answered || this.#asked.length === 0) this.#request = undefined;
   }
 
   /** Releases the reads whose index has been applied. */
@@ -159,7 +159,7 @@ export class ReadBarrier {
     ];
     this.#confirmed = [];
     this.#asked = [];
-    this.#question = undefined;
+    this.#request = undefined;
     this.#waiting = [];
     for (const { read } of reads) read(refusal);
   }

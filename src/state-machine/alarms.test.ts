@@ -36,9 +36,9 @@ function alarm(
   memberId = 5n,
 ): readonly AlarmMember[] | string {
   const body = AlarmRequest.toBytes({ action, memberId, alarm: type });
-  const answer = fixture.applyBytes(RequestKind.ALARM, body);
-  if (typeof answer === 'string') return answer;
-  const decoded = AlarmResponse.decode(answer);
+  const response = fixture.applyBytes(RequestKind.ALARM, body);
+  if (typeof response === 'string') return response;
+  const decoded = AlarmResponse.decode(response);
   assert.deepEqual([decoded.header!.memberId, decoded.header!.raftTerm], [MEMBER_ID, TERM]);
   return decoded.alarms;
 }
@@ -95,7 +95,7 @@ test('under CORRUPT nothing is changed, and that takes precedence over NOSPACE',
   alarm(fixture, ACTIVATE, CORRUPT, 7n);
   const before = fixture.all();
   const refused = Reason.CORRUPT.message;
-  for (const answer of [
+  for (const response of [
     fixture.put({ key: 'a' }),
     fixture.remove({ key: 'a' }),
     fixture.txn({ success: [removeOp({ key: 'a' })] }),
@@ -103,7 +103,7 @@ test('under CORRUPT nothing is changed, and that takes precedence over NOSPACE',
     grant(fixture, 4n),
     fixture.applyBytes(RequestKind.LEASE_REVOKE, LeaseRevokeRequest.toBytes({ id: 4n })),
   ]) {
-    assert.equal(answer, refused);
+    assert.equal(response, refused);
   }
   assert.deepEqual(fixture.all(), before);
 });

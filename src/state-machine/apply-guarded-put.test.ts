@@ -43,8 +43,8 @@ test('a guarded put has the same response and effect as the general transaction'
     const other = concatBytes([body, UNKNOWN_FIELD]);
     assert.deepEqual([view.decode(body, 0, body.length), view.decode(other, 0, other.length)], [true, false]);
     const isAwaited = prng.chance(0.8);
-    const answer = direct.applyBytes(RequestKind.TXN, body, isAwaited);
-    assert.deepEqual(answer, general.applyBytes(RequestKind.TXN, other, isAwaited), where);
+    const response = direct.applyBytes(RequestKind.TXN, body, isAwaited);
+    assert.deepEqual(response, general.applyBytes(RequestKind.TXN, other, isAwaited), where);
     const [one, two] = pair.map((f) => [f.all(), f.store.counters, f.machine.lessor.get(LEASE)!.items.size]);
     assert.deepEqual(one, two, where);
   }

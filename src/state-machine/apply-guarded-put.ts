@@ -34,12 +34,12 @@ export class GuardedPuts {
     store.begin();
     store.put(buf, keyStart, keyEnd, buf, valueStart, valueEnd, lease);
     const revision = store.end();
-    if (out !== undefined) this.#answer(out, revision, term);
+    if (out !== undefined) this.#respond(out, revision, term);
     return true;
   }
 
   /** Writes a TxnResponse {1 header, 2 succeeded, 3 {2 PutResponse}}. */
-  #answer(out: ByteWriter, revision: number, term: number): void {
+  #respond(out: ByteWriter, revision: number, term: number): void {
     this.#header.write(out, revision, term);
     out.boolField(2, true);
     out.byte(0x1a);

@@ -151,9 +151,9 @@ export function* executeDeleteRange(
 export function* executeQuery(
   store: Store,
   range: RangeQuery,
-  answer: ResponseBuilder,
+  response: ResponseBuilder,
 ): Slices<Refusal | undefined> {
-  const { out } = answer;
+  const { out } = response;
   const lengthBefore = out.len;
   firstPage.visits = 0;
   const run = store.beginRange(range, firstPage, out);
@@ -162,7 +162,7 @@ export function* executeQuery(
   const pieces = new PieceWriter();
   let isOver = false;
   while (!isOver) {
-    if (!answer.fits(pieces, run.heldBytes)) return undefined;
+    if (!response.fits(pieces, run.heldBytes)) return undefined;
     if (store.slice.isOver) yield;
     const bytesBefore = pieces.bytes;
     nextPage.visits = 0;
@@ -170,7 +170,7 @@ export function* executeQuery(
     store.slice.spend(nextPage.visits + (pieces.bytes - bytesBefore) / BYTES_PER_VISIT + 1);
   }
   if (run.isOvertaken) return OVERTAKEN;
-  answer.insert(pieces.finish());
+  response.insert(pieces.finish());
   return endRange(run.query, out);
 }
 

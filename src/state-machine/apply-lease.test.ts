@@ -24,10 +24,10 @@ import { keysOfLease, listLeaseKeys } from './apply-lease.js';
 
 class LeaseFixture extends StateMachineFixture {
   #apply<T>(kind: RequestKind, body: Uint8Array, type: MessageType<T>): T | string {
-    const answer = this.applyBytes(kind, body);
-    if (typeof answer === 'string') return answer;
-    const decoded = type.decode(answer);
-    assert.deepEqual(answer, type.toBytes(decoded));
+    const response = this.applyBytes(kind, body);
+    if (typeof response === 'string') return response;
+    const decoded = type.decode(response);
+    assert.deepEqual(response, type.toBytes(decoded));
     return decoded;
   }
 

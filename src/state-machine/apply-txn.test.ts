@@ -69,9 +69,9 @@ function outline(op: ResponseOp): string {
 }
 
 function run(fixture: StateMachineFixture, fields: Partial<TxnRequest>): string[] | string {
-  const answer = fixture.txn(fields);
-  if (typeof answer === 'string') return answer;
-  return [`@${answer.header!.revision} ${answer.succeeded}`, ...answer.responses.map(outline)];
+  const response = fixture.txn(fields);
+  if (typeof response === 'string') return response;
+  return [`@${response.header!.revision} ${response.succeeded}`, ...response.responses.map(outline)];
 }
 
 describe('compares', () => {
@@ -156,7 +156,7 @@ describe('compares', () => {
 
 test('the chosen branch runs in order under one revision, and ranges see its earlier writes', () => {
   const fixture = filled();
-  const answer = run(fixture, {
+  const response = run(fixture, {
     success: [
       rangeOp({ key: 'a', rangeEnd: 'b' }),
       removeOp({ key: 'x' }),
@@ -169,7 +169,7 @@ test('the chosen branch runs in order under one revision, and ranges see its ear
     ],
     failure: [putOp({ key: 'never', value: '' })],
   });
-  assert.deepEqual(answer, [
+  assert.deepEqual(response, [
     '@7 true',
     'range @6 1 [a=1 2/3/2]',
     'delete @6 0 []',
@@ -185,12 +185,12 @@ test('the chosen branch runs in order under one revision, and ranges see its ear
 
 test('the failure branch runs when a compare does not hold', () => {
   const fixture = filled();
-  const answer = run(fixture, {
+  const response = run(fixture, {
     compare: [compare({ key: 'a', target: VALUE, value: 'no' })],
     success: [putOp({ key: 'yes', value: '' })],
     failure: [putOp({ key: 'no', value: '' })],
   });
-  assert.deepEqual(answer, ['@7 false', 'put @7']);
+  assert.deepEqual(response, ['@7 false', 'put @7']);
   assert.ok(fixture.all().some((line) => line.startsWith('no=')));
 });
 
@@ -278,8 +278,8 @@ describe('checks of the chosen path, before anything happens', () => {
   });
 
   test('a negative revision passes while nothing was compacted', () => {
-    const answer = run(filled(), { success: [rangeOp({ key: 'c', revision: -1 })] });
-    assert.deepEqual(answer, ['@6 true', 'range @6 1 [c=4 6/6/1]']);
+    const response = run(filled(), { success: [rangeOp({ key: 'c', revision: -1 })] });
+    assert.deepEqual(response, ['@6 true', 'range @6 1 [c=4 6/6/1]']);
   });
 });
 
@@ -330,16 +330,16 @@ test('a read-only transaction that is served directly equals one that goes throu
   const out = new ByteWriter();
   const read = (asked: TxnRequest) => atOnce(fixture.machine.readTxn(asked, new ResponseBuilder(out)));
   assert.equal(read(request), undefined);
-  const answer = TxnResponse.decode(out.buf, 0, out.len);
-  assert.deepEqual(out.buf.slice(0, out.len), TxnResponse.toBytes(answer));
-  assert.deepEqual(answer, fixture.txn(request));
-  assert.deepEqual(answer.header, {
+  const response = TxnResponse.decode(out.buf, 0, out.len);
+  assert.deepEqual(out.buf.slice(0, out.len), TxnResponse.toBytes(response));
+  assert.deepEqual(response, fixture.txn(request));
+  assert.deepEqual(response.header, {
     clusterId: CLUSTER_ID,
     memberId: MEMBER_ID,
     revision: 6,
     raftTerm: TERM,
   });
-  assert.deepEqual(answer.responses.map(outline), ['range @6 2 [b= 4/4/1, bb= 5/5/1]', 'range @6 0 []']);
+  assert.deepEqual(response.responses.map(outline), ['range @6 2 [b= 4/4/1, bb= 5/5/1]', 'range @6 0 []']);
   out.reset();
   const future = TxnRequest.create({ success: [rangeOp({ key: 'a', revision: 9 })] });
   assert.equal(read(future), Reason.FUTURE_REVISION);
@@ -358,8 +358,8 @@ test('a transaction with thousands of keys responds like one with a few', () => 
       txnOp({ success: [rangeOp(all), removeOp({ ...all, prevKv: true })] }),
     ],
   };
-  const answer = accepted(fixture.txn(request));
-  const [, range, nested] = answer.responses;
+  const response = accepted(fixture.txn(request));
+  const [, range, nested] = response.responses;
   const { responses } = nested!.responseTxn!;
   const kvs = range!.responseRange!.kvs;
   assert.deepEqual([kvs.length, kvs[2499]!.value.length], [2500, 49]);

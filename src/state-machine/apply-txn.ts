@@ -79,14 +79,14 @@ export function* readByTxn(
   view: TxnView,
   leases: LeaseTable,
   request: TxnRequest,
-  answer: ResponseBuilder,
+  response: ResponseBuilder,
   writeHeader: (out: ByteWriter) => void,
 ): Slices<Refusal | undefined> {
   const path = choosePlainPath(view, request) ?? (yield* chooseTxnPath(view, request));
   const refusal = checkTxnPath(view.store, leases, path);
   if (refusal !== undefined) return refusal;
-  writeHeader(answer.out);
-  return yield* executeTxnPath(view, path, answer);
+  writeHeader(response.out);
+  return yield* executeTxnPath(view, path, response);
 }
 
 /** True if both branches contain only ranges. A nested transaction counts as a write. */

@@ -77,9 +77,9 @@ test('a put that keeps something of an absent key, or names a lease, is refused 
 test('a deletion returns its count and the previous keys in order, and adds a revision only if it deleted a key', () => {
   const fixture = new StateMachineFixture();
   for (const key of ['c', 'a', 'b', 'd']) accepted(fixture.put({ key, value: key }));
-  const answer = accepted(fixture.remove({ key: 'a', rangeEnd: 'd', prevKv: true }));
-  assert.deepEqual([answer.header, answer.deleted], [header(6), 3]);
-  assert.deepEqual(answer.prevKvs.map(shown), ['a=a 3/3/1', 'b=b 4/4/1', 'c=c 2/2/1']);
+  const response = accepted(fixture.remove({ key: 'a', rangeEnd: 'd', prevKv: true }));
+  assert.deepEqual([response.header, response.deleted], [header(6), 3]);
+  assert.deepEqual(response.prevKvs.map(shown), ['a=a 3/3/1', 'b=b 4/4/1', 'c=c 2/2/1']);
   const none = accepted(fixture.remove({ key: 'a', rangeEnd: 'd', prevKv: true }));
   assert.deepEqual(none, { header: header(6), deleted: 0, prevKvs: [] });
   assert.equal(accepted(fixture.remove({ key: 'd' })).deleted, 1);
@@ -145,11 +145,11 @@ test('the state is the same whether or not a client waits for the response', () 
       [RequestKind.TXN, TxnRequest.toBytes(randomTxn(prng, 2))],
       [RequestKind.TXN, TxnRequest.toBytes(randomTxn(prng, 2))],
     ] as const);
-    const answer = waited.applyBytes(kind, body);
+    const response = waited.applyBytes(kind, body);
     const silent = unwaited.applyBytes(kind, body, false);
-    if (typeof answer === 'string') assert.equal(silent, answer);
+    if (typeof response === 'string') assert.equal(silent, response);
     else assert.equal(silent.length, 0);
-    applied += typeof answer === 'string' ? 0 : 1;
+    applied += typeof response === 'string' ? 0 : 1;
     assert.deepEqual(
       [unwaited.store.revision, unwaited.all()],
       [waited.store.revision, waited.all()],

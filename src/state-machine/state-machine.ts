@@ -322,10 +322,10 @@ export class StateMachine {
   }
 
   /** Serves a read-only transaction from the current revision, whatever changes between slices. */
-  readTxn(request: TxnRequest, answer: ResponseBuilder): Slices<Refusal | undefined> {
+  readTxn(request: TxnRequest, response: ResponseBuilder): Slices<Refusal | undefined> {
     const { revision } = this.store;
     const term = this.appliedTerm;
-    return readByTxn({ store: this.store, revision }, this.lessor, request, answer, (out) =>
+    return readByTxn({ store: this.store, revision }, this.lessor, request, response, (out) =>
       this.#context.header.write(out, revision, term),
     );
   }

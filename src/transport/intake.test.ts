@@ -66,7 +66,7 @@ class Rig {
   }
 
   /** Answers calls until no more come. The clock stands still. */
-  answerAll(): void {
+  respondToAll(): void {
     for (this.settle(); this.log.later.length > 0; this.settle())
       for (const call of this.log.later.splice(0)) call.reply(EMPTY_BYTES, 0, 0);
   }
@@ -100,7 +100,7 @@ for (const [count, bytes, connections] of [
     const rig = new Rig(2 * MB, 3 * MB);
     const clients = Array.from({ length: connections }, () => rig.connect());
     for (let n = 0; n < count; n++) rig.call(clients[n % connections]!, n, bytes);
-    rig.answerAll();
+    rig.respondToAll();
     assert.deepEqual(
       rig.results.sort((a, b) => Number(a) - Number(b)),
       namesUpTo(count),
@@ -243,7 +243,7 @@ test('all messages that wait fail together when an outage lasts, and none in a s
     rig.results.filter((result) => result.endsWith('timed out')).length,
     20 - rig.log.later.length,
   );
-  rig.answerAll();
+  rig.respondToAll();
   assert.deepEqual([rig.results.length, rig.intake.heldBytes], [20, 0]);
 });
 
@@ -273,7 +273,7 @@ test('after any mix of sizes, cancellations and pauses, every call has a respons
       if (prng.chance(0.1)) rig.clock.advance(600);
       if (prng.chance(0.2)) rig.log.later.shift()?.reply(EMPTY_BYTES, 0, 0);
     }
-    rig.answerAll();
+    rig.respondToAll();
     const refused = rig.results.filter((result) => result.endsWith('full'));
     assert.deepEqual([rig.results.length, refused, rig.intake.heldBytes], [60, [], 0], `seed ${seed}`);
   }

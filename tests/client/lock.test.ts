@@ -89,9 +89,9 @@ const locks: Scenarios = {
     const lock = await client.lock(`${prefix}l`);
     const lease = await client.lease();
     let isTheirs = false;
-    const theirs = client.rpc.lock.lock({ name, lease: lease.id }).then((answer) => {
+    const theirs = client.rpc.lock.lock({ name, lease: lease.id }).then((response) => {
       isTheirs = true;
-      return answer;
+      return response;
     });
     await client.get('x');
     assert.equal(isTheirs, false);

@@ -120,14 +120,14 @@ test('a gRPC channel follows the instances of a service', { timeout: 60_000 }, a
         resolve(String(error?.code ?? name)),
       ),
     );
-  const answers = (name: string) => eventually(async () => assert.equal(await ask(), name), 20_000);
+  const responds = (name: string) => eventually(async () => assert.equal(await ask(), name), 20_000);
   await client.put('apps/api/garbage', 'not an instance');
   assert.equal(await ask(), String(grpc.status.UNAVAILABLE));
   const first = await startInstance('first');
-  await answers('first');
+  await responds('first');
   const second = await startInstance('second');
   await first.close();
-  await answers('second');
+  await responds('second');
   await second.close();
-  await answers(String(grpc.status.UNAVAILABLE));
+  await responds(String(grpc.status.UNAVAILABLE));
 });

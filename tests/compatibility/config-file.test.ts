@@ -117,8 +117,8 @@ const hasTls = SERVER_FLAGS.get('peer-auto-tls')?.status === 'works';
 /** GET over TLS, with any certificate. */
 function secureGet(url: string): Promise<number | undefined> {
   return new Promise((resolve) => {
-    const request = get(url, { rejectUnauthorized: false, agent: false, timeout: 3000 }, (answer) => {
-      answer.resume().on('end', () => resolve(answer.statusCode));
+    const request = get(url, { rejectUnauthorized: false, agent: false, timeout: 3000 }, (response) => {
+      response.resume().on('end', () => resolve(response.statusCode));
     });
     request.on('error', () => resolve(undefined));
     request.on('timeout', () => request.destroy());

@@ -44,8 +44,8 @@ function getWith(member: MemberProcess, header: string, value: string): Promise<
     const request = get(
       `${member.clientUrl}/version`,
       { agent: false, headers: { [header]: value } },
-      (answer) => {
-        answer.resume().on('end', () => resolve(answer));
+      (response) => {
+        response.resume().on('end', () => resolve(response));
       },
     );
     request.on('error', reject);
@@ -151,7 +151,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
     member.spawn();
     const status = (url: string): Promise<number | undefined> =>
       httpGet(`${url}/health`, 3000).then(
-        (answer) => answer.status,
+        (response) => response.status,
         () => undefined,
       );
     await eventually(async () => (await status(http)) === 200, { details: () => member.log });

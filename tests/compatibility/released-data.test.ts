@@ -86,8 +86,8 @@ async function check(client: RawClient, release: Release): Promise<void> {
   const ask = async (path: string, request: Message, token = ''): Promise<Message | string> => {
     const type = path.split('/')[1]!;
     const metadata = token === '' ? {} : { token };
-    const answer = await client.unary(`/etcdserverpb.${path}`, encode(`${type}Request`, request), metadata);
-    return answer.code === 0 ? decode(`${type}Response`, answer.body!) : `${answer.code} ${answer.message}`;
+    const response = await client.unary(`/etcdserverpb.${path}`, encode(`${type}Request`, request), metadata);
+    return response.code === 0 ? decode(`${type}Response`, response.body!) : `${response.code} ${response.message}`;
   };
   const login = async (name: string, password: string): Promise<string> =>
     String(((await ask('Auth/Authenticate', { name, password })) as Message)['token']);

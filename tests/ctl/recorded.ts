@@ -13,6 +13,6 @@ export function readRecorded(): Recorded {
   return JSON.parse(readFileSync(PATH, 'utf8')) as Recorded;
 }
 
-export function writeRecorded(answers: Recorded): void {
-  writeFileSync(PATH, `${JSON.stringify(answers, undefined, 1)}\n`);
+export function writeRecorded(responses: Recorded): void {
+  writeFileSync(PATH, `${JSON.stringify(responses, undefined, 1)}\n`);
 }

@@ -8,9 +8,9 @@ import { runAsEtcdctl, runnerOf } from './runners.js';
 import type { Script } from './script.js';
 import { Session } from './session.js';
 
-/** quoinctl with Quoin beside the answers that are kept. */
+/** quoinctl with Quoin beside the responses that are kept. */
 export function besideRecorded(scripts: readonly Script[]): void {
-  const answers = readRecorded();
+  const responses = readRecorded();
   for (const script of scripts) {
     const title = `quoinctl ${Object.keys(script.commands).join(', ')}`;
     describe(title, { skip: skipWithoutServer('quoin') }, () => {
@@ -24,7 +24,7 @@ export function besideRecorded(scripts: readonly Script[]): void {
         test(command, async () => {
           const actual: Outcome[] = [];
           for (const line of lines) actual.push(await session.run(line));
-          compare(lines, answers[command]!, actual, 'quoinctl with Quoin');
+          compare(lines, responses[command]!, actual, 'quoinctl with Quoin');
         });
       }
     });
@@ -38,7 +38,7 @@ const WAYS = [
   'etcdctl with Quoin',
 ] as const;
 
-/** All four ways, where `QUOIN_ETCD` names etcd's programs; `QUOIN_RECORD=1` keeps the answers of the first. */
+/** All four ways, where `QUOIN_ETCD` names etcd's programs; `QUOIN_RECORD=1` keeps the responses of the first. */
 export function besideEtcd(scripts: readonly Script[]): void {
   const isAsked = process.env['QUOIN_ETCD'] !== undefined;
   const etcdctl = isAsked ? findEtcdProgram('etcdctl') : undefined;

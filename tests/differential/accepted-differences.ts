@@ -12,7 +12,7 @@ import type { UnaryOperation } from './operation.js';
 export interface AcceptedDifference {
   readonly id: string;
   readonly reason: string;
-  /** `a` is the oracle's answer. */
+  /** `a` is the oracle's response. */
   readonly accepts: (operation: UnaryOperation, a: ComparableResponse, b: ComparableResponse) => boolean;
 }
 

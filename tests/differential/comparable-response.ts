@@ -74,9 +74,9 @@ function isMessage(value: unknown): value is Message {
   );
 }
 
-/** The store revision that an answer tells, if any. */
-export function headerRevision(answer: ComparableResponse): number | undefined {
-  const header = answer.response?.['header'] as Message | undefined;
+/** The store revision that a response tells, if any. */
+export function headerRevision(response: ComparableResponse): number | undefined {
+  const header = response.response?.['header'] as Message | undefined;
   const revision = header?.['revision'];
   return typeof revision === 'number' ? revision : undefined;
 }

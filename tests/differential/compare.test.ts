@@ -65,16 +65,16 @@ test('ids do not count, everything else does', () => {
 });
 
 test('only the order of equals may differ in a sorted range', () => {
-  const answer = (kvs: Message[], more = false): UnaryResponse =>
+  const respond = (kvs: Message[], more = false): UnaryResponse =>
     ok('RangeResponse', { header, kvs, more, count: 9 });
   const byVersion = { key: key('a'), range_end: key('z'), sort_order: 1, sort_target: 1 };
   const [a, b, c, d] = [kv('a', 1), kv('b', 1), kv('c', 2), kv('d', 2)];
-  assert.equal(judge(byVersion, answer([a, b, c]), answer([b, a, c])), 'order-of-equals');
-  assert.equal(judge(byVersion, answer([a, b, c]), answer([a, c, b])), 'different');
-  assert.equal(judge(byVersion, answer([a, b, c]), answer([a, b, d])), 'different');
-  assert.equal(judge(byVersion, answer([a, b, c], true), answer([a, b, d], true)), 'order-of-equals');
-  assert.equal(judge(byVersion, answer([a, c], true), answer([b, c], true)), 'different');
-  assert.equal(judge({ key: key('a') }, answer([a, b]), answer([b, a])), 'different');
+  assert.equal(judge(byVersion, respond([a, b, c]), respond([b, a, c])), 'order-of-equals');
+  assert.equal(judge(byVersion, respond([a, b, c]), respond([a, c, b])), 'different');
+  assert.equal(judge(byVersion, respond([a, b, c]), respond([a, b, d])), 'different');
+  assert.equal(judge(byVersion, respond([a, b, c], true), respond([a, b, d], true)), 'order-of-equals');
+  assert.equal(judge(byVersion, respond([a, c], true), respond([b, c], true)), 'different');
+  assert.equal(judge({ key: key('a') }, respond([a, b]), respond([b, a])), 'different');
 });
 
 test('a seed gives one sequence', () => {

@@ -47,7 +47,7 @@ export function unary(label: string, method: Method, request: Message): UnaryOpe
   return { kind: 'unary', label, ...method, request, body: encode(method.requestType, request) };
 }
 
-/** Metadata of clients; with auth off none of it changes an answer. */
+/** Metadata of clients; with auth off none of it changes a response. */
 const METADATA: readonly Readonly<Record<string, string>>[] = [
   { hasleader: 'true' },
   { hasleader: 'yes' },

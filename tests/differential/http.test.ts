@@ -12,8 +12,8 @@ const program = programUnderTest();
 const skip = skipWithoutServer('etcd') || skipWithoutServer(program);
 
 /** Version numbers and dates differ by right; the order of the checks is random in etcd. */
-function comparable(answer: string): string {
-  const [head = '', ...rest] = answer.split('\r\n\r\n');
+function comparable(response: string): string {
+  const [head = '', ...rest] = response.split('\r\n\r\n');
   const [status, ...headers] = head.split('\r\n');
   const kept = headers
     .filter((line) => !/^(date|content-length):/i.test(line))

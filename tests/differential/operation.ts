@@ -60,7 +60,7 @@ export type Operation =
   | WatchSilentOperation
   | WatchProgressOperation;
 
-/** The generator's knowledge of the store: learned from the first endpoint's answers. */
+/** The generator's knowledge of the store: learned from the first endpoint's responses. */
 export interface StoreState {
   revision: number;
   /** Last compacted revision; -1 when never compacted. */

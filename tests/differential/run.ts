@@ -139,7 +139,7 @@ export class Run {
     this.#options.onDifference?.(difference);
   }
 
-  /** Performs one unary call on both and compares. Gives back the oracle's answer. */
+  /** Performs one unary call on both and compares. Gives back the oracle's response. */
   async unary(operation: UnaryOperation): Promise<ComparableResponse> {
     this.#operation = describeOperation(operation);
     if (operation.path === COMPACT.path) await this.fleet.settleHistory();
@@ -199,11 +199,11 @@ export class Run {
 
   async #call(operation: UnaryOperation, side: 0 | 1): Promise<ComparableResponse> {
     const client = (operation.gzip === true ? this.#gzipClients : this.clients)[side];
-    const answer =
+    const response =
       operation.copies === undefined
         ? await client.unary(operation.path, operation.body, operation.metadata)
         : await client.unaryWithMessages(operation.path, Array(operation.copies).fill(operation.body));
-    return comparable(operation, answer);
+    return comparable(operation, response);
   }
 
   #judge(operation: UnaryOperation, a: ComparableResponse, b: ComparableResponse): void {

@@ -239,7 +239,7 @@ export class WatchFleet {
     });
   }
 
-  /** Sends a request that is answered and waits for the answer of both. */
+  /** Sends a request that is answered and waits for the response of both. */
   async #control(pair: Pair, body: Uint8Array, what: string, live = false): Promise<void> {
     const [before, beforeB] = [pair.a.controls.length, pair.b.controls.length];
     pair.a.send(body, live);

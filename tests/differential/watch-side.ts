@@ -175,7 +175,7 @@ export class WatchSide {
     if (revisions.length > REVISIONS_PER_RESPONSE_MAX) {
       this.faults.push(`${where}: ${revisions.length} revisions in one response`);
     }
-    // A stream whose window is full falls behind, and then catches up as one that reads history: large answers may do that.
+    // A stream whose window is full falls behind, and then catches up as one that reads history: large responses may do that.
     this.#burstBytes += bytes;
     const mayLag = this.#burstBytes > BURST_BYTES_MAX;
     if (watcher.live && !mayLag && (revisions.length !== 1 || headerRevision !== revisions[0])) {

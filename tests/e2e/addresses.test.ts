@@ -121,8 +121,8 @@ for (const any of ['0.0.0.0', '[::]']) {
     const flags = [`--listen-client-urls=http://${any}:${clientPort}`];
     await withMembers([{ clientPort, flags }], async (member) => {
       await member!.start();
-      const answer = await httpGet(`http://[::1]:${clientPort}/version`, WAIT_TIMEOUT_MS);
-      assert.equal(answer.status, 200);
+      const response = await httpGet(`http://[::1]:${clientPort}/version`, WAIT_TIMEOUT_MS);
+      assert.equal(response.status, 200);
     });
   });
 }
@@ -136,8 +136,8 @@ test('http and https share a port', { skip }, async () => {
   await withMembers([{ clientPort, flags }], async (member) => {
     await member!.start();
     for (const url of urls) {
-      const answer = await httpGet(`${url}/version`, WAIT_TIMEOUT_MS, { ca: authority.ca });
-      assert.equal(answer.status, 200, url);
+      const response = await httpGet(`${url}/version`, WAIT_TIMEOUT_MS, { ca: authority.ca });
+      assert.equal(response.status, 200, url);
     }
   });
 });

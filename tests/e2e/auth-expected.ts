@@ -1,4 +1,4 @@
-/** The record that {@link AuthScenario} must make: etcd's answers, but for the watch that etcd 3.5.30 lets through. */
+/** The record that {@link AuthScenario} must make: etcd's responses, but for the watch that etcd 3.5.30 lets through. */
 export const AUTH_EXPECTED: readonly string[] = [
   'enable without root: 9 etcdserver: root user does not exist',
   'log in while auth is off: 9 etcdserver: authentication is not enabled',

@@ -39,12 +39,12 @@ export class AuthScenario {
   async #note<T>(
     name: string,
     call: Promise<T>,
-    show: (answer: T) => unknown = () => '',
+    show: (response: T) => unknown = () => '',
   ): Promise<T | undefined> {
     try {
-      const answer = await call;
-      this.lines.push(`${name}: OK ${JSON.stringify(show(answer))}`);
-      return answer;
+      const response = await call;
+      this.lines.push(`${name}: OK ${JSON.stringify(show(response))}`);
+      return response;
     } catch (error) {
       const { code, details } = error as Failure;
       this.lines.push(`${name}: ${code} ${details}`);

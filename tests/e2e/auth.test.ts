@@ -65,9 +65,9 @@ describe('auth', { skip: skipWithoutServer(program) }, () => {
       const success = [{ requestPut: { key: 'b' } }, { requestRange: { key: 'b', revision: 1000 } }];
       const guess = (value: string) =>
         failure(client.kv.txn({ compare: [{ key: 'b', target: 3, value }], success }));
-      const answers = [await guess('right'), await guess('wrong')];
+      const responses = [await guess('right'), await guess('wrong')];
       client.close();
-      assert.deepEqual(answers, Array(2).fill('etcdserver: user name is empty'));
+      assert.deepEqual(responses, Array(2).fill('etcdserver: user name is empty'));
     }));
 
   test('a lock without a user leaves no lease behind', { skip: program === 'etcd' && 'not compared' }, () =>

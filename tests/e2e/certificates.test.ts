@@ -121,11 +121,11 @@ describe('certificates', { skip: skipWithoutServer(program) }, () => {
     });
     try {
       for (const [what, expected, files] of await casesOf(company, 'clientAuth')) {
-        const answer = httpGet(`${member.clientUrl}/version`, WAIT_TIMEOUT_MS, {
+        const response = httpGet(`${member.clientUrl}/version`, WAIT_TIMEOUT_MS, {
           cert: files.cert,
           key: files.key,
         });
-        const verdict = await answer.then(
+        const verdict = await response.then(
           () => 'taken',
           () => 'refused',
         );

@@ -40,9 +40,9 @@ async function withClient<T>(member: MemberProcess, use: (client: RawClient) => 
 const write = (member: MemberProcess, key: string, value: string): Promise<number> =>
   withClient(member, async (client) => {
     const body = encode('PutRequest', { key: Buffer.from(key), value: Buffer.from(value) });
-    const answer = await client.unary('/etcdserverpb.KV/Put', body, {}, 500);
-    if (answer.code !== 0) throw new Error(`Put: code ${answer.code} ${answer.message}`);
-    return revisionOf(decode('PutResponse', answer.body!));
+    const response = await client.unary('/etcdserverpb.KV/Put', body, {}, 500);
+    if (response.code !== 0) throw new Error(`Put: code ${response.code} ${response.message}`);
+    return revisionOf(decode('PutResponse', response.body!));
   });
 const read = (member: MemberProcess, key: string): Promise<string | undefined> =>
   withClient(member, (client) => get(client, key));

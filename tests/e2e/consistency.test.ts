@@ -37,8 +37,8 @@ describe('consistency under concurrency', { skip: skipWithoutServer(program) }, 
     let conflicts = 0;
     const worker = async (number: number): Promise<void> => {
       for (let done = 0; done < 40; ) {
-        const answer = await call(clientOf(number), 'Range', 'Range', { key: key('counter') });
-        const [kv] = answer['kvs'] as Message[];
+        const response = await call(clientOf(number), 'Range', 'Range', { key: key('counter') });
+        const [kv] = response['kvs'] as Message[];
         const next = Number(String(kv!['value'])) + 1;
         const txn = await call(clientOf(number), 'Txn', 'Txn', {
           compare: [{ key: key('counter'), target: 2, mod_revision: kv!['mod_revision'] }],
@@ -101,8 +101,8 @@ describe('consistency under concurrency', { skip: skipWithoutServer(program) }, 
     const reader = async (number: number): Promise<void> => {
       while (!stopped) {
         const range = { key: key('half/'), range_end: key('half0'), serializable: number % 2 === 0 };
-        const answer = await call(clientOf(number), 'Range', 'Range', range);
-        const kvs = (answer['kvs'] ?? []) as Message[];
+        const response = await call(clientOf(number), 'Range', 'Range', range);
+        const kvs = (response['kvs'] ?? []) as Message[];
         const rounds = new Set(kvs.map((kv) => String(kv['value'])));
         assert.ok(
           rounds.size <= 1 && (kvs.length === 0 || kvs.length === names.length),

@@ -41,8 +41,8 @@ async function enableAuth(client: RawClient): Promise<void> {
     ['AuthEnable', new Uint8Array(0)],
   ];
   for (const [method, body] of steps) {
-    const answer = await client.unary(`/etcdserverpb.Auth/${method}`, body);
-    assert.equal(answer.code, 0, `${method}: ${answer.message}`);
+    const response = await client.unary(`/etcdserverpb.Auth/${method}`, body);
+    assert.equal(response.code, 0, `${method}: ${response.message}`);
   }
 }
 
@@ -52,9 +52,9 @@ test(`${LOGINS} simultaneous logins do not delay other clients`, { skip }, async
   await enableAuth(client);
   const login = async (): Promise<string> => {
     const body = AuthenticateRequest.toBytes({ name: 'root', password: 'pw' });
-    const answer = await client.unary('/etcdserverpb.Auth/Authenticate', body, {}, 300_000);
-    assert.equal(answer.code, 0, answer.message);
-    return AuthenticateResponse.decode(answer.body!, 0, answer.body!.length).token;
+    const response = await client.unary('/etcdserverpb.Auth/Authenticate', body, {}, 300_000);
+    assert.equal(response.code, 0, response.message);
+    return AuthenticateResponse.decode(response.body!, 0, response.body!.length).token;
   };
   const token = await login();
   let pending = LOGINS;

@@ -47,14 +47,14 @@ describe('limits', { skip: skipWithoutServer(program) }, () => {
     const large = 'k'.repeat(1_000_000);
     await put(client, large, 'v');
     assert.equal(await get(client, large), 'v');
-    const answer = await call(client, 'DeleteRange', 'DeleteRange', { key: key(large) });
-    assert.equal(answer['deleted'], 1);
+    const response = await call(client, 'DeleteRange', 'DeleteRange', { key: key(large) });
+    assert.equal(response['deleted'], 1);
   });
 
   test('a response may be far larger than a request', async () => {
     for (let i = 0; i < 20; i++) await put(client, `large/${i}`, Buffer.alloc(1_000_000, i));
-    const answer = await call(client, 'Range', 'Range', { key: key('large/'), range_end: key('large0') });
-    const kvs = answer['kvs'] as Message[];
+    const response = await call(client, 'Range', 'Range', { key: key('large/'), range_end: key('large0') });
+    const kvs = response['kvs'] as Message[];
     assert.equal(kvs.length, 20);
     for (const kv of kvs) {
       const i = Number(String(kv['key']).slice('large/'.length));

@@ -66,13 +66,13 @@ export class LocksScenario {
   async #note<T>(
     name: string,
     call: Promise<T>,
-    show: (answer: T) => unknown = () => '',
+    show: (response: T) => unknown = () => '',
   ): Promise<T | undefined> {
     const at = this.lines.push(`${name}: open`) - 1;
     try {
-      const answer = await call;
-      this.lines[at] = `${name}: OK ${JSON.stringify(show(answer))}`;
-      return answer;
+      const response = await call;
+      this.lines[at] = `${name}: OK ${JSON.stringify(show(response))}`;
+      return response;
     } catch (error) {
       const { code, details } = error as Failure;
       // etcd resets a stream at its deadline; if that comes before the client's own timer, its library calls it cancelled.
@@ -95,7 +95,7 @@ export class LocksScenario {
     return this.#note(
       `lock ${name} by ${lease}`,
       this.#client.lock.lock({ name, lease }, { timeoutMs }),
-      (answer) => [text(answer.key), revisionOf(answer)],
+      (response) => [text(response.key), revisionOf(response)],
     );
   }
 
@@ -110,16 +110,16 @@ export class LocksScenario {
     timeoutMs = WAIT_TIMEOUT_MS,
   ): Promise<LeaderKey | undefined> {
     const call = this.#client.election.campaign({ name, lease, value }, { timeoutMs });
-    return this.#note(`campaign ${name} by ${lease}: ${value}`, call, (answer) => [
-      shownLeader(answer.leader),
-      revisionOf(answer),
-    ]).then((answer) => answer?.leader);
+    return this.#note(`campaign ${name} by ${lease}: ${value}`, call, (response) => [
+      shownLeader(response.leader),
+      revisionOf(response),
+    ]).then((response) => response?.leader);
   }
 
   #leader(name: string): Promise<unknown> {
-    return this.#note(`leader of ${name}`, this.#client.election.leader({ name }), (answer) => [
-      shownKv(answer.kv),
-      revisionOf(answer),
+    return this.#note(`leader of ${name}`, this.#client.election.leader({ name }), (response) => [
+      shownKv(response.kv),
+      revisionOf(response),
     ]);
   }
 
@@ -167,9 +167,9 @@ export class LocksScenario {
     const { key } = await this.#client.lock.lock({ name: 'own' });
     const id = text(key).replace(/^own\//, '');
     const left = this.#client.lease.timeToLive({ id: BigInt(`0x${id}`), keys: true });
-    await this.#note('the lease that comes with a lock', left, (answer) => [
-      answer.grantedTtl,
-      answer.keys.map((each) => text(each) === text(key)),
+    await this.#note('the lease that comes with a lock', left, (response) => [
+      response.grantedTtl,
+      response.keys.map((each) => text(each) === text(key)),
     ]);
   }
 
@@ -235,7 +235,7 @@ export class LocksScenario {
   }
 
   async #observed(name: string, stream: RpcStream<never, LeaderResponse>): Promise<void> {
-    await this.#note(`${name} observes`, stream.must(), (answer) => [shownKv(answer.kv), revisionOf(answer)]);
+    await this.#note(`${name} observes`, stream.must(), (response) => [shownKv(response.kv), revisionOf(response)]);
   }
 
   async #rights(): Promise<void> {
@@ -278,7 +278,7 @@ export class LocksScenario {
       const stream = election.observe({ name });
       // An observer receives nothing as long as there is no leader.
       if (who !== 'u' || name === 'theirs') {
-        await this.#note(`observe ${name}`, stream.next(), (answer) => answer ?? 'the end');
+        await this.#note(`observe ${name}`, stream.next(), (response) => response ?? 'the end');
       }
       stream.cancel();
     }

@@ -1,4 +1,4 @@
-/** The record that {@link MaintenanceScenario} must make: etcd's answers. */
+/** The record that {@link MaintenanceScenario} must make: etcd's responses. */
 export const MAINTENANCE_EXPECTED: readonly string[] = [
   'none yet: OK [1,[]]',
   'end one that is not: OK [1,[]]',

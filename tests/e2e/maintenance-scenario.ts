@@ -39,10 +39,10 @@ export class MaintenanceScenario {
     }
   }
 
-  async #note<T>(name: string, call: Promise<T>, show: (answer: T) => unknown = () => ''): Promise<void> {
+  async #note<T>(name: string, call: Promise<T>, show: (response: T) => unknown = () => ''): Promise<void> {
     try {
-      const answer = await call;
-      this.lines.push(`${name}: OK ${JSON.stringify(show(answer))}`);
+      const response = await call;
+      this.lines.push(`${name}: OK ${JSON.stringify(show(response))}`);
     } catch (error) {
       const { code, details } = error as Failure;
       this.lines.push(`${name}: ${code} ${details}`);

@@ -193,11 +193,11 @@ test('the metrics port speaks TLS if its URL says so', { skip: skipWithoutServer
   try {
     const body = await new Promise<string>((resolve, reject) => {
       const url = `https://127.0.0.1:${port}/metrics`;
-      const request = httpsGet(url, { agent: false, rejectUnauthorized: false }, (answer) => {
-        answer.setEncoding('utf8');
+      const request = httpsGet(url, { agent: false, rejectUnauthorized: false }, (response) => {
+        response.setEncoding('utf8');
         let text = '';
-        answer.on('data', (chunk: string) => (text += chunk));
-        answer.on('end', () => resolve(text));
+        response.on('data', (chunk: string) => (text += chunk));
+        response.on('end', () => resolve(text));
       });
       request.on('error', reject);
     });

@@ -32,13 +32,13 @@ async function fill(member: MemberProcess, prefix: string, count: number, bytes 
     const work = async (): Promise<void> => {
       while (next < count) {
         const key = Buffer.from(`${prefix}/${next++}`);
-        const answer = await client.unary(
+        const response = await client.unary(
           '/etcdserverpb.KV/Put',
           encode('PutRequest', { key, value }),
           {},
           20_000,
         );
-        assert.equal(answer.code, 0, answer.message);
+        assert.equal(response.code, 0, response.message);
       }
     };
     await Promise.all(Array.from({ length: 50 }, work));
@@ -60,9 +60,9 @@ async function compact(member: MemberProcess, revision: number): Promise<void> {
   const client = new RawClient(member.endpoint);
   try {
     const body = encode('CompactionRequest', { revision });
-    const answer = await client.unary('/etcdserverpb.KV/Compact', body, {}, 20_000);
-    assert.equal(answer.code, 0, answer.message);
-    assert.ok(decode('CompactionResponse', answer.body!));
+    const response = await client.unary('/etcdserverpb.KV/Compact', body, {}, 20_000);
+    assert.equal(response.code, 0, response.message);
+    assert.ok(decode('CompactionResponse', response.body!));
   } finally {
     client.close();
   }

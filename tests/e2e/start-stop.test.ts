@@ -111,8 +111,8 @@ for (const signal of ['SIGTERM', 'SIGINT', 'SIGKILL'] as const) {
         /code 11 etcdserver: mvcc: required revision has been compacted/,
       );
       assert.equal(await put(client, 'k3', 'again'), deleted + 1);
-      const answer = await call(client, 'Range', 'Range', { key: Buffer.from('k3') });
-      const [kv] = answer['kvs'] as Message[];
+      const response = await call(client, 'Range', 'Range', { key: Buffer.from('k3') });
+      const [kv] = response['kvs'] as Message[];
       assert.deepEqual([kv!['create_revision'], kv!['version']], [deleted + 1, 1]);
     }),
   );
@@ -126,8 +126,8 @@ test('a stop by signal waits for calls in progress, and ends watches', { skip },
     const acknowledged: number[] = [];
     const puts = Array.from({ length: 300 }, async (_, i) => {
       const body = encode('PutRequest', { key: Buffer.from(`call/${i}`), value: Buffer.from(`${i}`) });
-      const answer = await client.unary('/etcdserverpb.KV/Put', body);
-      if (answer.code === 0) acknowledged.push(i);
+      const response = await client.unary('/etcdserverpb.KV/Put', body);
+      if (response.code === 0) acknowledged.push(i);
     });
     await Promise.race(puts);
     assert.deepEqual(await member.stop('SIGTERM'), { code: null, signal: 'SIGTERM' });
@@ -192,8 +192,8 @@ test('several client listeners serve the same store', { skip }, async () => {
     await eventually(ready, { details: () => member.log });
     await put(clients[0]!, 'a', 'through the first');
     assert.equal(await get(clients[1]!, 'a'), 'through the first');
-    const answer = await clients[1]!.unary('/etcdserverpb.Cluster/MemberList', new Uint8Array(0));
-    const [self] = decode('MemberListResponse', answer.body!)['members'] as Message[];
+    const response = await clients[1]!.unary('/etcdserverpb.Cluster/MemberList', new Uint8Array(0));
+    const [self] = decode('MemberListResponse', response.body!)['members'] as Message[];
     assert.deepEqual(self!['clientURLs'], urls.split(',').sort());
   } finally {
     for (const client of clients) client.close();

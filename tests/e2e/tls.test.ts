@@ -66,12 +66,12 @@ function rangeByGateway(member: MemberProcess, access: TlsAccess): Promise<strin
     // etcd knows by this header that it is asked by its gateway.
     const headers = { Accept: '*/*' };
     const options = { method: 'POST', agent: false, headers, ...tlsOptions(access) };
-    const request = httpsRequest(`${member.clientUrl}/v3/kv/range`, options, (answer) => {
+    const request = httpsRequest(`${member.clientUrl}/v3/kv/range`, options, (response) => {
       let body = '';
-      answer.on('data', (chunk: Buffer) => {
+      response.on('data', (chunk: Buffer) => {
         body += chunk.toString('utf8');
       });
-      answer.on('end', () => resolve(`${answer.statusCode} ${body}`));
+      response.on('end', () => resolve(`${response.statusCode} ${body}`));
     });
     request.on('error', reject).end('{"key":"YQ=="}');
   });
@@ -141,10 +141,10 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     );
     const silent = await shakeHands(member, options);
     silent.write('GET /version HTTP/1.0\r\n\r\n');
-    const answer = await new Promise<string>((resolve) =>
+    const response = await new Promise<string>((resolve) =>
       silent.once('data', (chunk: Buffer) => resolve(`${chunk}`)),
     );
-    assert.match(answer, /^HTTP\/1\.[01] 200 OK/, 'who does not negotiate is told apart by what he says');
+    assert.match(response, /^HTTP\/1\.[01] 200 OK/, 'who does not negotiate is told apart by what he says');
     silent.destroy();
     await member.stop();
   });
@@ -157,8 +157,8 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
         const stream = session.request(headers);
         let status = 0;
         let text = '';
-        stream.on('response', (answer) => {
-          status = Number(answer[':status']);
+        stream.on('response', (response) => {
+          status = Number(response[':status']);
         });
         stream.on('data', (chunk: Buffer) => {
           text += chunk.toString('utf8');
@@ -342,9 +342,9 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     const status = await new Promise<number>((resolve, reject) => {
       const socket = connectByTls({ path, ...tlsOptions({ ca: authority.ca }), servername: 'localhost' });
       socket.on('error', reject);
-      const request = httpRequest({ path: '/health', createConnection: () => socket }, (answer) => {
-        resolve(answer.statusCode ?? 0);
-        answer.resume();
+      const request = httpRequest({ path: '/health', createConnection: () => socket }, (response) => {
+        resolve(response.statusCode ?? 0);
+        response.resume();
         socket.destroy();
       });
       request.on('error', reject).end();

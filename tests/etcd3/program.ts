@@ -39,11 +39,11 @@ async function keysAndValues(): Promise<void> {
   const all: { [key: string]: string } = await client.getAll().prefix('f').strings();
   print('beginning with f', all, await client.getAll().prefix('f').keys());
   const target: keyof typeof SortTarget = 'Key';
-  const answer: IRangeResponse = await client.getAll().sort(target, 'Descend').limit(1).exec();
+  const response: IRangeResponse = await client.getAll().sort(target, 'Descend').limit(1).exec();
   print(
-    answer.kvs.map((kv: IKeyValue) => kv.key.toString()),
-    answer.count,
-    answer.more,
+    response.kvs.map((kv: IKeyValue) => kv.key.toString()),
+    response.count,
+    response.more,
   );
   print(client.range({ prefix: 'f' }).includes('foo'), new Range('a', 'b').includes('foo'));
 }

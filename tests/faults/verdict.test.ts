@@ -81,7 +81,7 @@ function swap(key: string, expected: string, value: string): KvRequest {
 
 const RESPONSES = { put: PutResponse, range: RangeResponse, txn: TxnResponse } as const;
 
-/** A client's record in which every answer is right, unless a test changes it. */
+/** A client's record in which every response is right, unless a test changes it. */
 class Clients {
   readonly session = new Session();
   readonly #truth = new Truth(watchOf(CHANGES));
@@ -158,8 +158,8 @@ test('a read of a value that was never written is reported', () => {
   const clients = threeWrites();
   const operation = clients.answered(read(true), 3, 3);
   const header: ResponseHeader = { clusterId: 1n, memberId: 1n, revision: 3, raftTerm: 2 };
-  const answer = { header, kvs: [CHANGES[0]!.kv!], more: false, count: 1 };
-  operation.outcome = { kind: 'answered', bytes: RangeResponse.toBytes(answer) };
+  const response = { header, kvs: [CHANGES[0]!.kv!], more: false, count: 1 };
+  operation.outcome = { kind: 'answered', bytes: RangeResponse.toBytes(response) };
   assert.match(faultsOf(clients.history()), /got a wrong answer at revision 3/);
 });
 

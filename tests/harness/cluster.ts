@@ -116,8 +116,8 @@ export class ClusterProcess {
   async status(member: MemberProcess, timeoutMs = STATUS_TIMEOUT_MS): Promise<MemberStatus | undefined> {
     const client = new RawClient(member.endpoint, { tls: member.tls });
     try {
-      const answer = await client.unary('/etcdserverpb.Maintenance/Status', new Uint8Array(0), {}, timeoutMs);
-      return answer.code === 0 ? statusOf(decode('StatusResponse', answer.body!)) : undefined;
+      const response = await client.unary('/etcdserverpb.Maintenance/Status', new Uint8Array(0), {}, timeoutMs);
+      return response.code === 0 ? statusOf(decode('StatusResponse', response.body!)) : undefined;
     } finally {
       client.close();
     }
@@ -184,7 +184,7 @@ export class ClusterProcess {
 
   /**
    * Adds a member by MemberAdd through `via` and prepares its process with `existing`; it is not started. A cluster that
-   * refuses for now, or whose answer does not come, is asked again until `timeoutMs` have passed.
+   * refuses for now, or whose response does not come, is asked again until `timeoutMs` have passed.
    */
   async add(
     via: MemberProcess,
@@ -289,13 +289,13 @@ async function entryOf({ peerUrl }: MemberProcess, via: MemberProcess): Promise<
 }
 
 async function membersOf(member: MemberProcess): Promise<Message[]> {
-  const answer = await unary(
+  const response = await unary(
     member,
     '/etcdserverpb.Cluster/MemberList',
     new Uint8Array(0),
     CHANGE_TIMEOUT_MS,
   );
-  return decode('MemberListResponse', answer)['members'] as Message[];
+  return decode('MemberListResponse', response)['members'] as Message[];
 }
 
 async function unary(
@@ -306,18 +306,18 @@ async function unary(
 ): Promise<Uint8Array> {
   const client = new RawClient(member.endpoint, { tls: member.tls });
   try {
-    const answer = await client.unary(path, request, {}, timeoutMs);
-    if (answer.code !== 0)
-      throw new Error(`${path} at ${member.name}: code ${answer.code} ${answer.message}`);
-    return answer.body!;
+    const response = await client.unary(path, request, {}, timeoutMs);
+    if (response.code !== 0)
+      throw new Error(`${path} at ${member.name}: code ${response.code} ${response.message}`);
+    return response.body!;
   } finally {
     client.close();
   }
 }
 
 async function hashOf(member: MemberProcess, timeoutMs: number): Promise<number> {
-  const answer = await unary(member, '/etcdserverpb.Maintenance/HashKV', new Uint8Array(0), timeoutMs);
-  return Number(decode('HashKVResponse', answer)['hash']);
+  const response = await unary(member, '/etcdserverpb.Maintenance/HashKV', new Uint8Array(0), timeoutMs);
+  return Number(decode('HashKVResponse', response)['hash']);
 }
 
 function statusOf(status: Message): MemberStatus {

@@ -228,8 +228,8 @@ export class MemberProcess {
 
   async isHealthy(): Promise<boolean> {
     try {
-      const answer = await httpGet(`${this.clientUrl}/health`, 3000, this.tls);
-      return answer.status === 200 && answer.body.includes('"health":"true"');
+      const response = await httpGet(`${this.clientUrl}/health`, 3000, this.tls);
+      return response.status === 200 && response.body.includes('"health":"true"');
     } catch {
       return false;
     }

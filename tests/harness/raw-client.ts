@@ -69,9 +69,9 @@ export class RawClient {
         Buffer.from(body),
         toMetadata(metadata),
         { deadline: Date.now() + timeoutMs },
-        (error, answer) => {
+        (error, response) => {
           if (error !== null) resolve({ code: error.code, message: error.details, body: undefined });
-          else resolve({ code: 0, message: '', body: answer });
+          else resolve({ code: 0, message: '', body: response });
         },
       );
     });
@@ -86,9 +86,9 @@ export class RawClient {
         identity,
         new grpc.Metadata(),
         { deadline: Date.now() + TIMEOUT_MS_DEFAULT },
-        (error, answer) => {
+        (error, response) => {
           if (error !== null) resolve({ code: error.code, message: error.details, body: undefined });
-          else resolve({ code: 0, message: '', body: answer });
+          else resolve({ code: 0, message: '', body: response });
         },
       );
       for (const body of bodies) call.write(Buffer.from(body));

@@ -1,4 +1,4 @@
-/** Real etcd and Quoin go through the same calls; their answers must be equal. */
+/** Real etcd and Quoin go through the same calls; their responses must be equal. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AuthScenario } from '../e2e/auth-scenario.js';
@@ -7,7 +7,7 @@ import { MemberProcess, type Program, skipWithoutServer } from '../harness/index
 /** 3.5.30 takes the open end for a single key, and so lets a user watch everything; later versions do not. */
 const LEAK_OF_ETCD = 'u watches from a: OK [true,false,""]';
 
-async function answersOf(program: Program): Promise<readonly string[]> {
+async function responsesOf(program: Program): Promise<readonly string[]> {
   const member = await MemberProcess.launch(program, { flags: ['--bcrypt-cost=4'] });
   try {
     return await AuthScenario.run(member.endpoint);
@@ -20,7 +20,7 @@ test(
   'auth responds as in etcd',
   { skip: skipWithoutServer('etcd') || skipWithoutServer('quoin') },
   async () => {
-    const [etcd, quoin] = [await answersOf('etcd'), await answersOf('quoin')];
+    const [etcd, quoin] = [await responsesOf('etcd'), await responsesOf('quoin')];
     assert.deepEqual(
       quoin.filter((_line, i) => etcd[i] !== LEAK_OF_ETCD),
       etcd.filter((line) => line !== LEAK_OF_ETCD),

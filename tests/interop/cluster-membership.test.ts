@@ -1,5 +1,5 @@
 /**
- * Additions, promotions, new addresses and removals of members: every answer of Quoin is the one that etcd gives. Both go
+ * Additions, promotions, new addresses and removals of members: every response of Quoin is the one that etcd gives. Both go
  * through the same scenario, each with a cluster of its own (see membership-scenario.ts).
  */
 import assert from 'node:assert/strict';

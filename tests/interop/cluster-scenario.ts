@@ -1,5 +1,5 @@
 /**
- * An operator's questions to a cluster of three through etcdctl, with every answer written down in a form that is the
+ * An operator's questions to a cluster of three through etcdctl, with every response written down in a form that is the
  * same for every program: ids, ports, versions, sizes, indexes and times are replaced by names.
  */
 import { type ChildProcess, spawn } from 'node:child_process';

@@ -28,8 +28,8 @@ const sha1 = (bytes: Uint8Array): Uint8Array => createHash('sha1').update(bytes)
 /** Votes for every candidate, and keeps every message. */
 class AgreeingMember extends SocketMember {
   override receive(message: Message): void {
-    const answer = answerTo(message);
-    if (answer !== undefined) this.network.send(answer);
+    const response = answerTo(message);
+    if (response !== undefined) this.network.send(response);
     super.receive(message);
   }
 

@@ -108,8 +108,8 @@ test('a downgrade of etcd with a member of Quoin’s', { skip: skipWithout('3.5'
   const client = new RawClient(quoin.endpoint);
   t.after(() => client.close());
   const request = encode('DowngradeRequest', { action: DOWNGRADE_ENABLE, version: '3.5.0' });
-  const answer = await client.unary('/etcdserverpb.Maintenance/Downgrade', request);
-  assert.equal(answer.code, 0, answer.message);
+  const response = await client.unary('/etcdserverpb.Maintenance/Downgrade', request);
+  assert.equal(response.code, 0, response.message);
   await untilVersion(cluster, '3.5.0');
   for (const member of [first, second]) {
     await put(client, 'before', member.name);

@@ -155,9 +155,9 @@ async function run(client: EtcdctlClient, member: MemberProcess, [command, input
 async function play(client: EtcdctlClient, program: Program, lines: readonly Line[]): Promise<string[]> {
   const member = await MemberProcess.launch(program, { flags: ['--bcrypt-cost=4'] });
   try {
-    const answers: string[] = [];
-    for (const line of lines) answers.push(await run(client, member, line));
-    return answers;
+    const responses: string[] = [];
+    for (const line of lines) responses.push(await run(client, member, line));
+    return responses;
   } finally {
     await member.stop('SIGKILL');
   }
@@ -174,8 +174,8 @@ for (const client of installedEtcdctls()) {
       test(`${name}: ${lines.length} command lines`, async () => {
         const etcd = await play(client, 'etcd', lines);
         const quoin = await play(client, 'quoin', lines);
-        for (const [i, answer] of etcd.entries()) assert.equal(quoin[i], answer);
-        const isOk = (answer: string): boolean => answer.endsWith('exit 0');
+        for (const [i, response] of etcd.entries()) assert.equal(quoin[i], response);
+        const isOk = (response: string): boolean => response.endsWith('exit 0');
         assert.ok(etcd.some(isOk) && !etcd.every(isOk), 'some succeed and some do not');
       });
     }
@@ -195,8 +195,8 @@ describe('a full member', { skip: skipWithoutServer('quoin') }, () => {
       let refused: string | undefined;
       for (let i = 0; refused === undefined; i++) {
         assert.ok(i < 100, 'the quota is reached');
-        const answer = await run(client, member, [`put full/${i}`, value]);
-        if (!answer.endsWith('exit 0')) refused = answer;
+        const response = await run(client, member, [`put full/${i}`, value]);
+        if (!response.endsWith('exit 0')) refused = response;
       }
       assert.match(refused, /etcdserver: mvcc: database space exceeded/);
       assert.match(await run(client, member, ['alarm list']), /^memberID:\d+ alarm:NOSPACE/m);

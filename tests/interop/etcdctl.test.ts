@@ -86,16 +86,16 @@ for (const { path, version } of clients) {
 
     test('the json form carries every field', async () => {
       await ok('put', 'json', 'v');
-      const answer = JSON.parse(await ok('get', 'json', '-w', 'json'));
+      const response = JSON.parse(await ok('get', 'json', '-w', 'json'));
       assert.ok(
-        answer.header.cluster_id !== 0 && answer.header.member_id !== 0 && answer.header.raft_term > 1,
+        response.header.cluster_id !== 0 && response.header.member_id !== 0 && response.header.raft_term > 1,
       );
-      const [kv] = answer.kvs;
-      assert.equal(answer.count, 1);
+      const [kv] = response.kvs;
+      assert.equal(response.count, 1);
       assert.equal(Buffer.from(kv.value, 'base64').toString(), 'v');
       assert.equal(kv.version, 1);
-      assert.equal(kv.create_revision, answer.header.revision);
-      assert.equal(kv.mod_revision, answer.header.revision);
+      assert.equal(kv.create_revision, response.header.revision);
+      assert.equal(kv.mod_revision, response.header.revision);
     });
 
     test('a value of a megabyte goes in and comes back', async () => {

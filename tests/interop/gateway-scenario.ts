@@ -1,5 +1,5 @@
 /**
- * The JSON gateway as a list of requests whose answers are written down, one line each, so that two programs can be
+ * The JSON gateway as a list of requests whose responses are written down, one line each, so that two programs can be
  * compared: status, content type and body as JSON, sorted. What belongs to a member or to a moment is masked.
  */
 import { WebSocket } from 'ws';
@@ -217,7 +217,7 @@ export class GatewayScenario {
     return status === 200 && text.startsWith('{') ? (JSON.parse(text) as Record<string, unknown>) : {};
   }
 
-  /** All lines of an answer to requests that are sent at once; `count` if the answer has no end. */
+  /** All lines of a response to requests that are sent at once; `count` if the response has no end. */
   async #lines(
     name: string,
     path: string,

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { MemberProcess, type Program, skipWithoutServer } from '../harness/index.js';
 import { GatewayScenario } from './gateway-scenario.js';
 
-async function answersOf(program: Program): Promise<readonly string[]> {
+async function responsesOf(program: Program): Promise<readonly string[]> {
   const member = await MemberProcess.launch(program);
   try {
     return await GatewayScenario.run(member.clientUrl);
@@ -17,7 +17,7 @@ test(
   "the JSON gateway responds like etcd's",
   { skip: skipWithoutServer('etcd') || skipWithoutServer('quoin') },
   async () => {
-    const [etcd, quoin] = [await answersOf('etcd'), await answersOf('quoin')];
+    const [etcd, quoin] = [await responsesOf('etcd'), await responsesOf('quoin')];
     assert.ok(etcd.length > 150, `${etcd.length} answers`);
     assert.deepEqual(quoin, etcd);
   },

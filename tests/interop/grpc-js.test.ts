@@ -62,8 +62,8 @@ describe('@grpc/grpc-js with proto/', { skip: skipWithoutServer(program) }, () =
   function unary(client: Record<string, Untyped>, method: string): Call {
     return (request) =>
       new Promise((resolve, reject) => {
-        client[method](request, (error: grpc.ServiceError | null, answer: Reply) =>
-          error === null ? resolve(answer) : reject(error),
+        client[method](request, (error: grpc.ServiceError | null, response: Reply) =>
+          error === null ? resolve(response) : reject(error),
         );
       });
   }
@@ -113,17 +113,17 @@ describe('@grpc/grpc-js with proto/', { skip: skipWithoutServer(program) }, () =
   test('Watch: created, events, cancel', async () => {
     const kv = connect(services['KV']!);
     const stream = connect(services['Watch']!)['Watch']();
-    const answers: Reply[] = [];
-    stream.on('data', (answer: Reply) => answers.push(answer));
+    const responses: Reply[] = [];
+    stream.on('data', (response: Reply) => responses.push(response));
     stream.on('error', () => {});
     stream.write({ create_request: { key: key('w'), range_end: key('x'), prev_kv: true } });
-    await eventually(() => answers.length === 1);
-    assert.equal(answers[0]!['created'], true);
+    await eventually(() => responses.length === 1);
+    assert.equal(responses[0]!['created'], true);
     await unary(kv, 'Put')({ key: key('w1'), value: key('1') });
     await unary(kv, 'Put')({ key: key('w1'), value: key('2') });
     await unary(kv, 'DeleteRange')({ key: key('w1') });
-    await eventually(() => answers.length === 4, { details: () => `${answers.length} answers` });
-    const events = answers.slice(1).flatMap((answer) => answer['events'] as Reply[]);
+    await eventually(() => responses.length === 4, { details: () => `${responses.length} answers` });
+    const events = responses.slice(1).flatMap((response) => response['events'] as Reply[]);
     assert.deepEqual(
       events.map((event) => [
         event['type'],
@@ -136,19 +136,19 @@ describe('@grpc/grpc-js with proto/', { skip: skipWithoutServer(program) }, () =
         ['DELETE', '', '2'],
       ],
     );
-    stream.write({ cancel_request: { watch_id: answers[0]!['watch_id'] } });
-    await eventually(() => answers.length === 5);
-    assert.equal(answers[4]!['canceled'], true);
+    stream.write({ cancel_request: { watch_id: responses[0]!['watch_id'] } });
+    await eventually(() => responses.length === 5);
+    assert.equal(responses[4]!['canceled'], true);
     stream.cancel();
   });
 
   test('many calls at once on one connection', async () => {
     const kv = connect(services['KV']!);
     const put = unary(kv, 'Put');
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 500 }, (_, i) => put({ key: key(`many/${i}`), value: key(`${i}`) })),
     );
-    const revisions = new Set(answers.map((answer) => answer['header'].revision));
+    const revisions = new Set(responses.map((response) => response['header'].revision));
     assert.equal(revisions.size, 500, 'two puts share a revision');
     const range = await unary(kv, 'Range')({ key: key('many/'), range_end: key('many0'), count_only: true });
     assert.equal(range['count'], 500);

@@ -1,10 +1,10 @@
-/** Real etcd and Quoin go through the same locks and elections; their answers must be equal. */
+/** Real etcd and Quoin go through the same locks and elections; their responses must be equal. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LocksScenario } from '../e2e/locks-scenario.js';
 import { MemberProcess, type Program, skipWithoutServer } from '../harness/index.js';
 
-async function answersOf(program: Program): Promise<readonly string[]> {
+async function responsesOf(program: Program): Promise<readonly string[]> {
   const member = await MemberProcess.launch(program, { flags: ['--bcrypt-cost=4'] });
   try {
     return await LocksScenario.run([member.endpoint]);
@@ -17,7 +17,7 @@ test(
   'locks and elections respond as in etcd',
   { skip: skipWithoutServer('etcd') || skipWithoutServer('quoin') },
   async () => {
-    const [etcd, quoin] = await Promise.all([answersOf('etcd'), answersOf('quoin')]);
+    const [etcd, quoin] = await Promise.all([responsesOf('etcd'), responsesOf('quoin')]);
     assert.deepEqual(quoin, etcd);
   },
 );

@@ -1,10 +1,10 @@
-/** Real etcd and Quoin go through the same calls about alarms and upkeep; their answers must be equal. */
+/** Real etcd and Quoin go through the same calls about alarms and upkeep; their responses must be equal. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MaintenanceScenario } from '../e2e/maintenance-scenario.js';
 import { MemberProcess, type Program, skipWithoutServer } from '../harness/index.js';
 
-async function answersOf(program: Program): Promise<readonly string[]> {
+async function responsesOf(program: Program): Promise<readonly string[]> {
   const member = await MemberProcess.launch(program);
   try {
     return await MaintenanceScenario.run(member.endpoint);
@@ -17,7 +17,7 @@ test(
   'alarms and maintenance calls respond as in etcd',
   { skip: skipWithoutServer('etcd') || skipWithoutServer('quoin') },
   async () => {
-    const [etcd, quoin] = [await answersOf('etcd'), await answersOf('quoin')];
+    const [etcd, quoin] = [await responsesOf('etcd'), await responsesOf('quoin')];
     assert.deepEqual(quoin, etcd);
   },
 );

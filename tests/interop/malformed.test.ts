@@ -1,5 +1,5 @@
 /**
- * Requests that are no messages: whatever is wrong with the bytes, the answer is the status and the text of etcd, and
+ * Requests that are no messages: whatever is wrong with the bytes, the response is the status and the text of etcd, and
  * no other caller notices. Run with QUOIN_TEST_PROGRAM=etcd, the suite shows that the texts expected are etcd's.
  */
 import assert from 'node:assert/strict';

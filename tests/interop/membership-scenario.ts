@@ -1,5 +1,5 @@
 /**
- * Changes of a cluster's members as an operator makes them, good and bad, with every answer written down in a form that
+ * Changes of a cluster's members as an operator makes them, good and bad, with every response written down in a form that
  * is the same for every program: ids, ports and terms are replaced by names.
  */
 import { connect, type TestClient } from '../harness/clients/client.js';
@@ -270,14 +270,14 @@ export class MembershipScenario {
   /** Members are listed by id, which is not the same order in two clusters. */
   #sorted(output: string): string {
     if (!output.startsWith('{')) return output.split('\n').sort().join('\n');
-    const answer = JSON.parse(output.replace(/:(<[\w-]+>)/g, ':"$1"')) as {
+    const response = JSON.parse(output.replace(/:(<[\w-]+>)/g, ':"$1"')) as {
       members?: { peerURLs: string[] }[];
     };
-    answer.members?.sort((a, b) => (a.peerURLs.join() < b.peerURLs.join() ? -1 : 1));
-    return JSON.stringify(answer, undefined, 1);
+    response.members?.sort((a, b) => (a.peerURLs.join() < b.peerURLs.join() ? -1 : 1));
+    return JSON.stringify(response, undefined, 1);
   }
 
-  /** Makes a call, and writes down its code and text, or what `call` shows of the answer. */
+  /** Makes a call, and writes down its code and text, or what `call` shows of the response. */
   async #call(
     member: MemberProcess,
     what: string,
@@ -286,8 +286,8 @@ export class MembershipScenario {
     const client = connect(member.endpoint);
     let outcome: string;
     try {
-      const answer = await call(client);
-      outcome = JSON.stringify(answer, (_, value) => (typeof value === 'bigint' ? String(value) : value));
+      const response = await call(client);
+      outcome = JSON.stringify(response, (_, value) => (typeof value === 'bigint' ? String(value) : value));
     } catch (error) {
       const { code, details } = error as { code: number; details: string };
       outcome = `${code} ${details}`;

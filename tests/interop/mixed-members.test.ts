@@ -61,8 +61,8 @@ describe('etcd and Quoin in one cluster', { skip }, () => {
     await learner.start();
     const id = (await cluster.status(learner))!.memberId;
     const promote = async (via: MemberProcess, headers: Record<string, string>): Promise<string> => {
-      const answer = await fetch(`${via.peerUrl}/members/promote/${id}`, { method: 'POST', headers });
-      return `${answer.status} ${await answer.text()}`;
+      const response = await fetch(`${via.peerUrl}/members/promote/${id}`, { method: 'POST', headers });
+      return `${response.status} ${await response.text()}`;
     };
     for (const leader of [etcd, quoin]) {
       await cluster.lead(leader);
@@ -75,9 +75,9 @@ describe('etcd and Quoin in one cluster', { skip }, () => {
         assert.match(await promote(leader, { Authorization: token }), /^412/);
       }
       const raw = new RawClient(etcd.endpoint);
-      const answer = await raw.unary('/etcdserverpb.Auth/AuthDisable', new Uint8Array(0), { token });
+      const response = await raw.unary('/etcdserverpb.Auth/AuthDisable', new Uint8Array(0), { token });
       raw.close();
-      assert.equal(answer.code, 0, answer.message);
+      assert.equal(response.code, 0, response.message);
     }
   });
 });

@@ -123,7 +123,7 @@ test('a nested put through etcd under NOSPACE: Quoin does what etcd does', { ski
   const { memberId } = (await maintenance.status()).header!;
   await maintenance.alarm({ action: AlarmAction.ACTIVATE, memberId, alarm: AlarmType.NOSPACE });
   const success = [{ requestTxn: { success: [{ requestPut: { key: 'nested' } }] } }];
-  // The answer depends on etcd's patch release.
+  // The response depends on etcd's patch release.
   await kv.txn({ success }).catch((error: Error) => assert.match(error.message, NO_SPACE));
   const [atEtcd, atQuoin] = await holders(cluster, 'nested');
   t.diagnostic(atEtcd ? 'etcd has carried it out' : 'etcd has refused it');

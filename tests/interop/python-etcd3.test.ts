@@ -1,4 +1,4 @@
-/** python3-etcd3, unmodified, through scripts that assert each answer. */
+/** python3-etcd3, unmodified, through scripts that assert each response. */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';

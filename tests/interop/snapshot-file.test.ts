@@ -241,8 +241,8 @@ describe('a snapshot passes from etcd to Quoin and back', { skip }, () => {
       const client = new RawClient(member.endpoint);
       assert.equal(await put(client, 'new', 'x'), before.revision + 1_000_001);
       const old = encode('RangeRequest', { key: Buffer.from('key/70'), revision: before.revision });
-      const answer = await client.unary('/etcdserverpb.KV/Range', old);
-      assert.match(answer.message, /required revision has been compacted/);
+      const response = await client.unary('/etcdserverpb.KV/Range', old);
+      assert.match(response.message, /required revision has been compacted/);
       const kept = await call(client, 'Range', 'Range', {
         key: Buffer.from('key/'),
         range_end: Buffer.from('key0'),

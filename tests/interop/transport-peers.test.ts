@@ -60,7 +60,7 @@ describe('independent peers of the HTTP/2 engine', () => {
     assert.match(good.stdout, /^HTTP\/2 200/);
     assert.match(good.stdout, /grpc-status: 0/);
     assert.ok(good.stdout.includes('\0\0\0\0\u0005hello'));
-    // No body: curl 7.88 drops an answer that is there, with its RST_STREAM, before it has sent the body.
+    // No body: curl 7.88 drops a response that is there, with its RST_STREAM, before it has sent the body.
     const bad = await post('', 'application/json');
     assert.match(bad.stdout, /^HTTP\/2 415/);
     assert.match(bad.stdout, /grpc-status: 3/);

@@ -65,8 +65,8 @@ async function play(lane: number, count: number): Promise<void> {
     if (operation.kind !== 'unary') continue;
     const asked = memberFor(operation);
     const client = clients.get(asked)!;
-    const answer = await client.unary(operation.path, operation.body, operation.metadata ?? {}, CALL_MS);
-    if (answer.code === 0 && operation.responseType !== undefined) learn(operation, answer.body!);
+    const response = await client.unary(operation.path, operation.body, operation.metadata ?? {}, CALL_MS);
+    if (response.code === 0 && operation.responseType !== undefined) learn(operation, response.body!);
   }
 }
 

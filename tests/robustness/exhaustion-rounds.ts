@@ -142,15 +142,15 @@ class ExhaustionRun {
     const deadline = Date.now() + RELIEVED_MS_MAX;
     for (;;) {
       // A deletion of nothing goes through the log and leaves no revision.
-      const answer = await client.unary(
+      const response = await client.unary(
         '/etcdserverpb.KV/DeleteRange',
         Buffer.from('\n\u0005never'),
         {},
         10_000,
       );
-      if (answer.code === 0 || this.#hasEnded()) break;
+      if (response.code === 0 || this.#hasEnded()) break;
       if (Date.now() > deadline) {
-        this.fault(`does not go on: ${answer.code} ${answer.message}`);
+        this.fault(`does not go on: ${response.code} ${response.message}`);
         break;
       }
       await sleep(100);

@@ -13,9 +13,9 @@ const EVERYTHING = Buffer.from([0]);
 /** The store's current revision, by a linearizable read. */
 export async function currentRevision(client: RawClient): Promise<number> {
   const body = encode('RangeRequest', { key: Buffer.from('never') });
-  const answer = await client.unary('/etcdserverpb.KV/Range', body);
-  if (answer.code !== 0) throw new Error(`range: ${answer.code} ${answer.message}`);
-  return Number((decode('RangeResponse', answer.body!)['header'] as Message)['revision']);
+  const response = await client.unary('/etcdserverpb.KV/Range', body);
+  if (response.code !== 0) throw new Error(`range: ${response.code} ${response.message}`);
+  return Number((decode('RangeResponse', response.body!)['header'] as Message)['revision']);
 }
 
 /** All keys with their values, and mod revisions. */
@@ -23,9 +23,9 @@ export async function readAll(
   client: RawClient,
 ): Promise<Map<string, { value: string; modRevision: number }>> {
   const body = encode('RangeRequest', { key: EVERYTHING, range_end: EVERYTHING });
-  const answer = await client.unary('/etcdserverpb.KV/Range', body);
-  if (answer.code !== 0) throw new Error(`range: ${answer.code} ${answer.message}`);
-  const kvs = (decode('RangeResponse', answer.body!)['kvs'] ?? []) as Message[];
+  const response = await client.unary('/etcdserverpb.KV/Range', body);
+  if (response.code !== 0) throw new Error(`range: ${response.code} ${response.message}`);
+  const kvs = (decode('RangeResponse', response.body!)['kvs'] ?? []) as Message[];
   return new Map(
     kvs.map((kv) => [
       String(kv['key']),

@@ -175,8 +175,8 @@ class Keeper {
 }
 
 async function leaseCount(connection: LoadConnection): Promise<number> {
-  const answer = await call(connection, '/etcdserverpb.Lease/LeaseLeases', new Uint8Array(0));
-  return LeaseLeasesResponse.decode(answer).leases.length;
+  const response = await call(connection, '/etcdserverpb.Lease/LeaseLeases', new Uint8Array(0));
+  return LeaseLeasesResponse.decode(response).leases.length;
 }
 
 async function keyCount(connection: LoadConnection): Promise<number> {
@@ -185,8 +185,8 @@ async function keyCount(connection: LoadConnection): Promise<number> {
     rangeEnd: text.encode('lease-load0'),
     countOnly: true,
   });
-  const answer = await call(connection, '/etcdserverpb.KV/Range', RangeRequest.toBytes(request));
-  return RangeResponse.decode(answer).count;
+  const response = await call(connection, '/etcdserverpb.KV/Range', RangeRequest.toBytes(request));
+  return RangeResponse.decode(response).count;
 }
 
 async function waitUntilGone(

@@ -131,8 +131,8 @@ class Bystander {
         const put = await callUnary(this.#connection, PUT_PATH, encodePut(key, value));
         const revision = PutResponse.decode(put, 0, put.length).header?.revision ?? 0;
         const ask = RangeRequest.toBytes(RangeRequest.create({ key, revision }));
-        const answer = await callUnary(this.#connection, '/etcdserverpb.KV/Range', ask);
-        const [kv] = RangeResponse.decode(answer, 0, answer.length).kvs;
+        const response = await callUnary(this.#connection, '/etcdserverpb.KV/Range', ask);
+        const [kv] = RangeResponse.decode(response, 0, response.length).kvs;
         if (kv === undefined || !equalBytes(kv.value, value))
           this.faults.push(`bystander: put ${this.count} is not there`);
         this.count++;

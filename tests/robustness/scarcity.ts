@@ -96,9 +96,9 @@ function threads(): Scarcity {
           {},
           120_000,
         );
-      const answers = await Promise.all(Array.from({ length: HASHES_AT_ONCE }, (_, i) => change(i)));
+      const responses = await Promise.all(Array.from({ length: HASHES_AT_ONCE }, (_, i) => change(i)));
       client.close();
-      const failed = answers.find(({ code }) => code !== 0 && code !== 14);
+      const failed = responses.find(({ code }) => code !== 0 && code !== 14);
       if (failed !== undefined) throw new Error(`a password fails: ${failed.code} ${failed.message}`);
     },
     relieve: NOTHING,

@@ -45,14 +45,14 @@ async function call(
   token?: string,
 ): Promise<Message> {
   const metadata: Record<string, string> = token === undefined ? {} : { token };
-  const answer = await client.unary(
+  const response = await client.unary(
     `/etcdserverpb.${path}`,
     encode(`${type}Request`, request),
     metadata,
     WAIT_TIMEOUT_MS,
   );
-  if (answer.code !== 0) throw new Error(`${path} at ${client.endpoint}: ${answer.code} ${answer.message}`);
-  return decode(`${type}Response`, answer.body!);
+  if (response.code !== 0) throw new Error(`${path} at ${client.endpoint}: ${response.code} ${response.message}`);
+  return decode(`${type}Response`, response.body!);
 }
 
 async function count(client: RawClient, key: Buffer): Promise<number> {
@@ -145,14 +145,14 @@ async function useMembers(at: At): Promise<void> {
 
 async function useLocks(at: At): Promise<void> {
   const lock = async (client: RawClient, path: string, type: string, request: Message): Promise<Message> => {
-    const answer = await client.unary(
+    const response = await client.unary(
       `/v3lockpb.Lock/${path}`,
       encode(`${type}Request`, request),
       {},
       WAIT_TIMEOUT_MS,
     );
-    if (answer.code !== 0) throw new Error(`${path}: ${answer.code} ${answer.message}`);
-    return decode(`${type}Response`, answer.body!);
+    if (response.code !== 0) throw new Error(`${path}: ${response.code} ${response.message}`);
+    return decode(`${type}Response`, response.body!);
   };
   const { ID: lease } = await call(at(0), 'Lease/LeaseGrant', 'LeaseGrant', { TTL: LEASE_SECONDS });
   const { key } = await lock(at(1), 'Lock', 'Lock', { name: Buffer.from('lock'), lease: lease! });

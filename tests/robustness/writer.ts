@@ -49,13 +49,13 @@ export class Writer {
     while (!isStopped()) {
       const { path, body, responseType, write } = this.#next();
       this.writes.push(write);
-      const answer = await client.unary(path, body, {}, 20_000);
-      if (answer.code !== 0) {
+      const response = await client.unary(path, body, {}, 20_000);
+      if (response.code !== 0) {
         // Unavailable is the crash. Anything else is the member's own refusal of a lawful request.
-        if (answer.code !== 14) this.refusals.push(`${path}: ${answer.code} ${answer.message}`);
+        if (response.code !== 14) this.refusals.push(`${path}: ${response.code} ${response.message}`);
         return;
       }
-      const header = decode(responseType, answer.body!)['header'] as Message;
+      const header = decode(responseType, response.body!)['header'] as Message;
       write.acknowledged = Number(header['revision']);
       this.acknowledgements++;
     }

@@ -90,17 +90,17 @@ function callWith<T extends ServerCall>(call: T, overrides: Partial<ServerCall>)
 
 /** Answers a read as it answered the same one some time before. */
 function staleReads(services: ServiceTable): ServiceTable {
-  const answers = new Map<string, Uint8Array>();
+  const responses = new Map<string, Uint8Array>();
   let reads = 0;
   return serviceWith(services, RANGE, (handler) => ({
     kind: 'unary',
     handle: (call, message, start, end) => {
       if (handler.kind !== 'unary') return;
       const name = JSON.stringify([...RangeRequest.decode(message, start, end).key]);
-      const before = answers.get(name);
+      const before = responses.get(name);
       if (before !== undefined && ++reads % 10 === 0) return call.reply(before, 0, before.length);
       const reply = (bytes: Uint8Array, from: number, to: number): void => {
-        answers.set(name, bytes.slice(from, to));
+        responses.set(name, bytes.slice(from, to));
         call.reply(bytes, from, to);
       };
       handler.handle(callWith(call, { reply }), message, start, end);

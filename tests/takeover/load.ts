@@ -59,8 +59,8 @@ export class Load {
     }
   }
 
-  #note(answer: { readonly header: { readonly revision: number } | undefined }): void {
-    this.#revision = answer.header?.revision ?? this.#revision;
+  #note(response: { readonly header: { readonly revision: number } | undefined }): void {
+    this.#revision = response.header?.revision ?? this.#revision;
   }
 
   #put(): { key: Uint8Array; value: Uint8Array; lease: bigint; prevKv: boolean; ignoreLease: boolean } {

@@ -30,8 +30,8 @@ describe('@grpc/grpc-js calls our server', () => {
     options: grpc.CallOptions = {},
   ): Promise<Buffer> =>
     new Promise((resolve, reject) => {
-      client.makeUnaryRequest(path, bytes, bytes, message, metadata, options, (error, answer) => {
-        if (error === null) resolve(answer!);
+      client.makeUnaryRequest(path, bytes, bytes, message, metadata, options, (error, response) => {
+        if (error === null) resolve(response!);
         else reject(error);
       });
     });
@@ -55,12 +55,12 @@ describe('@grpc/grpc-js calls our server', () => {
   });
 
   test('a thousand calls at once', async () => {
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 1000 }, (_, i) => unary('/test.Echo/Unary', Buffer.from(String(i)))),
     );
     assert.deepEqual(
-      answers.map(String),
-      answers.map((_, i) => String(i)),
+      responses.map(String),
+      responses.map((_, i) => String(i)),
     );
   });
 
@@ -104,13 +104,13 @@ describe('@grpc/grpc-js calls our server', () => {
       'grpc.default_compression_algorithm': grpc.compressionAlgorithms.gzip,
     });
     const message = Buffer.alloc(50_000, 'z');
-    const answer = await new Promise<Buffer>((resolve, reject) => {
+    const response = await new Promise<Buffer>((resolve, reject) => {
       zipped.makeUnaryRequest('/test.Echo/Unary', bytes, bytes, message, (error, got) => {
         if (error === null) resolve(got!);
         else reject(error);
       });
     });
-    assert.ok(answer.equals(message));
+    assert.ok(response.equals(message));
     zipped.close();
   });
 
@@ -147,9 +147,9 @@ describe('@grpc/grpc-js calls our server', () => {
       if (i === 150) for (const connection of server.connections) connection.goAway();
       if (i % 10 === 0) await sleep(1);
     }
-    const answers = await Promise.all(calls);
+    const responses = await Promise.all(calls);
     assert.deepEqual(
-      answers.map(String),
+      responses.map(String),
       calls.map((_, i) => String(i)),
     );
   });

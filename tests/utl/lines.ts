@@ -85,11 +85,11 @@ export async function runLine(program: string, cwd: string, line: string): Promi
 const pathOf = (version: Version): string =>
   join(REPOSITORY_ROOT, `tests/utl/testdata/etcdutl-${version}.json`);
 
-/** etcdutl's answers, in the order of the lines. */
+/** etcdutl's responses, in the order of the lines. */
 export function readRecorded(version: Version): readonly Outcome[] {
   return JSON.parse(readFileSync(pathOf(version), 'utf8')) as Outcome[];
 }
 
-export function writeRecorded(version: Version, answers: readonly Outcome[]): void {
-  writeFileSync(pathOf(version), `${JSON.stringify(answers, undefined, 1)}\n`);
+export function writeRecorded(version: Version, responses: readonly Outcome[]): void {
+  writeFileSync(pathOf(version), `${JSON.stringify(responses, undefined, 1)}\n`);
 }

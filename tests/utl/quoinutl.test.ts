@@ -22,10 +22,10 @@ function findTool(version: Version): string | undefined {
   );
 }
 
-async function answersOf(program: string, folder: string, version: Version): Promise<Outcome[]> {
-  const answers: Outcome[] = [];
-  for (const line of LINES[version]) answers.push(await runLine(program, folder, line));
-  return answers;
+async function responsesOf(program: string, folder: string, version: Version): Promise<Outcome[]> {
+  const responses: Outcome[] = [];
+  for (const line of LINES[version]) responses.push(await runLine(program, folder, line));
+  return responses;
 }
 
 function compare(version: Version, actual: readonly Outcome[]): void {
@@ -41,7 +41,7 @@ for (const version of Object.keys(LINES) as Version[]) {
       const folder = await makeFolder();
       const link = join(folder, 'etcdutl');
       symlinkSync(join(REPOSITORY_ROOT, 'bin', 'quoinutl'), link);
-      compare(version, await answersOf(link, folder, version));
+      compare(version, await responsesOf(link, folder, version));
     });
 
     const tool = findTool(version);
@@ -49,9 +49,9 @@ for (const version of Object.keys(LINES) as Version[]) {
     const reason = `there is no etcdutl ${version}`;
     const skip = version === '3.5' ? skipUnless(tool !== undefined, reason) : tool === undefined && reason;
     test('whose recorded responses are real', { skip }, async () => {
-      const answers = await answersOf(tool!, await makeFolder(), version);
-      if (process.env['QUOIN_RECORD'] === '1') writeRecorded(version, answers);
-      compare(version, answers);
+      const responses = await responsesOf(tool!, await makeFolder(), version);
+      if (process.env['QUOIN_RECORD'] === '1') writeRecorded(version, responses);
+      compare(version, responses);
     });
   });
 }

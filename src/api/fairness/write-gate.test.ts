@@ -19,32 +19,32 @@ function setUp() {
       return call;
     });
   /** Answers all that are proposed after `ms`, and returns how many are proposed then. */
-  const answerAfter = (ms: number): number => {
+  const respondAfter = (ms: number): number => {
     fixture.clock.advance(ms);
     for (const waiter of proposed.splice(0)) waiter.reply(new Uint8Array(0), 0, 0);
     fixture.clock.runDeferred();
     return proposed.length;
   };
-  return { fixture, proposed, write, answerAfter };
+  return { fixture, proposed, write, respondAfter };
 }
 
 test('a single client has thousands of writes in progress, and the rest follow', () => {
-  const { fixture, proposed, write, answerAfter } = setUp();
+  const { fixture, proposed, write, respondAfter } = setUp();
   const calls = write(fixture.client(), WIDE + 5);
-  assert.deepEqual([proposed.length, answerAfter(1), answerAfter(1)], [WIDE, 5, 0]);
+  assert.deepEqual([proposed.length, respondAfter(1), respondAfter(1)], [WIDE, 5, 0]);
   assert.ok(calls.every(({ status }) => status === '0'));
 });
 
 test('a light client passes the queue, and narrows the gate to what the latency needs', () => {
-  const { fixture, proposed, write, answerAfter } = setUp();
+  const { fixture, proposed, write, respondAfter } = setUp();
   const [heavy, light] = [fixture.client(), fixture.client()];
   for (let period = 0; period < 3; period++) fixture.load(heavy);
   write(heavy, 2 * WIDE);
   write(light);
   assert.equal(proposed.length, WIDE + 1);
-  assert.equal(answerAfter(1), PROTECTED_WRITE_LOAD_MIN / WRITE_COST);
-  assert.deepEqual([40, 40, 40, 40, 40].map(answerAfter), [200, 400, 500, 500, 500]);
-  assert.equal(answerAfter(1), PROTECTED_WRITE_LOAD_MIN / WRITE_COST);
+  assert.equal(respondAfter(1), PROTECTED_WRITE_LOAD_MIN / WRITE_COST);
+  assert.deepEqual([40, 40, 40, 40, 40].map(respondAfter), [200, 400, 500, 500, 500]);
+  assert.equal(respondAfter(1), PROTECTED_WRITE_LOAD_MIN / WRITE_COST);
 });
 
 test('hundreds of light clients cannot pass without limit', () => {
@@ -57,9 +57,9 @@ test('hundreds of light clients cannot pass without limit', () => {
 });
 
 test('a slow disk narrows the gate for everybody', () => {
-  const { fixture, write, answerAfter } = setUp();
+  const { fixture, write, respondAfter } = setUp();
   write(fixture.client(), 2 * WIDE);
-  assert.deepEqual([answerAfter(1000), answerAfter(1000)], [WIDE / 2, WIDE / 4]);
+  assert.deepEqual([respondAfter(1000), respondAfter(1000)], [WIDE / 2, WIDE / 4]);
 });
 
 test('a write that waits too long is never proposed, and times out if there is no leader', () => {
@@ -67,23 +67,23 @@ test('a write that waits too long is never proposed, and times out if there is n
     [true, '2 etcdserver: too many requests'],
     [false, '14 etcdserver: request timed out'],
   ] as const) {
-    const { fixture, write, answerAfter } = setUp();
+    const { fixture, write, respondAfter } = setUp();
     fixture.hasLeader = hasLeader;
     const last = write(fixture.client(), WIDE + 1).at(-1)!;
-    assert.deepEqual([answerAfter(WRITE_STANDSTILL_MS_MAX + 500), last.status], [0, status]);
+    assert.deepEqual([respondAfter(WRITE_STANDSTILL_MS_MAX + 500), last.status], [0, status]);
   }
 });
 
 test('writes that were lost with the old leader do not hold up those for the new one', () => {
-  const { fixture, proposed, write, answerAfter } = setUp();
+  const { fixture, proposed, write, respondAfter } = setUp();
   const client = fixture.client();
   write(client, WIDE + 5);
   const lost = proposed.splice(0);
   fixture.hasLeader = false;
   fixture.term++;
-  assert.equal(answerAfter(1000), 0);
+  assert.equal(respondAfter(1000), 0);
   fixture.hasLeader = true;
-  assert.equal(answerAfter(1000), 5);
+  assert.equal(respondAfter(1000), 5);
   // Their timeouts free no room a second time.
   for (const waiter of lost) waiter.finish(14, 'timed out');
   write(client, 2 * WIDE);
@@ -91,8 +91,8 @@ test('writes that were lost with the old leader do not hold up those for the new
 });
 
 test('a write is not refused while the burst before it moves', () => {
-  const { fixture, write, answerAfter } = setUp();
+  const { fixture, write, respondAfter } = setUp();
   const calls = write(fixture.client(), 1.9 * WIDE);
-  while (answerAfter(WRITE_STANDSTILL_MS_MAX / 2) > 0);
+  while (respondAfter(WRITE_STANDSTILL_MS_MAX / 2) > 0);
   assert.ok(calls.every(({ status }) => status === '0'));
 });

@@ -68,7 +68,7 @@ function meantPath(path: string): string {
 
 export function gatewayEndpoints(options: GatewayOptions): Endpoint[] {
   const routes = routesOf(options);
-  const answer = (request: HttpRequest, respond: Respond): void => {
+  const response = (request: HttpRequest, respond: Respond): void => {
     if (request.certificateName !== '' && options.isAuthEnabled()) {
       return respond({ status: 400, headers: TEXT_HEADERS, body: NAME_IGNORED });
     }
@@ -82,8 +82,8 @@ export function gatewayEndpoints(options: GatewayOptions): Endpoint[] {
     begin(options, route, caller, request, respond);
   };
   return [
-    [GATEWAY_ROOT, answer],
-    [BETA_ROOT, answer],
+    [GATEWAY_ROOT, response],
+    [BETA_ROOT, response],
   ];
 }
 

@@ -35,7 +35,7 @@ class FakeRouter implements BridgedRouter {
   respond: Respond | undefined;
   isResponding = true;
 
-  answersFor(): boolean {
+  servesPath(): boolean {
     return this.isResponding;
   }
 

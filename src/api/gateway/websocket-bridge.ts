@@ -31,7 +31,7 @@ export interface WebSocketPort {
 /** Receives the bridge's requests. */
 export interface BridgedRouter {
   /** True if this server answers for the host that is named. */
-  answersFor(request: HttpRequest): boolean;
+  servesPath(request: HttpRequest): boolean;
   handle(request: HttpRequest, respond: Respond): void;
 }
 
@@ -46,7 +46,7 @@ export function bridgeWebSocket(
   request: HttpRequest,
 ): ((socket: WebSocketPort) => void) | undefined {
   const isBelow = request.path.startsWith(GATEWAY_ROOT) || request.path.startsWith(BETA_ROOT);
-  if (!isBelow || !router.answersFor(request)) return undefined;
+  if (!isBelow || !router.servesPath(request)) return undefined;
   return (socket) => {
     const bridged = new BridgedRequest(request, socket);
     router.handle(bridged, (response) => answer(socket, response));

@@ -2,7 +2,7 @@
 import type { HttpRequest, HttpResponse, Respond } from '../../platform/index.js';
 
 /** One row of the router: a path, or everything below one that ends with a slash. */
-export type Endpoint = readonly [path: string, answer: (request: HttpRequest, respond: Respond) => void];
+export type Endpoint = readonly [path: string, response: (request: HttpRequest, respond: Respond) => void];
 
 /** The headers of every plain text response. */
 export const TEXT_HEADERS = {

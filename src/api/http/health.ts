@@ -23,7 +23,7 @@ function alarmReason({ machine }: ApiContext, excluded: ReadonlySet<string>): st
 }
 
 /** `/health`: no alarm is raised (but those of `exclude`), a leader is known and a read succeeds; with `serializable=true` a local read is enough. */
-function answerHealth(
+function serveHealth(
   context: ApiContext,
   counters: HealthCounters,
   request: HttpRequest,
@@ -71,7 +71,7 @@ interface CheckSet {
   readonly explain?: (() => string) | undefined;
 }
 
-function answerChecks(
+function serveChecks(
   context: ApiContext,
   { type, names, counters, explain }: CheckSet,
   request: HttpRequest,
@@ -109,12 +109,12 @@ function answerChecks(
 function checkEndpoints(context: ApiContext, set: CheckSet): Endpoint[] {
   const root = `/${set.type}`;
   return [
-    [root, (request, respond) => answerChecks(context, set, request, respond)],
+    [root, (request, respond) => serveChecks(context, set, request, respond)],
     [
       `${root}/`,
       (request, respond) => {
         const name = request.path.slice(root.length + 1);
-        if (set.names.includes(name)) answerChecks(context, { ...set, names: [name] }, request, respond);
+        if (set.names.includes(name)) serveChecks(context, { ...set, names: [name] }, request, respond);
         else respond(NOT_FOUND);
       },
     ],
@@ -127,7 +127,7 @@ export function healthEndpoints(
   whyNotReady?: () => string,
 ): Endpoint[] {
   return [
-    ['/health', (request, respond) => answerHealth(context, counters, request, respond)],
+    ['/health', (request, respond) => serveHealth(context, counters, request, respond)],
     ...checkEndpoints(context, { type: 'livez', names: LIVEZ, counters }),
     ...checkEndpoints(context, { type: 'readyz', names: READYZ, counters, explain: whyNotReady }),
   ];

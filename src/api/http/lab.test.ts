@@ -16,10 +16,10 @@ function ask(path: string, method = 'GET'): HttpResponse {
 }
 
 function responseOf(assets: Assets | undefined, path: string, method: string): HttpResponse {
-  const answers: HttpResponse[] = [];
-  labEndpoint(assets)[1]({ path, method } as HttpRequest, (answer) => answers.push(answer));
-  assert.equal(answers.length, 1);
-  return answers[0]!;
+  const responses: HttpResponse[] = [];
+  labEndpoint(assets)[1]({ path, method } as HttpRequest, (response) => responses.push(response));
+  assert.equal(responses.length, 1);
+  return responses[0]!;
 }
 
 test('the page and its files are served with types, caching and a policy that allows no other origin', () => {

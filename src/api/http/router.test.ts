@@ -66,7 +66,7 @@ function ask(
     onGone: undefined,
   };
   const endpoints = [versionEndpoint('3.6.0', () => '3.6.0'), ...healthEndpoints(context)];
-  new HttpRouter(options, endpoints).handle(request, (answer) => answers.push(answer));
+  new HttpRouter(options, endpoints).handle(request, (response) => answers.push(response));
   return { member, answers };
 }
 
@@ -199,11 +199,11 @@ test('a path with dot segments is redirected to the clean path', () => {
 });
 
 test('a path without its trailing slash is redirected', () => {
-  const answers: HttpResponse[] = [];
+  const responses: HttpResponse[] = [];
   const router = new HttpRouter(OPEN, [['/tree/', () => assert.fail('the path is another')]]);
   const request = { path: '/tree', method: 'GET', header: () => undefined } as unknown as HttpRequest;
-  router.handle(request, (answer) => answers.push(answer));
-  assert.deepEqual([answers[0]!.status, answers[0]!.headers['Location']], [301, '/tree/']);
+  router.handle(request, (response) => responses.push(response));
+  assert.deepEqual([responses[0]!.status, responses[0]!.headers['Location']], [301, '/tree/']);
 });
 
 test('everything else is not found', () => {

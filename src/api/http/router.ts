@@ -24,41 +24,41 @@ export class HttpRouter {
   /** Without options the port is not for browsers: there are neither CORS headers nor a check of the host. */
   constructor(options: HttpOptions | undefined, endpoints: readonly Endpoint[]) {
     this.#options = options;
-    for (const [path, answer] of endpoints) if (!path.endsWith('/')) this.#exact.set(path, answer);
+    for (const [path, response] of endpoints) if (!path.endsWith('/')) this.#exact.set(path, response);
     this.#below = endpoints.filter(([path]) => path.endsWith('/')).sort(([a], [b]) => b.length - a.length);
   }
 
   handle(request: HttpRequest, respond: Respond): void {
-    if (this.#options === undefined) this.#answer(request, respond);
-    else this.#answerBrowsers(this.#options, request, respond);
+    if (this.#options === undefined) this.#respond(request, respond);
+    else this.#serveBrowsers(this.#options, request, respond);
   }
 
   /** True if the request's host may be this server. With TLS, the certificate proves that instead. */
-  answersFor(request: HttpRequest): boolean {
+  servesPath(request: HttpRequest): boolean {
     if (this.#options === undefined || request.isSecure) return true;
     return isAllowedHost(this.#options, request.header('host'));
   }
 
-  #answerBrowsers(options: HttpOptions, request: HttpRequest, respond: Respond): void {
-    if (!this.answersFor(request)) return respond(misdirected(request.header('host') ?? ''));
+  #serveBrowsers(options: HttpOptions, request: HttpRequest, respond: Respond): void {
+    if (!this.servesPath(request)) return respond(misdirected(request.header('host') ?? ''));
     const cors = corsHeaders(options, request.header('origin'));
     const send = ({ status, headers, body }: HttpResponse): void =>
       respond({ status, headers: Object.assign({}, cors, headers), body });
     if (request.method === 'OPTIONS') return send({ status: 200, headers: {}, body: '' });
-    this.#answer(request, send);
+    this.#respond(request, send);
   }
 
-  #answer(request: HttpRequest, respond: Respond): void {
+  #respond(request: HttpRequest, respond: Respond): void {
     const path = cleanPath(request.path);
     if (path !== request.path) return respond({ status: 301, headers: { Location: path }, body: '' });
-    const answer = this.#exact.get(path) ?? this.#answerBelow(path);
+    const answer = this.#exact.get(path) ?? this.#serveBelow(path);
     if (answer !== undefined) answer(request, respond);
     else if (this.#below.some(([root]) => root === `${path}/`)) {
       respond({ status: 301, headers: { Location: `${path}/` }, body: '' });
     } else respond(NOT_FOUND);
   }
 
-  #answerBelow(path: string): Endpoint[1] | undefined {
+  #serveBelow(path: string): Endpoint[1] | undefined {
     return this.#below.find(([root]) => path.startsWith(root))?.[1];
   }
 }

@@ -37,7 +37,7 @@ interface Outcome {
 interface Contact {
   outcome: Outcome;
   endedAt: number;
-  answeredAt: number | undefined;
+  respondedAt: number | undefined;
   /** The state of the peer's connection when it was last asked. */
   connectedSince?: number | undefined;
   /** The request in flight. */
@@ -92,7 +92,7 @@ export class ClusterView {
       if (contact === undefined)
         return { member: each, reachable: true, problem: '', ageMs: 0, report: ownReport() };
       const { problem, report, condition } = contact.outcome;
-      const ageMs = contact.answeredAt === undefined ? -1 : Math.round(now - contact.answeredAt);
+      const ageMs = contact.respondedAt === undefined ? -1 : Math.round(now - contact.respondedAt);
       return { member: each, reachable: problem === '', problem, ageMs, report, condition };
     });
   }
@@ -103,7 +103,7 @@ export class ClusterView {
     const contact: Contact = this.#contacts.get(id) ?? {
       outcome: { problem: '' },
       endedAt: Number.NEGATIVE_INFINITY,
-      answeredAt: undefined,
+      respondedAt: undefined,
       pending: undefined,
       failures: 0,
     };
@@ -144,7 +144,7 @@ export class ClusterView {
     const end = (outcome: Outcome): void => {
       timeout.cancel();
       Object.assign(contact, { outcome, endedAt: clock.now(), pending: undefined });
-      if (outcome.problem === '') contact.answeredAt = clock.now();
+      if (outcome.problem === '') contact.respondedAt = clock.now();
       else contact.failures++;
       for (const wake of pending.waiting) wake();
     };

@@ -92,7 +92,7 @@ class Inspection {
 
   cluster(): MethodHandler {
     const context = this.#context;
-    const answer = (call: ServerCall, caller: Credentials | undefined, views: MemberView[]): void => {
+    const respond = (call: ServerCall, caller: Credentials | undefined, views: MemberView[]): void => {
       const isRoot = refusalOf(context, caller, 'root') === undefined;
       const members = isRoot ? views : views.map((view) => withoutPrivateParts(view, caller?.user));
       const authEnabled = context.machine.auth.enabled;
@@ -102,7 +102,7 @@ class Inspection {
       identify(context, call, (caller) => {
         this.#parts
           .members()
-          .then((views) => answer(call, caller, views))
+          .then((views) => respond(call, caller, views))
           .catch((error) => this.#fail(call, error));
       });
     return unaryMethod(context, ClusterRequest, handle, { servesLearner: true, needs: 'user' });

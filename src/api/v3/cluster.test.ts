@@ -82,8 +82,8 @@ test('an addition returns the new member and the updated list', () => {
   assert.equal(call.finished, false);
   fixture.state.cluster.add(ADDED);
   asked[0]!.done(undefined, ADDED);
-  const answer = call.answer(MemberAddResponse);
-  assert.deepEqual(answer, { header: HEADER, member: ADDED, members: [ADDED, SELF] });
+  const response = call.answer(MemberAddResponse);
+  assert.deepEqual(response, { header: HEADER, member: ADDED, members: [ADDED, SELF] });
 });
 
 test('a removal, an update and a promotion return the updated list', () => {
@@ -103,10 +103,10 @@ test('a removal, an update and a promotion return the updated list', () => {
     ],
   );
   for (const { done } of asked) done(undefined);
-  const answer = { header: HEADER, members: [ADDED, SELF] };
-  assert.deepEqual(remove.answer(MemberRemoveResponse), answer);
-  assert.deepEqual(update.answer(MemberUpdateResponse), answer);
-  assert.deepEqual(promote.answer(MemberPromoteResponse), answer);
+  const response = { header: HEADER, members: [ADDED, SELF] };
+  assert.deepEqual(remove.answer(MemberRemoveResponse), response);
+  assert.deepEqual(update.answer(MemberUpdateResponse), response);
+  assert.deepEqual(promote.answer(MemberPromoteResponse), response);
 });
 
 test('an error is passed on, unless the call has already ended', () => {

@@ -38,7 +38,7 @@ function membersResponse(context: ApiContext): MembersResponse {
 }
 
 /** Responds with the current members, or with an error. */
-function answerMembers(
+function respondWithMembers(
   context: ApiContext,
   call: ServerCall,
   type: MessageType<MembersResponse>,
@@ -57,9 +57,9 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
     context,
     MemberListRequest,
     (call, request) => {
-      const answer = answerMembers(context, call, MemberListResponse);
-      if (request.linearizable) member.readBarrier(answer, call);
-      else answer(undefined);
+      const respond = respondWithMembers(context, call, MemberListResponse);
+      if (request.linearizable) member.readBarrier(respond, call);
+      else respond(undefined);
     },
     { needs: 'user' },
   );
@@ -79,7 +79,7 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
     context,
     MemberRemoveRequest,
     (call, request) => {
-      reconfiguration.remove(request.id, answerMembers(context, call, MemberRemoveResponse));
+      reconfiguration.remove(request.id, respondWithMembers(context, call, MemberRemoveResponse));
     },
     ROOT_ONLY,
   );
@@ -88,7 +88,7 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
     MemberUpdateRequest,
     (call, request) => {
       const { id, peerUrls } = request;
-      reconfiguration.update(id, peerUrls, answerMembers(context, call, MemberUpdateResponse));
+      reconfiguration.update(id, peerUrls, respondWithMembers(context, call, MemberUpdateResponse));
     },
     ROOT_ONLY,
   );
@@ -96,8 +96,8 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
     context,
     MemberPromoteRequest,
     (call, request) => {
-      const answer = answerMembers(context, call, MemberPromoteResponse);
-      withTokenForLeader(context, call, (token) => reconfiguration.promote(request.id, answer, token));
+      const respond = respondWithMembers(context, call, MemberPromoteResponse);
+      withTokenForLeader(context, call, (token) => reconfiguration.promote(request.id, respond, token));
     },
     ROOT_ONLY,
   );

@@ -62,12 +62,12 @@ export class Engine implements CallHost {
     }
     this.login = new Login(options.user, options.token, async ({ name, password }) => {
       const request = AuthenticateRequest.toBytes({ name, password });
-      const decode: Decode<string> = (...answer) => AuthenticateResponse.decode(...answer).token;
+      const decode: Decode<string> = (...response) => AuthenticateResponse.decode(...response).token;
       return this.unary(AUTHENTICATE, request, decode);
     });
   }
 
-  /** `request` must not change until the answer is there: it may be sent again. */
+  /** `request` must not change until the response is there: it may be sent again. */
   unary<A>(method: MethodTraits, request: Uint8Array, decode: Decode<A>, options?: CallOptions): Promise<A> {
     if (request.length > this.#maxSendMessageBytes) {
       const text = `trying to send message larger than max (${request.length} vs. ${this.#maxSendMessageBytes})`;

@@ -1,5 +1,5 @@
 /**
- * One stream to a member. Until the first answer has come, a stream that fails for no fault of the request is opened
+ * One stream to a member. Until the first response has come, a stream that fails for no fault of the request is opened
  * again, elsewhere, with what was sent; after that its owner must know how to go on.
  */
 import type { Timer } from '../../platform/index.js';
@@ -34,7 +34,7 @@ export class StreamCall {
   #wire: ClientStream | undefined;
   #link: Link | undefined;
   #token: string | undefined;
-  /** Sent, or to be sent, while the stream may still be opened anew; undefined once an answer has come. */
+  /** Sent, or to be sent, while the stream may still be opened anew; undefined once a response has come. */
   #unanswered: Uint8Array[] | undefined = [];
   #isHalfClosed = false;
   #isPaused = false;
@@ -76,7 +76,7 @@ export class StreamCall {
     return this.#hasEnded;
   }
 
-  /** Sends one message, which must not change until an answer has come. */
+  /** Sends one message, which must not change until a response has come. */
   send(message: Uint8Array): void {
     if (this.#hasEnded) return;
     this.#unanswered?.push(message);

@@ -1,4 +1,4 @@
-/** One request and its answer, over as many attempts as it takes and may take. */
+/** One request and its response, over as many attempts as it takes and may take. */
 import type { Timer } from '../../platform/index.js';
 import { type ClientCall, Status } from '../../transport/index.js';
 import { onAbort } from '../abort.js';
@@ -13,7 +13,7 @@ import { AUTHENTICATE_PATH, loginMetadata } from './login.js';
 import type { CallTrace } from './ports.js';
 import { backOffMs, pauseUnlessClosed } from './timers.js';
 
-/** Makes the answer of its bytes, which it may keep. */
+/** Makes the response of its bytes, which it may keep. */
 export type Decode<A> = (message: Uint8Array, start: number, end: number) => A;
 
 /** A login that does not help once will not help the next time. */
@@ -27,7 +27,7 @@ export class UnaryCall<A> {
   readonly #request: Uint8Array;
   readonly #decode: Decode<A>;
   readonly #options: CallOptions;
-  readonly #resolve: (answer: A) => void;
+  readonly #resolve: (response: A) => void;
   readonly #reject: (error: unknown) => void;
   /** For the whole call. */
   readonly #timeoutMs: number;
@@ -51,7 +51,7 @@ export class UnaryCall<A> {
     request: Uint8Array,
     decode: Decode<A>,
     options: CallOptions | undefined,
-    resolve: (answer: A) => void,
+    resolve: (response: A) => void,
     reject: (error: unknown) => void,
   ) {
     this.#engine = engine;
@@ -123,9 +123,9 @@ export class UnaryCall<A> {
       return;
     }
     try {
-      const answer = this.#decode(message, start, end);
+      const response = this.#decode(message, start, end);
       this.#end(code, '');
-      this.#resolve(answer);
+      this.#resolve(response);
     } catch (error) {
       const problem = `malformed response: ${(error as Error).message}`;
       this.#fail(

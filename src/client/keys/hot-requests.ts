@@ -130,7 +130,7 @@ function isShortAscii(text: string): boolean {
   return text.length <= 128 && isAscii(text);
 }
 
-/** The one key in an answer: the one asked for, or the one before a put. */
+/** The one key in a response: the one asked for, or the one before a put. */
 export interface KeyResponse {
   readonly revision: number;
   /** Without its key, which the caller knows. */

@@ -50,15 +50,15 @@ export async function* pagesOf(
   for (;;) {
     // Lists in another order come whole: there is no next key to go on from.
     const pageKeys = byKey ? Math.min(left, PAGE_KEYS) : left;
-    const answer = await rpc.kv.range(
+    const response = await rpc.kv.range(
       { ...request, limit: Number.isFinite(pageKeys) ? pageKeys : 0 },
       options,
     );
-    const revision = request.revision > 0 ? request.revision : (answer.header?.revision ?? 0);
-    yield { revision, kvs: answer.kvs };
-    left -= answer.kvs.length;
-    const last = answer.kvs.at(-1);
-    if (!answer.more || left <= 0 || !byKey || last === undefined) return;
+    const revision = request.revision > 0 ? request.revision : (response.header?.revision ?? 0);
+    yield { revision, kvs: response.kvs };
+    left -= response.kvs.length;
+    const last = response.kvs.at(-1);
+    if (!response.more || left <= 0 || !byKey || last === undefined) return;
     request = { ...request, ...rangeBeyond(request, last.key, query.isDescending === true), revision };
     if (!abilities.knowsRangeStream || query.isDescending === true) continue;
     try {

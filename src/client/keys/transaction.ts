@@ -70,9 +70,9 @@ export class Attempt {
     if (this.#revision === 0 && this.#firstRead !== undefined) await this.#firstRead.catch(() => {});
     const read = this.#context.rpc.kv.range({ ...range, revision: this.#revision }, this.#options);
     this.#firstRead ??= read;
-    const answer = await read;
-    if (this.#revision === 0) this.#revision = answer.header?.revision ?? 0;
-    return answer.kvs;
+    const response = await read;
+    if (this.#revision === 0) this.#revision = response.header?.revision ?? 0;
+    return response.kvs;
   }
 
   put(key: Uint8Array, value: Uint8Array, lease: bigint): void {
@@ -88,8 +88,8 @@ export class Attempt {
     // Reads of one revision are a state that was: there is nothing to be compared.
     if (this.#writes.size === 0 && this.#options.fence === undefined) return true;
     const success = [...this.#writes.values()].map(operationOf);
-    const answer = await writeFenced(this.#context, { compare: this.#conditions(), success }, this.#options);
-    return answer.succeeded;
+    const response = await writeFenced(this.#context, { compare: this.#conditions(), success }, this.#options);
+    return response.succeeded;
   }
 
   #conditions(): Draft<Compare>[] {

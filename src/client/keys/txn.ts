@@ -163,7 +163,7 @@ export async function txn<
 >(context: ClientContext, plan: TxnPlan<T, E>, options?: CallOptions): Promise<TxnResult<T, E>> {
   const success = plan.do ?? [];
   const failure = plan.else ?? [];
-  const answer = await context.rpc.kv.txn(
+  const response = await context.rpc.kv.txn(
     {
       compare: plan.if ?? [],
       success: success.map((operation) => operation.request),
@@ -171,9 +171,9 @@ export async function txn<
     },
     options,
   );
-  const { succeeded } = answer;
-  const revision = answer.header?.revision ?? 0;
-  const results = await readResults(answer, succeeded ? success : failure, revision);
+  const { succeeded } = response;
+  const revision = response.header?.revision ?? 0;
+  const results = await readResults(response, succeeded ? success : failure, revision);
   return { succeeded, revision, results } as TxnResult<T, E>;
 }
 

@@ -8,7 +8,7 @@ import type { EtcdError } from '../errors.js';
 import { KEEP_ALIVE } from '../rpc/methods.js';
 
 /** The lease is good for `ttl` seconds from `askedAt` on; 0: there is none. */
-export type Renewed = (ttl: number, askedAt: number, answer: LeaseKeepAliveResponse) => void;
+export type Renewed = (ttl: number, askedAt: number, response: LeaseKeepAliveResponse) => void;
 
 export type OnBreak = (error: EtcdError | undefined) => void;
 
@@ -30,7 +30,7 @@ export class Renewals {
     this.#engine = engine;
   }
 
-  /** Asks for a renewal, again and again if need be, until there is an answer or {@link forget}. */
+  /** Asks for a renewal, again and again if need be, until there is a response or {@link forget}. */
   renew(id: bigint, onRenewed: Renewed, onBreak?: OnBreak): void {
     this.#users.set(id, onBreak);
     const askedAt = this.#open.get(id)?.askedAt ?? this.#engine.ports.clock.now();
@@ -60,10 +60,10 @@ export class Renewals {
     this.#stream ??= this.#engine.stream(KEEP_ALIVE, {
       onMessage: (message, start, end) => {
         this.#failures = 0;
-        const answer = LeaseKeepAliveResponse.decode(message, start, end);
-        const question = this.#open.get(answer.id);
-        this.#open.delete(answer.id);
-        question?.onRenewed(answer.ttl, question.askedAt, answer);
+        const response = LeaseKeepAliveResponse.decode(message, start, end);
+        const question = this.#open.get(response.id);
+        this.#open.delete(response.id);
+        question?.onRenewed(response.ttl, question.askedAt, response);
       },
       onEnd: (error) => {
         this.#onEnd();

@@ -49,7 +49,7 @@ export class Watcher {
   isResting = false;
   /** Counts how often the server was asked to end it: what was asked for before is void. */
   releases = 0;
-  /** Parts of an answer that was too large for one message. */
+  /** Parts of a response that was too large for one message. */
   fragments: Event[] = [];
 
   constructor(spec: WatchSpec, fromRevision: number, sink: WatchSink) {
@@ -292,7 +292,7 @@ export class WatchHub {
 
   /**
    * A cluster that was set back to a backup takes a watch for revisions that it has yet to reach, and would be silent
-   * until then. Only an answer of the whole cluster shows it: a member may lag behind.
+   * until then. Only a response of the whole cluster shows it: a member may lag behind.
    */
   async #checkHistory(): Promise<void> {
     this.#isHistoryUnchecked = false;

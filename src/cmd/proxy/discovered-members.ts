@@ -46,14 +46,14 @@ export function urlOf({ host, port, isSecure }: DiscoveredMember): string {
 async function lookUp(domain: string, name: string): Promise<DiscoveredMember[]> {
   const resolver = new NodeServiceResolver();
   const suffix = name === '' ? '' : `-${name}`;
-  const answers = await Promise.allSettled([
+  const responses = await Promise.allSettled([
     resolver.services(`_etcd-client-ssl${suffix}._tcp.${domain}`),
     resolver.services(`_etcd-client${suffix}._tcp.${domain}`),
   ]);
-  const failure = answers.find((answer) => answer.status === 'rejected');
-  if (failure !== undefined && answers.every((answer) => answer.status === 'rejected')) throw failure.reason;
-  return answers.flatMap((answer, i) =>
-    answer.status === 'rejected' ? [] : answer.value.map((record) => ({ ...record, isSecure: i === 0 })),
+  const failure = responses.find((response) => response.status === 'rejected');
+  if (failure !== undefined && responses.every((response) => response.status === 'rejected')) throw failure.reason;
+  return responses.flatMap((response, i) =>
+    response.status === 'rejected' ? [] : response.value.map((record) => ({ ...record, isSecure: i === 0 })),
   );
 }
 

@@ -95,7 +95,7 @@ export function proxyEndpoints(parts: ProxyEndpointParts): Endpoint[] {
     problemOf(() => members.client.rpc.kv.range({ key: Uint8Array.of(97) }, { timeoutMs: TIMEOUT_MS }));
   const callMetrics = new CallMetrics(calls, services.keys());
   const runtime = new RuntimeMetrics();
-  const [, answerMetrics] = metricsEndpoint(
+  const [, serveMetrics] = metricsEndpoint(
     (out) => {
       callMetrics.write(out);
       writeCounters(out, counters);
@@ -105,7 +105,7 @@ export function proxyEndpoints(parts: ProxyEndpointParts): Endpoint[] {
   return [
     healthEndpoint('/health', range),
     healthEndpoint('/proxy/health', range),
-    ['/proxy/metrics', answerMetrics],
+    ['/proxy/metrics', serveMetrics],
     ['/metrics', (_request, respond) => void memberMetrics(members).then(respond)],
   ];
 }

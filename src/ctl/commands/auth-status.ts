@@ -8,12 +8,12 @@ export const authStatus: Command = {
   async run(call) {
     if (call.args.length > 0) throw badArguments('auth status command does not accept any arguments');
     const client = await call.connect();
-    const answer = await client.rpc.auth.authStatus();
+    const response = await client.rpc.auth.authStatus();
     call.print({
-      ...messageFormats(AuthStatusResponse, answer),
+      ...messageFormats(AuthStatusResponse, response),
       simple(out) {
-        out.line(`Authentication Status: ${answer.enabled}`);
-        out.line(`AuthRevision: ${answer.authRevision}`);
+        out.line(`Authentication Status: ${response.enabled}`);
+        out.line(`AuthRevision: ${response.authRevision}`);
       },
     });
   },

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
 import { Console, consoleHandler, offeredLine, type Source } from '../../console/index.js';
-import { answeringAt } from '../../doctor/index.js';
+import { respondingAt } from '../../doctor/index.js';
 import { readPage } from '../../node/http/asset-folder.js';
 import { createHttpServer } from '../../node/http/http-server.js';
 import type { LogSink } from '../../platform/index.js';
@@ -80,7 +80,7 @@ async function sourceOf(call: Call): Promise<Source> {
     certificateUser: certificateUserOf(call),
     observe: () => observer.observe(),
     rpcsOf: () => rpc,
-    optionsFor: (member) => member.status && call.only(answeringAt(member)),
+    optionsFor: (member) => member.status && call.only(respondingAt(member)),
     lineOf: (command) => offeredLine(settings, command),
   };
 }

@@ -16,31 +16,31 @@ export const endpointHashKv: Command = {
   async run(call) {
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();
-    const answers: { readonly endpoint: string; readonly hash: HashKVResponse }[] = [];
+    const responses: { readonly endpoint: string; readonly hash: HashKVResponse }[] = [];
     let failure: string | undefined;
     for (const endpoint of endpoints) {
       const request = { revision: call.number('rev') };
       try {
-        answers.push({ endpoint, hash: await client.rpc.maintenance.hashKv(request, call.only(endpoint)) });
+        responses.push({ endpoint, hash: await client.rpc.maintenance.hashKv(request, call.only(endpoint)) });
       } catch (error) {
         if (!isEtcdError(error)) throw error;
         failure = messageOf(error);
         call.terminal.note(`Failed to get the hash of endpoint ${endpoint} (${failure})`);
       }
     }
-    const rows = answers.map(({ endpoint, hash }) => [endpoint, String(hash.hash)]);
+    const rows = responses.map(({ endpoint, hash }) => [endpoint, String(hash.hash)]);
     call.print({
       simple(out) {
         for (const row of rows) out.line(row.join(', '));
       },
       json: () =>
         arrayJson(
-          answers.map(({ endpoint, hash }) =>
+          responses.map(({ endpoint, hash }) =>
             objectJson({ Endpoint: jsonText(endpoint), HashKV: messageJson(HashKVResponse, hash) }),
           ),
         ),
       fields(out) {
-        for (const { endpoint, hash } of answers) {
+        for (const { endpoint, hash } of responses) {
           headerFields(out, hash.header);
           field(out, 'Endpoint', goQuoted(endpoint));
           field(out, 'Hash', hash.hash);

@@ -22,18 +22,18 @@ export const endpointHealth: Command = {
   async run(call) {
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();
-    const answers = await Promise.all(endpoints.map((endpoint) => healthOf(call, client, endpoint)));
+    const responses = await Promise.all(endpoints.map((endpoint) => healthOf(call, client, endpoint)));
     call.print({
       simple(out) {
-        for (const { endpoint, took, problem } of answers) {
+        for (const { endpoint, took, problem } of responses) {
           if (problem !== '')
             call.terminal.note(`${endpoint} is unhealthy: failed to commit proposal: ${problem}`);
           else out.line(`${endpoint} is healthy: successfully committed proposal: took = ${took}`);
         }
       },
-      json: () => arrayJson(answers.map(jsonOf)),
+      json: () => arrayJson(responses.map(jsonOf)),
       fields(out) {
-        for (const { endpoint, took, problem } of answers) {
+        for (const { endpoint, took, problem } of responses) {
           field(out, 'Endpoint', goQuoted(endpoint));
           field(out, 'Health', problem === '');
           field(out, 'Took', took);
@@ -43,10 +43,10 @@ export const endpointHealth: Command = {
       },
       table: () => ({
         headers: ['ENDPOINT', 'HEALTH', 'TOOK', 'ERROR'],
-        rows: answers.map(({ endpoint, took, problem }) => [endpoint, String(problem === ''), took, problem]),
+        rows: responses.map(({ endpoint, took, problem }) => [endpoint, String(problem === ''), took, problem]),
       }),
     });
-    if (answers.some(({ problem }) => problem !== '')) throw new CommandError('unhealthy cluster');
+    if (responses.some(({ problem }) => problem !== '')) throw new CommandError('unhealthy cluster');
   },
 };
 

@@ -33,32 +33,32 @@ export const endpointStatus: Command = {
   async run(call) {
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();
-    const answers: EndpointResult[] = [];
+    const responses: EndpointResult[] = [];
     for (const endpoint of endpoints) {
       try {
-        answers.push({ endpoint, status: await client.rpc.maintenance.status({}, call.only(endpoint)) });
+        responses.push({ endpoint, status: await client.rpc.maintenance.status({}, call.only(endpoint)) });
       } catch (error) {
         if (!isEtcdError(error)) throw error;
         call.terminal.note(`Failed to get the status of endpoint ${endpoint} (${messageOf(error)})`);
       }
     }
-    const rows = answers.map(rowOf);
+    const rows = responses.map(rowOf);
     call.print({
       simple(out) {
         for (const row of rows) out.line(row.join(', '));
       },
       json: () =>
         arrayJson(
-          answers.map(({ endpoint, status }) =>
+          responses.map(({ endpoint, status }) =>
             objectJson({ Endpoint: jsonText(endpoint), Status: messageJson(StatusResponse, status) }),
           ),
         ),
       fields(out) {
-        for (const answer of answers) fieldsOf(out, answer);
+        for (const response of responses) fieldsOf(out, response);
       },
       table: () => ({ headers: HEADERS, rows }),
     });
-    if (answers.length < endpoints.length) throw new CommandError('');
+    if (responses.length < endpoints.length) throw new CommandError('');
   },
 };
 

@@ -50,7 +50,7 @@ export const get: Command = {
   async run(call) {
     const request = rangeRequest(call);
     const client = await call.connect();
-    const answer = await (call.is('stream')
+    const response = await (call.is('stream')
       ? streamedRange(client, request, call.number('command-timeout'))
       : client.rpc.kv.range(request, { requireLeader: !request.serializable }));
     if (call.is('count-only') && call.format !== 'fields') {
@@ -60,7 +60,7 @@ export const get: Command = {
     if (valueOnly && call.format !== 'simple') {
       throw badArguments('print-value-only is only for `--write-out=simple`');
     }
-    call.print(rangeView(answer, valueOnly));
+    call.print(rangeView(response, valueOnly));
   },
 };
 

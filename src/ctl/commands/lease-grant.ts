@@ -18,19 +18,19 @@ export const leaseGrant: Command = {
       ),
     );
     const client = await call.connect();
-    const answer = await orFail(
+    const response = await orFail(
       client.rpc.lease.grant({ ttl }),
       1,
       (message) => `failed to grant lease (${message})`,
     );
     call.print({
-      ...headerView(answer.header),
-      simple: (out) => out.line(`lease ${leaseHex(answer.id)} granted with TTL(${answer.ttl}s)`),
-      json: () => leaseJson(answer.header, { ID: String(answer.id), TTL: String(answer.ttl), Error: '""' }),
+      ...headerView(response.header),
+      simple: (out) => out.line(`lease ${leaseHex(response.id)} granted with TTL(${response.ttl}s)`),
+      json: () => leaseJson(response.header, { ID: String(response.id), TTL: String(response.ttl), Error: '""' }),
       fields(out) {
-        headerFields(out, answer.header);
-        field(out, 'ID', answer.id);
-        field(out, 'TTL', answer.ttl);
+        headerFields(out, response.header);
+        field(out, 'ID', response.id);
+        field(out, 'TTL', response.ttl);
       },
     });
   },

@@ -20,16 +20,16 @@ export const leaseKeepAlive: Command = {
     const id = parseLeaseId(text);
     const client = await call.connect();
     if (call.is('once')) {
-      const answer = await renew(client, id);
-      if (answer.ttl <= 0) throw new CommandError('etcdserver: requested lease not found', 2);
-      show(call, answer);
+      const response = await renew(client, id);
+      if (response.ttl <= 0) throw new CommandError('etcdserver: requested lease not found', 2);
+      show(call, response);
       return;
     }
     for (;;) {
-      const answer = await renew(client, id);
-      if (answer.ttl <= 0) break;
-      show(call, answer);
-      await sleep((answer.ttl * 1000) / 3);
+      const response = await renew(client, id);
+      if (response.ttl <= 0) break;
+      show(call, response);
+      await sleep((response.ttl * 1000) / 3);
     }
     call.say(`lease ${leaseHex(id)} expired or revoked.`);
   },

@@ -14,15 +14,15 @@ export const leaseRevoke: Command = {
       throw badArguments('lease revoke command needs 1 argument');
     const id = parseLeaseId(text);
     const client = await call.connect();
-    const answer = await orFail(
+    const response = await orFail(
       client.rpc.lease.revoke({ id }),
       1,
       (message) => `failed to revoke lease (${message})`,
     );
     call.print({
       simple: (out) => out.line(`lease ${leaseHex(id)} revoked`),
-      json: () => messageJson(LeaseRevokeResponse, answer),
-      fields: (out) => headerFields(out, answer.header),
+      json: () => messageJson(LeaseRevokeResponse, response),
+      fields: (out) => headerFields(out, response.header),
     });
   },
 };

@@ -20,25 +20,25 @@ export const leaseTimeToLive: Command = {
     const id = parseLeaseId(text);
     const keys = call.is('keys');
     const client = await call.connect();
-    const answer = await orFail(client.rpc.lease.timeToLive({ id, keys }), 2);
-    const { header, ttl, grantedTtl } = answer;
+    const response = await orFail(client.rpc.lease.timeToLive({ id, keys }), 2);
+    const { header, ttl, grantedTtl } = response;
     const json = (): string =>
       leaseJson(header, {
-        id: String(answer.id),
+        id: String(response.id),
         ttl: String(ttl),
         'granted-ttl': String(grantedTtl),
-        keys: answer.keys.length === 0 ? 'null' : arrayJson(answer.keys.map(bytesJson)),
+        keys: response.keys.length === 0 ? 'null' : arrayJson(response.keys.map(bytesJson)),
       });
     call.print({
       ...headerView(header),
       json,
-      simple: (out) => sentence(out, answer, keys),
+      simple: (out) => sentence(out, response, keys),
       fields(out) {
         headerFields(out, header);
-        field(out, 'ID', answer.id);
+        field(out, 'ID', response.id);
         field(out, 'TTL', ttl);
         field(out, 'GrantedTTL', grantedTtl);
-        for (const key of answer.keys) field(out, 'Key', goQuoted(key));
+        for (const key of response.keys) field(out, 'Key', goQuoted(key));
       },
     });
   },

@@ -19,13 +19,13 @@ export const memberAdd: Command = {
     }
     const peerUrls = checkedUrls(call.list('peer-urls'));
     const client = await call.connect();
-    const answer = await client.rpc.cluster.memberAdd({ peerUrls, isLearner: call.is('learner') });
-    const { header, member, members } = answer;
+    const response = await client.rpc.cluster.memberAdd({ peerUrls, isLearner: call.is('learner') });
+    const { header, member, members } = response;
     const others = members.flatMap((each) =>
       each.peerUrls.map((url) => `${each.id === member?.id ? name : each.name}=${url}`),
     );
     call.print(
-      membersView(MemberAddResponse, answer, (out) => {
+      membersView(MemberAddResponse, response, (out) => {
         out.line(`Member ${idInSentence(member?.id)} added to cluster ${idInSentence(header?.clusterId)}`);
         out.line();
         out.line(`ETCD_NAME=${JSON.stringify(name)}`);

@@ -16,13 +16,13 @@ export const memberList: Command = {
     }
     const client = await call.connect();
     const linearizable = consistency === 'l';
-    const answer = await client.rpc.cluster.memberList({ linearizable }, { requireLeader: linearizable });
-    const rows = answer.members.map(rowOf);
+    const response = await client.rpc.cluster.memberList({ linearizable }, { requireLeader: linearizable });
+    const rows = response.members.map(rowOf);
     call.print({
-      ...membersView(MemberListResponse, answer, (out) => {
+      ...membersView(MemberListResponse, response, (out) => {
         for (const row of rows) out.line(row.join(', '));
       }),
-      fields: (out) => memberFields(out, answer.header, answer.members),
+      fields: (out) => memberFields(out, response.header, response.members),
       table: () => ({ headers: HEADERS, rows }),
     });
   },

@@ -11,10 +11,10 @@ export const memberPromote: Command = {
     if (text === undefined || call.args.length > 1) throw badArguments('member ID is not provided');
     const id = parseMemberId(text);
     const client = await call.connect();
-    const answer = await client.rpc.cluster.memberPromote({ id });
+    const response = await client.rpc.cluster.memberPromote({ id });
     call.print(
-      membersView(MemberPromoteResponse, answer, (out) =>
-        out.line(`Member ${idInSentence(id)} promoted in cluster ${idInSentence(answer.header?.clusterId)}`),
+      membersView(MemberPromoteResponse, response, (out) =>
+        out.line(`Member ${idInSentence(id)} promoted in cluster ${idInSentence(response.header?.clusterId)}`),
       ),
     );
   },

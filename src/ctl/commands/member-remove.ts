@@ -11,10 +11,10 @@ export const memberRemove: Command = {
     if (text === undefined || call.args.length > 1) throw badArguments('member ID is not provided');
     const id = parseMemberId(text);
     const client = await call.connect();
-    const answer = await client.rpc.cluster.memberRemove({ id });
+    const response = await client.rpc.cluster.memberRemove({ id });
     call.print(
-      membersView(MemberRemoveResponse, answer, (out) =>
-        out.line(`Member ${idInSentence(id)} removed from cluster ${idInSentence(answer.header?.clusterId)}`),
+      membersView(MemberRemoveResponse, response, (out) =>
+        out.line(`Member ${idInSentence(id)} removed from cluster ${idInSentence(response.header?.clusterId)}`),
       ),
     );
   },

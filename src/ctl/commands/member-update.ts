@@ -14,10 +14,10 @@ export const memberUpdate: Command = {
     const id = parseMemberId(text);
     const peerUrls = checkedUrls(call.list('peer-urls'));
     const client = await call.connect();
-    const answer = await client.rpc.cluster.memberUpdate({ id, peerUrls });
+    const response = await client.rpc.cluster.memberUpdate({ id, peerUrls });
     call.print(
-      membersView(MemberUpdateResponse, answer, (out) =>
-        out.line(`Member ${idInSentence(id)} updated in cluster ${idInSentence(answer.header?.clusterId)}`),
+      membersView(MemberUpdateResponse, response, (out) =>
+        out.line(`Member ${idInSentence(id)} updated in cluster ${idInSentence(response.header?.clusterId)}`),
       ),
     );
   },

@@ -19,9 +19,9 @@ export const moveLeader: Command = {
     for (const endpoint of endpoints) {
       const { header, leader } = await client.rpc.maintenance.status({}, call.only(endpoint));
       if (leader !== header?.memberId) continue;
-      const answer = await client.rpc.maintenance.moveLeader({ targetId }, call.only(endpoint));
+      const response = await client.rpc.maintenance.moveLeader({ targetId }, call.only(endpoint));
       call.print({
-        ...messageFormats(MoveLeaderResponse, answer),
+        ...messageFormats(MoveLeaderResponse, response),
         simple: (out) =>
           out.line(`Leadership transferred from ${leader.toString(16)} to ${targetId.toString(16)}`),
       });

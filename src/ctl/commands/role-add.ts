@@ -11,7 +11,7 @@ export const roleAdd: Command = {
       throw badArguments('role add command requires role name as its argument');
     }
     const client = await call.connect();
-    const answer = await client.rpc.auth.roleAdd({ name });
-    call.print(doneView(AuthRoleAddResponse, answer, `Role ${name} created`));
+    const response = await client.rpc.auth.roleAdd({ name });
+    call.print(doneView(AuthRoleAddResponse, response, `Role ${name} created`));
   },
 };

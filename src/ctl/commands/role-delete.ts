@@ -11,7 +11,7 @@ export const roleDelete: Command = {
       throw badArguments('role delete command requires role name as its argument');
     }
     const client = await call.connect();
-    const answer = await client.rpc.auth.roleDelete({ role });
-    call.print(doneView(AuthRoleDeleteResponse, answer, `Role ${role} deleted`));
+    const response = await client.rpc.auth.roleDelete({ role });
+    call.print(doneView(AuthRoleDeleteResponse, response, `Role ${role} deleted`));
   },
 };

@@ -18,7 +18,7 @@ export const roleGrantPermission: Command = {
     if (permType === undefined) throw badArguments(`invalid permission type: ${type}`);
     const perm = { permType, ...permissionRange(call, range) };
     const client = await call.connect();
-    const answer = await client.rpc.auth.roleGrantPermission({ name, perm });
-    call.print(doneView(AuthRoleGrantPermissionResponse, answer, `Role ${name} updated`));
+    const response = await client.rpc.auth.roleGrantPermission({ name, perm });
+    call.print(doneView(AuthRoleGrantPermissionResponse, response, `Role ${name} updated`));
   },
 };

@@ -10,15 +10,15 @@ export const roleList: Command = {
   async run(call) {
     if (call.args.length > 0) throw badArguments('role list command requires no arguments');
     const client = await call.connect();
-    const answer = await client.rpc.auth.roleList();
+    const response = await client.rpc.auth.roleList();
     call.print({
-      ...messageFormats(AuthRoleListResponse, answer),
+      ...messageFormats(AuthRoleListResponse, response),
       simple(out) {
-        for (const role of answer.roles) out.line(role);
+        for (const role of response.roles) out.line(role);
       },
       fields(out) {
-        headerFields(out, answer.header);
-        field(out, 'Roles', answer.roles.map((role) => goQuoted(role)).join(' '));
+        headerFields(out, response.header);
+        field(out, 'Roles', response.roles.map((role) => goQuoted(role)).join(' '));
       },
     });
   },

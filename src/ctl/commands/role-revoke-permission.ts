@@ -17,13 +17,13 @@ export const roleRevokePermission: Command = {
     }
     const range = permissionRange(call, words);
     const client = await call.connect();
-    const answer = await client.rpc.auth.roleRevokePermission({ role, ...range });
+    const response = await client.rpc.auth.roleRevokePermission({ role, ...range });
     const [key] = words;
     const end = Buffer.from(range.rangeEnd).toString();
     let keys = `range [${key}, ${end})`;
     if (range.rangeEnd.length === 0) keys = `key ${key}`;
     else if (isOpen(range.rangeEnd)) keys = `range [${key}, <open ended>`;
     const sentence = `Permission of ${keys} is revoked from role ${role}`;
-    call.print(doneView(AuthRoleRevokePermissionResponse, answer, sentence));
+    call.print(doneView(AuthRoleRevokePermissionResponse, response, sentence));
   },
 };

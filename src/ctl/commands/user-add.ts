@@ -28,7 +28,7 @@ export const userAdd: Command = {
     }
     const client = await call.connect();
     const noPassword = call.is('no-password');
-    const answer = await client.rpc.auth.userAdd({ name, password, options: { noPassword } });
-    call.print(doneView(AuthUserAddResponse, answer, `User ${name} created`));
+    const response = await client.rpc.auth.userAdd({ name, password, options: { noPassword } });
+    call.print(doneView(AuthUserAddResponse, response, `User ${name} created`));
   },
 };

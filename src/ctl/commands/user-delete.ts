@@ -11,7 +11,7 @@ export const userDelete: Command = {
       throw badArguments('user delete command requires user name as its argument');
     }
     const client = await call.connect();
-    const answer = await client.rpc.auth.userDelete({ name });
-    call.print(doneView(AuthUserDeleteResponse, answer, `User ${name} deleted`));
+    const response = await client.rpc.auth.userDelete({ name });
+    call.print(doneView(AuthUserDeleteResponse, response, `User ${name} deleted`));
   },
 };

@@ -13,16 +13,16 @@ export const userGet: Command = {
       throw badArguments('user get command requires user name as its argument');
     }
     const client = await call.connect();
-    const answer = await client.rpc.auth.userGet({ name });
+    const response = await client.rpc.auth.userGet({ name });
     if (!call.is('detail')) {
       call.print({
-        ...messageFormats(AuthUserGetResponse, answer),
-        simple: (out) => out.line(`User: ${name}\n${['Roles:', ...answer.roles].join(' ')}`),
+        ...messageFormats(AuthUserGetResponse, response),
+        simple: (out) => out.line(`User: ${name}\n${['Roles:', ...response.roles].join(' ')}`),
       });
       return;
     }
     call.say(`User: ${name}`);
-    for (const role of answer.roles) {
+    for (const role of response.roles) {
       call.say('');
       call.print(roleView(role, await client.rpc.auth.roleGet({ role })));
     }

@@ -11,7 +11,7 @@ export const userGrantRole: Command = {
       throw badArguments('user grant command requires user name and role name as its argument');
     }
     const client = await call.connect();
-    const answer = await client.rpc.auth.userGrantRole({ user, role });
-    call.print(doneView(AuthUserGrantRoleResponse, answer, `Role ${role} is granted to user ${user}`));
+    const response = await client.rpc.auth.userGrantRole({ user, role });
+    call.print(doneView(AuthUserGrantRoleResponse, response, `Role ${role} is granted to user ${user}`));
   },
 };

@@ -8,11 +8,11 @@ export const userList: Command = {
   async run(call) {
     if (call.args.length > 0) throw badArguments('user list command requires no arguments');
     const client = await call.connect();
-    const answer = await client.rpc.auth.userList();
+    const response = await client.rpc.auth.userList();
     call.print({
-      ...messageFormats(AuthUserListResponse, answer),
+      ...messageFormats(AuthUserListResponse, response),
       simple(out) {
-        for (const name of answer.users) out.line(name);
+        for (const name of response.users) out.line(name);
       },
     });
   },

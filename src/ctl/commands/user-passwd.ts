@@ -16,7 +16,7 @@ export const userPasswd: Command = {
     }
     const password = await newPassword(call, name);
     const client = await call.connect();
-    const answer = await client.rpc.auth.userChangePassword({ name, password });
-    call.print(doneView(AuthUserChangePasswordResponse, answer, 'Password updated'));
+    const response = await client.rpc.auth.userChangePassword({ name, password });
+    call.print(doneView(AuthUserChangePasswordResponse, response, 'Password updated'));
   },
 };

@@ -11,7 +11,7 @@ export const userRevokeRole: Command = {
       throw badArguments('user revoke-role requires user name and role name as its argument');
     }
     const client = await call.connect();
-    const answer = await client.rpc.auth.userRevokeRole({ name, role });
-    call.print(doneView(AuthUserRevokeRoleResponse, answer, `Role ${role} is revoked from user ${name}`));
+    const response = await client.rpc.auth.userRevokeRole({ name, role });
+    call.print(doneView(AuthUserRevokeRoleResponse, response, `Role ${role} is revoked from user ${name}`));
   },
 };

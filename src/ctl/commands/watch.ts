@@ -51,12 +51,12 @@ function sessionOf(
 }
 
 async function follow(call: Call, session: WatchSession, program: readonly string[]): Promise<void> {
-  for await (const answer of session.answers()) {
-    if (answer.canceled) call.terminal.note(`watch was canceled (${reasonOf(answer)})`);
-    else if (answer.events.length === 0) call.say(`progress notify: ${answer.header?.revision ?? 0}`);
-    call.print(watchView(answer));
+  for await (const response of session.answers()) {
+    if (response.canceled) call.terminal.note(`watch was canceled (${reasonOf(response)})`);
+    else if (response.events.length === 0) call.say(`progress notify: ${response.header?.revision ?? 0}`);
+    call.print(watchView(response));
     if (program.length === 0) continue;
-    for (const event of answer.events) await runFor(call, event, answer, program);
+    for (const event of response.events) await runFor(call, event, response, program);
   }
   throw new CommandError('watch is canceled by the server', INTERRUPTED);
 }

@@ -101,13 +101,13 @@ async function lookFor(
   { id, name, isLearner, peerUrls, clientUrls }: MemberListResponse['members'][number],
   given: readonly EndpointFacts[],
 ): Promise<Found> {
-  const answers = ({ status }: EndpointFacts): boolean => status?.header?.memberId === id;
+  const responds = ({ status }: EndpointFacts): boolean => status?.header?.memberId === id;
   const addresses = new Set(clientUrls.map(addressKey));
-  const known = given.filter((each) => answers(each) || addresses.has(addressKey(each.endpoint)));
+  const known = given.filter((each) => responds(each) || addresses.has(addressKey(each.endpoint)));
   const asked = new Set(known.map(({ endpoint }) => addressKey(endpoint)));
   const others = clientUrls.filter((url) => !asked.has(addressKey(url)));
   const endpoints = [...known, ...(await Promise.all(others.map((url) => probe.look(url))))];
-  const status = endpoints.find(answers)?.status;
+  const status = endpoints.find(responds)?.status;
   return { id, name, isLearner, peerUrls, clientUrls, endpoints, status };
 }
 

@@ -107,15 +107,15 @@ export class Probe {
   /** Hashes all keys up to a revision that every member has reached. */
   async hash(endpoint: string, revision: number): Promise<HashFacts | undefined> {
     const request = this.#options.client.rpc.maintenance.hashKv({ revision }, this.#only(endpoint));
-    const answer = await orUndefined(request);
-    return answer === undefined
+    const response = await orUndefined(request);
+    return response === undefined
       ? undefined
-      : { hash: answer.hash, revision, compactRevision: answer.compactRevision };
+      : { hash: response.hash, revision, compactRevision: response.compactRevision };
   }
 
   async isAuthEnabled(): Promise<boolean | undefined> {
-    const answer = await orUndefined(this.#options.client.rpc.auth.authStatus());
-    return answer?.enabled;
+    const response = await orUndefined(this.#options.client.rpc.auth.authStatus());
+    return response?.enabled;
   }
 
   /** The member's pages by HTTP: its time, its counters, its command line. */
@@ -162,14 +162,14 @@ export class Probe {
   /** Servers report whole seconds, so assume the middle of the second. */
   async #clock(endpoint: string): Promise<number | undefined> {
     const startMs = Date.now();
-    const answer = await this.#get(endpoint, '/version');
-    const date = Date.parse(answer?.header('date') ?? '');
+    const response = await this.#get(endpoint, '/version');
+    const date = Date.parse(response?.header('date') ?? '');
     return Number.isNaN(date) ? undefined : date + 500 - (startMs + Date.now()) / 2;
   }
 
   async #page(endpoint: string, path: string): Promise<string | undefined> {
-    const answer = await this.#get(endpoint, path);
-    return answer?.status === 200 ? answer.body : undefined;
+    const response = await this.#get(endpoint, path);
+    return response?.status === 200 ? response.body : undefined;
   }
 
   async #get(endpoint: string, path: string): Promise<Awaited<ReturnType<HttpClient['get']>> | undefined> {

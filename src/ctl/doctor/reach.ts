@@ -31,8 +31,8 @@ export async function reach(endpoint: Endpoint, timeoutMs: number): Promise<Reac
     signal.addEventListener('abort', () => resolve({ state: 'silent', problem, certificate: undefined }));
   });
   try {
-    const answer = endpoint.isSecure ? shakeHands(socket, endpoint) : greet(socket);
-    return await Promise.race([answer, silence]);
+    const response = endpoint.isSecure ? shakeHands(socket, endpoint) : greet(socket);
+    return await Promise.race([response, silence]);
   } finally {
     socket.destroy();
   }

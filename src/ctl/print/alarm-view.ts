@@ -3,16 +3,16 @@ import { AlarmResponse, AlarmType } from '../../wire/index.js';
 import { field, headerFields } from './fields.js';
 import { messageFormats, type View } from './view.js';
 
-export function alarmView(answer: AlarmResponse): View {
+export function alarmView(response: AlarmResponse): View {
   return {
-    ...messageFormats(AlarmResponse, answer),
+    ...messageFormats(AlarmResponse, response),
     simple(out) {
-      for (const { memberId, alarm } of answer.alarms)
+      for (const { memberId, alarm } of response.alarms)
         out.line(`memberID:${memberId} alarm:${nameOf(alarm)} `);
     },
     fields(out) {
-      headerFields(out, answer.header);
-      for (const { memberId, alarm } of answer.alarms) {
+      headerFields(out, response.header);
+      for (const { memberId, alarm } of response.alarms) {
         field(out, 'MemberID', memberId);
         field(out, 'AlarmType', nameOf(alarm));
         out.line();

@@ -5,12 +5,12 @@ import { messageFormats, type View } from './view.js';
 
 export function doneView<T extends { readonly header: ResponseHeader | undefined }>(
   type: MessageType<T>,
-  answer: T,
+  response: T,
   sentence: string,
 ): View {
   return {
-    ...messageFormats(type, answer),
+    ...messageFormats(type, response),
     simple: (out) => out.line(sentence),
-    fields: (out) => headerFields(out, answer.header),
+    fields: (out) => headerFields(out, response.header),
   };
 }

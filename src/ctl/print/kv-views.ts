@@ -19,25 +19,25 @@ function pair(out: Output, { key, value }: KeyValue, isHex: boolean, valueOnly =
   out.line(shown(value));
 }
 
-export function rangeView(answer: RangeResponse, valueOnly = false): View {
+export function rangeView(response: RangeResponse, valueOnly = false): View {
   return {
-    ...messageFormats(RangeResponse, answer),
+    ...messageFormats(RangeResponse, response),
     simple(out, isHex) {
-      for (const kv of answer.kvs) pair(out, kv, isHex, valueOnly);
+      for (const kv of response.kvs) pair(out, kv, isHex, valueOnly);
     },
     fields(out) {
-      headerFields(out, answer.header);
-      for (const kv of answer.kvs) kvFields(out, '', kv);
-      field(out, 'More', answer.more);
-      field(out, 'Count', answer.count);
+      headerFields(out, response.header);
+      for (const kv of response.kvs) kvFields(out, '', kv);
+      field(out, 'More', response.more);
+      field(out, 'Count', response.count);
     },
   };
 }
 
-export function putView(answer: PutResponse): View {
-  const { header, prevKv } = answer;
+export function putView(response: PutResponse): View {
+  const { header, prevKv } = response;
   return {
-    ...messageFormats(PutResponse, answer),
+    ...messageFormats(PutResponse, response),
     simple(out, isHex) {
       out.line('OK');
       if (prevKv !== undefined) pair(out, prevKv, isHex);
@@ -49,35 +49,35 @@ export function putView(answer: PutResponse): View {
   };
 }
 
-export function deleteView(answer: DeleteRangeResponse): View {
+export function deleteView(response: DeleteRangeResponse): View {
   return {
-    ...messageFormats(DeleteRangeResponse, answer),
+    ...messageFormats(DeleteRangeResponse, response),
     simple(out, isHex) {
-      out.line(String(answer.deleted));
-      for (const kv of answer.prevKvs) pair(out, kv, isHex);
+      out.line(String(response.deleted));
+      for (const kv of response.prevKvs) pair(out, kv, isHex);
     },
     fields(out) {
-      headerFields(out, answer.header);
-      field(out, 'Deleted', answer.deleted);
-      for (const kv of answer.prevKvs) kvFields(out, 'Prev', kv);
+      headerFields(out, response.header);
+      field(out, 'Deleted', response.deleted);
+      for (const kv of response.prevKvs) kvFields(out, 'Prev', kv);
     },
   };
 }
 
-export function txnView(answer: TxnResponse): View {
-  const parts = answer.responses.map(partView);
+export function txnView(response: TxnResponse): View {
+  const parts = response.responses.map(partView);
   return {
-    ...messageFormats(TxnResponse, answer),
+    ...messageFormats(TxnResponse, response),
     simple(out, isHex) {
-      out.line(answer.succeeded ? 'SUCCESS' : 'FAILURE');
+      out.line(response.succeeded ? 'SUCCESS' : 'FAILURE');
       for (const part of parts) {
         out.line();
         part.simple(out, isHex);
       }
     },
     fields(out) {
-      headerFields(out, answer.header);
-      field(out, 'Succeeded', answer.succeeded);
+      headerFields(out, response.header);
+      field(out, 'Succeeded', response.succeeded);
       for (const part of parts) part.fields!(out);
     },
   };

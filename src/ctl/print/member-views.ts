@@ -11,13 +11,13 @@ type MembersResponse = Partial<MemberAddResponse>;
 
 export function membersView<T extends MembersResponse>(
   type: MessageType<T>,
-  answer: T,
+  response: T,
   simple: (out: Output) => void,
 ): View {
   return {
     simple,
-    json: (isHex) => (isHex ? hexJson(answer) : messageJson(type, answer)),
-    protobuf: () => type.toBytes(answer),
+    json: (isHex) => (isHex ? hexJson(response) : messageJson(type, response)),
+    protobuf: () => type.toBytes(response),
   };
 }
 

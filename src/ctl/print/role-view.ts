@@ -5,23 +5,23 @@ import { AuthRoleGetResponse, type Permission, PermissionType } from '../../wire
 import { field, headerFields } from './fields.js';
 import { messageFormats, type View } from './view.js';
 
-export function roleView(role: string, answer: AuthRoleGetResponse): View {
+export function roleView(role: string, response: AuthRoleGetResponse): View {
   const lines = (out: Output, title: string, other: PermissionType): void => {
     out.line(title);
-    for (const permission of answer.perm) {
+    for (const permission of response.perm) {
       if (permission.permType !== other) out.line('\t', ...rangeParts(permission));
     }
   };
   return {
-    ...messageFormats(AuthRoleGetResponse, answer),
+    ...messageFormats(AuthRoleGetResponse, response),
     simple(out) {
       out.line(`Role ${role}`);
       lines(out, 'KV Read:', PermissionType.WRITE);
       lines(out, 'KV Write:', PermissionType.READ);
     },
     fields(out) {
-      headerFields(out, answer.header);
-      for (const { permType, key, rangeEnd } of answer.perm) {
+      headerFields(out, response.header);
+      for (const { permType, key, rangeEnd } of response.perm) {
         field(out, 'PermType', ` ${nameOf(permType)}`);
         field(out, 'Key', goQuoted(key));
         field(out, 'RangeEnd', goQuoted(rangeEnd));

@@ -5,8 +5,8 @@ import { Event, EventType, ResponseHeader, type WatchResponse } from '../../wire
 import { field, headerFields, kvFields } from './fields.js';
 import type { View } from './view.js';
 
-export function watchView(answer: WatchResponse): View {
-  const { header, events, compactRevision, canceled, created } = answer;
+export function watchView(response: WatchResponse): View {
+  const { header, events, compactRevision, canceled, created } = response;
   return {
     simple(out, isHex) {
       for (const event of events) simpleEvent(out, event, isHex);

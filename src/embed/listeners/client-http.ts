@@ -57,7 +57,7 @@ export function clientHttp(config: ServerConfig, parts: ClientHttpParts): Client
       : undefined;
   const handle = (request: HttpRequest, respond: Respond): void => {
     const { consoleUrl } = parts;
-    const isHome = request.path === '/' && request.method === 'GET' && router.answersFor(request);
+    const isHome = request.path === '/' && request.method === 'GET' && router.servesPath(request);
     if (consoleUrl === undefined || !isHome) return router.handle(request, respond);
     const host = (request.header('host') ?? '').replace(/:\d+$/, '');
     const location = consoleUrl.replace(/(?<=\/\/)(0\.0\.0\.0|\[::\])/, () => host);

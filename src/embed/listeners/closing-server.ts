@@ -5,8 +5,8 @@ import { createHttpServer } from '../../node/http/http-server.js';
 /** Answers one request on each connection, so that no client stays with it once the member serves. */
 export function closingServer(router: HttpRouter): Server {
   return createHttpServer((request, respond) =>
-    router.handle(request, (answer) =>
-      respond({ ...answer, headers: { ...answer.headers, Connection: 'close' } }),
+    router.handle(request, (response) =>
+      respond({ ...response, headers: { ...response.headers, Connection: 'close' } }),
     ),
   );
 }

@@ -107,7 +107,7 @@ export class HeldListeners {
   readonly #connections = new Set<ServerConnection>();
   /** The HTTP/1.1 connections. A Node.js server that does not listen itself keeps no list of them. */
   readonly #sockets = new Set<Socket>();
-  readonly #answers = new OpenResponses();
+  readonly #responses = new OpenResponses();
   readonly #flushQueue = new FlushQueue(serverClock);
   /** Oldest first. */
   #held: HeldConnection[] = [];
@@ -169,9 +169,9 @@ export class HeldListeners {
 
   #handlersOf(url: MemberUrl): ConnectionHandlers {
     const traffic = this.#trafficOf(url);
-    const answersHttp = isSecure(url) && traffic === 'grpc+http';
+    const servesHttp = isSecure(url) && traffic === 'grpc+http';
     return {
-      onHttp2: (stream) => (traffic === 'http' ? stream.destroy() : this.#onHttp2(stream, answersHttp)),
+      onHttp2: (stream) => (traffic === 'http' ? stream.destroy() : this.#onHttp2(stream, servesHttp)),
       onHttp1: (socket) => (traffic === 'grpc' ? void socket.destroy() : this.#onHttp1(socket)),
     };
   }
@@ -206,7 +206,7 @@ export class HeldListeners {
   }
 
   /** Answers HTTP/1.1 until {@link serve}. Without it, clients wait. */
-  answerEarly(http: Server): void {
+  respondEarly(http: Server): void {
     this.#early = http;
     for (const connection of this.#held.splice(0)) connection.begin();
   }
@@ -220,7 +220,7 @@ export class HeldListeners {
   /** Starts serving, with the oldest connections first. */
   serve(serving: Serving): void {
     this.#serving = serving;
-    this.#answers.follow(serving.http);
+    this.#responses.follow(serving.http);
     const held = this.#held;
     this.#held = [];
     for (const connection of held) connection.begin();
@@ -234,7 +234,7 @@ export class HeldListeners {
     const closing = this.#listeners.map((listener) => listener.close());
     for (const connection of this.#connections) connection.goAway();
     onGoodbye?.();
-    if (graceMs > 0) await this.#answered(graceMs);
+    if (graceMs > 0) await this.#responded(graceMs);
     for (const connection of this.#connections) connection.close();
     for (const socket of this.#sockets) socket.destroy();
     for (const held of this.#held) held.drop();
@@ -242,14 +242,14 @@ export class HeldListeners {
   }
 
   /** Resolves when no call is open and no response is pending, or when the time is up. */
-  #answered(graceMs: number): Promise<void> {
+  #responded(graceMs: number): Promise<void> {
     return new Promise((resolve) => {
       const late = serverClock.setTimer(graceMs, resolve);
       const emptied = new Promise<void>((empty) => {
         this.#onEmpty = empty;
         if (this.#connections.size === 0) empty();
       });
-      void Promise.all([emptied, this.#answers.settled(this.#sockets)]).then(() => {
+      void Promise.all([emptied, this.#responses.settled(this.#sockets)]).then(() => {
         late.cancel();
         resolve();
       });
@@ -262,16 +262,16 @@ export class HeldListeners {
     if (this.#held.length > HELD_MAX) this.#held.shift()!.drop();
   }
 
-  #onHttp2(stream: ByteStream, answersHttp: boolean): void {
+  #onHttp2(stream: ByteStream, servesHttp: boolean): void {
     if (this.#serving === undefined) {
       stream.pause();
-      this.#hold({ begin: () => this.#onHttp2(stream, answersHttp), drop: () => stream.destroy() });
+      this.#hold({ begin: () => this.#onHttp2(stream, servesHttp), drop: () => stream.destroy() });
       return;
     }
     const connection: ServerConnection = new ServerConnection(stream, {
       ...this.#serving.options,
       certifiedName: stream.certifiedName,
-      onHttpCall: answersHttp ? this.#serving.onHttpCall : undefined,
+      onHttpCall: servesHttp ? this.#serving.onHttpCall : undefined,
       clock: serverClock,
       flushQueue: this.#flushQueue,
       log: this.#options.log,
@@ -314,7 +314,7 @@ export class HeldListeners {
       new ShortRequests(socket, {
         handle,
         handOver,
-        onBusy: (isBusy) => this.#answers.noteBusy(socket, isBusy),
+        onBusy: (isBusy) => this.#responses.noteBusy(socket, isBusy),
       });
   }
 }

@@ -31,7 +31,7 @@ export class MetricsListeners extends HeldListeners {
       keepalive: { minTimeMs: 0, permitWithoutStream: false, intervalMs: 0, timeoutMs: 0 },
     });
     if (condition !== undefined)
-      this.answerEarly(closingServer(new HttpRouter(undefined, notServingEndpoints(condition, host))));
+      this.respondEarly(closingServer(new HttpRouter(undefined, notServingEndpoints(condition, host))));
   }
 
   /** Serves plain HTTP alone. */

@@ -32,8 +32,8 @@ test('a shutdown waits for pending responses, and for nothing else', async () =>
     else if (request.path === '/later') owed.push(() => respond(DONE));
     else respond({ status: 200, headers: {}, body: (writer) => void writer.write('endless') });
   });
-  const answers = new OpenResponses();
-  answers.follow(http);
+  const responses = new OpenResponses();
+  responses.follow(http);
   const sockets = new Set<Socket>();
   const listener = createServer((socket) => {
     sockets.add(socket);
@@ -47,7 +47,7 @@ test('a shutdown waits for pending responses, and for nothing else', async () =>
   const twice = told(port, get('/later') + get('/later'));
   while (asked.length < 5) await new Promise((resolve) => setImmediate(resolve));
   let isSettled = false;
-  const settled = answers.settled(sockets).then(() => {
+  const settled = responses.settled(sockets).then(() => {
     isSettled = true;
   });
   assert.match(await resting, /done$/);
@@ -62,20 +62,20 @@ test('a shutdown waits for pending responses, and for nothing else', async () =>
 
 test('a shutdown does not wait for a client that has disconnected, or if there are no clients', async () => {
   const http = createHttpServer(() => {});
-  const answers = new OpenResponses();
-  answers.follow(http);
+  const responses = new OpenResponses();
+  responses.follow(http);
   const sockets: Socket[] = [];
   const listener = createServer((socket) => {
     sockets.push(socket);
     http.emit('connection', socket);
   });
   await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));
-  await answers.settled(sockets);
+  await responses.settled(sockets);
   const client = connect((listener.address() as AddressInfo).port, '127.0.0.1');
   const asked = new Promise((resolve) => http.once('request', resolve));
   client.write(get('/'));
   await asked;
-  const settled = answers.settled(sockets);
+  const settled = responses.settled(sockets);
   client.destroy();
   await settled;
   listener.close();

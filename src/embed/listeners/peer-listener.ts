@@ -64,7 +64,7 @@ export class PeerListeners {
         timeoutMs: PING_FACTOR * config.electionMs,
       },
     });
-    this.#listeners.answerEarly(
+    this.#listeners.respondEarly(
       createHttpServer((_request, respond) =>
         respond({ ...NOT_STARTED, headers: { ...NOT_STARTED.headers, ...reportHeaders?.() } }),
       ),

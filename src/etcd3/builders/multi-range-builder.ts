@@ -83,10 +83,10 @@ export class MultiRangeBuilder extends RangeBuilder<{ [key: string]: string }> {
 
   /** Keys are as they are called inside the namespace. */
   protected override async run(more?: IRangeRequest): Promise<IRangeResponse> {
-    const answer = await super.run(more);
-    if (this.namespace.bytes.length === 0) return answer;
-    const kvs = answer.kvs.map((kv) => ({ ...kv, key: this.namespace.strip(kv.key) }));
-    return { ...answer, kvs };
+    const response = await super.run(more);
+    if (this.namespace.bytes.length === 0) return response;
+    const kvs = response.kvs.map((kv) => ({ ...kv, key: this.namespace.strip(kv.key) }));
+    return { ...response, kvs };
   }
 
   async #values<T>(convert: (value: Buffer) => T): Promise<{ [key: string]: T }> {

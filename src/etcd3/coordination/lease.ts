@@ -229,14 +229,14 @@ export class Lease extends EventEmitter<LeaseEvents> {
         renewals.forget(BigInt(id));
         reject(new GRPCUnavailableError('14 UNAVAILABLE: the lease keep-alive got no response'));
       });
-      const onRenewed: Renewed = (ttl, askedAt, answer) => {
+      const onRenewed: Renewed = (ttl, askedAt, response) => {
         end();
         if (ttl <= 0) {
           reject(new EtcdLeaseInvalidError(id));
           return;
         }
         this.#expiresAt = askedAt + ttl * 1000;
-        resolve(plainOf(LeaseKeepAliveResponse, answer) as unknown as ILeaseKeepAliveResponse);
+        resolve(plainOf(LeaseKeepAliveResponse, response) as unknown as ILeaseKeepAliveResponse);
       };
       renewals.renew(BigInt(id), onRenewed, (error) => this.#onBreak(id, error));
     });

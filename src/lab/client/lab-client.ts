@@ -72,18 +72,18 @@ export class LabClient {
     const floor = this.#consistency.floorOf(request.key);
     if (request.kind === 'delete') this.#consistency.noteDeletion(request.key);
     operation.reach('received', now());
-    let answer: Uint8Array | undefined;
+    let response: Uint8Array | undefined;
     host.call(PATHS[request.kind], body, {
       message: (bytes) => {
         hashBytes(bytes);
         log.answering(operation);
-        answer = bytes;
+        response = bytes;
         return true;
       },
       end: (code, message) => {
         if (code !== 0) return settle('refused', message);
         try {
-          const reading = read(request, answer!);
+          const reading = read(request, response!);
           settle('answered', reading.text);
           this.#judge(operation, reading, floor);
         } catch (error) {
@@ -141,27 +141,27 @@ function encode({ kind, key, value }: OperationRequest, expected: string, host: 
   }
 }
 
-function read({ kind }: OperationRequest, answer: Uint8Array): Reading {
+function read({ kind }: OperationRequest, response: Uint8Array): Reading {
   switch (kind) {
     case 'put':
-      return { header: PutResponse.decode(answer).header, text: 'ok', modRevision: 0, isChange: true };
+      return { header: PutResponse.decode(response).header, text: 'ok', modRevision: 0, isChange: true };
     case 'delete': {
-      const { header, deleted } = DeleteRangeResponse.decode(answer);
+      const { header, deleted } = DeleteRangeResponse.decode(response);
       return { header, text: `${deleted}`, modRevision: 0, isChange: deleted > 0 };
     }
     case 'compact':
       return {
-        header: CompactionResponse.decode(answer).header,
+        header: CompactionResponse.decode(response).header,
         text: 'ok',
         modRevision: 0,
         isChange: false,
       };
     case 'compare-and-put': {
-      const { header, succeeded } = TxnResponse.decode(answer);
+      const { header, succeeded } = TxnResponse.decode(response);
       return { header, text: succeeded ? 'ok' : 'differs', modRevision: 0, isChange: succeeded };
     }
     default: {
-      const { header, kvs } = RangeResponse.decode(answer);
+      const { header, kvs } = RangeResponse.decode(response);
       const kv = kvs[0];
       const text = kv === undefined ? '(none)' : shownText(kv.value);
       return { header, text, modRevision: kv?.modRevision ?? 0, isChange: false };

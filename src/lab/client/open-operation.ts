@@ -76,7 +76,7 @@ export class OpenOperation {
   stale = false;
   #copies: readonly number[] = [];
   readonly #done = new Map<OperationStepName, Moment>();
-  #answered: Moment | undefined;
+  #responded: Moment | undefined;
   #view: OperationView | undefined;
 
   constructor(id: number, request: OperationRequest, called: Moment, body: Uint8Array) {
@@ -122,7 +122,7 @@ export class OpenOperation {
   end(status: OperationStatus, result: string, at: Moment): void {
     this.status = status;
     this.result = result;
-    this.#answered = at;
+    this.#responded = at;
     if (status !== 'answered') return;
     // Applied and answered are one step of the member.
     if (this.index > 0 || this.readIndex > 0) this.reach('applied', at);
@@ -138,8 +138,8 @@ export class OpenOperation {
       calledMs: called.ms,
       calledEvent: called.event,
       status,
-      answeredMs: this.#answered?.ms,
-      answeredEvent: this.#answered?.event,
+      respondedMs: this.#responded?.ms,
+      respondedEvent: this.#responded?.event,
       result,
       revision,
       stale,

@@ -57,8 +57,8 @@ function assertRepeatedOnce(run: LabRun): void {
 test('after a kill the members elect at once, and the waiting write is proposed again', async () => {
   const run = await after(KILL);
   assertRepeatedOnce(run);
-  const { answeredMs, steps } = run.view().operations[0]!;
-  assert.ok(answeredMs! < FAULT_MS + 500, `answered at ${answeredMs}`);
+  const { respondedMs, steps } = run.view().operations[0]!;
+  assert.ok(respondedMs! < FAULT_MS + 500, `answered at ${respondedMs}`);
   const times = steps.map(({ ms }) => ms!);
   assert.equal(steps[1]!.step, 'repeated');
   assert.deepEqual(

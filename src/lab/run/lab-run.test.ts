@@ -65,8 +65,8 @@ test('a linearizable read at a follower asks the leader; a serializable one does
     linearizable!.steps.map(({ step }) => step),
     ['received', 'asked-leader', 'heartbeat-round', 'read-index', 'applied', 'answered'],
   );
-  assert.ok(linearizable!.answeredMs! - linearizable!.calledMs > 40, 'two ways to the leader and a round');
-  assert.ok(serializable!.answeredMs! - serializable!.calledMs < 1);
+  assert.ok(linearizable!.respondedMs! - linearizable!.calledMs > 40, 'two ways to the leader and a round');
+  assert.ok(serializable!.respondedMs! - serializable!.calledMs < 1);
 });
 
 test('views share unchanged parts, and every event changes something', async () => {

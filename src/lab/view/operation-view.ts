@@ -40,8 +40,8 @@ export interface OperationView {
   readonly calledMs: number;
   readonly calledEvent: number;
   readonly status: OperationStatus;
-  readonly answeredMs: number | undefined;
-  readonly answeredEvent: number | undefined;
+  readonly respondedMs: number | undefined;
+  readonly respondedEvent: number | undefined;
   /** A read's value, `(none)` for an absent key, or an error message; empty while open. */
   readonly result: string;
   /** The revision in the response's header; 0 if there is none. */

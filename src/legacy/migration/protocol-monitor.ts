@@ -47,9 +47,9 @@ export class ProtocolMonitor {
     const { isLeader, machine, options } = this.#member;
     if (!isLeader) return;
     const others = machine.cluster.list().filter(({ id }) => id !== options.memberId);
-    const answers = await Promise.all(others.map(({ peerUrls }) => this.#isTold(peerUrls)));
+    const responses = await Promise.all(others.map(({ peerUrls }) => this.#isTold(peerUrls)));
     const isMoot = this.#isStopped || !this.#member.isLeader || machine.protocol.usesEtcdFormat;
-    if (isMoot || answers.includes(false)) return;
+    if (isMoot || responses.includes(false)) return;
     this.#parts.sink.log('info', "the cluster goes over to etcd's peer protocol", {
       members: others.length + 1,
     });

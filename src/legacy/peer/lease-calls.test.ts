@@ -59,9 +59,9 @@ test('a time-to-live request returns the TTL, or that the lease is unknown', () 
   const [a, b] = pairOf(web);
   leaderOf(b);
   const got: (LeaseTimeToLive | undefined)[] = [];
-  a.network.leases.timeToLive(2n, 5n, true, (answer) => got.push(answer));
-  a.network.leases.timeToLive(2n, 6n, false, (answer) => got.push(answer));
-  a.network.leases.timeToLive(2n, 0n, false, (answer) => got.push(answer));
+  a.network.leases.timeToLive(2n, 5n, true, (response) => got.push(response));
+  a.network.leases.timeToLive(2n, 6n, false, (response) => got.push(response));
+  a.network.leases.timeToLive(2n, 0n, false, (response) => got.push(response));
   web.run(20);
   assert.deepEqual(
     [...got],
@@ -132,7 +132,7 @@ test('a peer that responds that it is not the leader keeps its connection', () =
   const leader = leaderOf(b);
   const got: unknown[] = [];
   const links = web.links.length;
-  a.network.leases.timeToLive(2n, 0n, false, (answer) => got.push(answer));
+  a.network.leases.timeToLive(2n, 0n, false, (response) => got.push(response));
   web.run(20);
   a.network.leases.renew(2n, [1n], (ttls) => got.push(ttls));
   web.run(20);

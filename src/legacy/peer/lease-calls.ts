@@ -50,12 +50,12 @@ export class LeaseCalls {
     leader: bigint,
     id: bigint,
     keys: boolean,
-    done: (answer: LeaseTimeToLive | undefined) => void,
+    done: (response: LeaseTimeToLive | undefined) => void,
   ): void {
     const message = LeaseTimeToLiveRequest.toBytes({ id, keys });
     this.#calls.call(leader, TIME_TO_LIVE_PATH, message, (bytes, start, end) => {
-      const answer = decoded({ decode: decodeTimeToLive }, bytes, start, end);
-      done(answer && { ...answer, keys: [{ bytes: answer.keys, block: undefined }] });
+      const response = decoded({ decode: decodeTimeToLive }, bytes, start, end);
+      done(response && { ...response, keys: [{ bytes: response.keys, block: undefined }] });
     });
   }
 
@@ -115,7 +115,7 @@ export function leaseHandlers(
 ): [string, MethodHandler][] {
   const handler = <T>(
     type: MessageType<T>,
-    answer: (leases: LeaseResponder, request: T, call: ServerCall) => void,
+    respond: (leases: LeaseResponder, request: T, call: ServerCall) => void,
   ): MethodHandler => ({
     kind: 'unary',
     handle(call, buf, start, end) {
@@ -124,7 +124,7 @@ export function leaseHandlers(
       const request = decoded(type, buf, start, end);
       if (request === undefined) call.finish(Status.INVALID_ARGUMENT, 'malformed request');
       else if (leases === undefined) call.finish(Status.UNAVAILABLE, 'the member is not started');
-      else answer(leases, request, call);
+      else respond(leases, request, call);
     },
   });
   return [
@@ -137,10 +137,10 @@ export function leaseHandlers(
     [
       TIME_TO_LIVE_PATH,
       handler(LeaseTimeToLiveRequest, (leases, { id, keys }, call) => {
-        leases.timeToLiveForPeer(id, keys, (answer) => {
-          if (answer === undefined) return reply(call, LeaseTimeToLiveResponse, answer);
-          const bytes = LeaseTimeToLiveResponse.toBytes({ ...answer, keys: [], header: undefined, id });
-          call.replyPieces([{ bytes, block: undefined }, ...answer.keys]);
+        leases.timeToLiveForPeer(id, keys, (respond) => {
+          if (respond === undefined) return reply(call, LeaseTimeToLiveResponse, respond);
+          const bytes = LeaseTimeToLiveResponse.toBytes({ ...respond, keys: [], header: undefined, id });
+          call.replyPieces([{ bytes, block: undefined }, ...respond.keys]);
         });
       }),
     ],
@@ -148,8 +148,8 @@ export function leaseHandlers(
 }
 
 /** Without a result, the peer retries with the current leader. */
-function reply<T>(call: ServerCall, type: MessageType<T>, answer: T | undefined): void {
-  if (answer === undefined) return call.finish(Status.ABORTED, 'this member does not lead');
-  const bytes = type.toBytes(answer);
+function reply<T>(call: ServerCall, type: MessageType<T>, response: T | undefined): void {
+  if (response === undefined) return call.finish(Status.ABORTED, 'this member does not lead');
+  const bytes = type.toBytes(response);
   call.reply(bytes, 0, bytes.length);
 }

@@ -59,7 +59,7 @@ export class OutgoingLane {
   #largestBytes = 0;
   #urlIndex = 0;
   #begunAt = 0;
-  /** The average time to an answer to a ping. */
+  /** The average time to a response to a ping. */
   #roundTripMs = 0;
   #stopped = false;
   /**

@@ -45,11 +45,11 @@ export class PeerCalls {
       path,
       message,
       metadata,
-      (status, _text, answer, start, end) => {
+      (status, _text, response, start, end) => {
         // "Not the leader" is a valid response. Other failures may be the fault of the server at this URL.
         if (status === Status.OK || status === Status.ABORTED) this.#attempts.delete(peer);
         else this.#drop(peer, connected);
-        if (status === Status.OK) done(answer, start, end);
+        if (status === Status.OK) done(response, start, end);
         else done(undefined, 0, 0);
       },
       CALL_TIMEOUT_FACTOR * this.#env.electionMs,

@@ -217,7 +217,7 @@ test('an exception from the connector counts as a failed connection, which is re
   const ttls: unknown[] = [];
   const ends: boolean[] = [];
   const body = new ChunkReader([]);
-  a.network.leases.renew(2n, [1n], (answer) => ttls.push(answer));
+  a.network.leases.renew(2n, [1n], (response) => ttls.push(response));
   a.network.sendSnapshot(snapshotOf(1n, 2n), body, (ok) => ends.push(ok));
   await w.runAsync(20);
   assert.deepEqual([a.unreachables, ttls, ends, body.closed], [[2n], [undefined], [false], 1]);

@@ -172,8 +172,8 @@ export class Autopilot {
     const { peerUrls } = this.#settings;
     const change = `from ${self.peerUrls.join()} to ${peerUrls.join()}`;
     const running = runningIn(await this.#askMembers(), member.options.clusterId);
-    const peers = running.filter((answer) => answer.report?.instance !== report.instance);
-    if (peers.some((answer) => answer.report?.memberId === self.id.toString(16))) {
+    const peers = running.filter((response) => response.report?.instance !== report.instance);
+    if (peers.some((response) => response.report?.memberId === self.id.toString(16))) {
       const text = `another process uses this member's ID at ${self.peerUrls.join()}`;
       report.settings.conflicts.note('twin', text);
       return text;
@@ -232,13 +232,13 @@ export class Autopilot {
       .filter((each) => each.id !== self.id && isOurs(each) && !isWanted(wanted, each))
       .filter(({ id }) => member.connectedSince(id) === undefined);
     if (absent.length === 0 && !isSurplus) return void this.#gone.observe([]);
-    const answers = await this.#askMembers();
+    const responses = await this.#askMembers();
     const { clusterId } = member.options;
     const own = {
       cluster: { peerUrl: '', clusterId, members: cluster.list() },
       report: this.#parts.report.current(),
     };
-    const seen = new Map([...answers, ...self.peerUrls.map((url) => [url, own] as const)]);
+    const seen = new Map([...responses, ...self.peerUrls.map((url) => [url, own] as const)]);
     this.#gone.observe(
       this.#isUnanimous(wanted, seen) ? absent.filter((each) => isSilent(seen, own, each)) : [],
     );
@@ -259,31 +259,31 @@ export class Autopilot {
     return undefined;
   }
 
-  #responds(answers: PeerResponses, voter: ClusterMember): boolean {
+  #responds(responses: PeerResponses, voter: ClusterMember): boolean {
     const { clusterId, memberId } = this.#parts.member.options;
-    return voter.id === memberId || responseOf(answers, clusterId, voter) !== undefined;
+    return voter.id === memberId || responseOf(responses, clusterId, voter) !== undefined;
   }
 
   /** Nobody is removed until every wanted member is a running voter, so a successor always comes first. */
-  #areAllPresent(wanted: MemberList, answers: PeerResponses): boolean {
+  #areAllPresent(wanted: MemberList, responses: PeerResponses): boolean {
     const live = this.#parts.member.machine.cluster
       .voters()
-      .filter((voter) => this.#responds(answers, voter));
+      .filter((voter) => this.#responds(responses, voter));
     return [...wanted].every(([name, urls]) =>
       live.some((voter) => voter.name === name || hasUrlIn(voter, urls)),
     );
   }
 
   /** During a rolling update the members disagree, and the longer list may be the newer one. */
-  #isUnanimous(wanted: MemberList, answers: PeerResponses): boolean {
+  #isUnanimous(wanted: MemberList, responses: PeerResponses): boolean {
     const own = urlsOf(wanted).join();
     return this.#parts.member.machine.cluster.voters().every((voter) => {
-      const answer = responseAt(answers, voter.peerUrls);
-      if (answer?.cluster === undefined) return true;
+      const response = responseAt(responses, voter.peerUrls);
+      if (response?.cluster === undefined) return true;
       // A member without an autopilot has no list. If it is not wanted either, the settings are incomplete.
-      return answer.report?.wanted === undefined
+      return response.report?.wanted === undefined
         ? isWanted(wanted, voter)
-        : answer.report.wanted.join() === own;
+        : response.report.wanted.join() === own;
     });
   }
 

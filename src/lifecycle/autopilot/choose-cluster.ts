@@ -18,25 +18,25 @@ function mayBeSame(a: PeerResponse, b: PeerResponse): boolean {
 
 /** Returns the responses of that cluster, or the reason to wait. A stray member does not outweigh a majority of the list. */
 export function chooseCluster(
-  answers: PeerResponses,
+  responses: PeerResponses,
   wanted: MemberList,
   token: string | undefined,
   conflicts: Conflicts,
 ): PeerResponses | string {
-  const { known, strangers } = listedAmong(answers, wanted, token);
+  const { known, strangers } = listedAmong(responses, wanted, token);
   for (const text of strangers) conflicts.note('cluster', text);
   if (known.length === 0) return `no running member is one that the settings name: ${strangers.join('; ')}`;
   const [first] = known.filter(({ report }) => report?.history !== undefined);
-  const isOne = known.every((answer) => mayBeSame(answer, first ?? known[0]!));
+  const isOne = known.every((response) => mayBeSame(response, first ?? known[0]!));
   const majority = known.find(
-    (answer) => known.filter((other) => nameOf(other) === nameOf(answer)).length >= quorumOf(wanted.size),
+    (response) => known.filter((other) => nameOf(other) === nameOf(response)).length >= quorumOf(wanted.size),
   );
   const chosen = isOne ? (first ?? known[0]!) : majority;
   if (chosen === undefined) {
-    const each = known.map((answer) => `${answer.cluster.peerUrl} to ${nameOf(answer)}`).join(', ');
+    const each = known.map((response) => `${response.cluster.peerUrl} to ${nameOf(response)}`).join(', ');
     return `the peers belong to different clusters: ${each}; stop the members whose data is not the right one`;
   }
   return new Map(
-    [...answers].filter(([, answer]) => answer.cluster === undefined || mayBeSame(answer, chosen)),
+    [...responses].filter(([, response]) => response.cluster === undefined || mayBeSame(response, chosen)),
   );
 }

@@ -48,24 +48,24 @@ export async function lackOfConsent(
   const { identity, history, members = [], committed } = standing;
   const { poller, wanted, token, needsRemoval } = request;
   const urls = [...urlsOf(wanted), ...members.flatMap(({ peerUrls }) => peerUrls)];
-  const answers = withoutForeign(await poller.explore(urls), history);
-  const agrees = (answer: RunningResponse): boolean =>
-    !history.differsFrom(answer.report?.history?.id) &&
-    !(needsRemoval && identity && lists(answer, identity.memberId));
+  const responses = withoutForeign(await poller.explore(urls), history);
+  const agrees = (response: RunningResponse): boolean =>
+    !history.differsFrom(response.report?.history?.id) &&
+    !(needsRemoval && identity && lists(response, identity.memberId));
   const running =
     identity === undefined
-      ? listedAmong(answers, wanted, token).known
-      : runningIn(answers, identity.clusterId);
+      ? listedAmong(responses, wanted, token).known
+      : runningIn(responses, identity.clusterId);
   const view = await poller.current(running.filter(hasHistory).filter(agrees));
   if (view === undefined || !agrees(view)) return 'no leader of its own history confirms that with a quorum';
-  if (needsRemoval && isKeptByMajority(standing, answers)) {
+  if (needsRemoval && isKeptByMajority(standing, responses)) {
     return 'a majority of the voters that this member last knew still has it as a member';
   }
   if (identity !== undefined && view.report?.history?.splitOff.includes(identity.memberId.toString(16))) {
     return 'the others follow a member that was started with --force-new-cluster, and may lack writes of this one';
   }
   const isOwn = history.id !== undefined && view.report?.history?.id === history.id;
-  const majority = standing.isJoining ? 'original' : agreeingMajority(standing, wanted, answers, view);
+  const majority = standing.isJoining ? 'original' : agreeingMajority(standing, wanted, responses, view);
   // A successor has none of its predecessor's data, so it lets the member join, but proves nothing about the copy.
   if (majority !== 'original' && members.some(({ id }) => id === identity?.memberId))
     request.onUnconfirmed?.();
@@ -79,12 +79,12 @@ export async function lackOfConsent(
 }
 
 /** An older release does not begin a new history when it is forced, so a member of the own history may still have split off. */
-function isKeptByMajority({ identity, members = [] }: Standing, answers: PeerResponses): boolean {
+function isKeptByMajority({ identity, members = [] }: Standing, responses: PeerResponses): boolean {
   if (identity === undefined) return false;
   const voters = members.filter(({ isLearner }) => !isLearner);
   const keeping = voters.filter((voter) => {
-    const answer = responseOf(answers, identity.clusterId, voter);
-    return voter.id === identity.memberId || (answer !== undefined && lists(answer, identity.memberId));
+    const response = responseOf(responses, identity.clusterId, voter);
+    return voter.id === identity.memberId || (response !== undefined && lists(response, identity.memberId));
   });
   return keeping.length >= quorumOf(voters.length);
 }
@@ -92,7 +92,7 @@ function isKeptByMajority({ identity, members = [] }: Standing, answers: PeerRes
 function agreeingMajority(
   { members }: Standing,
   wanted: MemberList,
-  answers: PeerResponses,
+  responses: PeerResponses,
   view: RunningResponse,
 ): 'original' | 'with-successors' | 'none' {
   const { clusterId } = view.cluster;
@@ -101,8 +101,8 @@ function agreeingMajority(
   const asked =
     voters ?? view.cluster.members.filter(({ name, isLearner }) => !isLearner && wanted.has(name));
   const agrees = (current: ClusterMember | undefined): boolean => {
-    const answer = current && responseOf(answers, clusterId, current);
-    return answer !== undefined && idsOf(answer) === idsOf(view);
+    const response = current && responseOf(responses, clusterId, current);
+    return response !== undefined && idsOf(response) === idsOf(view);
   };
   const originals = asked.filter(({ id }) => agrees(view.cluster.members.find((member) => member.id === id)));
   // A voter that has been replaced speaks through its successor. Successors alone could be a restored cluster.

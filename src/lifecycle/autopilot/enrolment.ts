@@ -128,13 +128,13 @@ export class Enrolment {
       theirs?.foundedWith?.includes(report.instance) === true;
     if (emptyLog === undefined && [...all.values()].filter(isRunning).some(isCofounder)) return founding;
     const token = this.#settings.token === DEFAULT_TOKEN ? undefined : report.settings.token;
-    const answers = chooseCluster(all, wanted, token, report.settings.conflicts);
-    if (typeof answers === 'string') return answers;
-    const running = [...answers.values()].filter(isRunning).filter(hasHistory);
+    const responses = chooseCluster(all, wanted, token, report.settings.conflicts);
+    if (typeof responses === 'string') return responses;
+    const running = [...responses.values()].filter(isRunning).filter(hasHistory);
     if (running.length === 0) return NO_MAJORITY;
-    if (emptyLog !== undefined) return this.#take(emptyLog.memberId, running[0]!, answers);
+    if (emptyLog !== undefined) return this.#take(emptyLog.memberId, running[0]!, responses);
     const view = await poller.current(running);
-    return view === undefined ? this.#withoutLeader(running, answers) : this.#enter(wanted, answers, view);
+    return view === undefined ? this.#withoutLeader(running, responses) : this.#enter(wanted, responses, view);
   }
 
   #twin(text: string): string {
@@ -149,23 +149,23 @@ export class Enrolment {
   async #judge(
     ownEntry: ClusterMember,
     { cluster }: RunningResponse,
-    answers: PeerResponses,
+    responses: PeerResponses,
   ): Promise<Verdict> {
     if (this.#proposedIds.has(ownEntry.id)) return 'never-ran';
     if (ownEntry.name !== '' || isMarked(this.#parts.sha1, ownEntry.id)) return 'ran';
-    return judgeId(this.#parts.waiting.poller, answers, {
+    return judgeId(this.#parts.waiting.poller, responses, {
       clusterId: cluster.clusterId,
       memberId: ownEntry.id,
     });
   }
 
   /** The cluster may be waiting for this very member, if it was added as a voter. */
-  async #withoutLeader(running: readonly RunningResponse[], answers: PeerResponses): Promise<Outcome> {
+  async #withoutLeader(running: readonly RunningResponse[], responses: PeerResponses): Promise<Outcome> {
     for (const view of running) {
       const ownEntry = view.cluster.members.find((member) => hasUrlIn(member, this.#settings.peerUrls));
       if (ownEntry === undefined) continue;
-      const verdict = await this.#judge(ownEntry, view, answers);
-      return verdict === 'never-ran' ? this.#take(ownEntry.id, view, answers) : NO_MAJORITY;
+      const verdict = await this.#judge(ownEntry, view, responses);
+      return verdict === 'never-ran' ? this.#take(ownEntry.id, view, responses) : NO_MAJORITY;
     }
     return NO_MAJORITY;
   }
@@ -206,9 +206,9 @@ export class Enrolment {
     return this.#remove(situation, ownEntry, 'it has started without data');
   }
 
-  #observe(answers: PeerResponses, view: RunningResponse): void {
+  #observe(responses: PeerResponses, view: RunningResponse): void {
     const { members } = view.cluster;
-    this.#silent.observe(members.filter((member) => isSilent(answers, view, member)));
+    this.#silent.observe(members.filter((member) => isSilent(responses, view, member)));
     this.#learning.observe(members.filter(({ isLearner }) => isLearner));
     for (const [removed, text] of this.#removals) {
       if (members.some(({ id }) => id === removed)) continue;
@@ -347,10 +347,10 @@ export class Enrolment {
   async #take(
     memberId: bigint,
     { cluster, report }: RunningResponse,
-    answers: PeerResponses,
+    responses: PeerResponses,
   ): Promise<Outcome> {
     const asked = cluster.members.filter(
-      (member) => responseOf(answers, cluster.clusterId, member) !== undefined,
+      (member) => responseOf(responses, cluster.clusterId, member) !== undefined,
     );
     const joining = joiningOf(cluster, memberId, this.#parts, asked).catch((error: unknown) => {
       if (error instanceof BootstrapError) return error.message;

@@ -17,20 +17,20 @@ export interface Listed {
 }
 
 /** `token` is the hash of this member's, or undefined if any will do. */
-export function listedAmong(answers: PeerResponses, wanted: MemberList, token: string | undefined): Listed {
+export function listedAmong(responses: PeerResponses, wanted: MemberList, token: string | undefined): Listed {
   const known: RunningResponse[] = [];
   const strangers: string[] = [];
   for (const [name, urls] of wanted) {
-    for (const answer of urls.map((url) => answers.get(url)).filter(isRunning)) {
-      const { peerUrl } = answer.cluster;
-      const theirs = nameOf(answer);
+    for (const response of urls.map((url) => responses.get(url)).filter(isRunning)) {
+      const { peerUrl } = response.cluster;
+      const theirs = nameOf(response);
       if (theirs !== name)
         strangers.push(
           `the member at ${peerUrl} is ${theirs ? `named ${theirs}` : 'unnamed'}, but the list says ${name}`,
         );
-      else if (token !== undefined && (answer.report?.token ?? token) !== token)
+      else if (token !== undefined && (response.report?.token ?? token) !== token)
         strangers.push(`the member at ${peerUrl} has another --initial-cluster-token`);
-      else known.push(answer);
+      else known.push(response);
     }
   }
   return { known, strangers };
@@ -41,21 +41,21 @@ export function listedAmong(answers: PeerResponses, wanted: MemberList, token: s
  * cut off. If the leader is etcd or an older release, the other members' views remain.
  */
 export function mayBeHeard(
-  answers: PeerResponses,
+  responses: PeerResponses,
   { cluster, report }: RunningResponse,
   member: ClusterMember,
 ): boolean {
   const others = cluster.members.filter(({ id }) => id !== member.id);
-  const views = others.flatMap((other) => responseOf(answers, cluster.clusterId, other) ?? []);
+  const views = others.flatMap((other) => responseOf(responses, cluster.clusterId, other) ?? []);
   if (views.some((view) => view.report?.hears?.includes(member.id.toString(16)))) return true;
   if (report?.leader === undefined) return false;
   const leader = others.find(({ id }) => id.toString(16) === report.leader);
-  return leader === undefined || responseOf(answers, cluster.clusterId, leader) === undefined;
+  return leader === undefined || responseOf(responses, cluster.clusterId, leader) === undefined;
 }
 
 /** True if the member neither responds at its URLs nor is in touch with the cluster. */
-export function isSilent(answers: PeerResponses, view: RunningResponse, member: ClusterMember): boolean {
+export function isSilent(responses: PeerResponses, view: RunningResponse, member: ClusterMember): boolean {
   return (
-    responseOf(answers, view.cluster.clusterId, member) === undefined && !mayBeHeard(answers, view, member)
+    responseOf(responses, view.cluster.clusterId, member) === undefined && !mayBeHeard(responses, view, member)
   );
 }

@@ -42,17 +42,17 @@ export class Founding {
   }
 
   /** A majority is not enough here. The silent member may be the only one that still has its data. */
-  async attempt(founding: FirstStart, answers: PeerResponses): Promise<FirstStart | string> {
+  async attempt(founding: FirstStart, responses: PeerResponses): Promise<FirstStart | string> {
     const { poller, report } = this.#parts.waiting;
     const refusal = this.#refusal() ?? (await this.#findToken());
     if (refusal !== undefined) return refusal;
     const { metadata, founders } = founding;
-    const missing = unconfirmed(founders, answers, metadata, report.instance);
+    const missing = unconfirmed(founders, responses, metadata, report.instance);
     if (missing.length > 0) {
-      const waiting = waitingForFounders(poller, answers, metadata, founders.length, missing);
+      const waiting = waitingForFounders(poller, responses, metadata, founders.length, missing);
       return `${waiting}. If the cluster exists, start a member that has its data, or mount the volumes. To create it without them, start a majority once without --autopilot`;
     }
-    const reports = [...answers.values()].flatMap((answer) => answer.report ?? []);
+    const reports = [...responses.values()].flatMap((response) => response.report ?? []);
     if (reports.some(({ heardFrom }) => heardFrom?.includes(metadata.memberId.toString(16)))) {
       return 'this member has run before, and the others have no leader yet';
     }

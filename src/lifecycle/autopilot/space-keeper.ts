@@ -103,8 +103,8 @@ export class SpaceKeeper {
     report.claimsDefragmentation = true;
     try {
       const others = cluster.list().filter(({ id }) => id !== member.options.memberId);
-      const answers = await this.#poller.ask(others.flatMap(({ peerUrls }) => peerUrls));
-      if (![...answers.values()].some((answer) => answer.report?.isDefragmenting)) await this.#defragment();
+      const responses = await this.#poller.ask(others.flatMap(({ peerUrls }) => peerUrls));
+      if (![...responses.values()].some((response) => response.report?.isDefragmenting)) await this.#defragment();
     } finally {
       report.claimsDefragmentation = false;
     }

@@ -34,11 +34,11 @@ async function askPeers({ member, history, report, poller, waits }: HistorySeeke
   const { clusterId, memberId } = member.options;
   const others = cluster.list().filter(({ id }) => id !== memberId);
   const asked = others.filter(({ id }) => !etcdPeers.has(id));
-  const answers = await poller.ask(
+  const responses = await poller.ask(
     asked.flatMap(({ peerUrls }) => peerUrls),
     'fresh',
   );
-  const reports = others.map((other) => responseOf(answers, clusterId, other)?.report);
+  const reports = others.map((other) => responseOf(responses, clusterId, other)?.report);
   const sharesLog = (theirs: MemberReport | undefined): boolean =>
     theirs?.leader === member.leader.toString(16) && theirs.outline?.terms[0]?.term === member.term;
   const known = reports.find((theirs) => sharesLog(theirs) && theirs?.history !== undefined)?.history;

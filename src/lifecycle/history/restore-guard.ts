@@ -45,9 +45,9 @@ export async function guardRestored({ member, history, poller, waits }: RestoreG
   history.vetted = vetted;
   for (let ms = WAIT_PAUSE_MS_MIN; !member.hasLeader; ms = Math.min(1.2 * ms, WAIT_PAUSE_MS_MAX)) {
     // Vetted peers are asked too, because one may come back with its old volume.
-    const answers = await poller.ask(others.flatMap(({ peerUrls }) => peerUrls));
+    const responses = await poller.ask(others.flatMap(({ peerUrls }) => peerUrls));
     for (const other of others) {
-      const { cluster, report } = responseOf(answers, clusterId, other) ?? {};
+      const { cluster, report } = responseOf(responses, clusterId, other) ?? {};
       if (cluster === undefined || member.hasLeader) continue;
       const hasRun = cluster.members.find(({ id }) => id === memberId)?.clientUrls.length !== 0;
       if (!hasRun && !beganOtherwise(member, report)) {

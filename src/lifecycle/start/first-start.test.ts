@@ -39,7 +39,7 @@ interface World extends FirstStartPorts {
 
 /** Fakes peers by URL. Each returns a body or only `status N`. An unlisted URL refuses the connection. */
 function world(
-  answers: Readonly<Record<string, string>>,
+  responses: Readonly<Record<string, string>>,
   hosts: Readonly<Record<string, string>> = {},
 ): World {
   const asked: string[] = [];
@@ -47,7 +47,7 @@ function world(
   const http: HttpClient = {
     get: async (url): Promise<HttpClientResponse> => {
       asked.push(url);
-      const body = answers[url] ?? (url.endsWith('/version') ? VERSIONS : undefined);
+      const body = responses[url] ?? (url.endsWith('/version') ? VERSIONS : undefined);
       if (body === undefined) throw new Error('connection refused');
       const header = (name: string) => (name === 'x-etcd-cluster-id' ? 'c500b49b62d38d72' : undefined);
       return { status: body === '' ? 503 : Number(/^status (\d+)$/.exec(body)?.[1] ?? 200), body, header };
@@ -163,10 +163,10 @@ test('a joiner whose settings do not fit the cluster is refused', async () => {
 
 const PEERS = ['http://c:1', 'http://a:1', 'http://b:1'];
 
-/** Fakes a cluster of etcd members. `answers` adds to or overrides the default responses. */
+/** Fakes a cluster of etcd members. `responses` adds to or overrides the default responses. */
 function etcds(
   versions: readonly [server: string, cluster: string][],
-  answers: Record<string, string> = {},
+  responses: Record<string, string> = {},
 ): World {
   const said = versions.map(([etcdserver, etcdcluster]) => JSON.stringify({ etcdserver, etcdcluster }));
   return world({
@@ -175,7 +175,7 @@ function etcds(
     'http://c:1/version': '',
     ...(said[0] !== undefined && { 'http://b:1/version': said[0] }),
     ...(said[1] !== undefined && { 'http://c:1/version': said[1] }),
-    ...answers,
+    ...responses,
   });
 }
 

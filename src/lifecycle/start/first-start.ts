@@ -182,10 +182,10 @@ async function found(options: FirstStartOptions, ports: FirstStartPorts): Promis
   }
   const { poller, waits, report } = ports.waiting;
   report.founds = metadata.clusterId;
-  const answers = await confirmNeverRan(metadata, founders, true, poller, waits);
+  const responses = await confirmNeverRan(metadata, founders, true, poller, waits);
   // A restored cluster has the same first entries, but not an empty state after them. Only a snapshot brings that.
-  const restored = runningIn(answers, metadata.clusterId).find(
-    (answer) => answer.report?.isRestored === true,
+  const restored = runningIn(responses, metadata.clusterId).find(
+    (response) => response.report?.isRestored === true,
   );
   return restored === undefined ? founding : joiningOf(restored.cluster, metadata.memberId, ports);
 }

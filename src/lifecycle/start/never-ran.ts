@@ -47,14 +47,14 @@ function knowsRunOf({ cluster, report }: RunningResponse, id: bigint): boolean {
   return cluster.members.some((member) => member.id === id && member.clientUrls.length > 0);
 }
 
-export function runningIn(answers: PeerResponses, clusterId: bigint): RunningResponse[] {
-  return [...answers.values()].filter(isRunning).filter(({ cluster }) => cluster.clusterId === clusterId);
+export function runningIn(responses: PeerResponses, clusterId: bigint): RunningResponse[] {
+  return [...responses.values()].filter(isRunning).filter(({ cluster }) => cluster.clusterId === clusterId);
 }
 
 /** True if the peer is about to create this cluster, or has created it and nothing has happened since. */
-function isFresh(answer: PeerResponse | undefined, clusterId: bigint): boolean {
-  if (isRunning(answer)) return answer.cluster.clusterId === clusterId && !hasHistory(answer);
-  return answer?.report?.founds === clusterId.toString(16);
+function isFresh(response: PeerResponse | undefined, clusterId: bigint): boolean {
+  if (isRunning(response)) return response.cluster.clusterId === clusterId && !hasHistory(response);
+  return response?.report?.founds === clusterId.toString(16);
 }
 
 /**
@@ -63,38 +63,38 @@ function isFresh(answer: PeerResponse | undefined, clusterId: bigint): boolean {
  */
 export function unconfirmed(
   founders: readonly ClusterMember[],
-  answers: PeerResponses,
+  responses: PeerResponses,
   { clusterId, memberId }: Identity,
   ownInstance?: string,
 ): ClusterMember[] {
   const counted = new Set([ownInstance]);
   return founders.filter(({ id, peerUrls }) => {
     if (id === memberId) return false;
-    const answer = responseAt(answers, peerUrls);
-    const instance = answer?.report?.instance;
+    const response = responseAt(responses, peerUrls);
+    const instance = response?.report?.instance;
     if (instance !== undefined && counted.has(instance)) return true;
     counted.add(instance);
-    return !isFresh(answer, clusterId);
+    return !isFresh(response, clusterId);
   });
 }
 
 /** Judges an id in a cluster that has been running. */
-export async function judgeId(poller: PeerPoller, answers: PeerResponses, self: Identity): Promise<Verdict> {
+export async function judgeId(poller: PeerPoller, responses: PeerResponses, self: Identity): Promise<Verdict> {
   const { clusterId, memberId } = self;
-  const running = runningIn(answers, clusterId);
-  if (running.some((answer) => knowsRunOf(answer, memberId))) return 'ran';
+  const running = runningIn(responses, clusterId);
+  if (running.some((response) => knowsRunOf(response, memberId))) return 'ran';
   let waitsFor = 'no running peer lists this member';
-  for (const view of running.filter((answer) => lists(answer, memberId))) {
+  for (const view of running.filter((response) => lists(response, memberId))) {
     const voters = votersOf(view);
     const others = voters.filter(({ id }) => id !== memberId);
     const witnesses = others
-      .flatMap((voter) => responseOf(answers, clusterId, voter) ?? [])
-      .filter((answer) => lists(answer, memberId));
+      .flatMap((voter) => responseOf(responses, clusterId, voter) ?? [])
+      .filter((response) => lists(response, memberId));
     // This many voters include one from every majority that may have committed the member's announcement.
     const needed = voters.length - quorumOf(voters.length) + 1;
     if (witnesses.length < needed) {
-      const silent = others.filter((voter) => responseOf(answers, clusterId, voter) === undefined);
-      waitsFor = `${needed} voters must confirm that this member has never run; not running: ${poller.describe(answers, silent)}`;
+      const silent = others.filter((voter) => responseOf(responses, clusterId, voter) === undefined);
+      waitsFor = `${needed} voters must confirm that this member has never run; not running: ${poller.describe(responses, silent)}`;
       continue;
     }
     // Fewer than a majority cannot commit anything without this member, so their lists are as current as they get.
@@ -109,23 +109,23 @@ export async function judgeId(poller: PeerPoller, answers: PeerResponses, self: 
 /** Judges the id of a founder. While the cluster has no history, a majority of the founders may begin. */
 async function judgeFounder(
   poller: PeerPoller,
-  answers: PeerResponses,
+  responses: PeerResponses,
   self: Identity,
   founders: readonly ClusterMember[],
 ): Promise<Verdict> {
   const { clusterId, memberId } = self;
-  const running = runningIn(answers, clusterId);
-  if (running.some((answer) => hasHistory(answer) || knowsRunOf(answer, memberId))) {
-    const current = running.some((answer) => lists(answer, memberId))
+  const running = runningIn(responses, clusterId);
+  if (running.some((response) => hasHistory(response) || knowsRunOf(response, memberId))) {
+    const current = running.some((response) => lists(response, memberId))
       ? undefined
       : await poller.current(running);
-    if (current === undefined || lists(current, memberId)) return judgeId(poller, answers, self);
+    if (current === undefined || lists(current, memberId)) return judgeId(poller, responses, self);
     throw new BootstrapError(
       `member ${memberId.toString(16)} has been permanently removed from the cluster: add it again, and start it with --initial-cluster-state=existing`,
     );
   }
   const own = founders.find(({ id }) => id === memberId)!.peerUrls;
-  const strangers = [...answers.values()].filter(isRunning).filter((answer) => !running.includes(answer));
+  const strangers = [...responses.values()].filter(isRunning).filter((response) => !running.includes(response));
   // A member that was added later computes other ids from its settings than the cluster has.
   const former = strangers.find(({ cluster }) =>
     cluster.members.some(({ peerUrls, clientUrls }) => clientUrls.length > 0 && own.includes(peerUrls[0]!)),
@@ -135,29 +135,29 @@ async function judgeFounder(
       waitsFor: `cluster ID mismatch: ${former.cluster.peerUrl} belongs to a cluster in which a member with this peer URL has already been bootstrapped`,
     };
   }
-  const missing = unconfirmed(founders, answers, self);
+  const missing = unconfirmed(founders, responses, self);
   const quorum = quorumOf(founders.length);
   if (founders.length - missing.length >= quorum) return 'never-ran';
-  return { waitsFor: waitingForFounders(poller, answers, self, quorum, missing) };
+  return { waitsFor: waitingForFounders(poller, responses, self, quorum, missing) };
 }
 
 export function waitingForFounders(
   poller: PeerPoller,
-  answers: PeerResponses,
+  responses: PeerResponses,
   { clusterId }: Identity,
   needed: number,
   missing: readonly ClusterMember[],
 ): string {
   const differing = missing.filter(({ peerUrls }) => {
-    const answer = responseAt(answers, peerUrls);
-    const id = answer?.cluster?.clusterId.toString(16) ?? answer?.report?.founds;
+    const response = responseAt(responses, peerUrls);
+    const id = response?.cluster?.clusterId.toString(16) ?? response?.report?.founds;
     return id !== undefined && id !== clusterId.toString(16);
   });
   const mismatch =
     differing.length === 0
       ? ''
-      : `; cluster ID mismatch, because of another member list or token: ${poller.describe(answers, differing)}`;
-  return `a new cluster needs ${needed} members that confirm that it is new; missing: ${poller.describe(answers, missing)}${mismatch}`;
+      : `; cluster ID mismatch, because of another member list or token: ${poller.describe(responses, differing)}`;
+  return `a new cluster needs ${needed} members that confirm that it is new; missing: ${poller.describe(responses, missing)}${mismatch}`;
 }
 
 export function alreadyBootstrapped(id: bigint): BootstrapError {
@@ -177,11 +177,11 @@ export async function confirmNeverRan(
   const own = members.find(({ id }) => id === self.memberId)!.peerUrls;
   const others = members.flatMap(({ peerUrls }) => peerUrls).filter((url) => !own.includes(url));
   for (;;) {
-    const answers = await poller.explore(others, own);
+    const responses = await poller.explore(others, own);
     const verdict = await (isFounder
-      ? judgeFounder(poller, answers, self, members)
-      : judgeId(poller, answers, self));
-    if (verdict === 'never-ran') return answers;
+      ? judgeFounder(poller, responses, self, members)
+      : judgeId(poller, responses, self));
+    if (verdict === 'never-ran') return responses;
     if (verdict === 'ran') throw alreadyBootstrapped(self.memberId);
     await waits.waitBecause(verdict.waitsFor);
   }

@@ -22,33 +22,33 @@ export interface RunningResponse extends PeerResponse {
   readonly cluster: RemoteCluster;
 }
 
-/** The answers by peer URL. A silent URL has no entry. */
+/** The responses by peer URL. A silent URL has no entry. */
 export type PeerResponses = ReadonlyMap<string, PeerResponse>;
 
-export const isRunning = (answer: PeerResponse | undefined): answer is RunningResponse =>
-  answer?.cluster !== undefined;
+export const isRunning = (response: PeerResponse | undefined): response is RunningResponse =>
+  response?.cluster !== undefined;
 
-export function responseAt(answers: PeerResponses, urls: readonly string[]): PeerResponse | undefined {
-  return urls.map((url) => answers.get(url)).find((answer) => answer !== undefined);
+export function responseAt(responses: PeerResponses, urls: readonly string[]): PeerResponse | undefined {
+  return urls.map((url) => responses.get(url)).find((response) => response !== undefined);
 }
 
-/** Returns the answer of a member that is running. Another process may have taken over its address. */
+/** Returns the response of a member that is running. Another process may have taken over its address. */
 export function responseOf(
-  answers: PeerResponses,
+  responses: PeerResponses,
   clusterId: bigint,
   { id, peerUrls }: ClusterMember,
 ): RunningResponse | undefined {
-  const answer = responseAt(answers, peerUrls);
-  if (!isRunning(answer) || answer.cluster.clusterId !== clusterId) return undefined;
-  return answer.report === undefined || answer.report.memberId === id.toString(16) ? answer : undefined;
+  const response = responseAt(responses, peerUrls);
+  if (!isRunning(response) || response.cluster.clusterId !== clusterId) return undefined;
+  return response.report === undefined || response.report.memberId === id.toString(16) ? response : undefined;
 }
 
 /** Leaves out the responses of other histories, whose members may have the same IDs. */
 export function withoutForeign(
-  answers: PeerResponses,
+  responses: PeerResponses,
   history: Pick<MemberHistory, 'differsFrom'>,
 ): PeerResponses {
-  return new Map([...answers].filter(([, { report }]) => !history.differsFrom(report?.history?.id)));
+  return new Map([...responses].filter(([, { report }]) => !history.differsFrom(report?.history?.id)));
 }
 
 /** The URL to try follows, encoded. The response is the report of the process there, as its header has it. */
@@ -77,10 +77,10 @@ export class PeerPoller {
       .filter((url) => !this.#pending.has(url))
       .map(async (url) => {
         this.#pending.add(url);
-        const answer = await this.#get(url);
+        const response = await this.#get(url);
         this.#pending.delete(url);
         this.#late.delete(url);
-        if (answer !== undefined) (isOver ? this.#late : prompt).set(url, answer);
+        if (response !== undefined) (isOver ? this.#late : prompt).set(url, response);
       });
     await this.#waits.within(ASK_BEFORE_NEW_MS, Promise.all(requests));
     isOver = true;
@@ -98,15 +98,15 @@ export class PeerPoller {
   }
 
   /**
-   * Returns an answer that includes all committed changes, or undefined if none of these peers has a quorum. The
+   * Returns a response that includes all committed changes, or undefined if none of these peers has a quorum. The
    * downgrade query is the one request on etcd's peer port that waits for a linearizable read. Releases without it
    * can only be taken at their word.
    */
   current(peers: readonly RunningResponse[]): Promise<RunningResponse | undefined> {
     const requests = peers.map(async ({ cluster: { peerUrl, clusterId } }) => {
       const { status } = await this.#http.get(`${peerUrl}/downgrade/enabled`, ASK_FOR_CURRENT_MS);
-      const answer = status === 200 || status === NOT_FOUND ? await this.#get(peerUrl) : undefined;
-      if (isRunning(answer) && answer.cluster.clusterId === clusterId) return answer;
+      const response = status === 200 || status === NOT_FOUND ? await this.#get(peerUrl) : undefined;
+      if (isRunning(response) && response.cluster.clusterId === clusterId) return response;
       throw new Error('the peer has no quorum');
     });
     return this.#waits.within(
@@ -146,11 +146,11 @@ export class PeerPoller {
   }
 
   /** Lists members for the log, each with the reason why it did not respond. */
-  describe(answers: PeerResponses, members: readonly ClusterMember[]): string {
+  describe(responses: PeerResponses, members: readonly ClusterMember[]): string {
     const texts = members.map(({ name, peerUrls }) => {
       const url = peerUrls[0] ?? '';
       const problem =
-        responseAt(answers, peerUrls) === undefined ? (this.#problems.get(url) ?? 'no response') : '';
+        responseAt(responses, peerUrls) === undefined ? (this.#problems.get(url) ?? 'no response') : '';
       return `${name || url}${problem && ` (${problem})`}`;
     });
     return texts.join(', ');

@@ -21,15 +21,15 @@ export async function findByServiceRecords({
     ['https', `_etcd-client-ssl${suffix}._tcp.${domain}`],
     ['http', `_etcd-client${suffix}._tcp.${domain}`],
   ] as const;
-  const answers = await Promise.allSettled(
+  const responses = await Promise.allSettled(
     lookups.map(async ([scheme, record]) => {
       const found = await resolver.services(record);
       return found.map(({ host, port }) => `${scheme}://${host}:${port}`);
     }),
   );
-  const endpoints = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
-  const failures = answers.flatMap((answer) =>
-    answer.status === 'rejected' ? [(answer.reason as Error).message] : [],
+  const endpoints = responses.flatMap((response) => (response.status === 'fulfilled' ? response.value : []));
+  const failures = responses.flatMap((response) =>
+    response.status === 'rejected' ? [(response.reason as Error).message] : [],
   );
   if (endpoints.length === 0 && failures.length > 0) {
     throw new Error(`dns lookup errors: ${failures.join(' and ')}`);

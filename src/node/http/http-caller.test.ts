@@ -17,8 +17,8 @@ interface Served {
   readonly dialled: () => number;
 }
 
-async function serve(answer: (request: IncomingMessage, response: ServerResponse) => void): Promise<Served> {
-  const http = createServer(answer);
+async function serve(respond: (request: IncomingMessage, response: ServerResponse) => void): Promise<Served> {
+  const http = createServer(respond);
   await new Promise<void>((resolve) => http.listen(0, '127.0.0.1', resolve));
   let count = 0;
   const dial = (url: string): Promise<Socket> => {

@@ -32,7 +32,7 @@ const OK: HttpResponse = { status: 200, headers: { 'X-Test': 'yes' }, body: 'gr�
 
 test('a request has its path, query and headers, and the response has its length in bytes', async () => {
   const seen: HttpRequest[] = [];
-  const answer = await exchange((request, respond) => {
+  const response = await exchange((request, respond) => {
     seen.push(request);
     respond(OK);
   }, 'GET /a%20b?x=1&x=2&y HTTP/1.1\r\nHost: h:1\r\nOrigin: o\r\nConnection: close\r\n\r\n');
@@ -43,10 +43,10 @@ test('a request has its path, query and headers, and the response has its length
     [request!.header('host'), request!.header('origin'), request!.header('z')],
     ['h:1', 'o', undefined],
   );
-  assert.match(answer, /^HTTP\/1\.1 200 OK\r\n/);
-  assert.match(answer, /\r\nX-Test: yes\r\n/);
-  assert.match(answer, /\r\nContent-Length: 8\r\n/);
-  assert.ok(answer.endsWith('\r\n\r\ngrüße\n'));
+  assert.match(response, /^HTTP\/1\.1 200 OK\r\n/);
+  assert.match(response, /\r\nX-Test: yes\r\n/);
+  assert.match(response, /\r\nContent-Length: 8\r\n/);
+  assert.ok(response.endsWith('\r\n\r\ngrüße\n'));
 });
 
 test('a paused body is not read, although its beginning was put back into the socket', async (t) => {
@@ -106,7 +106,7 @@ test('HEAD gets the head alone, and a body that is sent is read away', async () 
 });
 
 test('a response to a disconnected client is dropped', async () => {
-  let late: ((answer: HttpResponse) => void) | undefined;
+  let late: ((response: HttpResponse) => void) | undefined;
   const http = createHttpServer((_request, respond) => {
     late = respond;
   });
@@ -153,7 +153,7 @@ test('an incomplete request times out, but a slow response does not', async () =
 });
 
 test('the body is streamed to the handler, and a response can be written meanwhile', async () => {
-  const answer = await exchange((request, respond) => {
+  const response = await exchange((request, respond) => {
     assert.deepEqual(
       request.headers.map(([name]) => name),
       ['Host', 'X-Spelled-So', 'Transfer-Encoding', 'Connection'],
@@ -169,8 +169,8 @@ test('the body is streamed to the handler, and a response can be written meanwhi
       },
     });
   }, 'POST / HTTP/1.1\r\nHost: h\r\nX-Spelled-So: 1\r\nTransfer-Encoding: chunked\r\nConnection: close\r\n\r\n3\r\nabc\r\n0\r\n\r\n');
-  assert.match(answer, /\r\nTransfer-Encoding: chunked\r\n/);
-  assert.ok(answer.endsWith('\r\n\r\n5\r\n<abc>\r\n0\r\n\r\n'), answer);
+  assert.match(response, /\r\nTransfer-Encoding: chunked\r\n/);
+  assert.ok(response.endsWith('\r\n\r\n5\r\n<abc>\r\n0\r\n\r\n'), response);
 });
 
 test('a disconnect before the response is complete is reported once', async () => {

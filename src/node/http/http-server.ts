@@ -14,7 +14,7 @@ export interface HttpServerOptions {
   readonly upgrade?: { readonly handler: UpgradeHandler; readonly messageBytesMax: number };
 }
 
-export type HttpHandler = (request: HttpRequest, respond: (answer: HttpReply) => void) => void;
+export type HttpHandler = (request: HttpRequest, respond: (response: HttpReply) => void) => void;
 
 /** A request's head must have arrived after this long (etcd's ReadHeaderTimeout). */
 export const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
@@ -30,7 +30,7 @@ class HeadTimeouts {
   readonly #ms: number;
   readonly #timers = new WeakMap<Socket, NodeJS.Timeout>();
   /** The number of responses in progress, since clients may pipeline requests. */
-  readonly #answers = new WeakMap<Socket, number>();
+  readonly #responses = new WeakMap<Socket, number>();
 
   constructor(ms: number) {
     this.#ms = ms;
@@ -46,14 +46,14 @@ class HeadTimeouts {
     clearTimeout(this.#timers.get(socket));
   }
 
-  answerBegins(socket: Socket): void {
+  responseBegins(socket: Socket): void {
     this.end(socket);
-    this.#answers.set(socket, (this.#answers.get(socket) ?? 0) + 1);
+    this.#responses.set(socket, (this.#responses.get(socket) ?? 0) + 1);
   }
 
-  answerEnds(socket: Socket): void {
-    const left = this.#answers.get(socket)! - 1;
-    this.#answers.set(socket, left);
+  responseEnds(socket: Socket): void {
+    const left = this.#responses.get(socket)! - 1;
+    this.#responses.set(socket, left);
     if (left === 0) this.#await(socket);
   }
 
@@ -75,9 +75,9 @@ export function createHttpServer(handler: HttpHandler, options: HttpServerOption
   const server = createServer(limits, (request: IncomingMessage, response: ServerResponse) => {
     const { socket } = request;
     const exchange = new HttpExchange(request);
-    heads.answerBegins(socket);
+    heads.responseBegins(socket);
     response.once('close', () => {
-      heads.answerEnds(socket);
+      heads.responseEnds(socket);
       if (!response.writableFinished) exchange.onGone?.();
     });
     // An aborted body is reported by the response's close event.

@@ -1,5 +1,5 @@
 /**
- * Reads an address to listen on as Go does; Node.js would take the resolver's first answer, and IPv4 alone for
+ * Reads an address to listen on as Go does; Node.js would take the resolver's first response, and IPv4 alone for
  * `0.0.0.0`.
  */
 import { rmSync, statSync } from 'node:fs';

@@ -28,7 +28,7 @@ function headOf({ method, path, body }: OutgoingRequest, headers: Readonly<Recor
 export class OwnConnectionCall implements HttpCall {
   readonly #handlers: HttpCallHandlers;
   readonly #givenUp = new AbortController();
-  readonly #answer: ResponseReader;
+  readonly #response: ResponseReader;
   #socket: Socket | undefined;
   #writer: SocketWriter | undefined;
   /** Pieces of the body that wait for the connection. */
@@ -46,7 +46,7 @@ export class OwnConnectionCall implements HttpCall {
   ) {
     this.#handlers = handlers;
     this.#isBodyOver = request.body !== undefined;
-    this.#answer = new ResponseReader({
+    this.#response = new ResponseReader({
       onHead: (status, header) => handlers.onHead(status, header),
       onData: (bytes) => {
         if (!this.#isOver) handlers.onData(bytes);
@@ -95,7 +95,7 @@ export class OwnConnectionCall implements HttpCall {
     this.#writer = new SocketWriter(socket);
     takeChunks(socket, (chunk) => this.#read(chunk));
     socket.on('end', () =>
-      this.#end(this.#answer.endsWithConnection ? undefined : 'the connection was closed'),
+      this.#end(this.#response.endsWithConnection ? undefined : 'the connection was closed'),
     );
     socket.on('close', () => this.#end('the connection was closed'));
     socket.on('drain', () => this.#drained());
@@ -118,13 +118,13 @@ export class OwnConnectionCall implements HttpCall {
   #read(chunk: Buffer): void {
     if (this.#isOver) return;
     try {
-      this.#answer.push(chunk);
+      this.#response.push(chunk);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       this.#end(`malformed response: ${error.message}`);
       return;
     }
-    if (this.#answer.isOver) this.#end(undefined);
+    if (this.#response.isOver) this.#end(undefined);
   }
 
   #end(problem: string | undefined): void {

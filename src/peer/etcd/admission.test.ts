@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { answerHeaders, requestHeaders } from './admission.js';
+import { responseHeaders, requestHeaders } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 
 function environmentOf(version: string): EtcdPeerEnvironment {
@@ -9,7 +9,7 @@ function environmentOf(version: string): EtcdPeerEnvironment {
 }
 
 test('a version that etcd cannot read is in no header', () => {
-  for (const headers of [requestHeaders, answerHeaders]) {
+  for (const headers of [requestHeaders, responseHeaders]) {
     assert.equal(headers(environmentOf('3.5.0'))['X-Server-Version'], '3.5.0');
     for (const version of ['', '3.6', 'v3.6.0'])
       assert.throws(() => headers(environmentOf(version)), /semantic/);

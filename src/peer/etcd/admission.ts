@@ -66,7 +66,7 @@ export function requestHeaders({ self, version, history }: EtcdPeerEnvironment):
 
 type Responder = Pick<EtcdPeerEnvironment, 'self' | 'version' | 'history'>;
 
-export function answerHeaders({ self, version, history }: Responder): Record<string, string> {
+export function responseHeaders({ self, version, history }: Responder): Record<string, string> {
   return {
     ...historyHeaders({ history }),
     'X-Etcd-Cluster-ID': self.clusterId.toString(16),
@@ -75,7 +75,7 @@ export function answerHeaders({ self, version, history }: Responder): Record<str
 }
 
 export function refusal(env: Responder, status: number, text: string): PeerResponse {
-  return { status, headers: { ...answerHeaders(env), 'Content-Type': TEXT }, body: `${text}\n` };
+  return { status, headers: { ...responseHeaders(env), 'Content-Type': TEXT }, body: `${text}\n` };
 }
 
 export function wrongMethod(env: EtcdPeerEnvironment, allowed: string): PeerResponse {

@@ -60,7 +60,7 @@ export class EtcdPeerNetwork {
   readonly #book = new AddressBook();
   readonly #links: EtcdLinks;
   readonly #snapshots: SnapshotTransfers;
-  readonly #answers: RequestHandlers;
+  readonly #handlers: RequestHandlers;
   #receiver: PeerReceiver | undefined;
   #isStopped = false;
 
@@ -78,7 +78,7 @@ export class EtcdPeerNetwork {
     this.#links = new EtcdLinks(this.#env, this.#book);
     this.failover = this.#links;
     this.#snapshots = new SnapshotTransfers(this.#env, this.#links);
-    this.#answers = new RequestHandlers(this.#env, () => (this.#isStopped ? undefined : this.#receiver));
+    this.#handlers = new RequestHandlers(this.#env, () => (this.#isStopped ? undefined : this.#receiver));
     const questions = new PeerRequests(this.#env, (peer) => this.#links.linkTo(peer)?.url);
     this.leases = questions;
     this.questions = questions;
@@ -133,7 +133,7 @@ export class EtcdPeerNetwork {
     else if (path === '/raft') serveMessage(this.#env, this.#links, request, respond);
     else if (path === '/raft/snapshot') this.#snapshots.serve(request, respond);
     else if (path.startsWith('/raft/stream/')) serveStream(this.#env, this.#links, request, respond);
-    else return this.#answers.serve(request, respond, view);
+    else return this.#handlers.serve(request, respond, view);
     return true;
   }
 

@@ -32,9 +32,9 @@ export function hashResponse({ revision, hash, compactRevision }: StateHash): st
 
 /** The response carries the member's current revision, which may be later than the requested one. */
 export function hashOf(bytes: Uint8Array, revision: number): StateHash | undefined {
-  const answer = parsed(bytes);
-  const hash = integerOf(answer?.['hash'] ?? 0);
-  const compactRevision = integerOf(answer?.['compact_revision'] ?? 0);
-  if (answer === undefined || hash === undefined || compactRevision === undefined) return undefined;
+  const response = parsed(bytes);
+  const hash = integerOf(response?.['hash'] ?? 0);
+  const compactRevision = integerOf(response?.['compact_revision'] ?? 0);
+  if (response === undefined || hash === undefined || compactRevision === undefined) return undefined;
   return { revision, compactRevision, hash };
 }

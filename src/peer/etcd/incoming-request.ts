@@ -6,7 +6,7 @@ export type IncomingRequest = Pick<HttpRequest, 'method' | 'path' | 'header' | '
 
 export type PeerResponse = HttpResponse<BytesWriter>;
 
-export type Respond = (answer: PeerResponse) => void;
+export type Respond = (response: PeerResponse) => void;
 
 /** Reads a whole body. Yields undefined if it is longer than `bytesMax`. */
 export function readWhole(

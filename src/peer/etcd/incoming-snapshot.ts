@@ -6,7 +6,7 @@ import type { BodyFlow } from '../../platform/index.js';
 import type { SnapshotMessage } from '../../raft/index.js';
 import type { SnapshotWriter } from '../../server/index.js';
 import { MalformedError } from '../../stdx/index.js';
-import { answerHeaders, refusal } from './admission.js';
+import { responseHeaders, refusal } from './admission.js';
 import { ArrivedBytes } from './arrived-bytes.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import type { IncomingRequest, Respond } from './incoming-request.js';
@@ -137,7 +137,7 @@ export class IncomingSnapshot {
 
   #succeed(): void {
     this.#isOver = true;
-    this.#respond({ status: 204, headers: answerHeaders(this.#env), body: '' });
+    this.#respond({ status: 204, headers: responseHeaders(this.#env), body: '' });
     this.#owner.onEnd(this, true);
   }
 }

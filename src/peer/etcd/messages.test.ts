@@ -106,10 +106,10 @@ test('a message that would crash an etcd member is never written', () => {
 });
 
 test('a heartbeat response has a context of 8 bytes or none, because a shorter one crashes etcd 3.7', () => {
-  const answer = { kind: 'heartbeat-response', from: 1n, to: 2n, term: 1, readRound: 0 } as const;
-  const bare = encode(answer).length;
+  const response = { kind: 'heartbeat-response', from: 1n, to: 2n, term: 1, readRound: 0 } as const;
+  const bare = encode(response).length;
   for (const round of [{ readRound: 1 }, { echo: 0n }, { echo: 1n }]) {
-    const context = encode({ ...answer, ...round }).subarray(bare);
+    const context = encode({ ...response, ...round }).subarray(bare);
     assert.deepEqual([context[0], context[1], context.length], [0x62, 8, 10]);
   }
 });

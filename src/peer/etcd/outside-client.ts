@@ -30,12 +30,12 @@ export class OutsideClient implements PeerClient {
       SERVER_AND_PATH.exec(url) ?? undefined,
       'the peer endpoint is known',
     );
-    const answer = await this.#send(
+    const response = await this.#send(
       { method: 'GET', server, path, headers: {}, body: EMPTY_BYTES },
       timeoutMs,
     );
-    if (typeof answer === 'string') throw new Error(answer);
-    return { ...answer, body: decodeUtf8(answer.body, 0, answer.body.length) };
+    if (typeof response === 'string') throw new Error(response);
+    return { ...response, body: decodeUtf8(response.body, 0, response.body.length) };
   }
 
   /** Posts a proposal as a follower without a stream does. */
@@ -50,9 +50,9 @@ export class OutsideClient implements PeerClient {
       'Content-Type': 'application/protobuf',
     };
     const body = concatBytes(pieces.take());
-    const answer = await this.#send({ method: 'POST', server: url, path: '/raft', headers, body }, DIAL_MS);
-    if (typeof answer === 'string') return answer;
-    return answer.status === NO_CONTENT ? undefined : `status ${answer.status}`;
+    const response = await this.#send({ method: 'POST', server: url, path: '/raft', headers, body }, DIAL_MS);
+    if (typeof response === 'string') return response;
+    return response.status === NO_CONTENT ? undefined : `status ${response.status}`;
   };
 
   /** Closes the connections. The requests in progress never settle. */

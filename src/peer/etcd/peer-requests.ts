@@ -70,9 +70,9 @@ export class PeerRequests implements LeaseForwarder, MemberRequests {
 
   #renewOne(leader: bigint, id: bigint, done: (ttl: number | undefined) => void): void {
     const body = LeaseKeepAliveRequest.toBytes({ id });
-    this.#ask(leader, { ...this.#leaseQuery, path: '/leases', body }, (answer) => {
-      if (answer?.status === NOT_FOUND) return done(0);
-      done(answer?.status === OK ? decoded(answer.body, LeaseKeepAliveResponse)?.ttl : undefined);
+    this.#ask(leader, { ...this.#leaseQuery, path: '/leases', body }, (response) => {
+      if (response?.status === NOT_FOUND) return done(0);
+      done(response?.status === OK ? decoded(response.body, LeaseKeepAliveResponse)?.ttl : undefined);
     });
   }
 
@@ -80,12 +80,12 @@ export class PeerRequests implements LeaseForwarder, MemberRequests {
     leader: bigint,
     id: bigint,
     keys: boolean,
-    done: (answer: LeaseTimeToLive | undefined) => void,
+    done: (response: LeaseTimeToLive | undefined) => void,
   ): void {
     const body = wrapped(LeaseTimeToLiveRequest.toBytes({ id, keys }));
-    this.#ask(leader, { ...this.#leaseQuery, path: '/leases/internal', body }, (answer) => {
-      if (answer?.status === NOT_FOUND) return done({ ttl: -1, grantedTtl: 0, keys: [] });
-      const found = answer?.status === OK ? decodedWrapped(answer.body) : undefined;
+    this.#ask(leader, { ...this.#leaseQuery, path: '/leases/internal', body }, (response) => {
+      if (response?.status === NOT_FOUND) return done({ ttl: -1, grantedTtl: 0, keys: [] });
+      const found = response?.status === OK ? decodedWrapped(response.body) : undefined;
       done(found && { ...found, keys: [{ bytes: found.keys, block: undefined }] });
     });
   }
@@ -108,7 +108,7 @@ export class PeerRequests implements LeaseForwarder, MemberRequests {
       body: EMPTY_BYTES,
       timeoutMs: PROMOTION_MS,
     } as const;
-    this.#ask(leader, question, (answer) => done(answer && outcomeOf(answer)));
+    this.#ask(leader, question, (response) => done(response && outcomeOf(response)));
   }
 
   hashKv(peer: bigint, revision: number, done: (hash: StateHash | undefined) => void): void {
@@ -125,15 +125,15 @@ export class PeerRequests implements LeaseForwarder, MemberRequests {
       body: hashRequest(revision),
       timeoutMs: HASH_MS,
     } as const;
-    this.#ask(peer, question, (answer) => {
-      done(answer?.status === OK ? hashOf(answer.body, revision) : undefined);
+    this.#ask(peer, question, (response) => {
+      done(response?.status === OK ? hashOf(response.body, revision) : undefined);
     });
   }
 
   versions(peer: bigint, done: (versions: MemberVersions | undefined) => void): void {
     const timeoutMs = CALL_TIMEOUT_FACTOR * this.#env.electionMs;
     const question = { method: 'GET', path: '/version', headers: {}, body: EMPTY_BYTES, timeoutMs } as const;
-    this.#ask(peer, question, (answer) => done(answer?.status === OK ? versionsOf(answer.body) : undefined));
+    this.#ask(peer, question, (response) => done(response?.status === OK ? versionsOf(response.body) : undefined));
   }
 
   entryDigest(peer: bigint, index: number, done: (digest: EntryDigest | undefined) => void): void {
@@ -147,18 +147,18 @@ export class PeerRequests implements LeaseForwarder, MemberRequests {
       body: EMPTY_BYTES,
       timeoutMs,
     } as const;
-    this.#ask(peer, question, (answer) => {
+    this.#ask(peer, question, (response) => {
       // The address may belong to another cluster by now.
       const isOwn =
-        answer?.status === OK && answer.header('x-etcd-cluster-id') === this.#env.self.clusterId.toString(16);
-      const text = isOwn ? decodeUtf8(answer.body, 0, answer.body.length) : '';
+        response?.status === OK && response.header('x-etcd-cluster-id') === this.#env.self.clusterId.toString(16);
+      const text = isOwn ? decodeUtf8(response.body, 0, response.body.length) : '';
       const match = /^(\d+) (\d+)$/.exec(text);
       done(match === null ? undefined : { term: Number(match[1]), checksum: Number(match[2]) });
     });
   }
 
   /** `done` is called once and asynchronously, with undefined if there is no response. */
-  #ask(peer: bigint, question: PendingRequest, done: (answer: WholeResponse | undefined) => void): void {
+  #ask(peer: bigint, question: PendingRequest, done: (response: WholeResponse | undefined) => void): void {
     const server = this.#urlOf(peer);
     if (server === undefined) {
       this.#env.clock.defer(() => done(undefined));
@@ -173,13 +173,13 @@ export class PeerRequests implements LeaseForwarder, MemberRequests {
     this.#env.requests.send(
       { method, server, path, headers, body, sharesConnection },
       timeoutMs,
-      (answer) => {
+      (response) => {
         this.#open.set(peer, this.#open.get(peer)! - 1);
-        if (typeof answer !== 'string') return done(answer);
+        if (typeof response !== 'string') return done(response);
         this.#env.log.warn(`ask ${peer} ${path}`, 'a peer does not answer', {
           'remote-peer-id': peer,
           path,
-          error: answer,
+          error: response,
         });
         done(undefined);
       },

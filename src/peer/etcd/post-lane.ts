@@ -55,11 +55,11 @@ export class PostLane {
     writeMessage(this.#pieces, message, false);
     const body = concatBytes(this.#pieces.take());
     const headers = { ...requestHeaders(this.#env), 'Content-Type': 'application/protobuf' };
-    const done: ResponseDone = (answer) => {
+    const done: ResponseDone = (response) => {
       this.#underWay--;
       if (this.#isStopped) return;
-      if (typeof answer === 'string') this.#owner.onFailed(answer, server);
-      else if (answer.status !== NO_CONTENT) this.#owner.onFailed(`status ${answer.status}`, server);
+      if (typeof response === 'string') this.#owner.onFailed(response, server);
+      else if (response.status !== NO_CONTENT) this.#owner.onFailed(`status ${response.status}`, server);
       this.#postNext();
     };
     this.#underWay++;

@@ -34,8 +34,8 @@ export class Prober {
     const { clock, counters, requests } = this.#env;
     const began = clock.now();
     const request = { method: 'GET', server, path: '/raft/probing', headers: {}, body: EMPTY_BYTES } as const;
-    requests.send({ ...request, sharesConnection: true }, PROBE_MS, (answer) => {
-      if (typeof answer === 'string' || answer.status !== 200) return done(false);
+    requests.send({ ...request, sharesConnection: true }, PROBE_MS, (response) => {
+      if (typeof response === 'string' || response.status !== 200) return done(false);
       counters.of(this.#peer).roundTripSeconds.observe((clock.now() - began) / 1000);
       done(true);
     });

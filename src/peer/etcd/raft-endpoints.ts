@@ -2,7 +2,7 @@
 import { ByteReader, MalformedError } from '../../stdx/index.js';
 import {
   announcedUrls,
-  answerHeaders,
+  responseHeaders,
   clusterRefusal,
   FAILOVER_FEATURE,
   FEATURES_HEADER,
@@ -44,7 +44,7 @@ export function serveStream(
   links.onConnected(link.peer, (name) => request.header(name), true);
   respond({
     status: 200,
-    headers: { ...answerHeaders(env), ...links.programHeaders() },
+    headers: { ...responseHeaders(env), ...links.programHeaders() },
     body: (writer) => {
       const sender = new StreamSender(kind === 'msgapp' ? 'msgapp' : 'message', link.peer, writer, env, () =>
         link.detach(sender, 'the peer has stopped reading'),
@@ -74,12 +74,12 @@ export function serveMessage(
       if (!(error instanceof MalformedError)) throw error;
       return respond(refusal(env, 400, 'error unmarshalling raft message'));
     }
-    respond({ status: 204, headers: answerHeaders(env), body: '' });
+    respond({ status: 204, headers: responseHeaders(env), body: '' });
   });
 }
 
 /** GET `/raft/probing` */
 export function serveProbe(env: EtcdPeerEnvironment, respond: Respond): void {
-  const headers = { ...answerHeaders(env), 'Content-Type': 'text/plain; charset=utf-8' };
+  const headers = { ...responseHeaders(env), 'Content-Type': 'text/plain; charset=utf-8' };
   respond({ status: 200, headers, body: `{"OK":true,"Now":"${utcTime(env.clock.wallTime())}"}\n` });
 }

@@ -60,20 +60,20 @@ export class RepairPeerNetwork implements RepairNetwork {
   }
 
   async status(url: string): Promise<PeerStatus> {
-    const answer = await this.#send('GET', url, STATUS_PATH, EMPTY_BYTES);
-    if (typeof answer === 'string') return { kind: 'silent' };
+    const response = await this.#send('GET', url, STATUS_PATH, EMPTY_BYTES);
+    if (typeof response === 'string') return { kind: 'silent' };
     const { history, self } = this.#options;
-    const theirs = historyIn(answer.header);
+    const theirs = historyIn(response.header);
     if (
       history?.differsFrom(theirs) === true &&
-      idOf(answer.header('x-etcd-cluster-id')) === self.clusterId
+      idOf(response.header('x-etcd-cluster-id')) === self.clusterId
     ) {
       history.noteConflict('history', otherHistoryText(url, theirs));
       return { kind: 'foreign' };
     }
-    if (answer.status !== 200) return { kind: answer.status === 404 ? 'unable' : 'silent' };
+    if (response.status !== 200) return { kind: response.status === 404 ? 'unable' : 'silent' };
     try {
-      return decodeStatus(answer.body);
+      return decodeStatus(response.body);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       return { kind: 'unable' };
@@ -81,11 +81,11 @@ export class RepairPeerNetwork implements RepairNetwork {
   }
 
   async request(url: string, request: RepairRequest): Promise<string | undefined> {
-    const answer = await this.#send('POST', url, REPAIR_PATH, encodeRepairJson(request));
-    if (typeof answer === 'string') return answer;
-    return answer.status === 202
+    const response = await this.#send('POST', url, REPAIR_PATH, encodeRepairJson(request));
+    if (typeof response === 'string') return response;
+    return response.status === 202
       ? undefined
-      : decodeUtf8(answer.body, 0, answer.body.length).trim().slice(0, 200);
+      : decodeUtf8(response.body, 0, response.body.length).trim().slice(0, 200);
   }
 
   #send(
@@ -118,8 +118,8 @@ export class RepairPeerNetwork implements RepairNetwork {
     } else if (isOwnCluster && request.path.startsWith(REPAIR_SNAPSHOT_PATH)) {
       this.#takeSnapshot(request, respond);
     } else {
-      const answer = refusal(this.#env, 503, 'the member is being repaired');
-      respond({ ...answer, headers: { ...answer.headers, ...reportHeaders?.() } });
+      const response = refusal(this.#env, 503, 'the member is being repaired');
+      respond({ ...response, headers: { ...response.headers, ...reportHeaders?.() } });
     }
   }
 

@@ -59,8 +59,8 @@ function* exchanges(folder: string): Generator<Exchange> {
   for (const name of readdirSync(folder)) {
     if (!name.endsWith('.c2s')) continue;
     const requests = httpMessages(readFileSync(join(folder, name)));
-    const answers = httpMessages(readFileSync(join(folder, name.replace('c2s', 's2c'))));
-    for (let i = 0; i < requests.length; i++) yield { request: requests[i]!, answer: answers[i] };
+    const responses = httpMessages(readFileSync(join(folder, name.replace('c2s', 's2c'))));
+    for (let i = 0; i < requests.length; i++) yield { request: requests[i]!, answer: responses[i] };
   }
 }
 

@@ -11,7 +11,7 @@ import {
   ResponseHeader,
   type StateHash,
 } from '../../wire/index.js';
-import { answerHeaders, historyRefusal, idOf, refusal, wrongMethod } from './admission.js';
+import { responseHeaders, historyRefusal, idOf, refusal, wrongMethod } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { hashResponse, revisionAsked } from './hash-json.js';
 import { type IncomingRequest, type PeerResponse, type Respond, readWhole } from './incoming-request.js';
@@ -44,11 +44,11 @@ export interface Responder {
 
 export class RequestHandlers {
   readonly #env: EtcdPeerEnvironment;
-  readonly #answerer: () => Responder | undefined;
+  readonly #responder: () => Responder | undefined;
 
-  constructor(env: EtcdPeerEnvironment, answerer: () => Responder | undefined) {
+  constructor(env: EtcdPeerEnvironment, responder: () => Responder | undefined) {
     this.#env = env;
-    this.#answerer = answerer;
+    this.#responder = responder;
   }
 
   /** Returns false if the path is not one of these endpoints. */
@@ -66,7 +66,7 @@ export class RequestHandlers {
   }
 
   /** Reads a request's body and responds. A malformed body is rejected. */
-  #answer(
+  #respond(
     request: IncomingRequest,
     respond: Respond,
     method: string,
@@ -87,24 +87,24 @@ export class RequestHandlers {
   }
 
   #renew(request: IncomingRequest, respond: Respond): void {
-    this.#answer(request, respond, 'POST', (body) => {
+    this.#respond(request, respond, 'POST', (body) => {
       const { id } = LeaseKeepAliveRequest.decode(body);
-      const leases = this.#answerer()?.leases;
+      const leases = this.#responder()?.leases;
       if (leases === undefined) return this.#cannot(respond);
       leases.renewForPeer([id], (ttls) => {
         const ttl = ttls?.[0];
         if (ttl === undefined) return this.#cannot(respond);
         if (ttl <= 0) return this.#noLease(respond);
-        const answer = LeaseKeepAliveResponse.toBytes({ header: undefined, id, ttl });
-        respond({ status: 200, headers: this.#headers(PROTOBUF), body: answer });
+        const response = LeaseKeepAliveResponse.toBytes({ header: undefined, id, ttl });
+        respond({ status: 200, headers: this.#headers(PROTOBUF), body: response });
       });
     });
   }
 
   #timeToLive(request: IncomingRequest, respond: Respond): void {
-    this.#answer(request, respond, 'POST', (body) => {
+    this.#respond(request, respond, 'POST', (body) => {
       const { id, keys } = LeaseTimeToLiveRequest.decode(unwrapped(body));
-      const leases = this.#answerer()?.leases;
+      const leases = this.#responder()?.leases;
       if (leases === undefined) return this.#cannot(respond);
       leases.timeToLiveForPeer(id, keys, (found) => {
         if (found === undefined) return this.#cannot(respond);
@@ -112,35 +112,35 @@ export class RequestHandlers {
         // An etcd member fills in the header for its client, and crashes if there is none.
         const header = ResponseHeader.create({});
         const bytes = LeaseTimeToLiveResponse.toBytes({ ...found, keys: [], header, id });
-        const answer = joinPieces([{ bytes, block: undefined }, ...found.keys]);
-        respond({ status: 200, headers: this.#headers(PROTOBUF), body: wrapped(answer) });
+        const response = joinPieces([{ bytes, block: undefined }, ...found.keys]);
+        respond({ status: 200, headers: this.#headers(PROTOBUF), body: wrapped(response) });
       });
     });
   }
 
   #hash(request: IncomingRequest, respond: Respond): void {
-    this.#answer(request, respond, 'GET', (body) => {
+    this.#respond(request, respond, 'GET', (body) => {
       const asker = idOf(request.header('x-etcd-cluster-id'));
       if (asker !== undefined && asker !== this.#env.self.clusterId) {
         return respond(refusal(this.#env, 412, 'cluster ID mismatch'));
       }
       const revision = revisionAsked(body);
       if (revision === undefined) return respond(refusal(this.#env, 400, 'error unmarshalling request'));
-      const answers = this.#answerer()?.answers;
-      if (answers === undefined) return this.#cannot(respond);
-      const answer = (hash: StateHash | Refusal): void => {
+      const responses = this.#responder()?.answers;
+      if (responses === undefined) return this.#cannot(respond);
+      const response = (hash: StateHash | Refusal): void => {
         if ('code' in hash) return respond(refusal(this.#env, 400, mvccText(hash.message)));
         respond({ status: 200, headers: this.#headers(JSON_TYPE), body: hashResponse(hash) });
       };
-      answers.hashKvForPeer(revision, answer, request.header('x-server-program') !== 'quoin');
+      responses.hashKvForPeer(revision, response, request.header('x-server-program') !== 'quoin');
     });
   }
 
   #entry(request: IncomingRequest, respond: Respond): void {
-    this.#answer(request, respond, 'GET', () => {
+    this.#respond(request, respond, 'GET', () => {
       const text = request.path.slice(ENTRY_PATH.length);
       const digest = /^\d{1,15}$/.test(text)
-        ? this.#answerer()?.answers?.digestOfEntry?.(Number(text))
+        ? this.#responder()?.answers?.digestOfEntry?.(Number(text))
         : undefined;
       if (digest === undefined) return respond(refusal(this.#env, 404, 'entry not found'));
       respond({ status: 200, headers: this.#headers({}), body: `${digest.term} ${digest.checksum}` });
@@ -149,11 +149,11 @@ export class RequestHandlers {
 
   #repair(request: IncomingRequest, respond: Respond): void {
     const isStatus = request.path === STATUS_PATH;
-    this.#answer(request, respond, isStatus ? 'GET' : 'POST', (body) => {
+    this.#respond(request, respond, isStatus ? 'GET' : 'POST', (body) => {
       if (idOf(request.header('x-etcd-cluster-id')) !== this.#env.self.clusterId) {
         return respond(refusal(this.#env, 412, 'cluster ID mismatch'));
       }
-      const repairs = this.#answerer()?.repairs;
+      const repairs = this.#responder()?.repairs;
       if (repairs === undefined) return this.#cannot(respond);
       if (isStatus)
         return respond({
@@ -176,11 +176,11 @@ export class RequestHandlers {
     const text = request.path.slice(PROMOTION.length);
     const id = /^\d{1,20}$/.test(text) ? BigInt(text) : undefined;
     if (id === undefined) return respond(refusal(this.#env, 404, `member ${text} not found in cluster`));
-    const answers = this.#answerer()?.answers;
-    if (answers === undefined) return this.#cannot(respond);
+    const responses = this.#responder()?.answers;
+    if (responses === undefined) return this.#cannot(respond);
     view.judgeAdmin(request.header('authorization'), (denial) => {
       if (denial !== undefined) return respond(this.#noPromotion(denial));
-      answers.promoteForPeer(id, (outcome) => {
+      responses.promoteForPeer(id, (outcome) => {
         if (outcome === undefined) return this.#cannot(respond);
         if (outcome.refusal !== undefined) return respond(this.#noPromotion(outcome.refusal));
         respond({ status: 200, headers: this.#headers(JSON_TYPE), body: view.members() });
@@ -208,7 +208,7 @@ export class RequestHandlers {
   }
 
   #headers(type: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-    return { ...answerHeaders(this.#env), ...type };
+    return { ...responseHeaders(this.#env), ...type };
   }
 
   /** Responds with 408, so that the caller retries here or with another member. */

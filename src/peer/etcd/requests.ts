@@ -11,7 +11,7 @@ export interface WholeResponse {
 }
 
 /** A string is the reason why there is no response. */
-export type ResponseDone = (answer: WholeResponse | string) => void;
+export type ResponseDone = (response: WholeResponse | string) => void;
 
 export interface RequestPorts {
   readonly http: HttpCaller;
@@ -39,11 +39,11 @@ export class Requests {
     let status = 0;
     let header: WholeResponse['header'] = () => undefined;
     let timer: Timer | undefined;
-    const end = (answer: WholeResponse | string): void => {
+    const end = (response: WholeResponse | string): void => {
       timer?.cancel();
       if (!this.#calls.delete(call)) return;
-      if (typeof answer === 'string') call.destroy();
-      done(answer);
+      if (typeof response === 'string') call.destroy();
+      done(response);
     };
     const wait = (ms: number): void => {
       timer?.cancel();

@@ -119,8 +119,8 @@ export class GrpcProxy {
         replyWith(call, message, start, end);
         return;
       }
-      const answer = rewriters.answer(message.subarray(start, end));
-      replyWith(call, answer, 0, answer.length);
+      const response = rewriters.answer(message.subarray(start, end));
+      replyWith(call, response, 0, response.length);
     };
     const onFailure = ({ code, message }: { readonly code: number; readonly message: string }): void =>
       call.finish(code, message);

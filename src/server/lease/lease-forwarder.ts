@@ -12,7 +12,7 @@ export interface LeaseForwarder {
     leader: bigint,
     id: bigint,
     keys: boolean,
-    done: (answer: LeaseTimeToLive | undefined) => void,
+    done: (response: LeaseTimeToLive | undefined) => void,
   ): void;
 }
 
@@ -29,5 +29,5 @@ export interface LeaseTimeToLive {
 /** Serves the lease requests that other members forward. */
 export interface LeaseResponder {
   renewForPeer(ids: readonly bigint[], done: (ttls: readonly number[] | undefined) => void): void;
-  timeToLiveForPeer(id: bigint, keys: boolean, done: (answer: LeaseTimeToLive | undefined) => void): void;
+  timeToLiveForPeer(id: bigint, keys: boolean, done: (response: LeaseTimeToLive | undefined) => void): void;
 }

@@ -42,7 +42,7 @@ class KeeperFixture {
   readonly proposed: Proposed[] = [];
   readonly reads: ReadContinuation[] = [];
   readonly forwarded: Forwarded[] = [];
-  readonly questions: ((answer: LeaseTimeToLive | undefined) => void)[] = [];
+  readonly questions: ((response: LeaseTimeToLive | undefined) => void)[] = [];
   readonly keeper: LeaseKeeper;
   programOfOthers: 'quoin' | 'etcd' = 'quoin';
 
@@ -90,9 +90,9 @@ class KeeperFixture {
   /** Applies all proposals, including those that result from applying them. */
   applyAll(primaryTerm = 3): void {
     for (let next = this.proposed.shift(); next !== undefined; next = this.proposed.shift()) {
-      const answer = this.state.applyBytes(next.kind, next.body);
-      if (typeof answer === 'string') next.waiter?.finish(9, answer);
-      else next.waiter?.reply(answer, 0, answer.length);
+      const response = this.state.applyBytes(next.kind, next.body);
+      if (typeof response === 'string') next.waiter?.finish(9, response);
+      else next.waiter?.reply(response, 0, response.length);
       this.keeper.update(primaryTerm, SELF);
       while (this.clock.runDeferred());
     }
@@ -103,20 +103,20 @@ class KeeperFixture {
   }
 
   renew(...ids: bigint[]): unknown[] {
-    const answers: unknown[] = [];
-    this.keeper.renew(ids, (answer) => {
-      if ('message' in answer) answers.push(answer.message);
-      else answers.push(...answer);
+    const responses: unknown[] = [];
+    this.keeper.renew(ids, (response) => {
+      if ('message' in response) responses.push(response.message);
+      else responses.push(...response);
     });
-    return answers;
+    return responses;
   }
 
   timeToLive(id: bigint): unknown[] {
-    const answers: unknown[] = [];
-    this.keeper.timeToLive(id, true, (answer) =>
-      answers.push('message' in answer ? answer.message : [answer.ttl, answer.grantedTtl]),
+    const responses: unknown[] = [];
+    this.keeper.timeToLive(id, true, (response) =>
+      responses.push('message' in response ? response.message : [response.ttl, response.grantedTtl]),
     );
-    return answers;
+    return responses;
   }
 }
 
@@ -152,11 +152,11 @@ test('renewals from many streams in one iteration share one entry', () => {
   const f = new KeeperFixture();
   f.lead();
   for (let id = 1n; id <= 5n; id++) f.grant(id, 10);
-  const answers = [1n, 2n, 3n, 1n].map((id) => f.renew(id));
+  const responses = [1n, 2n, 3n, 1n].map((id) => f.renew(id));
   f.confirmReads();
   assert.equal(f.proposed.length, 1);
   f.applyAll();
-  assert.deepEqual(answers, [[10], [10], [10], [10]]);
+  assert.deepEqual(responses, [[10], [10], [10], [10]]);
 });
 
 test('renewing an expired lease waits for its revocation', () => {
@@ -165,12 +165,12 @@ test('renewing an expired lease waits for its revocation', () => {
   f.grant(1n, 5);
   f.pass(4900);
   f.clock.advance(100);
-  const answers = f.renew(1n);
+  const responses = f.renew(1n);
   f.confirmReads();
   assert.deepEqual(LeaseExpiry.decode(f.proposed[0]!.body), { term: 3, ids: [1n] });
-  assert.deepEqual(answers, []);
+  assert.deepEqual(responses, []);
   f.applyAll();
-  assert.deepEqual(answers, [0]);
+  assert.deepEqual(responses, [0]);
 });
 
 test('checkpoints are taken back when a member of etcd comes, which would renew by no more than them', () => {
@@ -231,7 +231,7 @@ test('thousands of leases end in a few entries, one after the other', () => {
 test('a follower forwards to the leader, retries, and follows a change of leader', () => {
   const f = new KeeperFixture();
   f.follow();
-  const answers = f.renew(1n, 2n);
+  const responses = f.renew(1n, 2n);
   assert.deepEqual([f.forwarded.map(({ leader, ids }) => [leader, ids])], [[[OTHER, [1n, 2n]]]]);
   f.forwarded.shift()!.done(undefined);
   f.pass(100);
@@ -241,7 +241,7 @@ test('a follower forwards to the leader, retries, and follows a change of leader
   f.pass(100);
   assert.equal(f.forwarded[0]!.leader, 3n);
   f.forwarded.shift()!.done([10, 0]);
-  assert.deepEqual(answers, [10, 0]);
+  assert.deepEqual(responses, [10, 0]);
   const asked = f.timeToLive(1n);
   f.questions.shift()!({ ttl: 7, grantedTtl: 10, keys: [] });
   assert.deepEqual(asked, [[7, 10]]);
@@ -304,16 +304,16 @@ test('a former leader forwards the pending requests of its own clients', () => {
 test('only the leader serves a forwarded request', () => {
   const f = new KeeperFixture();
   f.follow();
-  const answers: unknown[] = [];
-  f.keeper.renewForPeer([1n], (ttls) => answers.push(ttls));
-  f.keeper.timeToLiveForPeer(1n, false, (answer) => answers.push(answer));
-  assert.deepEqual(answers.splice(0), [undefined, undefined]);
+  const responses: unknown[] = [];
+  f.keeper.renewForPeer([1n], (ttls) => responses.push(ttls));
+  f.keeper.timeToLiveForPeer(1n, false, (response) => responses.push(response));
+  assert.deepEqual(responses.splice(0), [undefined, undefined]);
   f.lead();
   f.grant(1n, 10);
   f.pass(1500);
-  f.keeper.timeToLiveForPeer(1n, false, (answer) => answers.push(answer));
+  f.keeper.timeToLiveForPeer(1n, false, (response) => responses.push(response));
   f.confirmReads();
-  assert.deepEqual(answers, [{ ttl: 8, grantedTtl: 10, keys: [] }]);
+  assert.deepEqual(responses, [{ ttl: 8, grantedTtl: 10, keys: [] }]);
 });
 
 test('a stop fails all pending requests', () => {
@@ -396,8 +396,8 @@ test('a long list of keys takes several iterations, and restarts after a compact
   for (const key of keys) put(key);
   const lists: Uint8Array[] = [];
   const ask = (): void =>
-    f.keeper.timeToLive(1n, true, (answer) =>
-      lists.push('keys' in answer ? joinPieces(answer.keys) : EMPTY_BYTES),
+    f.keeper.timeToLive(1n, true, (response) =>
+      lists.push('keys' in response ? joinPieces(response.keys) : EMPTY_BYTES),
     );
   ask();
   for (const read of f.reads.splice(0)) read(undefined);

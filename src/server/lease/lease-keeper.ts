@@ -69,7 +69,7 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
   #isFlushScheduled = false;
   #isStopped = false;
   /** All unsettled requests. */
-  readonly #questions = new Set<LeaseQuery>();
+  readonly #requests = new Set<LeaseQuery>();
   /** The unsettled requests that wait for a leader. */
   #parked: LeaseQuery[] = [];
   /** The requests that wait for the response of the current leader. */
@@ -119,12 +119,12 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
   }
 
   renewForPeer(ids: readonly bigint[], done: (ttls: readonly number[] | undefined) => void): void {
-    const settle: RenewalContinuation = (answer) => done('message' in answer ? undefined : answer);
+    const settle: RenewalContinuation = (response) => done('message' in response ? undefined : response);
     this.#ask(new RenewalQuery(ids, this.#parts.clock.now(), true, settle));
   }
 
-  timeToLiveForPeer(id: bigint, keys: boolean, done: (answer: LeaseTimeToLive | undefined) => void): void {
-    const settle: TimeToLiveContinuation = (answer) => done('message' in answer ? undefined : answer);
+  timeToLiveForPeer(id: bigint, keys: boolean, done: (response: LeaseTimeToLive | undefined) => void): void {
+    const settle: TimeToLiveContinuation = (response) => done('message' in response ? undefined : response);
     this.#ask(new TimeToLiveQuery(id, keys, this.#parts.clock.now(), true, settle));
   }
 
@@ -147,7 +147,7 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
       this.#routeParked();
     }
     if (primaryTerm !== this.#primaryTerm) this.#changeRole(primaryTerm);
-    if (this.#waiting.length > 0 && this.deadlines.changes !== this.#changesSeen) this.#answerWaiting();
+    if (this.#waiting.length > 0 && this.deadlines.changes !== this.#changesSeen) this.#respondToWaiting();
   }
 
   /** Called at each tick of the member. */
@@ -158,10 +158,10 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     this.#checkForEtcdMembers();
     this.#notices.scan();
     for (const question of this.#forwarded) if (question.isSettled) this.#forwarded.delete(question);
-    if (this.#questions.size === 0) return;
+    if (this.#requests.size === 0) return;
     const oldest = now - this.#timeoutMs;
-    for (const question of this.#questions) {
-      if (question.isSettled) this.#questions.delete(question);
+    for (const question of this.#requests) {
+      if (question.isSettled) this.#requests.delete(question);
       else if (question.since <= oldest && !question.isUnderWay) this.#give(question, this.#timeoutReason());
     }
     this.#routeParked();
@@ -172,8 +172,8 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     this.#notices.begin(0);
     this.#parked = [];
     this.#waiting = [];
-    for (const question of this.#questions) question.fail(Reason.STOPPED);
-    this.#questions.clear();
+    for (const question of this.#requests) question.fail(Reason.STOPPED);
+    this.#requests.clear();
   }
 
   checkpointRenewal(id: bigint): void {
@@ -236,12 +236,12 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
 
   #ask(question: LeaseQuery): void {
     if (this.#isStopped) return question.fail(Reason.STOPPED);
-    this.#questions.add(question);
+    this.#requests.add(question);
     this.#route(question);
   }
 
   #give(question: LeaseQuery, refusal: Refusal): void {
-    this.#questions.delete(question);
+    this.#requests.delete(question);
     question.fail(refusal);
   }
 
@@ -250,7 +250,7 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     const forwarder = this.#parts.network.leases;
     if (this.#leader === this.#options.memberId) {
       this.#parts.readBarrier((refusal) => {
-        if (refusal === undefined) this.#answer(question);
+        if (refusal === undefined) this.#respond(question);
         // The timeout may mean that leadership could not be confirmed.
         else this.#give(question, refusal === Reason.TIMEOUT ? this.#timeoutReason() : refusal);
       });
@@ -268,7 +268,7 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
   }
 
   /** Responds after leadership was confirmed, unless it has been lost since. */
-  #answer(question: LeaseQuery): void {
+  #respond(question: LeaseQuery): void {
     if (question.isSettled) return;
     if (this.#primaryTerm === 0) {
       if (question.isForwarded) this.#give(question, Reason.NOT_LEADER);
@@ -276,18 +276,18 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
       return;
     }
     const state = question.answer(this);
-    if (state === 'settled') this.#questions.delete(question);
+    if (state === 'settled') this.#requests.delete(question);
     if (state !== 'waits') return;
     this.#waiting.push(question);
     // The request waits for an entry to finish, which does not count as a deadline change.
     if (this.#parts.machine.isBusy) this.#changesSeen = ANY_CHANGE;
   }
 
-  #answerWaiting(): void {
+  #respondToWaiting(): void {
     this.#changesSeen = this.deadlines.changes;
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const question of waiting) this.#answer(question);
+    for (const question of waiting) this.#respond(question);
   }
 
   #routeParked(): void {

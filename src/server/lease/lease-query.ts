@@ -41,7 +41,7 @@ export interface LeaseQuery {
 }
 
 /** Receives the granted seconds for each id, or 0 for a lease that is gone. */
-export type RenewalContinuation = (answer: readonly number[] | Refusal) => void;
+export type RenewalContinuation = (response: readonly number[] | Refusal) => void;
 
 /** Renews leases in order and responds when all are settled. */
 export class RenewalQuery implements LeaseQuery {
@@ -92,14 +92,14 @@ export class RenewalQuery implements LeaseQuery {
     this.#settle(refusal);
   }
 
-  #settle(answer: readonly number[] | Refusal): void {
+  #settle(response: readonly number[] | Refusal): void {
     if (this.isSettled) return;
     this.isSettled = true;
-    this.#done(answer);
+    this.#done(response);
   }
 }
 
-export type TimeToLiveContinuation = (answer: LeaseTimeToLive | Refusal) => void;
+export type TimeToLiveContinuation = (response: LeaseTimeToLive | Refusal) => void;
 
 const NO_LEASE: LeaseTimeToLive = { ttl: -1, grantedTtl: 0, keys: [] };
 
@@ -137,18 +137,18 @@ export class TimeToLiveQuery implements LeaseQuery {
       return 'settled';
     }
     const ttl = Math.trunc(deadlines.remainingMs(lease) / 1000);
-    const answer = { ttl, grantedTtl: lease.ttl, keys: [] };
-    if (!this.#withKeys) this.#settle(answer);
-    else this.#list(leader, lease, answer);
+    const response = { ttl, grantedTtl: lease.ttl, keys: [] };
+    if (!this.#withKeys) this.#settle(response);
+    else this.#list(leader, lease, response);
     return this.isSettled ? 'settled' : 'under-way';
   }
 
   /** Adds the keys in slices. */
-  #list(leader: LeaderLeases, lease: Lease, answer: LeaseTimeToLive): void {
+  #list(leader: LeaderLeases, lease: Lease, response: LeaseTimeToLive): void {
     const { machine } = leader;
     const work = listLeaseKeys(machine.store, machine.lessor, lease);
     if (++this.#listsBegun > SLICED_LISTS_MAX) {
-      this.#settle({ ...answer, keys: atOnce(work)! });
+      this.#settle({ ...response, keys: atOnce(work)! });
       return;
     }
     const resume = (): void => {
@@ -157,15 +157,15 @@ export class TimeToLiveQuery implements LeaseQuery {
       this.isUnderWay = step.done !== true;
       if (step.done !== true) leader.defer(resume);
       else if (step.value === undefined) leader.askAgain(this);
-      else this.#settle({ ...answer, keys: step.value });
+      else this.#settle({ ...response, keys: step.value });
     };
     resume();
   }
 
   forward(forwarder: LeaseForwarder, leader: bigint, failed: () => void): void {
-    forwarder.timeToLive(leader, this.#id, this.#withKeys, (answer) => {
-      if (answer === undefined) failed();
-      else this.#settle(answer);
+    forwarder.timeToLive(leader, this.#id, this.#withKeys, (response) => {
+      if (response === undefined) failed();
+      else this.#settle(response);
     });
   }
 
@@ -173,9 +173,9 @@ export class TimeToLiveQuery implements LeaseQuery {
     this.#settle(refusal);
   }
 
-  #settle(answer: LeaseTimeToLive | Refusal): void {
+  #settle(response: LeaseTimeToLive | Refusal): void {
     if (this.isSettled) return;
     this.isSettled = true;
-    this.#done(answer);
+    this.#done(response);
   }
 }

@@ -119,7 +119,7 @@ test('a hash that the etcd members contradict is withheld from them', () => {
   for (const [peers, expected] of cases) {
     const { comparison, clock, hashNow } = memberBeside(peers);
     let isSafe: boolean | undefined;
-    comparison.vouchFor(hashNow(), (answer) => (isSafe = answer));
+    comparison.vouchFor(hashNow(), (response) => (isSafe = response));
     clock.advance(10);
     assert.equal(isSafe, expected, peers.join());
   }
@@ -128,7 +128,7 @@ test('a hash that the etcd members contradict is withheld from them', () => {
 test('a member that is still connecting, or has stopped, gives etcd no unchecked hash', () => {
   const responseOf = ({ comparison, clock, hashNow }: ReturnType<typeof memberBeside>) => {
     let isSafe: boolean | undefined;
-    comparison.vouchFor(hashNow(), (answer) => (isSafe = answer));
+    comparison.vouchFor(hashNow(), (response) => (isSafe = response));
     clock.advance(4000);
     return isSafe;
   };

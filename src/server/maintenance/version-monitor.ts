@@ -15,7 +15,7 @@ const FIRST_INTERVAL_MS = 100;
 
 export class VersionMonitor {
   readonly #member: Pick<Member, 'isLeader' | 'propose' | 'machine' | 'options'>;
-  readonly #questions: Pick<MemberRequests, 'versions'>;
+  readonly #requests: Pick<MemberRequests, 'versions'>;
   readonly #clock: Clock;
   readonly #sink: LogSink;
   /** This member's own version. */
@@ -29,7 +29,7 @@ export class VersionMonitor {
     ownVersion: () => string,
   ) {
     this.#member = member;
-    this.#questions = questions;
+    this.#requests = questions;
     this.#clock = ports.clock;
     this.#sink = ports.sink;
     this.#ownVersion = ownVersion;
@@ -54,13 +54,13 @@ export class VersionMonitor {
     // The cluster version cannot rise above this member's own.
     if (!machine.downgrade.target.enabled && machine.version.minor >= minors[0]!) return;
     const others = machine.cluster.list().filter(({ id }) => id !== options.memberId);
-    let answers = 0;
+    let responses = 0;
     const decide = (): void => {
       // The lowest version is unknown until every member has reported its own.
-      if (++answers > others.length && minors.length === answers) this.#decide(minors);
+      if (++responses > others.length && minors.length === responses) this.#decide(minors);
     };
     for (const { id } of others) {
-      this.#questions.versions(id, (versions) => {
+      this.#requests.versions(id, (versions) => {
         const minor = versions === undefined ? undefined : minorOf(versions.server);
         if (minor !== undefined) minors.push(minor);
         decide();

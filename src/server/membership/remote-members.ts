@@ -24,9 +24,9 @@ export async function fetchRemoteCluster(
   for (const url of peerUrls) {
     const address = `${url}/members`;
     try {
-      const answer = await http.get(address, timeoutMs);
-      if (answer.status !== 200) throw new Error(`status ${answer.status}`);
-      const cluster = parseRemoteCluster(url, answer);
+      const response = await http.get(address, timeoutMs);
+      if (response.status !== 200) throw new Error(`status ${response.status}`);
+      const cluster = parseRemoteCluster(url, response);
       if (cluster.members.length === 0) throw new Error('there are no members yet');
       return cluster;
     } catch (error) {
@@ -37,9 +37,9 @@ export async function fetchRemoteCluster(
 }
 
 /** Throws if the response is malformed. */
-export function parseRemoteCluster(peerUrl: string, answer: HttpClientResponse): RemoteCluster {
-  const members = parseMembers(answer.body);
-  return { peerUrl, clusterId: parseId(answer.header('x-etcd-cluster-id')), members };
+export function parseRemoteCluster(peerUrl: string, response: HttpClientResponse): RemoteCluster {
+  const members = parseMembers(response.body);
+  return { peerUrl, clusterId: parseId(response.header('x-etcd-cluster-id')), members };
 }
 
 function parseId(text: string | undefined): bigint {

@@ -19,11 +19,11 @@ export async function fetchVersions(
   http: HttpClient,
   log: LogSink,
 ): Promise<MemberVersions> {
-  const answers = await Promise.all(others.map((member) => versionsOf(member, http, log)));
-  const known = answers.filter((answer) => answer !== undefined);
+  const responses = await Promise.all(others.map((member) => versionsOf(member, http, log)));
+  const known = responses.filter((response) => response !== undefined);
   const agreed = Math.max(-1, ...known.map(({ cluster }) => cluster ?? -1));
   if (agreed < 0) throw new Error('no member knows the version of the cluster');
-  const server = Math.min(...known.map((answer) => answer.server));
+  const server = Math.min(...known.map((response) => response.server));
   // An undecided cluster will take the lowest version among its members.
   const minor = agreed === UNDECIDED_MINOR ? server : agreed;
   if (minor < MINOR_MIN) throw new Error(`its version 3.${minor} is too low; the minimum is 3.${MINOR_MIN}`);
@@ -58,7 +58,7 @@ export async function oldPeerAmong(
         : undefined;
     }),
   );
-  const problems = await Promise.all(asked.map((answer) => answer.catch(() => undefined)));
+  const problems = await Promise.all(asked.map((response) => response.catch(() => undefined)));
   return problems.find((problem) => problem !== undefined);
 }
 

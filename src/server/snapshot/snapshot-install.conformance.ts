@@ -35,8 +35,8 @@ export function testSnapshotInstall(formats: FollowerFormats): void {
     assert.equal(follower.digest(), source.digest());
     assert.deepEqual(readIdentity(follower.backend), identity, 'the backend stays its own');
     assert.deepEqual(follower.member.machine.identity, identity);
-    const answers = follower.network.sent.filter((message) => message.kind === 'append-response');
-    assert.deepEqual([answers.at(-1)!.index, answers.at(-1)!.reject], [NEW, false]);
+    const responses = follower.network.sent.filter((message) => message.kind === 'append-response');
+    assert.deepEqual([responses.at(-1)!.index, responses.at(-1)!.reject], [NEW, false]);
     await follower.feed(NEW + 100);
     await source.feed(NEW + 100);
     assert.equal(follower.digest(), source.digest());

@@ -26,7 +26,7 @@ export class Forbidden {
 export interface UserResponse {
   readonly kind: 'read' | 'denied';
   readonly calledMs: number;
-  readonly answeredMs: number;
+  readonly respondedMs: number;
 }
 
 interface Allowed {
@@ -67,13 +67,13 @@ export class RightsRecord {
 
   check(truth: Truth): void {
     for (const period of this.forbidden) checkPeriod(truth, period);
-    for (const answer of this.answers) {
-      const periods = answer.kind === 'read' ? this.#gaps : this.#allowed;
-      const within = periods.find(({ fromMs, toMs }) => answer.calledMs > fromMs && answer.answeredMs < toMs);
+    for (const response of this.answers) {
+      const periods = response.kind === 'read' ? this.#gaps : this.#allowed;
+      const within = periods.find(({ fromMs, toMs }) => response.calledMs > fromMs && response.respondedMs < toMs);
       demand(within === undefined, () =>
-        answer.kind === 'read'
-          ? `the guest read at ${answer.calledMs}, though it had no right to since ${within!.fromMs}`
-          : `the guest was denied at ${answer.calledMs}, though it had the right since ${within!.fromMs}`,
+        response.kind === 'read'
+          ? `the guest read at ${response.calledMs}, though it had no right to since ${within!.fromMs}`
+          : `the guest was denied at ${response.calledMs}, though it had the right since ${within!.fromMs}`,
       );
     }
   }

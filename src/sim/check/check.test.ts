@@ -97,8 +97,8 @@ const DELETE_ALL: KvRequest = {
 };
 
 function deleted(count: number, revision: number): Outcome {
-  const answer = { header: header(revision), deleted: count, prevKvs: [] };
-  return { kind: 'answered', bytes: DeleteRangeResponse.toBytes(answer) };
+  const response = { header: header(revision), deleted: count, prevKvs: [] };
+  return { kind: 'answered', bytes: DeleteRangeResponse.toBytes(response) };
 }
 
 function range(request: Partial<RangeRequest> = {}): KvRequest {
@@ -106,8 +106,8 @@ function range(request: Partial<RangeRequest> = {}): KvRequest {
 }
 
 function found(kvs: readonly KeyValue[], revision: number): Outcome {
-  const answer = { header: header(revision), kvs, more: false, count: kvs.length };
-  return { kind: 'answered', bytes: RangeResponse.toBytes(answer) };
+  const response = { header: header(revision), kvs, more: false, count: kvs.length };
+  return { kind: 'answered', bytes: RangeResponse.toBytes(response) };
 }
 
 function refused(code: number, message: string): Outcome {
@@ -141,7 +141,7 @@ test('right histories pass', () => {
       refused(11, 'etcdserver: mvcc: required revision is a future revision'),
     ),
   ]);
-  // Made by a request whose answer was lost.
+  // Made by a request whose response was lost.
   check([...makers().slice(0, 3), operation(DELETE_ALL, LOST), operation(putOf('a', '3'), LOST)]);
   checkWatch(TRUTH, watch([HISTORY.slice(0, 2), HISTORY.slice(2)]), true);
   checkWatch(TRUTH, watch([HISTORY.slice(0, 1)], { next: 3, compactRevision: 4 }), false);

@@ -28,8 +28,8 @@ function withoutHeaders(op: ResponseOp): ResponseOp {
   return op;
 }
 
-function txnWithoutHeaders(answer: TxnResponse): TxnResponse {
-  return { ...answer, header: undefined, responses: answer.responses.map(withoutHeaders) };
+function txnWithoutHeaders(response: TxnResponse): TxnResponse {
+  return { ...response, header: undefined, responses: response.responses.map(withoutHeaders) };
 }
 
 function revisionOf(header: ResponseHeader | undefined): number {
@@ -40,25 +40,25 @@ function revisionOf(header: ResponseHeader | undefined): number {
 export function comparable(kind: KvRequest['kind'], bytes: Uint8Array): ComparableResponse {
   switch (kind) {
     case 'range': {
-      const answer = RangeResponse.decode(bytes);
-      const body = RangeResponse.toBytes({ ...answer, header: undefined });
-      return { revision: revisionOf(answer.header), body };
+      const response = RangeResponse.decode(bytes);
+      const body = RangeResponse.toBytes({ ...response, header: undefined });
+      return { revision: revisionOf(response.header), body };
     }
     case 'put': {
-      const answer = PutResponse.decode(bytes);
+      const response = PutResponse.decode(bytes);
       return {
-        revision: revisionOf(answer.header),
-        body: PutResponse.toBytes({ ...answer, header: undefined }),
+        revision: revisionOf(response.header),
+        body: PutResponse.toBytes({ ...response, header: undefined }),
       };
     }
     case 'delete': {
-      const answer = DeleteRangeResponse.decode(bytes);
-      const body = DeleteRangeResponse.toBytes({ ...answer, header: undefined });
-      return { revision: revisionOf(answer.header), body };
+      const response = DeleteRangeResponse.decode(bytes);
+      const body = DeleteRangeResponse.toBytes({ ...response, header: undefined });
+      return { revision: revisionOf(response.header), body };
     }
     case 'txn': {
-      const answer = TxnResponse.decode(bytes);
-      return { revision: revisionOf(answer.header), body: TxnResponse.toBytes(txnWithoutHeaders(answer)) };
+      const response = TxnResponse.decode(bytes);
+      return { revision: revisionOf(response.header), body: TxnResponse.toBytes(txnWithoutHeaders(response)) };
     }
     case 'compact':
       return { revision: revisionOf(CompactionResponse.decode(bytes).header), body: EMPTY_BYTES };

@@ -207,11 +207,11 @@ class Executor {
   #run(path: Path): TxnResponse {
     const responses = path.ops.map((op, i): ResponseOp => {
       const { requestRange, requestPut, requestDeleteRange } = op;
-      if (requestRange !== undefined) return answerOp({ responseRange: this.range(requestRange) });
-      if (requestPut !== undefined) return answerOp({ responsePut: this.put(requestPut) });
+      if (requestRange !== undefined) return responseToOp({ responseRange: this.range(requestRange) });
+      if (requestPut !== undefined) return responseToOp({ responsePut: this.put(requestPut) });
       if (requestDeleteRange !== undefined)
-        return answerOp({ responseDeleteRange: this.delete(requestDeleteRange) });
-      return answerOp({ responseTxn: this.#run(path.nested[i]!) });
+        return responseToOp({ responseDeleteRange: this.delete(requestDeleteRange) });
+      return responseToOp({ responseTxn: this.#run(path.nested[i]!) });
     });
     return { header: undefined, succeeded: path.succeeded, responses };
   }
@@ -223,7 +223,7 @@ class Executor {
   }
 }
 
-function answerOp(init: Partial<ResponseOp>): ResponseOp {
+function responseToOp(init: Partial<ResponseOp>): ResponseOp {
   return ResponseOpType.create(init);
 }
 

@@ -90,7 +90,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     eavesdrop: Eavesdropper,
     hasRequests: boolean,
   ) {
-    this.questions = hasRequests ? this.#questions(self.etcdVersion) : undefined;
+    this.questions = hasRequests ? this.#requests(self.etcdVersion) : undefined;
     this.#network = network;
     this.machine = machine;
     this.#self = self;
@@ -188,7 +188,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   }
 
   /** All simulated members run the same version. */
-  #questions(version: () => string): MemberRequests {
+  #requests(version: () => string): MemberRequests {
     return {
       promote: (leader, learner, _token, done) =>
         this.#call(leader, done, (there, back) => there.answers?.promoteForPeer(learner, back)),
@@ -204,17 +204,17 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   /** Sends a request and returns its response, if both arrive. */
   #call<T>(
     peer: bigint,
-    done: (answer: T | undefined) => void,
-    ask: (there: PeerReceiver, back: (answer: T | undefined) => void) => void,
+    done: (response: T | undefined) => void,
+    ask: (there: PeerReceiver, back: (response: T | undefined) => void) => void,
   ): void {
     const network = this.#network;
     const from = this.machine.address;
     const to = this.#addressOf(peer);
     let isDone = false;
-    const settle = (answer: T | undefined): void => {
+    const settle = (response: T | undefined): void => {
       if (isDone || network.listenerAt(from) !== this) return;
       isDone = true;
-      done(answer);
+      done(response);
     };
     this.machine.later(CALL_TIMEOUT_MS, 'call-timeout', () => settle(undefined));
     if (this.#stopped || to === undefined) return;
@@ -223,9 +223,9 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
       there?.machine.whenAwake('call', () => {
         const responder = there.responder();
         if (responder === undefined) return;
-        ask(responder, (answer) => {
+        ask(responder, (response) => {
           network.queue.after(network.transitMs(to, from, CALL_BYTES), 'call-answer', () => {
-            if (!network.isCut(to, from)) this.machine.whenAwake('call-answer', () => settle(answer));
+            if (!network.isCut(to, from)) this.machine.whenAwake('call-answer', () => settle(response));
           });
         });
       });

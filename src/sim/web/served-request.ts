@@ -46,7 +46,7 @@ export class ServedRequest implements IncomingRequest, BytesWriter {
   arrive(): void {
     const { server } = this.#connection;
     server.onLost = () => this.#lose();
-    server.process!.serve(this, (answer) => this.#respond(answer));
+    server.process!.serve(this, (response) => this.#respond(response));
     const { body } = this.#request;
     if (body === undefined) return;
     if (body.length > 0) this.#reader?.onChunk(body.slice());

@@ -45,11 +45,11 @@ export class AuthUser {
     const calledMs = this.#parts.queue.now;
     const attempt = { host, request, timeoutMs: this.#timeoutMs, user: GUEST };
     send(this.#parts, attempt, ({ outcome }) => {
-      const answeredMs = this.#parts.queue.now;
+      const respondedMs = this.#parts.queue.now;
       if (outcome?.kind === 'refused' && outcome.code === Status.PERMISSION_DENIED) {
-        this.#record.answers.push({ kind: 'denied', calledMs, answeredMs });
+        this.#record.answers.push({ kind: 'denied', calledMs, respondedMs });
       } else if (outcome?.kind === 'answered' && request.kind === 'range') {
-        this.#record.answers.push({ kind: 'read', calledMs, answeredMs });
+        this.#record.answers.push({ kind: 'read', calledMs, respondedMs });
       }
       this.start();
     });

@@ -43,7 +43,7 @@ export function send(parts: ClientParts, attempt: Attempt, done: (operation: Ope
   const { session, hash, queue } = parts;
   const { host, request, timeoutMs } = attempt;
   const operation = session.begin(request);
-  let answer: Uint8Array | undefined;
+  let response: Uint8Array | undefined;
   const settle = (outcome: Outcome): void => {
     hash.text(outcome.kind);
     operation.outcome = outcome;
@@ -55,7 +55,7 @@ export function send(parts: ClientParts, attempt: Attempt, done: (operation: Ope
   const listener: SimCallListener = {
     message: (bytes) => {
       hash.bytes(bytes);
-      answer = bytes;
+      response = bytes;
       return true;
     },
     end: (code, message) => {
@@ -66,8 +66,8 @@ export function send(parts: ClientParts, attempt: Attempt, done: (operation: Ope
           host.fatal === undefined || isSerializable(request),
           () => 'a request was answered after the member had found that it must stop',
         );
-        session.answered(request, answer!);
-        settle({ kind: 'answered', bytes: answer! });
+        session.answered(request, response!);
+        settle({ kind: 'answered', bytes: response! });
       } catch (error) {
         parts.fail(error as Error);
       }

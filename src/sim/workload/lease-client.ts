@@ -72,8 +72,8 @@ export class LeaseClient {
     const ttl = prng.pick(TTLS_SECONDS);
     const sentAt = queue.now;
     const request = LeaseGrantRequest.toBytes({ id, ttl });
-    this.#call('/etcdserverpb.Lease/LeaseGrant', request, false, (answer) => {
-      if (answer === undefined) return this.start();
+    this.#call('/etcdserverpb.Lease/LeaseGrant', request, false, (response) => {
+      if (response === undefined) return this.start();
       this.#counts.granted++;
       const renewalsLeft = prng.below(RENEWALS_MAX + 1);
       this.#put({ id, ttlMs: ttl * 1000, promisedAt: sentAt, renewalsLeft });
@@ -109,9 +109,9 @@ export class LeaseClient {
   #renew(held: Held): void {
     const sentAt = this.#parts.queue.now;
     const request = LeaseKeepAliveRequest.toBytes({ id: held.id });
-    this.#call('/etcdserverpb.Lease/LeaseKeepAlive', request, true, (answer) => {
-      if (answer === undefined) return this.#look(held, () => this.#hold(held));
-      if (LeaseKeepAliveResponse.decode(answer).ttl === 0) {
+    this.#call('/etcdserverpb.Lease/LeaseKeepAlive', request, true, (response) => {
+      if (response === undefined) return this.#look(held, () => this.#hold(held));
+      if (LeaseKeepAliveResponse.decode(response).ttl === 0) {
         this.#end(held, 'a keep-alive said so');
         return this.start();
       }
@@ -151,20 +151,20 @@ export class LeaseClient {
   }
 
   /** One message there and one back, or undefined. */
-  #call(path: string, request: Uint8Array, isStream: boolean, done: (answer?: Uint8Array) => void): void {
+  #call(path: string, request: Uint8Array, isStream: boolean, done: (response?: Uint8Array) => void): void {
     const host: SimHost | undefined = pickServing(this.#parts);
     if (host === undefined) return this.#later(RETRY_MS, () => done());
     let isDone = false;
-    const settle = (answer?: Uint8Array): void => {
+    const settle = (response?: Uint8Array): void => {
       if (isDone) return;
       isDone = true;
-      if (!this.#stopped) done(answer);
+      if (!this.#stopped) done(response);
     };
-    let answer: Uint8Array | undefined;
+    let response: Uint8Array | undefined;
     const call = host.call(path, request, {
       message: (bytes) => {
         this.#parts.hash.bytes(bytes);
-        answer = bytes;
+        response = bytes;
         if (isStream) {
           this.#parts.queue.after(0, 'lease-answer', () => {
             call.cancel();
@@ -173,7 +173,7 @@ export class LeaseClient {
         }
         return true;
       },
-      end: (code) => settle(code === Status.OK ? answer : undefined),
+      end: (code) => settle(code === Status.OK ? response : undefined),
       lost: () => settle(),
     });
     this.#parts.queue.after(this.#timeoutMs, 'lease-timeout', () => {

@@ -115,27 +115,27 @@ export class Operator {
 
   #list(done: (members: readonly Member[] | undefined) => void): void {
     const request = MemberListRequest.toBytes({ linearizable: true });
-    this.#call(PATHS.list, request, (answer) => done(answer && MemberListResponse.decode(answer).members));
+    this.#call(PATHS.list, request, (response) => done(response && MemberListResponse.decode(response).members));
   }
 
   /** Sends a request to the given member, or to any. `done` receives the response, or undefined. */
   #call(
     path: string,
     request: Uint8Array,
-    done: (answer: Uint8Array | undefined) => void,
+    done: (response: Uint8Array | undefined) => void,
     to: SimHost | undefined = undefined,
   ): void {
     const { client } = this.#parts;
     const host = to ?? pickServing(client);
     if (host === undefined) return done(undefined);
-    let answer: Uint8Array | undefined;
+    let response: Uint8Array | undefined;
     const call = host.call(path, request, {
       message: (bytes) => {
         client.hash.bytes(bytes);
-        answer = bytes;
+        response = bytes;
         return true;
       },
-      end: (code) => done(code === 0 ? answer : undefined),
+      end: (code) => done(code === 0 ? response : undefined),
       lost: () => done(undefined),
     });
     client.queue.after(REQUEST_MS_MAX, 'operator-timeout', () => {
@@ -185,8 +185,8 @@ export class Operator {
     // Start the machine whatever the outcome, because a cluster that counts on it may be unable to respond
     // without it.
     this.#join(host);
-    this.#call(PATHS.add, request, (answer) => {
-      if (answer !== undefined && MemberAddResponse.decode(answer).member !== undefined) {
+    this.#call(PATHS.add, request, (response) => {
+      if (response !== undefined && MemberAddResponse.decode(response).member !== undefined) {
         this.#parts.counts.membersAdded++;
       }
       this.#later();
@@ -194,15 +194,15 @@ export class Operator {
   }
 
   #promote(member: Member): void {
-    this.#call(PATHS.promote, MemberPromoteRequest.toBytes({ id: member.id }), (answer) => {
-      if (answer !== undefined) this.#parts.counts.membersPromoted++;
+    this.#call(PATHS.promote, MemberPromoteRequest.toBytes({ id: member.id }), (response) => {
+      if (response !== undefined) this.#parts.counts.membersPromoted++;
       this.#later();
     });
   }
 
   #remove(member: Member): void {
-    this.#call(PATHS.remove, MemberRemoveRequest.toBytes({ id: member.id }), (answer) => {
-      if (answer !== undefined) this.#parts.counts.membersRemoved++;
+    this.#call(PATHS.remove, MemberRemoveRequest.toBytes({ id: member.id }), (response) => {
+      if (response !== undefined) this.#parts.counts.membersRemoved++;
       this.#later();
     });
   }
@@ -213,8 +213,8 @@ export class Operator {
     this.#call(
       PATHS.move,
       request,
-      (answer) => {
-        if (answer !== undefined) this.#parts.counts.leaderMoves++;
+      (response) => {
+        if (response !== undefined) this.#parts.counts.leaderMoves++;
         this.#later();
       },
       leader,

@@ -39,8 +39,8 @@ export class Session {
   }
 
   /** Records a response that a client received. */
-  answered(request: KvRequest, answer: Uint8Array): void {
-    this.see(comparable(request.kind, answer).revision);
+  answered(request: KvRequest, response: Uint8Array): void {
+    this.see(comparable(request.kind, response).revision);
     if (request.kind === 'compact') {
       this.compactedFloor = Math.max(this.compactedFloor, request.compaction.revision);
     }

@@ -24,32 +24,32 @@ import { executeKeyOp, putFields } from './single-key.js';
 export function* executeTxnPath(
   view: TxnView,
   path: TxnPath,
-  answer: ResponseBuilder,
+  response: ResponseBuilder,
 ): Slices<Refusal | undefined> {
   const { store } = view;
-  const { out } = answer;
+  const { out } = response;
   out.boolField(2, path.succeeded);
   for (let i = 0; i < path.ops.length; i++) {
     if (store.slice.isOver) yield;
-    if (!answer.fits()) return yield* changeByTxnPath(store, path, i);
+    if (!response.fits()) return yield* changeByTxnPath(store, path, i);
     out.byte(0x1a);
-    const mark = answer.begin();
+    const mark = response.begin();
     const op = path.ops[i]!;
     const nested = path.nested[i];
     if (executeKeyOp(view, op, out)) {
       store.slice.spend(Math.floor((out.len - mark) / BYTES_PER_VISIT));
-      answer.end(mark);
+      response.end(mark);
       continue;
     }
     if (op.requestRange !== undefined) {
-      const refusal = yield* executeOpRange(view, op.requestRange, answer);
+      const refusal = yield* executeOpRange(view, op.requestRange, response);
       if (refusal !== undefined) return refusal;
     } else if (op.requestDeleteRange !== undefined) {
-      yield* executeOpDelete(store, op.requestDeleteRange, answer);
+      yield* executeOpDelete(store, op.requestDeleteRange, response);
     } else if (nested !== undefined) {
-      yield* executeNested(view, nested, answer);
+      yield* executeNested(view, nested, response);
     }
-    answer.end(mark);
+    response.end(mark);
   }
   return undefined;
 }
@@ -85,41 +85,41 @@ function intervalOf({ key, rangeEnd }: DeleteRangeRequest): KeyInterval {
 function* executeOpRange(
   { store, revision }: TxnView,
   request: RangeRequest,
-  answer: ResponseBuilder,
+  response: ResponseBuilder,
 ): Slices<Refusal | undefined> {
-  answer.out.byte(0x0a);
-  const mark = answer.begin();
-  writeInnerHeader(answer.out, revision === 0 ? store.writeRevision : revision);
+  response.out.byte(0x0a);
+  const mark = response.begin();
+  writeInnerHeader(response.out, revision === 0 ? store.writeRevision : revision);
   const query = new RangeQuery();
   fillQuery(query, request);
   if (query.revision <= 0) query.revision = revision;
-  const refusal = yield* executeQuery(store, query, answer);
-  answer.end(mark);
+  const refusal = yield* executeQuery(store, query, response);
+  response.end(mark);
   return refusal;
 }
 
-function* executeOpDelete(store: Store, request: DeleteRangeRequest, answer: ResponseBuilder): Slices<void> {
-  const { out } = answer;
+function* executeOpDelete(store: Store, request: DeleteRangeRequest, response: ResponseBuilder): Slices<void> {
+  const { out } = response;
   out.byte(0x1a);
-  const mark = answer.begin();
+  const mark = response.begin();
   const prev = request.prevKv
-    ? new ResponseBuilder(new ByteWriter(256), answer.bytesMax - answer.heldBytes)
+    ? new ResponseBuilder(new ByteWriter(256), response.bytesMax - response.heldBytes)
     : undefined;
-  if (prev !== undefined) prev.file = answer.file;
+  if (prev !== undefined) prev.file = response.file;
   const deleted = yield* executeDeleteRange(store, intervalOf(request), prev);
   writeInnerHeader(out, store.writeRevision);
   out.intField(2, deleted);
-  if (prev !== undefined) answer.append(prev);
-  answer.end(mark);
+  if (prev !== undefined) response.append(prev);
+  response.end(mark);
 }
 
-function* executeNested(view: TxnView, nested: TxnPath, answer: ResponseBuilder): Slices<void> {
-  const { out } = answer;
+function* executeNested(view: TxnView, nested: TxnPath, response: ResponseBuilder): Slices<void> {
+  const { out } = response;
   out.byte(0x22);
-  const mark = answer.begin();
+  const mark = response.begin();
   // etcd leaves the header of a nested response empty.
   out.byte(0x0a);
   out.byte(0);
-  yield* executeTxnPath(view, nested, answer);
-  answer.end(mark);
+  yield* executeTxnPath(view, nested, response);
+  response.end(mark);
 }

@@ -64,8 +64,8 @@ export class GrpcClientCall extends Http2Stream implements ClientStream {
   assembler: MessageAssembler | undefined = undefined;
   /** The response of a unary call, kept until its trailers arrive. */
   answer: Uint8Array = EMPTY_BYTES;
-  answerStart = 0;
-  answerEnd = 0;
+  responseStart = 0;
+  responseEnd = 0;
   answered = false;
   onMessage: ((message: Uint8Array, start: number, end: number) => void) | undefined = undefined;
   onStatus: ((status: number, statusMessage: string) => void) | undefined = undefined;

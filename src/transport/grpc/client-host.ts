@@ -260,7 +260,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
       buf[start] === 0 &&
       readUint32BE(buf, start + 1) === length
     ) {
-      this.#answer(call, buf, start + MESSAGE_PREFIX_BYTES, end);
+      this.#respond(call, buf, start + MESSAGE_PREFIX_BYTES, end);
       if (!endStream) {
         this.#connection.windows.consume(call, end - start);
         return;
@@ -275,10 +275,10 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     if (endStream) this.#complete(call, Status.INTERNAL, 'server closed the stream without sending trailers');
   }
 
-  #answer(call: GrpcClientCall, buf: Uint8Array, start: number, end: number): void {
+  #respond(call: GrpcClientCall, buf: Uint8Array, start: number, end: number): void {
     call.answer = buf;
-    call.answerStart = start;
-    call.answerEnd = end;
+    call.responseStart = start;
+    call.responseEnd = end;
     call.answered = true;
   }
 
@@ -296,7 +296,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
         return;
       }
       if (call.onDone === undefined) call.onMessage?.(assembler.message, assembler.start, assembler.end);
-      else this.#answer(call, assembler.message, assembler.start, assembler.end);
+      else this.#respond(call, assembler.message, assembler.start, assembler.end);
     }
   }
 
@@ -347,7 +347,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
 
   #report(call: GrpcClientCall, status: number, message: string): void {
     if (call.onDone === undefined) call.onStatus?.(status, message);
-    else call.onDone(status, message, call.answer, call.answerStart, call.answerEnd);
+    else call.onDone(status, message, call.answer, call.responseStart, call.responseEnd);
   }
 
   // --- connection ------------------------------------------------------------------------------------------------

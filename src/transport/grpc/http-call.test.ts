@@ -124,15 +124,15 @@ test('a response waits for flow control, signals when there is room, and ends af
 });
 
 test('a connection that reads no responses gets only a limited number', () => {
-  const answer = new Uint8Array(1 << 20);
+  const response = new Uint8Array(1 << 20);
   const f = new HttpFixture((call) => {
     call.respond(200, []);
-    call.write(answer);
+    call.write(response);
     call.end();
   });
   const ids = Array.from({ length: 40 }, (_, i) => 2 * i + 1);
   const refused = ids.flatMap((id) => resets(f.send(f.peer.headers(id, GET, true))));
-  assert.equal(f.calls.length, Math.floor(UNSENT_BYTES_MAX / answer.length) + 1);
+  assert.equal(f.calls.length, Math.floor(UNSENT_BYTES_MAX / response.length) + 1);
   assert.equal(refused.length, ids.length - f.calls.length);
   assert.ok(refused.every((each) => each.endsWith(': 7')));
 });

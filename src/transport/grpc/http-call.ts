@@ -44,7 +44,7 @@ export interface HttpCallResponder {
 }
 
 export class HttpServerCall extends GrpcServerCall implements HttpCall {
-  readonly #answers: HttpCallResponder;
+  readonly #responses: HttpCallResponder;
   #bodyBytes = 0;
 
   constructor(
@@ -52,10 +52,10 @@ export class HttpServerCall extends GrpcServerCall implements HttpCall {
     windows: { readonly send: number; readonly receive: number },
     head: RequestHead,
     owner: ServerCallOwner,
-    answers: HttpCallResponder,
+    responses: HttpCallResponder,
   ) {
     super(id, windows.send, windows.receive, head, owner);
-    this.#answers = answers;
+    this.#responses = responses;
   }
 
   get fields(): readonly HeaderField[] {
@@ -86,22 +86,22 @@ export class HttpServerCall extends GrpcServerCall implements HttpCall {
   respond(status: number, fields: readonly (readonly [name: string, value: string])[]): void {
     if (this.finished || this.headersSent) return;
     this.headersSent = true;
-    this.#answers.httpHead(this, status, fields);
+    this.#responses.httpHead(this, status, fields);
   }
 
   write(bytes: Uint8Array): boolean {
-    return this.finished || this.#answers.data(this, bytes);
+    return this.finished || this.#responses.data(this, bytes);
   }
 
   end(): void {
     if (this.finished) return;
     this.finished = true;
     if (this.queuedBytes > 0) this.endPending = true;
-    else this.#answers.endData(this);
+    else this.#responses.endData(this);
   }
 
   override writeEnd(): void {
     this.endPending = false;
-    this.#answers.endData(this);
+    this.#responses.endData(this);
   }
 }

@@ -66,7 +66,7 @@ export function parseRequestHead(
   overflowed: boolean,
   services: ServiceTable,
   counters: CallCounters,
-  answersHttp: boolean,
+  servesHttp: boolean,
 ): RequestHead {
   const found = collect(fields);
   const complete = found.method !== undefined && found.scheme !== undefined && found.path !== undefined;
@@ -74,7 +74,7 @@ export function parseRequestHead(
   if (overflowed) errorCode = ErrorCode.FRAME_SIZE_ERROR;
   else if (found.malformed || !complete || found.path === '') errorCode = ErrorCode.PROTOCOL_ERROR;
   const path = found.path ?? '';
-  const isHttp = answersHttp && errorCode === ErrorCode.NO_ERROR && !isGrpcContentType(found.contentType);
+  const isHttp = servesHttp && errorCode === ErrorCode.NO_ERROR && !isGrpcContentType(found.contentType);
   const timeout =
     isHttp || found.timeout === undefined ? Number.POSITIVE_INFINITY : parseTimeout(found.timeout);
   const isCall = errorCode === ErrorCode.NO_ERROR && !isHttp;
@@ -87,7 +87,7 @@ export function parseRequestHead(
     handler,
     timeoutMs: typeof timeout === 'number' ? timeout : Number.POSITIVE_INFINITY,
     encoding: found.encoding,
-    contentType: answerType(found.contentType),
+    contentType: responseType(found.contentType),
     refusal,
     errorCode,
     hasPseudo: found.hasPseudo,
@@ -263,7 +263,7 @@ function hasService(services: ServiceTable, service: string): boolean {
   return false;
 }
 
-function answerType(contentType: string): string {
+function responseType(contentType: string): string {
   if (contentType === PLAIN_CONTENT_TYPE || !isGrpcContentType(contentType)) return PLAIN_CONTENT_TYPE;
   const parameters = contentType.indexOf(';');
   return (parameters < 0 ? contentType : contentType.slice(0, parameters)).toLowerCase();

@@ -317,7 +317,7 @@ test('after a graceful GOAWAY, calls in flight are served before the connection 
   const [goAway, ping] = announced;
   assert.deepEqual([...goAway!.payload.slice(0, 4)], [127, 255, 255, 255]);
   assert.equal(ping!.type, FrameType.PING);
-  // A call that crossed the GOAWAY, then the answer to the ping.
+  // A call that crossed the GOAWAY, then the response to the ping.
   assert.deepEqual(lines(f.send(f.peer.call(3, HELLO)), 3), OK);
   const settled = f.send(frame(FrameType.PING, Flag.ACK, 0, ping!.payload));
   assert.deepEqual([...settled[0]!.payload.slice(0, 4)], [0, 0, 0, 3]);

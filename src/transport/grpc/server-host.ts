@@ -37,7 +37,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   readonly #onPong: (payload: number) => void;
   readonly #onIdle: () => void;
   #connection!: Http2Connection<GrpcServerCall, RequestHead>;
-  #answers!: ResponseSender;
+  #responses!: ResponseSender;
   #held!: HeldCalls;
   #requests!: HeldRequests;
   source!: ConnectionSource;
@@ -61,7 +61,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     this.#connection = connection;
     this.#requests = new HeldRequests(connection, this.#options);
     this.source = new ConnectionSource(connection, this.#options.unsent);
-    this.#answers = new ResponseSender(connection, this.source, this.#onIdle);
+    this.#responses = new ResponseSender(connection, this.source, this.#onIdle);
     this.#held = new HeldCalls(connection, (call, buf, start, end) => this.#handle(call, buf, start, end));
   }
 
@@ -126,7 +126,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     }
     const { peer, streamWindowBytes } = this.#connection;
     const windows = { send: peer.initialWindowBytes, receive: streamWindowBytes };
-    const call = new HttpServerCall(id, windows, head, this, this.#answers);
+    const call = new HttpServerCall(id, windows, head, this, this.#responses);
     call.remoteClosed = endStream;
     this.#connection.addStream(call);
     this.#guard(call, () => {
@@ -136,9 +136,9 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   }
 
   /** An error while a request of plain HTTP is answered is a bug. */
-  #guard(call: HttpServerCall, answer: () => void): void {
+  #guard(call: HttpServerCall, respond: () => void): void {
     try {
-      answer();
+      respond();
     } catch (error) {
       this.#connection.reset(call, ErrorCode.INTERNAL_ERROR);
       call.finished = true;
@@ -292,7 +292,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   /** The caller has ended its side and all its messages were delivered. */
   #ended(call: GrpcServerCall): void {
     if (call.finished) {
-      if (call.localClosed) this.#answers.remove(call);
+      if (call.localClosed) this.#responses.remove(call);
       return;
     }
     const handler = call.head.handler;
@@ -339,14 +339,14 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
 
   reply(call: GrpcServerCall, message: Uint8Array, start: number, end: number): void {
     this.#replied(call, end - start);
-    this.#answers.reply(call, message, start, end);
+    this.#responses.reply(call, message, start, end);
     reportEnd(call, Status.OK, end - start);
   }
 
   replyPieces(call: GrpcServerCall, pieces: readonly Piece[]): void {
     const bytes = lengthOfPieces(pieces);
     this.#replied(call, bytes);
-    this.#answers.replyPieces(call, pieces);
+    this.#responses.replyPieces(call, pieces);
     reportEnd(call, Status.OK, bytes);
   }
 
@@ -367,17 +367,17 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
 
   send(call: GrpcServerCall, message: Uint8Array, start: number, end: number): boolean {
     countSent(call, end - start);
-    return this.#answers.send(call, message, start, end);
+    return this.#responses.send(call, message, start, end);
   }
 
   sendPieces(call: GrpcServerCall, pieces: readonly Piece[]): boolean {
     countSent(call, lengthOfPieces(pieces));
-    return this.#answers.sendPieces(call, pieces);
+    return this.#responses.sendPieces(call, pieces);
   }
 
   writeTrailers(call: GrpcServerCall): void {
     this.slowCalls?.endSending(call, Status.OK);
-    this.#answers.trailers(call);
+    this.#responses.trailers(call);
   }
 
   finish(call: GrpcServerCall, code: number, message: string): void {
@@ -389,7 +389,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     reportEnd(call, code, 0);
     this.#requests.release(call);
     if (call.queuedBytes > 0) call.endPending = true;
-    else this.#answers.trailers(call);
+    else this.#responses.trailers(call);
   }
 
   #refuse(call: GrpcServerCall): void {
@@ -432,7 +432,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   onClosed(): void {
     this.#deadlines.stop();
     this.#held.clear();
-    this.#answers.close();
+    this.#responses.close();
     for (const call of this.#connection.streams()) this.#cancel(call);
     this.#options.onConnectionClose?.();
   }

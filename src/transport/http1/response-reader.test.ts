@@ -7,7 +7,7 @@ const HEAD = 'HTTP/1.1 200 OK\r\nX-Etcd-Cluster-Id: 1f\r\n';
 const CHUNKED = `${HEAD}Transfer-Encoding: chunked\r\n\r\n`;
 
 /** Status, a header and body, and how it ended. */
-function read(answer: string, sizes: () => number = () => answer.length): string {
+function read(response: string, sizes: () => number = () => response.length): string {
   let text = '';
   const reader = new ResponseReader({
     onHead: (status, header) => {
@@ -17,7 +17,7 @@ function read(answer: string, sizes: () => number = () => answer.length): string
       text += decodeLatin1(bytes);
     },
   });
-  const bytes = Buffer.from(answer, 'latin1');
+  const bytes = Buffer.from(response, 'latin1');
   for (let at = 0; at < bytes.length; ) {
     const end = at + sizes();
     reader.push(bytes.subarray(at, end));
@@ -29,7 +29,7 @@ function read(answer: string, sizes: () => number = () => answer.length): string
 test('responses with any framing are read, in chunks of any size', () => {
   const prng = new Prng(1);
   const long = 'x'.repeat(70_000);
-  for (const [answer, expected] of [
+  for (const [response, expected] of [
     [`${CHUNKED}5\r\nhello\r\n`, '200 1f hello|more'],
     [`${CHUNKED}5\r\nhello\r\n00a\r\n, world, 1\r\n0\r\n\r\n`, '200 1f hello, world, 1|over'],
     [`${CHUNKED}5;a=b;c="d"\r\nhello\r\n1 \r\n!\r\n0\r\nX-Trailer: 1\r\nY: 2\r\n\r\n`, '200 1f hello!|over'],
@@ -48,21 +48,21 @@ test('responses with any framing are read, in chunks of any size', () => {
       '410 a,b |over',
     ],
   ] as const) {
-    assert.equal(read(answer), expected);
+    assert.equal(read(response), expected);
     assert.equal(
-      read(answer, () => 1),
+      read(response, () => 1),
       expected,
     );
     for (let i = 0; i < 20; i++)
       assert.equal(
-        read(answer, () => prng.between(1, 60)),
+        read(response, () => prng.between(1, 60)),
         expected,
       );
   }
 });
 
 test('invalid and unterminated HTTP/1.1 responses are rejected', () => {
-  for (const answer of [
+  for (const response of [
     'SSH-2.0-OpenSSH_9.2\r\n\r\n',
     'HTTP/2 200 OK\r\n\r\n',
     'HTTP/1.1 20 OK\r\n\r\n',
@@ -87,7 +87,7 @@ test('invalid and unterminated HTTP/1.1 responses are rejected', () => {
     `${CHUNKED}5;${'x'.repeat(5000)}`,
     `${CHUNKED}0\r\n${'X: 1\r\n'.repeat(2000)}`,
   ]) {
-    assert.throws(() => read(answer), MalformedError, answer.slice(0, 100));
-    assert.throws(() => read(answer, () => 1), MalformedError, answer.slice(0, 100));
+    assert.throws(() => read(response), MalformedError, response.slice(0, 100));
+    assert.throws(() => read(response, () => 1), MalformedError, response.slice(0, 100));
   }
 });

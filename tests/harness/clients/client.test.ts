@@ -36,10 +36,10 @@ const seen: { body: string; token: unknown }[] = [];
 /** Answers in plain bytes, written down by hand: header {cluster_id 2^63, revision 300}, prev_kv {key "a", lease -1}. */
 const PUT_RESPONSE = hex('0a0e088080808080808080800118ac02' + '120e0a016130ffffffffffffffffff01');
 
-function put(call: Call, answer: sendUnaryData<Buffer>): void {
+function put(call: Call, respond: sendUnaryData<Buffer>): void {
   seen.push({ body: call.request.toString('hex'), token: call.metadata.get('token')[0] });
-  if (call.request.length === 0) answer({ code: 3, details: 'etcdserver: key is not provided' });
-  else answer(null, PUT_RESPONSE);
+  if (call.request.length === 0) respond({ code: 3, details: 'etcdserver: key is not provided' });
+  else respond(null, PUT_RESPONSE);
 }
 
 function watch(call: ServerDuplexStream<Buffer, Buffer>): void {
@@ -80,11 +80,11 @@ describe('test client', () => {
   });
 
   test('a request is sent as written, and the response is typed', async () => {
-    const answer = await client.kv.put({ key: 'a', value: Uint8Array.of(0xff), lease: -2n, prevKv: true });
+    const response = await client.kv.put({ key: 'a', value: Uint8Array.of(0xff), lease: -2n, prevKv: true });
     assert.deepEqual(seen.at(-1), { body: '0a01611201ff18feffffffffffffffff012001', token: undefined });
-    assert.equal(answer.header?.clusterId, 2n ** 63n);
-    assert.equal(answer.header?.revision, 300);
-    assert.deepEqual(answer.prevKv, {
+    assert.equal(response.header?.clusterId, 2n ** 63n);
+    assert.equal(response.header?.revision, 300);
+    assert.deepEqual(response.prevKv, {
       key: Uint8Array.of(0x61),
       createRevision: 0,
       modRevision: 0,
@@ -96,10 +96,10 @@ describe('test client', () => {
 
   test('raw bytes and a token go out as they are', async () => {
     client.token = 'secret';
-    const answer = await client.raw('/etcdserverpb.KV/Put', hex('0001'));
+    const response = await client.raw('/etcdserverpb.KV/Put', hex('0001'));
     client.token = '';
     assert.deepEqual(seen.at(-1), { body: '0001', token: 'secret' });
-    assert.deepEqual(Buffer.from(answer), PUT_RESPONSE);
+    assert.deepEqual(Buffer.from(response), PUT_RESPONSE);
   });
 
   test('a status becomes a rejection with code and details', async () => {

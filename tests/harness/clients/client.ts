@@ -53,7 +53,7 @@ export class TestClient {
     this.endpoint = endpoint;
     this.token = options.token ?? '';
     this.#client = new Client(endpoint, options.credentials ?? credentials.createInsecure(), {
-      // Every test has a connection of its own, and large answers are part of the tests.
+      // Every test has a connection of its own, and large responses are part of the tests.
       'grpc.use_local_subchannel_pool': 1,
       'grpc.max_receive_message_length': -1,
       'grpc.max_send_message_length': -1,

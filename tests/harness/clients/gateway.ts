@@ -1,4 +1,4 @@
-/** Clients of the JSON gateway: one request with one answer, and one whose answer is read line by line. */
+/** Clients of the JSON gateway: one request with one answer, and one whose response is read line by line. */
 import { type Agent, type IncomingMessage, request } from 'node:http';
 import { request as requestByTls } from 'node:https';
 import { type TlsAccess, tlsOptions } from '../index.js';
@@ -16,7 +16,7 @@ export interface PostOptions {
   readonly tls?: TlsAccess | undefined;
 }
 
-/** Sends a body (an object as JSON) and reads the whole answer. */
+/** Sends a body (an object as JSON) and reads the whole response. */
 export function post(
   url: string,
   path: string,
@@ -25,13 +25,13 @@ export function post(
 ): Promise<GatewayResponse> {
   return new Promise((resolve, reject) => {
     const options = { method, headers, agent: agent ?? false };
-    const onResponse = (answer: IncomingMessage): void => {
+    const onResponse = (response: IncomingMessage): void => {
       const chunks: Buffer[] = [];
-      answer.on('data', (chunk: Buffer) => chunks.push(chunk));
-      answer.on('error', reject);
-      answer.on('end', () => {
+      response.on('data', (chunk: Buffer) => chunks.push(chunk));
+      response.on('error', reject);
+      response.on('end', () => {
         const text = Buffer.concat(chunks).toString('utf8');
-        resolve({ status: answer.statusCode ?? 0, headers: answer.headers, text });
+        resolve({ status: response.statusCode ?? 0, headers: response.headers, text });
       });
     };
     // Node.js would expect a certificate for what the Host header says.
@@ -48,7 +48,7 @@ export function post(
   });
 }
 
-/** {@link post} for an answer that is JSON. */
+/** {@link post} for a response that is JSON. */
 export async function postJson(
   url: string,
   path: string,
@@ -58,10 +58,10 @@ export async function postJson(
   return JSON.parse((await post(url, path, body, options)).text) as Record<string, unknown>;
 }
 
-/** A request that stays open, with an answer of lines. */
+/** A request that stays open, with a response of lines. */
 export class LineStream {
   readonly #request: ReturnType<typeof request>;
-  readonly #answer: Promise<IncomingMessage>;
+  readonly #response: Promise<IncomingMessage>;
   #rest = '';
   #lines: string[] = [];
   #isEnded = false;
@@ -71,8 +71,8 @@ export class LineStream {
   constructor(url: string, path: string, headers: Readonly<Record<string, string>> = {}) {
     this.#request = request(`${url}${path}`, { method: 'POST', agent: false, headers });
     this.#request.on('error', () => this.#end());
-    this.#answer = new Promise((resolve) => {
-      this.#request.on('response', (answer) => resolve(answer));
+    this.#response = new Promise((resolve) => {
+      this.#request.on('response', (response) => resolve(response));
     });
     this.#request.flushHeaders();
   }
@@ -86,7 +86,7 @@ export class LineStream {
   }
 
   async status(): Promise<number> {
-    return (await this.#answer).statusCode ?? 0;
+    return (await this.#response).statusCode ?? 0;
   }
 
   /** The next line as JSON; undefined at the end. */
@@ -106,18 +106,18 @@ export class LineStream {
   }
 
   async #listen(): Promise<void> {
-    const answer = await this.#answer;
-    if (answer.listenerCount('data') > 0) return;
-    answer.setEncoding('utf8');
-    answer.on('data', (chunk: string) => {
+    const response = await this.#response;
+    if (response.listenerCount('data') > 0) return;
+    response.setEncoding('utf8');
+    response.on('data', (chunk: string) => {
       const lines = (this.#rest + chunk).split('\n');
       this.#rest = lines.pop()!;
       this.#lines.push(...lines);
       this.#wake?.();
     });
-    answer.on('close', () => this.#end());
-    answer.on('end', () => this.#end());
-    answer.on('error', () => this.#end());
+    response.on('close', () => this.#end());
+    response.on('end', () => this.#end());
+    response.on('error', () => this.#end());
   }
 
   #end(): void {

@@ -14,7 +14,7 @@ export interface Outcome {
   readonly message: string;
   /** Through the gateway, the HTTP status. */
   readonly http?: number;
-  /** The answer of a unary call that succeeded. */
+  /** The response of a unary call that succeeded. */
   readonly answer?: Fields;
 }
 

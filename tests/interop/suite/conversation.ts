@@ -109,7 +109,7 @@ export class Conversation {
     this.lines.push({ what, text: this.#failure(outcome) });
   }
 
-  /** Any body to any path, by HTTP; what the answer is, as far as it is the protocol's. */
+  /** Any body to any path, by HTTP; what the response is, as far as it is the protocol's. */
   async post(path: string, body: string, type?: MessageType<unknown>, how: How = {}): Promise<void> {
     const outcome = await this.gateway(how).post(path, body, this.#options(how));
     const text = type === undefined ? this.#failure(outcome) : this.#outcome(type, outcome);

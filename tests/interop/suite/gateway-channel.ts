@@ -42,13 +42,13 @@ export class GatewayChannel implements Channel {
   /** Any body to any path. */
   async post(path: string, body: string, options: CallOptions): Promise<Outcome> {
     const timeoutMs = (options.timeoutMs ?? CALL_TIMEOUT_MS) + DEADLINE_SLACK_MS;
-    let answer: HttpReply;
+    let response: HttpReply;
     try {
-      answer = await this.exchange('POST', path, body, headersOf(options), timeoutMs);
+      response = await this.exchange('POST', path, body, headersOf(options), timeoutMs);
     } catch (error) {
       return { code: Status.UNAVAILABLE, message: `no answer: ${(error as Error).message}` };
     }
-    return outcomeOf(answer);
+    return outcomeOf(response);
   }
 
   exchange(

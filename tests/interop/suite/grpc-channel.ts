@@ -46,9 +46,9 @@ export class GrpcChannel implements Channel {
         body,
         metadataOf(options),
         { deadline: Date.now() + (options.timeoutMs ?? CALL_TIMEOUT_MS) },
-        (error, answer) => {
+        (error, response) => {
           if (error !== null) resolve({ code: error.code, message: error.details });
-          else resolve({ code: 0, message: '', answer: decoded(path, answer!) });
+          else resolve({ code: 0, message: '', answer: decoded(path, response!) });
         },
       );
     });

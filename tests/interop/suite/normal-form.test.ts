@@ -6,12 +6,12 @@ import { type Fields, methodOf } from './rpc.js';
 
 const base64 = (text: string): string => Buffer.from(text, 'latin1').toString('base64');
 
-function form(method: string, answer: Fields): Fields {
+function form(method: string, response: Fields): Fields {
   const normal = new NormalForm();
   normal.revision = 100;
   normal.name('14841639068965178418', '<cluster>');
   normal.name('10276657743932975437', '<leader>');
-  return JSON.parse(normal.answer(methodOf(method).response, answer)) as Fields;
+  return JSON.parse(normal.answer(methodOf(method).response, response)) as Fields;
 }
 
 test('revisions count from the beginning, and defaults are as good as absent', () => {

@@ -44,7 +44,7 @@ export class NormalForm {
     this.#names.set(text, shown);
   }
 
-  /** An answer of the given type, as one line. */
+  /** A response of the given type, as one line. */
   answer(type: MessageType<unknown>, fields: Fields): string {
     return JSON.stringify(this.#message(type, fields));
   }

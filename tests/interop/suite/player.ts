@@ -93,8 +93,8 @@ const ROLES = ['leader', 'follower', 'other'] as const;
 async function agree(conversation: Conversation): Promise<boolean> {
   const revisions = new Set<unknown>();
   for (const at of ROLES) {
-    const answer = await conversation.do('KV/Range', { key: '?' }, { at });
-    revisions.add((answer['header'] as Fields)['revision']);
+    const response = await conversation.do('KV/Range', { key: '?' }, { at });
+    revisions.add((response['header'] as Fields)['revision']);
   }
   return revisions.size === 1;
 }

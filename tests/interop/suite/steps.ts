@@ -67,6 +67,6 @@ export async function disableAuth(t: Conversation): Promise<void> {
   if (token !== undefined) await t.do('Auth/AuthDisable', {}, { token: token as string });
 }
 
-export function headerOf(answer: Fields): Fields {
-  return answer['header'] as Fields;
+export function headerOf(response: Fields): Fields {
+  return response['header'] as Fields;
 }

@@ -47,7 +47,7 @@ export class SuiteRun {
   readonly #options: SuiteOptions;
   readonly #rows: Row[] = [];
   readonly #played = new Set<string>();
-  /** Requests to real etcd and its answers. */
+  /** Requests to real etcd and its responses. */
   readonly coverage = new Coverage();
 
   constructor(options: SuiteOptions) {

@@ -93,9 +93,9 @@ export class Exchange implements BodyWriter {
       onGone: undefined,
     };
     const endpoint = endpoints.find(([root]) => path.startsWith(root));
-    endpoint![1](this.request, (answer) => {
-      this.answers.push(answer);
-      if (typeof answer.body === 'function') answer.body(this);
+    endpoint![1](this.request, (response) => {
+      this.answers.push(response);
+      if (typeof response.body === 'function') response.body(this);
     });
   }
 

@@ -9,7 +9,7 @@ import type { Refusal } from '../../../src/wire/index.js';
 import { HeaderEncoder, type MessageType, type RequestKind } from '../../../src/wire/index.js';
 import { CLUSTER_ID, MEMBER_ID, StateMachineFixture } from '../state-machine/state-machine-fixture.js';
 
-/** A service's answer. */
+/** A service's response. */
 export class FakeCall implements StreamCall {
   readonly path = '/test';
   readonly timeoutMs = Infinity;
@@ -68,7 +68,7 @@ export class FakeCall implements StreamCall {
 
   resume(): void {}
 
-  /** The one message of an answer with status 0. */
+  /** The one message of a response with status 0. */
   answer<T>(type: MessageType<T>): T {
     assert.deepEqual([this.status, this.messages.length], ['0', 1]);
     return type.decode(this.messages[0]!);

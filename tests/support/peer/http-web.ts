@@ -115,7 +115,7 @@ export class WebCall implements HttpCall, IncomingRequest, BytesWriter {
 
   arrive(server: Server): void {
     this.#handlers.onConnect?.(true);
-    const serve = (): void => server(this, (answer) => this.#respond(answer));
+    const serve = (): void => server(this, (response) => this.#respond(response));
     if (this.delayMs === 0) serve();
     else this.#web.clock.setTimer(this.delayMs, () => this.pass(serve));
   }

@@ -71,25 +71,25 @@ export class FakeCaller {
   }
 
   #take(message: Uint8Array): boolean {
-    const answer = WatchResponse.decode(message);
-    const revision = answer.header?.revision ?? 0;
-    if (answer.created) {
+    const response = WatchResponse.decode(message);
+    const revision = response.header?.revision ?? 0;
+    if (response.created) {
       const watch = this.#creating.shift()!;
       if (watch.from === 0) watch.from = revision + 1;
-      assert.ok(!this.watches.has(answer.watchId), `the id ${answer.watchId} is given twice`);
-      this.watches.set(answer.watchId, watch);
-    } else if (answer.watchId === -1) {
+      assert.ok(!this.watches.has(response.watchId), `the id ${response.watchId} is given twice`);
+      this.watches.set(response.watchId, watch);
+    } else if (response.watchId === -1) {
       for (const watch of this.watches.values()) this.#checkUpTo(watch, revision);
     } else {
-      const watch = this.watches.get(answer.watchId);
-      assert.ok(watch !== undefined && !watch.isCanceled, `nobody knows the watch ${answer.watchId}`);
-      if (answer.canceled) {
-        this.watches.delete(answer.watchId);
+      const watch = this.watches.get(response.watchId);
+      assert.ok(watch !== undefined && !watch.isCanceled, `nobody knows the watch ${response.watchId}`);
+      if (response.canceled) {
+        this.watches.delete(response.watchId);
         watch.isCanceled = true;
       }
-      for (const { kv } of answer.events)
+      for (const { kv } of response.events)
         watch.seen.push({ revision: kv!.modRevision, key: decodeUtf8(kv!.key) });
-      if (answer.events.length === 0 && !answer.canceled) this.#checkUpTo(watch, revision);
+      if (response.events.length === 0 && !response.canceled) this.#checkUpTo(watch, revision);
     }
     return !this.#isSlow;
   }

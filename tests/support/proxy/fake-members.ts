@@ -38,7 +38,7 @@ class FakeWire {
   readonly #member: FakeMember;
   readonly #watchers = new Map<number, FakeWatcher>();
   readonly #requests: WatchRequest[] = [];
-  readonly #answers: Uint8Array[] = [];
+  readonly #responses: Uint8Array[] = [];
   #nextId = 0;
   #isPaused = false;
   isOver = false;
@@ -73,25 +73,25 @@ class FakeWire {
     while (this.#requests.length > 0 && prng.chance(0.8)) this.#handle(this.#requests.shift()!);
     for (const [watchId, watcher] of this.#watchers)
       if (prng.chance(0.5)) this.#catchUp(watchId, watcher, prng);
-    while (this.#answers.length > 0 && !this.#isPaused && !this.isOver && prng.chance(0.8)) {
-      const answer = this.#answers.shift()!;
-      this.onMessage?.(answer, 0, answer.length);
+    while (this.#responses.length > 0 && !this.#isPaused && !this.isOver && prng.chance(0.8)) {
+      const response = this.#responses.shift()!;
+      this.onMessage?.(response, 0, response.length);
     }
   }
 
-  #answer(answer: Partial<WatchResponse>): void {
+  #respond(response: Partial<WatchResponse>): void {
     const header = { clusterId: 1n, memberId: 2n, revision: this.#member.revision, raftTerm: 3 };
-    this.#answers.push(WatchResponse.toBytes(WatchResponse.create({ header, ...answer })));
+    this.#responses.push(WatchResponse.toBytes(WatchResponse.create({ header, ...response })));
   }
 
   #handle({ createRequest, cancelRequest, progressRequest }: WatchRequest): void {
     if (createRequest !== undefined) this.#create(createRequest);
     else if (cancelRequest !== undefined) {
       const { watchId } = cancelRequest;
-      if (this.#watchers.delete(watchId)) this.#answer({ watchId, canceled: true });
+      if (this.#watchers.delete(watchId)) this.#respond({ watchId, canceled: true });
     } else if (progressRequest !== undefined) {
       const isBehind = [...this.#watchers.values()].some(({ next }) => next <= this.#member.revision);
-      if (!isBehind && this.#watchers.size > 0) this.#answer({ watchId: -1 });
+      if (!isBehind && this.#watchers.size > 0) this.#respond({ watchId: -1 });
     }
   }
 
@@ -99,7 +99,7 @@ class FakeWire {
     const watchId = this.#nextId++;
     const next = startRevision === 0 ? this.#member.revision + 1 : startRevision;
     this.#watchers.set(watchId, { key, rangeEnd, next, mayFragment: fragment });
-    this.#answer({ watchId, created: true });
+    this.#respond({ watchId, created: true });
   }
 
   #catchUp(watchId: number, watcher: FakeWatcher, prng: Prng): void {
@@ -112,7 +112,7 @@ class FakeWire {
     );
     watcher.next = until + 1;
     if (found.length === 0) {
-      if (until === revision && prng.chance(0.3)) this.#answer({ watchId });
+      if (until === revision && prng.chance(0.3)) this.#respond({ watchId });
       return;
     }
     const events = found.map((change) => ({
@@ -128,8 +128,8 @@ class FakeWire {
       prevKv: undefined,
     }));
     const cut = watcher.mayFragment && events.length > 1 ? 1 + prng.below(events.length - 1) : events.length;
-    if (cut < events.length) this.#answer({ watchId, events: events.slice(0, cut), fragment: true });
-    this.#answer({ watchId, events: events.slice(cut === events.length ? 0 : cut) });
+    if (cut < events.length) this.#respond({ watchId, events: events.slice(0, cut), fragment: true });
+    this.#respond({ watchId, events: events.slice(cut === events.length ? 0 : cut) });
   }
 }
 

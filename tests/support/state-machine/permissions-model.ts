@@ -1,6 +1,6 @@
 /**
  * The permission walk held against a naive model: random users, roles, leases and requests; the model lists what a
- * request touches and asks every single grant at every point where the answer could change.
+ * request touches and asks every single grant at every point where the response could change.
  */
 import assert from 'node:assert/strict';
 import { type Access, AuthStore, type Permission } from '../../../src/auth/index.js';

@@ -83,7 +83,7 @@ export class StateMachineFixture {
     return { index: this.machine.appliedIndex + 1, term: TERM, kind: EntryKind.NORMAL, data };
   }
 
-  /** The answer's bytes, or the reason of the refusal. */
+  /** The response's bytes, or the reason of the refusal. */
   applyBytes(kind: RequestKind, body: Uint8Array, wanted = true): Uint8Array | string {
     const data = encodeReplicatedRequest(kind, 1, undefined, body, 0, body.length);
     const request = new ReplicatedRequestView();
@@ -95,12 +95,12 @@ export class StateMachineFixture {
     return refusal.message;
   }
 
-  /** Applies; the answer must be exactly what the table-driven codec makes of it. */
+  /** Applies; the response must be exactly what the table-driven codec makes of it. */
   #apply<T>(kind: RequestKind, body: Uint8Array, type: MessageType<T>): T | string {
-    const answer = this.applyBytes(kind, body);
-    if (typeof answer === 'string') return answer;
-    const decoded = type.decode(answer);
-    assert.deepEqual(answer, type.toBytes(decoded));
+    const response = this.applyBytes(kind, body);
+    if (typeof response === 'string') return response;
+    const decoded = type.decode(response);
+    assert.deepEqual(response, type.toBytes(decoded));
     return decoded;
   }
 
@@ -134,7 +134,7 @@ export class StateMachineFixture {
   }
 }
 
-export function accepted<T>(answer: T | string): T {
-  if (typeof answer === 'string') assert.fail(`refused: ${answer}`);
-  return answer;
+export function accepted<T>(response: T | string): T {
+  if (typeof response === 'string') assert.fail(`refused: ${response}`);
+  return response;
 }

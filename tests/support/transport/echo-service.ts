@@ -35,7 +35,7 @@ export function echoServices(log: EchoLog): ServiceTable {
     [
       '/test.Echo/Size',
       // The request's first four bytes say how many bytes to answer.
-      { kind: 'unary', handle: (call: ServerCall, b: Uint8Array, s: number) => answerSize(call, b, s) },
+      { kind: 'unary', handle: (call: ServerCall, b: Uint8Array, s: number) => responseSize(call, b, s) },
     ],
     [
       '/test.Echo/Fail',
@@ -57,7 +57,7 @@ export function echoServices(log: EchoLog): ServiceTable {
 /** At most a megabyte: a fuzzer may ask for more. */
 const SIZE_MASK = 0xfffff;
 
-function answerSize(call: ServerCall, buf: Uint8Array, start: number): void {
+function responseSize(call: ServerCall, buf: Uint8Array, start: number): void {
   const asked = (buf[start]! << 24) | (buf[start + 1]! << 16) | (buf[start + 2]! << 8) | buf[start + 3]!;
   const size = asked & SIZE_MASK;
   call.reply(new Uint8Array(size).fill(7), 0, size);

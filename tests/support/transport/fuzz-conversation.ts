@@ -20,7 +20,7 @@ function settings(prng: Prng): Uint8Array {
   return concatBytes(Array.from({ length: prng.below(3) }, () => setting(prng)));
 }
 
-/** A message whose first four bytes ask for an answer of moderate size. */
+/** A message whose first four bytes ask for a response of moderate size. */
 function payload(prng: Prng): Uint8Array {
   const size = prng.chance(0.02) ? 100_000 : prng.below(300);
   return concatBytes([uint32(size), prng.bytes(prng.chance(0.05) ? prng.below(3000) : prng.below(20))]);

@@ -39,7 +39,7 @@ export class ServerFixture {
     return this.peer.read(this.serverEnd.take());
   }
 
-  /** Sends the connection preface; its answer is dropped. */
+  /** Sends the connection preface; its response is dropped. */
   open(): this {
     this.send(this.peer.opening());
     return this;

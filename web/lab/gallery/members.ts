@@ -53,7 +53,7 @@ export const JOINT_CONSENSUS: Scenario = {
         during.joint && during.votersOutgoing.length === 5 && during.voters.length === 4,
         'two sets of voters',
       ],
-      [(operation(outcome, 2)?.answeredMs ?? LEAVE_MS) < LEAVE_MS, 'both decide on a write'],
+      [(operation(outcome, 2)?.respondedMs ?? LEAVE_MS) < LEAVE_MS, 'both decide on a write'],
       [!after.joint && after.voters.length === 4, 'one set of voters in the end'],
       [operation(outcome, 3)?.status === 'answered', 'which decides alone'],
     );
@@ -77,10 +77,10 @@ export const EVEN_SIZE: Scenario = {
   missing: (outcome) =>
     missing(
       [
-        (operation(outcome, 1)?.answeredMs ?? Number.POSITIVE_INFINITY) < 2500,
+        (operation(outcome, 1)?.respondedMs ?? Number.POSITIVE_INFINITY) < 2500,
         'a write with one down is answered',
       ],
-      [(operation(outcome, 2)?.answeredMs ?? 0) > 5000, 'a write with two down waits for a member'],
+      [(operation(outcome, 2)?.respondedMs ?? 0) > 5000, 'a write with two down waits for a member'],
     ),
 };
 
@@ -104,11 +104,11 @@ export const NO_PROGRESS: Scenario = {
   missing: (outcome) => {
     const [write, linearizable, serializable] = [2, 3, 4].map((id) => operation(outcome, id));
     return missing(
-      [(write?.answeredMs ?? 0) > 5000, 'the write waits for a third member'],
-      [(linearizable?.answeredMs ?? 0) > 5000, 'the linearizable read too'],
+      [(write?.respondedMs ?? 0) > 5000, 'the write waits for a third member'],
+      [(linearizable?.respondedMs ?? 0) > 5000, 'the linearizable read too'],
       [linearizable?.stale === false, 'and is right'],
       [
-        serializable?.result === '1' && (serializable.answeredMs ?? 9999) < 2500,
+        serializable?.result === '1' && (serializable.respondedMs ?? 9999) < 2500,
         'the serializable read is answered at once',
       ],
       [agree(running(outcome.view)), 'those who run agree in the end'],

@@ -67,7 +67,7 @@ export const READ_INDEX: Scenario = {
     const done = read?.steps.filter(({ ms }) => ms !== undefined).map(({ step }) => step) ?? [];
     return missing(
       [read?.result === '2' && !read.stale, 'the read sees the newest value'],
-      [(read?.answeredMs ?? 0) > 3000, 'it waits for the slow member'],
+      [(read?.respondedMs ?? 0) > 3000, 'it waits for the slow member'],
       [
         done.includes('asked-leader') && done.includes('heartbeat-round'),
         'the leader was asked and confirmed itself',

@@ -25,7 +25,7 @@ export function readStateOf({ operations, members, timeMs }: LabView): ReadState
   const read = operations.at(-1);
   if (read?.kind !== 'read') return undefined;
   const isShown =
-    read.status === 'open' || (read.status === 'answered' && timeMs - read.answeredMs! < SHOWN_MS);
+    read.status === 'open' || (read.status === 'answered' && timeMs - read.respondedMs! < SHOWN_MS);
   if (!isShown) return undefined;
   const { via, roundLeader: leader, readIndex } = read;
   const voters = members[leader - 1]?.configuration.voters ?? [];

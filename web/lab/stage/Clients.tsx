@@ -40,9 +40,9 @@ export function Clients(props: {
     const told = props.session.chapter();
     for (let i = operations.length - 1; i >= 0 && i >= operations.length - SEARCHED; i--) {
       const operation = operations[i]!;
-      const { answeredMs = Number.POSITIVE_INFINITY } = operation;
+      const { respondedMs = Number.POSITIVE_INFINITY } = operation;
       const isTold = (told?.operations[operation.id - 1]?.status ?? 'open') !== 'open';
-      const isFresh = !isTold && answeredMs >= calledMs && timeMs - answeredMs < SHOWN_MS;
+      const isFresh = !isTold && respondedMs >= calledMs && timeMs - respondedMs < SHOWN_MS;
       const isRoom = found.filter(({ via }) => via === operation.via).length < SHOWN_AT_ONE;
       if (isFresh && isRoom) found.unshift(operation);
     }

@@ -116,7 +116,7 @@ const FOLLOWED_MS = 500;
  */
 export function isAside(message: MessageView, { operations, timeMs }: LabView): boolean {
   const waiting = operations.findLast(
-    ({ status, kind, answeredMs }) => kind === 'put' && (status === 'open' || answeredMs === timeMs),
+    ({ status, kind, respondedMs }) => kind === 'put' && (status === 'open' || respondedMs === timeMs),
   );
   if (waiting === undefined || timeMs - waiting.calledMs > FOLLOWED_MS) return false;
   // It is in no log yet, and may be waiting for an election.

@@ -74,8 +74,8 @@ test('messages become lines between rows; a lost one ends half-way', () => {
 });
 
 test('concurrent requests are in different rows', () => {
-  const operation = (id: number, calledMs: number, answeredMs: number | undefined) =>
-    ({ id, calledMs, answeredMs }) as OperationView;
+  const operation = (id: number, calledMs: number, respondedMs: number | undefined) =>
+    ({ id, calledMs, respondedMs }) as OperationView;
   const bars = operationBars(
     [
       operation(1, 1_000, 1_200),

@@ -128,7 +128,7 @@ export function operationBars(
   const freeFrom = new Array<number>(OPERATION_ROWS).fill(0);
   for (const operation of operations) {
     if (operation.calledMs > visibleRange.toMs) break;
-    const end = operation.answeredMs ?? endMs;
+    const end = operation.respondedMs ?? endMs;
     if (end < visibleRange.fromMs) continue;
     let row = freeFrom.findIndex((free) => free <= operation.calledMs);
     if (row < 0) row = freeFrom.indexOf(Math.min(...freeFrom));

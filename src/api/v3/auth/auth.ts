@@ -164,14 +164,14 @@ function reads(context: ApiContext): Methods {
   const header = (): ResponseHeader => headerOf(context);
   const read = <Q, A>(
     query: MessageType<Q>,
-    answer: MessageType<A>,
+    response: MessageType<A>,
     give: (request: Q, caller: Credentials | undefined) => A | Refusal,
     isResponse: (given: A | Refusal) => given is A,
   ): MethodHandler =>
     unaryMethod(context, query, (call, request) =>
       afterBarrier(context, call, (caller) => {
         const given = give(request, caller);
-        if (isResponse(given)) replyWith(context, call, answer, given);
+        if (isResponse(given)) replyWith(context, call, response, given);
         else refuse(call, given);
       }),
     );

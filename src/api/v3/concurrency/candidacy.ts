@@ -42,20 +42,20 @@ export class Candidacy {
    * Enters the queue, or finds the place that the lease already has. If the key existed, the first operation of the
    * response is a range of it. The results of `also` follow. From now on, cancelling the call gives up the place.
    */
-  enter(value: Uint8Array, also: readonly RequestOp[], done: (answer: TxnResponse) => void): void {
+  enter(value: Uint8Array, also: readonly RequestOp[], done: (response: TxnResponse) => void): void {
     const { call } = this.#kv;
     const request = {
       compare: [createRevisionIs(this.key, 0)],
       success: [putOp(this.key, value, this.lease), ...also],
       failure: [rangeOp({ key: this.key }), ...also],
     };
-    this.#kv.txn(request, (answer) => {
-      const found = answer.succeeded ? undefined : firstFound(answer, 0);
-      this.createRevision = found?.createRevision ?? answer.header!.revision;
+    this.#kv.txn(request, (response) => {
+      const found = response.succeeded ? undefined : firstFound(response, 0);
+      this.createRevision = found?.createRevision ?? response.header!.revision;
       if (!call.finished) {
         call.onCancel = () => this.leave();
-        done(answer);
-      } else if (answer.succeeded) {
+        done(response);
+      } else if (response.succeeded) {
         // The client will never learn of this new place. A place that already existed also belongs to another call.
         this.leave();
       }
@@ -63,10 +63,10 @@ export class Candidacy {
   }
 
   /** Calls back once there is no older key, with whether the candidate's own key still exists. */
-  awaitTurn(done: (isThere: boolean, answer: TxnResponse) => void): void {
-    this.#wait = new PredecessorWait(this.#kv, this.#store, this.#keys, this, (answer) => {
+  awaitTurn(done: (isThere: boolean, response: TxnResponse) => void): void {
+    this.#wait = new PredecessorWait(this.#kv, this.#store, this.#keys, this, (response) => {
       if (this.#kv.call.finished) return;
-      done(firstFound(answer, 1)?.createRevision === this.createRevision, answer);
+      done(firstFound(response, 1)?.createRevision === this.createRevision, response);
     });
   }
 

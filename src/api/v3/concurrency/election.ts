@@ -58,9 +58,9 @@ function campaign(
       const found = entered.succeeded ? undefined : firstFound(entered, 0);
       if (found === undefined || equalBytes(found.value, value)) return awaitTurn(entered);
       const news = proclamation(candidacy.key, candidacy.createRevision, value, lease);
-      const proclaimed = (answer: TxnResponse): void => {
+      const proclaimed = (response: TxnResponse): void => {
         if (call.finished) return;
-        if (answer.succeeded) awaitTurn(entered);
+        if (response.succeeded) awaitTurn(entered);
         else giveUp(NOT_LEADER);
       };
       kv.txn(news, proclaimed, giveUp);
@@ -90,10 +90,10 @@ function resign(context: ApiContext, call: ServerCall, { leader }: ResignRequest
 
 function leader(context: ApiContext, call: ServerCall, { name }: LeaderRequest): void {
   const kv = new CallerKv(context, call);
-  kv.txn(always(oldestIn(keysOf(name))), (answer) => {
-    const found = firstFound(answer, 0);
+  kv.txn(always(oldestIn(keysOf(name))), (response) => {
+    const found = firstFound(response, 0);
     if (found === undefined) kv.fail(NO_LEADER);
-    else replyWith(context, call, LeaderResponse, { header: answer.header, kv: found });
+    else replyWith(context, call, LeaderResponse, { header: response.header, kv: found });
   });
 }
 

@@ -98,10 +98,10 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
   }
 
   #read(): void {
-    this.#kv.txn(always(oldestIn(this.#keys)), (answer) => {
+    this.#kv.txn(always(oldestIn(this.#keys)), (response) => {
       if (this.#isOver) return;
-      const { revision } = answer.header!;
-      const kv = firstFound(answer, 0);
+      const { revision } = response.header!;
+      const kv = firstFound(response, 0);
       if (kv === undefined) {
         this.#isFollowing = false;
         this.#watch({ ...this.#keys, startRevision: revision + 1, eventMask: EVENT_PUT });

@@ -32,8 +32,8 @@ function lock(context: ApiContext, store: WatchableStore, call: ServerCall, requ
         candidacy.leave();
         kv.fail(refusal);
       };
-      candidacy.awaitTurn((isThere, answer) => {
-        if (isThere) locked(answer);
+      candidacy.awaitTurn((isThere, response) => {
+        if (isThere) locked(response);
         else kv.fail(SESSION_EXPIRED);
       });
     });

@@ -67,12 +67,12 @@ export class PredecessorWait implements WatchSink {
   #ask(): void {
     const before = youngestBefore(this.#keys, this.#createRevision);
     const request = { compare: [], success: [before, rangeOp({ key: this.#key })], failure: [] };
-    this.#kv.txn(request, (answer) => {
+    this.#kv.txn(request, (response) => {
       if (this.#isOver) return;
-      const found = firstFound(answer, 0);
-      if (found !== undefined) return this.#watch(copyOf(found.key), answer.header!.revision + 1);
+      const found = firstFound(response, 0);
+      if (found !== undefined) return this.#watch(copyOf(found.key), response.header!.revision + 1);
       this.#isOver = true;
-      this.#done(answer);
+      this.#done(response);
     });
   }
 

@@ -38,7 +38,7 @@ import { certifiedCaller, tokenOf } from '../auth/credentials.js';
 import { type ApiContext, emptyScratch } from '../context.js';
 import { refusalBefore } from '../propose.js';
 
-export type TxnContinuation = (answer: TxnResponse) => void;
+export type TxnContinuation = (response: TxnResponse) => void;
 export type RefusalContinuation = (refusal: Refusal) => void;
 
 const ignore = (): void => {};
@@ -73,7 +73,7 @@ export class CallerKv {
     if (refusal !== undefined) return refused(refusal);
     if (isReadOnlyTxn(request)) return this.#read(request, done, refused);
     const body = TxnRequest.toBytes(request);
-    this.#propose(RequestKind.TXN, body, (answer) => done(TxnResponse.decode(answer)), refused);
+    this.#propose(RequestKind.TXN, body, (response) => done(TxnResponse.decode(response)), refused);
   }
 
   /**
@@ -105,10 +105,10 @@ export class CallerKv {
       this.#identify((caller) => {
         const authRefusal = machine.permissions.txn(caller, request);
         if (authRefusal !== undefined) return refused(authReason(authRefusal));
-        const answer = new ResponseBuilder(emptyScratch(this.context));
-        const refusal = atOnce(machine.readTxn(request, answer));
+        const response = new ResponseBuilder(emptyScratch(this.context));
+        const refusal = atOnce(machine.readTxn(request, response));
         // Joining copies the bytes, so the response that is built from them may use the same scratch buffer.
-        if (refusal === undefined) done(TxnResponse.decode(joinPieces(answer.finish())));
+        if (refusal === undefined) done(TxnResponse.decode(joinPieces(response.finish())));
         else refused(refusal);
       }, refused);
     }, this.call);
@@ -117,7 +117,7 @@ export class CallerKv {
   #propose(
     kind: RequestKind,
     body: Uint8Array,
-    done: (answer: Uint8Array) => void,
+    done: (response: Uint8Array) => void,
     refused: RefusalContinuation,
     staleAt?: number,
   ): void {
@@ -177,6 +177,6 @@ export function always(op: RequestOp): TxnRequest {
 }
 
 /** The first key that operation `index` of a transaction, a range, has found. */
-export function firstFound(answer: TxnResponse, index: number): KeyValue | undefined {
-  return answer.responses[index]?.responseRange?.kvs[0];
+export function firstFound(response: TxnResponse, index: number): KeyValue | undefined {
+  return response.responses[index]?.responseRange?.kvs[0];
 }

@@ -50,10 +50,10 @@ describe('ranges', () => {
     fixture.member.hasLeader = false;
     const request = range({ key: 'a', rangeEnd: '\0', limit: 1, serializable: true });
     const call = fixture.call(RANGE, RangeRequest, request);
-    const answer = call.answer(RangeResponse);
-    assert.deepEqual([answer.kvs.map(shown), answer.more, answer.count], [['a=1 2/2/1'], true, 2]);
-    assert.equal(answer.header!.revision, 3);
-    assert.deepEqual(call.messages[0], RangeResponse.toBytes(answer));
+    const response = call.answer(RangeResponse);
+    assert.deepEqual([response.kvs.map(shown), response.more, response.count], [['a=1 2/2/1'], true, 2]);
+    assert.equal(response.header!.revision, 3);
+    assert.deepEqual(call.messages[0], RangeResponse.toBytes(response));
     assert.equal(fixture.member.reads.length, 0);
   });
 
@@ -179,9 +179,9 @@ describe('changes', () => {
     for (const refusal of [undefined, Reason.STOPPED]) {
       const fixture = setUp();
       const call = fixture.call(COMPACT, CompactionRequest, { revision: 2, physical: true });
-      const answer = bytes('<answer>');
-      fixture.member.proposed[0]!.waiter.reply(answer, 1, 7);
-      answer.fill(0);
+      const response = bytes('<answer>');
+      fixture.member.proposed[0]!.waiter.reply(response, 1, 7);
+      response.fill(0);
       assert.equal(call.status, undefined);
       assert.equal(fixture.member.compactions[0]!.revision, 2);
       fixture.member.compactions[0]!.done(refusal);

@@ -129,10 +129,10 @@ function compact(context: ApiContext, call: ServerCall, buf: Uint8Array, start: 
     enter: (phase, detail) => call.enter?.(phase, detail),
     reply(message, from, to) {
       call.enter?.('backend');
-      const answer = message.slice(from, to);
+      const response = message.slice(from, to);
       context.member.maintenance.whenCompacted(request.revision, (refusal) => {
         if (refusal !== undefined) refuse(call, refusal);
-        else call.reply(answer, 0, answer.length);
+        else call.reply(response, 0, response.length);
       });
     },
     finish: (code, message) => call.finish(code, message),

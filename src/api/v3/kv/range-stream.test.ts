@@ -119,9 +119,9 @@ test('a slow client makes the server wait, and sees one revision', () => {
   call.drain(2);
   assert.equal(call.messages.length, 3);
   call.drain(Infinity);
-  const answer = merged(call);
-  assert.deepEqual([answer.header!.revision, answer.count, answer.kvs.length], [301, 300, 300]);
-  assert.ok(answer.kvs.every(({ value }) => value.length === VALUE_BYTES));
+  const response = merged(call);
+  assert.deepEqual([response.header!.revision, response.count, response.kvs.length], [301, 300, 300]);
+  assert.ok(response.kvs.every(({ value }) => value.length === VALUE_BYTES));
 });
 
 test('a compaction past the revision ends the stream after the chunks that were sent', () => {

@@ -88,25 +88,25 @@ export class RangeMethod {
     const refusal = checkSortTarget(view.sortTarget);
     if (refusal !== undefined) return refuse(call, refusal);
     if (view.serializable || context.member.readsAreLocal) {
-      if (!context.machine.auth.enabled) return this.#answerInTurn(call, buf, from, end, undefined);
+      if (!context.machine.auth.enabled) return this.#serveInTurn(call, buf, from, end, undefined);
       const caller = knownCaller(context, call);
-      if (caller !== undefined) return this.#answerInTurn(call, buf, from, end, caller);
+      if (caller !== undefined) return this.#serveInTurn(call, buf, from, end, caller);
     }
-    this.#answerWhenReadable(call, buf, from, end);
+    this.#serveWhenReadable(call, buf, from, end);
   }
 
   // Closures have their own methods, because V8 allocates captured variables on entry even if no closure is created.
 
-  #answerWhenReadable(call: ServerCall, buf: Uint8Array, from: number, end: number): void {
+  #serveWhenReadable(call: ServerCall, buf: Uint8Array, from: number, end: number): void {
     whenReadable(this.#context, call, view.serializable, (caller) => {
       // Other requests have used the view meanwhile.
       view.decode(buf, from, end);
-      this.#answerInTurn(call, buf, from, end, caller);
+      this.#serveInTurn(call, buf, from, end, caller);
     });
   }
 
   /** Serves the range in `view`, which `buf` holds. It is postponed if this iteration's budget is spent. */
-  #answerInTurn(
+  #serveInTurn(
     call: ServerCall,
     buf: Uint8Array,
     from: number,
@@ -117,19 +117,19 @@ export class RangeMethod {
     const share = shares.of(call, caller?.user);
     const asked = { call, share, requestBytes: end - from, buf, from, caller };
     const isOneKey = view.rangeEndEnd === view.rangeEndStart;
-    if (reads.admits(share, isOneKey)) this.#answer(asked, 0);
-    else reads.postpone(call, share, end - from, isOneKey, this.#answerLater(asked, 0));
+    if (reads.admits(share, isOneKey)) this.#respond(asked, 0);
+    else reads.postpone(call, share, end - from, isOneKey, this.#serveLater(asked, 0));
   }
 
-  #answerLater(asked: Asked, attempts: number): () => void {
+  #serveLater(asked: Asked, attempts: number): () => void {
     return () => {
       view.decode(asked.buf, asked.from, asked.from + asked.requestBytes);
-      this.#answer(asked, attempts);
+      this.#respond(asked, attempts);
     };
   }
 
   /** `attempts` counts the starts of this range that compactions have overtaken. */
-  #answer(asked: Asked, attempts: number): void {
+  #respond(asked: Asked, attempts: number): void {
     const context = this.#context;
     const { machine, traffic } = context;
     const { call, share } = asked;
@@ -160,7 +160,7 @@ export class RangeMethod {
     if (!traffic.room.claim(asked.call, bytes, true))
       return this.#waitForMemory(asked, attempts, bytes, true);
     const range = new LongRange(this.#context, asked, scratch.view(), run, (isOvertaken) =>
-      this.#answerLater(asked, attempts + Number(isOvertaken)),
+      this.#serveLater(asked, attempts + Number(isOvertaken)),
     );
     if (attempts >= RANGE_SLICED_ATTEMPTS) range.finishAtOnce();
     else traffic.reads.add(range);
@@ -169,7 +169,7 @@ export class RangeMethod {
   /** What has been read is dropped, and is read again when there is memory for it. */
   #waitForMemory(asked: Asked, attempts: number, bytes: number, mayGrow: boolean): void {
     const { call, share, requestBytes } = asked;
-    const run = this.#answerLater(asked, attempts);
+    const run = this.#serveLater(asked, attempts);
     this.#context.traffic.room.wait(share, {
       call,
       requestBytes,

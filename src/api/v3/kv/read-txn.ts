@@ -77,19 +77,19 @@ export function readInTurn(
         requestBytes: reading.requestBytes,
         run: begin,
       });
-    if (isShort) return answerAtOnce(context, reading, request);
+    if (isShort) return serveAtOnce(context, reading, request);
     new LongTxn(context, reading, begin, request, trial).begin();
   };
   if (traffic.reads.admits(share, !hasIntervals)) begin();
   else traffic.reads.postpone(call, share, reading.requestBytes, !hasIntervals, begin);
 }
 
-function answerAtOnce(context: ReadContext, { call, share }: Reading, request: TxnRequest): void {
+function serveAtOnce(context: ReadContext, { call, share }: Reading, request: TxnRequest): void {
   const scratch = emptyScratch(context);
-  const answer = newResponse(context, scratch);
-  const refusal = atOnce(context.machine.readTxn(request, answer));
+  const response = newResponse(context, scratch);
+  const refusal = atOnce(context.machine.readTxn(request, response));
   context.traffic.reads.spend(share, READ_COST + scratch.len / READ_BYTES_PER_COST);
-  if (refusal !== undefined || !answer.fits()) refuse(call, refusal ?? tooLongFor(answer.bytesMax));
+  if (refusal !== undefined || !response.fits()) refuse(call, refusal ?? tooLongFor(response.bytesMax));
   else call.reply(scratch.buf, 0, scratch.len);
 }
 
@@ -102,7 +102,7 @@ class LongTxn extends SlicedRead {
   readonly #trial: Trial | undefined;
   #attempts = 0;
   #cost = 0;
-  #answer!: ResponseBuilder;
+  #response!: ResponseBuilder;
   #work!: Slices<Refusal | undefined>;
   /** A compaction beyond this revision invalidates the read. */
   #neededRevision = 0;
@@ -128,11 +128,11 @@ class LongTxn extends SlicedRead {
   }
 
   protected get heldBytes(): number {
-    return this.#answer.peakBytes * (this.#answer.isInFile ? 1 : TXN_COPIES);
+    return this.#response.peakBytes * (this.#response.isInFile ? 1 : TXN_COPIES);
   }
 
   protected override get fileBytes(): number {
-    return this.#answer.file?.sizeBytes ?? 0;
+    return this.#response.file?.sizeBytes ?? 0;
   }
 
   protected advance(): boolean {
@@ -142,13 +142,13 @@ class LongTxn extends SlicedRead {
     const step = this.#work.next();
     // A key of a slice takes about a microsecond.
     this.#cost += store.slice.keys - store.slice.left;
-    if (!this.#answer.fits()) return this.onTooLong(this.#answer.bytesMax);
+    if (!this.#response.fits()) return this.onTooLong(this.#response.bytesMax);
     if (step.done !== true) return true;
     if (step.value === OVERTAKEN) return this.#beginAgain();
     if (this.#trial === undefined)
-      return step.value === undefined ? this.reply(this.#answer.finish()) : this.refuse(step.value);
+      return step.value === undefined ? this.reply(this.#response.finish()) : this.refuse(step.value);
     this.drop();
-    this.#trial.done(this.#answer.bytes, this.#cost);
+    this.#trial.done(this.#response.bytes, this.#cost);
     return false;
   }
 
@@ -164,16 +164,16 @@ class LongTxn extends SlicedRead {
 
   #reset(): void {
     const { machine, traffic } = this.context;
-    this.#answer = newResponse(this.context);
+    this.#response = newResponse(this.context);
     this.file?.close();
     if (this.#trial === undefined) {
       // It moves at half of its limit, and the other half is for the operation during which it does.
       this.file = traffic.fileForRead(this.call, 2 * TXN_COPIES);
-      this.#answer.file = this.file;
+      this.#response.file = this.file;
     } else if (!machine.isPlainTxn(this.#trial.write)) {
-      this.#answer.file = traffic.fileForTrial(this.call);
+      this.#response.file = traffic.fileForTrial(this.call);
     }
-    this.#work = machine.readTxn(this.#request, this.#answer);
+    this.#work = machine.readTxn(this.#request, this.#response);
     // A revision that is compacted already fails the read's own check, if its branch is taken.
     const { store } = machine;
     this.#neededRevision = Math.max(

@@ -93,11 +93,11 @@ export class KeepAliveStream implements LeaderDependent {
     }
     const { trace } = this.#call;
     const spanEnds = trace && ids.map((id) => trace.child('lease_renew', { id }));
-    this.#context.member.leases.renew(ids, (answer) => {
+    this.#context.member.leases.renew(ids, (response) => {
       if (spanEnds !== undefined) for (const end of spanEnds) end();
       if (this.#isEnded) return;
-      if ('message' in answer) return this.#finish(answer);
-      this.#isBlocked = !this.#send(ids, revisions, answer);
+      if ('message' in response) return this.#finish(response);
+      this.#isBlocked = !this.#send(ids, revisions, response);
       if (!this.#isBlocked) this.#context.member.clock.defer(() => this.#renew());
     });
   }

@@ -23,13 +23,13 @@ import { leaseService } from './lease.js';
 
 interface Asked {
   readonly ids: readonly bigint[];
-  readonly done: (answer: readonly number[] | Refusal) => void;
+  readonly done: (response: readonly number[] | Refusal) => void;
 }
 
 /** The keeper of leases, as the service sees it. */
 class FakeLeases {
   readonly renewals: Asked[] = [];
-  readonly questions: ((answer: LeaseTimeToLive | Refusal) => void)[] = [];
+  readonly questions: ((response: LeaseTimeToLive | Refusal) => void)[] = [];
 
   prepareGrant(request: LeaseGrantRequest): LeaseGrantRequest {
     return { id: request.id === 0n ? 77n : request.id, ttl: Math.max(request.ttl, 2) };
@@ -39,7 +39,7 @@ class FakeLeases {
     this.renewals.push({ ids, done });
   }
 
-  timeToLive(_id: bigint, _keys: boolean, done: (answer: LeaseTimeToLive | Refusal) => void): void {
+  timeToLive(_id: bigint, _keys: boolean, done: (response: LeaseTimeToLive | Refusal) => void): void {
     this.questions.push(done);
   }
 
@@ -71,7 +71,7 @@ class FakeStream extends FakeCall {
     this.onMessage?.(message, 0, message.length);
   }
 
-  /** Revision, id and time of each answer. */
+  /** Revision, id and time of each response. */
   answers(): unknown[] {
     return this.messages.map((message) => {
       const { header, id, ttl } = LeaseKeepAliveResponse.decode(message);
@@ -147,10 +147,10 @@ test('TimeToLive handles an existing lease, an unknown lease and errors', () => 
 
 test('leases are listed in the order that the member gives', () => {
   const f = new LeaseFixture();
-  const answer = f
+  const response = f
     .call('/etcdserverpb.Lease/LeaseLeases', LeaseLeasesRequest, {})
     .answer(LeaseLeasesResponse);
-  assert.deepEqual(answer.leases, [{ id: 3n }, { id: -1n }]);
+  assert.deepEqual(response.leases, [{ id: 3n }, { id: -1n }]);
 });
 
 test('keep-alives of one iteration are renewed together, and get responses in order with their own revisions', () => {

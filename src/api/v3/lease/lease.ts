@@ -50,16 +50,16 @@ function replyWithKeys(
       run: () => replyWithKeys(context, call, caller, id, needed),
     });
   if (bytes > SMALL_RESPONSE_BYTES && !room.claim(call, bytes)) return waitFor(bytes);
-  context.member.leases.timeToLive(id, true, (answer) => {
+  context.member.leases.timeToLive(id, true, (response) => {
     if (call.finished) return;
-    if ('message' in answer) return refuse(call, answer);
-    const { keys } = answer;
+    if ('message' in response) return refuse(call, response);
+    const { keys } = response;
     const keysBytes = lengthOfPieces(keys);
     shares.charge(share, READ_COST + keysBytes / KEY_BYTES);
     if (keysBytes > rangeBytesMax) return refuse(call, tooLongFor(rangeBytesMax, 'do without the keys'));
     if (!room.maySend(call, keysBytes)) return waitFor(keysBytes);
     const scratch = emptyScratch(context);
-    LeaseTimeToLiveResponse.encode(scratch, { header: headerOf(context), id, ...answer, keys: [] });
+    LeaseTimeToLiveResponse.encode(scratch, { header: headerOf(context), id, ...response, keys: [] });
     if (keysBytes > COPIED_BYTES_MAX)
       return call.replyPieces([{ bytes: scratch.finish(), block: undefined }, ...keys]);
     scratch.raw(joinPieces(keys));
@@ -94,9 +94,9 @@ export function leaseService(context: ApiContext): [string, MethodHandler][] {
       }
       const refusal = permissions.anyUser(caller);
       if (refusal !== undefined) return refuse(call, authReason(refusal));
-      member.leases.timeToLive(id, false, (answer) => {
-        if ('message' in answer) refuse(call, answer);
-        else replyWith(context, call, LeaseTimeToLiveResponse, { header: header(), id, ...answer, keys: [] });
+      member.leases.timeToLive(id, false, (response) => {
+        if ('message' in response) refuse(call, response);
+        else replyWith(context, call, LeaseTimeToLiveResponse, { header: header(), id, ...response, keys: [] });
       });
     });
   });

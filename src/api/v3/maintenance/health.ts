@@ -34,8 +34,8 @@ function watch(context: ApiContext, call: StreamCall): void {
     try {
       const { service } = HealthCheckRequest.decode(buf, start, end);
       const status = service === '' ? ServingStatus.SERVING : ServingStatus.SERVICE_UNKNOWN;
-      const answer = HealthCheckResponse.toBytes({ status });
-      call.send(answer, 0, answer.length);
+      const response = HealthCheckResponse.toBytes({ status });
+      call.send(response, 0, response.length);
     } catch (error) {
       refuseMalformedMessage(call, error);
     }

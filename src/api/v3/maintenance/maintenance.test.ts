@@ -58,17 +58,17 @@ test("Status reports the member's own view, with or without a leader", () => {
   const fixture = maintenance();
   const status = () =>
     fixture.call('/etcdserverpb.Maintenance/Status', StatusRequest, {}).answer(StatusResponse);
-  const answer = status();
-  assert.deepEqual(answer.header, {
+  const response = status();
+  assert.deepEqual(response.header, {
     clusterId: CLUSTER_ID,
     memberId: MEMBER_ID,
     revision: 2,
     raftTerm: TERM,
   });
-  assert.deepEqual([answer.version, answer.storageVersion], ['3.6.0', '3.6.0']);
-  assert.deepEqual([answer.dbSize, answer.dbSizeInUse], [4096, 1000]);
-  assert.deepEqual([answer.leader, answer.raftTerm, answer.errors], [MEMBER_ID, 4, []]);
-  assert.deepEqual([answer.raftIndex, answer.raftAppliedIndex, answer.isLearner], [17, 1, false]);
+  assert.deepEqual([response.version, response.storageVersion], ['3.6.0', '3.6.0']);
+  assert.deepEqual([response.dbSize, response.dbSizeInUse], [4096, 1000]);
+  assert.deepEqual([response.leader, response.raftTerm, response.errors], [MEMBER_ID, 4, []]);
+  assert.deepEqual([response.raftIndex, response.raftAppliedIndex, response.isLearner], [17, 1, false]);
   fixture.member.hasLeader = false;
   fixture.member.leader = 0n;
   fixture.member.isLearner = true;

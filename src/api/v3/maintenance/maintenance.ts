@@ -75,9 +75,9 @@ export function statusOf(context: ApiContext, backend: MaintainedBackend): Statu
 }
 
 function statusMethod(context: ApiContext, backend: MaintainedBackend): MethodHandler {
-  const answer = (call: ServerCall): void =>
+  const response = (call: ServerCall): void =>
     replyWith(context, call, StatusResponse, statusOf(context, backend));
-  return unaryMethod(context, StatusRequest, answer, { servesLearner: true, needs: 'user' });
+  return unaryMethod(context, StatusRequest, response, { servesLearner: true, needs: 'user' });
 }
 
 /** The response has no header, as in etcd. */
@@ -105,11 +105,11 @@ function alarmMethod(context: ApiContext): MethodHandler {
     const body = AlarmRequest.toBytes(request);
     member.propose(RequestKind.ALARM, body, 0, body.length, call);
   };
-  const answer = (call: ServerCall, request: AlarmRequest): void => {
+  const response = (call: ServerCall, request: AlarmRequest): void => {
     const asks = request.action === AlarmAction.GET;
     withRights(context, call, asks ? 'user' : 'root', () => (asks ? ask : change)(call, request));
   };
-  return unaryMethod(context, AlarmRequest, answer);
+  return unaryMethod(context, AlarmRequest, response);
 }
 
 /** Continues if the caller has the permissions that the request needs. */

@@ -31,7 +31,7 @@ test('equal ranges share one request that is sent after all of them arrived', ()
   ask('other', 2);
   assert.equal(calls.length, 2);
   calls[0]!.answer(Uint8Array.of(1));
-  // The first one's answer may be older than the others' questions.
+  // The first one's response may be older than the others' questions.
   assert.deepEqual(answers, ['a 1']);
   assert.equal(calls.length, 3);
   calls[2]!.answer(Uint8Array.of(2));

@@ -57,7 +57,7 @@ class JoinedRange {
     this.#counters.rangesJoined += this.#asked.size - 1;
     this.#forward = new UnaryForward(this.#upstream, {
       ...this.#range,
-      onResponse: (...answer) => this.#end((waiter) => waiter.onResponse(...answer)),
+      onResponse: (...response) => this.#end((waiter) => waiter.onResponse(...response)),
       onFailure: (outcome) => this.#end((waiter) => waiter.onFailure(outcome)),
     });
   }

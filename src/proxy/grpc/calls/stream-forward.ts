@@ -83,11 +83,11 @@ export class StreamForward {
       if (this.#state !== undefined && equalBytes(state, this.#state)) return;
       this.#state = state.slice();
     }
-    const answer = rewriteResponse?.(message.subarray(start, end));
+    const response = rewriteResponse?.(message.subarray(start, end));
     const hasRoom =
-      answer === undefined
+      response === undefined
         ? this.#caller.send(message, start, end)
-        : this.#caller.send(answer, 0, answer.length);
+        : this.#caller.send(response, 0, response.length);
     if (!hasRoom) this.#wire?.pause();
   }
 

@@ -61,9 +61,9 @@ export class UnaryForward {
         this.#fail(this.#upstream.unreachable);
         return;
       }
-      const wire = connection.unary(path, request, metadata, (code, message, answer, start, end) => {
+      const wire = connection.unary(path, request, metadata, (code, message, response, start, end) => {
         if (this.#hasEnded) return;
-        this.#onDone(link, { code, message, untouched: wire.untouched }, answer, start, end);
+        this.#onDone(link, { code, message, untouched: wire.untouched }, response, start, end);
       });
       this.#wire = wire;
     }, this.#tried);

@@ -25,7 +25,7 @@ interface PendingRequest {
 export class RenewalPool implements ResumingStreamOwner {
   readonly #upstream: Upstream;
   readonly #metadata: Metadata;
-  readonly #questions = new Map<bigint, PendingRequest>();
+  readonly #requests = new Map<bigint, PendingRequest>();
   #stream: ResumingStream | undefined;
 
   constructor(upstream: Upstream, metadata: Metadata) {
@@ -34,12 +34,12 @@ export class RenewalPool implements ResumingStreamOwner {
   }
 
   renew(id: bigint, sink: RenewalSink): void {
-    const question = this.#questions.get(id);
+    const question = this.#requests.get(id);
     if (question !== undefined) {
       question.waiting.push(sink);
       return;
     }
-    this.#questions.set(id, { asked: [sink], waiting: [] });
+    this.#requests.set(id, { asked: [sink], waiting: [] });
     if (this.#stream === undefined)
       this.#stream = new ResumingStream(this.#upstream, PATH, this.#metadata, this);
     else this.#ask(id);
@@ -50,7 +50,7 @@ export class RenewalPool implements ResumingStreamOwner {
   }
 
   onOpen(): void {
-    for (const id of this.#questions.keys()) this.#ask(id);
+    for (const id of this.#requests.keys()) this.#ask(id);
   }
 
   /** Pending renewals are resent when the stream reopens. */
@@ -64,12 +64,12 @@ export class RenewalPool implements ResumingStreamOwner {
       if (!(error instanceof MalformedError)) throw error;
       return;
     }
-    const question = this.#questions.get(id);
+    const question = this.#requests.get(id);
     if (question === undefined) return;
     const { asked, waiting } = question;
-    if (waiting.length === 0) this.#questions.delete(id);
+    if (waiting.length === 0) this.#requests.delete(id);
     else {
-      this.#questions.set(id, { asked: waiting, waiting: [] });
+      this.#requests.set(id, { asked: waiting, waiting: [] });
       this.#ask(id);
     }
     for (const sink of asked) sink.onRenewed(message, start, end);
@@ -80,8 +80,8 @@ export class RenewalPool implements ResumingStreamOwner {
    */
   onEnd(outcome: Outcome): void {
     this.#stream = undefined;
-    const questions = [...this.#questions];
-    this.#questions.clear();
+    const questions = [...this.#requests];
+    this.#requests.clear();
     for (const [id, { asked, waiting }] of questions) {
       const sinks = [...asked, ...waiting];
       if (questions.length === 1) for (const sink of sinks) sink.onEnd(outcome);
@@ -93,9 +93,9 @@ export class RenewalPool implements ResumingStreamOwner {
     const pool = new RenewalPool(this.#upstream, this.#metadata);
     for (const sink of sinks) {
       pool.renew(id, {
-        onRenewed: (...answer) => {
-          sink.onRenewed(...answer);
-          if (pool.#questions.size === 0) pool.close();
+        onRenewed: (...response) => {
+          sink.onRenewed(...response);
+          if (pool.#requests.size === 0) pool.close();
         },
         onEnd: (outcome) => sink.onEnd(outcome),
       });

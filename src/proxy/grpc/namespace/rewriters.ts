@@ -73,8 +73,8 @@ function withoutPrefix(space: Namespace, op: ResponseOp): ResponseOp {
   };
 }
 
-function txnWithoutPrefix(space: Namespace, answer: TxnResponse): TxnResponse {
-  return { ...answer, responses: answer.responses.map((op) => withoutPrefix(space, op)) };
+function txnWithoutPrefix(space: Namespace, response: TxnResponse): TxnResponse {
+  return { ...response, responses: response.responses.map((op) => withoutPrefix(space, op)) };
 }
 
 /** An election's name and its candidates' keys are keys, too. */
@@ -88,14 +88,14 @@ export function stripEvents(space: Namespace): Rewrite {
     kv: space.stripFrom(event.kv),
     prevKv: space.stripFrom(event.prevKv),
   });
-  return through(WatchResponse, (answer) => ({ ...answer, events: answer.events.map(strip) }));
+  return through(WatchResponse, (response) => ({ ...response, events: response.events.map(strip) }));
 }
 
 function kvRewriters(space: Namespace): [string, Rewriters][] {
   const range = through(RangeRequest, (request) => space.addTo(request));
-  const stripRange = (answer: RangeResponse): RangeResponse => ({
-    ...answer,
-    kvs: space.stripAll(answer.kvs),
+  const stripRange = (response: RangeResponse): RangeResponse => ({
+    ...response,
+    kvs: space.stripAll(response.kvs),
   });
   return [
     ['/etcdserverpb.KV/Range', { request: range, answer: through(RangeResponse, stripRange) }],
@@ -112,16 +112,16 @@ function kvRewriters(space: Namespace): [string, Rewriters][] {
       '/etcdserverpb.KV/Put',
       {
         request: through(PutRequest, (request) => ({ ...request, key: space.add(request.key) })),
-        answer: through(PutResponse, (answer) => ({ ...answer, prevKv: space.stripFrom(answer.prevKv) })),
+        answer: through(PutResponse, (response) => ({ ...response, prevKv: space.stripFrom(response.prevKv) })),
       },
     ],
     [
       '/etcdserverpb.KV/DeleteRange',
       {
         request: through(DeleteRangeRequest, (request) => space.addTo(request)),
-        answer: through(DeleteRangeResponse, (answer) => ({
-          ...answer,
-          prevKvs: space.stripAll(answer.prevKvs),
+        answer: through(DeleteRangeResponse, (response) => ({
+          ...response,
+          prevKvs: space.stripAll(response.prevKvs),
         })),
       },
     ],
@@ -129,15 +129,15 @@ function kvRewriters(space: Namespace): [string, Rewriters][] {
       '/etcdserverpb.KV/Txn',
       {
         request: through(TxnRequest, (request) => txnWithPrefix(space, request)),
-        answer: through(TxnResponse, (answer) => txnWithoutPrefix(space, answer)),
+        answer: through(TxnResponse, (response) => txnWithoutPrefix(space, response)),
       },
     ],
     [
       '/etcdserverpb.Lease/LeaseTimeToLive',
       {
-        answer: through(LeaseTimeToLiveResponse, (answer) => ({
-          ...answer,
-          keys: answer.keys.filter((key) => space.contains(key)).map((key) => space.strip(key)),
+        answer: through(LeaseTimeToLiveResponse, (response) => ({
+          ...response,
+          keys: response.keys.filter((key) => space.contains(key)).map((key) => space.strip(key)),
         })),
       },
     ],
@@ -147,14 +147,14 @@ function kvRewriters(space: Namespace): [string, Rewriters][] {
 function concurrencyRewriters(space: Namespace): [string, Rewriters][] {
   const election = {
     request: through(LeaderRequest, ({ name }) => ({ name: space.addToName(name) })),
-    answer: through(LeaderResponse, (answer) => ({ ...answer, kv: space.stripFrom(answer.kv) })),
+    answer: through(LeaderResponse, (response) => ({ ...response, kv: space.stripFrom(response.kv) })),
   };
   return [
     [
       '/v3lockpb.Lock/Lock',
       {
         request: through(LockRequest, (request) => ({ ...request, name: space.addToName(request.name) })),
-        answer: through(LockResponse, (answer) => ({ ...answer, key: space.strip(answer.key) })),
+        answer: through(LockResponse, (response) => ({ ...response, key: space.strip(response.key) })),
       },
     ],
     ['/v3lockpb.Lock/Unlock', { request: through(UnlockRequest, ({ key }) => ({ key: space.add(key) })) }],

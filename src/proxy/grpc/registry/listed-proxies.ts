@@ -63,8 +63,8 @@ export class ListedProxies {
           refuseMalformed(call, error);
           return;
         }
-        const answer = MemberListResponse.toBytes({ header: undefined, members: this.members });
-        call.reply(answer, 0, answer.length);
+        const response = MemberListResponse.toBytes({ header: undefined, members: this.members });
+        call.reply(response, 0, response.length);
       },
     };
   }

@@ -88,7 +88,7 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
     return [...this.#watches.values()].some(isResting);
   }
 
-  answerProgress(message: WatchMessage): void {
+  respondToProgress(message: WatchMessage): void {
     this.send(message.withId(NO_WATCH_ID));
   }
 

@@ -115,11 +115,11 @@ export class ClientWatch implements WatchSink {
     this.isOver = true;
     // If the member rejects an existing watch, the caller sees a cancellation.
     const { reason } = message;
-    const answer = message.created
+    const response = message.created
       ? writeControl(message.header, this.#idField, { canceled: true, reason })
       : message.withId(this.#idField);
     this.#stream.end(this, message.isCompacted);
-    this.#stream.send(answer);
+    this.#stream.send(response);
   }
 
   /** Everything from `next` on comes from the shared watch. */

@@ -13,7 +13,7 @@ export interface ProgressSubject {
   readonly hasShared: boolean;
   /** True if a watch is on no source, so that progress is unknown. */
   readonly isResting: boolean;
-  answerProgress(message: WatchMessage): void;
+  respondToProgress(message: WatchMessage): void;
 }
 
 interface PendingRequest {
@@ -31,7 +31,7 @@ export class StreamProgress {
   readonly #pool: WatchPool;
   #moves = 0;
   /** Asked on the own source, which answers in order. */
-  #questions: PendingRequest[] = [];
+  #requests: PendingRequest[] = [];
 
   constructor(subject: ProgressSubject, pool: WatchPool) {
     this.#subject = subject;
@@ -55,20 +55,20 @@ export class StreamProgress {
     const { own } = this.#subject;
     if (question.moves !== this.#moves) this.ask();
     else if (own !== undefined) {
-      this.#questions.push(question);
-      if (this.#questions.length > REQUESTS_MAX) this.#questions.shift();
+      this.#requests.push(question);
+      if (this.#requests.length > REQUESTS_MAX) this.#requests.shift();
       own.askProgress();
-    } else if (question.shared !== undefined) this.#subject.answerProgress(question.shared);
+    } else if (question.shared !== undefined) this.#subject.respondToProgress(question.shared);
   }
 
   onOwnResponse(message: WatchMessage): void {
-    const question = this.#questions.shift();
+    const question = this.#requests.shift();
     if (question === undefined) return;
     const { moves, shared } = question;
     if (moves !== this.#moves) this.ask();
     else {
       const isSharedBehind = shared !== undefined && shared.revision < message.revision;
-      this.#subject.answerProgress(isSharedBehind ? shared : message);
+      this.#subject.respondToProgress(isSharedBehind ? shared : message);
     }
   }
 }

@@ -192,13 +192,13 @@ list.add('snapshot', async (t) => {
   let remaining: unknown;
   let headers = 0;
   for (;;) {
-    const answer = await stream.take();
-    if (answer === undefined) break;
+    const response = await stream.take();
+    if (response === undefined) break;
     hash.update(last);
-    last = Buffer.from((answer['blob'] ?? '') as string, 'base64');
+    last = Buffer.from((response['blob'] ?? '') as string, 'base64');
     sizes = Math.max(sizes, last.length);
-    remaining = answer['remaining_bytes'];
-    if (answer['header'] !== undefined) headers++;
+    remaining = response['remaining_bytes'];
+    if (response['header'] !== undefined) headers++;
   }
   t.note('the last message is the hash of the others', last.equals(hash.digest()));
   t.note('the largest message', sizes);
@@ -207,10 +207,10 @@ list.add('snapshot', async (t) => {
 });
 list.add('snapshot messages', async (t) => {
   const stream = t.open('Maintenance/Snapshot', {});
-  const answer = await stream.take();
+  const response = await stream.take();
   t.note(
     'fields of the first message',
-    Object.keys(answer!)
+    Object.keys(response!)
       .filter((name) => name !== 'version')
       .sort(),
   );

@@ -162,12 +162,12 @@ gateway.add('a stream that fails at once', async (t) => {
 });
 gateway.add('several requests of a stream in one body', async (t) => {
   await grant(t, 7);
-  const answer = await t
+  const response = await t
     .gateway()
     .exchange('POST', '/v3/lease/keepalive', '{"ID":"7"}{"ID":"8"}\n{"ID":"7"}', {}, 10_000);
   t.note(
     'lines',
-    answer.body
+    response.body
       .trim()
       .split('\n')
       .map((line) => Object.keys(JSON.parse(line).result).sort()),

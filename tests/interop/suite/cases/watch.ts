@@ -1,4 +1,4 @@
-/** Watch/Watch: every option of a watcher, its responses, and a stream's answers to requests. */
+/** Watch/Watch: every option of a watcher, its responses, and a stream's responses to requests. */
 import { CaseList } from '../case.js';
 import type { Conversation, Stream } from '../conversation.js';
 import type { Fields } from '../rpc.js';
@@ -117,9 +117,9 @@ for (const [name, filters] of [
     await remove(t, 'a');
     await put(t, 'end=1');
     const messages = name === 'both' ? 1 : name === 'an unknown one' ? 3 : 2;
-    const answers = [];
-    for (let i = 0; i < messages; i++) answers.push(await stream.take());
-    const shown = answers.map((each) => (each === undefined ? 'nothing' : eventsOf(each)));
+    const responses = [];
+    for (let i = 0; i < messages; i++) responses.push(await stream.take());
+    const shown = responses.map((each) => (each === undefined ? 'nothing' : eventsOf(each)));
     t.note('events', shown.map((each) => JSON.stringify(each)).sort());
   });
   list.add(`filters: ${name}, of what was`, async (t) => {
@@ -131,8 +131,8 @@ for (const [name, filters] of [
 }
 
 /** Type and key of the events. */
-function eventsOf(answer: Fields): string[] {
-  return ((answer['events'] ?? []) as Fields[]).map(
+function eventsOf(response: Fields): string[] {
+  return ((response['events'] ?? []) as Fields[]).map(
     (event) => `${String(event['type'] ?? 'PUT')} ${String((event['kv'] as Fields)['key'])}`,
   );
 }
@@ -190,9 +190,9 @@ list.add(
     const stream = await watch(t, { key: 'k', start_revision: t.rev(1) });
     const sizes: number[] = [];
     while (sizes.reduce((sum, each) => sum + each, 0) < 1100) {
-      const answer = await stream.take();
-      if (answer === undefined) break;
-      sizes.push((answer['events'] as Fields[]).length);
+      const response = await stream.take();
+      if (response === undefined) break;
+      sizes.push((response['events'] as Fields[]).length);
     }
     t.note('events in each message', sizes);
   },
@@ -297,9 +297,9 @@ list.add('progress_notify', async (t) => {
   t.note('progress tells a revision', passed?.['header'] !== undefined);
   await put(t, 'a=2');
   for (;;) {
-    const answer = await stream.take();
-    if (answer === undefined || answer['events'] !== undefined) {
-      t.note('the event comes', answer === undefined ? 'no' : eventsOf(answer));
+    const response = await stream.take();
+    if (response === undefined || response['events'] !== undefined) {
+      t.note('the event comes', response === undefined ? 'no' : eventsOf(response));
       break;
     }
   }
@@ -314,11 +314,11 @@ async function large(t: Conversation, fragment: boolean): Promise<void> {
   await stream.next('created');
   await t.do('KV/Txn', { success });
   for (let events = 0; events < 4; ) {
-    const answer = await stream.take();
-    if (answer === undefined) break;
-    const found = eventsOf(answer);
+    const response = await stream.take();
+    if (response === undefined) break;
+    const found = eventsOf(response);
     events += found.length;
-    t.note('a message', [found, answer['fragment'] ?? false]);
+    t.note('a message', [found, response['fragment'] ?? false]);
   }
 }
 list.add('large, in fragments', (t) => large(t, true));

@@ -17,7 +17,7 @@ import { idName, messageParts } from './describe.js';
 const APPEND_THREAD = 'AppendThread';
 const APPLY_THREAD = 'ApplyThread';
 
-/** A message on its way, or a storage thread's answer. */
+/** A message on its way, or a storage thread's response. */
 export interface Queued {
   readonly to: NodeId;
   /** As in `deliver-msgs type=`. */
