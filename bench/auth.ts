@@ -99,7 +99,9 @@ async function drive(
   });
   // A refusal is a response without a message.
   if (failed > 0 || responseBytes < done * RESPONSE_BYTES_MIN)
-    throw new Error(`${name}: not all responses are OK (${failed} of ${done} failed, ${responseBytes} bytes)`);
+    throw new Error(
+      `${name}: not all responses are OK (${failed} of ${done} failed, ${responseBytes} bytes)`,
+    );
   return { perSecond, cpuMicroseconds: ((cpuSeconds([member.pid]) - before) * 1e6) / done };
 }
 

@@ -52,7 +52,8 @@ export class SteadyClient {
     const began = performance.now();
     try {
       const response = await callUnary(this.#connection, method.path, message, undefined, TIMEOUT_MS);
-      if (kind === 'put') this.term = Math.max(this.term, Number(PUT.answer.decode(response).header?.raftTerm));
+      if (kind === 'put')
+        this.term = Math.max(this.term, Number(PUT.answer.decode(response).header?.raftTerm));
       return { kind, began, ended: performance.now(), hasFailed: false };
     } catch {
       return { kind, began, ended: performance.now(), hasFailed: true };

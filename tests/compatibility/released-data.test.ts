@@ -87,7 +87,9 @@ async function check(client: RawClient, release: Release): Promise<void> {
     const type = path.split('/')[1]!;
     const metadata = token === '' ? {} : { token };
     const response = await client.unary(`/etcdserverpb.${path}`, encode(`${type}Request`, request), metadata);
-    return response.code === 0 ? decode(`${type}Response`, response.body!) : `${response.code} ${response.message}`;
+    return response.code === 0
+      ? decode(`${type}Response`, response.body!)
+      : `${response.code} ${response.message}`;
   };
   const login = async (name: string, password: string): Promise<string> =>
     String(((await ask('Auth/Authenticate', { name, password })) as Message)['token']);

@@ -235,7 +235,10 @@ export class LocksScenario {
   }
 
   async #observed(name: string, stream: RpcStream<never, LeaderResponse>): Promise<void> {
-    await this.#note(`${name} observes`, stream.must(), (response) => [shownKv(response.kv), revisionOf(response)]);
+    await this.#note(`${name} observes`, stream.must(), (response) => [
+      shownKv(response.kv),
+      revisionOf(response),
+    ]);
   }
 
   async #rights(): Promise<void> {

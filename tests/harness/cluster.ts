@@ -116,7 +116,12 @@ export class ClusterProcess {
   async status(member: MemberProcess, timeoutMs = STATUS_TIMEOUT_MS): Promise<MemberStatus | undefined> {
     const client = new RawClient(member.endpoint, { tls: member.tls });
     try {
-      const response = await client.unary('/etcdserverpb.Maintenance/Status', new Uint8Array(0), {}, timeoutMs);
+      const response = await client.unary(
+        '/etcdserverpb.Maintenance/Status',
+        new Uint8Array(0),
+        {},
+        timeoutMs,
+      );
       return response.code === 0 ? statusOf(decode('StatusResponse', response.body!)) : undefined;
     } finally {
       client.close();

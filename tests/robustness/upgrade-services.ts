@@ -51,7 +51,8 @@ async function call(
     metadata,
     WAIT_TIMEOUT_MS,
   );
-  if (response.code !== 0) throw new Error(`${path} at ${client.endpoint}: ${response.code} ${response.message}`);
+  if (response.code !== 0)
+    throw new Error(`${path} at ${client.endpoint}: ${response.code} ${response.message}`);
   return decode(`${type}Response`, response.body!);
 }
 

@@ -6,7 +6,12 @@ import { identify, type Needed, refusalOf } from './auth/credentials.js';
 import { admit, emptyScratch, type ReadContext, refuse, refuseMalformed } from './context.js';
 
 /** Sends the response of a call. */
-export function replyWith<T>(context: ReadContext, call: ServerCall, type: MessageType<T>, response: T): void {
+export function replyWith<T>(
+  context: ReadContext,
+  call: ServerCall,
+  type: MessageType<T>,
+  response: T,
+): void {
   const scratch = emptyScratch(context);
   type.encode(scratch, response);
   // Only lists are that long, and a client can ask for them again.

@@ -88,7 +88,11 @@ export class Attempt {
     // Reads of one revision are a state that was: there is nothing to be compared.
     if (this.#writes.size === 0 && this.#options.fence === undefined) return true;
     const success = [...this.#writes.values()].map(operationOf);
-    const response = await writeFenced(this.#context, { compare: this.#conditions(), success }, this.#options);
+    const response = await writeFenced(
+      this.#context,
+      { compare: this.#conditions(), success },
+      this.#options,
+    );
     return response.succeeded;
   }
 

@@ -51,7 +51,8 @@ async function lookUp(domain: string, name: string): Promise<DiscoveredMember[]>
     resolver.services(`_etcd-client${suffix}._tcp.${domain}`),
   ]);
   const failure = responses.find((response) => response.status === 'rejected');
-  if (failure !== undefined && responses.every((response) => response.status === 'rejected')) throw failure.reason;
+  if (failure !== undefined && responses.every((response) => response.status === 'rejected'))
+    throw failure.reason;
   return responses.flatMap((response, i) =>
     response.status === 'rejected' ? [] : response.value.map((record) => ({ ...record, isSecure: i === 0 })),
   );

@@ -43,7 +43,12 @@ export const endpointHealth: Command = {
       },
       table: () => ({
         headers: ['ENDPOINT', 'HEALTH', 'TOOK', 'ERROR'],
-        rows: responses.map(({ endpoint, took, problem }) => [endpoint, String(problem === ''), took, problem]),
+        rows: responses.map(({ endpoint, took, problem }) => [
+          endpoint,
+          String(problem === ''),
+          took,
+          problem,
+        ]),
       }),
     });
     if (responses.some(({ problem }) => problem !== '')) throw new CommandError('unhealthy cluster');

@@ -26,7 +26,8 @@ export const leaseGrant: Command = {
     call.print({
       ...headerView(response.header),
       simple: (out) => out.line(`lease ${leaseHex(response.id)} granted with TTL(${response.ttl}s)`),
-      json: () => leaseJson(response.header, { ID: String(response.id), TTL: String(response.ttl), Error: '""' }),
+      json: () =>
+        leaseJson(response.header, { ID: String(response.id), TTL: String(response.ttl), Error: '""' }),
       fields(out) {
         headerFields(out, response.header);
         field(out, 'ID', response.id);

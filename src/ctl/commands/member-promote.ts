@@ -14,7 +14,9 @@ export const memberPromote: Command = {
     const response = await client.rpc.cluster.memberPromote({ id });
     call.print(
       membersView(MemberPromoteResponse, response, (out) =>
-        out.line(`Member ${idInSentence(id)} promoted in cluster ${idInSentence(response.header?.clusterId)}`),
+        out.line(
+          `Member ${idInSentence(id)} promoted in cluster ${idInSentence(response.header?.clusterId)}`,
+        ),
       ),
     );
   },

@@ -14,7 +14,9 @@ export const memberRemove: Command = {
     const response = await client.rpc.cluster.memberRemove({ id });
     call.print(
       membersView(MemberRemoveResponse, response, (out) =>
-        out.line(`Member ${idInSentence(id)} removed from cluster ${idInSentence(response.header?.clusterId)}`),
+        out.line(
+          `Member ${idInSentence(id)} removed from cluster ${idInSentence(response.header?.clusterId)}`,
+        ),
       ),
     );
   },

@@ -134,7 +134,9 @@ export class Enrolment {
     if (running.length === 0) return NO_MAJORITY;
     if (emptyLog !== undefined) return this.#take(emptyLog.memberId, running[0]!, responses);
     const view = await poller.current(running);
-    return view === undefined ? this.#withoutLeader(running, responses) : this.#enter(wanted, responses, view);
+    return view === undefined
+      ? this.#withoutLeader(running, responses)
+      : this.#enter(wanted, responses, view);
   }
 
   #twin(text: string): string {

@@ -56,6 +56,7 @@ export function mayBeHeard(
 /** True if the member neither responds at its URLs nor is in touch with the cluster. */
 export function isSilent(responses: PeerResponses, view: RunningResponse, member: ClusterMember): boolean {
   return (
-    responseOf(responses, view.cluster.clusterId, member) === undefined && !mayBeHeard(responses, view, member)
+    responseOf(responses, view.cluster.clusterId, member) === undefined &&
+    !mayBeHeard(responses, view, member)
   );
 }

@@ -104,7 +104,8 @@ export class SpaceKeeper {
     try {
       const others = cluster.list().filter(({ id }) => id !== member.options.memberId);
       const responses = await this.#poller.ask(others.flatMap(({ peerUrls }) => peerUrls));
-      if (![...responses.values()].some((response) => response.report?.isDefragmenting)) await this.#defragment();
+      if (![...responses.values()].some((response) => response.report?.isDefragmenting))
+        await this.#defragment();
     } finally {
       report.claimsDefragmentation = false;
     }

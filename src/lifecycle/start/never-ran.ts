@@ -79,7 +79,11 @@ export function unconfirmed(
 }
 
 /** Judges an id in a cluster that has been running. */
-export async function judgeId(poller: PeerPoller, responses: PeerResponses, self: Identity): Promise<Verdict> {
+export async function judgeId(
+  poller: PeerPoller,
+  responses: PeerResponses,
+  self: Identity,
+): Promise<Verdict> {
   const { clusterId, memberId } = self;
   const running = runningIn(responses, clusterId);
   if (running.some((response) => knowsRunOf(response, memberId))) return 'ran';
@@ -125,7 +129,9 @@ async function judgeFounder(
     );
   }
   const own = founders.find(({ id }) => id === memberId)!.peerUrls;
-  const strangers = [...responses.values()].filter(isRunning).filter((response) => !running.includes(response));
+  const strangers = [...responses.values()]
+    .filter(isRunning)
+    .filter((response) => !running.includes(response));
   // A member that was added later computes other ids from its settings than the cluster has.
   const former = strangers.find(({ cluster }) =>
     cluster.members.some(({ peerUrls, clientUrls }) => clientUrls.length > 0 && own.includes(peerUrls[0]!)),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { responseHeaders, requestHeaders } from './admission.js';
+import { requestHeaders, responseHeaders } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 
 function environmentOf(version: string): EtcdPeerEnvironment {

@@ -6,7 +6,7 @@ import type { BodyFlow } from '../../platform/index.js';
 import type { SnapshotMessage } from '../../raft/index.js';
 import type { SnapshotWriter } from '../../server/index.js';
 import { MalformedError } from '../../stdx/index.js';
-import { responseHeaders, refusal } from './admission.js';
+import { refusal, responseHeaders } from './admission.js';
 import { ArrivedBytes } from './arrived-bytes.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import type { IncomingRequest, Respond } from './incoming-request.js';

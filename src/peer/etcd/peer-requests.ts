@@ -133,7 +133,9 @@ export class PeerRequests implements LeaseForwarder, MemberRequests {
   versions(peer: bigint, done: (versions: MemberVersions | undefined) => void): void {
     const timeoutMs = CALL_TIMEOUT_FACTOR * this.#env.electionMs;
     const question = { method: 'GET', path: '/version', headers: {}, body: EMPTY_BYTES, timeoutMs } as const;
-    this.#ask(peer, question, (response) => done(response?.status === OK ? versionsOf(response.body) : undefined));
+    this.#ask(peer, question, (response) =>
+      done(response?.status === OK ? versionsOf(response.body) : undefined),
+    );
   }
 
   entryDigest(peer: bigint, index: number, done: (digest: EntryDigest | undefined) => void): void {
@@ -150,7 +152,8 @@ export class PeerRequests implements LeaseForwarder, MemberRequests {
     this.#ask(peer, question, (response) => {
       // The address may belong to another cluster by now.
       const isOwn =
-        response?.status === OK && response.header('x-etcd-cluster-id') === this.#env.self.clusterId.toString(16);
+        response?.status === OK &&
+        response.header('x-etcd-cluster-id') === this.#env.self.clusterId.toString(16);
       const text = isOwn ? decodeUtf8(response.body, 0, response.body.length) : '';
       const match = /^(\d+) (\d+)$/.exec(text);
       done(match === null ? undefined : { term: Number(match[1]), checksum: Number(match[2]) });

@@ -2,7 +2,6 @@
 import { ByteReader, MalformedError } from '../../stdx/index.js';
 import {
   announcedUrls,
-  responseHeaders,
   clusterRefusal,
   FAILOVER_FEATURE,
   FEATURES_HEADER,
@@ -10,6 +9,7 @@ import {
   idOf,
   messageRefusal,
   refusal,
+  responseHeaders,
   streamRefusal,
   wrongMethod,
 } from './admission.js';

@@ -11,7 +11,7 @@ import {
   ResponseHeader,
   type StateHash,
 } from '../../wire/index.js';
-import { responseHeaders, historyRefusal, idOf, refusal, wrongMethod } from './admission.js';
+import { historyRefusal, idOf, refusal, responseHeaders, wrongMethod } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { hashResponse, revisionAsked } from './hash-json.js';
 import { type IncomingRequest, type PeerResponse, type Respond, readWhole } from './incoming-request.js';

@@ -27,7 +27,10 @@ function leader(versions: Record<string, string | undefined>) {
   } as unknown as Member;
   const asked: bigint[] = [];
   const questions = {
-    versions: (peer: bigint, done: (response: { server: string; cluster: undefined } | undefined) => void) => {
+    versions: (
+      peer: bigint,
+      done: (response: { server: string; cluster: undefined } | undefined) => void,
+    ) => {
       asked.push(peer);
       const server = versions[String(peer)];
       done(server === undefined ? undefined : { server, cluster: undefined });

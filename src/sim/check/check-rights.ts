@@ -69,7 +69,9 @@ export class RightsRecord {
     for (const period of this.forbidden) checkPeriod(truth, period);
     for (const response of this.answers) {
       const periods = response.kind === 'read' ? this.#gaps : this.#allowed;
-      const within = periods.find(({ fromMs, toMs }) => response.calledMs > fromMs && response.respondedMs < toMs);
+      const within = periods.find(
+        ({ fromMs, toMs }) => response.calledMs > fromMs && response.respondedMs < toMs,
+      );
       demand(within === undefined, () =>
         response.kind === 'read'
           ? `the guest read at ${response.calledMs}, though it had no right to since ${within!.fromMs}`

@@ -58,7 +58,10 @@ export function comparable(kind: KvRequest['kind'], bytes: Uint8Array): Comparab
     }
     case 'txn': {
       const response = TxnResponse.decode(bytes);
-      return { revision: revisionOf(response.header), body: TxnResponse.toBytes(txnWithoutHeaders(response)) };
+      return {
+        revision: revisionOf(response.header),
+        body: TxnResponse.toBytes(txnWithoutHeaders(response)),
+      };
     }
     case 'compact':
       return { revision: revisionOf(CompactionResponse.decode(bytes).header), body: EMPTY_BYTES };

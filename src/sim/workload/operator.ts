@@ -115,7 +115,9 @@ export class Operator {
 
   #list(done: (members: readonly Member[] | undefined) => void): void {
     const request = MemberListRequest.toBytes({ linearizable: true });
-    this.#call(PATHS.list, request, (response) => done(response && MemberListResponse.decode(response).members));
+    this.#call(PATHS.list, request, (response) =>
+      done(response && MemberListResponse.decode(response).members),
+    );
   }
 
   /** Sends a request to the given member, or to any. `done` receives the response, or undefined. */

@@ -98,7 +98,11 @@ function* executeOpRange(
   return refusal;
 }
 
-function* executeOpDelete(store: Store, request: DeleteRangeRequest, response: ResponseBuilder): Slices<void> {
+function* executeOpDelete(
+  store: Store,
+  request: DeleteRangeRequest,
+  response: ResponseBuilder,
+): Slices<void> {
   const { out } = response;
   out.byte(0x1a);
   const mark = response.begin();

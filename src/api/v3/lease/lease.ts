@@ -96,7 +96,8 @@ export function leaseService(context: ApiContext): [string, MethodHandler][] {
       if (refusal !== undefined) return refuse(call, authReason(refusal));
       member.leases.timeToLive(id, false, (response) => {
         if ('message' in response) refuse(call, response);
-        else replyWith(context, call, LeaseTimeToLiveResponse, { header: header(), id, ...response, keys: [] });
+        else
+          replyWith(context, call, LeaseTimeToLiveResponse, { header: header(), id, ...response, keys: [] });
       });
     });
   });

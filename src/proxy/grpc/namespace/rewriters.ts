@@ -112,7 +112,10 @@ function kvRewriters(space: Namespace): [string, Rewriters][] {
       '/etcdserverpb.KV/Put',
       {
         request: through(PutRequest, (request) => ({ ...request, key: space.add(request.key) })),
-        answer: through(PutResponse, (response) => ({ ...response, prevKv: space.stripFrom(response.prevKv) })),
+        answer: through(PutResponse, (response) => ({
+          ...response,
+          prevKv: space.stripFrom(response.prevKv),
+        })),
       },
     ],
     [
