@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { runCommand, tempDir } from '../harness/index.js';
 import { blocksOf } from '../kubernetes/manual.js';
-import { CHART, render, renderChart } from './chart-support.js';
+import { CHART, helm, render, renderChart } from './chart-support.js';
 import { skipWithout } from './release-files.js';
 
 /** Runs the README's restore as if pasted into a shell. An upgrade only renders, and kubectl prints its arguments. */
@@ -33,6 +33,13 @@ describe('the chart after a mistake', { skip: skipWithout('helm'), concurrency: 
 
   test('a restore whose upgrade fails leaves the data and the file', async () => {
     assert.doesNotMatch(await pasteRestore('typo=1'), /set-aside|delete/);
+  });
+
+  test('a root password without authentication causes a warning', async () => {
+    const install = (...values: string[]): Promise<string> =>
+      helm(['install', '--dry-run=client', '--kube-apiserver=http://127.0.0.1:1', 'db'], values);
+    assert.match(await install('auth.rbac.create=false', 'auth.rbac.rootPassword=x'), /WARNING: The root/);
+    assert.doesNotMatch(await install('auth.rbac.rootPassword=x'), /WARNING: The root/);
   });
 
   test('only a larger size replaces the StatefulSet', async () => {

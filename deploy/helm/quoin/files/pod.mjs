@@ -73,7 +73,7 @@ async function waitUntilSetAside(atStart) {
   while (mustWait()) await sleep(PAUSE_MS);
 }
 
-/** Every write, election and forced start raises the index. So values that are left over match no later state. */
+/** Every write, election and forced start raises the index. So values that are left over match no later state before a restore. */
 async function reasonNotToForce(index) {
   for (const [name, url] of others()) if (await isReady(url)) return `${name} has a working majority`;
   const words = ['copies', 'list', '--write-out=json', `--data-dir=${env.ETCD_DATA_DIR}`];
