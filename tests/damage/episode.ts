@@ -15,7 +15,6 @@ import {
   RawClient,
   removeDir,
   sleep,
-  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 import { FAULTS, type Fault, inflict, isLogPlace, type Place, readFiles } from './faults.js';
 import { Model } from './model.js';
@@ -116,16 +115,20 @@ class Episode {
     // The others keep writing, which also makes lmdb rewrite damaged pages.
     const writing = others.length > 0 && this.#prng.chance(0.5) ? model.write(others) : undefined;
     if (writing !== undefined) await Promise.all([checks[0]!(), writing]);
-    const deadline = Date.now() + WAIT_TIMEOUT_MS;
-    for (let calmRounds = 0; calmRounds < 2; await sleep(calmRounds === 1 ? SCRUB_MS : 40)) {
-      if (!target.isRunning) return this.#checkRefusal(target);
-      assert.ok(Date.now() < deadline, 'the member does not recover');
-      let isWell = await model.checkRange(client, false);
-      for (const check of calmRounds === 0 ? checks : []) isWell &&= await check();
-      isWell &&= await model.checkLeasesAndRoles(client);
-      isWell &&= !awaitsScrub || (await isLogIntact(target));
-      calmRounds = isWell ? calmRounds + 1 : 0;
-    }
+    const isWell = async (more: typeof checks): Promise<boolean> => {
+      if (!(await model.checkRange(client, false))) return false;
+      for (const check of more) if (!(await check())) return false;
+      return (await model.checkLeasesAndRoles(client)) && (!awaitsScrub || (await isLogIntact(target)));
+    };
+    const hasSettled = async (): Promise<boolean> => {
+      if (!(target.isRunning && (await isWell(checks)))) return !target.isRunning;
+      // The scrub may yet find damage that no read has met.
+      await sleep(SCRUB_MS);
+      return isWell([]);
+    };
+    // With `details`, a wrong response ends the wait instead of being retried.
+    await eventually(hasSettled, { pollMs: 40, details: () => 'the member does not recover' });
+    if (!target.isRunning) return this.#checkRefusal(target);
     if (others.length > 0) await eventually(() => this.#cluster.agree(2000));
     return true;
   }

@@ -55,13 +55,12 @@ export class Model {
     body: Uint8Array,
     done?: RegExp,
   ): Promise<void> {
-    const deadline = Date.now() + 20_000;
-    for (let i = 0; ; i++) {
-      const { code, message } = await clients[i % clients.length]!.unary(RPC + method, body, {}, TIMEOUT_MS);
-      if (code === 0 || done?.test(message)) return;
-      assert.ok(Date.now() < deadline, `${method} does not succeed: ${message}`);
-      await sleep(30);
-    }
+    let attempts = 0;
+    await eventually(async () => {
+      const client = clients[attempts++ % clients.length]!;
+      const { code, message } = await client.unary(RPC + method, body, {}, TIMEOUT_MS);
+      assert.ok(code === 0 || done?.test(message), `${method} does not succeed: ${message}`);
+    });
   }
 
   /** Writes one revision. The comparison with a counter makes a retry harmless. */

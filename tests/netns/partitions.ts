@@ -66,16 +66,16 @@ function otherThan(...left: readonly NetnsMember[]): NetnsMember[] {
   return members.filter((member) => !left.includes(member)).sort((a, b) => likeness(a) - likeness(b));
 }
 
-async function leader(among: readonly NetnsMember[] = members): Promise<NetnsMember> {
-  const deadline = Date.now() + ELECTION_MS_MAX;
-  while (Date.now() < deadline) {
+function leader(among: readonly NetnsMember[] = members): Promise<NetnsMember> {
+  const find = async (): Promise<NetnsMember> => {
     const all = await Promise.all(among.map((member) => member.status()));
     const term = Math.max(...all.map((status) => status.term));
     const found = all.findIndex((status) => status.id === status.leader && status.term === term);
-    if (found >= 0 && all.every((status) => status.leader === all[found]!.id)) return among[found]!;
-    await sleep(20);
-  }
-  throw new Error(`no leader among ${among.map(({ name }) => name).join()} in time`);
+    const isAgreed = found >= 0 && all.every((status) => status.leader === all[found]!.id);
+    assert.ok(isAgreed, `no leader among ${among.map(({ name }) => name).join()} in time`);
+    return among[found]!;
+  };
+  return eventually(find, { timeoutMs: ELECTION_MS_MAX, pollMs: 20 });
 }
 
 /** A new key; it is remembered if the put succeeds. */
@@ -86,27 +86,19 @@ async function put(member: NetnsMember, timeoutMs?: number): Promise<Refusal | u
   return refusal;
 }
 
-/** Tries until a put succeeds; gives back how long that took. */
+/** Tries until a put succeeds, and returns how long that took. */
 async function untilWritten(member: NetnsMember, timeoutMs: number): Promise<number> {
   const began = performance.now();
-  for (;;) {
-    const refusal = await put(member, 500);
-    const tookMs = performance.now() - began;
-    if (refusal === undefined) return tookMs;
-    assert.ok(tookMs < timeoutMs, `${member.name} takes no write for ${timeoutMs} ms: ${refusal.message}`);
-    await sleep(10);
-  }
+  await eventually(async () => assert.equal((await put(member, 500))?.message, undefined), {
+    timeoutMs,
+    pollMs: 10,
+  });
+  return performance.now() - began;
 }
 
 /** A member that has just got its leader back may lose it once more before the vote is settled. */
 async function untilRead(member: NetnsMember): Promise<void> {
-  const deadline = Date.now() + ELECTION_MS_MAX;
-  for (;;) {
-    const refusal = await member.read('any');
-    if (refusal === undefined) return;
-    assert.ok(Date.now() < deadline, `${member.name} reads nothing: ${refusal.code} ${refusal.message}`);
-    await sleep(10);
-  }
+  await eventually(async () => assert.equal((await member.read('any'))?.message, undefined), ELECTION_MS_MAX);
 }
 
 interface Diagnostics {

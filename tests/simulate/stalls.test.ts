@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Etcd3 } from '../../src/exports/etcd3.js';
 import { simulate, simulatedEtcd3 } from '../../src/exports/testing.js';
-import { REPOSITORY_ROOT, runCommand, sleep } from '../harness/index.js';
+import { eventually, REPOSITORY_ROOT, runCommand } from '../harness/index.js';
 
 test('a wait that cannot end fails, and says what it waits for', async () => {
   await using cluster = await simulate(1, { seed: 5, stallMs: 20 });
@@ -33,7 +33,7 @@ test('a loop fails if it is the last thing the test did, but not in the backgrou
   };
   const background = readTwo('a');
   await client.put('a', '1');
-  while (mock.callCount() === 0) await sleep(10);
+  await eventually(() => mock.callCount() > 0);
   await Promise.all([background, client.put('a', '2'), client.put('b', '1')]);
   await assert.rejects(readTwo('b'), /a change of "b"/);
 });
@@ -60,7 +60,7 @@ test('a script that awaits something unknown gets an error that time is stopped'
 test('a test that awaits an event or a timer gets an error that time is stopped', async (t) => {
   const { mock } = t.mock.method(process, 'emitWarning', () => {});
   await using cluster = await simulate(1, { seed: 6, stallMs: 20 });
-  for (let i = 0; i < 500 && mock.callCount() === 0; i++) await sleep(10);
+  await eventually(() => mock.callCount() > 0);
   assert.match(String(mock.calls[0]?.arguments[0]), /time stands still.*seed 6.*an event/);
   await assert.rejects(cluster.until(cluster.leader as never), /a function or a promise/);
 
