@@ -158,7 +158,7 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
     find: 'this.#confirmed[0].index <= appliedIndex',
     replace: 'this.#confirmed[0].index >= 0',
   }),
-  mutant('a leader answers reads by itself', {
+  mutant('a leader serves reads without a quorum', {
     file: 'server/sole-voter',
     find: 'machine.appliedIndex === node.commitIndex &&',
     replace: 'machine.appliedIndex === node.commitIndex ||',

@@ -13,7 +13,7 @@ export const ETCD_MUTANTS: readonly ClusterMutant[] = [
     ],
   },
   {
-    name: 'a member that was removed is answered',
+    name: 'a removed member gets responses',
     patches: [
       {
         file: 'peer/etcd/admission',
@@ -41,7 +41,7 @@ export const ETCD_MUTANTS: readonly ClusterMutant[] = [
     ],
   },
   {
-    name: 'an answer to a heartbeat loses the round of reads that it is for',
+    name: 'a heartbeat response loses its read context',
     patches: [
       {
         file: 'peer/etcd/read-message',

@@ -82,7 +82,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'a member joins with any token',
     116,
-    patch(`${AUTOPILOT}/evidence`, '(answer.report?.token ?? token) !== token', 'false'),
+    patch(`${AUTOPILOT}/evidence`, '(response.report?.token ?? token) !== token', 'false'),
   ),
   mutant(
     'an address is stored unchecked',
@@ -94,7 +94,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
     2851,
     returning(
       `${AUTOPILOT}/evidence`,
-      'function mayBeHeard(answers, { cluster, report }, member) {',
+      'function mayBeHeard(responses, { cluster, report }, member) {',
       'false',
     ),
   ),
