@@ -208,7 +208,7 @@ async function restore(writer: Writer): Promise<string> {
   const freeze = (id: string) => run('ctr', ['--namespace=k8s.io', 'tasks', 'kill', '--signal=SIGSTOP', id]);
   await Promise.all(ids.replaceAll('containerd://', '').split(' ').map(freeze));
   await kubectl('cordon', 'node');
-  await kubectl('delete', 'pods', ALL, '--grace-period=1');
+  await replace('pods', ALL, '--grace-period=1');
   await writer.stop();
   await helm('uninstall', 'quoin');
   await kubectl('delete', 'pvc,secret', ALL);

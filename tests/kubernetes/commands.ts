@@ -46,8 +46,9 @@ export const kubectl = (...words: string[]): Promise<string> => run('kubectl', w
 export const helm = (...words: string[]): Promise<string> => run('helm', words);
 
 /** Deletes objects that a controller replaces. kubectl's own wait goes by name, and never ends if it misses the replacement. */
-export async function replace(...objects: string[]): Promise<void> {
-  await kubectl('delete', ...objects, '--wait=false');
+export async function replace(...words: string[]): Promise<void> {
+  await kubectl('delete', ...words, '--wait=false');
+  const objects = words.filter((word) => !word.startsWith('--grace-period'));
   const list = () => kubectl('get', ...objects, '--ignore-not-found', '-o', 'json');
   await eventually(async () => !(await list()).includes('deletionTimestamp'), SLOWLY);
 }
