@@ -17,6 +17,7 @@ import {
   eventually,
   type Program,
   programUnderTest,
+  skipUnless,
   skipWithoutServer,
   sleep,
   WAIT_TIMEOUT_MS,
@@ -37,12 +38,15 @@ const { values } = parseArgs({
 });
 const quoinMembers = Number(values['quoin-members'] ?? values.guests);
 const program = (quoinMembers > 0 ? 'etcd' : (values.program ?? programUnderTest())) as Program;
-const skip = whyNoNetwork() ?? skipWithoutServer(program);
+const obstacle = whyNoNetwork();
+const skip = skipUnless(obstacle === undefined, obstacle ?? '') || skipWithoutServer(program);
 
 /** etcd 3.5 takes up to 5.5 s: TCP's own retransmissions have become rare, and it dials anew only then. */
 const RECOVERY_MS_MAX = !values.timed ? WAIT_TIMEOUT_MS : program === 'etcd' ? 8000 : 3000;
 /** Pre-vote and election take one to two time-outs of a second each, a few when votes are split. */
 const ELECTION_MS_MAX = values.timed ? 10_000 : WAIT_TIMEOUT_MS;
+/** Members that keep their leader go on at once. */
+const UNDISTURBED_MS_MAX = values.timed ? 1000 : WAIT_TIMEOUT_MS;
 /** etcd gives up after 5 s and two election time-outs. */
 const MINORITY_CALL_MS = 12_000;
 /** A leader without followers steps down after an election time-out, and a follower without a leader asks for votes. */
@@ -59,6 +63,7 @@ let members: NetnsMember[];
 /** Every put that was acknowledged. */
 const acknowledged = new Map<string, string>();
 let puts = 0;
+let selected = 0;
 
 /** Those of another kind than the first one left out come first. */
 function otherThan(...left: readonly NetnsMember[]): NetnsMember[] {
@@ -166,7 +171,9 @@ async function lead(kind: string): Promise<void> {
 }
 
 function cut(name: string, run: (context: Diagnostics) => Promise<void>): void {
-  test(name, { skip: !name.includes(values.only) }, async (context) => {
+  if (!name.includes(values.only)) return;
+  selected++;
+  test(name, async (context) => {
     if (values.leader !== undefined) await lead(values.leader);
     await run(context);
   });
@@ -222,7 +229,7 @@ describe(`partitions of three members of ${quoinMembers > 0 ? 'both kinds' : pro
     const [follower] = otherThan(first);
     for (const other of otherThan(follower!)) network.cutBoth(follower!.index, other.index);
     await sleep(NOTICE_MS);
-    const writes = otherThan(follower!).map((other) => untilWritten(other, 1000));
+    const writes = otherThan(follower!).map((other) => untilWritten(other, UNDISTURBED_MS_MAX));
     await Promise.all([assertMinority(context, follower!), ...writes]);
     await healAndCheck(context);
     assert.equal((await first.status()).term, term, 'a member that returns must not depose the leader');
@@ -251,7 +258,7 @@ describe(`partitions of three members of ${quoinMembers > 0 ? 'both kinds' : pro
     const [follower] = otherThan(first);
     for (const other of otherThan(follower!)) network.cut(follower!.index, other.index);
     await sleep(NOTICE_MS);
-    for (const other of otherThan(follower!)) await untilWritten(other, 1000);
+    for (const other of otherThan(follower!)) await untilWritten(other, UNDISTURBED_MS_MAX);
     const refusal = await put(follower!, MINORITY_CALL_MS);
     assert.ok(refusal !== undefined, 'a write that nobody hears succeeded');
     await healAndCheck(context);
@@ -263,7 +270,7 @@ describe(`partitions of three members of ${quoinMembers > 0 ? 'both kinds' : pro
     const [far, bridge] = otherThan(first) as [NetnsMember, NetnsMember];
     network.cutBoth(first.index, far.index);
     await sleep(NOTICE_MS);
-    for (const member of [first, bridge]) await untilWritten(member, 1000);
+    for (const member of [first, bridge]) await untilWritten(member, UNDISTURBED_MS_MAX);
     assert.equal(
       (await bridge.status()).term,
       term,
@@ -279,4 +286,6 @@ describe(`partitions of three members of ${quoinMembers > 0 ? 'both kinds' : pro
     await Promise.all(members.map((member) => assertMinority(context, member)));
     await healAndCheck(context);
   });
+
+  assert.ok(selected > 0, `no test's name contains "${values.only}"`);
 });

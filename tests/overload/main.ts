@@ -19,7 +19,7 @@ import {
 } from '../../src/bench/index.js';
 import { connectForLoad } from '../../src/cmd/bench-connect.js';
 import { LeaseGrantRequest } from '../../src/wire/index.js';
-import { describeExit, MemberProcess, sleep } from '../harness/index.js';
+import { describeExit, MemberProcess, skipUnless, sleep } from '../harness/index.js';
 import { type MemoryGroup, makeMemoryGroup } from '../harness/memory-group.js';
 import type { FloodOptions, FloodResult } from './flood.js';
 import {
@@ -147,7 +147,8 @@ function limitMemory(): MemoryGroup | undefined {
   try {
     return makeMemoryGroup(`quoin-overload-${process.pid}`, Number(flags.mebibytes));
   } catch (error) {
-    console.log(`skipped: a cgroup with a memory limit cannot be created (${(error as Error).message})`);
+    const reason = `a cgroup with a memory limit cannot be created (${(error as Error).message})`;
+    console.log(`skipped: ${skipUnless(false, reason)}`);
     return undefined;
   }
 }
