@@ -87,6 +87,21 @@ scenario('a member that the cluster cannot reach is not added', async (cluster) 
   await cluster.settled(members);
 });
 
+scenario('a learner that dies before its promotion does not block the next member', async (cluster) => {
+  const members = await cluster.launch(3, PILOTED);
+  const [lost, next] = ['lost', 'next'].map((name) => cluster.prepare([name], PILOTED, members)[0]) as Three;
+  const isAdded = (): boolean => members[0]!.process!.member.machine.cluster.list().length === 4;
+  cluster.onEvent = () => {
+    if (lost.state !== 'down' && isAdded()) lost.die('kill');
+  };
+  lost.start();
+  await cluster.until(isAdded);
+  cluster.onEvent = undefined;
+  next.start();
+  await cluster.settled([...members, next]);
+  assert.match(next.output, /it is a stuck learner/);
+});
+
 scenario('all members may move at once', async (cluster) => {
   const old = await cluster.launch(3, PILOTED);
   const before = await cluster.settled(old);
