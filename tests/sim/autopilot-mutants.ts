@@ -31,11 +31,22 @@ export const AUTOPILOT_MUTANTS: readonly ClusterMutant[] = [
     'if (false)',
   ),
   mutant('a learner is never promoted', 'autopilot/member-id', '(isMarked ? 0n : 1n)', '1n'),
-  mutant(
-    'a member that is gone and not wanted stays',
-    'autopilot/autopilot',
-    'if (gone !== undefined)',
-    'if (false)',
-  ),
-  mutant('a learner that is gone blocks the next one', 'autopilot/enrolment', 'if (isStuck)', 'if (false)'),
+  {
+    ...mutant(
+      'a member that is gone and not wanted stays',
+      'autopilot/autopilot',
+      'if (gone !== undefined)',
+      'if (false)',
+    ),
+    scenarios: 'autopilot',
+  },
+  {
+    ...mutant(
+      'a learner that is gone blocks the next one',
+      'autopilot/enrolment',
+      'if (isStuck)',
+      'if (false)',
+    ),
+    scenarios: 'autopilot',
+  },
 ];

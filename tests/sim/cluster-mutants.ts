@@ -16,6 +16,8 @@ export interface ClusterMutant {
   };
   /** A seed that has revealed it. The search begins there. */
   readonly seed?: number;
+  /** For a situation that random faults do not reach: the file in `tests/scenarios` that must fail. */
+  readonly scenarios?: string;
 }
 
 function mutant(name: string, ...patches: Patch[]): ClusterMutant {
@@ -42,12 +44,12 @@ const RIGHTS_AT_PROPOSE: ClusterMutant = {
     },
     {
       file: 'api/v3/kv/kv',
-      find: 'propose(context, call, RequestKind.PUT, buf, start, end);',
+      find: 'if (!putView.prevKv && !putView.ignoreValue)',
       replace: `const who = context.logins.known(call.metadata('token'));
       const key = buf.subarray(putView.keyStart, putView.keyEnd);
       const denied = context.machine.auth.enabled && context.machine.permissions.put(who, { key, lease: 0n, prevKv: false });
       if (denied) return refuse(call, authReason(denied));
-      propose(context, call, RequestKind.PUT, buf, start, end);`,
+      if (!putView.prevKv && !putView.ignoreValue)`,
     },
   ),
   clients: { guests: 4 },

@@ -1,3 +1,5 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
 import { type SimProtocol, simulate } from '../../src/sim/index.js';
 import { drawPlan } from '../../src/sim/mistakes/plan.js';
 import { Prng } from '../../src/stdx/index.js';
@@ -7,15 +9,17 @@ import { INCIDENT_NAMES } from './failover/failover-run.js';
 import type { Mutant } from './mutants.js';
 import { type PatchedSimulator, withPatches } from './patched-simulator.js';
 
-/** More seeds than any mutant should need. */
-const SEEDS_MAX = 200;
+/** A patch that uses an outdated name fails every run, which shows nothing about the checks. */
+const STALE_PATCH = /is not defined|is not a function/;
 
 export interface Search {
   /** The seed to begin with. */
   readonly first: number;
   /** Simulated, for each seed. */
   readonly minutes: number;
-  readonly seedsMax?: number;
+  readonly seedsMax: number;
+  /** A seed to try before the others. */
+  readonly recorded?: number | undefined;
   readonly leaseClients?: number;
   readonly guests?: number;
   readonly autopilot?: boolean;
@@ -27,6 +31,8 @@ export interface Search {
 }
 
 export interface Finding {
+  readonly seed: number;
+  /** The number of seeds that were tried. */
   readonly seeds: number;
   readonly message: string;
 }
@@ -39,12 +45,22 @@ function isAlike(seed: number, recorded: number): boolean {
   );
 }
 
+function* seedsOf({ first, recorded, mistakes, failover }: Search): Generator<number> {
+  if (recorded !== undefined) yield recorded;
+  for (let seed = first; ; seed++) {
+    if (mistakes && !isAlike(seed, first)) continue;
+    if (failover && (seed - first) % INCIDENT_NAMES.length !== 0) continue;
+    yield seed;
+  }
+}
+
 async function search(
   simulator: PatchedSimulator,
-  {
-    first,
+  options: Search,
+  mutant: Mutant | undefined,
+): Promise<Finding | undefined> {
+  const {
     minutes,
-    seedsMax = SEEDS_MAX,
     leaseClients = 0,
     guests = 0,
     autopilot = false,
@@ -53,13 +69,10 @@ async function search(
     failover = false,
     light = false,
     protocol = 'etcd',
-  }: Search,
-  mutant: Mutant | undefined,
-): Promise<Finding | undefined> {
-  for (let seed = first, tried = 0; tried < seedsMax; seed++) {
-    if (mistakes && !isAlike(seed, first)) continue;
-    if (failover && (seed - first) % INCIDENT_NAMES.length !== 0) continue;
-    tried++;
+  } = options;
+  let tried = 0;
+  for (const seed of seedsOf(options)) {
+    if (++tried > options.seedsMax) break;
     const wrappers = mutant?.wrappers();
     const clients = { leaseClients, guests, autopilot, mistakes, backup, failover, light };
     const result = await simulator.simulate({
@@ -70,7 +83,10 @@ async function search(
       ...environment,
       ...(wrappers && { wrappers }),
     });
-    if (result.violation !== undefined) return { seeds: tried, message: result.violation.message };
+    const message = result.violation?.message;
+    if (message === undefined) continue;
+    if (STALE_PATCH.test(message)) throw new Error(`the mutant no longer fits the product: ${message}`);
+    return { seed, seeds: tried, message };
   }
   return undefined;
 }
@@ -80,8 +96,18 @@ export function findMutant(mutant: Mutant, options: Search): Promise<Finding | u
   return search({ simulate }, options, mutant);
 }
 
+function playScenarios(folder: string, name: string): Finding | undefined {
+  const file = join(folder, `tests/scenarios/${name}.test.js`);
+  const { stdout } = spawnSync(process.execPath, ['--test-reporter=tap', file], { encoding: 'utf8' });
+  const failed = /^not ok \d+ - (.*)/m.exec(stdout)?.[1];
+  return failed === undefined ? undefined : { seed: 1, seeds: 1, message: `this scenario fails: ${failed}` };
+}
+
 export function findClusterMutant(mutant: ClusterMutant, options: Search): Promise<Finding | undefined> {
-  return withPatches(mutant.patches, (simulator) =>
+  const { patches, scenarios } = mutant;
+  if (scenarios !== undefined)
+    return withPatches(patches, async (_, folder) => playScenarios(folder, scenarios));
+  return withPatches(patches, (simulator) =>
     search(
       simulator,
       { ...options, ...mutant.clients, first: options.first + (mutant.seed ?? 1) - 1 },

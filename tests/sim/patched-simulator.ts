@@ -27,8 +27,8 @@ export interface PatchedSimulator {
 const SOURCES = fileURLToPath(new URL('../../src', import.meta.url));
 /** Folders above the simulation, which it does not need. */
 const LEFT_OUT = ['bench', 'client', 'cmd', 'node'];
-/** Runs with a backup or a single incident are driven from here, so these files must import the copy, too. */
-const DRIVERS = ['backup', 'failover', 'environment.js'];
+/** Runs with a backup, a single incident or a script are driven from here, so these files must import the copy, too. */
+const DRIVERS = ['backup', 'failover', 'environment.js', '../scenarios', '../support/unhooked-test.js'];
 
 /** Fails if the product does not contain what is to be replaced, exactly once. */
 export function assertFits({ file, find }: Patch): void {
@@ -47,7 +47,7 @@ function applyPatch(folder: string, { file, find, replace }: Patch): void {
 /** Hands the simulator over the patched product to `use`, and removes it afterwards. */
 export async function withPatches<T>(
   patches: readonly Patch[],
-  use: (simulator: PatchedSimulator) => Promise<T>,
+  use: (simulator: PatchedSimulator, folder: string) => Promise<T>,
 ): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'quoin-mutant-'));
   try {
@@ -63,7 +63,7 @@ export async function withPatches<T>(
       cpSync(new URL(name, import.meta.url), join(folder, 'tests/sim', name), { recursive: true });
     for (const patch of patches) applyPatch(join(folder, 'src'), patch);
     const load = <T>(path: string): Promise<T> => import(pathToFileURL(join(folder, path)).href);
-    return await use({
+    const simulator: PatchedSimulator = {
       simulate: async ({ backup, failover, ...options }) => {
         if (backup) {
           const run = await load<{ simulateBackup: typeof simulateBackup }>('tests/sim/backup/backup-run.js');
@@ -75,7 +75,8 @@ export async function withPatches<T>(
         );
         return run.simulateFailover(options.seed);
       },
-    });
+    };
+    return await use(simulator, folder);
   } finally {
     rmSync(folder, { recursive: true });
   }
