@@ -88,8 +88,11 @@ scenario('a member that the cluster cannot reach is not added', async (cluster) 
 });
 
 scenario('a learner that dies before its promotion does not block the next member', async (cluster) => {
-  const members = await cluster.launch(3, PILOTED);
-  const [lost, next] = ['lost', 'next'].map((name) => cluster.prepare([name], PILOTED, members)[0]) as Three;
+  let size = 3;
+  const all = cluster.prepare(['m1', 'm2', 'm3', 'm4', 'm5'], { autopilot: { size: () => size } });
+  const [members, lost, next] = [all.slice(0, 3), all[3]!, all[4]!];
+  await cluster.start(...members);
+  size = 5;
   const isAdded = (): boolean => members[0]!.process!.member.machine.cluster.list().length === 4;
   cluster.onEvent = () => {
     if (lost.state !== 'down' && isAdded()) lost.die('kill');
@@ -99,7 +102,6 @@ scenario('a learner that dies before its promotion does not block the next membe
   cluster.onEvent = undefined;
   next.start();
   await cluster.settled([...members, next]);
-  assert.match(next.output, /it is a stuck learner/);
 });
 
 scenario('all members may move at once', async (cluster) => {

@@ -1,5 +1,8 @@
 /** An operator adds, replaces and removes members. */
 import assert from 'node:assert/strict';
+import { restoredImage } from '../../src/sim/mistakes/restore.js';
+import { Prng } from '../../src/stdx/index.js';
+import { environment } from '../sim/environment.js';
 import { type Cluster, ELECTION_MS, type Machine, scenario, type Three } from './cluster.js';
 
 /** A change is rejected until the connections are five seconds old. */
@@ -130,4 +133,20 @@ scenario('a member that lost its disk is replaced by a new one at its address', 
   await c.client.put('written by', 'the new one');
   assert.equal(await a.client.get('written by'), 'the new one');
   await cluster.agree([a, b, c]);
+});
+
+scenario('a member without data gets the keys of a restored majority from a snapshot', async (cluster) => {
+  const [a, b, c] = (await cluster.launch(3, { token: 'production' })) as Three;
+  await a.client.put('key', 'restored');
+  await cluster.stop(a, b, c);
+  const [snapshot, prng] = [a.backend, new Prng(1)];
+  for (const host of [a, b]) {
+    const flags = { ...host.flags, name: host.name, token: 'production' };
+    host.mount((await restoredImage(snapshot, host, flags, prng, environment.sha1)).volume);
+  }
+  c.wipe();
+  await cluster.start(a, b, c);
+  await cluster.agree([a, b, c]);
+  assert.equal(await c.client.get('key'), 'restored');
+  assert.doesNotMatch(c.output, /automatic action/);
 });

@@ -40,11 +40,11 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
     1779,
     returning('lifecycle/history/restore-guard', 'function isJustRestored(member) {', 'false'),
   ),
-  mutant(
-    'a member without data founds beside restored ones',
-    612,
-    patch('lifecycle/start/first-start', 'restored === undefined ? founding', 'true ? founding'),
-  ),
+  {
+    name: 'mistakes: a member without data founds beside restored ones',
+    patches: [patch('lifecycle/start/first-start', 'restored === undefined ? founding', 'true ? founding')],
+    scenarios: 'membership',
+  },
   // Data is given up only with proof.
   mutant(
     'data is set aside without the word of a leader',

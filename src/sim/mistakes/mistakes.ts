@@ -234,7 +234,7 @@ async function restoreMajority({ site, held, histories, sha1 }: Scene): Promise<
   const act = async (machine: Machine): Promise<void> => {
     histories.replaceable.add(machine.host.name);
     if (!restored.includes(machine)) return site.sleep(500, 8000);
-    const image = await restoredImage(snapshot, machine, prng, sha1);
+    const image = await restoredImage(snapshot, machine.host, machine.rightFlags, prng, sha1);
     held.destroy(() => site.mount(machine, image));
     await site.sleep(500);
   };

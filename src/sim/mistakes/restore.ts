@@ -14,12 +14,14 @@ import {
 } from '../../storage/index.js';
 import { DATA_DIR } from '../member-process.js';
 import { TINY_SEGMENTS } from '../options.js';
-import type { Image, Machine } from './site.js';
+import type { SimHost } from '../sim-host.js';
+import type { Flags, Image } from './site.js';
 
 /** It takes no simulated time. */
 export async function restoredImage(
   snapshot: MemoryBackend,
-  { host, rightFlags: flags }: Machine,
+  host: SimHost,
+  flags: Pick<Flags, 'name' | 'initialCluster' | 'token'>,
   prng: Prng,
   sha1: Sha1,
 ): Promise<Image> {
