@@ -50,8 +50,11 @@ async function servesAndRepairs(t: TestContext, base: Base): Promise<void> {
   const read = (): Promise<string> => second.exec('etcdctl', '--user=root:secret', 'get', 'key');
   await read();
   truncateSync(join(volume, 'default.etcd/member/db'), 8192);
+  await eventually(async () => {
+    await read().catch(() => {});
+    assert.match(second.log, /"signal":"SIGBUS".*ready to serve client requests/s);
+  }, 120_000);
   assert.equal(await eventually(read, 120_000), 'key\nvalue');
-  await eventually(() => assert.match(second.log, /"signal":"SIGBUS"/));
   assert.match(readFileSync(`/proc/${await second.pid()}/cmdline`, 'utf8'), /--disable-sigusr1/);
   assert.equal(readFileSync(`/proc/${await second.pid()}/comm`, 'utf8'), 'quoin\n');
 }
