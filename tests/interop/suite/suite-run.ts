@@ -96,7 +96,15 @@ export class SuiteRun {
     for (const [i, each] of cases.entries()) {
       calls += expected[i]!.length;
       this.#played.add(each.name);
-      const differing = compareCase(each, target, expected[i]!, found[i]!, this.#options.rules);
+      const compare = (reference: readonly Line[]): readonly Difference[] =>
+        compareCase(each, target, reference, found[i]!, this.#options.rules);
+      let differing = compare(expected[i]!);
+      // etcd sometimes leaves a request unanswered, such as the second of two quick changes of the membership.
+      // Quoin gets no second attempt.
+      if (differing.some(({ accepted }) => accepted === undefined)) {
+        print(`"${each.name}" differs, so it is played on etcd again`);
+        differing = compare(await etcd.play(each, target));
+      }
       differences.push(...differing);
       if (this.#options.isVerbose) this.#show(each, expected[i]!);
       for (const one of differing) if (one.accepted === undefined) this.#report(one);
