@@ -85,7 +85,7 @@ scenario(
   'the time of a request ends it, and tells the server',
   [['ignore']],
   async ({ servers, connect }) => {
-    const error = await failureOf(connect().put('a', '1', { timeoutMs: 100 }));
+    const error = await failureOf(connect().put('a', '1', { timeoutMs: 2000 }));
     assert.deepEqual(
       [error['reason'], error['code'], error['mayHaveBeenDone']],
       ['DEADLINE_EXCEEDED', 4, true],

@@ -117,14 +117,14 @@ test(
 );
 
 test('without a leader, quoinctl still reads what one member knows', { skip }, async (t) => {
-  const cluster = await ClusterProcess.launch('quoin', {
-    flags: ['--heartbeat-interval=20', '--election-timeout=200'],
-  });
+  const cluster = await ClusterProcess.launch('quoin');
   t.after(() => cluster.stop());
   const [last, ...others] = cluster.members;
   const at = `--endpoints=${last!.endpoint}`;
   await ok(`${at} put city Oslo`);
   await ok(`${at} lease grant 600`);
+  // A linearizable read waits until this member has applied both.
+  await ok(`${at} get city`);
   await Promise.all(others.map((member) => member.kill9()));
   const metrics = async (): Promise<string> => (await fetch(`http://${last!.endpoint}/metrics`)).text();
   await eventually(async () => (await metrics()).includes('etcd_server_has_leader 0'), {

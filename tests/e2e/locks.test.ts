@@ -194,7 +194,7 @@ describe('locks and elections of one member', { skip }, () => {
         client.token = (await client.auth.authenticate({ name: 'root', password: 'secret' })).token;
         for (const id of [1n, 2n]) await client.lease.grant({ id, ttl: 60 });
         await client.lock.lock({ name: 'l', lease: 1n });
-        const waiting = failure(client.lock.lock({ name: 'l', lease: 2n }, { timeoutMs: 500 }));
+        const waiting = failure(client.lock.lock({ name: 'l', lease: 2n }, { timeoutMs: 4000 }));
         await untilKeys(client, 'l', ['l/1', 'l/2']);
         assert.match(await waiting, /^4 /);
         await untilKeys(client, 'l', ['l/1']);

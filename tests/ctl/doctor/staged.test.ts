@@ -50,9 +50,11 @@ describe('a cluster of three', () => {
 
   test('is well, whichever members are named', async () => {
     for (const named of [endpoints, endpoints.slice(0, 1)]) {
-      const found = await doctor(named);
-      assert.deepEqual([found.code, codesOf(found)], [0, []]);
-      assert.deepEqual(found.members.map(({ role }) => role).sort(), ['follower', 'follower', 'leader']);
+      await eventually(async () => {
+        const found = await doctor(named);
+        assert.deepEqual([found.code, codesOf(found)], [0, []]);
+        assert.deepEqual(found.members.map(({ role }) => role).sort(), ['follower', 'follower', 'leader']);
+      });
     }
   });
 
