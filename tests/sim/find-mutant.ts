@@ -99,6 +99,8 @@ export function findMutant(mutant: Mutant, options: Search): Promise<Finding | u
 function playScenarios(folder: string, name: string): Finding | undefined {
   const file = join(folder, `tests/scenarios/${name}.test.js`);
   const { stdout } = spawnSync(process.execPath, ['--test-reporter=tap', file], { encoding: 'utf8' });
+  const stale = STALE_PATCH.exec(stdout)?.[0];
+  if (stale !== undefined) throw new Error(`the mutant no longer fits the product: ${stale}`);
   const failed = /^not ok \d+ - (.*)/m.exec(stdout)?.[1];
   return failed === undefined ? undefined : { seed: 1, seeds: 1, message: `this scenario fails: ${failed}` };
 }
