@@ -148,10 +148,9 @@ async function run({ port, count, from, to }: Task): Promise<void> {
     parentPort!.postMessage({ bytesRead, lost } satisfies SlowlyRead);
   });
   parentPort!.postMessage('open');
+  // Not earlier: on a busy machine, the lowest priority would need minutes to open the connections.
+  yieldProcessor();
 }
 
 const { slowWatchers } = (workerData ?? {}) as { slowWatchers?: Task };
-if (!isMainThread && slowWatchers !== undefined) {
-  yieldProcessor();
-  await run(slowWatchers);
-}
+if (!isMainThread && slowWatchers !== undefined) await run(slowWatchers);
