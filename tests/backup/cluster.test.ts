@@ -75,7 +75,7 @@ test('a time is refused, and not mistaken, if the next uploader has a clock that
     clientPort,
     peerPort,
     initialCluster,
-    env: { NODE_OPTIONS: `--import=${script}` },
+    env: { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${script}` },
   };
   const ahead = await MemberProcess.prepare('quoin', {
     ...options,

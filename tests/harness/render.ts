@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib';
 import type { Message, Value } from './proto-codec.js';
 
 const BYTES_SHOWN_MAX = 64;
@@ -12,13 +13,7 @@ export function renderBytes(bytes: Uint8Array): string {
     text += printable ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`;
   }
   if (bytes.length <= BYTES_SHOWN_MAX) return `"${text}"`;
-  return `"${text}"…(${bytes.length} bytes, sum ${checksum(bytes)})`;
-}
-
-function checksum(bytes: Uint8Array): string {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ bytes[i]!, 0x01000193);
-  return (hash >>> 0).toString(16);
+  return `"${text}"…(${bytes.length} bytes, sum ${crc32(bytes).toString(16)})`;
 }
 
 /**

@@ -34,7 +34,7 @@ function skewed(member: MemberProcess, skewMs: number): MemberProcess {
     dataDir,
     initialCluster,
     flags: member.flags(),
-    env: { NODE_OPTIONS: `--import=${script}` },
+    env: { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${script}` },
   };
   return new MemberProcess(program, options, clientPort, peerPort);
 }
