@@ -96,7 +96,9 @@ after(async () => {
 for (const [i, { heading, prints }] of examples.entries()) {
   test(`${heading}, example ${i + 1}`, { skip, timeout: 300_000 }, async () => {
     const file = join(folder, 'out', `example${i}.js`);
-    const { code, stdout, stderr } = await runCommand(process.execPath, [file], { timeoutMs: 120_000 });
+    // An example writes a file with a fixed name, which may belong to another user in the shared folder.
+    const options = { env: { TMPDIR: folder }, timeoutMs: 120_000 };
+    const { code, stdout, stderr } = await runCommand(process.execPath, [file], options);
     assert.equal(stderr, '');
     assert.equal(code, 0);
     assert.equal(stdout.trim().split(/\s+/).join(' '), prints.split(/\s+/).join(' '));
