@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { after, test } from 'node:test';
+import { eventually } from '../../../tests/harness/index.js';
 import { dialFirst } from './dial.js';
 
 const servers: Server[] = [];
@@ -63,12 +64,12 @@ test('an address that does not respond causes no delay', { skip: process.platfor
   }
 });
 
-test('a connection that waits is probed by the system', { skip: process.platform !== 'linux' }, async () => {
+test('a connection that waits is probed by the system', { skip: process.platform !== 'linux' }, async (t) => {
   const socket = await dialFirst([{ host: '127.0.0.1', port: await listening('127.0.0.1') }]);
-  const port = `:${socket.localPort!.toString(16).toUpperCase().padStart(4, '0')}`;
-  const lines = readFileSync('/proc/net/tcp', 'utf8').split('\n');
-  const fields = lines.map((line) => line.trim().split(/\s+/)).find(([, local]) => local?.endsWith(port));
-  // The kind of timer that runs: 2 is that of the probes.
-  assert.match(fields?.[5] ?? 'none', /^02:/);
-  socket.destroy();
+  t.after(() => socket.destroy());
+  const hex = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');
+  // Connections to other servers may have the same local port. State 01 is "established", and timer 02 sends the probes.
+  const row = new RegExp(`:${hex(socket.localPort!)} \\w+:${hex(socket.remotePort!)} 01 \\S+ 02:`);
+  // The kernel may skip a row while other processes change the table.
+  await eventually(() => row.test(readFileSync('/proc/net/tcp', 'utf8')));
 });
