@@ -43,6 +43,9 @@ interface Row {
   readonly seconds: number;
 }
 
+/** A response that is the client's deadline, or the server's. */
+const TIMEOUT = /^4\b|timed out/;
+
 export class SuiteRun {
   readonly #options: SuiteOptions;
   readonly #rows: Row[] = [];
@@ -101,8 +104,8 @@ export class SuiteRun {
       let differing = compare(expected[i]!);
       // etcd sometimes leaves a request unanswered, such as the second of two quick changes of the membership.
       // Quoin gets no second attempt.
-      if (differing.some(({ accepted }) => accepted === undefined)) {
-        print(`"${each.name}" differs, so it is played on etcd again`);
+      if (differing.some((one) => one.accepted === undefined && TIMEOUT.test(one.etcd))) {
+        print(`etcd timed out in "${each.name}", so it plays the case again`);
         differing = compare(await etcd.play(each, target));
       }
       differences.push(...differing);
