@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { programUnderTest, skipWithoutServer } from '../harness/index.js';
 import { kill9 } from './presets/kill9.js';
 
-/** A few rounds on every run; `QUOIN_KILL_ROUNDS=100` for the full proof. */
+/** A few rounds in the gate; `QUOIN_KILL_ROUNDS=100` for the full proof. */
 const rounds = Number(process.env['QUOIN_KILL_ROUNDS'] ?? '3');
 const program = programUnderTest();
 const skip = skipWithoutServer(program);
