@@ -148,7 +148,7 @@ async function run({ port, count, from, to }: Task): Promise<void> {
     parentPort!.postMessage({ bytesRead, lost } satisfies SlowlyRead);
   });
   parentPort!.postMessage('open');
-  // Not earlier: on a busy machine, the lowest priority would need minutes to open the connections.
+  // The priority drops only now, because at the lowest one a busy machine takes very long to open the connections.
   yieldProcessor();
 }
 
