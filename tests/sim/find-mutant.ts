@@ -1,5 +1,4 @@
 import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
 import { type SimProtocol, simulate } from '../../src/sim/index.js';
 import { drawPlan } from '../../src/sim/mistakes/plan.js';
 import { Prng } from '../../src/stdx/index.js';
@@ -7,7 +6,7 @@ import type { ClusterMutant } from './cluster-mutants.js';
 import { environment } from './environment.js';
 import { INCIDENT_NAMES } from './failover/failover-run.js';
 import type { Mutant } from './mutants.js';
-import { type PatchedSimulator, withPatches } from './patched-simulator.js';
+import { type PatchedSimulator, patchedSimulator, withPatches } from './patched-simulator.js';
 
 /** A patch that uses an outdated name fails every run, which shows nothing about the checks. */
 const STALE_PATCH = /is not defined|is not a function/;
@@ -65,8 +64,6 @@ async function search(
     guests = 0,
     autopilot = false,
     mistakes = false,
-    backup = false,
-    failover = false,
     light = false,
     protocol = 'etcd',
   } = options;
@@ -74,7 +71,7 @@ async function search(
   for (const seed of seedsOf(options)) {
     if (++tried > options.seedsMax) break;
     const wrappers = mutant?.wrappers();
-    const clients = { leaseClients, guests, autopilot, mistakes, backup, failover, light };
+    const clients = { leaseClients, guests, autopilot, mistakes, light };
     const result = await simulator.simulate({
       seed,
       minutes,
@@ -96,8 +93,7 @@ export function findMutant(mutant: Mutant, options: Search): Promise<Finding | u
   return search({ simulate }, options, mutant);
 }
 
-function playScenarios(folder: string, name: string): Finding | undefined {
-  const file = join(folder, `tests/scenarios/${name}.test.js`);
+function playScenarios(file: string): Finding | undefined {
   const { stdout } = spawnSync(process.execPath, ['--test-reporter=tap', file], { encoding: 'utf8' });
   const stale = STALE_PATCH.exec(stdout)?.[0];
   if (stale !== undefined) throw new Error(`the mutant no longer fits the product: ${stale}`);
@@ -105,15 +101,13 @@ function playScenarios(folder: string, name: string): Finding | undefined {
   return failed === undefined ? undefined : { seed: 1, seeds: 1, message: `this scenario fails: ${failed}` };
 }
 
-export function findClusterMutant(mutant: ClusterMutant, options: Search): Promise<Finding | undefined> {
+export async function findClusterMutant(
+  mutant: ClusterMutant,
+  options: Search,
+): Promise<Finding | undefined> {
   const { patches, scenarios } = mutant;
   if (scenarios !== undefined)
-    return withPatches(patches, async (_, folder) => playScenarios(folder, scenarios));
-  return withPatches(patches, (simulator) =>
-    search(
-      simulator,
-      { ...options, ...mutant.clients, first: options.first + (mutant.seed ?? 1) - 1 },
-      undefined,
-    ),
-  );
+    return withPatches(patches, `tests/scenarios/${scenarios}.test.js`, async (file) => playScenarios(file));
+  const own = { ...options, ...mutant.clients, first: options.first + (mutant.seed ?? 1) - 1 };
+  return search(await patchedSimulator(patches, own), own, undefined);
 }

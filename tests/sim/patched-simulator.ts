@@ -1,11 +1,11 @@
 /**
- * The simulator over a product that is wrong in one place: a copy of the compiled sources with a piece of text replaced.
+ * The simulator over a product that is wrong in one place: a copy of compiled modules with a piece of text replaced.
  * So the product needs no switch for it, and a patch that no longer fits fails instead of changing nothing.
  */
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative, sep } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { simulate } from '../../src/sim/index.js';
 import type { simulateBackup } from './backup/backup-run.js';
@@ -19,65 +19,104 @@ export interface Patch {
 }
 
 export interface PatchedSimulator {
-  readonly simulate: (
-    options: Parameters<typeof simulate>[0] & { backup?: boolean; failover?: boolean },
-  ) => ReturnType<typeof simulate>;
+  readonly simulate: typeof simulate;
 }
 
-const SOURCES = fileURLToPath(new URL('../../src', import.meta.url));
-/** Folders above the simulation, which it does not need. */
-const LEFT_OUT = ['bench', 'client', 'cmd', 'node'];
-/** Runs with a backup, a single incident or a script are driven from here, so these files must import the copy, too. */
-const DRIVERS = ['backup', 'failover', 'environment.js', '../scenarios', '../support/unhooked-test.js'];
+const BUILD = fileURLToPath(new URL('../..', import.meta.url));
+/** An import or re-export of one of our modules, which the compiler writes on one line. */
+const IMPORT = /^((?:import|export)\b[^'"\n]*)['"](\.[^'"]+)['"]/gm;
 
-/** Fails if the product does not contain what is to be replaced, exactly once. */
-export function assertFits({ file, find }: Patch): void {
-  const parts = readFileSync(join(SOURCES, `${file}.js`), 'utf8').split(find);
-  assert.equal(parts.length, 2, `${file} contains once: ${find}`);
-}
+const pathOf = ({ file }: Patch): string => join(BUILD, 'src', `${file}.js`);
 
-function applyPatch(folder: string, { file, find, replace }: Patch): void {
-  const path = join(folder, `${file}.js`);
-  const text = readFileSync(path, 'utf8');
+function patched(text: string, { file, find, replace }: Patch): string {
   const parts = text.split(find);
   assert.equal(parts.length, 2, `${file} contains once: ${find}`);
-  writeFileSync(path, parts.join(replace));
+  return parts.join(replace);
 }
 
-/** Hands the simulator over the patched product to `use`, and removes it afterwards. */
+/** Fails if the product does not contain what is to be replaced, exactly once. */
+export function assertFits(patch: Patch): void {
+  patched(readFileSync(pathOf(patch), 'utf8'), patch);
+}
+
+const knownImports = new Map<string, string[]>();
+
+function importsOf(path: string): string[] {
+  let imports = knownImports.get(path);
+  if (imports === undefined) {
+    const matches = readFileSync(path, 'utf8').matchAll(IMPORT);
+    imports = Array.from(matches, (match) => join(dirname(path), match[2]!));
+    knownImports.set(path, imports);
+  }
+  return imports;
+}
+
+/** Returns the patched modules, and the modules through which `entry` imports them. */
+function affectedBy(patches: readonly Patch[], entry: string): Set<string> {
+  const importers = new Map<string, string[]>([[entry, []]]);
+  for (const path of importers.keys()) {
+    for (const imported of importsOf(path))
+      importers.set(imported, [...(importers.get(imported) ?? []), path]);
+  }
+  const affected = new Set(patches.map(pathOf));
+  for (const path of affected) for (const importer of importers.get(path) ?? []) affected.add(importer);
+  assert.ok(affected.has(entry), `${relative(BUILD, entry)} imports a patched module`);
+  return affected;
+}
+
+/**
+ * Passes `use` the path of a copy of `entry`, a compiled module, that imports the patched product. Only the affected modules are
+ * copied, because copying and loading all of them takes longer than most simulations.
+ */
 export async function withPatches<T>(
   patches: readonly Patch[],
-  use: (simulator: PatchedSimulator, folder: string) => Promise<T>,
+  entry: string,
+  use: (copy: string) => Promise<T>,
 ): Promise<T> {
+  const affected = affectedBy(patches, join(BUILD, entry));
   const folder = mkdtempSync(join(tmpdir(), 'quoin-mutant-'));
+  const placeOf = (path: string): string => (affected.has(path) ? join(folder, relative(BUILD, path)) : path);
   try {
-    cpSync(SOURCES, join(folder, 'src'), {
-      recursive: true,
-      filter: (path) => {
-        const [name] = relative(SOURCES, path).split(sep);
-        return !LEFT_OUT.includes(name!) && !/\.(map|d\.ts|test\.js)$/.test(path);
-      },
-    });
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-    for (const name of DRIVERS)
-      cpSync(new URL(name, import.meta.url), join(folder, 'tests/sim', name), { recursive: true });
-    for (const patch of patches) applyPatch(join(folder, 'src'), patch);
-    const load = <T>(path: string): Promise<T> => import(pathToFileURL(join(folder, path)).href);
-    const simulator: PatchedSimulator = {
-      simulate: async ({ backup, failover, ...options }) => {
-        if (backup) {
-          const run = await load<{ simulateBackup: typeof simulateBackup }>('tests/sim/backup/backup-run.js');
-          return run.simulateBackup(options.seed);
-        }
-        if (!failover) return (await load<PatchedSimulator>('src/sim/index.js')).simulate(options);
-        const run = await load<{ simulateFailover: typeof simulateFailover }>(
-          'tests/sim/failover/failover-run.js',
+    for (const path of affected) {
+      const text = patches
+        .filter((patch) => pathOf(patch) === path)
+        .reduce(patched, readFileSync(path, 'utf8'))
+        .replace(
+          IMPORT,
+          (_, start, name) => start + JSON.stringify(pathToFileURL(placeOf(join(dirname(path), name)))),
         );
-        return run.simulateFailover(options.seed);
-      },
-    };
-    return await use(simulator, folder);
+      mkdirSync(dirname(placeOf(path)), { recursive: true });
+      writeFileSync(placeOf(path), text);
+    }
+    return await use(join(folder, entry));
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+function loadPatched<T>(patches: readonly Patch[], entry: string): Promise<T> {
+  return withPatches(patches, entry, (copy) => import(pathToFileURL(copy).href));
+}
+
+/** Loads the simulator for this kind of run over the patched product. */
+export async function patchedSimulator(
+  patches: readonly Patch[],
+  { backup, failover }: { readonly backup?: boolean; readonly failover?: boolean },
+): Promise<PatchedSimulator> {
+  if (backup) {
+    const run = await loadPatched<{ simulateBackup: typeof simulateBackup }>(
+      patches,
+      'tests/sim/backup/backup-run.js',
+    );
+    return { simulate: async ({ seed }) => run.simulateBackup(seed) };
+  }
+  if (failover) {
+    const run = await loadPatched<{ simulateFailover: typeof simulateFailover }>(
+      patches,
+      'tests/sim/failover/failover-run.js',
+    );
+    return { simulate: async ({ seed }) => run.simulateFailover(seed) };
+  }
+  return loadPatched(patches, 'src/sim/index.js');
 }
