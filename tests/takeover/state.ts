@@ -1,8 +1,20 @@
 /** All of a member's state that clients can see, as lines that are compared. */
+import assert from 'node:assert/strict';
 import { type Client, connect } from '../../src/exports/client.js';
 import { ROOT } from './load.js';
 
 const REVISIONS = 6;
+const SAVED = ', saved before the compaction';
+
+/**
+ * A member that replays a compaction saves the hash from before it. etcd does so only once the compaction is complete, and not at
+ * all if the previous one was still running. So a saved hash is compared only with another saved one, as etcd's members do.
+ */
+export function assertSameState(actual: readonly string[], expected: readonly string[]): void {
+  const isSaved = (line = ''): boolean => line.endsWith(SAVED);
+  const isComparable = (_: string, i: number): boolean => isSaved(actual[i]) === isSaved(expected[i]);
+  assert.deepEqual(actual.filter(isComparable), expected.filter(isComparable));
+}
 
 export async function stateOf(endpoint: string, hasAuth = false): Promise<string[]> {
   await using client = connect({ endpoints: [endpoint], ...(hasAuth && { user: ROOT }) });
@@ -15,7 +27,8 @@ export async function stateOf(endpoint: string, hasAuth = false): Promise<string
   const first = Math.max(1, compactRevision);
   for (let i = 0; i <= REVISIONS; i++) {
     const at = Math.floor(first + ((revision - first) * i) / REVISIONS);
-    lines.push(`hash at ${at}: ${(await maintenance.hashKv({ revision: at })).hash}`);
+    const past = await maintenance.hashKv({ revision: at });
+    lines.push(`hash at ${at}: ${past.hash}${past.compactRevision === compactRevision ? '' : SAVED}`);
     lines.push(...(await keysAt(client, at)));
   }
   lines.push(...(await leasesOf(client)), ...(await usersOf(client)));

@@ -19,7 +19,7 @@ import {
   versionOf,
 } from '../../harness/index.js';
 import { enableAuth, Load, ROOT, WRITER } from '../../takeover/load.js';
-import { stateOf } from '../../takeover/state.js';
+import { assertSameState, stateOf } from '../../takeover/state.js';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 const etcdutl = findEtcdProgram('etcdutl') ?? '';
@@ -47,7 +47,7 @@ async function compare(ended: MemberProcess, path: string, hasAuth = false): Pro
   const expected = await stateOf(etcd.endpoint, hasAuth);
   await etcd.stop();
   const quoin = await launch('quoin', { ...place, dataDir });
-  assert.deepEqual(await stateOf(quoin.endpoint, hasAuth), expected);
+  assertSameState(await stateOf(quoin.endpoint, hasAuth), expected);
   assert.match(quoin.log, /took over the data directory of etcd/);
   assert.ok(existsSync(join(dataDir, 'member/etcd/snap/db')), 'the old files are kept');
   return quoin;
@@ -70,7 +70,7 @@ for (const path of skip === false ? findEtcdServers() : []) {
       const before = await stateOf(quoin.endpoint);
       await quoin.kill9();
       await quoin.start();
-      assert.deepEqual(await stateOf(quoin.endpoint), before);
+      assertSameState(await stateOf(quoin.endpoint), before);
       assert.doesNotMatch(quoin.log, /took over/);
       await quoin.stop();
     });

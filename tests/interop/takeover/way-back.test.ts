@@ -15,7 +15,7 @@ import {
   tempDir,
 } from '../../harness/index.js';
 import { enableAuth, Load, ROOT } from '../../takeover/load.js';
-import { stateOf } from '../../takeover/state.js';
+import { assertSameState, stateOf } from '../../takeover/state.js';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 
@@ -55,7 +55,7 @@ describe('etcd starts on what quoinutl export-data-dir makes', { skip }, () => {
       await utl('export-data-dir', dataDir, '--data-dir', quoin.dataDir);
       const etcd = await MemberProcess.launch('etcd', { path, name, peerPort, clientPort, dataDir });
       t.after(() => etcd.stop());
-      assert.deepEqual(await stateOf(etcd.endpoint, true), expected);
+      assertSameState(await stateOf(etcd.endpoint, true), expected);
       await etcd.stop();
     }
   });
