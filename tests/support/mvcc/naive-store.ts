@@ -44,7 +44,7 @@ export function isInRange(key: string, from: string, rangeEnd: string): boolean 
 }
 
 export function bytesOf(text: string): Uint8Array {
-  return Uint8Array.from(text, (c) => c.charCodeAt(0));
+  return new Uint8Array(Buffer.from(text, 'latin1'));
 }
 
 export class NaiveStore {

@@ -38,7 +38,7 @@ type Texts<T> = { [K in keyof T]?: Uint8Array extends T[K] ? string : T[K] };
 function fromTexts<T>(type: MessageType<T>, fields: Texts<T>): T {
   const converted = Object.entries(fields).map(([name, value]) => [
     name,
-    typeof value === 'string' ? Uint8Array.from(value, (c) => c.charCodeAt(0)) : value,
+    typeof value === 'string' ? new Uint8Array(Buffer.from(value, 'latin1')) : value,
   ]);
   return type.create(Object.fromEntries(converted) as Partial<T>);
 }
