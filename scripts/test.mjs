@@ -73,24 +73,42 @@ const TIMEOUT_MS = 15 * 60_000;
 const CONCURRENCY = 3;
 
 /** Starting a process and loading the modules takes longer than most quick tests, so this many files share one. */
-const BATCH_FILES = 30;
+const QUICK_BATCH_FILES = 30;
+/** Other files share less, and only if there are so many that no processor becomes idle early. */
+const BATCH_FILES_MAX = 4;
+const BATCHES_MIN = 12;
 
-/** Returns the files to run: the given ones, with the quick ones replaced by batches in the folder. */
-function batched(paths, folder) {
-  // Simulations must run before the runner has started a test in their process.
-  const isShared = (path) => isQuick(sourceOf(path)) && !readFileSync(path, 'utf8').includes('unhooked-test');
-  const shared = paths.filter(isShared);
+/** Simulations must run before the runner has started a test in their process. */
+const canShare = (path) =>
+  !isInTier(sourceOf(path), 'ownProcess') && !readFileSync(path, 'utf8').includes('unhooked-test');
+
+/** Writes test files that each run `size` of the given ones, and returns their paths, which begin with `prefix`. */
+function writeBatches(paths, size, prefix) {
+  if (size <= 1) return paths;
   const batches = [];
-  for (let at = 0; at < shared.length; at += BATCH_FILES) {
-    const suites = shared
-      .slice(at, at + BATCH_FILES)
+  for (let at = 0; at < paths.length; at += size) {
+    const suites = paths
+      .slice(at, at + size)
       .map(
         (path) => `describe(${JSON.stringify(sourceOf(path))}, () => void require(${JSON.stringify(path)}));`,
       );
-    batches.push(join(folder, `${at}.test.cjs`));
+    batches.push(`${prefix}-${String(at).padStart(3, '0')}.test.cjs`);
     writeFileSync(batches.at(-1), ["const { describe } = require('node:test');", ...suites].join('\n'));
   }
-  return [...batches, ...paths.filter((path) => !shared.includes(path))];
+  return batches;
+}
+
+/** Returns the files to run, with those that can share a process replaced by batches in the folder. */
+function batched(paths, folder) {
+  const shared = paths.filter(canShare);
+  const quick = shared.filter((path) => isQuick(sourceOf(path)));
+  const others = shared.filter((path) => !quick.includes(path));
+  const size = Math.min(BATCH_FILES_MAX, Math.ceil(others.length / BATCHES_MIN));
+  return [
+    ...writeBatches(others, size, join(folder, 'other')),
+    ...writeBatches(quick, QUICK_BATCH_FILES, join(folder, 'quick')),
+    ...paths.filter((path) => !shared.includes(path)),
+  ];
 }
 
 const REPORTERS = [

@@ -295,9 +295,9 @@ test('the package, the programs and the changelog name the same version', () => 
 
 test('every entry of tiers.json matches a test, and the gate runs what npm test leaves out', () => {
   const text = readFileSync(join(root, 'tests/tiers.json'), 'utf8');
-  const tiers = JSON.parse(text) as Record<'quick' | 'notQuick' | 'slow' | 'system', string[]>;
+  const tiers = JSON.parse(text) as Record<'quick' | 'notQuick' | 'slow' | 'system' | 'ownProcess', string[]>;
   const tests = everything.map(({ path }) => path).filter((path) => path.endsWith('.test.ts'));
-  const starts = [...tiers.quick, ...tiers.notQuick, ...tiers.slow, ...tiers.system];
+  const starts = [...tiers.quick, ...tiers.notQuick, ...tiers.slow, ...tiers.system, ...tiers.ownProcess];
   assert.deepEqual(
     starts.filter((start) => !tests.some((path) => path.startsWith(start))),
     [],
