@@ -71,8 +71,8 @@ export const galleryTexts = {
   'gallery.transfer.watch': 'The leader tells member 3 to campaign at once: hardly any gap.',
   'gallery.snapshot.title': 'Catching up by snapshot',
   'gallery.snapshot.text':
-    'Member 3 was down while the others wrote and cut their logs. The entries it needs are gone, so the leader sends the state itself, and then the entries behind it.',
-  'gallery.snapshot.watch': 'The entries are gone, so member 3 gets the whole state.',
+    'Member 3 was down while the others wrote and compacted their logs. The entries it needs are gone, so the leader sends a snapshot, and then the entries that follow it.',
+  'gallery.snapshot.watch': 'The entries are gone, so member 3 gets a snapshot.',
   'gallery.bridge.title': 'Bridge partition',
   'gallery.bridge.text':
     'Two halves cannot see each other, but both see member 3. Pre-vote and check-quorum together keep one leader: whoever still hears it refuses to elect another.',

@@ -48,7 +48,7 @@ export const interfaceTexts = {
   'client.ok': 'OK',
   'client.got': 'got {value}',
   'client.stale': 'got {value}, stale',
-  'client.failed': 'no answer',
+  'client.failed': 'no response',
   'client.read': 'read {key}',
   'client.delete': 'delete {key}',
   'client.compact': 'compact',
@@ -63,7 +63,7 @@ export const interfaceTexts = {
   'legend.vote': 'vote',
   'legend.append': 'entries',
   'legend.heartbeat': 'heartbeat',
-  'legend.answer': 'hollow: answer',
+  'legend.answer': 'hollow: response',
   'legend.votes': 'votes won',
   'legend.struck': 'to be replaced',
   'legend.read': 'read index',
@@ -193,13 +193,13 @@ export const interfaceTexts = {
   'member.mod-revision': 'revision',
 
   'message.vote': 'RequestVote',
-  'message.vote-response': 'RequestVote answer',
+  'message.vote-response': 'RequestVote response',
   'message.pre-vote': 'PreVote',
-  'message.pre-vote-response': 'PreVote answer',
+  'message.pre-vote-response': 'PreVote response',
   'message.append': 'AppendEntries',
-  'message.append-response': 'AppendEntries answer',
+  'message.append-response': 'AppendEntries response',
   'message.heartbeat': 'Heartbeat',
-  'message.heartbeat-response': 'Heartbeat answer',
+  'message.heartbeat-response': 'Heartbeat response',
   'message.snapshot': 'InstallSnapshot',
   'message.timeout-now': 'TimeoutNow',
   'message.leader-lost': 'Leader lost',
@@ -207,9 +207,9 @@ export const interfaceTexts = {
   'message.cpu-response': 'CPU response',
   'message.propose': 'Forwarded proposal',
   'message.read-index': 'ReadIndex request',
-  'message.read-index-response': 'ReadIndex answer',
+  'message.read-index-response': 'ReadIndex response',
   'message.transfer-leader': 'Transfer request',
-  'message.state': 'State stream',
+  'message.state': 'Snapshot stream',
   'message.other': 'Message',
   'label.vote': 'vote?',
   'label.pre-vote': 'would you?',
@@ -217,7 +217,7 @@ export const interfaceTexts = {
   'label.no': 'no',
   'label.read': 'read?',
   'label.read-at': 'read at {index}',
-  'label.snapshot': 'state at {index}',
+  'label.snapshot': 'snapshot {index}',
   'label.propose': 'please append',
   'label.leader-lost': 'leader lost',
   'label.timeout-now': 'lead now',
@@ -232,13 +232,13 @@ export const interfaceTexts = {
   'explain.append':
     'The leader copies entries. The follower takes them only if it has the entry before them, with the same term: so equal ends mean equal logs.',
   'explain.append-response':
-    'The follower’s answer, sent once the entries are on its disk: up to here our logs match. A majority of such answers commits.',
+    'The follower’s response, sent once the entries are on its disk: up to here our logs match. A majority of such responses commits.',
   'explain.heartbeat':
     'The leader says “I am still here”: it refills the election timers and carries how far the log is committed.',
   'explain.heartbeat-response':
     'The follower still recognises this leader. A majority of these confirms a leadership, which is what a linearizable read waits for.',
   'explain.snapshot':
-    'The follower needs entries that the leader’s log no longer has; it is sent the whole state up to an index instead.',
+    'The follower needs entries that the leader’s log no longer has; the leader sends it a snapshot instead.',
   'explain.timeout-now':
     'The leader gives its leadership away: the receiver, whose log is complete, campaigns at once without waiting for its timer.',
   'explain.leader-lost':
@@ -252,7 +252,7 @@ export const interfaceTexts = {
   'explain.read-index-response':
     'Having heard a majority after the question came, the leader says: whoever has applied up to this index may answer the read.',
   'explain.transfer-leader': 'A member passes on the wish that someone else should lead.',
-  'explain.state': 'Part of the state itself on its way to a member that is beyond the leader’s log.',
+  'explain.state': 'Part of a snapshot for a member that is behind the leader’s compacted log.',
   'explain.other': 'A message between members.',
   'explain.source': 'Raft thesis, section {section}',
 
@@ -265,10 +265,10 @@ export const interfaceTexts = {
   'operation.answered': 'answered',
   'operation.open': 'waiting',
   'operation.refused': 'refused',
-  'operation.lost': 'no answer: it may have happened, or not',
+  'operation.lost': 'no response: it may have happened, or not',
   'operation.stale': 'stale',
   'operation.path': 'Its path',
-  'operation.result': 'answer',
+  'operation.result': 'response',
   'operation.list': 'Requests of clients',
   'operation.none': 'No client has asked anything yet.',
 
@@ -357,7 +357,7 @@ export const interfaceTexts = {
   'cause.timer': 'a timer fires',
   'cause.disk': 'a disk write is done',
   'cause.client': 'a client calls',
-  'cause.snapshot': 'a state arrives',
+  'cause.snapshot': 'a snapshot arrives',
   'cause.action': 'an action',
   'cause.member': 'a member goes on',
 

@@ -29,7 +29,7 @@ export const eventTexts: Record<keyof typeof english, string> = {
   'trace.append-rejected': '拒绝成员 {from} 的条目：日志在 {prevIndex} 处不一致',
   'trace.append-refused': '成员 {from} 拒绝了 {index} 之后的条目；往前再试',
   'trace.progress-decreased': '对成员 {progressId} 往回退：下一条从 {progressNext} 发起',
-  'trace.snapshot-sent': '把 {snapshotIndex} 处的状态发给成员 {progressId}：日志从 {firstIndex} 开始',
+  'trace.snapshot-sent': '把 {snapshotIndex} 处的快照发给成员 {progressId}：日志从 {firstIndex} 开始',
   'trace.snapshot-awaited': '还没有成员 {progressId} 能用的快照：{reason}',
   'trace.replication-paused': '等成员 {progressId} 响应后再发条目',
   'trace.snapshot-caught-up': '成员 {progressId} 不再需要快照',

@@ -72,8 +72,8 @@ export const galleryTexts: Record<keyof typeof english, string> = {
   'gallery.transfer.watch': '领导者让成员 3 立即竞选，几乎没有空档。',
   'gallery.snapshot.title': '用快照追赶',
   'gallery.snapshot.text':
-    '成员 3 宕机期间，其他成员不断写入并裁剪了日志。它需要的条目已经没有了，领导者便直接发送状态，再发之后的条目。',
-  'gallery.snapshot.watch': '条目已经没有了，成员 3 直接得到整个状态。',
+    '成员 3 宕机期间，其他成员不断写入并裁剪了日志。它需要的条目已经没有了，领导者便直接发送快照，再发之后的条目。',
+  'gallery.snapshot.watch': '条目已经没有了，成员 3 直接得到快照。',
   'gallery.bridge.title': '桥接分区',
   'gallery.bridge.text':
     '两半互相看不见，但都能看到成员 3。预投票与 check-quorum 一起保住唯一的领导者：还能听到它的成员拒绝另选。',

@@ -209,7 +209,7 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'message.read-index': 'ReadIndex 请求',
   'message.read-index-response': 'ReadIndex 响应',
   'message.transfer-leader': '转移领导权的请求',
-  'message.state': '状态数据流',
+  'message.state': '快照数据流',
   'message.other': '消息',
   'label.vote': '投票？',
   'label.pre-vote': '愿意投吗？',
@@ -217,7 +217,7 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'label.no': '拒绝',
   'label.read': '可读？',
   'label.read-at': '可读到 {index}',
-  'label.snapshot': '状态到 {index}',
+  'label.snapshot': '快照到 {index}',
   'label.propose': '请追加',
   'label.leader-lost': '领导者失联',
   'label.timeout-now': '请你领导',
@@ -234,7 +234,7 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'explain.heartbeat': '领导者说“我还在”：它让选举定时器重新开始，并带上已提交的位置。',
   'explain.heartbeat-response':
     '跟随者仍然承认这位领导者。收到多数响应就确认了领导权，线性一致读等的正是它。',
-  'explain.snapshot': '跟随者需要的条目，领导者的日志里已经没有了；于是把某个位置之前的完整状态发给它。',
+  'explain.snapshot': '跟随者需要的条目，领导者的日志里已经没有了；于是领导者改为向它发送快照。',
   'explain.timeout-now': '领导者让出领导权：接收者的日志已经完整，不等定时器，立即参选。',
   'explain.leader-lost':
     '发送者失去了领导者，并说明自己的日志到哪里。多数成员都这样说之后，日志最新的成员不等定时器就参选。这是 Quoin 对 Raft 的补充。',
@@ -245,7 +245,7 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'explain.read-index-response':
     '在收到问题之后又听到了多数成员，于是领导者说：应用到这个位置的成员都可以回答这次读。',
   'explain.transfer-leader': '成员转达一个愿望：应由别人来领导。',
-  'explain.state': '状态数据的一部分，发往日志落后太多的成员。',
+  'explain.state': '快照的一部分，发往日志落后太多的成员。',
   'explain.other': '成员之间的一条消息。',
   'explain.source': 'Raft 博士论文，第 {section} 节',
 
@@ -350,7 +350,7 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'cause.timer': '一个定时器到点',
   'cause.disk': '一次磁盘写完成',
   'cause.client': '客户端发起请求',
-  'cause.snapshot': '一份状态到达',
+  'cause.snapshot': '快照到达',
   'cause.action': '一个动作',
   'cause.member': '成员继续运行',
 
