@@ -1,10 +1,10 @@
 /**
- * Whether requests have become dearer: the server's processor time for a request, and as a multiple of what a server without a store
- * takes for it in the same minute (`responder.ts`), which tells a slow machine from slow code. Ends with 1 if either is above its bound.
+ * Measures the server's CPU time per request, both in microseconds and as a multiple of what a server without a store (`responder.ts`)
+ * needs in the same minute. The multiple tells a slow machine from slow code. The program exits with 1 if either is above its bound.
  *
  * usage: npm run bench:guard -- [--rounds 3] [--seconds 2] [--quoin PATH]
  *
- * The bounds are about twice what an idle machine measures: they are to find what costs twice as much, not ten percent.
+ * The bounds are two to three times what an idle machine measures, so they catch only large regressions.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
