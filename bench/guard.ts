@@ -1,10 +1,11 @@
 /**
- * Measures the server's CPU time per request, both in microseconds and as a multiple of what a server without a store (`responder.ts`)
- * needs in the same minute. The multiple tells a slow machine from slow code. The program exits with 1 if either is above its bound.
+ * Measures the server's CPU time per request as a multiple of what etcd needs in the same run, and exits with 1 if it is above its bound.
+ * The bounds are relative because the time in microseconds differs by a factor of two between machines. They leave room for noise, and
+ * catch only large regressions.
+ *
+ * Without etcd, the reference is a server without a store (`responder.ts`). It shares Quoin's transport, so it hides a regression there.
  *
  * usage: npm run bench:guard -- [--rounds 3] [--seconds 2] [--quoin PATH]
- *
- * The bounds are two to three times what an idle machine measures, so they catch only large regressions.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -32,16 +33,17 @@ const { values: flags } = parseArgs({
 
 interface Bound {
   readonly load: string;
-  readonly cpuMicrosMax: number;
-  /** Times what the server without a store takes. */
-  readonly ratioMax: number;
+  /** The largest multiple of the CPU time of the server without a store. */
+  readonly responder: number;
+  /** The largest multiple of etcd's CPU time. */
+  readonly etcd: number;
 }
 
 const BOUNDS: readonly Bound[] = [
-  { load: 'h2load serializable range', cpuMicrosMax: 12, ratioMax: 4 },
-  { load: 'h2load linearizable range', cpuMicrosMax: 12, ratioMax: 4 },
-  { load: 'h2load put', cpuMicrosMax: 30, ratioMax: 12 },
-  { load: LARGE_PUTS.name, cpuMicrosMax: 20_000, ratioMax: 12 },
+  { load: 'h2load serializable range', responder: 4, etcd: 0.24 },
+  { load: 'h2load linearizable range', responder: 4, etcd: 0.19 },
+  { load: 'h2load put', responder: 12, etcd: 0.4 },
+  { load: LARGE_PUTS.name, responder: 12, etcd: 1.6 },
 ];
 
 const KEY = encodeUtf8('abcdefgh');
@@ -68,25 +70,41 @@ async function main(): Promise<void> {
     return;
   }
   const work = mkdtempSync(join(tmpdir(), 'quoin-guard-'));
-  const responder = await startResponder();
-  const quoin = await Contender.launch('quoin', program, 1);
+  const etcd = findServer('etcd');
+  if (etcd === undefined) console.log('etcd is not installed, so the reference is a server without a store.');
+  const responder = etcd === undefined ? await startResponder() : undefined;
+  const stores: Contender[] = [];
   try {
-    const connection = await quoin.connect();
-    await call(connection, PUT, { key: KEY, value: VALUE });
-    connection.close();
-    const rows: string[][] = [['', 'no store us', 'quoin us', 'at most', 'ratio', 'at most', '']];
-    for (const bound of BOUNDS) rows.push(await judge(bound, [responder.target, quoin], work));
+    if (etcd !== undefined) stores.push(await Contender.launch('etcd', etcd, 1));
+    stores.push(await Contender.launch('quoin', program, 1));
+    for (const store of stores) {
+      const connection = await store.connect();
+      await call(connection, PUT, { key: KEY, value: VALUE });
+      connection.close();
+    }
+    const targets = responder === undefined ? stores : [responder.target, ...stores];
+    const rows = [['', `${targets[0]!.label} us`, 'quoin us', 'ratio', 'at most', '']];
+    for (const bound of BOUNDS) {
+      const ratioMax = responder === undefined ? bound.etcd : bound.responder;
+      rows.push(await judge(bound.load, ratioMax, targets, work));
+    }
     console.log(formatColumns(rows));
     if (rows.some((row) => row.at(-1) === 'TOO MUCH')) process.exitCode = 1;
   } finally {
-    responder.child.kill();
-    await quoin.stop();
+    responder?.child.kill();
+    for (const store of stores) await store.stop();
     rmSync(work, { recursive: true, force: true });
   }
 }
 
-async function judge(bound: Bound, targets: readonly LoadTarget[], work: string): Promise<string[]> {
-  const load = [...LOADS, LARGE_PUTS].find(({ name }) => name === bound.load)!;
+/** Returns a row of the report. The first target is the reference, and the second is Quoin. */
+async function judge(
+  name: string,
+  ratioMax: number,
+  targets: readonly LoadTarget[],
+  work: string,
+): Promise<string[]> {
+  const load = [...LOADS, LARGE_PUTS].find((candidate) => candidate.name === name)!;
   const micros: number[][] = targets.map(() => []);
   for (let round = 0; round <= Number(flags.rounds); round++) {
     for (const [i, contender] of targets.entries()) {
@@ -96,18 +114,10 @@ async function judge(bound: Bound, targets: readonly LoadTarget[], work: string)
       if (round > 0) micros[i]!.push(cpuMicros);
     }
   }
-  const [floor, cost] = micros.map(median) as [number, number];
-  const ratio = cost / floor;
-  const isKept = cost <= bound.cpuMicrosMax && ratio <= bound.ratioMax;
-  return [
-    bound.load,
-    floor.toFixed(1),
-    cost.toFixed(1),
-    String(bound.cpuMicrosMax),
-    `${ratio.toFixed(1)}x`,
-    `${bound.ratioMax}x`,
-    isKept ? 'kept' : 'TOO MUCH',
-  ];
+  const [reference, cost] = micros.map(median) as [number, number];
+  const ratio = cost / reference;
+  const verdict = ratio <= ratioMax ? 'ok' : 'TOO MUCH';
+  return [name, reference.toFixed(1), cost.toFixed(1), `${ratio.toFixed(2)}x`, `${ratioMax}x`, verdict];
 }
 
 await main();
