@@ -4,6 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import {
   ClusterProcess,
   call,
+  eventually,
   get,
   MemberProcess,
   type Message,
@@ -13,6 +14,7 @@ import {
   RawClient,
   revisionNow,
   skipWithoutServer,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -105,12 +107,11 @@ describe('limits', { skip: skipWithoutServer(program) }, () => {
     const other = new RawClient(follower!.endpoint);
     try {
       const value = Buffer.alloc(70 * 1024 * 1024, 'value');
-      let outcomeOfPut = '';
-      // On a machine that is busy otherwise it may take longer than a request may.
-      for (let attempt = 0; attempt < 4 && !/^OK|^8/.test(outcomeOfPut); attempt++) {
-        outcomeOfPut = await outcome(other, 'Put', 'Put', { key: key('k'), value });
-      }
-      assert.equal(outcomeOfPut, 'OK');
+      // On a busy machine the put outlasts the request timeout. It still takes effect, unless the leader has changed.
+      await eventually(async () => {
+        const { count } = await call(other, 'Range', 'Range', { key: key('k'), count_only: true });
+        if (count !== 1) assert.equal(await outcome(other, 'Put', 'Put', { key: key('k'), value }), 'OK');
+      }, 5 * WAIT_TIMEOUT_MS);
       await cluster.agree();
     } finally {
       other.close();
