@@ -1,4 +1,4 @@
-/** The differential test as part of continuous integration: real etcd against the program under test, on a few fixed seeds and a fresh one. */
+/** The differential test as part of continuous integration: real etcd against the program under test, on a few fixed seeds. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MemberProcess, programUnderTest, skipWithoutServer } from '../harness/index.js';
@@ -18,28 +18,24 @@ const seeds = [
 ];
 
 for (const seed of seeds) {
-  test(
-    `${ops} operations from seed ${seed} give equal responses and events`,
-    { skip, timeout: 300_000 },
-    async () => {
-      const [etcd, other] = [await MemberProcess.launch('etcd'), await MemberProcess.launch(program)];
-      try {
-        const restart = async (): Promise<void> => {
-          await Promise.all([etcd.kill9(), other.kill9()]);
-          await Promise.all([etcd.start(), other.start()]);
-        };
-        const endpoints = { a: etcd.endpoint, b: other.endpoint };
-        const result = await new Run({ seed, ops, ...endpoints, restart, restartEvery: RESTART_EVERY }).run();
-        const texts = result.differences.map(
-          (difference) => `at ${difference.at}: ${difference.text}\n  ${difference.operation}`,
-        );
-        const replay = `node dist/tests/differential/main.js --seed ${seed} --ops ${ops} --b-program ${program}`;
-        assert.deepEqual(texts, [], `${replay}\n${texts.join('\n')}`);
-        assert.ok(result.operations >= ops && result.eventsCompared > ops, 'the run compared too little');
-      } finally {
-        await etcd.stop('SIGKILL');
-        await other.stop('SIGKILL');
-      }
-    },
-  );
+  test(`${ops} operations from seed ${seed} give equal responses and events`, { skip }, async () => {
+    const [etcd, other] = [await MemberProcess.launch('etcd'), await MemberProcess.launch(program)];
+    try {
+      const restart = async (): Promise<void> => {
+        await Promise.all([etcd.kill9(), other.kill9()]);
+        await Promise.all([etcd.start(), other.start()]);
+      };
+      const endpoints = { a: etcd.endpoint, b: other.endpoint };
+      const result = await new Run({ seed, ops, ...endpoints, restart, restartEvery: RESTART_EVERY }).run();
+      const texts = result.differences.map(
+        (difference) => `at ${difference.at}: ${difference.text}\n  ${difference.operation}`,
+      );
+      const replay = `node dist/tests/differential/main.js --seed ${seed} --ops ${ops} --b-program ${program}`;
+      assert.deepEqual(texts, [], `${replay}\n${texts.join('\n')}`);
+      assert.ok(result.operations >= ops && result.eventsCompared > ops, 'the run compared too little');
+    } finally {
+      await etcd.stop('SIGKILL');
+      await other.stop('SIGKILL');
+    }
+  });
 }

@@ -1,7 +1,14 @@
 /** Runs one seeded sequence against two endpoints. */
 import { Prng } from '../../src/stdx/index.js';
 import { Status } from '../../src/transport/index.js';
-import { decode, RawClient, type RawClientOptions, render, renderBytes } from '../harness/index.js';
+import {
+  decode,
+  eventually,
+  RawClient,
+  type RawClientOptions,
+  render,
+  renderBytes,
+} from '../harness/index.js';
 import { ACCEPTED_DIFFERENCES, SUPERSEDED_AT_COMPACTION } from './accepted-differences.js';
 import { type ComparableResponse, comparable, headerRevision } from './comparable-response.js';
 import { COMPACT, DELETE_RANGE, HASH_KV_PATH, nextOperation, PUT, TXN } from './generate.js';
@@ -58,11 +65,6 @@ const SETTLE_EVERY = 50;
  */
 const BACKEND_COMMIT_MS = 500;
 
-/**
- * Time for etcd to remove what a compaction left for removal. Where no key lives at the hashed revision, etcd counts
- * all that is still stored, so that a hash asked for just after a compaction depends on how far the removal has come.
- */
-const REMOVAL_MS = 500;
 const WRITES: ReadonlySet<string> = new Set([PUT.path, DELETE_RANGE.path, TXN.path, COMPACT.path]);
 
 /** Ends a run early: the stores are known to differ, or one of the servers is gone. */
@@ -144,9 +146,14 @@ export class Run {
     this.#operation = describeOperation(operation);
     if (operation.path === COMPACT.path) await this.fleet.settleHistory();
     let [a, b] = await this.#callBoth(operation);
-    if (operation.path === HASH_KV_PATH && a.text !== b.text && ruleFor(operation, a, b) === undefined) {
-      await new Promise((resolve) => setTimeout(resolve, REMOVAL_MS));
-      [a, b] = await this.#callBoth(operation);
+    const isAccepted = (): boolean => a.text === b.text || ruleFor(operation, a, b) !== undefined;
+    // Where no key lives at the hashed revision, etcd hashes all that is still stored, so the result changes until
+    // it has completed its last compaction. A difference that remains is reported below.
+    if (operation.path === HASH_KV_PATH && !isAccepted()) {
+      await eventually(async () => {
+        [a, b] = await this.#callBoth(operation);
+        return isAccepted();
+      }).catch(() => false);
     }
     this.#operations++;
     this.#count(`${operation.label}: ${a.code === 0 ? 'OK' : `${a.code} ${a.message.slice(0, 60)}`}`);

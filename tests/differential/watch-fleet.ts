@@ -25,9 +25,7 @@ interface Pair {
   faultsTold: number;
 }
 
-const RESPONSE_TIMEOUT_MS = 5000;
-/** Some scenarios send dozens of megabytes through a window of 64 KiB. */
-const DELIVERY_TIMEOUT_MS = 30_000;
+const PROGRESS_TIMEOUT_MS = 5000;
 const PROGRESS_POLL_MS = 60;
 const SILENCE_MS = 120;
 const WATCHERS_MAX = 40;
@@ -123,7 +121,7 @@ export class WatchFleet {
     const [before, beforeB] = [pair.a.progress.length, pair.b.progress.length];
     const answered = (): boolean => pair.a.progress.length > before && pair.b.progress.length > beforeB;
     const body = encode('WatchRequest', { progress_request: {} });
-    for (let waited = 0; waited < RESPONSE_TIMEOUT_MS && !answered(); waited += PROGRESS_POLL_MS) {
+    for (let waited = 0; waited < PROGRESS_TIMEOUT_MS && !answered(); waited += PROGRESS_POLL_MS) {
       pair.a.send(body);
       pair.b.send(body);
       await eventually(answered, isBlocked ? SILENCE_MS : PROGRESS_POLL_MS).catch(() => false);
@@ -158,9 +156,7 @@ export class WatchFleet {
     const isOld = revision === this.#logFrom;
     const reached = (side: WatchSide): boolean =>
       isOld || (side.watchers.get(0)?.lastRevision ?? 0) >= revision;
-    const inTime = await eventually(() => reached(log.a) && reached(log.b), DELIVERY_TIMEOUT_MS).catch(
-      () => false,
-    );
+    const inTime = await eventually(() => reached(log.a) && reached(log.b)).catch(() => false);
     if (!inTime) {
       const [a, b] = [log.a, log.b].map((side) => side.watchers.get(0)?.lastRevision);
       this.#report(`the log of all events does not reach revision ${revision}: a is at ${a}, b at ${b}`);
@@ -245,7 +241,7 @@ export class WatchFleet {
     pair.a.send(body, live);
     pair.b.send(body, live);
     const answered = (): boolean => pair.a.controls.length > before && pair.b.controls.length > beforeB;
-    if (await eventually(answered, RESPONSE_TIMEOUT_MS).catch(() => false)) {
+    if (await eventually(answered).catch(() => false)) {
       this.#compareControls(this.#pairs.indexOf(pair), pair);
       return;
     }
@@ -275,7 +271,7 @@ export class WatchFleet {
       this.superseded += dropSuperseded(model, this.#log, side.events);
       return model.isCompacted ? side.compacted !== undefined : side.events.length >= expected;
     };
-    const inTime = await eventually(() => complete(a) && complete(b), DELIVERY_TIMEOUT_MS).catch(() => false);
+    const inTime = await eventually(() => complete(a) && complete(b)).catch(() => false);
     const where = `watcher ${index}/${model.id} ${describe([model])}`;
     if (!inTime || a.events.length > expected || b.events.length > expected) {
       model.isReported = true;
