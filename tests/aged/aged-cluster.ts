@@ -122,7 +122,7 @@ export class AgedCluster {
         if (isDone?.test((error as Error).message)) return undefined as R;
         throw error;
       }
-    }, 40_000);
+    });
   }
 
   /** Waits until every voter that runs has applied all that is committed. */

@@ -29,7 +29,7 @@ export async function checkAgreement(cluster: AgedCluster): Promise<void> {
       ),
     );
     assert.ok(differences.length === 0, `the members differ:\n${differences.join('\n')}`);
-  }, 10_000);
+  });
   for (const member of cluster.voters) {
     const request = { key: 'ledger/', rangeEnd: 'ledger0' };
     const { kvs } = await cluster.asRoot(({ kv }, options) => kv.range(request, options), member);
@@ -51,7 +51,7 @@ async function checkVoters(cluster: AgedCluster, member: AgedMember): Promise<vo
       'snapshot',
     );
     assert.deepEqual(new Set(voters), expected, `the voters according to ${member.name}`);
-  }, 5000);
+  });
 }
 
 function stateOf(cluster: AgedCluster, member: AgedMember): Promise<string[]> {

@@ -18,7 +18,7 @@ export async function addLearner(cluster: AgedCluster, program: Program): Promis
   await cluster.settle();
   const { members } = await cluster.asRoot((client, options) => client.cluster.memberList({}, options));
   member.id = members.find(({ peerUrls }) => peerUrls.includes(member.peerUrl))!.id;
-  await eventually(() => cluster.start([member], '--initial-cluster-state=existing'), 5000);
+  await eventually(() => cluster.start([member], '--initial-cluster-state=existing'));
   return member;
 }
 

@@ -39,7 +39,7 @@ async function preflight(...flags: string[]): Promise<{ code: number | null; std
 async function failedStart(member: AgedMember, ...flags: string[]): Promise<string> {
   member.program = 'quoin';
   await member.spawn(flags);
-  assert.equal((await member.process!.waitExit(60_000)).code, 1);
+  assert.equal((await member.process!.waitExit()).code, 1);
   return member.process!.log;
 }
 
@@ -157,7 +157,7 @@ test(
     await upgrade(cluster, releases);
     const guest = await addLearner(cluster, 'quoin');
     await promote(cluster, guest);
-    await eventually(() => guest.client.auth.authenticate({ name: 'app', password: 'app' }), 10_000);
+    await eventually(() => guest.client.auth.authenticate({ name: 'app', password: 'app' }));
     assert.doesNotMatch(guest.process!.log, /receiving database snapshot/);
     await checkAgreement(cluster);
   },

@@ -232,7 +232,7 @@ test('a cluster of release 0.1 has an intact archive after it has switched its p
   assert.doesNotMatch(member.log, /the backup works again/);
   member.addFlags('--peer-protocol=etcd');
   await member.start();
-  await eventually(() => assert.notDeepEqual(filesOf(folder, '/hashes/'), []), 60_000);
+  await eventually(() => assert.notDeepEqual(filesOf(folder, '/hashes/'), []));
   await member.stop();
   assert.match(await succeeds('quoinutl', ['backup', 'verify', `--from=${folder}`]), /intact/);
 });
@@ -250,7 +250,7 @@ test("history reads a restored cluster's own timeline, and names the one before 
   await archived(archive, 1_000_000_000);
   await archived(archive, await second.put('key', 'after'));
   // The first cluster keeps running, so that both timelines have a latest state.
-  await eventually(async () => assert.ok(isForked(await summarizeAll(archive))), 30_000);
+  await eventually(async () => assert.ok(isForked(await summarizeAll(archive))));
   const history = ['history', 'key', `--from=${folder}`, `--endpoints=${second.member.endpoint}`];
   const { stdout, stderr } = await tool('quoinctl', history);
   assert.match(stdout, /^1000000001 \S+Z - put "key" "after"$/m);

@@ -173,7 +173,7 @@ for (const extra of [['--autopilot'], []]) {
     }
     await cluster.start();
     // A learner refuses to give its hash.
-    await eventually(() => cluster.agree(), 30_000);
+    await eventually(() => cluster.agree());
     assert.deepEqual(await eventually(keys), ['kept', 'new']);
   });
 }

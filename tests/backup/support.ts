@@ -49,7 +49,7 @@ export function archived(archive: Archive, revision: number): Promise<void> {
   return eventually(async () => {
     const last = Math.max(...(await summarizeAll(archive)).map((each) => each.last.revision));
     assert.ok(last >= revision, `the archive ends at revision ${last}, before ${revision}`);
-  }, 30_000);
+  });
 }
 
 export function tool(
@@ -104,7 +104,7 @@ export async function backedUp(
 }
 
 export function logs(member: MemberProcess, pattern: RegExp): Promise<void> {
-  return eventually(() => assert.match(member.log, pattern), 30_000);
+  return eventually(() => assert.match(member.log, pattern));
 }
 
 /** Runs a tool that must fail with this message. */

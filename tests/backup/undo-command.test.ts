@@ -38,7 +38,7 @@ async function atPrompt(t: TestContext, args: readonly string[], meanwhile: () =
   const output = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const)
     child[name].on('data', (piece) => (output[name] += piece));
-  await eventually(() => assert.match(output.stderr, /\[y\/N\]/), 30_000);
+  await eventually(() => assert.match(output.stderr, /\[y\/N\]/));
   await meanwhile();
   child.stdin.end('y\n');
   return { code: (await closed)[0], ...output };

@@ -94,7 +94,7 @@ after(async () => {
 });
 
 for (const [i, { heading, prints }] of examples.entries()) {
-  test(`${heading}, example ${i + 1}`, { skip, timeout: 300_000 }, async () => {
+  test(`${heading}, example ${i + 1}`, { skip }, async () => {
     const file = join(folder, 'out', `example${i}.js`);
     // An example writes a file with a fixed name, which may belong to another user in the shared folder.
     const options = { env: { TMPDIR: folder }, timeoutMs: 120_000 };

@@ -120,7 +120,7 @@ test('a gRPC channel follows the instances of a service', { timeout: 60_000 }, a
         resolve(String(error?.code ?? name)),
       ),
     );
-  const responds = (name: string) => eventually(async () => assert.equal(await ask(), name), 20_000);
+  const responds = (name: string) => eventually(async () => assert.equal(await ask(), name));
   await client.put('apps/api/garbage', 'not an instance');
   assert.equal(await ask(), String(grpc.status.UNAVAILABLE));
   const first = await startInstance('first');

@@ -170,7 +170,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
     const member = await MemberProcess.prepare(program, { flags });
     flags.push(`--listen-client-http-urls=${member.clientUrl}`);
     member.spawn();
-    assert.equal((await member.waitExit(60_000)).code, 1);
+    assert.equal((await member.waitExit()).code, 1);
     assert.match(member.log, /cannot bind both .* on the same url/);
   });
 
@@ -249,7 +249,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
       flags: ['--heartbeat-interval=100', '--election-timeout=300'],
     });
     member.spawn();
-    const exit = await member.waitExit(60_000);
+    const exit = await member.waitExit();
     assert.equal(exit.code, 1);
     assert.match(
       member.log,
@@ -260,7 +260,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
   test('an unknown flag is refused', async () => {
     const member = await MemberProcess.prepare(program, { flags: ['--no-such-flag=1'] });
     member.spawn();
-    assert.notEqual((await member.waitExit(60_000)).code, 0);
+    assert.notEqual((await member.waitExit()).code, 0);
     assert.match(member.log, /flag provided but not defined: -no-such-flag/);
   });
 

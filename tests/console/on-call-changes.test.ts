@@ -106,7 +106,7 @@ for (const program of ['quoin', 'etcd'] as const) {
           await page.getByRole('row', { name: '/app/jobs/' }).innerText({ timeout: 200 }),
           isQuoin ? /batch/ : /–/,
         );
-      }, 30_000);
+      });
       await sees(page.getByTestId('clients'), isQuoin ? 'batch' : 'etcd does not report its clients');
       await inspect(page, `${program}-writers`);
       await press(page, '中文');

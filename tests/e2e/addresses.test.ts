@@ -155,7 +155,7 @@ test('a stale Unix socket is replaced', { skip }, async () => {
       if (program === 'etcd') return;
       // etcd would take it from under the first one, whose clients would meet another cluster.
       other!.spawn();
-      assert.notEqual((await other!.waitExit(WAIT_TIMEOUT_MS)).code, 0);
+      assert.notEqual((await other!.waitExit()).code, 0);
       assert.match(other!.log, /address already in use/);
       assert.ok(await member!.isHealthy());
     },

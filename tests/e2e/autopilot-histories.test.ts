@@ -35,10 +35,10 @@ async function started(t: TestContext, flags = ['--autopilot']): Promise<Three> 
 }
 
 const serves = (member: MemberProcess, value: string): Promise<void> =>
-  eventually(async () => assert.equal(await ctl(member, 'get', 'key', '--print-value-only'), value), 30_000);
+  eventually(async () => assert.equal(await ctl(member, 'get', 'key', '--print-value-only'), value));
 
 const writes = (member: MemberProcess, value: string): Promise<string> =>
-  eventually(() => ctl(member, 'put', 'key', value), 30_000);
+  eventually(() => ctl(member, 'put', 'key', value));
 
 async function fill({ clientUrl }: MemberProcess, count: number): Promise<void> {
   const request = { method: 'POST', body: JSON.stringify({ key: btoa('key'), value: btoa('other') }) };
@@ -68,7 +68,7 @@ const reasonOf = (member: MemberProcess, pattern: RegExp): Promise<string> =>
     const { reason } = await conditionOf(member);
     assert.match(reason, pattern);
     return reason;
-  }, 30_000);
+  });
 
 /** Runs the command that a waiting member has named. */
 async function setAsideAsTold(member: MemberProcess, reason: string): Promise<void> {
@@ -149,7 +149,7 @@ test('a snapshot of the empty cluster does not overwrite a volume without a hist
   await eventually(async () => {
     await fill(a, 10);
     for (const { log } of [a, b]) assert.match(log, /"compact-index":([4-9]\d|\d{3})/);
-  }, 30_000);
+  });
   mount();
   await reasonOf(c, /copies set-aside/);
   await c.stop();
@@ -249,7 +249,7 @@ test('a cluster without a history gets one once all members run', async (t) => {
       await Promise.all(members.map(async (member) => (await conditionOf(member)).history)),
     );
     assert.ok(ids.size === 1 && !ids.has(undefined) && !ids.has(before));
-  }, 30_000);
+  });
 });
 
 test('a member without data founds no empty cluster beside its backup', async (t) => {

@@ -21,7 +21,6 @@ import {
   skipWithoutServer,
   TestAuthority,
   tempDir,
-  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 import {
   conditionOf,
@@ -161,7 +160,7 @@ test('a change of the size file adds and removes members, whose processes exit',
     assert.equal(await ctl(c, 'get', 'key', '--print-value-only'), 'kept');
     if (round === 2) break;
     writeFileSync(file, '1\n');
-    for (const member of [b, c]) assert.equal((await member.waitExit(WAIT_TIMEOUT_MS)).code, 0);
+    for (const member of [b, c]) assert.equal((await member.waitExit()).code, 0);
     await settled([a]);
   }
   // They have returned with the data of their removed IDs.

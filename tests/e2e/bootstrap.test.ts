@@ -26,7 +26,7 @@ const skip = skipWithoutServer(program);
 /** Starts what must end by itself with exit code 1, and gives what it said. */
 async function refused(member: MemberProcess): Promise<string> {
   member.spawn();
-  const exit = await member.waitExit(20_000);
+  const exit = await member.waitExit();
   assert.equal(describeExit(exit), 'exit code 1', member.log);
   return member.log.replaceAll('\\"', '"');
 }

@@ -19,7 +19,6 @@ import {
   revisionNow,
   revisionOf,
   skipWithoutServer,
-  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -139,7 +138,7 @@ describe('a cluster of three', { skip: skipWithoutServer(program) }, () => {
     await cluster.remove(fourth, removed);
     for (const isAgain of [false, true]) {
       if (isAgain) removed.spawn();
-      assert.equal(describeExit(await removed.waitExit(WAIT_TIMEOUT_MS)), 'exit code 0', removed.log);
+      assert.equal(describeExit(await removed.waitExit()), 'exit code 0', removed.log);
       assert.match(removed.log, /permanently removed from the cluster/);
     }
     removeDir(removed.dataDir);

@@ -101,7 +101,7 @@ describe('damaged files', { skip }, () => {
     const member = await MemberProcess.prepare(program, { dataDir: folder });
     member.spawn();
     try {
-      const exit = await member.waitExit(15_000);
+      const exit = await member.waitExit();
       assert.equal(exit.code, 1, `exit ${exit.code} ${exit.signal}:\n${member.log}`);
       assert.doesNotMatch(member.log, /ready to serve client requests/);
       const words = member.log.split('\n').filter((line) => line.includes('"level":"fatal"'));

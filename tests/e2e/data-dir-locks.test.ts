@@ -44,7 +44,7 @@ async function besideMember(
 /** Starts a second member, which must end by itself and say that `folder` is taken. */
 async function expectRefused(second: MemberProcess, folder: string): Promise<void> {
   second.spawn();
-  const exit = await second.waitExit(60_000);
+  const exit = await second.waitExit();
   assert.equal(exit.code, 1, second.log);
   assert.ok(second.log.includes(`directory ${folder} is in use by another process`), second.log);
 }

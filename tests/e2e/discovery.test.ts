@@ -69,7 +69,7 @@ describe(
 
         const fourth = await prepare('d');
         fourth.spawn();
-        assert.equal((await fourth.waitExit(WAIT_TIMEOUT_MS)).code, 1);
+        assert.equal((await fourth.waitExit()).code, 1);
         assert.match(fourth.log, /discovery: cluster is full/);
 
         // Afterwards no member asks any more: the registry could be gone.
@@ -86,7 +86,7 @@ describe(
     test('a wrong password is reported at once', async () => {
       const member = await prepare('e', ['--discovery-user=root:wrong']);
       member.spawn();
-      assert.equal((await member.waitExit(WAIT_TIMEOUT_MS)).code, 1);
+      assert.equal((await member.waitExit()).code, 1);
       assert.match(member.log, /discovery: etcdserver: authentication failed, invalid user ID or password/);
     });
   },

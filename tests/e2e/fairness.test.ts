@@ -123,7 +123,7 @@ describe('fair shares', { skip: skipWithoutServer('quoin') }, () => {
     await eventually(async () => {
       const { stderr } = await ctl(member, '--user=ann:a', 'put', 'k', 'v');
       assert.match(stderr, /too many requests/);
-    }, 20_000);
+    });
     assert.match((await ctl(member, '--user=eve:e', 'put', 'secret', 'v')).stderr, /permission denied/);
     assert.equal(
       (await ctl(member, '--user=root:r', 'put', 'secret', 'v')).code,

@@ -25,7 +25,7 @@ describe('flags', { skip: skipWithoutServer(program) }, () => {
 
   /** Runs the server with flags that must make it end by itself. */
   const run = (args: readonly string[], env: Record<string, string> = {}): Promise<CommandResult> =>
-    runCommand(findServer(program)!, [...args], { env, cwd: folder, timeoutMs: 10_000 });
+    runCommand(findServer(program)!, [...args], { env, cwd: folder });
 
   /** Flags of a member on ports of its own, to which the wrong ones are added. */
   const base = async (): Promise<string[]> =>

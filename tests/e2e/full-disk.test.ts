@@ -60,7 +60,7 @@ function firstStart(freeBytes: number): void {
     disk.fill(freeBytes);
     const member = await MemberProcess.prepare('quoin', { dataDir: disk.dataDir, readyTimeoutMs: 60_000 });
     member.spawn();
-    const exit = await member.waitExit(60_000);
+    const exit = await member.waitExit();
     assert.equal(exit.code, 1, `${exit.signal}\n${member.log}`);
     assert.match(member.log.trimEnd().split('\n').at(-1)!, /"level":"fatal".*no space left on device/i);
     disk.makeRoom();

@@ -12,7 +12,7 @@ import {
   TestAuthority,
 } from '../harness/index.js';
 
-const options = { skip: skipWithoutServer('quoin'), timeout: 120_000 };
+const options = { skip: skipWithoutServer('quoin') };
 const LENIENT = '--strict-reconfig-check=false';
 
 test('the learner limit of the member that gets the request applies to all', options, async (t) => {

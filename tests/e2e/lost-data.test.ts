@@ -36,7 +36,7 @@ test('a member that lost its disk waits for silent peers, and then refuses its o
   b.spawn();
   await logs(b, /waiting for its peers/);
   a.resume();
-  assert.equal((await b.waitExit(30_000)).code, 1);
+  assert.equal((await b.waitExit()).code, 1);
   assert.match(b.log, /has already been bootstrapped/);
 });
 

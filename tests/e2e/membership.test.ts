@@ -64,7 +64,7 @@ async function removeAndWatch(
     await cluster.remove(via, gone);
   }
   for (const attempt of ['at once', 'when started again']) {
-    await gone.waitExit(WAIT_TIMEOUT_MS);
+    await gone.waitExit();
     assert.ok(gone.log.includes(REMOVED), `${attempt}:\n${gone.log.slice(-2000)}`);
     if (program === 'quoin') assert.deepEqual(gone.exited, { code: 0, signal: null });
     if (attempt === 'at once') gone.spawn();

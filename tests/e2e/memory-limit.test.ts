@@ -74,7 +74,7 @@ test('a learner with too little memory raises no alarm, and is promoted once it 
   await loseDisk(small);
   resize(SMALL_MIB);
   small.spawn();
-  await eventually(async () => assert.match((await conditionOf(small)).reason, /too little memory/), 60_000);
+  await eventually(async () => assert.match((await conditionOf(small)).reason, /too little memory/));
   assert.equal(await fill(large, 100), 'OK');
   assert.equal(await ctl(large, 'alarm', 'list'), '');
   assert.equal((await listedBy(large)).filter(({ isLearner }) => isLearner).length, 1);

@@ -15,7 +15,6 @@ import {
   skipUnless,
   skipWithoutServer,
   sleep,
-  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -129,7 +128,7 @@ for (const [signal, code] of [
     withMember({ launcher: APART }, async (member) => {
       await member.start();
       process.kill(firstProcessOf(member), signal);
-      assert.deepEqual(await member.waitExit(WAIT_TIMEOUT_MS), { code, signal: null });
+      assert.deepEqual(await member.waitExit(), { code, signal: null });
     }),
   );
 }

@@ -150,7 +150,7 @@ test(
       await put(client, 'a', '1');
       const second = await MemberProcess.prepare(program, { dataDir: member.dataDir });
       second.spawn();
-      const exit = await second.waitExit(60_000).finally(() => second.stop('SIGKILL'));
+      const exit = await second.waitExit().finally(() => second.stop('SIGKILL'));
       assert.equal(exit.code, 1);
       assert.match(second.log, /in use by another process/);
       assert.ok(second.log.includes(member.dataDir), `the error does not name the directory:\n${second.log}`);
@@ -171,7 +171,7 @@ test('a client port in use ends the start with exit code 1', { skip }, () =>
       flags: [`--listen-client-urls=${member.clientUrl}`, `--advertise-client-urls=${member.clientUrl}`],
     });
     second.spawn();
-    const exit = await second.waitExit(10_000);
+    const exit = await second.waitExit();
     assert.equal(exit.code, 1);
     assert.match(second.log, /address already in use/);
     assert.ok(second.log.includes(String(member.clientPort)), second.log);

@@ -465,7 +465,7 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     for (const [flags, message] of cases) {
       const member = await MemberProcess.prepare(program, { tls: { clients: {} }, flags });
       member.spawn();
-      const exit = await member.waitExit(WAIT_TIMEOUT_MS);
+      const exit = await member.waitExit();
       assert.equal(exit.code, 1, member.log);
       assert.match(member.log, message);
     }

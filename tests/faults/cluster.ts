@@ -12,7 +12,6 @@ import { PeerRelays } from './peer-relays.js';
 import { checkLogs } from './verdict.js';
 
 const READY_TIMEOUT_MS = 60_000;
-const REMOVED_EXIT_TIMEOUT_MS = 20_000;
 
 /** Keeps the rounds short. */
 export const SHORT_ELECTIONS = ['--heartbeat-interval=50', '--election-timeout=500'];
@@ -99,7 +98,7 @@ export class FaultCluster {
     if (!alive) await member.kill9();
     await this.#retried(member, (via) => this.processes.remove(via, member));
     this.#former.push(member);
-    if (alive) await member.waitExit(REMOVED_EXIT_TIMEOUT_MS);
+    if (alive) await member.waitExit();
     removeDir(member.dataDir);
     const added = await this.#retried(member, (via) => this.processes.add(via, { program }));
     await this.relays?.standBefore(added);

@@ -21,7 +21,6 @@ const PAUSE_MS: readonly [number, number] = [200, 5000];
 const CUT_MS_MAX = 7000;
 const CUT_READ_MS = 1000;
 const SLOW_WRITES_PER_SECOND = [5, 20, 50];
-const STOP_TIMEOUT_MS = 30_000;
 /** The others go on without the old leader, so that it comes back to a history that it does not know. */
 const LEADER_DOWN_MS = 1000;
 /** Short attempts find the moment at which writes succeed again. */
@@ -112,10 +111,7 @@ async function stopLeader({ cluster, load }: Scene, leader: MemberProcess): Prom
     gapMs = Math.max(gapMs, performance.now() - last);
     last = performance.now();
   };
-  await Promise.all([
-    load.probe(others, () => !leader.isRunning, note, ATTEMPT_MS),
-    leader.stop('SIGTERM', STOP_TIMEOUT_MS),
-  ]);
+  await Promise.all([load.probe(others, () => !leader.isRunning, note, ATTEMPT_MS), leader.stop('SIGTERM')]);
   note();
   await cluster.processes.start();
   return `${leader.name}, at most ${gapMs.toFixed(0)} ms without a write`;

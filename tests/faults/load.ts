@@ -198,7 +198,7 @@ export class Load {
       () => (isWritten = true),
       attemptMs,
     );
-    await eventually(() => isWritten, 30_000).finally(() => (isOver = true));
+    await eventually(() => isWritten).finally(() => (isOver = true));
     await probing;
   }
 

@@ -37,8 +37,6 @@ export interface RunResult {
   readonly report: readonly string[];
 }
 
-const SERVE_TIMEOUT_MS = 30_000;
-
 export async function runFaults(run: Run): Promise<RunResult> {
   const { load, rounds, calmMs } = run;
   const { prng, session } = load;
@@ -121,7 +119,7 @@ export async function checkMembers(load: Load): Promise<void> {
       'the compactions differ',
     );
     return all.map(({ hash }) => hash);
-  }, SERVE_TIMEOUT_MS);
+  });
   await checkHashes(members, hashes, load.session.compactedCeiling + 1, revision);
 }
 
@@ -134,7 +132,7 @@ async function checkServes(load: Load, member: Member): Promise<void> {
     return outcome.kind === 'answered';
   };
   const details = (): string => `${member.name} does not serve:\n${member.log.slice(-1500)}`;
-  await eventually(serves, { timeoutMs: SERVE_TIMEOUT_MS, pollMs: 20, details });
+  await eventually(serves, { pollMs: 20, details });
   assert.ok(
     revision >= seen,
     `acknowledged writes are lost: ${member.name} is back at revision ${revision} of ${seen}`,

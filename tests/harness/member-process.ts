@@ -258,7 +258,7 @@ export class MemberProcess {
   }
 
   /** Waits until the process has ended by itself. */
-  async waitExit(timeoutMs: number): Promise<ExitStatus> {
+  async waitExit(timeoutMs = WAIT_TIMEOUT_MS): Promise<ExitStatus> {
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<never>((_, reject) => {
       timer = setTimeout(() => {

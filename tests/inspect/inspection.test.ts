@@ -130,7 +130,7 @@ test(
           ({ member, problem, report }) => `${member!.name} ${problem || report?.serving}`,
         );
         assert.match(lines.sort().join(', '), pattern);
-      }, 15_000);
+      });
     await expect(/^m1 true, m2 true, m3 true$/);
     second.pause();
     await third.kill9();

@@ -18,7 +18,6 @@ import {
   skipWithoutServer,
   sleep,
   versionOf,
-  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 import { untilEqual } from '../mixed/equality.js';
 import { useEveryService } from '../robustness/upgrade-services.js';
@@ -88,7 +87,7 @@ for (const [older, newer] of [
     const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
     assert.equal((await versionsOf(third)).etcdserver, `${older}.0`);
     await cluster.remove(third, first);
-    await first.waitExit(WAIT_TIMEOUT_MS);
+    await first.waitExit();
     await cluster.lead(second);
     // The leader looks at the members' versions each four seconds.
     await sleep(5000);

@@ -10,7 +10,6 @@ import {
   type Program,
   runCommand,
   sleep,
-  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 /** Time after which etcd counts a connection as one to rely on, and some. */
@@ -180,10 +179,10 @@ export class MembershipScenario {
     for (const verb of ['remove', 'promote']) await this.#ctl(m1!, 'member', verb, id);
     await this.#ctl(m1!, 'member', 'update', id, '--peer-urls=http://127.0.0.1:1');
     const again = 'the member has been permanently removed from the cluster';
-    await removed.waitExit(WAIT_TIMEOUT_MS);
+    await removed.waitExit();
     this.transcript.push(`the removed member says so: ${removed.log.includes(again)}`);
     removed.spawn();
-    await removed.waitExit(WAIT_TIMEOUT_MS);
+    await removed.waitExit();
     this.transcript.push('and stays out');
     this.#cluster.members.splice(this.#cluster.members.indexOf(removed), 1);
   }

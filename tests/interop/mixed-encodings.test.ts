@@ -30,19 +30,19 @@ test('requests with unusual encodings', { skip }, async (t) => {
 
   await t.test('an operation that gives its put twice does the same on both', async () => {
     await txn(field(2, PUT, field(2, KEY)));
-    await cluster.agree(5000);
+    await cluster.agree();
   });
 
   await t.test('an unknown group that ends with another field number is skipped', async () => {
     await txn(field(2, PUT), OLD_RANGE, Uint8Array.of(0x53, 0x5c));
     await txn(field(2, field(2, KEY, Uint8Array.of(0x53, 0x5c))));
     await client.raw('/etcdserverpb.KV/Put', concatBytes([KEY, Uint8Array.of(0x53, 0x5c)]));
-    await cluster.agree(5000);
+    await cluster.agree();
   });
 
   await t.test('a number of more than 64 bits is cut off', async () => {
     await client.raw('/etcdserverpb.KV/Put', Uint8Array.of(...KEY, 0x18, ...Array(9).fill(0x80), 2));
-    await cluster.agree(5000);
+    await cluster.agree();
   });
 
   await t.test(
@@ -51,7 +51,7 @@ test('requests with unusual encodings', { skip }, async (t) => {
       let nested = field(4, field(2));
       for (let depth = 2; depth < MESSAGE_DEPTH_MAX; depth += 2) nested = field(4, field(2, nested));
       await assert.rejects(txn(field(2, nested, PUT), OLD_RANGE), /recursion depth/);
-      await cluster.agree(5000);
+      await cluster.agree();
     },
   );
 

@@ -176,6 +176,6 @@ test('a user without rights under an alarm', { skip }, async (t) => {
     const allCheck = cluster.minor > 5;
     assert.deepEqual(await holders(cluster, 'guarded'), [allCheck, true, true]);
     await untilEqual(allCheck ? [live, restarted, quoin] : [restarted, quoin], token);
-    await eventually(() => assert.equal(WARNING.test(quoin.log), !allCheck, 'the warning'), 10_000);
+    await eventually(() => assert.equal(WARNING.test(quoin.log), !allCheck, 'the warning'));
   });
 });

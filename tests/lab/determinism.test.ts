@@ -38,7 +38,7 @@ function replayInPage(lab: LabPage, link: string): Promise<unknown> {
 }
 
 const name = `${RUNS} shared links end alike in Node.js and in Chromium, seeds from ${FIRST_SEED}`;
-test(name, { skip, timeout: 900_000 }, async () => {
+test(name, { skip }, async () => {
   const lab = await browser.open();
   // The page replays a run while Node.js makes the next one.
   let replayed: Promise<unknown> = Promise.resolve();
@@ -58,7 +58,7 @@ test(name, { skip, timeout: 900_000 }, async () => {
 
 test(
   'a link plays from its moment to the event at which it was made, under its title; a damaged one says so',
-  { skip, timeout: 180_000 },
+  { skip },
   async () => {
     const lab = await browser.open({ hash: '#gallery=hasty' });
     await lab.fast();

@@ -34,31 +34,27 @@ test('a folder with other files is left alone', () => {
   assert.equal(run('--help').status, 2);
 });
 
-test(
-  'the exported page plays in a frame of another page, below a path',
-  { skip, timeout: 300_000 },
-  async () => {
-    const site = join(folder, 'site');
-    const target = join(site, 'courses', 'raft lab');
-    const { status, stderr } = run(target);
-    assert.equal(status, 0, stderr);
-    assert.ok(existsSync(join(target, 'index.html')));
-    assert.match(readFileSync(join(target, 'README.txt'), 'utf8'), /embed/);
-    assert.match(readFileSync(join(target, 'THIRD-PARTY-LICENSES.txt'), 'utf8'), /solid-js .*Copyright/s);
-    assert.doesNotMatch(
-      readFileSync(join(target, 'index.html'), 'utf8'),
-      /(src|href)="\//,
-      'all addresses are relative',
-    );
-    const frame = '<iframe src="courses/raft%20lab/?embed#lesson=write" width="740" height="360"></iframe>';
-    writeFileSync(join(site, 'index.html'), `<!doctype html><h1>Lecture 7</h1>${frame}`);
-    browser = await LabBrowser.start(site);
-    const page = await browser.blank();
-    await page.goto(browser.origin);
-    const lab = page.frameLocator('iframe');
-    await lab.locator('[data-testid="caption-bar"][data-phase="ready"]').waitFor();
-    await lab.getByTestId('next').click();
-    await lab.locator('[data-testid="caption-bar"][data-phase="explained"]').waitFor();
-    assert.deepEqual(browser.errors, []);
-  },
-);
+test('the exported page plays in a frame of another page, below a path', { skip }, async () => {
+  const site = join(folder, 'site');
+  const target = join(site, 'courses', 'raft lab');
+  const { status, stderr } = run(target);
+  assert.equal(status, 0, stderr);
+  assert.ok(existsSync(join(target, 'index.html')));
+  assert.match(readFileSync(join(target, 'README.txt'), 'utf8'), /embed/);
+  assert.match(readFileSync(join(target, 'THIRD-PARTY-LICENSES.txt'), 'utf8'), /solid-js .*Copyright/s);
+  assert.doesNotMatch(
+    readFileSync(join(target, 'index.html'), 'utf8'),
+    /(src|href)="\//,
+    'all addresses are relative',
+  );
+  const frame = '<iframe src="courses/raft%20lab/?embed#lesson=write" width="740" height="360"></iframe>';
+  writeFileSync(join(site, 'index.html'), `<!doctype html><h1>Lecture 7</h1>${frame}`);
+  browser = await LabBrowser.start(site);
+  const page = await browser.blank();
+  await page.goto(browser.origin);
+  const lab = page.frameLocator('iframe');
+  await lab.locator('[data-testid="caption-bar"][data-phase="ready"]').waitFor();
+  await lab.getByTestId('next').click();
+  await lab.locator('[data-testid="caption-bar"][data-phase="explained"]').waitFor();
+  assert.deepEqual(browser.errors, []);
+});

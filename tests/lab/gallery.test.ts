@@ -35,7 +35,7 @@ async function playToTheEnd(lab: LabPage, pauses: number, name: string): Promise
 }
 
 for (const language of ['en', 'zh-CN'] as const) {
-  test(`all scenarios in ${language}: opened, played, broken`, { skip, timeout: 600_000 }, async () => {
+  test(`all scenarios in ${language}: opened, played, broken`, { skip }, async () => {
     const lab = await browser.open({ language });
     const texts = TEXTS[language];
     for (const { id, broken, fails, script, pausesMs = [] } of SCENARIOS) {
@@ -87,7 +87,7 @@ for (const language of ['en', 'zh-CN'] as const) {
 for (const language of ['en', 'zh-CN'] as const) {
   test(
     `the failover scenario says in ${language} that the write is proposed again, and why the election is early`,
-    { skip, timeout: 180_000 },
+    { skip },
     async () => {
       const lab = await browser.open({ language, hash: '#gallery=failover' });
       await lab.until('caption-bar', 'data-scenario', 'failover');
@@ -110,7 +110,7 @@ for (const language of ['en', 'zh-CN'] as const) {
   );
 }
 
-test('a new cluster ends the scenario', { skip, timeout: 180_000 }, async () => {
+test('a new cluster ends the scenario', { skip }, async () => {
   const lab = await browser.open({ hash: '#gallery=transfer' });
   await lab.until('caption-bar', 'data-scenario', 'transfer');
   await lab.click('open-lab');

@@ -49,7 +49,7 @@ test('the bundle is small', { skip }, () => {
 
 test(
   'there are no accessibility violations, on desktop or phone, in light or dark mode',
-  { skip, timeout: 240_000 },
+  { skip },
   async () => {
     const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
     const problems: string[] = [];
@@ -98,34 +98,30 @@ test(
   },
 );
 
-test(
-  '390 pixels are wide enough: nothing scrolls sideways, and the sheets open',
-  { skip, timeout: 60_000 },
-  async () => {
-    const lab = await browser.open({ width: 390, height: 844 });
-    const box = async (testId: string) => (await lab.page.getByTestId(testId).boundingBox())!;
-    const [drawing, caption, next] = [await box('stage'), await box('caption'), await box('next')];
-    assert.ok(drawing.y < caption.y && caption.y < next.y, 'the stage, its caption, and the way on below');
-    assert.ok(next.y + next.height <= 844, 'which is in sight');
-    const scrollWidth = (): Promise<unknown> => lab.page.evaluate('document.documentElement.scrollWidth');
-    assert.equal(await scrollWidth(), 390);
-    await lab.openLab();
-    assert.equal(await scrollWidth(), 390);
-    assert.equal(await lab.page.getByTestId('inspector').isVisible(), false);
-    await lab.click('drawer-inspector');
-    assert.equal(await lab.page.getByTestId('inspector').isVisible(), true);
-    await lab.click('drawer-time');
-    assert.equal(await lab.page.getByTestId('lanes').isVisible(), true);
-    assert.equal(await lab.page.getByTestId('inspector').isVisible(), false);
-    assert.equal(await scrollWidth(), 390);
-    const stage = await lab.page.getByTestId('stage').boundingBox();
-    const story = await lab.page.getByTestId('story').boundingBox();
-    assert.ok(stage !== null && story !== null && stage.y < story.y, 'the stage comes first');
-    await lab.close();
-  },
-);
+test('390 pixels are wide enough: nothing scrolls sideways, and the sheets open', { skip }, async () => {
+  const lab = await browser.open({ width: 390, height: 844 });
+  const box = async (testId: string) => (await lab.page.getByTestId(testId).boundingBox())!;
+  const [drawing, caption, next] = [await box('stage'), await box('caption'), await box('next')];
+  assert.ok(drawing.y < caption.y && caption.y < next.y, 'the stage, its caption, and the way on below');
+  assert.ok(next.y + next.height <= 844, 'which is in sight');
+  const scrollWidth = (): Promise<unknown> => lab.page.evaluate('document.documentElement.scrollWidth');
+  assert.equal(await scrollWidth(), 390);
+  await lab.openLab();
+  assert.equal(await scrollWidth(), 390);
+  assert.equal(await lab.page.getByTestId('inspector').isVisible(), false);
+  await lab.click('drawer-inspector');
+  assert.equal(await lab.page.getByTestId('inspector').isVisible(), true);
+  await lab.click('drawer-time');
+  assert.equal(await lab.page.getByTestId('lanes').isVisible(), true);
+  assert.equal(await lab.page.getByTestId('inspector').isVisible(), false);
+  assert.equal(await scrollWidth(), 390);
+  const stage = await lab.page.getByTestId('stage').boundingBox();
+  const story = await lab.page.getByTestId('story').boundingBox();
+  assert.ok(stage !== null && story !== null && stage.y < story.y, 'the stage comes first');
+  await lab.close();
+});
 
-test('keys step, play, select, crash, restart and cut off', { skip, timeout: 60_000 }, async () => {
+test('keys step, play, select, crash, restart and cut off', { skip }, async () => {
   const lab = await browser.open();
   await lab.openLab();
   const press = (key: string): Promise<void> => lab.page.keyboard.press(key);
@@ -154,7 +150,7 @@ test('keys step, play, select, crash, restart and cut off', { skip, timeout: 60_
 
 test(
   'a click cuts a link, the inspector cuts one direction, and a lasso partitions the cluster',
-  { skip, timeout: 60_000 },
+  { skip },
   async () => {
     const lab = await browser.open();
     await lab.openLab();
@@ -190,7 +186,7 @@ test(
   },
 );
 
-test('acting in the past forks, and the old branch stays', { skip, timeout: 60_000 }, async () => {
+test('acting in the past forks, and the old branch stays', { skip }, async () => {
   const lab = await browser.open();
   await lab.openLab();
   for (let i = 0; i < 10; i++) await lab.click('next-mark');
@@ -208,7 +204,7 @@ test('acting in the past forks, and the old branch stays', { skip, timeout: 60_0
   await lab.close();
 });
 
-test('a new cluster follows a replayed simulation', { skip, timeout: 60_000 }, async () => {
+test('a new cluster follows a replayed simulation', { skip }, async () => {
   const lab = await browser.open({ hash: '#sim=7,0.02,test' });
   await lab.page.waitForFunction('!__lab.session.run().canAct');
   await lab.click('open-new');
@@ -217,7 +213,7 @@ test('a new cluster follows a replayed simulation', { skip, timeout: 60_000 }, a
   await lab.close();
 });
 
-test('the page starts playing by itself', { skip, timeout: 120_000 }, async () => {
+test('the page starts playing by itself', { skip }, async () => {
   const lab = await browser.open();
   await lab.page.getByTestId('message').first().waitFor({ state: 'attached' });
   await lab.click('next');
@@ -225,7 +221,7 @@ test('the page starts playing by itself', { skip, timeout: 120_000 }, async () =
   await lab.close();
 });
 
-test('in another page there are stage, caption and Next', { skip, timeout: 120_000 }, async () => {
+test('in another page there are stage, caption and Next', { skip }, async () => {
   const lab = await browser.open({ hash: '?embed&lang=zh-CN#lesson=write', width: 740, height: 360 });
   await lab.until('caption-bar', 'data-phase', 'ready');
   for (const testId of ['stage', 'caption', 'next', 'auto-play']) {
@@ -243,7 +239,7 @@ test('in another page there are stage, caption and Next', { skip, timeout: 120_0
   await lab.close();
 });
 
-test('a recording is a video that plays', { skip, timeout: 240_000 }, async () => {
+test('a recording is a video that plays', { skip }, async () => {
   const lab = await browser.open({ hash: '#lesson=write' });
   await lab.until('caption-bar', 'data-phase', 'ready');
   await lab.click('open-share');

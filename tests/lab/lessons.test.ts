@@ -37,7 +37,7 @@ const KEYS: Readonly<Record<Language, string>> = { en: 'ArrowRight', 'zh-CN': 'P
 
 for (const language of ['en', 'zh-CN'] as const) {
   for (const course of COURSES) {
-    test(`the ${course.id} in ${language}, with one key`, { skip, timeout: 900_000 }, async () => {
+    test(`the ${course.id} in ${language}, with one key`, { skip }, async () => {
       const lab = await browser.open({ language, hash: `#lesson=${course.lessons[0]!.id}` });
       const memory: Memory = {
         leader: 0,
@@ -80,7 +80,7 @@ for (const language of ['en', 'zh-CN'] as const) {
   }
 }
 
-test('the focus stays on Next, and so does the button', { skip, timeout: 180_000 }, async () => {
+test('the focus stays on Next, and so does the button', { skip }, async () => {
   const lab = await browser.open();
   await lab.click('begin-write');
   await lab.until('caption-bar', 'data-phase', 'ready');
@@ -98,7 +98,7 @@ test('the focus stays on Next, and so does the button', { skip, timeout: 180_000
   await lab.close();
 });
 
-test('a lesson plays by itself, as fast as one likes', { skip, timeout: 180_000 }, async () => {
+test('a lesson plays by itself, as fast as one likes', { skip }, async () => {
   const lab = await browser.open({ hash: '#lesson=write' });
   await lab.until('caption-bar', 'data-phase', 'ready');
   await lab.page.getByTestId('pace').selectOption('2');
@@ -108,30 +108,26 @@ test('a lesson plays by itself, as fast as one likes', { skip, timeout: 180_000 
   await lab.close();
 });
 
-test(
-  '"more" has the explanation, and free play leaves a card and comes back to it',
-  { skip, timeout: 180_000 },
-  async () => {
-    const lab = await browser.open({ hash: '#lesson=write' });
-    await lab.until('caption-bar', 'data-phase', 'ready');
-    await lab.click('more');
-    assert.equal(await lab.text('lesson-panel'), english['lesson.write.panel']);
-    await lab.click('next');
-    await lab.settled();
-    assert.equal(await lab.text('lesson-because'), english['lesson.write.request.why']);
-    assert.equal(await lab.page.getByTestId('inspector').getAttribute('data-selected'), 'member');
-    const before = await lab.foot();
-    await lab.click('lesson-free-play');
-    await lab.click('play');
-    await lab.fast();
-    await lab.page.locator(`[data-testid="foot"]:not([data-event="${before.event}"])`).waitFor();
-    await lab.click('play');
-    await lab.click('lesson-return');
-    await lab.until('caption-bar', 'data-phase', 'explained');
-    assert.deepEqual(await lab.foot(), before);
-    await lab.close();
-  },
-);
+test('"more" has the explanation, and free play leaves a card and comes back to it', { skip }, async () => {
+  const lab = await browser.open({ hash: '#lesson=write' });
+  await lab.until('caption-bar', 'data-phase', 'ready');
+  await lab.click('more');
+  assert.equal(await lab.text('lesson-panel'), english['lesson.write.panel']);
+  await lab.click('next');
+  await lab.settled();
+  assert.equal(await lab.text('lesson-because'), english['lesson.write.request.why']);
+  assert.equal(await lab.page.getByTestId('inspector').getAttribute('data-selected'), 'member');
+  const before = await lab.foot();
+  await lab.click('lesson-free-play');
+  await lab.click('play');
+  await lab.fast();
+  await lab.page.locator(`[data-testid="foot"]:not([data-event="${before.event}"])`).waitFor();
+  await lab.click('play');
+  await lab.click('lesson-return');
+  await lab.until('caption-bar', 'data-phase', 'explained');
+  assert.deepEqual(await lab.foot(), before);
+  await lab.close();
+});
 
 test('no page contacted another origin, and none failed', { skip }, () => {
   assert.deepEqual(browser.foreign, []);

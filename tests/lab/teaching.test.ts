@@ -5,7 +5,7 @@ import { skipUnless } from '../harness/index.js';
 import { LabBrowser, type LabPage, labObstacle } from './page.js';
 
 const obstacle = labObstacle();
-const options = { skip: skipUnless(obstacle === undefined, obstacle ?? ''), timeout: 180_000 };
+const options = { skip: skipUnless(obstacle === undefined, obstacle ?? '') };
 
 let browser: LabBrowser;
 before(async () => {

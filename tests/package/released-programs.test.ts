@@ -13,7 +13,7 @@ import { freePort, REPOSITORY_ROOT, removeDir, runCommand } from '../harness/ind
 const RELEASE = '06c63e9';
 const GIT = ['-c', 'safe.directory=*', '-C', REPOSITORY_ROOT];
 const hasHistory = spawnSync('git', [...GIT, 'cat-file', '-e', RELEASE]).status === 0;
-const options = { skip: !hasHistory && "the repository's history is not here", timeout: 300_000 };
+const options = { skip: !hasHistory && "the repository's history is not here" };
 
 /** Inside dist, so that the programs find the types of Node.js. */
 const folder = join(REPOSITORY_ROOT, 'dist', `released-${process.pid}`);

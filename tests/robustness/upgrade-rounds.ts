@@ -45,7 +45,6 @@ export interface UpgradeResult {
 
 const VALUE_BYTES_MAX = 4000;
 const LOAD_MS = 300;
-const STOP_MS = 20_000;
 /** A member converts one megabyte and then rests, so this keeps the conversion going for many commits. */
 const BALLAST_MEGABYTES = 40;
 
@@ -170,7 +169,7 @@ class UpgradeRun {
     const isConverted = ({ log }: MemberProcess): boolean => log.includes('has the current format');
     await eventually(() => this.#cluster.members.every(isConverted));
     for (const member of this.#cluster.members) {
-      await member.stop('SIGTERM', STOP_MS);
+      await member.stop('SIGTERM');
       const database = await openDatabase(join(member.dataDir, 'member', 'db'));
       if (database.conversion !== 'complete')
         this.faults.push(`${member.name} has not converted its database`);
@@ -178,7 +177,7 @@ class UpgradeRun {
       await database.close();
       member.replaceProgram(oldProgram);
       member.spawn();
-      const { code } = await member.waitExit(STOP_MS);
+      const { code } = await member.waitExit();
       if (code !== 1)
         this.faults.push(`the old release does not refuse the converted data of ${member.name}`);
     }
@@ -196,7 +195,7 @@ class UpgradeRun {
     let isOver = false;
     const loads = this.#writers.map((writer, i) => writer.run(clients[i % clients.length]!, () => isOver));
     await sleep(this.#prng.below(LOAD_MS));
-    await member.stop('SIGTERM', STOP_MS);
+    await member.stop('SIGTERM');
     member.replaceProgram(program);
     await beforeStart?.(member);
     await member.start();

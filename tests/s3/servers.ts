@@ -81,7 +81,7 @@ rpc_bind_addr = "${rpc}"\nrpc_public_addr = "${rpc}"\nrpc_secret = "${'3c'.repea
       const { code, stdout, stderr } = await runCommand(garage, ['-c', config, ...args]);
       assert.equal(code, 0, stderr);
       return stdout;
-    }, 20_000);
+    });
   await run('layout', 'assign', '-z', 'test', '-c', '1G', (await run('node', 'id', '-q')).slice(0, 16));
   await run('layout', 'apply', '--version', '1');
   await run('key', 'import', '--yes', CREDENTIALS.AWS_ACCESS_KEY_ID, CREDENTIALS.AWS_SECRET_ACCESS_KEY);

@@ -21,7 +21,7 @@ test('a member that waits gives its reason, directly and through its peers', { s
   await eventually(async () => {
     const page = await httpGet(`${metricsUrl}/readyz`, 30_000);
     assert.match(page.body, new RegExp(`no leader.*not connected: .*${second.name}`));
-  }, 60_000);
+  });
   // It no longer listens at the URL that the cluster lists.
   const moved = `127.0.0.1:${await freePort()}`;
   third.addFlags(`--listen-client-urls=http://${moved}`);

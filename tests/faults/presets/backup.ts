@@ -87,7 +87,7 @@ function faultsOf(
     bucket.mode = 'up';
   };
   return {
-    leader: () => eventually(() => moveLeader(rpc, cluster.members.slice(0, 3)), 20_000),
+    leader: () => eventually(() => moveLeader(rpc, cluster.members.slice(0, 3))),
     kill: killUploader,
     outage: () => outage(),
     'outage and kill': () => outage(killUploader),

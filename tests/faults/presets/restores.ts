@@ -167,7 +167,7 @@ async function checkWithServer(run: Finished, revision: number): Promise<void> {
     await member.start();
     const { rpc } = client;
     // Short leases may expire at once, so the revision is named.
-    const { kvs } = await eventually(() => rpc.kv.range({ ...ALL_KEYS, revision }), 10_000);
+    const { kvs } = await eventually(() => rpc.kv.range({ ...ALL_KEYS, revision }));
     assert.deepEqual(kvs.map(lineOf), keysAt(run, revision));
     const sample = run.hashes.findLast(({ header }) => header!.revision === revision)!;
     const own = await rpc.maintenance.hashKv();

@@ -74,7 +74,7 @@ describe('a data directory of etcd is refused', { skip }, () => {
   test('while etcd runs on it', async () => {
     const quoin = await MemberProcess.prepare('quoin', { dataDir: etcd.dataDir });
     quoin.spawn();
-    assert.equal((await quoin.waitExit(60_000)).code, 1);
+    assert.equal((await quoin.waitExit()).code, 1);
     assert.match(quoin.log, /etcd is running on .*: stop it first/);
     assert.ok((await inspectTakeover(etcd.dataDir)).isEtcdRunning);
     assert.ok(await etcd.isHealthy());
@@ -152,7 +152,7 @@ describe('a data directory of etcd is refused', { skip }, () => {
     // Only a leader is sure to learn that its removal was committed.
     await other.rpc.maintenance.moveLeader({ targetId: header!.memberId }).catch(() => {});
     await eventually(() => other.rpc.cluster.memberRemove({ id: header!.memberId }));
-    await leaving.waitExit(60_000);
+    await leaving.waitExit();
     await refused(leaving.dataDir, /has been removed from its cluster; with --autopilot/);
     assert.deepEqual((await inspectTakeover(leaving.dataDir, '', true)).blockers, []);
     await takeOverEtcdData(layoutOf(leaving.dataDir), silent, { hasAutopilot: true });
