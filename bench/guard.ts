@@ -64,6 +64,10 @@ async function startResponder(): Promise<{ readonly target: LoadTarget; readonly
 }
 
 async function main(): Promise<void> {
+  if (!(Number(flags.rounds) >= 1 && Number(flags.seconds) > 0)) {
+    console.error('--rounds must be at least 1, and --seconds must be positive.');
+    process.exit(2);
+  }
   const program = flags.quoin ?? findServer('quoin');
   if (program === undefined || findInPath('h2load') === undefined) {
     console.log('skipped: there is no bin/quoin or no h2load (Debian: nghttp2-client) here');
