@@ -30,6 +30,8 @@ interface Release {
   readonly hash: number;
   readonly lease: bigint;
   readonly values: Readonly<Record<string, string>>;
+  /** The keys in the backup's latest state, and what a restore to an earlier time prints. */
+  readonly archive?: { readonly keys: number; readonly time: string; readonly atTime: RegExp };
 }
 
 const VALUES = { ключ: 'значение', '/small/1999': 's1999', '/tail/24': 't24' };
@@ -79,6 +81,26 @@ const RELEASES: readonly Release[] = [
     hash: 608488427,
     lease: 1001n,
     values: { ключ: 'значение', '/tail/24': 't24', marker: 'before the mistake' },
+    archive: {
+      keys: 1083,
+      time: '2026-12-27T09:27:29.526Z',
+      atTime: /^Restored revision 2421 .*: 2058 keys/,
+    },
+  },
+  {
+    title: 'three members of release 0.4',
+    commit: '29843ae',
+    members: [
+      ['a', 24182],
+      ['b', 24184],
+      ['c', 24186],
+    ],
+    isCurrent: true,
+    revision: 2443,
+    hash: 95072325,
+    lease: 1001n,
+    values: { '/tail/24': 't24', marker: 'before the mistake' },
+    archive: { keys: 1081, time: '2026-12-30T16:03:36Z', atTime: /^Restored revision 2417 .*: 2056 keys/ },
   },
 ];
 
@@ -159,31 +181,46 @@ for (const release of RELEASES) {
   });
 }
 
-// It is in this file because the members have fixed ports.
-test('the archive of release 0.3 is restored, and its cluster continues it', async (t) => {
-  const root = unpackReleased('f4694fa', 'backup');
-  const [folder, key] = [join(root, 'archive'), join(root, 'made-up.key')];
-  const from = [`--from=${folder}`, `--backup-key-file=${key}`];
-  const restore = (...flags: string[]): Promise<string> =>
-    succeeds('quoinutl', ['restore', ...from, `--output=${join(tempDir('restored'), 'db')}`, ...flags]);
-  assert.match(await restore(), /^Restored revision 2447 .*: 1083 keys/);
-  const members: MemberProcess[] = [];
-  for (const [name, peerPort] of Object.entries({ a: 23182, b: 23184, c: 23186 })) {
-    const flags = [`--backup-url=${folder}`, `--backup-key-file=${key}`, '--backup-interval=200ms'];
-    const options = { name, peerPort, flags, dataDir: unpackReleased('f4694fa', name) };
-    members.push(await MemberProcess.prepare('quoin', options));
-  }
-  const client = clientOf(members, 'secret');
-  t.after(async () => {
-    client.close();
-    await Promise.all(members.map((member) => member.kill9()));
+// These are in this file because the members have fixed ports.
+for (const { title, commit, revision, members: ports, archive: expected } of RELEASES) {
+  if (expected === undefined) continue;
+  test(`the archive of ${title} is restored, and they continue it`, async (t) => {
+    const root = unpackReleased(commit, 'backup');
+    const [folder, key] = [join(root, 'archive'), join(root, 'made-up.key')];
+    const from = [`--from=${folder}`, `--backup-key-file=${key}`];
+    const restore = (...flags: string[]): Promise<string> =>
+      succeeds('quoinutl', ['restore', ...from, `--output=${join(tempDir('restored'), 'db')}`, ...flags]);
+    assert.match(await restore(), new RegExp(`^Restored revision ${revision} .*: ${expected.keys} keys`));
+    const members: MemberProcess[] = [];
+    for (const [name, peerPort] of ports) {
+      const flags = [`--backup-url=${folder}`, `--backup-key-file=${key}`, '--backup-interval=200ms'];
+      const options = { name, peerPort: peerPort!, flags, dataDir: unpackReleased(commit, name) };
+      members.push(await MemberProcess.prepare('quoin', options));
+    }
+    const client = clientOf(members, 'secret');
+    t.after(async () => {
+      client.close();
+      await Promise.all(members.map((member) => member.kill9()));
+    });
+    await Promise.all(members.map((member) => member.start()));
+    const archive = await archiveAt(folder, key);
+    await archived(archive, (await client.rpc.kv.put({ key: bytes('later') })).header!.revision);
+    await Promise.all(members.map((member) => member.stop()));
+    assert.equal((await summarizeAll(archive)).length, 1);
+    assert.match(
+      await restore(),
+      new RegExp(`^Restored revision ${revision + 1} .*: ${expected.keys + 1} keys`),
+    );
+    assert.match(await restore(`--to-time=${expected.time}`), expected.atTime);
+    assert.match(await succeeds('quoinutl', ['backup', 'verify', ...from]), /intact[\s\S]*recorded gaps: 0/);
   });
-  await Promise.all(members.map((member) => member.start()));
-  const archive = await archiveAt(folder, key);
-  await archived(archive, (await client.rpc.kv.put({ key: bytes('later') })).header!.revision);
-  await Promise.all(members.map((member) => member.stop()));
-  assert.equal((await summarizeAll(archive)).length, 1);
-  assert.match(await restore(), /^Restored revision 2448 .*: 1084 keys/);
-  assert.match(await restore('--to-time=2026-12-27T09:27:29.526Z'), /^Restored revision 2421 .*: 2058 keys/);
-  assert.match(await succeeds('quoinutl', ['backup', 'verify', ...from]), /intact[\s\S]*recorded gaps: 0/);
+}
+
+test('the copy that a member of release 0.4 kept is listed', async () => {
+  const listed = await succeeds('quoinutl', [
+    'copies',
+    'list',
+    `--data-dir=${unpackReleased('29843ae', 'c')}`,
+  ]);
+  assert.match(listed, /1-1c85f8c1.*2416/s);
 });

@@ -27,7 +27,7 @@ function linkOf(name: string) {
 }
 
 test('every released link replays to the event and the fingerprint it names', async () => {
-  assert.ok(LINKS.size >= 54);
+  assert.ok(LINKS.size >= 65);
   for (const name of LINKS.keys()) {
     const { script, end } = linkOf(name);
     const run = await LabRun.create(script);
@@ -43,6 +43,12 @@ test('#sim= replays a seed as the release that printed the link ran it', async (
     ['sim=14,0.1,f4694fac,0,0,etcd', 'b4daa28fcde67bdd'],
     ['sim=1,0.1,f4694fac', '3931d803ea6c895d'],
     ['sim=10,0.1,f4694fac', '713285e1df8a3ee9'],
+    ['sim=1,0.1,29843ae1,0,0,etcd,3', 'be459f61df296684'],
+    ['sim=7,0.2,29843ae1,0,0,etcd,3', '972cb77813b8f3c6'],
+    ['sim=14,0.2,29843ae1,3,0,etcd,3', '7debdc32099596bc'],
+    ['sim=3,0.2,29843ae1,4,2,etcd,3', '1530ac73cd27b01f'],
+    ['sim=21,0.3,29843ae1,2,0,etcd,3', '6d4f81d69a5d66ae'],
+    ['sim=10,0.1,29843ae1,2,0,legacy,3', 'f704d204775539aa'],
   ] as const) {
     const link = decodeFragment(fragment);
     assert.ok(link.kind === 'sim');
