@@ -59,6 +59,8 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly retriesSnapshotsSteadily?: boolean;
   /** Leaves failures to the timeouts, as release 0.3 did. Links of the Raft Lab and simulated rollbacks need that. */
   readonly waitsForTimeouts?: boolean;
+  /** Leaves out what was added after release 0.4, so that older links of the Raft Lab replay. */
+  readonly behavesAsRelease04?: boolean;
 }
 
 /** Reports why a member has to stop. */

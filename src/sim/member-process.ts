@@ -98,7 +98,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
   const packed = protocol === 'legacy' ? undefined : new VerifiedBackend(ports.backend, integrity);
   const backend = packed ?? ports.backend;
   // Otherwise the supervisor has opened it.
-  if (old !== undefined) await openDataDir(disk, DATA_DIR, { log: sink });
+  if (old?.isUnsupervised) await openDataDir(disk, DATA_DIR, { log: sink });
   const store = new Store(backend, { ringBytes: tuning.ringBytes, hashSeed, sliceKeys: tuning.sliceKeys });
   store.restore();
   const { snapshotCount, snapshotCatchupEntries } = tuning;
@@ -107,7 +107,8 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     ...tuning,
     retention,
     waitsForTimeouts: settings.waitsForTimeouts === true,
-    ...(old && { ...old, segments: { ...tuning.segments, leavesUnmarked: old.leavesUnmarked } }),
+    ...old,
+    ...(old?.leavesUnmarked && { segments: { ...tuning.segments, leavesUnmarked: true } }),
     name,
     clientUrls: [`http://${name}:2379`],
     maxRequestBytes: MAX_REQUEST_BYTES,

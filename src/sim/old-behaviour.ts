@@ -3,24 +3,29 @@
  * the version of a link selects this. Everything else simulates the member that ships.
  */
 
-/** Links of versions 1 and 2 were made by releases up to 0.3. */
-export type LinkVersion = 1 | 2 | 3;
-export const LINK_VERSION = 3;
+/** Links of versions 1 and 2 were made by releases up to 0.3, and those of version 3 by release 0.4. */
+export type LinkVersion = 1 | 2 | 3 | 4;
+export const LINK_VERSION = 4;
 
-/** A member with these switches also runs without the supervisor: it has no history, and does not wait for its peers to start. */
 export interface OldBehaviour {
-  readonly leavesUnmarked: true;
-  readonly retriesSnapshotsSteadily: true;
-  readonly waitsForTimeouts: true;
-  readonly savesNoWakeUps: boolean;
-  readonly writesEachAcknowledgement: boolean;
+  readonly behavesAsRelease04: true;
+  /** Without the supervisor a member has no history, and does not wait for its peers to start. */
+  readonly isUnsupervised?: true;
+  readonly leavesUnmarked?: true;
+  readonly retriesSnapshotsSteadily?: true;
+  readonly waitsForTimeouts?: true;
+  readonly savesNoWakeUps?: boolean;
+  readonly writesEachAcknowledgement?: boolean;
 }
 
 /** `kind` says whether the link holds a script of the Lab or a seed of the simulator. */
 export function oldBehaviourOf(kind: 'script' | 'sim', version: LinkVersion): OldBehaviour | undefined {
   if (version === LINK_VERSION) return undefined;
+  if (version === 3) return { behavesAsRelease04: true };
   const isScript = kind === 'script';
   return {
+    behavesAsRelease04: true,
+    isUnsupervised: true,
     leavesUnmarked: true,
     retriesSnapshotsSteadily: true,
     waitsForTimeouts: true,

@@ -247,7 +247,7 @@ export class SimHost implements ProgramHost {
     this.startError = undefined;
     this.#lives++;
     this.#life++;
-    const Running = this.parts.oldBehaviour === undefined ? SupervisedProgram : UnsupervisedProgram;
+    const Running = this.parts.oldBehaviour?.isUnsupervised ? UnsupervisedProgram : SupervisedProgram;
     this.#program = new Running(this, firstStart);
     this.#program.start();
   }

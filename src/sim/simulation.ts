@@ -123,7 +123,7 @@ export class Simulation {
     const { members, membershipMs: changeMs } = this.#options;
     this.#nemeses = this.#hosts.map((host) => new HostNemesis(nemesis, host, members));
     this.#clusterNemesis = new ClusterNemesis(nemesis, network, this.#hosts);
-    const web = (input.linkVersion ?? LINK_VERSION) === LINK_VERSION ? this.#web : undefined;
+    const web = (input.linkVersion ?? LINK_VERSION) >= 3 ? this.#web : undefined;
     this.#failoverNemesis =
       web && new FailoverNemesis({ seed: input.seed, queue, counts, web, hosts: this.#hosts, fail });
     this.#generator = new RequestGenerator(prng, this.#options.workload);

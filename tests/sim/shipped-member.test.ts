@@ -8,16 +8,24 @@ import { Member } from '../../src/server/index.js';
 import { simulate } from '../../src/sim/index.js';
 import { environment } from './environment.js';
 
+/** `waitsForTimeouts` is not among them, because it is also a simulated fault. */
+const SWITCHES = [
+  'behavesAsRelease04',
+  'leavesUnmarked',
+  'retriesSnapshotsSteadily',
+  'savesNoWakeUps',
+  'writesEachAcknowledgement',
+];
+
 /** Returns the switches that any member was started with during `run`. */
 async function switchesDuring(t: TestContext, run: () => Promise<unknown>): Promise<string[]> {
   const start = t.mock.method(Member.prototype, 'start');
   const supervise = t.mock.method(Supervisor.prototype, 'start');
   await run();
   const found = start.mock.calls.flatMap((call) => {
-    const { savesNoWakeUps, writesEachAcknowledgement, segments } = (call.this as Member)
-      .options as unknown as BootstrapOptions;
-    const switches = { leavesUnmarked: segments?.leavesUnmarked, savesNoWakeUps, writesEachAcknowledgement };
-    return Object.entries(switches).flatMap(([name, isOn]) => (isOn === true ? [name] : []));
+    const options = (call.this as Member).options as unknown as BootstrapOptions;
+    const all: Record<string, unknown> = { ...options, leavesUnmarked: options.segments?.leavesUnmarked };
+    return SWITCHES.filter((name) => all[name] === true);
   });
   assert.ok(start.mock.callCount() > 0);
   if (supervise.mock.callCount() === 0) found.push('unsupervised');
@@ -43,7 +51,8 @@ test('the simulator, simulate() and new links run the member that ships', async 
 });
 
 test('an old link runs the member of its release', async (t) => {
-  const second = ['leavesUnmarked', 'savesNoWakeUps'];
+  assert.deepEqual(await switchesDuring(t, runLab({ linkVersion: 3 })), ['behavesAsRelease04']);
+  const second = SWITCHES.slice(0, -1);
   assert.deepEqual(await switchesDuring(t, runLab({ linkVersion: 2 })), [...second, 'unsupervised']);
   assert.deepEqual(await switchesDuring(t, runLab({ linkVersion: 1 })), [
     ...second,

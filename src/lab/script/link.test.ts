@@ -31,7 +31,7 @@ test('a script comes back from its link as it was, with every kind of action and
   const script = { ...labScript(4_294_967_295, 7, { preVote: false, mutants: ['vote-twice'] }), actions };
   const end = { event: 1234, hash: '0123456789abcdef' };
   const fragment = encodeScript(script, end);
-  assert.match(fragment, /^lab=3\.[0-9a-f]{8}\.[A-Za-z0-9_-]+$/, 'nothing in it needs escaping');
+  assert.match(fragment, /^lab=4\.[0-9a-f]{8}\.[A-Za-z0-9_-]+$/, 'nothing in it needs escaping');
   assert.deepEqual(decodeFragment(`#${fragment}`), { kind: 'script', script, end });
   assert.deepEqual(decodeFragment(fragment), { kind: 'script', script, end });
 });
@@ -77,7 +77,7 @@ test('a damaged link is refused with a reason, whatever was done to it', () => {
 });
 
 test('links of other versions, of unknown kind, or with invalid content give a specific error', () => {
-  assert.throws(() => decodeFragment('lab=4.00000000.abc'), /of version 4; this Lab reads versions 1 to 3/);
+  assert.throws(() => decodeFragment('lab=5.00000000.abc'), /of version 5; this Lab reads versions 1 to 4/);
   assert.throws(() => decodeFragment('lab='), /of version \(none\)/);
   assert.throws(() => decodeFragment('lab=1.00000000'), /incomplete/);
   assert.throws(() => decodeFragment('lesson=1'), /no link of the Lab/);
@@ -94,7 +94,7 @@ test('seeds of the simulator have links, too', () => {
     leaseClients: 0,
     guests: 0,
     protocol: 'etcd',
-    linkVersion: 3,
+    linkVersion: 4,
     version: '1a2b3c',
   });
   assert.deepEqual(decodeFragment(encodeSimLink(7, 1, 'v', { leaseClients: 3, guests: 2 })), {
@@ -104,7 +104,7 @@ test('seeds of the simulator have links, too', () => {
     leaseClients: 3,
     guests: 2,
     protocol: 'etcd',
-    linkVersion: 3,
+    linkVersion: 4,
     version: 'v',
   });
   assert.throws(() => decodeFragment('sim=x,1,v'), /no seed/);
@@ -114,7 +114,7 @@ test('seeds of the simulator have links, too', () => {
 });
 
 test('links in the released forms keep their version', () => {
-  for (const linkVersion of [1, 2] as const) {
+  for (const linkVersion of [1, 2, 3] as const) {
     const script = labScript(7, 5, { linkVersion });
     assert.ok(encodeScript(script).startsWith(`lab=${linkVersion}.`));
     assert.deepEqual(decodeFragment(encodeScript(script)), { kind: 'script', script, end: undefined });
@@ -123,13 +123,14 @@ test('links in the released forms keep their version', () => {
     ['sim=7,1,v', 'legacy', 1],
     ['sim=7,1,v,3,2', 'legacy', 1],
     ['sim=7,1,v,0,0,etcd', 'etcd', 2],
-    [encodeSimLink(7, 1, 'v', { protocol: 'legacy' }), 'legacy', 3],
+    ['sim=7,1,v,0,0,etcd,3', 'etcd', 3],
+    [encodeSimLink(7, 1, 'v', { protocol: 'legacy' }), 'legacy', 4],
   ] as const) {
     const link = decodeFragment(fragment);
     assert.ok(link.kind === 'sim');
     assert.deepEqual([link.protocol, link.linkVersion], [protocol, linkVersion], fragment);
   }
-  assert.throws(() => decodeFragment('sim=7,1,v,0,0,etcd,4'), /of version 4/);
+  assert.throws(() => decodeFragment('sim=7,1,v,0,0,etcd,5'), /of version 5/);
   assert.throws(() => decodeFragment('sim=7,1,v,0,0,other'), /unknown protocol/);
 });
 

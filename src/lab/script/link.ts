@@ -1,10 +1,10 @@
 /**
  * Scripts and simulator seeds as URL fragments.
  *
- * A script is `lab=3.CHECKSUM.PAYLOAD`. The payload is compact JSON in base64url: defaults are left out, and an action is an
- * array. Versions 1 and 2 have the same layout and select the behaviour of older releases (`sim/old-behaviour.ts`).
+ * A script is `lab=4.CHECKSUM.PAYLOAD`. The payload is compact JSON in base64url: defaults are left out, and an action is an
+ * array. Versions 1 to 3 have the same layout and select the behaviour of older releases (`sim/old-behaviour.ts`).
  *
- * A seed is `sim=SEED,MINUTES,VERSION,LEASE_CLIENTS,GUESTS,PROTOCOL,3`, where VERSION names the sources. Version 2 of the link
+ * A seed is `sim=SEED,MINUTES,VERSION,LEASE_CLIENTS,GUESTS,PROTOCOL,4`, where VERSION names the sources. Version 2 of the link
  * lacks the last field. Version 1 also lacks the protocol, which is the legacy one, and its two counts are optional.
  */
 import { LINK_VERSION, type LinkVersion, type SimProtocol } from '../../sim/index.js';
@@ -46,7 +46,7 @@ export class LinkError extends Error {
 
 type LinkedProtocol = Exclude<SimProtocol, 'migrating'>;
 
-const VERSIONS: readonly LinkVersion[] = [1, 2, LINK_VERSION];
+const VERSIONS: readonly LinkVersion[] = [1, 2, 3, LINK_VERSION];
 const CHECKSUM_DIGITS = 8;
 const HASH = /^[0-9a-f]{16}$/;
 

@@ -5,7 +5,6 @@ import {
   EventQueue,
   type HostObserver,
   type HostParts,
-  LINK_VERSION,
   type MemberTuning,
   noFaults,
   type ObservedWorld,
@@ -42,7 +41,7 @@ function tuningOf(options: LabOptions): MemberTuning {
     ringBytes: 1 << 20,
     watchLogBytes: 1 << 18,
     progressNotifyMs: 5000,
-    ...(options.linkVersion === LINK_VERSION && { segments: SMALL_SEGMENTS }),
+    ...(options.linkVersion >= 3 && { segments: SMALL_SEGMENTS }),
   };
 }
 
