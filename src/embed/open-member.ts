@@ -14,7 +14,6 @@ import { hashPasswordSync } from '../node/password-hash-sync.js';
 import { systemRandom } from '../node/random.js';
 import { cacheBytes, memoryBytes, requestBytesMax } from '../node/runtime/memory-limit.js';
 import { systemProcessor } from '../node/runtime/processor.js';
-import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import {
   type Disk,
   DiskError,
@@ -36,6 +35,7 @@ import { openNetworkOf, type ServedPeerNetwork } from './peer-network.js';
 import { raftLog } from './raft-logging.js';
 import { restoreStore } from './restore-store.js';
 import type { MemberStorage, ServedBackend } from './storage.js';
+import type { Listeners } from './supervision.js';
 import { newTraffic } from './traffic.js';
 
 /** Events kept for watchers that lag slightly. */
@@ -172,7 +172,7 @@ export async function openMember(
   storage: MemberStorage,
   log: LogSink,
   closing: Closing,
-  peerTls: ReloadingFiles,
+  { peerTls, connections }: Pick<Listeners, 'peerTls' | 'connections'>,
   ports: Pick<BootstrapPorts, 'events' | 'http' | 'waiting' | 'enrol' | 'listedUrls' | 'history'>,
 ): Promise<OpenMember> {
   // Unreadable keys are reported before anything is opened.
@@ -205,7 +205,7 @@ export async function openMember(
       onLogOpened: (opened) => closing.add(() => opened.close()),
       openNetwork: (self) => {
         const { etcdVersion } = self;
-        const parts = { ...self, config, log, tls: peerTls, version: etcdVersion };
+        const parts = { ...self, config, log, connections, tls: peerTls, version: etcdVersion };
         const network = openNetworkOf(self.protocol, parts);
         peers = { network, etcdVersion };
         return network;

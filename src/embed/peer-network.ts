@@ -5,14 +5,16 @@ import { ChangingPeerNetwork, GrpcPeerNetwork } from '../legacy/index.js';
 import type { NetworkIdentity } from '../lifecycle/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { serverClock } from '../node/clock.js';
+import { GrowingPool } from '../node/http/growing-pool.js';
 import { NodeHttpCaller } from '../node/http/http-caller.js';
 import type { HttpReply } from '../node/http/http-exchange.js';
 import { type ConnectTarget, connect, connectByTls } from '../node/net/connector.js';
 import { dial } from '../node/net/dial.js';
+import { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
 import { secure } from '../node/tls/connector.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
-import { type ClusterView, EtcdPeerNetwork, type PeerCounterTable } from '../peer/index.js';
+import { type ClusterView, DIAL_MS, EtcdPeerNetwork, type PeerCounterTable } from '../peer/index.js';
 import type { ByteStream, HttpRequest, LogSink } from '../platform/index.js';
 import type { Peer, PeerNetwork } from '../server/index.js';
 import type { ProtocolName } from '../storage/index.js';
@@ -113,6 +115,8 @@ export interface EtcdPeerNetworkParts extends PeerNetworkParts {
   /** The etcd version that this member reports, as `major.minor.patch`. */
   readonly version: () => string;
   readonly history?: NetworkIdentity['history'];
+  /** The process's budget of descriptors. Default: no limit. */
+  readonly connections?: OpenConnections;
 }
 
 /** The network of a cluster that speaks etcd's protocol. */
@@ -124,6 +128,12 @@ export function openEtcdPeerNetwork(parts: EtcdPeerNetworkParts): EtcdPeerNetwor
     history: parts.history,
     remotes: parts.remotes,
     http: peerCaller(tls),
+    forwardingPool: new GrowingPool({
+      dial: (url, signal, onAccepted) => dialTo(url, tls, signal, onAccepted),
+      clock: serverClock,
+      descriptors: parts.connections ?? new OpenConnections(0, parts.log),
+      connectMs: config.electionMs + DIAL_MS,
+    }),
     clock: serverClock,
     random: systemRandom,
     log: parts.log,

@@ -334,7 +334,7 @@ export class Server {
       storage,
       log,
       closing,
-      peerTls,
+      listeners,
       ports,
     );
     const { member } = open;

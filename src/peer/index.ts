@@ -2,6 +2,7 @@ export { AddressBook } from './address-book.js';
 export { BackOff } from './back-off.js';
 export { EtcdPeerNetwork, type EtcdPeerNetworkOptions } from './etcd/etcd-peer-network.js';
 export type { IncomingRequest, PeerResponse, Respond } from './etcd/incoming-request.js';
+export { DIAL_MS } from './etcd/limits.js';
 export { OutsideClient } from './etcd/outside-client.js';
 export { RepairPeerNetwork } from './etcd/repair-peer-network.js';
 export type { ClusterView } from './etcd/request-handlers.js';
@@ -10,6 +11,7 @@ export {
   CALL_RESPONSE_BYTES_MAX,
   CALL_TIMEOUT_FACTOR,
   REFUSED_RETRY_MS,
+  RENEWALS_PER_BATCH_MAX,
   SNAPSHOT_FINISH_MS,
   SNAPSHOT_STALL_FACTOR,
 } from './limits.js';
@@ -17,3 +19,4 @@ export { LostPeers } from './lost-peers.js';
 export { noteEnd, PeerCounters, PeerCounterTable, SnapshotCounters } from './peer-counters.js';
 export { PeerLog } from './peer-log.js';
 export { readRaftMessage, writeRaftMessage } from './raft-message.js';
+export { RenewalBatches } from './renewal-batches.js';

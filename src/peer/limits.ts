@@ -45,3 +45,12 @@ export const CALL_RESPONSE_BYTES_MAX = 67_108_864;
 
 /** A call without a response after this many election timeouts is retried with the current leader. */
 export const CALL_TIMEOUT_FACTOR = 2;
+
+/** The most leases in one batch of renewals: what one client stream may have waiting, and at most 44 KiB. */
+export const RENEWALS_PER_BATCH_MAX = 4096;
+
+/** The pause between batches for each one in flight. If responses take 100 ms, about five are in flight. */
+export const BATCH_PAUSE_MS = 5;
+
+/** The longest such pause, which is small against the shortest TTL. */
+export const BATCH_PAUSE_MS_MAX = 200;

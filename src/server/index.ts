@@ -10,6 +10,7 @@ export { compareWithOutline, isLogOutline, type LogOutline, type LogPoint } from
 export { ContradictionError, type MemberHistory } from './history/member-history.js';
 export type { TransferContinuation } from './leadership.js';
 export type { LeaseForwarder, LeaseResponder, LeaseTimeToLive } from './lease/lease-forwarder.js';
+export { NOT_RENEWED } from './lease/lease-forwarder.js';
 export { LeaseKeeper, leaseTtlMin } from './lease/lease-keeper.js';
 export {
   ASK_BEFORE_NEW_MS,

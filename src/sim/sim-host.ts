@@ -356,6 +356,7 @@ export class SimHost implements ProgramHost {
       random: this.random,
       log: this.sink,
       electionMs: options.member.electionMs,
+      hasForwardingPool: !this.parts.oldBehaviour?.behavesAsRelease04 && !this.overrides.waitsForTimeouts,
       eavesdrop,
       others,
     });

@@ -28,7 +28,7 @@ export const LeaseRenewals: MessageType<LeaseRenewals> = new MessageType('quoin.
   ids: repeated(int64Id(1, 'id')),
 });
 
-/** The leader's response: the TTL in seconds for each requested lease, or 0 if it no longer exists. */
+/** The leader's response: the TTL in seconds for each requested lease, 0 if it no longer exists, or −1 to ask again. */
 export interface LeaseRenewalTtls {
   readonly ttls: readonly number[];
 }

@@ -73,6 +73,12 @@ export class Client {
     return (await this.#call('Lease/LeaseTimeToLive', request, response, { id })).ttl;
   }
 
+  /** Renews a lease once, on a stream of its own. */
+  async renew(id: bigint): Promise<number> {
+    const { LeaseKeepAliveRequest: request, LeaseKeepAliveResponse: response } = wire;
+    return (await this.#call('Lease/LeaseKeepAlive', request, response, { id })).ttl;
+  }
+
   /** Renews the leases on one stream. Returns the TTLs of the responses so far, and a function that stops it. */
   keepAlive(ids: readonly bigint[], intervalMs: number) {
     const { LeaseKeepAliveRequest: request, LeaseKeepAliveResponse: response } = wire;

@@ -201,13 +201,6 @@ const ROWS: readonly Row[] = [
     ';',
   ],
   [
-    'renewals keep a follower from comparing its log',
-    'the leader is killed while many renewals wait',
-    'peer/etcd/peer-requests',
-    'isUrgent: true',
-    'isUrgent: false',
-  ],
-  [
     'a leader hands over to a follower with the same limit',
     'all members have a CPU limit, which only the leader reaches',
     STARVED,

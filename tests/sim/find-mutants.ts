@@ -14,6 +14,7 @@ import { FAILOVER_MUTANTS } from './failover-mutants.js';
 import { type Finding, findClusterMutant, findMutant, type Search } from './find-mutant.js';
 import { MISTAKE_MUTANTS } from './mistake-mutants.js';
 import { MUTANTS } from './mutants.js';
+import { RENEWAL_MUTANTS } from './renewal-mutants.js';
 
 const { values } = parseArgs({
   options: {
@@ -57,6 +58,7 @@ async function main(): Promise<void> {
           ...MISTAKE_MUTANTS,
           ...BACKUP_MUTANTS,
           ...FAILOVER_MUTANTS,
+          ...RENEWAL_MUTANTS,
         ]
       : LEGACY_MUTANTS),
   ];

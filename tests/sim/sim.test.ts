@@ -11,6 +11,7 @@ import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { FAILOVER_MUTANTS } from './failover-mutants.js';
 import { MISTAKE_MUTANTS } from './mistake-mutants.js';
 import { assertFits } from './patched-simulator.js';
+import { RENEWAL_MUTANTS } from './renewal-mutants.js';
 
 const MINUTES = 0.15;
 const SEEDS = Number(process.env['QUOIN_SIM_SEEDS'] ?? 12);
@@ -112,6 +113,7 @@ test("every mutant's patch applies to the product", () => {
     ...MISTAKE_MUTANTS,
     ...BACKUP_MUTANTS,
     ...FAILOVER_MUTANTS,
+    ...RENEWAL_MUTANTS,
   ]) {
     for (const patch of patches) assertFits(patch);
   }

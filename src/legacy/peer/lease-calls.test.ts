@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import { MemoryWeb } from '../../../tests/support/legacy/memory-web.js';
 import { CLUSTER_ID, ELECTION_MS, pairOf, TestMember } from '../../../tests/support/legacy/peer-fixture.js';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
-import { CALL_TIMEOUT_FACTOR, REFUSED_RETRY_MS } from '../../peer/limits.js';
+import { CALL_TIMEOUT_FACTOR, REFUSED_RETRY_MS } from '../../peer/index.js';
+import { RENEWALS_PER_BATCH_MAX } from '../../peer/limits.js';
 import type { LeaseTimeToLive } from '../../server/index.js';
 import { ClientConnection } from '../../transport/grpc/client-connection.js';
 import type { Metadata } from '../../transport/grpc/metadata.js';
 import { encodeLeaseKeys } from '../../wire/index.js';
 import { greetingMetadata } from './handshake.js';
 import { RENEW_PATH } from './lease-calls.js';
-import { RENEWALS_PER_CALL_MAX } from './limits.js';
 
 const KEYS = [{ bytes: encodeLeaseKeys([Uint8Array.of(1), Uint8Array.of(2)]), block: undefined }];
 
@@ -43,13 +43,13 @@ test("renewals of one iteration are sent in one call, up to the call's limit", (
   web.run(20);
   assert.deepEqual([...got], [[1, 2], [3]]);
   assert.deepEqual(leader.calls, [[1n, 2n, 3n]]);
-  const many = Array.from({ length: RENEWALS_PER_CALL_MAX }, (_, i) => BigInt(i));
+  const many = Array.from({ length: RENEWALS_PER_BATCH_MAX }, (_, i) => BigInt(i));
   a.network.leases.renew(2n, many, (ttls) => got.push(ttls));
   a.network.leases.renew(2n, [7n], (ttls) => got.push(ttls));
   web.run(20);
   assert.deepEqual(
     leader.calls.slice(1).map((ids) => ids.length),
-    [RENEWALS_PER_CALL_MAX, 1],
+    [RENEWALS_PER_BATCH_MAX, 1],
   );
   assert.deepEqual(got.slice(2), [many.map(Number), [7]]);
 });

@@ -1,8 +1,6 @@
-/**
- * Forwards lease requests to the leader (etcd uses HTTP, `/leases`). All renewals of one event-loop iteration share one
- * call.
- */
+/** Forwards lease requests to the leader (etcd uses HTTP, `/leases`). Renewals go in batches. */
 
+import { RenewalBatches } from '../../peer/index.js';
 import type { LeaseResponder, LeaseTimeToLive } from '../../server/index.js';
 import { MalformedError } from '../../stdx/index.js';
 import type { MethodHandler, ServerCall } from '../../transport/index.js';
@@ -17,33 +15,27 @@ import {
 } from '../../wire/index.js';
 import type { PeerEnvironment } from './environment.js';
 import { admit, type InboundOwner } from './inbound-streams.js';
-import { RENEWALS_PER_CALL_MAX } from './limits.js';
 import type { PeerCalls } from './peer-calls.js';
 
 export const RENEW_PATH = '/quoin.Peer/RenewLeases';
 export const TIME_TO_LIVE_PATH = '/quoin.Peer/LeaseTimeToLive';
 
-interface Renewal {
-  readonly leader: bigint;
-  readonly ids: readonly bigint[];
-  readonly done: (ttls: readonly number[] | undefined) => void;
-}
-
 /** The client side. */
 export class LeaseCalls {
-  readonly #env: PeerEnvironment;
   readonly #calls: PeerCalls;
-  /** The renewals of the current event-loop iteration. */
-  #renewals: Renewal[] = [];
+  readonly #batches: RenewalBatches;
 
   constructor(env: PeerEnvironment, calls: PeerCalls) {
-    this.#env = env;
     this.#calls = calls;
+    this.#batches = new RenewalBatches(env.clock, (leader, ids, done) =>
+      calls.call(leader, RENEW_PATH, LeaseRenewals.toBytes({ ids }), (bytes, start, end) =>
+        done(decoded(LeaseRenewalTtls, bytes, start, end)?.ttls),
+      ),
+    );
   }
 
-  renew(leader: bigint, ids: readonly bigint[], done: Renewal['done']): void {
-    if (this.#renewals.length === 0) this.#env.clock.defer(() => this.#sendRenewals());
-    this.#renewals.push({ leader, ids, done });
+  renew(leader: bigint, ids: readonly bigint[], done: (ttls: readonly number[] | undefined) => void): void {
+    this.#batches.add(leader, ids, done);
   }
 
   timeToLive(
@@ -56,38 +48,6 @@ export class LeaseCalls {
     this.#calls.call(leader, TIME_TO_LIVE_PATH, message, (bytes, start, end) => {
       const response = decoded({ decode: decodeTimeToLive }, bytes, start, end);
       done(response && { ...response, keys: [{ bytes: response.keys, block: undefined }] });
-    });
-  }
-
-  #sendRenewals(): void {
-    const renewals = this.#renewals;
-    this.#renewals = [];
-    let batch: Renewal[] = [];
-    let count = 0;
-    for (const renewal of renewals) {
-      const isFull = count + renewal.ids.length > RENEWALS_PER_CALL_MAX;
-      if (batch.length > 0 && (isFull || renewal.leader !== batch[0]!.leader)) {
-        this.#renewTogether(batch);
-        batch = [];
-        count = 0;
-      }
-      batch.push(renewal);
-      count += renewal.ids.length;
-    }
-    if (batch.length > 0) this.#renewTogether(batch);
-  }
-
-  #renewTogether(batch: readonly Renewal[]): void {
-    const ids = batch.flatMap((renewal) => renewal.ids);
-    const message = LeaseRenewals.toBytes({ ids });
-    this.#calls.call(batch[0]!.leader, RENEW_PATH, message, (bytes, start, end) => {
-      const ttls = decoded(LeaseRenewalTtls, bytes, start, end)?.ttls;
-      const isWhole = ttls !== undefined && ttls.length === ids.length;
-      let at = 0;
-      for (const { ids: own, done } of batch) {
-        done(isWhole ? ttls.slice(at, at + own.length) : undefined);
-        at += own.length;
-      }
     });
   }
 }

@@ -63,6 +63,3 @@ export const STREAM_NUMBERS_REMEMBERED = 256;
 
 /** Content of one message of a snapshot stream. */
 export const SNAPSHOT_CHUNK_BYTES = 65_536;
-
-/** Leases renewed in one call: what one stream of a client may have waiting. */
-export const RENEWALS_PER_CALL_MAX = 4096;

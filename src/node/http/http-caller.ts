@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { HttpCall, HttpCaller, HttpCallHandlers, OutgoingRequest } from '../../platform/index.js';
 import { OwnConnectionCall } from '../net/own-connection-call.js';
+import { REST_MS } from './limits.js';
 
 /**
  * Connects to a server by its URL. Rejects, at once or later, if it cannot connect or `signal` aborts. It may
@@ -21,9 +22,6 @@ interface DialOptions extends RequestOptions {
 
 /** Maximum number of concurrent short requests to one server. Further requests wait. */
 const SHARED_CONNECTIONS_MAX = 4;
-
-/** etcd closes a connection after five idle seconds. We close earlier, so that no request races with that. */
-const REST_MS = 4500;
 
 /** The time-out of a dial that belongs to no request. */
 const REPLACE_MS = 10_000;
@@ -45,7 +43,7 @@ class DiallingAgent extends Agent {
   }
 }
 
-function hostOf(server: string): string {
+export function hostOf(server: string): string {
   return /^https?:\/\/([^/]+)/.exec(server)?.[1] ?? 'localhost';
 }
 

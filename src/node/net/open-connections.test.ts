@@ -37,3 +37,18 @@ test('a low limit leaves some connections, an unknown one all', () => {
   const unbounded = new OpenConnections(0, log);
   for (let i = 0; i < 1000; i++) assert.ok(unbounded.admit(new Socket(), 'client'));
 });
+
+test('forwarding leaves descriptors for clients and for Raft', () => {
+  const reserveAll = (connections: OpenConnections): number => {
+    let count = 0;
+    while (connections.reserve()) count++;
+    return count;
+  };
+  const quiet = new OpenConnections(400, { log() {} });
+  assert.deepEqual([reserveAll(quiet), fill(quiet, 'client').length], [100, 150]);
+  quiet.release();
+  assert.equal(fill(quiet, 'client').length, 1);
+  const full = new OpenConnections(400, { log() {} });
+  fill(full, 'client');
+  assert.deepEqual([reserveAll(full), fill(full, 'peer').length], [30, 30]);
+});

@@ -13,12 +13,15 @@ import { takeChunks } from './take-chunks.js';
 /** Visible characters, spaces, and what ISO-8859-1 has beyond ASCII. */
 const HEADER_VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
 
-function headOf({ method, path, body }: OutgoingRequest, headers: Readonly<Record<string, string>>): string {
-  const length =
+export function headOf(
+  { method, path, body }: OutgoingRequest,
+  headers: Readonly<Record<string, string>>,
+): string {
+  const length: Record<string, string> =
     body === undefined ? { 'Transfer-Encoding': 'chunked' } : { 'Content-Length': `${body.length}` };
   // Without a body a GET has no length either.
   const framing = method === 'GET' && body?.length === 0 ? {} : length;
-  const lines = Object.entries({ ...headers, Connection: 'close', ...framing }).map(([name, value]) => {
+  const lines = Object.entries({ ...headers, ...framing }).map(([name, value]) => {
     if (!HEADER_VALUE.test(value)) throw new Error(`invalid character in header ${name}`);
     return `${name}: ${value}\r\n`;
   });
@@ -53,7 +56,7 @@ export class OwnConnectionCall implements HttpCall {
       },
     });
     const connect = async (): Promise<readonly [Socket, string]> => {
-      const head = headOf(request, headers);
+      const head = headOf(request, { ...headers, Connection: 'close' });
       return [await dial(this.#givenUp.signal), head];
     };
     connect().then(

@@ -4,11 +4,12 @@
  */
 import type { Message, MessageKind } from '../../raft/index.js';
 import type { FailoverReceiver, PeerNotice, ProposalRoute } from '../../server/index.js';
-import { historyIn } from './admission.js';
+import { FEATURES_HEADER, historyIn } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { REOPEN_MS } from './limits.js';
 import { PostLane, type PostLaneOwner } from './post-lane.js';
 import { Prober } from './prober.js';
+import { RENEWALS_FEATURE } from './renew-batch.js';
 import { type ListenerOwner, StreamListener } from './stream-listener.js';
 import type { StreamKind, StreamSender } from './stream-sender.js';
 
@@ -36,6 +37,8 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   history: string | undefined;
   /** The URLs that the peer announced when it last opened a stream. */
   streamUrls: readonly string[] = [];
+  /** True if the peer announced batches of renewals when it last accepted a stream. */
+  takesBatches = false;
   readonly #env: EtcdPeerEnvironment;
   readonly #owner: LinkOwner;
   readonly #posts: PostLane;
@@ -163,6 +166,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     this.#owner.onConnected(this.peer, header, false);
     this.history = historyIn(header);
     this.#url = url;
+    this.takesBatches = (header(FEATURES_HEADER) ?? '').split(',').includes(RENEWALS_FEATURE);
     this.wake();
     this.#noteActivity('');
   }

@@ -25,6 +25,7 @@ import { refusal } from './admission.js';
 import type { EtcdPeerEnvironment, EtcdSelf } from './environment.js';
 import { EtcdLinks } from './etcd-links.js';
 import type { IncomingRequest, Respond } from './incoming-request.js';
+import { LeaseForwarding } from './lease-forwarding.js';
 import { PeerRequests } from './peer-requests.js';
 import { serveMessage, serveProbe, serveStream } from './raft-endpoints.js';
 import { type ClusterView, RequestHandlers } from './request-handlers.js';
@@ -39,6 +40,11 @@ export interface EtcdPeerNetworkOptions {
   /** The peers that a joining member knows before it has a configuration. */
   readonly remotes: readonly Peer[];
   readonly http: HttpCaller;
+  /**
+   * Carries the lease requests of clients. Only the simulator omits it, for members of releases up to 0.4, which also
+   * announce no batches.
+   */
+  readonly forwardingPool?: HttpCaller | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: LogSink;
@@ -61,11 +67,12 @@ export class EtcdPeerNetwork {
   readonly #links: EtcdLinks;
   readonly #snapshots: SnapshotTransfers;
   readonly #handlers: RequestHandlers;
+  readonly #forwarding: LeaseForwarding | undefined;
   #receiver: PeerReceiver | undefined;
   #isStopped = false;
 
   constructor(options: EtcdPeerNetworkOptions) {
-    const { clock, log, remotes } = options;
+    const { clock, log, remotes, forwardingPool } = options;
     this.version = options.version;
     this.#env = {
       ...options,
@@ -80,7 +87,8 @@ export class EtcdPeerNetwork {
     this.#snapshots = new SnapshotTransfers(this.#env, this.#links);
     this.#handlers = new RequestHandlers(this.#env, () => (this.#isStopped ? undefined : this.#receiver));
     const questions = new PeerRequests(this.#env, (peer) => this.#links.linkTo(peer)?.url);
-    this.leases = questions;
+    this.#forwarding = forwardingPool && new LeaseForwarding(this.#env, this.#links, forwardingPool);
+    this.leases = this.#forwarding ?? questions.unpooledLeases();
     this.questions = questions;
   }
 
@@ -142,6 +150,7 @@ export class EtcdPeerNetwork {
     this.#isStopped = true;
     this.#snapshots.stop();
     this.#links.stop();
+    this.#forwarding?.stop();
     this.#env.requests.stop();
     this.#env.http.close();
   }

@@ -68,3 +68,6 @@ export const REOPEN_MS = 100;
 
 /** An urgent request gets a connection of its own if more requests than these use the four shared ones. */
 export const URGENT_BEHIND_MAX = 2;
+
+/** How long the confirmed renewals of a batch wait for those that need a log entry. Those are then asked for again. */
+export const BATCH_REST_MS = 250;

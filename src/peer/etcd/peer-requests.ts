@@ -1,26 +1,19 @@
-/** Sends peer requests about leases, members, versions and hashes. */
-import type {
-  EntryDigest,
-  LeaseForwarder,
-  LeaseTimeToLive,
-  MemberRequests,
-  MemberVersions,
-  PromotionOutcome,
-} from '../../server/index.js';
-import { decodeUtf8, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
+/** Sends peer requests about members, versions and hashes. */
 import {
-  decodeTimeToLive,
-  LeaseKeepAliveRequest,
-  LeaseKeepAliveResponse,
-  LeaseTimeToLiveRequest,
-  Reason,
-  type StateHash,
-} from '../../wire/index.js';
+  type EntryDigest,
+  type LeaseForwarder,
+  type MemberRequests,
+  type MemberVersions,
+  NOT_RENEWED,
+  type PromotionOutcome,
+} from '../../server/index.js';
+import { decodeUtf8, EMPTY_BYTES } from '../../stdx/index.js';
+import { Reason, type StateHash } from '../../wire/index.js';
 import { CALL_TIMEOUT_FACTOR } from '../limits.js';
 import { historyHeaders } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { hashOf, hashRequest } from './hash-json.js';
-import { unwrapped, wrapped } from './lease-envelope.js';
+import { LeaseRequests } from './lease-requests.js';
 import { HASH_MS, PROMOTION_MS, URGENT_BEHIND_MAX } from './limits.js';
 import { ENTRY_PATH } from './request-handlers.js';
 import type { WholeResponse } from './requests.js';
@@ -42,7 +35,7 @@ interface PendingRequest {
   readonly isUrgent?: boolean;
 }
 
-export class PeerRequests implements LeaseForwarder, MemberRequests {
+export class PeerRequests implements MemberRequests {
   readonly #env: EtcdPeerEnvironment;
   readonly #urlOf: (peer: bigint) => string | undefined;
   /** The number of requests in progress, by peer. */
@@ -54,44 +47,17 @@ export class PeerRequests implements LeaseForwarder, MemberRequests {
     this.#urlOf = urlOf;
   }
 
-  renew(leader: bigint, ids: readonly bigint[], done: (ttls: readonly number[] | undefined) => void): void {
-    const ttls: number[] = new Array(ids.length).fill(0);
-    let left = ids.length;
-    if (left === 0) return this.#env.clock.defer(() => done(ttls));
-    let hasResponse = true;
-    ids.forEach((id, i) => {
-      this.#renewOne(leader, id, (ttl) => {
-        if (ttl === undefined) hasResponse = false;
-        else ttls[i] = ttl;
-        if (--left === 0) done(hasResponse ? ttls : undefined);
-      });
-    });
-  }
-
-  #renewOne(leader: bigint, id: bigint, done: (ttl: number | undefined) => void): void {
-    const body = LeaseKeepAliveRequest.toBytes({ id });
-    this.#ask(leader, { ...this.#leaseQuery, path: '/leases', body }, (response) => {
-      if (response?.status === NOT_FOUND) return done(0);
-      done(response?.status === OK ? decoded(response.body, LeaseKeepAliveResponse)?.ttl : undefined);
-    });
-  }
-
-  timeToLive(
-    leader: bigint,
-    id: bigint,
-    keys: boolean,
-    done: (response: LeaseTimeToLive | undefined) => void,
-  ): void {
-    const body = wrapped(LeaseTimeToLiveRequest.toBytes({ id, keys }));
-    this.#ask(leader, { ...this.#leaseQuery, path: '/leases/internal', body }, (response) => {
-      if (response?.status === NOT_FOUND) return done({ ttl: -1, grantedTtl: 0, keys: [] });
-      const found = response?.status === OK ? decodedWrapped(response.body) : undefined;
-      done(found && { ...found, keys: [{ bytes: found.keys, block: undefined }] });
-    });
-  }
-
-  get #leaseQuery(): Pick<PendingRequest, 'method' | 'headers' | 'timeoutMs'> {
-    return { method: 'POST', headers: PROTOBUF, timeoutMs: CALL_TIMEOUT_FACTOR * this.#env.electionMs };
+  /** Forwards lease requests as releases up to 0.4 did: on the shared connections, and all again if one fails. */
+  unpooledLeases(): LeaseForwarder {
+    const timeoutMs = CALL_TIMEOUT_FACTOR * this.#env.electionMs;
+    const requests = new LeaseRequests((peer, path, body, done) =>
+      this.#ask(peer, { method: 'POST', path, headers: PROTOBUF, body, timeoutMs }, done),
+    );
+    return {
+      renew: (leader, ids, done) =>
+        requests.renew(leader, ids, (ttls) => done(ttls.includes(NOT_RENEWED) ? undefined : ttls)),
+      timeToLive: requests.timeToLive.bind(requests),
+    };
   }
 
   promote(
@@ -143,7 +109,7 @@ export class PeerRequests implements LeaseForwarder, MemberRequests {
     const question = {
       method: 'GET',
       path: ENTRY_PATH + index,
-      // A new leader renews no lease until its followers have compared their logs, so renewals may hold all connections.
+      // A new leader commits nothing until its followers have compared their logs.
       isUrgent: true,
       headers: {},
       body: EMPTY_BYTES,
@@ -188,24 +154,6 @@ export class PeerRequests implements LeaseForwarder, MemberRequests {
       },
     );
   }
-}
-
-function decoded<T>(body: Uint8Array, type: { decode(bytes: Uint8Array): T }): T | undefined {
-  try {
-    return type.decode(body);
-  } catch (error) {
-    if (!(error instanceof MalformedError)) throw error;
-    return undefined;
-  }
-}
-
-function decodedWrapped(body: Uint8Array): ReturnType<typeof decodeTimeToLive> | undefined {
-  return decoded(body, {
-    decode: (bytes) => {
-      const message = unwrapped(bytes);
-      return decodeTimeToLive(message, 0, message.length);
-    },
-  });
 }
 
 /** Returns undefined if the peer does not lead or timed out. */

@@ -18,6 +18,7 @@ import type { EtcdLinks } from './etcd-links.js';
 import { type IncomingRequest, type Respond, readWhole } from './incoming-request.js';
 import { POSTED_BYTES_MAX } from './limits.js';
 import { readMessage } from './read-message.js';
+import { RENEWALS_FEATURE } from './renew-batch.js';
 import { StreamSender } from './stream-sender.js';
 import { utcTime } from './utc-time.js';
 
@@ -44,7 +45,11 @@ export function serveStream(
   links.onConnected(link.peer, (name) => request.header(name), true);
   respond({
     status: 200,
-    headers: { ...responseHeaders(env), ...links.programHeaders() },
+    headers: {
+      ...responseHeaders(env),
+      ...links.programHeaders(),
+      ...(env.forwardingPool && { [FEATURES_HEADER]: RENEWALS_FEATURE }),
+    },
     body: (writer) => {
       const sender = new StreamSender(kind === 'msgapp' ? 'msgapp' : 'message', link.peer, writer, env, () =>
         link.detach(sender, 'the peer has stopped reading'),

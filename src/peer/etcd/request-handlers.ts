@@ -4,6 +4,8 @@ import { joinPieces, MalformedError } from '../../stdx/index.js';
 import {
   LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
+  LeaseRenewals,
+  LeaseRenewalTtls,
   LeaseTimeToLiveRequest,
   LeaseTimeToLiveResponse,
   Reason,
@@ -11,12 +13,14 @@ import {
   ResponseHeader,
   type StateHash,
 } from '../../wire/index.js';
+import { RENEWALS_PER_BATCH_MAX } from '../limits.js';
 import { historyRefusal, idOf, refusal, responseHeaders, wrongMethod } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { hashResponse, revisionAsked } from './hash-json.js';
 import { type IncomingRequest, type PeerResponse, type Respond, readWhole } from './incoming-request.js';
 import { unwrapped, wrapped } from './lease-envelope.js';
 import { REQUEST_BYTES_MAX } from './limits.js';
+import { RENEWALS_PATH, renewBatch } from './renew-batch.js';
 import { decodeRepairRequest, encodeRepairJson, REPAIR_PATH, STATUS_PATH } from './repair-messages.js';
 
 /** The cluster information that the responses need. */
@@ -55,6 +59,7 @@ export class RequestHandlers {
   serve(request: IncomingRequest, respond: Respond, view: ClusterView): boolean {
     const { path } = request;
     if (path === '/leases') this.#renew(request, respond);
+    else if (path === RENEWALS_PATH) this.#renewBatch(request, respond);
     else if (path === '/leases/internal') this.#timeToLive(request, respond);
     else if (path === '/members/hashkv') this.#hash(request, respond);
     else if (path.startsWith(PROMOTION)) this.#promote(request, respond, view);
@@ -98,6 +103,23 @@ export class RequestHandlers {
         const response = LeaseKeepAliveResponse.toBytes({ header: undefined, id, ttl });
         respond({ status: 200, headers: this.#headers(PROTOBUF), body: response });
       });
+    });
+  }
+
+  #renewBatch(request: IncomingRequest, respond: Respond): void {
+    this.#respond(request, respond, 'POST', (body) => {
+      if (idOf(request.header('x-etcd-cluster-id')) !== this.#env.self.clusterId) {
+        return respond(refusal(this.#env, 412, 'cluster ID mismatch'));
+      }
+      const { ids } = LeaseRenewals.decode(body);
+      if (ids.length === 0 || ids.length > RENEWALS_PER_BATCH_MAX) {
+        return respond(refusal(this.#env, 400, `a batch must have 1 to ${RENEWALS_PER_BATCH_MAX} leases`));
+      }
+      const leases = this.#responder()?.leases;
+      if (leases === undefined) return this.#cannot(respond);
+      renewBatch(this.#env.clock, leases, ids, (ttls) =>
+        respond({ status: 200, headers: this.#headers(PROTOBUF), body: LeaseRenewalTtls.toBytes({ ttls }) }),
+      );
     });
   }
 

@@ -20,8 +20,8 @@ export interface RequestPorts {
 
 export class Requests {
   readonly #ports: RequestPorts;
-  /** The calls in progress, each with a function that cancels its timeout. */
-  readonly #calls = new Map<HttpCall, () => void>();
+  /** The calls in progress, each with a function that cancels its timeout, and its continuation. */
+  readonly #calls = new Map<HttpCall, { readonly cancel: () => void; readonly done: ResponseDone }>();
 
   constructor(ports: RequestPorts) {
     this.#ports = ports;
@@ -51,7 +51,8 @@ export class Requests {
     };
     const call: HttpCall = this.#ports.http.call(request, {
       onConnect: (isNew) => {
-        if (isNew || isPatient) wait(Math.max(timeoutMs, RESPONSE_MS));
+        // The wait for a connection does not count, or a long queue would time out on every connection and close it.
+        wait(isNew || isPatient ? Math.max(timeoutMs, RESPONSE_MS) : timeoutMs);
       },
       onHead: (code, read) => {
         status = code;
@@ -64,12 +65,19 @@ export class Requests {
       },
       onEnd: (problem) => end(problem ?? { status, header, body: concatBytes(chunks) }),
     });
-    this.#calls.set(call, () => timer?.cancel());
+    this.#calls.set(call, { cancel: () => timer?.cancel(), done });
     wait(timeoutMs);
   }
 
+  /** Ends the calls in progress without a response. */
+  failAll(reason: string): void {
+    const calls = [...this.#calls.values()];
+    this.stop();
+    for (const { done } of calls) done(reason);
+  }
+
   stop(): void {
-    for (const [call, cancel] of this.#calls) {
+    for (const [call, { cancel }] of this.#calls) {
       cancel();
       call.destroy();
     }

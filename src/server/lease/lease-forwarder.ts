@@ -1,11 +1,14 @@
 import type { Piece } from '../../stdx/index.js';
 
+/** Takes the place of a TTL if that renewal has failed, while others of the same request may have succeeded. */
+export const NOT_RENEWED = -1;
+
 /**
  * Forwards lease requests to the leader. Every failure (no connection, not the leader, a timeout) yields undefined, and
  * the caller retries for as long as its client waits.
  */
 export interface LeaseForwarder {
-  /** Asks `leader` to renew leases. The response has the granted seconds for each id, or 0 if the lease is gone. */
+  /** Asks `leader` to renew leases. Each id gets the granted seconds, 0 if the lease is gone, or {@link NOT_RENEWED}. */
   renew(leader: bigint, ids: readonly bigint[], done: (ttls: readonly number[] | undefined) => void): void;
   /** Asks `leader` for the remaining TTL of a lease. */
   timeToLive(

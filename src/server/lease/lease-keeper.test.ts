@@ -16,7 +16,7 @@ import {
 } from '../../wire/index.js';
 import type { ReadContinuation } from '../read-barrier.js';
 import type { Waiter } from '../waiter.js';
-import type { LeaseForwarder, LeaseTimeToLive } from './lease-forwarder.js';
+import { type LeaseForwarder, type LeaseTimeToLive, NOT_RENEWED } from './lease-forwarder.js';
 import { LeaseKeeper } from './lease-keeper.js';
 
 const SELF = 0xf000_0000_0000_0001n;
@@ -299,6 +299,17 @@ test('a former leader forwards the pending requests of its own clients', () => {
   );
   f.forwarded[0]!.done([5]);
   assert.deepEqual(own, [5]);
+});
+
+test('only the renewals that failed are forwarded again', () => {
+  const f = new KeeperFixture();
+  f.follow();
+  const responses = f.renew(1n, 2n, 3n);
+  f.forwarded[0]!.done([5, NOT_RENEWED, 0]);
+  f.pass(100);
+  assert.deepEqual([responses, f.forwarded[1]!.ids], [[], [2n]]);
+  f.forwarded[1]!.done([6]);
+  assert.deepEqual(responses, [5, 6, 0]);
 });
 
 test('only the leader serves a forwarded request', () => {

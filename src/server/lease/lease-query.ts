@@ -2,7 +2,7 @@
 import type { Lease, LeaseDeadlines } from '../../lease/index.js';
 import { atOnce, listLeaseKeys, type StateMachine } from '../../state-machine/index.js';
 import type { Refusal } from '../../wire/index.js';
-import type { LeaseForwarder, LeaseTimeToLive } from './lease-forwarder.js';
+import { type LeaseForwarder, type LeaseTimeToLive, NOT_RENEWED } from './lease-forwarder.js';
 
 /** What a lease request needs from the leader. */
 export interface LeaderLeases {
@@ -35,7 +35,7 @@ export interface LeaseQuery {
   readonly isUnderWay: boolean;
   /** Serves the request on the leader. */
   answer(leader: LeaderLeases): RequestState;
-  /** Sends the request to the leader. `failed` is called if no response arrives. */
+  /** Sends the request to the leader. `failed` is called if no complete response arrives. */
   forward(forwarder: LeaseForwarder, leader: bigint, failed: () => void): void;
   fail(refusal: Refusal): void;
 }
@@ -53,6 +53,8 @@ export class RenewalQuery implements LeaseQuery {
   readonly #ttls: number[] = [];
   /** The positions of the ids that have no result yet. */
   #open: number[];
+  /** The positions to forward: all at first, and then those that the leader has not renewed. */
+  #toForward: readonly number[];
   readonly #done: RenewalContinuation;
 
   constructor(ids: readonly bigint[], since: number, isForwarded: boolean, done: RenewalContinuation) {
@@ -61,6 +63,7 @@ export class RenewalQuery implements LeaseQuery {
     this.isForwarded = isForwarded;
     this.#done = done;
     this.#open = ids.map((_id, at) => at);
+    this.#toForward = this.#open;
   }
 
   answer(leader: LeaderLeases): RequestState {
@@ -82,9 +85,14 @@ export class RenewalQuery implements LeaseQuery {
   }
 
   forward(forwarder: LeaseForwarder, leader: bigint, failed: () => void): void {
-    forwarder.renew(leader, this.#ids, (ttls) => {
-      if (ttls === undefined) failed();
-      else this.#settle(ttls);
+    const positions = this.#toForward;
+    const ids = positions.map((at) => this.#ids[at]!);
+    forwarder.renew(leader, ids, (ttls) => {
+      if (ttls === undefined || this.isSettled) return failed();
+      for (const [i, at] of positions.entries()) if (ttls[i] !== NOT_RENEWED) this.#ttls[at] = ttls[i]!;
+      this.#toForward = positions.filter((at) => this.#ttls[at] === undefined);
+      if (this.#toForward.length > 0) failed();
+      else this.#settle(this.#ttls);
     });
   }
 

@@ -30,6 +30,8 @@ export interface SimEtcdNetworkParts
   readonly state: () => StateMachine | undefined;
   /** Serves the requests that do not belong to the network. */
   readonly others?: { readonly serveOthers: WebProcess['serve'] } | undefined;
+  /** False for a member of a release up to 0.4. */
+  readonly hasForwardingPool: boolean;
   /** Sees all messages that the member sends. */
   readonly eavesdrop: (message: Message) => void;
 }
@@ -56,7 +58,18 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
     const process = new ServingProcess(machine);
     const { clusterId, memberId, remotes, history, etcdVersion: version } = self;
     const http = new SimHttpCaller(web, process);
-    super({ ...options, self: { clusterId, memberId, peerUrls }, remotes, history, version, http });
+    const forwardingPool = options.hasForwardingPool
+      ? new SimHttpCaller(web, process, Number.POSITIVE_INFINITY)
+      : undefined;
+    super({
+      ...options,
+      self: { clusterId, memberId, peerUrls },
+      remotes,
+      history,
+      version,
+      http,
+      forwardingPool,
+    });
     this.#web = web;
     this.#memberId = memberId;
     this.#process = process;

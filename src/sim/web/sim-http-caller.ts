@@ -27,8 +27,10 @@ export class SimHttpCaller implements HttpCaller {
   readonly #web: SimWeb;
   readonly #process: WebProcess;
   readonly #pools = new Map<string, Pool>();
+  readonly #sharedMax: number;
 
-  constructor(web: SimWeb, process: WebProcess) {
+  constructor(web: SimWeb, process: WebProcess, sharedMax = SHARED_CONNECTIONS_MAX) {
+    this.#sharedMax = sharedMax;
     this.#web = web;
     this.#process = process;
   }
@@ -61,7 +63,7 @@ export class SimHttpCaller implements HttpCaller {
   }
 
   #next(pool: Pool): void {
-    while (pool.waiting.length > 0 && pool.used < SHARED_CONNECTIONS_MAX) {
+    while (pool.waiting.length > 0 && pool.used < this.#sharedMax) {
       const call = pool.waiting.shift()!;
       if (call.isOver) continue;
       const connection = this.#rested(pool) ?? this.#web.dial(this.#process, call.request.server);
