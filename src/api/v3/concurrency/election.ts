@@ -1,6 +1,6 @@
 /** v3electionpb.Election: clients elect a leader among them, which proclaims a value to all. */
 import type { WatchableStore } from '../../../mvcc/index.js';
-import { copyOf, equalBytes } from '../../../stdx/index.js';
+import { copyOf } from '../../../stdx/index.js';
 import { type MethodHandler, type ServerCall, Status } from '../../../transport/index.js';
 import type { Refusal } from '../../../wire/index.js';
 import {
@@ -13,7 +13,6 @@ import {
   ResignRequest,
   ResignResponse,
   type TxnRequest,
-  type TxnResponse,
 } from '../../../wire/index.js';
 import { type ApiContext, admit, refuseMalformedMessage } from '../context.js';
 import { always, CallerKv, createRevisionIs, deleteOp, firstFound, putOp } from '../kv/caller-kv.js';
@@ -41,30 +40,17 @@ function campaign(
   // Copies: the call may wait for long, and would keep its connection's input alive.
   const name = copyOf(request.name);
   const value = copyOf(request.value);
+  const isLeaseNew = request.lease === 0n;
   const kv = new CallerKv(context, call);
   withLease(kv, request.lease, (lease) => {
-    const candidacy = new Candidacy(kv, store, keysOf(name), lease);
-    const giveUp = (refusal: Refusal): void => {
-      candidacy.leave();
-      kv.fail(refusal);
-    };
-    const awaitTurn = ({ header }: TxnResponse): void =>
+    const candidacy = new Candidacy(kv, store, { keys: keysOf(name), lease, isLeaseNew, value });
+    candidacy.enter((_isFirst, { header }) =>
       candidacy.awaitTurn((isThere) => {
         if (!isThere) return kv.fail(NOT_LEADER);
         const leader = { name, key: candidacy.key, rev: candidacy.createRevision, lease };
         replyWith(context, call, CampaignResponse, { header, leader });
-      });
-    candidacy.enter(value, [], (entered) => {
-      const found = entered.succeeded ? undefined : firstFound(entered, 0);
-      if (found === undefined || equalBytes(found.value, value)) return awaitTurn(entered);
-      const news = proclamation(candidacy.key, candidacy.createRevision, value, lease);
-      const proclaimed = (response: TxnResponse): void => {
-        if (call.finished) return;
-        if (response.succeeded) awaitTurn(entered);
-        else giveUp(NOT_LEADER);
-      };
-      kv.txn(news, proclaimed, giveUp);
-    });
+      }),
+    );
   });
 }
 

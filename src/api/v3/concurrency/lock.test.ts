@@ -92,14 +92,75 @@ test('a waiter whose lease has expired gets an error when it reaches the front, 
 test('a waiter that cannot read leaves, a candidate stays', () => {
   const fixture = new QueueFixture();
   lock(fixture, 1n);
+  fixture.member.unreadable = Reason.TIMEOUT;
   const waiting = lock(fixture, 2n);
   const candidate = fixture.call(CAMPAIGN, CampaignRequest, { name: NAME, lease: 3n });
-  fixture.member.unreadable = Reason.TIMEOUT;
-  unlock(fixture, 'n/1');
-  fixture.settle();
   assert.equal(waiting.status, '2 etcdserver: request timed out');
   assert.equal(candidate.status, '2 etcdserver: request timed out');
-  assert.deepEqual(fixture.keys(), ['n/3']);
+  assert.deepEqual(fixture.keys(), ['n/1', 'n/3']);
+});
+
+/** Takes the next proposal off its way to the log, and returns a function that applies it. */
+function delayed(fixture: QueueFixture): () => void {
+  const { kind, body, waiter } = fixture.member.proposed.shift()!;
+  return () => fixture.apply(kind, body, waiter);
+}
+
+for (const path of [LOCK, CAMPAIGN]) {
+  const begin = (fixture: QueueFixture, lease: bigint): FakeCall =>
+    fixture.begin(path, LockRequest, { name: NAME, lease });
+
+  test(`${path}: a retry keeps the key that the abandoned call has created`, () => {
+    const fixture = new QueueFixture();
+    cancel(begin(fixture, 1n));
+    const retry = begin(fixture, 1n);
+    const rival = lock(fixture, 2n);
+    assert.deepEqual([retry.status, rival.status, fixture.keys()], ['0', undefined, ['n/1', 'n/2']]);
+  });
+
+  test(`${path}: a waiter's retry succeeds, whenever the first call's clean-up is applied`, () => {
+    for (const moment of [0, 1, 2, 3]) {
+      const fixture = new QueueFixture();
+      lock(fixture, 1n);
+      const first = begin(fixture, 2n);
+      fixture.settle();
+      cancel(first);
+      const cleanUp = delayed(fixture);
+      const retry = begin(fixture, 2n);
+      const steps = [delayed(fixture), () => fixture.settle(), () => unlock(fixture, 'n/1')];
+      steps.splice(moment, 0, cleanUp);
+      for (const step of steps) step();
+      assert.deepEqual([retry.status, fixture.keys()], ['0', ['n/2']], `moment ${moment}`);
+    }
+  });
+
+  test(`${path}: a retry that is abandoned too leaves the queue, and so does a call without a lease`, () => {
+    const fixture = new QueueFixture();
+    const alone = begin(fixture, 0n);
+    delayed(fixture)();
+    cancel(alone);
+    fixture.settle();
+    assert.deepEqual(fixture.keys(), []);
+    lock(fixture, 1n);
+    const calls = [begin(fixture, 2n), begin(fixture, 2n)];
+    fixture.settle();
+    for (const call of calls) cancel(call);
+    fixture.settle();
+    assert.deepEqual(fixture.keys(), ['n/1']);
+  });
+}
+
+test('an Unlock deletes a key that its member had not seen only if its client still waits', () => {
+  for (const hasLeft of [false, true]) {
+    const fixture = new QueueFixture();
+    const call = fixture.begin(UNLOCK, UnlockRequest, { key: encodeUtf8('n/1') });
+    const apply = delayed(fixture);
+    if (hasLeft) cancel(call);
+    lock(fixture, 1n);
+    apply();
+    fixture.settle();
+    assert.deepEqual(fixture.keys(), hasLeft ? ['n/1'] : []);
+  }
 });
 
 test('without a lease a lock gets one of its own', () => {

@@ -1,33 +1,37 @@
 /** v3lockpb.Lock: mutual exclusion among clients, for as long as their leases live. */
 import type { WatchableStore } from '../../../mvcc/index.js';
-import { EMPTY_BYTES } from '../../../stdx/index.js';
+import { copyOf } from '../../../stdx/index.js';
 import { type MethodHandler, type ServerCall, Status } from '../../../transport/index.js';
 import type { Refusal } from '../../../wire/index.js';
 import {
+  Compare,
+  CompareResult,
+  CompareTarget,
   LockRequest,
   LockResponse,
+  Reason,
   type TxnResponse,
   UnlockRequest,
   UnlockResponse,
 } from '../../../wire/index.js';
 import type { ApiContext } from '../context.js';
-import { always, CallerKv, deleteOp, firstFound } from '../kv/caller-kv.js';
+import { always, CallerKv, deleteOp } from '../kv/caller-kv.js';
 import { replyWith, unaryMethod } from '../unary.js';
 import { Candidacy, withLease } from './candidacy.js';
-import { keysOf, oldestIn } from './queue-keys.js';
+import { keysOf } from './queue-keys.js';
 
 const SESSION_EXPIRED: Refusal = { code: Status.UNKNOWN, message: 'mutex: session is expired' };
 
 function lock(context: ApiContext, store: WatchableStore, call: ServerCall, request: LockRequest): void {
   const kv = new CallerKv(context, call);
   const keys = keysOf(request.name);
+  const isLeaseNew = request.lease === 0n;
   withLease(kv, request.lease, (lease) => {
-    const candidacy = new Candidacy(kv, store, keys, lease);
+    const candidacy = new Candidacy(kv, store, { keys, lease, isLeaseNew });
     const locked = ({ header }: TxnResponse): void =>
       replyWith(context, call, LockResponse, { header, key: candidacy.key });
-    candidacy.enter(EMPTY_BYTES, [oldestIn(keys)], (entered) => {
-      const owner = firstFound(entered, 1);
-      if (owner === undefined || owner.createRevision === candidacy.createRevision) return locked(entered);
+    candidacy.enter((isFirst, entered) => {
+      if (isFirst) return locked(entered);
       kv.onRefused = (refusal) => {
         candidacy.leave();
         kv.fail(refusal);
@@ -40,18 +44,43 @@ function lock(context: ApiContext, store: WatchableStore, call: ServerCall, requ
   });
 }
 
+/**
+ * Deletes the key only if it existed while the caller waited. A proposal that is delayed past the caller's retry would otherwise
+ * release the lock that the same lease has taken since.
+ */
+function unlock(kv: CallerKv, key: Uint8Array): void {
+  const { context, call } = kv;
+  const createRevision = context.machine.store.revision + 1;
+  const isKnown = Compare.create({
+    key,
+    createRevision,
+    target: CompareTarget.CREATE,
+    result: CompareResult.LESS,
+  });
+  const deletion = always(deleteOp(key));
+  const done = ({ succeeded, header }: TxnResponse): void => {
+    if (succeeded) replyWith(context, call, UnlockResponse, { header });
+    else if (!call.finished) unlock(kv, key);
+  };
+  kv.txn({ ...deletion, compare: [isKnown] }, done, (refusal) => {
+    // A user who may only write cannot compare, and cannot lock either.
+    if (refusal.message === Reason.PERMISSION_DENIED.message) kv.txn(deletion, done);
+    else kv.fail(refusal);
+  });
+}
+
 /** `store` has the events of what `context` applies. */
 export function lockService(context: ApiContext, store: WatchableStore): [string, MethodHandler][] {
-  const unlock = unaryMethod(context, UnlockRequest, (call, { key }) => {
-    new CallerKv(context, call).txn(always(deleteOp(key)), ({ header }) =>
-      replyWith(context, call, UnlockResponse, { header }),
-    );
-  });
   return [
     [
       '/v3lockpb.Lock/Lock',
       unaryMethod(context, LockRequest, (call, request) => lock(context, store, call, request)),
     ],
-    ['/v3lockpb.Lock/Unlock', unlock],
+    [
+      '/v3lockpb.Lock/Unlock',
+      unaryMethod(context, UnlockRequest, (call, { key }) =>
+        unlock(new CallerKv(context, call), copyOf(key)),
+      ),
+    ],
   ];
 }

@@ -1,6 +1,13 @@
 /** The keys of a lock or an election: all that begin with its name and a slash. */
 import { concatBytes, encodeUtf8 } from '../../../stdx/index.js';
-import { type RequestOp, SortOrder, SortTarget } from '../../../wire/index.js';
+import {
+  Compare,
+  CompareResult,
+  CompareTarget,
+  type RequestOp,
+  SortOrder,
+  SortTarget,
+} from '../../../wire/index.js';
 import { rangeOp } from '../kv/caller-kv.js';
 
 const SEPARATOR = encodeUtf8('/');
@@ -30,5 +37,15 @@ export function youngestBefore(keys: KeyInterval, createRevision: number): Reque
     maxCreateRevision: createRevision - 1,
     limit: 1,
     keysOnly: true,
+  });
+}
+
+/** True if the interval has keys, and none was created before `createRevision`. */
+export function noneOlderThan(keys: KeyInterval, createRevision: number): Compare {
+  return Compare.create({
+    ...keys,
+    target: CompareTarget.CREATE,
+    result: CompareResult.GREATER,
+    createRevision: createRevision - 1,
   });
 }
