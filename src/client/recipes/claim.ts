@@ -1,15 +1,18 @@
 /**
  * A key that a recipe creates under a lease, and that must be gone afterwards. Revoking a lease is final, but the caller's own
  * lease lives on: then a request whose outcome was unknown can still create the key much later, from a member that was paused.
+ *
+ * Other clients may use the same lease, and so the same key. A client therefore holds only a key that it has seen itself create, and
+ * confirms it with a second write. A key of unknown origin is deleted only while it is unconfirmed.
  */
-import { decodeLatin1, equalBytes } from '../../stdx/index.js';
-import type { KeyValue } from '../../wire/index.js';
+import { decodeLatin1 } from '../../stdx/index.js';
+import type { KeyValue, TxnResponse } from '../../wire/index.js';
 import { onAbort } from '../abort.js';
 import type { Deadline } from '../engine/deadline.js';
 import { backOffMs, sleep } from '../engine/timers.js';
 import { ConflictError, EtcdError } from '../errors.js';
 import type { ClientContext } from '../keys/context.js';
-import { isCreatedAt } from '../keys/guarded-writes.js';
+import { isAtRevision, isCreatedAt } from '../keys/guarded-writes.js';
 import { quoted, rangeOfKey } from '../keys/key.js';
 import type { Release } from '../lease/cleanup.js';
 import type { Lease } from '../lease/lease.js';
@@ -39,15 +42,18 @@ class Slot {
   /** Always by revision, so that a late request cannot delete the key of a later claim. */
   readonly deleteKey: Release = async (rpc, options) => {
     const key = this.#key;
-    let { createRevision } = this;
-    if (createRevision === 0 || this.isInDoubt) {
+    let isSame = isCreatedAt(key, this.createRevision);
+    if (this.createRevision === 0 || this.isInDoubt) {
       const [kv] = (await rpc.kv.range({ key }, options)).kvs;
-      if (kv?.lease !== this.#lease.id) return;
-      createRevision = kv.createRevision;
+      if (kv === undefined || !this.mayDelete(kv)) return;
+      if (kv.createRevision !== this.createRevision) isSame = isAtRevision(key, kv.modRevision);
     }
-    const success = [{ requestDeleteRange: { key } }];
-    await rpc.kv.txn({ compare: [isCreatedAt(key, createRevision)], success }, options);
+    await rpc.kv.txn({ compare: [isSame], success: [{ requestDeleteRange: { key } }] }, options);
   };
+
+  mayDelete({ lease, createRevision, version }: KeyValue): boolean {
+    return lease === this.#lease.id && (createRevision === this.createRevision || version === 1);
+  }
 
   sweep(): Promise<void> {
     this.sweeping ??= this.#context.cleanup.start(this.deleteKey).then(
@@ -81,7 +87,7 @@ class Slot {
         await this.sweeping;
         const { header, kvs } = await rpc.kv.range({ key: this.#key }, { signal });
         await this.sweeping;
-        if (kvs[0]?.lease === this.#lease.id && this.claim === undefined) await this.sweep();
+        if (kvs.some((kv) => this.mayDelete(kv)) && this.claim === undefined) await this.sweep();
         await nextEvent(this.#context, 'put', rangeOfKey(this.#key), (header?.revision ?? 0) + 1, signal);
       } catch {
         await sleep(engine.ports.clock, backOffMs(engine.ports, failures++), signal);
@@ -123,37 +129,55 @@ export class Claim {
     this.#unsubscribe = onAbort(lease.signal, () => context.cleanup.forget(slot.deleteKey));
   }
 
-  /** Creates the key. If another lease has it, resolves with the revision at which that was so. */
-  async take(value: Uint8Array, deadline: Deadline): Promise<number | undefined> {
-    const { key } = this;
+  /**
+   * Creates the key. If another lease has it, resolves with the revision at which that was so. `isUnique` says that no other
+   * claim has this key's name.
+   */
+  async take(value: Uint8Array, deadline: Deadline, isUnique = false): Promise<number | undefined> {
     const slot = this.#slot;
+    const isShared = this.#isBorrowed && !isUnique;
     if (slot.sweeping !== undefined) await deadline.race(slot.sweeping.catch(() => {}));
+    for (;;) {
+      const { header, responses, succeeded } = await this.#create(value, deadline);
+      const revision = header?.revision ?? 0;
+      const found = succeeded ? undefined : responses[0]?.responseRange?.kvs[0];
+      if (found !== undefined && !(slot.isInDoubt && slot.mayDelete(found))) {
+        this.#mayExist = false;
+        // Another client that shares the lease has it.
+        if (found.lease === this.#lease.id) throw conflict(this.key);
+        return revision;
+      }
+      if (found !== undefined && isShared) {
+        await deadline.race(slot.sweep());
+        this.#context.cleanup.keep(slot.deleteKey);
+        continue;
+      }
+      this.createRevision = found?.createRevision ?? revision;
+      slot.createRevision = this.createRevision;
+      if (!isShared || (await this.#confirm(deadline))) return undefined;
+    }
+  }
+
+  #create(value: Uint8Array, deadline: Deadline): Promise<TxnResponse> {
+    const { key } = this;
     const success = [{ requestPut: { key, value, lease: this.#lease.id } }];
-    const create = { compare: [isCreatedAt(key, 0)], success, failure: [{ requestRange: { key } }] };
-    const { header, responses, succeeded } = await deadline.retry(async (options) => {
+    const request = { compare: [isCreatedAt(key, 0)], success, failure: [{ requestRange: { key } }] };
+    return deadline.retry(async (options) => {
       this.#mayExist = true;
       try {
-        return await this.#context.rpc.kv.txn(create, options);
+        return await this.#context.rpc.kv.txn(request, options);
       } catch (error) {
         if (error instanceof EtcdError && error.mayHaveBeenDone) this.#doubt();
         throw error;
       }
     });
-    const revision = header?.revision ?? 0;
-    const found = succeeded ? undefined : responses[0]?.responseRange?.kvs[0];
-    if (found !== undefined && (found.lease !== this.#lease.id || !slot.isInDoubt)) {
-      this.#mayExist = false;
-      // Another client that shares the lease has it.
-      if (found.lease === this.#lease.id) throw conflict(key);
-      return revision;
-    }
-    this.createRevision = found?.createRevision ?? revision;
-    slot.createRevision = this.createRevision;
-    if (found !== undefined && !equalBytes(found.value, value)) {
-      const overwrite = { compare: [isCreatedAt(key, this.createRevision)], success };
-      await deadline.retry((options) => this.#context.rpc.kv.txn(overwrite, options));
-    }
-    return undefined;
+  }
+
+  async #confirm(deadline: Deadline): Promise<boolean> {
+    const { key } = this;
+    const success = [{ requestPut: { key, ignoreValue: true, ignoreLease: true } }];
+    const request = { compare: [isCreatedAt(key, this.createRevision)], success };
+    return (await deadline.retry((options) => this.#context.rpc.kv.txn(request, options))).succeeded;
   }
 
   #doubt(): void {

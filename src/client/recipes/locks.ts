@@ -90,7 +90,7 @@ export class ReadWriteLock {
     const key = below(name, `${mode}/${uniqueName(context)}`);
     const rivals = below(name, mode === 'read' ? 'write' : '');
     return await hold(this.#place, `the ${mode} lock`, options, isPatient, (tenure, deadline) =>
-      standInLine(tenure, { key, rivals }, deadline, isPatient),
+      standInLine(tenure, { key, rivals, isUnique: true }, deadline, isPatient),
     );
   }
 }
@@ -119,7 +119,12 @@ export class Semaphore {
   async #take(options: HoldOptions, isPatient: boolean): Promise<Lock | undefined> {
     const { context, name } = this.#place;
     HOLD_OPTIONS.check('acquire', options, context.engine.ports.warn);
-    const line = { key: below(name, uniqueName(context)), rivals: below(name, ''), limit: this.limit };
+    const line = {
+      key: below(name, uniqueName(context)),
+      rivals: below(name, ''),
+      limit: this.limit,
+      isUnique: true,
+    };
     return await hold(this.#place, 'the semaphore', options, isPatient, (tenure, deadline) =>
       standInLine(tenure, line, deadline, isPatient),
     );

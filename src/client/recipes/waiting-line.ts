@@ -15,6 +15,8 @@ import type { Tenure } from './tenure.js';
 export interface Line {
   /** The key of the new candidate. */
   readonly key: Uint8Array;
+  /** True if the key ends in a {@link uniqueName}. */
+  readonly isUnique?: boolean;
   readonly value?: Uint8Array;
   /** Older keys with this prefix are ahead of the candidate. */
   readonly rivals: Uint8Array;
@@ -50,7 +52,7 @@ export async function standInLine(
   const { limit } = line;
   const claim = tenure.claim(line.key);
   const value = limit === undefined ? (line.value ?? EMPTY_BYTES) : encodeKey(String(limit));
-  if ((await claim.take(value, deadline)) !== undefined) {
+  if ((await claim.take(value, deadline, line.isUnique)) !== undefined) {
     throw new ConflictError(`the key ${quoted(line.key)} exists with another lease`);
   }
   const rivals = rangeOfPrefix(line.rivals);
