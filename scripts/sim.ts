@@ -1,7 +1,7 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
  * N] [--users N] [--slice-keys N] [--autopilot] [--mistakes] [--backup] [--failover] [--light] [--twice] [--legacy]
- * [--protocol-change] [--regressions]`.
+ * [--impatient] [--protocol-change] [--regressions]`.
  *
  * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of
  * release 0.1, and with `--protocol-change` they migrate from it during the run. With `--slice-keys`, a
@@ -34,6 +34,7 @@ interface Job {
   readonly mistakes?: boolean;
   readonly backup?: boolean;
   readonly failover?: boolean;
+  readonly impatient?: boolean | undefined;
   readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
@@ -51,6 +52,7 @@ function printReplay(job: Job): void {
   if (job.backup) return console.log(`replay: npm run sim -- --seed ${job.seed} --backup`);
   if (job.failover) return console.log(`replay: npm run sim -- --seed ${job.seed} --failover`);
   if (job.mistakes) return console.log(`replay: npm run sim -- --seed ${job.seed} --mistakes`);
+  if (job.impatient === false) return console.log('replay: npm run sim -- --regressions');
   const { seed, minutes, leaseClients = 0, guests = 0, sliceKeys = 0, protocol = 'etcd' } = job;
   const leases = leaseClients > 0 ? ` --lease-clients ${leaseClients}` : '';
   const users = guests > 0 ? ` --users ${guests}` : '';
@@ -61,9 +63,9 @@ function printReplay(job: Job): void {
     migrating: ' --protocol-change',
   }[protocol];
   console.log(
-    `replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}${job.light ? ' --light' : ''}`,
+    `replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}${job.light ? ' --light' : ''}${job.impatient ? ' --impatient' : ''}`,
   );
-  if (protocol === 'migrating' || sliceKeys > 0 || job.autopilot || job.light) return;
+  if (protocol === 'migrating' || sliceKeys > 0 || job.autopilot || job.light || job.impatient) return;
   const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests, protocol });
   console.log(`in the Raft Lab: npm run lab, then open its address with #${link}`);
 }
@@ -95,7 +97,7 @@ async function main(): Promise<number> {
     return 0;
   }
   const jobs: readonly Job[] = options.regressions
-    ? REGRESSION_SEEDS
+    ? REGRESSION_SEEDS.map((job) => ({ impatient: false, ...job }))
     : Array.from({ length: seeds }, (_, i) => ({
         seed: first + i,
         minutes,
@@ -107,6 +109,7 @@ async function main(): Promise<number> {
         mistakes: options.mistakes,
         backup: options.backup,
         failover: options.failover,
+        impatient: options.impatient || undefined,
         light: options.light,
       }));
   const totals = noTotals();

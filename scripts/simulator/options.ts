@@ -13,6 +13,7 @@ export interface SimOptions {
   readonly mistakes: boolean;
   readonly backup: boolean;
   readonly failover: boolean;
+  readonly impatient: boolean;
   readonly light: boolean;
   readonly isTwice: boolean;
   readonly protocol: SimProtocol;
@@ -47,6 +48,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     mistakes: argv.includes('--mistakes'),
     backup: argv.includes('--backup'),
     failover: argv.includes('--failover'),
+    impatient: argv.includes('--impatient'),
     light: argv.includes('--light'),
     isTwice: argv.includes('--twice'),
     protocol: argv.includes('--protocol-change')
@@ -70,6 +72,7 @@ export function partOf(options: SimOptions, first: number, seeds: number): strin
   if (options.mistakes) words.push('--mistakes');
   if (options.backup) words.push('--backup');
   if (options.failover) words.push('--failover');
+  if (options.impatient) words.push('--impatient');
   if (options.light) words.push('--light');
   if (isTwice) words.push('--twice');
   if (protocol === 'legacy') words.push('--legacy');

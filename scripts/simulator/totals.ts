@@ -15,6 +15,7 @@ const SUMMED = [
   'membershipChanges',
   'revocations',
   'denials',
+  'grants',
 ] as const satisfies readonly (keyof SimulationResult)[];
 
 /** Plain, so that it can be sent between processes. */
@@ -38,7 +39,7 @@ function add(into: Record<string, number>, from: Readonly<Record<string, number>
 export function count(totals: Totals, result: SimulationResult | BackupResult): void {
   totals.seeds++;
   totals.recoveryMsMax = Math.max(totals.recoveryMsMax, result.recoveryMs);
-  for (const name of SUMMED) add(totals.sums, { [name]: result[name] });
+  for (const name of SUMMED) add(totals.sums, { [name]: result[name] ?? 0 });
   add(totals.leases, { ...result.leases });
   add(totals.faults, { ...result.faults });
   if ('backup' in result) add(totals.backup, result.backup);

@@ -24,6 +24,8 @@ export interface SimulationInput {
   readonly wrappers?: PortWrappers;
   /** Clients that hold leases, beside the others; default: none. */
   readonly leaseClients?: number;
+  /** Adds clients that give up and retry locks, elections and writes. Default: in every fourth seed, except for released links. */
+  readonly impatient?: boolean | undefined;
   /** Users whose rights come and go, beside the others; default: none, and no auth. */
   readonly guests?: number;
   /**
@@ -82,6 +84,8 @@ export interface SimulationResult {
   readonly watchEvents: number;
   readonly compactions: number;
   readonly leases: LeaseCounts;
+  /** Locks and leaderships that impatient clients were granted. */
+  readonly grants?: number;
   /** Revocations of the guests' permissions, and requests denied for lack of them. */
   readonly revocations: number;
   readonly denials: number;

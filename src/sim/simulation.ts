@@ -9,6 +9,7 @@ import { type Orchestrator, PILOTED_HOSTS } from './autopilot/orchestrator.js';
 import { AppliedLog } from './check/applied-log.js';
 import { checkHash } from './check/check-hash.js';
 import { checkLeases } from './check/check-leases.js';
+import { checkLocks } from './check/check-locks.js';
 import { OperationCheck } from './check/check-operations.js';
 import { RightsRecord } from './check/check-rights.js';
 import { checkWatch } from './check/check-watch.js';
@@ -35,6 +36,7 @@ import { AuthAdmin } from './workload/auth-admin.js';
 import { AuthUser } from './workload/auth-user.js';
 import { Client, type ClientParts, pickServing, send } from './workload/client.js';
 import { RequestGenerator } from './workload/generate.js';
+import { ImpatientClient } from './workload/impatient-client.js';
 import { LeaseClient, type LeaseCounts } from './workload/lease-client.js';
 import { Operator } from './workload/operator.js';
 import { Session } from './workload/session.js';
@@ -86,7 +88,7 @@ export class Simulation {
   readonly #operator: Operator | Orchestrator;
   readonly #clients: Client[] = [];
   readonly #watches: WatchClient[] = [];
-  readonly #leaseClients: LeaseClient[] = [];
+  readonly #leaseClients: (LeaseClient | ImpatientClient)[] = [];
   readonly #rights = new RightsRecord();
   readonly #guests: (AuthAdmin | AuthUser)[] = [];
   readonly #leases: LeaseCounts = { granted: 0, renewed: 0, ended: 0 };
@@ -267,9 +269,21 @@ export class Simulation {
       const firstId = BigInt(i * LEASES_PER_CLIENT_MAX);
       this.#leaseClients.push(new LeaseClient(this.#parts, this.#leases, timeoutMs, firstId));
     }
+    this.#addImpatientClients();
     this.#addUsers(timeoutMs);
     for (let i = 0; i < workload.watchers; i++) {
       this.#queue.after(this.#prng.float() * 5000, 'watcher', () => this.#addWatcher());
+    }
+  }
+
+  #addImpatientClients(): void {
+    const { seed, impatient, linkVersion = LINK_VERSION } = this.#input;
+    if (!(impatient ?? (linkVersion >= 4 && seed % 4 === 0))) return;
+    for (let left = this.#prng.between(2, 4); left > 0; left--) {
+      const firstLease = BigInt((this.#leaseClients.length + 1) * LEASES_PER_CLIENT_MAX);
+      this.#leaseClients.push(
+        new ImpatientClient(this.#parts, this.#prng.pick(['a', 'a', 'a', 'b']), firstLease),
+      );
     }
   }
 
@@ -414,6 +428,7 @@ export class Simulation {
     for (const record of this.#session.watches) checkWatch(truth, record, open.has(record));
     for (const sample of this.#session.hashes) checkHash(truth, sample);
     this.#rights.check(truth);
+    checkLocks(truth, this.#session.grants);
     new OperationCheck(truth, this.#protocol !== 'legacy').check(this.#session.operations);
   }
 
@@ -441,6 +456,7 @@ export class Simulation {
       revisions: this.#observer.record.next - 1,
       watchEvents,
       leases: this.#leases,
+      grants: this.#session.grants.length,
       revocations: this.#rights.forbidden.length,
       denials: this.#rights.answers.filter(({ kind }) => kind === 'denied').length,
       compactions: answered.filter(({ request }) => request.kind === 'compact').length,

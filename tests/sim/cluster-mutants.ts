@@ -12,6 +12,7 @@ export interface ClusterMutant {
     readonly mistakes?: boolean;
     readonly backup?: boolean;
     readonly failover?: boolean;
+    readonly impatient?: boolean;
     readonly light?: boolean;
   };
   /** A seed that has revealed it. The search begins there. */

@@ -25,6 +25,7 @@ export interface Search {
   readonly mistakes?: boolean;
   readonly backup?: boolean;
   readonly failover?: boolean;
+  readonly impatient?: boolean;
   readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
@@ -65,13 +66,14 @@ async function search(
     autopilot = false,
     mistakes = false,
     light = false,
+    impatient = false,
     protocol = 'etcd',
   } = options;
   let tried = 0;
   for (const seed of seedsOf(options)) {
     if (++tried > options.seedsMax) break;
     const wrappers = mutant?.wrappers();
-    const clients = { leaseClients, guests, autopilot, mistakes, light };
+    const clients = { leaseClients, guests, autopilot, mistakes, light, impatient };
     const result = await simulator.simulate({
       seed,
       minutes,

@@ -12,6 +12,7 @@ import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { INCIDENT_NAMES } from './failover/failover-run.js';
 import { FAILOVER_MUTANTS } from './failover-mutants.js';
 import { type Finding, findClusterMutant, findMutant, type Search } from './find-mutant.js';
+import { LOCK_MUTANTS } from './lock-mutants.js';
 import { MISTAKE_MUTANTS } from './mistake-mutants.js';
 import { MUTANTS } from './mutants.js';
 import { RENEWAL_MUTANTS } from './renewal-mutants.js';
@@ -54,6 +55,7 @@ async function main(): Promise<void> {
       ? [
           ...ETCD_MUTANTS,
           ...AUTOPILOT_MUTANTS,
+          ...LOCK_MUTANTS,
           ...DAMAGE_MUTANTS,
           ...MISTAKE_MUTANTS,
           ...BACKUP_MUTANTS,

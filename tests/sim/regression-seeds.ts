@@ -13,6 +13,7 @@ export interface RegressionSeed {
   readonly autopilot?: boolean;
   readonly mistakes?: boolean;
   readonly backup?: boolean;
+  readonly impatient?: boolean;
   readonly light?: boolean;
   /** Default: etcd's. */
   readonly protocol?: SimProtocol;

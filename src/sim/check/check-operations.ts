@@ -8,6 +8,7 @@ import { decodeLatin1, equalBytes } from '../../stdx/index.js';
 import { Status } from '../../transport/index.js';
 import type { RangeRequest, TxnRequest } from '../../wire/index.js';
 import { demand, Violation } from '../violation.js';
+import { isLockKey } from './check-locks.js';
 import { comparable } from './comparable-response.js';
 import { equalEvents } from './equal.js';
 import { isLeaseKey } from './lease-keys.js';
@@ -67,7 +68,7 @@ export class OperationCheck {
   }
 
   /** `needsNoRequest` accepts the revisions that the recorded clients did not make. */
-  check(operations: readonly Operation[], needsNoRequest = isLeaseEnd): void {
+  check(operations: readonly Operation[], needsNoRequest = isMadeByServer): void {
     for (const operation of operations) this.#checkOne(operation);
     this.#explainTheRest(needsNoRequest);
   }
@@ -185,7 +186,7 @@ export class OperationCheck {
   /**
    * Matches unacknowledged revisions one to one with requests whose outcome is unknown (Kuhn's algorithm).
    */
-  #explainTheRest(needsNoRequest: typeof isLeaseEnd): void {
+  #explainTheRest(needsNoRequest: typeof isMadeByServer): void {
     const { states, events, revision: last } = this.#truth;
     const chosen = new Map<Operation, number>();
     const assign = (revision: number, tried: Set<Operation>): boolean => {
@@ -226,9 +227,10 @@ function isLeasePut(request: KvRequest): boolean {
   return request.kind === 'put' && isLeaseKey(request.put.key);
 }
 
-/** True if the events come from a lease's expiry. Each lease has one key. */
-function isLeaseEnd(events: readonly ModelEvent[]): boolean {
-  return events.length === 1 && events[0]!.isDelete && isLeaseKey(events[0]!.kv.key);
+/** True if the events come from a lease's expiry, or from the lock and election services. Each lease has one key besides theirs. */
+function isMadeByServer(events: readonly ModelEvent[]): boolean {
+  const others = events.filter(({ kv }) => !isLockKey(kv.key));
+  return others.length <= 1 && others.every(({ isDelete, kv }) => isDelete && isLeaseKey(kv.key));
 }
 
 /** A quick test that rules out most requests, since each value is put only once. */

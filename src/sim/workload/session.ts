@@ -1,4 +1,5 @@
 /** The record that all clients of a run share, and what they have seen so far. */
+import type { LockGrant } from '../check/check-locks.js';
 import { comparable } from '../check/comparable-response.js';
 import type { KvRequest } from '../check/model.js';
 import type { HashSample, Operation, WatchRecord } from '../check/record.js';
@@ -7,6 +8,7 @@ import { demand } from '../violation.js';
 export class Session {
   readonly operations: Operation[] = [];
   readonly watches: WatchRecord[] = [];
+  readonly grants: LockGrant[] = [];
   readonly hashes: HashSample[] = [];
   /** The newest revision that any client has seen. */
   seenRevision = 1;
