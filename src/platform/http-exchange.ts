@@ -17,6 +17,10 @@ export interface HttpRequest {
   readonly remoteAddress: string;
   /** The same object for all requests of a connection. */
   readonly connection?: object | undefined;
+  /** When it arrived, if it may have waited before it was handled. */
+  readonly arrivedAt?: number | undefined;
+  /** True once the client has ended its side of an HTTP/1.1 connection. */
+  readonly isHalfClosed?: boolean;
   /** True if it came by TLS. */
   readonly isSecure: boolean;
   /** The common name of the client's certificate, if it identifies the user; otherwise ''. */

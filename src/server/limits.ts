@@ -266,3 +266,19 @@ export const PERIOD_MS_MIN = 10;
 
 /** A failed request that is not in this many pending appends is assumed to be in the next one. */
 export const SEARCHED_APPENDS_MAX = 256;
+
+/** A tick that is this late shows that the process was paused. */
+export const PAUSE_MS_MIN = 100;
+/** A quiet member's ticks miss short pauses, so it also catches up on its input if it has proposed nothing for this long. */
+export const PROPOSAL_GAP_MS = 200;
+/** One poll accepts a connection, the next reads its request, and the third reads its end. */
+export const CATCH_UP_POLLS = 3;
+/** A flood of connections holds proposals back for as long as the pause took, within these bounds. */
+export const CATCH_UP_MS_MIN = 25;
+export const CATCH_UP_MS_MAX = 2000;
+/** This many are read after a pause however slow the machine is. */
+export const CATCH_UP_CONNECTIONS_MIN = 64;
+/** A smaller request fits into a socket's receive buffer, also as JSON. */
+export const LARGE_REQUEST_BYTES = 32 * 1024;
+/** Tools like `nc` send a FIN right after the request. It means that the client has left only once the request is this old. */
+export const HALF_CLOSE_MS = 100;

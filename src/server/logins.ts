@@ -13,6 +13,7 @@ import { encodeBase64, encodeLossless } from '../stdx/index.js';
 import { AuthenticateResponse, Reason, type Refusal, RequestKind, TokenIssue } from '../wire/index.js';
 import { LOGIN_TRIES_MAX, SIGNED_LOGINS_MAX, TOKEN_SWEEP_MS } from './limits.js';
 import type { Member } from './member.js';
+import type { Requester } from './waiter.js';
 
 /** bcrypt reads only this many bytes of a password. Longer passwords are rejected, as in etcd. */
 const PASSWORD_BYTES_MAX = 72;
@@ -124,12 +125,17 @@ export class Logins implements LoginListener {
   }
 
   /** Checks the password and issues a token. */
-  async logIn(user: string, password: string, done: (outcome: Refusal | string) => void): Promise<void> {
+  async logIn(
+    user: string,
+    password: string,
+    done: (outcome: Refusal | string) => void,
+    call?: Requester,
+  ): Promise<void> {
     for (let tries = 0; tries < LOGIN_TRIES_MAX; tries++) {
       const { revision } = this.#auth;
       const refusal = await this.checkPassword(user, password);
       if (refusal !== undefined) return done(refusal);
-      const outcome = await this.#issue(user, revision);
+      const outcome = await this.#issue(user, revision, call);
       if (typeof outcome === 'string' || outcome.message !== Reason.AUTH_OLD_REVISION.message)
         return done(outcome);
     }
@@ -151,7 +157,7 @@ export class Logins implements LoginListener {
     return matches ? undefined : Reason.AUTH_FAILED;
   }
 
-  async #issue(user: string, authRevision: number): Promise<Refusal | string> {
+  async #issue(user: string, authRevision: number, call?: Requester): Promise<Refusal | string> {
     const { signer, random } = this.#options;
     if (signer !== undefined) {
       if (authRevision !== this.#auth.revision) return Reason.AUTH_OLD_REVISION;
@@ -161,6 +167,10 @@ export class Logins implements LoginListener {
     const body = TokenIssue.toBytes({ name: user, token, authRevision });
     return new Promise((resolve) => {
       this.#member.propose(RequestKind.AUTHENTICATE, body, 0, body.length, {
+        // A late token harms nobody, and a timeout would waste the hashing when many clients log in at once.
+        get finished() {
+          return call?.finished === true;
+        },
         reply: (message, start, end) => {
           const isOld = authRevision !== this.#auth.revision;
           resolve(isOld ? Reason.AUTH_OLD_REVISION : AuthenticateResponse.decode(message, start, end).token);

@@ -17,6 +17,7 @@ import { assert, DamageError, encodeLossless } from '../stdx/index.js';
 import type { RequestKind } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import { Applier } from './applier.js';
+import { Departures } from './departures.js';
 import { Failover } from './failover/failover.js';
 import { type LogOutline, outlineOf } from './history/log-outline.js';
 import { ContradictionError } from './history/member-history.js';
@@ -57,6 +58,7 @@ export class Member {
   readonly leases: LeaseKeeper;
   readonly guard: StorageGuard;
   readonly maintenance: StateMaintenance;
+  readonly departures: Departures | undefined;
   readonly #node: RaftNode;
   readonly #log: MemoryStorage;
   readonly #sink: LogSink;
@@ -139,6 +141,8 @@ export class Member {
     );
     if (options.waitsForTimeouts !== true)
       this.#failover = new Failover(options, { ...parts, proposals, writer, readBarrier, schedule, advance });
+    if (options.behavesAsRelease04 !== true)
+      this.departures = new Departures(this.clock, this.requestTimeoutMs);
     this.#ticker = this.#newTicker();
     this.#intake = this.#newIntake(parts);
     this.#updates = this.#newUpdateHandler(parts);
@@ -193,6 +197,7 @@ export class Member {
       proposals: this.#proposals,
       reads: this.#reads,
       retries: this.#failover?.retries,
+      departures: this.departures,
       reconfiguration: this.reconfiguration,
       writer: this.#writer,
       maintenance: this.maintenance,
@@ -449,6 +454,7 @@ export class Member {
   #tick(count: number, lateMs: number): void {
     for (let i = 0; i < count; i++) this.#node.step({ kind: 'tick' });
     const now = this.clock.now();
+    this.departures?.noteTick(now, lateMs);
     this.#proposals.expire(now, this.requestTimeoutMs, (since) => this.#leadership.timeoutReason(since));
     this.#reads.expire(now, this.requestTimeoutMs);
     this.#reads.reask(now - READ_RETRY_MS);

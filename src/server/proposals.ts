@@ -6,6 +6,7 @@ import { EntryKind, type ProposedEntry } from '../raft/index.js';
 import { assert, RecentMap } from '../stdx/index.js';
 import type { Credentials, RequestKind } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
+import type { Departures } from './departures.js';
 import { BATCH_BYTES_MAX, BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.js';
 import { MemberCounters } from './member-counters.js';
 import type { EntryFormat } from './protocol.js';
@@ -161,12 +162,26 @@ export class Proposals {
 
   /** Returns the next batch in order, which may be empty. `leadingTerm` is 0 while this member does not lead. */
   takeBatch(leadingTerm = 0): QueuedProposal[] {
+    // `dropAbandoned` covers this, except in the Raft Lab's links of release 0.4.
     if (this.#hasRepeated) this.#forgetQueued(0, Number.NEGATIVE_INFINITY);
     const batch = this.#takeAny();
     if (this.queuedCount === 0) this.#hasHeld = this.#hasRepeated = this.#hasImpatient = false;
     if (!this.#hasTerms) return batch;
     this.#hasTerms = this.queuedCount > 0;
     return batch.filter(({ term }) => term === undefined || term === leadingTerm);
+  }
+
+  /** Removes from a batch, and fails, the requests that must not be proposed any more. */
+  dropAbandoned(batch: QueuedProposal[], departures: Departures, now: number): void {
+    let kept = 0;
+    for (let at = 0; at < batch.length; at++) {
+      const entry = batch[at]!;
+      const waiter = this.#waiting.get(entry.requestId);
+      const refusal = waiter && departures.refusalOf(waiter.call ?? waiter, now);
+      if (refusal === undefined) batch[kept++] = entry;
+      else this.fail(entry.requestId, refusal);
+    }
+    if (kept < batch.length) batch.length = kept;
   }
 
   /**

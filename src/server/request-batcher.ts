@@ -4,6 +4,7 @@
  */
 import type { Clock } from '../platform/index.js';
 import { NOBODY, type RaftNode } from '../raft/index.js';
+import type { Departures } from './departures.js';
 import type { ProposalRetries } from './failover/proposal-retries.js';
 import type { LogWriter } from './log/log-writer.js';
 import type { StateMaintenance } from './maintenance/state-maintenance.js';
@@ -16,6 +17,7 @@ export interface RequestBatcherParts {
   readonly node: RaftNode;
   readonly clock: Clock;
   readonly proposals: Proposals;
+  readonly departures: Departures | undefined;
   readonly retries: ProposalRetries | undefined;
   readonly reads: ReadBarrier;
   readonly reconfiguration: Reconfiguration;
@@ -55,6 +57,8 @@ export class RequestBatcher {
     this.#parts.guard(this.#flush);
   };
 
+  readonly #retry = (): void => this.#parts.guard(this.#flush);
+
   readonly #flush = (): void => this.flush();
 
   /** Hands the queued reads and proposals to Raft now. */
@@ -66,11 +70,18 @@ export class RequestBatcher {
   }
 
   #propose(): void {
-    const { node, proposals, retries, reconfiguration, timeline } = this.#parts;
+    const { node, clock, proposals, departures, retries, reconfiguration, timeline } = this.#parts;
     const route = retries?.route() ?? 'unbound';
     if (route === 'wait') return this.#relay();
+    const now = clock.now();
+    if (departures?.isCaughtUp(now, this.#retry) === false) return;
     const isBound = route === 'bound';
     const batch = proposals.takeBatch(node.role === 'leader' ? node.term : 0);
+    if (departures !== undefined) {
+      proposals.dropAbandoned(batch, departures, now);
+      // No log write or response follows an empty batch, so nothing else would flush the rest.
+      if (batch.length === 0 && proposals.queuedCount > 0) this.schedule();
+    }
     const entries = reconfiguration.judge(batch);
     // A rejected batch had no effect, so it waits here for a leader or for room.
     const result = node.step({ kind: 'propose', entries, isBound });

@@ -17,6 +17,8 @@ export class SimCall implements StreamCall {
   readonly remoteAddress = 'simulation';
   readonly bufferedBytes = 0;
   finished = false;
+  /** When it reached its handler, on the member's clock. */
+  arrivedAt: number | undefined;
   readonly hasRoom = true;
   onCancel: (() => void) | undefined;
   onMessage: ((message: Uint8Array, start: number, end: number) => void) | undefined;

@@ -478,6 +478,7 @@ export class SimHost implements ProgramHost {
       if (call.finished) return;
       const handler = this.#process?.services.get(path);
       assert(handler !== undefined, 'clients call methods that exist, of a member that serves');
+      call.arrivedAt = this.#process!.member.clock.now();
       if (handler.kind === 'unary') handler.handle(call, first!, 0, first!.length);
       else handler.handle(call);
       if (handler.kind === 'stream' && first !== undefined) call.write(first);

@@ -5,6 +5,7 @@ import { INCIDENT_NAMES } from './failover/failover-run.js';
 const RETRIES = 'server/failover/proposal-retries';
 const ELECTION = 'server/failover/early-election';
 const STARVED = 'server/failover/starved-leader';
+const DEPARTURES = 'server/departures';
 const LINK = 'peer/etcd/etcd-link';
 
 type Row = readonly [name: string, incident: string | undefined, file: string, find: string, replace: string];
@@ -123,11 +124,25 @@ const ROWS: readonly Row[] = [
     'false',
   ],
   [
-    'a write is repeated after its client has left',
-    undefined,
-    'server/proposals',
-    'this.#hasRepeated = true;',
+    'a write is proposed after its client has left',
+    'the leader is killed',
+    DEPARTURES,
+    'if (hasLeft)',
+    'if (false)',
+  ],
+  [
+    'a write is proposed after its deadline',
+    'the leader is killed',
+    DEPARTURES,
+    'requester.timeoutMs ??',
     '',
+  ],
+  [
+    'a write is proposed after the request timeout',
+    'the leader is killed',
+    DEPARTURES,
+    'waitedMs > this.#timeoutMs',
+    'false',
   ],
   [
     'a write in a snapshot waits for its timeout',

@@ -40,6 +40,7 @@ const TEXT_VALUE = /^[\x20-\x7e]*$/;
 export interface Caller {
   readonly remoteAddress: string;
   readonly source?: object | undefined;
+  readonly request?: Pick<HttpRequest, 'arrivedAt' | 'isHalfClosed'>;
   /** Infinity without a deadline, and zero or less if it has passed. */
   readonly timeoutMs: number;
   metadata(name: string): string | undefined;
@@ -60,6 +61,7 @@ export function callerOf(request: HttpRequest): Caller | string {
   return {
     remoteAddress: request.remoteAddress,
     source: request.connection,
+    request,
     timeoutMs,
     metadata: (name) => metadataOf(request, name),
   };

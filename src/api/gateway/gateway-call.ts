@@ -86,6 +86,14 @@ export class GatewayCall implements StreamCall {
     return this.#parts.caller.timeoutMs;
   }
 
+  get arrivedAt(): number {
+    return this.#parts.caller.request?.arrivedAt ?? Math.max(this.#startedAt, this.dispatchedAt);
+  }
+
+  get isHalfClosed(): boolean {
+    return this.#parts.caller.request?.isHalfClosed === true;
+  }
+
   get remoteAddress(): string {
     return this.#parts.caller.remoteAddress;
   }

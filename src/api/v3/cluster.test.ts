@@ -45,10 +45,13 @@ let fixture: ServiceFixture;
 beforeEach(() => {
   asked.length = 0;
   fixture = new ServiceFixture((context) => {
-    const remember = (name: string) => (first: unknown, second: unknown, third?: Done) => {
-      const done = third ?? (second as Done);
-      asked.push({ what: third === undefined ? [name, first] : [name, first, second], done });
-    };
+    const remember =
+      (name: string) =>
+      (...given: unknown[]) => {
+        const doneAt = given.findIndex((each) => typeof each === 'function');
+        assert.equal((given.at(-1) as { finished: boolean }).finished, false, 'the call is passed on');
+        asked.push({ what: [name, ...given.slice(0, doneAt)], done: given[doneAt] as Done });
+      };
     const reconfiguration = Object.fromEntries(
       ['add', 'remove', 'update', 'promote'].map((name) => [name, remember(name)]),
     );

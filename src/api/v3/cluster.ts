@@ -67,11 +67,16 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
     context,
     MemberAddRequest,
     (call, request) => {
-      reconfiguration.add(request.peerUrls, request.isLearner, (refusal, added) => {
-        if (call.finished) return;
-        if (refusal !== undefined) return refuse(call, refusal);
-        replyWith(context, call, MemberAddResponse, { ...membersResponse(context), member: added });
-      });
+      reconfiguration.add(
+        request.peerUrls,
+        request.isLearner,
+        (refusal, added) => {
+          if (call.finished) return;
+          if (refusal !== undefined) return refuse(call, refusal);
+          replyWith(context, call, MemberAddResponse, { ...membersResponse(context), member: added });
+        },
+        call,
+      );
     },
     ROOT_ONLY,
   );
@@ -79,7 +84,8 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
     context,
     MemberRemoveRequest,
     (call, request) => {
-      reconfiguration.remove(request.id, respondWithMembers(context, call, MemberRemoveResponse));
+      const respond = respondWithMembers(context, call, MemberRemoveResponse);
+      unlessAbandoned(context, call, () => reconfiguration.remove(request.id, respond, call));
     },
     ROOT_ONLY,
   );
@@ -88,7 +94,7 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
     MemberUpdateRequest,
     (call, request) => {
       const { id, peerUrls } = request;
-      reconfiguration.update(id, peerUrls, respondWithMembers(context, call, MemberUpdateResponse));
+      reconfiguration.update(id, peerUrls, respondWithMembers(context, call, MemberUpdateResponse), call);
     },
     ROOT_ONLY,
   );
@@ -97,7 +103,9 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
     MemberPromoteRequest,
     (call, request) => {
       const respond = respondWithMembers(context, call, MemberPromoteResponse);
-      withTokenForLeader(context, call, (token) => reconfiguration.promote(request.id, respond, token));
+      withTokenForLeader(context, call, (token) =>
+        unlessAbandoned(context, call, () => reconfiguration.promote(request.id, respond, token, call)),
+      );
     },
     ROOT_ONLY,
   );
@@ -108,4 +116,10 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
     ['/etcdserverpb.Cluster/MemberList', memberList],
     ['/etcdserverpb.Cluster/MemberPromote', memberPromote],
   ];
+}
+
+/** A removal may first move the leadership, and a promotion is proposed by the leader, which cannot see the client. */
+function unlessAbandoned({ member }: ApiContext, call: ServerCall, next: () => void): void {
+  if (member.departures === undefined) return next();
+  member.departures.check(call, (refusal) => (refusal === undefined ? next() : refuse(call, refusal)));
 }

@@ -2,7 +2,7 @@ import type { Credentials } from '../../auth/index.js';
 import type { Waiter } from '../../server/index.js';
 import { authReason, contestedProposal } from '../../state-machine/index.js';
 import type { ServerCall } from '../../transport/index.js';
-import { type Refusal, RequestKind } from '../../wire/index.js';
+import { Reason, type Refusal, RequestKind } from '../../wire/index.js';
 import {
   READ_BYTES_PER_COST,
   SMALL_RESPONSE_BYTES,
@@ -57,6 +57,7 @@ export function propose(
 ): void {
   const { machine } = context;
   const write = { call, kind, buf, start, end, terms };
+  context.member.departures?.noteRequest(call, end - start);
   if (machine.auth.enabled) return proposeAsCaller(context, write);
   const refusal = contestedProposal(machine, kind, undefined, buf, start, end);
   if (refusal === undefined) proposeInTurn(context, write, undefined);
@@ -126,7 +127,11 @@ function waitForTurn(
   share: Share,
   cost: number,
 ): void {
-  writes.wait(call, share, end - start, () =>
-    member.propose(kind, buf, start, end, writes.pass(call, share, cost), caller),
-  );
+  writes.wait(call, share, end - start, () => {
+    const waiter = writes.pass(call, share, cost);
+    // Unlike a timeout, this error tells the client that the write is safe to repeat.
+    if (member.hasLeader && member.departures?.refusalOf(call, member.clock.now()) === Reason.TIMEOUT)
+      waiter.finish(Reason.TOO_MANY_REQUESTS.code, Reason.TOO_MANY_REQUESTS.message);
+    else member.propose(kind, buf, start, end, waiter, caller);
+  });
 }

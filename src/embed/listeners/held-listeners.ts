@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 import { serverClock } from '../../node/clock.js';
 import type { ConnectionHandlers } from '../../node/http/protocol-choice.js';
 import { ShortRequests, type ShortRequestsOwner } from '../../node/http/short-requests.js';
+import { heldSince, holdInput, releaseInput } from '../../node/net/held-input.js';
 import { type Listener, listenClient } from '../../node/net/listener.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
 import type { Rejection, TlsAcceptorOptions } from '../../node/tls/acceptor.js';
@@ -56,6 +57,7 @@ export interface Serving {
   readonly options: Omit<
     ServerOptions,
     | 'certifiedName'
+    | 'heldSince'
     | 'onDistrusted'
     | 'onHttpCall'
     | 'clock'
@@ -72,9 +74,8 @@ export interface Serving {
 }
 
 /**
- * The most connections that may wait until the member serves, which equals the limit on concurrent handshakes. They are
- * not read, so a disconnect goes unnoticed. Beyond the limit the oldest is closed. Its client has probably given up,
- * and will otherwise reconnect.
+ * The most connections that may wait until the member serves, which equals the limit on concurrent handshakes. Beyond
+ * the limit the oldest is closed. Its client has probably given up, and will otherwise reconnect.
  */
 export const HELD_MAX = 1000;
 
@@ -101,6 +102,7 @@ function asksFor(socket: Socket, path: string): boolean {
 }
 
 export class HeldListeners {
+  acceptedCount = 0;
   readonly #options: ListenerOptions;
   readonly #listeners: Listener[] = [];
   readonly #bound = new Map<MemberUrl, Listener>();
@@ -126,7 +128,10 @@ export class HeldListeners {
    */
   async bind(): Promise<void> {
     const { urls, log, note, reusePort, connections, side } = this.#options;
-    const admit = (socket: Socket): boolean => connections?.admit(socket, side) ?? true;
+    const admit = (socket: Socket): boolean => {
+      this.acceptedCount++;
+      return connections?.admit(socket, side) ?? true;
+    };
     const byAddress = new Map<string, MemberUrl[]>();
     for (const url of urls) {
       const address = addressOf(url);
@@ -171,7 +176,8 @@ export class HeldListeners {
     const traffic = this.#trafficOf(url);
     const servesHttp = isSecure(url) && traffic === 'grpc+http';
     return {
-      onHttp2: (stream) => (traffic === 'http' ? stream.destroy() : this.#onHttp2(stream, servesHttp)),
+      onHttp2: (stream, socket) =>
+        traffic === 'http' ? stream.destroy() : this.#onHttp2(stream, socket, servesHttp),
       onHttp1: (socket) => (traffic === 'grpc' ? void socket.destroy() : this.#onHttp1(socket)),
     };
   }
@@ -262,14 +268,16 @@ export class HeldListeners {
     if (this.#held.length > HELD_MAX) this.#held.shift()!.drop();
   }
 
-  #onHttp2(stream: ByteStream, servesHttp: boolean): void {
+  #onHttp2(stream: ByteStream, socket: Socket, servesHttp: boolean): void {
     if (this.#serving === undefined) {
-      stream.pause();
-      this.#hold({ begin: () => this.#onHttp2(stream, servesHttp), drop: () => stream.destroy() });
+      holdInput(socket);
+      this.#hold({ begin: () => this.#onHttp2(stream, socket, servesHttp), drop: () => stream.destroy() });
       return;
     }
+    releaseInput(socket);
     const connection: ServerConnection = new ServerConnection(stream, {
       ...this.#serving.options,
+      heldSince: () => heldSince(socket),
       certifiedName: stream.certifiedName,
       onHttpCall: servesHttp ? this.#serving.onHttpCall : undefined,
       clock: serverClock,
@@ -300,10 +308,11 @@ export class HeldListeners {
       this.#early ??
       (unheld && asksFor(socket, unheld.path) ? unheld.http : undefined);
     if (server === undefined) {
-      socket.pause();
+      holdInput(socket);
       this.#hold({ begin: () => this.#onHttp1(socket), drop: () => socket.destroy() });
       return;
     }
+    releaseInput(socket);
     const handOver = (): void => {
       server.emit('connection', socket);
       socket.resume();

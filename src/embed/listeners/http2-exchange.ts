@@ -44,6 +44,10 @@ class Http2Exchange implements HttpRequest {
     return this.#call.remoteAddress;
   }
 
+  get arrivedAt(): number | undefined {
+    return this.#call.heldSince;
+  }
+
   get connection(): object {
     return this.#call.source;
   }

@@ -11,6 +11,7 @@ import type {
 } from '../../platform/index.js';
 import { noteActivity } from '../../stdx/index.js';
 import { certifiedNameOf } from '../net/certified-socket.js';
+import { heldSince } from '../net/held-input.js';
 import { addressOf } from '../net/socket-address.js';
 import { SocketWriter } from '../net/socket-writer.js';
 import { writeChunk } from '../write-chunk.js';
@@ -32,6 +33,7 @@ export class HttpExchange implements HttpRequest {
   readonly query: URLSearchParams;
   readonly remoteAddress: string;
   readonly isSecure: boolean;
+  readonly arrivedAt: number | undefined;
   onGone: (() => void) | undefined;
   readonly #request: IncomingMessage;
   #isTaken = false;
@@ -45,6 +47,7 @@ export class HttpExchange implements HttpRequest {
     this.path = question < 0 ? url : url.slice(0, question);
     this.query = new URLSearchParams(question < 0 ? '' : url.slice(question + 1));
     this.remoteAddress = addressOf(socket);
+    this.arrivedAt = heldSince(socket);
     this.isSecure = isTls(socket);
   }
 
@@ -53,6 +56,10 @@ export class HttpExchange implements HttpRequest {
     const pairs: (readonly [string, string])[] = [];
     for (let i = 0; i + 1 < rawHeaders.length; i += 2) pairs.push([rawHeaders[i]!, rawHeaders[i + 1]!]);
     return pairs;
+  }
+
+  get isHalfClosed(): boolean {
+    return this.#request.socket.readableEnded;
   }
 
   get connection(): object {

@@ -9,7 +9,7 @@ import { rememberCertifiedName } from '../net/certified-socket.js';
 import { SocketStream } from '../net/socket-stream.js';
 
 export interface ConnectionHandlers {
-  onHttp2(stream: ByteStream): void;
+  onHttp2(stream: ByteStream, socket: Socket): void;
   /** `server.emit('connection', socket)` of a `node:http` server; what was read is back in the socket. */
   onHttp1(socket: Socket): void;
 }
@@ -73,7 +73,7 @@ export function chooseProtocol(
     socket.off('timeout', giveUp);
     socket.pause();
     if (isHttp2) {
-      handlers.onHttp2(new SocketStream(socket, head, certifiedName));
+      handlers.onHttp2(new SocketStream(socket, head, certifiedName), socket);
     } else {
       if (certifiedName !== undefined) rememberCertifiedName(socket, certifiedName);
       socket.unshift(head);

@@ -13,7 +13,9 @@ import type {
   Respond,
 } from '../../platform/index.js';
 import { noteActivity } from '../../stdx/index.js';
+import { systemClock } from '../clock.js';
 import { certifiedNameOf } from '../net/certified-socket.js';
+import { heldSince } from '../net/held-input.js';
 import { addressOf } from '../net/socket-address.js';
 import { SocketWriter } from '../net/socket-writer.js';
 import { writeChunk } from '../write-chunk.js';
@@ -50,12 +52,14 @@ class ShortRequest implements HttpRequest {
   readonly path: string;
   readonly headers: ShortHead['headers'];
   readonly connection: ShortRequests;
+  readonly arrivedAt: number;
   onGone: (() => void) | undefined = undefined;
   reader: BodyReader | undefined = undefined;
   readonly #values: ShortHead['values'];
 
   constructor(connection: ShortRequests, { path, headers, values }: ShortHead) {
     this.connection = connection;
+    this.arrivedAt = connection.inputArrivedAt;
     this.path = path;
     this.headers = headers;
     this.#values = values;
@@ -63,6 +67,10 @@ class ShortRequest implements HttpRequest {
 
   get remoteAddress(): string {
     return this.connection.remoteAddress;
+  }
+
+  get isHalfClosed(): boolean {
+    return this.connection.isHalfClosed;
   }
 
   get isSecure(): boolean {
@@ -87,6 +95,8 @@ export class ShortRequests {
   readonly remoteAddress: string;
   readonly isSecure: boolean;
   readonly certificateName: string;
+  /** When the latest chunk arrived. A pipelined request is handled later. */
+  inputArrivedAt = 0;
   readonly #socket: Socket;
   readonly #owner: ShortRequestsOwner;
   readonly #writer: SocketWriter;
@@ -116,7 +126,12 @@ export class ShortRequests {
     socket.setNoDelay(true).setTimeout(HEAD_TIMEOUT_MS).resume();
   }
 
+  get isHalfClosed(): boolean {
+    return this.#socket.readableEnded;
+  }
+
   #onData(chunk: Buffer): void {
+    this.inputArrivedAt = heldSince(this.#socket) ?? systemClock.now();
     noteActivity(chunk.length);
     this.#input = this.#input.length === 0 ? chunk : Buffer.concat([this.#input, chunk]);
     this.#read();

@@ -42,6 +42,7 @@ import type { PeerNetwork, PromotionOutcome } from '../peer-network.js';
 import type { Proposals } from '../proposals.js';
 import type { EntryFormat, ProposalTranscoder } from '../protocol.js';
 import type { ReadContinuation } from '../read-barrier.js';
+import type { Requester } from '../waiter.js';
 import { promotionRefusal } from './promotion-check.js';
 
 export interface ReconfigurationOptions {
@@ -81,6 +82,7 @@ interface Order {
   readonly context: Partial<MemberChange>;
   readonly check: () => StrictProblem | undefined;
   readonly done: ReconfigurationContinuation;
+  readonly call: Requester | undefined;
   isSettled: boolean;
 }
 
@@ -113,6 +115,7 @@ export class Reconfiguration {
     peerUrls: readonly string[],
     isLearner: boolean,
     done: (refusal: Refusal | undefined, member: ClusterMember | undefined) => void,
+    call?: Requester,
   ): void {
     const urls = parsePeerUrls(peerUrls);
     if (urls === undefined) return done(Reason.MEMBER_BAD_URLS, undefined);
@@ -121,6 +124,7 @@ export class Reconfiguration {
     const member: ClusterMember = { id, name: '', peerUrls: urls, clientUrls: [], isLearner };
     this.#order({
       what: 'add',
+      call,
       step: { type: isLearner ? 'add-learner' : 'add-voter', nodeId: id },
       context: { ...member, learnersMax: this.#options.maxLearners },
       check: () => mayAdd(machine.cluster, isLearner, this.#connectedFor()),
@@ -128,9 +132,10 @@ export class Reconfiguration {
     });
   }
 
-  remove(id: bigint, done: ReconfigurationContinuation): void {
+  remove(id: bigint, done: ReconfigurationContinuation, call?: Requester): void {
     this.#order({
       what: 'remove',
+      call,
       step: { type: 'remove', nodeId: id },
       context: { id },
       check: () => mayRemove(this.#parts.machine.cluster, id, this.#connectedFor()),
@@ -139,9 +144,10 @@ export class Reconfiguration {
   }
 
   /** Sets a member's peer URLs as given. etcd checks only that no other member uses one of them. */
-  update(id: bigint, peerUrls: readonly string[], done: ReconfigurationContinuation): void {
+  update(id: bigint, peerUrls: readonly string[], done: ReconfigurationContinuation, call?: Requester): void {
     this.#order({
       what: 'update',
+      call,
       step: { type: 'update', nodeId: id },
       context: { id, peerUrls, isLearner: this.#parts.machine.cluster.get(id)?.isLearner === true },
       check: () => undefined,
@@ -150,9 +156,9 @@ export class Reconfiguration {
   }
 
   /** Promotes a learner that has caught up. */
-  promote(id: bigint, done: ReconfigurationContinuation, token?: string): void {
-    if (this.#parts.entries.name === 'etcd') this.#promoteAsLeader(id, done, token);
-    else this.#promote(id, done);
+  promote(id: bigint, done: ReconfigurationContinuation, token?: string, call?: Requester): void {
+    if (this.#parts.entries.name === 'etcd') this.#promoteAsLeader(id, done, token, call);
+    else this.#promote(id, done, call);
   }
 
   /** Promotes this member, which has made sure that it has caught up. Unlike {@link promote}, it needs no user. */
@@ -167,11 +173,11 @@ export class Reconfiguration {
   }
 
   /** An entry in etcd's format carries no verdict, so the leader checks the learner before it proposes. */
-  #promoteAsLeader(id: bigint, done: ReconfigurationContinuation, token?: string): void {
+  #promoteAsLeader(id: bigint, done: ReconfigurationContinuation, token?: string, call?: Requester): void {
     const { node, machine, network, readBarrier } = this.#parts;
     if (node.role === 'leader') {
       const refusal = promotionRefusal(node, machine.cluster, id, this.#options.strictReconfigCheck);
-      if (refusal === undefined) return this.#promote(id, done);
+      if (refusal === undefined) return this.#promote(id, done, call);
       this.#countPromotion(refusal);
       return done(refusal);
     }
@@ -184,9 +190,10 @@ export class Reconfiguration {
     });
   }
 
-  #promote(id: bigint, done: ReconfigurationContinuation): void {
+  #promote(id: bigint, done: ReconfigurationContinuation, call?: Requester): void {
     this.#order({
       what: 'promote',
+      call,
       step: { type: 'add-voter', nodeId: id },
       context: { id, isPromotion: true },
       check: () => undefined,
@@ -294,6 +301,7 @@ export class Reconfiguration {
     const propose = (requestId: number): Uint8Array =>
       entries.encodeChange(order.step, MemberChange.create({ ...order.context, requestId }));
     proposals.addConfChange(propose, {
+      call: order.call,
       staleAt: order.what === 'update' ? clock.now() + UPDATE_STALE_MS : undefined,
       reply: () => this.#settle(order, undefined),
       finish: (code, message) => this.#settle(order, { code, message }),

@@ -1,19 +1,13 @@
 /**
- * Checks the rules for proposing a request again, on one member: only in a later term, only while its client waits, and only
- * if that keeps the member's writes in order. `applied-log.ts` checks that no request is applied twice.
+ * Checks the rules for proposing a request, on one member: only while its client waits, and within the request timeout. It is
+ * proposed again only in a later term, and if that keeps the member's writes in order. `applied-log.ts` checks that no request
+ * is applied twice.
  */
 import { EntryKind, type ProposedEntry, type RaftEvent, type StepResult } from '../../raft/index.js';
 import type { Waiter } from '../../server/index.js';
-import { decodeLatin1 } from '../../stdx/index.js';
-import { RequestKind } from '../../wire/index.js';
 import type { MemberProcess } from '../member-process.js';
 import { Violation } from '../violation.js';
 import { identityOf } from './digest.js';
-
-/** Shorter puts may have no value, so that two of them can be equal. */
-const UNIQUE_PUT_BYTES_MIN = 16;
-/** Older puts have timed out. */
-const PUTS_REMEMBERED = 200;
 
 interface Proposal {
   /** Its place among this member's proposals. */
@@ -29,7 +23,9 @@ export class ProposalCheck {
   readonly #fail: (error: Error) => void;
   readonly #onRepeated: () => void;
   readonly #proposals = new Map<number, Proposal>();
-  readonly #puts: { readonly body: Uint8Array; readonly waiter: Waiter }[] = [];
+  readonly #member: MemberProcess['member'];
+  /** By request id. */
+  readonly #waiters = new Map<number, Waiter>();
   #lastCommitted = -1;
 
   constructor(
@@ -40,13 +36,17 @@ export class ProposalCheck {
   ) {
     this.#name = name;
     this.#node = node;
+    this.#member = member;
     this.#fail = fail;
     this.#onRepeated = onRepeated;
     const propose = member.propose.bind(member);
     member.propose = (kind, body, start, end, waiter, caller) => {
-      const isUnique = kind === RequestKind.PUT && end - start >= UNIQUE_PUT_BYTES_MIN;
-      if (isUnique && this.#puts.push({ body: body.subarray(start, end), waiter }) > PUTS_REMEMBERED)
-        this.#puts.shift();
+      // Only the waiter is told the request's id.
+      const enter = waiter.enter?.bind(waiter);
+      waiter.enter = (phase, detail) => {
+        if (phase === 'propose') this.#waiters.set(detail as number, waiter);
+        enter?.(phase, detail);
+      };
       propose(kind, body, start, end, waiter, caller);
     };
     node.wrap({
@@ -65,8 +65,10 @@ export class ProposalCheck {
       if (!('expiresAt' in entry)) this.#noteProposed(entry, event.isBound === true);
   }
 
-  #noteProposed({ kind, data }: ProposedEntry, isBound: boolean): void {
+  #noteProposed(entry: ProposedEntry, isBound: boolean): void {
+    const { kind, data } = entry;
     if (kind !== EntryKind.NORMAL) return;
+    if (this.#member.options.behavesAsRelease04 !== true) this.#checkWanted(entry);
     const { term } = this.#node;
     const identity = identityOf(data);
     const known = this.#proposals.get(identity);
@@ -75,18 +77,20 @@ export class ProposalCheck {
       return;
     }
     if (known.term === term) this.#violate('proposed a request twice in one term');
-    if (this.#isAbandoned(data)) this.#violate('proposed a request again after its client had left');
     known.term = term;
     known.mustKeepOrder = isBound;
     this.#onRepeated();
   }
 
-  #isAbandoned(data: Uint8Array): boolean {
-    const text = decodeLatin1(data);
-    const puts = this.#puts.filter(
-      ({ body }) => body.length < data.length && text.includes(decodeLatin1(body)),
-    );
-    return puts.length > 0 && puts.every(({ waiter }) => waiter.finished === true);
+  #checkWanted(entry: ProposedEntry): void {
+    const waiter = 'requestId' in entry ? this.#waiters.get(entry.requestId as number) : undefined;
+    if (waiter === undefined) return;
+    const { clock, requestTimeoutMs } = this.#member;
+    const { finished, arrivedAt = clock.now(), timeoutMs = Number.POSITIVE_INFINITY } = waiter.call ?? waiter;
+    const waitedMs = clock.now() - arrivedAt;
+    if (finished === true) this.#violate('proposed a request after its client had left');
+    if (waitedMs > timeoutMs) this.#violate('proposed a request after its deadline');
+    if (waitedMs > requestTimeoutMs) this.#violate('proposed a request after the request timeout');
   }
 
   #noteCommitted({ data }: ProposedEntry): void {

@@ -32,6 +32,8 @@ export interface ServerCall extends PhaseRecorder {
   readonly path: string;
   /** The rest of the caller's `grpc-timeout`, in milliseconds; Infinity without one. */
   readonly timeoutMs: number;
+  /** When the request of a unary call arrived, if known. */
+  readonly arrivedAt?: number | undefined;
   /** Where the caller is, for logs. */
   readonly remoteAddress: string;
   /** Undefined for a call from within the process. */

@@ -15,6 +15,7 @@ export interface HttpCall {
   readonly fields: readonly HeaderField[];
   readonly remoteAddress: string;
   readonly certifiedName: string | undefined;
+  readonly heldSince: number | undefined;
   readonly source: CallSource & Outlet;
   /** A piece of the body; the receiver may keep the memory. */
   onMessage: ((bytes: Uint8Array, start: number, end: number) => void) | undefined;

@@ -49,6 +49,8 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
    * timed.
    */
   dispatchedAt = 0;
+  /** When its head arrived, if the connection was held then. */
+  heldSince: number | undefined = undefined;
   requestBytes = 0;
   /** How long the request took to arrive, in whole milliseconds. */
   receiveMs = 0;
@@ -82,6 +84,10 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
 
   get timeoutMs(): number {
     return this.head.timeoutMs;
+  }
+
+  get arrivedAt(): number | undefined {
+    return this.heldSince ?? (this.dispatchedAt === 0 ? undefined : this.dispatchedAt);
   }
 
   get remoteAddress(): string {

@@ -102,6 +102,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       this,
     );
     call.remoteClosed = endStream;
+    call.heldSince = this.#options.heldSince?.();
     connection.addStream(call);
     if (head.timeoutMs !== Number.POSITIVE_INFINITY) {
       call.deadlineAt = this.#deadlines.begin(head.timeoutMs);
@@ -128,6 +129,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     const windows = { send: peer.initialWindowBytes, receive: streamWindowBytes };
     const call = new HttpServerCall(id, windows, head, this, this.#responses);
     call.remoteClosed = endStream;
+    call.heldSince = this.#options.heldSince?.();
     this.#connection.addStream(call);
     this.#guard(call, () => {
       this.#options.onHttpCall?.(call);

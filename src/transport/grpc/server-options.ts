@@ -20,6 +20,8 @@ export interface ServerKeepaliveOptions {
 }
 
 export interface ServerOptions {
+  /** Returns when the input that is being read arrived, if the connection was held then. */
+  readonly heldSince?: (() => number | undefined) | undefined;
   readonly services: ServiceTable;
   readonly clock: Clock;
   readonly maxRecvMessageBytes: number;

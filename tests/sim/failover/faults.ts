@@ -38,6 +38,20 @@ export function putAt(host: SimHost, onApplied: () => void): void {
   host.later(0, 'load', () => host.process!.member.propose(RequestKind.PUT, body, 0, body.length, waiter));
 }
 
+/** Queues puts that must not be proposed: one is cancelled, one is past its deadline, and one was held for too long. */
+export function abandonPutsAt(host: SimHost): void {
+  const body = PutRequest.toBytes(PutRequest.create({ key: Uint8Array.of(1) }));
+  host.later(0, 'load', () => {
+    const { member } = host.process!;
+    const now = member.clock.now();
+    const cancelled = { finished: false };
+    const late = [{ arrivedAt: now - 2, timeoutMs: 1 }, { arrivedAt: now - member.requestTimeoutMs - 1 }];
+    for (const call of [cancelled, ...late])
+      member.propose(RequestKind.PUT, body, 0, body.length, { call, reply() {}, finish() {} });
+    cancelled.finished = true;
+  });
+}
+
 export function killLeader(ms: number): (scene: Scene) => Promise<void> {
   return ({ cluster, leader }) => {
     leader.die('kill');

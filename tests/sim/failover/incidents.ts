@@ -3,6 +3,7 @@ import type { RaftEvent } from '../../../src/raft/index.js';
 import { demand } from '../../../src/sim/violation.js';
 import type { Cluster, ClusterOptions } from './cluster.js';
 import {
+  abandonPutsAt,
   deafen,
   delayPostsPastTerm,
   killAndAwaitTimeout,
@@ -43,7 +44,15 @@ const HANGING_MS = 1e9;
 const NEARBY = { roundTripMs: 1 };
 
 export const INCIDENTS: Readonly<Record<string, Incident>> = {
-  'the leader is killed': { play: killLeader(1000), elections: 1, slowestMs: 80 },
+  'the leader is killed': {
+    async play(scene) {
+      await killLeader(1000)(scene);
+      abandonPutsAt(scene.followers[0]!);
+      await scene.cluster.sleep(10);
+    },
+    elections: 1,
+    slowestMs: 80,
+  },
   'the leader is killed while many renewals wait': {
     async play(scene) {
       const { cluster, leader, followers } = scene;

@@ -258,15 +258,20 @@ function passwords(context: ApiContext): Methods {
     context.member.readBarrier((refusal) => {
       if (call.finished) return;
       if (refusal !== undefined) return refuse(call, refusal);
-      void context.logins.logIn(name, password, (outcome) => {
-        if (call.finished) return;
-        if (typeof outcome !== 'string') {
-          const fields = { user: name, remote: call.remoteAddress, error: outcome.message };
-          context.log.log('warn', 'invalid authentication was requested', fields);
-          return refuse(call, outcome);
-        }
-        replyWith(context, call, AuthenticateResponse, { header: headerOf(context), token: outcome });
-      });
+      void context.logins.logIn(
+        name,
+        password,
+        (outcome) => {
+          if (call.finished) return;
+          if (typeof outcome !== 'string') {
+            const fields = { user: name, remote: call.remoteAddress, error: outcome.message };
+            context.log.log('warn', 'invalid authentication was requested', fields);
+            return refuse(call, outcome);
+          }
+          replyWith(context, call, AuthenticateResponse, { header: headerOf(context), token: outcome });
+        },
+        call,
+      );
     }, call);
   });
   return [

@@ -48,6 +48,7 @@ export class CallerKv {
   readonly call: ServerCall;
   /** The token is kept because the cleanup runs after the call has ended. */
   readonly #token: string | undefined;
+  #hasProposed = false;
   /** Ends the call when a request that it needs is refused. */
   onRefused: RefusalContinuation;
 
@@ -122,12 +123,17 @@ export class CallerKv {
     staleAt?: number,
   ): void {
     const { call } = this;
+    const isCleanUp = staleAt !== undefined;
+    // A later write may follow the wait for a lock, so its timeout runs from now.
+    const origin = this.#hasProposed ? { arrivedAt: this.context.member.clock.now() } : { call };
+    this.#hasProposed = true;
     this.#identify((caller) => {
       const refusal =
         refusalBefore(this.context, kind, caller) ??
         contestedProposal(this.context.machine, kind, caller, body, 0, body.length);
       if (refusal !== undefined) return refused(refusal);
       const waiter = {
+        ...(isCleanUp ? {} : origin),
         enter: (phase: Phase, detail?: unknown) => call.enter?.(phase, detail),
         reply(message: Uint8Array, start: number, end: number) {
           call.enter?.('handle');
@@ -136,7 +142,7 @@ export class CallerKv {
         finish: (code: number, message: string) => refused({ code, message }),
         staleAt,
         get finished() {
-          return call.finished && staleAt === undefined;
+          return call.finished && !isCleanUp;
         },
       };
       this.context.member.propose(kind, body, 0, body.length, waiter, caller);

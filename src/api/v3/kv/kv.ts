@@ -126,6 +126,7 @@ function compact(context: ApiContext, call: ServerCall, buf: Uint8Array, start: 
   if (!admit(context, call)) return;
   if (!request.physical) return propose(context, call, RequestKind.COMPACTION, buf, start, end);
   const waiter: Waiter = {
+    call,
     enter: (phase, detail) => call.enter?.(phase, detail),
     reply(message, from, to) {
       call.enter?.('backend');

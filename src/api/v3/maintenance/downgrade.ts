@@ -44,6 +44,7 @@ export function downgradeMethod(context: ApiContext, header: () => ResponseHeade
   const replicate = (call: ServerCall, target: DowngradeTarget): void => {
     const body = DowngradeTarget.toBytes(target);
     member.propose(RequestKind.DOWNGRADE_TARGET, body, 0, body.length, {
+      call,
       reply: () => succeed(call),
       finish: (code, message) => call.finish(code, message),
       get finished() {
