@@ -1,9 +1,9 @@
-/** Sends spans to an OTLP collector by gRPC without TLS, as etcd does. */
-import { credentials } from '@grpc/grpc-js';
+/** Sends spans to an OTLP collector by gRPC. */
 import { ExportResultCode } from '@opentelemetry/core';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
 import type { SpanExporter } from '@opentelemetry/sdk-trace';
 import type { LogSink } from '../platform/index.js';
+import { collectorCredentials, withHeaders } from './environment.js';
 
 /** etcd takes a gRPC target, and the exporter takes a URL. With the scheme `http`, it would lose the port 80. */
 function urlOf(address: string): string {
@@ -11,9 +11,13 @@ function urlOf(address: string): string {
   return `grpc://${address.replace(/^(dns:(\/\/\/)?|http:\/\/)/, '').replace(/^(?=:)/, 'localhost')}`;
 }
 
-/** Logs when exports begin to fail, and when they succeed again. Throws if the address is malformed. */
+/** Logs when exports begin to fail, and when they succeed again. Throws if the address is malformed, or a certificate is unusable. */
 export function openExporter(address: string, log: LogSink): SpanExporter {
-  const exporter = new OTLPTraceExporter({ url: urlOf(address), credentials: credentials.createInsecure() });
+  const exporter = withHeaders(
+    log,
+    (metadata) =>
+      new OTLPTraceExporter({ url: urlOf(address), credentials: collectorCredentials(), metadata }),
+  );
   let isFailing = false;
   return {
     export(spans, done) {

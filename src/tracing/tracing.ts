@@ -1,7 +1,7 @@
 /** Samples calls as etcd does, and exports their spans. Nothing is registered globally, so a program that embeds a member keeps its own tracing. */
 import { type Context, type HrTime, ROOT_CONTEXT, type TextMapGetter } from '@opentelemetry/api';
 import { W3CTraceContextPropagator } from '@opentelemetry/core';
-import { detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources';
+import { resourceFromAttributes } from '@opentelemetry/resources';
 import {
   AlwaysOnSampler,
   BatchSpanProcessor,
@@ -11,6 +11,7 @@ import {
 import type { BreakdownMember } from '../api/index.js';
 import type { Clock, LogSink, Random } from '../platform/index.js';
 import type { MethodHandler, ServerCall, ServiceTable } from '../transport/index.js';
+import { resourceAttributes } from './environment.js';
 import { openExporter } from './exporter.js';
 import { operationOf } from './operations.js';
 import { ATTRIBUTE_LENGTH_MAX, TracedCall, type TraceParts } from './traced-call.js';
@@ -70,13 +71,17 @@ function timeConverter(clock: Clock): (at: number) => HrTime {
   };
 }
 
-function newProvider({ serviceName, instanceId }: TracingOptions, exporter: SpanExporter): TracerProvider {
+function newProvider(
+  { serviceName, instanceId }: TracingOptions,
+  exporter: SpanExporter,
+  log: LogSink,
+): TracerProvider {
   const own = {
     'service.name': serviceName,
     ...(instanceId !== '' && { 'service.instance.id': instanceId }),
   };
   return new TracerProvider({
-    resource: detectResources({ detectors: [envDetector] }).merge(resourceFromAttributes(own)),
+    resource: resourceFromAttributes({ ...resourceAttributes(log), ...own }),
     // The decision is made before any span is created, because most calls are not traced.
     sampler: new AlwaysOnSampler(),
     spanLimits: { attributeValueLengthLimit: ATTRIBUTE_LENGTH_MAX },
@@ -90,10 +95,10 @@ function newProvider({ serviceName, instanceId }: TracingOptions, exporter: Span
   });
 }
 
-/** Throws if the address is malformed. */
+/** Throws if the address is malformed, or a certificate is unusable. */
 export function openTracing(options: TracingOptions, { member, clock, random, log }: TracingParts): Tracing {
   const exporter = openExporter(options.address, log);
-  const provider = newProvider(options, exporter);
+  const provider = newProvider(options, exporter, log);
   const parts: TraceParts = {
     member,
     clock,

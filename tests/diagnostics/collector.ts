@@ -81,13 +81,16 @@ export class Collector {
   /** While this is set, exports get no response. */
   hangs = false;
   address = '';
+  /** Those of the last export. */
+  headers: Record<string, unknown> = {};
   readonly #server = new grpc.Server();
 
-  static async start(): Promise<Collector> {
+  static async start(credentials = grpc.ServerCredentials.createInsecure()): Promise<Collector> {
     const collector = new Collector();
     const same = (bytes: Buffer): Buffer => bytes;
-    const receive: grpc.handleUnaryCall<Buffer, Buffer> = ({ request }, respond) => {
+    const receive: grpc.handleUnaryCall<Buffer, Buffer> = ({ request, metadata }, respond) => {
       collector.exports.push(request);
+      collector.headers = metadata.getMap();
       if (!collector.hangs) respond(null, Buffer.alloc(0));
     };
     const server = collector.#server;
@@ -99,7 +102,7 @@ export class Collector {
       'unary',
     );
     const port = await new Promise((resolve, reject) =>
-      server.bindAsync('127.0.0.1:0', grpc.ServerCredentials.createInsecure(), (error, bound) =>
+      server.bindAsync('127.0.0.1:0', credentials, (error, bound) =>
         error ? reject(error) : resolve(bound),
       ),
     );
