@@ -15,7 +15,7 @@ import {
   SortOrder,
   SortTarget,
 } from '../../../wire/index.js';
-import { RANGE_STREAM_PIECE_BYTES } from '../limits.js';
+import { RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS } from '../limits.js';
 import { kvService } from './kv.js';
 
 const STREAM = '/etcdserverpb.KV/RangeStream';
@@ -106,6 +106,28 @@ test('header, count and more come with the last piece, and a piece is small', ()
   }
   const last = pieces.at(-1)!;
   assert.deepEqual([last.header!.revision, last.count, last.more], [301, 300, true]);
+});
+
+test('the last key comes with the header, wherever the limit falls and whatever follows it', () => {
+  const fixture = setUp(140);
+  for (let i = 0; i < 2 * RANGE_STREAM_PIECE_VISITS; i++)
+    accepted(fixture.state.put({ key: `k1/${i}`, value: '' }));
+  const latest = fixture.state.machine.store.revision;
+  // At revision 141 the keys that follow do not exist yet, and before the latest one they must be counted one by one.
+  for (const revision of [0, 141, latest - 1]) {
+    for (let limit = 0; limit <= 141; limit++) {
+      const request = range({ ...everything, revision, limit });
+      const pieces = piecesOf(fixture.call(STREAM, RangeRequest, request));
+      assert.ok(
+        pieces.every(({ kvs }) => kvs.length > 0),
+        `limit ${limit} at revision ${revision}`,
+      );
+      const total = (revision || latest) - 1;
+      const { header, count, more } = pieces.at(-1)!;
+      assert.deepEqual([header?.revision, count, more], [latest, total, limit > 0 && limit < total]);
+      assert.equal(pieces.flatMap(({ kvs }) => kvs).length, Math.min(total, limit || total));
+    }
+  }
 });
 
 test('a slow client makes the server wait, and sees one revision', () => {

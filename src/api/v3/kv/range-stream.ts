@@ -2,10 +2,13 @@
  * KV.RangeStream of etcd 3.7 streams a range in pieces that merge into a Range response. All pieces are read at one
  * revision, regardless of concurrent writes. A piece is read only when there is room for it, so a response of any size
  * needs the memory of one piece, and other requests run between pieces.
+ *
+ * As in etcd, the last key comes together with the header, `count` and `more`: Kubernetes stops reading when it has `limit` keys.
+ * So the range is counted first, which holds no memory, unlike keeping a piece back.
  */
 import { RangePage, RangeQuery, type RangeRun } from '../../../mvcc/index.js';
 import { authReason, checkRange, endRange, fillQuery } from '../../../state-machine/index.js';
-import { type ByteWriter, copyOf } from '../../../stdx/index.js';
+import { assert, type ByteWriter, copyOf } from '../../../stdx/index.js';
 import { type MethodHandler, Status, type StreamCall } from '../../../transport/index.js';
 import {
   beginLength,
@@ -72,8 +75,12 @@ class RangeStream {
   #storeRevision = 0;
   /** The auth revision at which the permission was checked. */
   readonly #authRevision: number;
-  /** Continues the range after the first piece. */
+  /** Continues the count, and then the reading of the keys. */
   #run: RangeRun | undefined;
+  /** The keys in the interval, once they are counted. */
+  #count: number | undefined;
+  #sentKeys = 0;
+  #hasSent = false;
   #isCongested = false;
 
   constructor(context: ApiContext, call: StreamCall, request: RangeRequest, share: Share) {
@@ -121,6 +128,7 @@ class RangeStream {
     if (outcome !== undefined) {
       const refusal = endRange(outcome, out);
       if (refusal !== undefined) return refusal;
+      assert(!isEmpty || !this.#hasSent, 'only an empty result has a piece without keys');
       member.header.write(out, this.#storeRevision, machine.appliedTerm);
     }
     endLength(out, start);
@@ -129,6 +137,7 @@ class RangeStream {
       READ_COST + out.len / READ_BYTES_PER_COST + page.visits / VISITS_PER_COST,
     );
     page.visits = 0;
+    this.#hasSent ||= !isEmpty;
     if (outcome !== undefined || !isEmpty) this.#isCongested = !this.#call.send(out.buf, 0, out.len);
     if (outcome !== undefined) this.#call.finish(Status.OK, '');
     return undefined;
@@ -136,15 +145,36 @@ class RangeStream {
 
   /** Appends the next KeyValues; returns the query with its outcome if those were the last. */
   #read(out: ByteWriter): RangeQuery | undefined {
+    const { countOnly, sortTarget, limit } = this.#request;
+    // A sorted range has seen all of its keys before it yields the first.
+    if (countOnly || sortTarget !== SortTarget.KEY) return this.#step(out, countOnly);
+    if (this.#count === undefined) {
+      const counted = this.#step(out, true);
+      if (counted?.status !== 'ok') return counted;
+      this.#count = counted.count;
+    }
+    const ended = this.#step(out, false);
+    if (ended !== undefined) return ended;
+    this.#sentKeys += page.appended;
+    if (this.#sentKeys < this.#count && (limit <= 0 || this.#sentKeys < limit)) return undefined;
+    return Object.assign(this.#run!.query, { count: this.#count, more: this.#sentKeys < this.#count });
+  }
+
+  /** Begins or continues a pass over the interval, and returns the query with its outcome at the end. */
+  #step(out: ByteWriter, countOnly: boolean): RangeQuery | undefined {
     const run = this.#run;
     if (run === undefined) {
+      const { store } = this.#context.machine;
+      this.#storeRevision ||= store.revision;
       fillQuery(query, this.#request);
-      this.#storeRevision = this.#context.machine.store.revision;
-      this.#run = this.#context.machine.store.beginRange(query, page, out);
+      query.countOnly = countOnly;
+      if (query.revision <= 0) query.revision = this.#storeRevision;
+      this.#run = store.beginRange(query, page, out);
       return this.#run === undefined ? query : undefined;
     }
     if (!run.step(page, out)) return undefined;
     if (run.isOvertaken) run.query.status = 'compacted';
+    this.#run = undefined;
     return run.query;
   }
 }
