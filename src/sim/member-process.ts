@@ -24,6 +24,7 @@ import { API_VERSION } from '../wire/index.js';
 import type { FirstStart } from './host-parts.js';
 import { KnownCallers } from './known-callers.js';
 import type { OldBehaviour } from './old-behaviour.js';
+import { OldWatchableStore } from './old-watchable-store.js';
 import type { MemberTuning } from './options.js';
 import type { OpeningPorts } from './program/program.js';
 import { legacyProtocolOf, type SimProtocol } from './protocol.js';
@@ -148,7 +149,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
   running = member;
   if (packed !== undefined) packed.mayPack = () => member.machine.protocol.usesEtcdFormat;
   const background = new BackgroundWork(clock, () => member.counters.pendingProposals());
-  const watchable = new WatchableStore(store, {
+  const watchable = new (old ? OldWatchableStore : WatchableStore)(store, {
     defer: (fn) => clock.defer(fn),
     background: (slice, isUrgent) => background.run(slice, isUrgent),
     logBytes: tuning.watchLogBytes,

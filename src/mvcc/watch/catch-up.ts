@@ -363,7 +363,7 @@ export class CatchUp {
         const scan = this.#scanning.has(watcher)
           ? new WatcherScan(watcher, this.#history, this.#to)
           : undefined;
-        this.#long = new LongDelivery(watcher, this.#segment, this.#history, this.#previous, 0, scan);
+        this.#long = new LongDelivery(watcher, this.#segment, this.#to, this.#previous, 0, scan);
         return;
       }
       bytes += this.#serveOne(watcher);
@@ -439,7 +439,7 @@ export class CatchUp {
         watcher.next = revision;
         this.deliveredEventCount += i - sent;
         sent = i;
-        watcher.sink.deliver(this.#history.revision, pieces);
+        watcher.sink.deliver(revision - 1, pieces);
         this.#previous.beginResponse();
         pieces.clear();
         if (!reader.ready || watcher.state !== WatcherState.LAGGING) return bytes;
@@ -449,7 +449,7 @@ export class CatchUp {
       if (watcher.spec.prevKv) this.#previous.push(pieces, segment, place);
       else pieces.push(segment.buf, segment.starts[place]!, segment.starts[place + 1]!);
       if (pieces.bytes > BYTES_AT_ONCE_MAX && watcher.sink.deliverLong !== undefined) {
-        this.#long = new LongDelivery(watcher, this.#segment, this.#history, this.#previous, sent);
+        this.#long = new LongDelivery(watcher, this.#segment, this.#to, this.#previous, sent);
         return bytes;
       }
     }
@@ -457,7 +457,7 @@ export class CatchUp {
     watcher.clearPending();
     bytes += pieces.bytes;
     this.deliveredEventCount += count - sent;
-    watcher.sink.deliver(this.#history.revision, pieces);
+    watcher.sink.deliver(this.#to, pieces);
     return bytes;
   }
 }

@@ -13,7 +13,6 @@ import {
 } from '../../stdx/index.js';
 import { EventPieces } from './event-pieces.js';
 import type { EventSegment } from './event-segment.js';
-import type { WatchHistory } from './history.js';
 import {
   LONG_EVENTS_PER_STEP_MAX,
   PREVIOUS_VALUES_PER_STEP_MAX,
@@ -30,7 +29,8 @@ export class LongDelivery {
   /** True once the watcher has got all its events. */
   isComplete = false;
   readonly #scan: WatcherScan | undefined;
-  readonly #history: WatchHistory;
+  /** The last revision that the pending events cover. */
+  readonly #to: number;
   readonly #previous: PreviousValues;
   readonly #pieces = new EventPieces();
   /** The segment and index of the next event. */
@@ -53,7 +53,7 @@ export class LongDelivery {
   constructor(
     watcher: Watcher,
     segment: EventSegment,
-    history: WatchHistory,
+    to: number,
     previous: PreviousValues,
     sent = 0,
     scan?: WatcherScan,
@@ -63,7 +63,7 @@ export class LongDelivery {
     if (scan !== undefined) watcher.clearPending();
     this.watcher = watcher;
     this.#segment = segment;
-    this.#history = history;
+    this.#to = to;
     this.#previous = previous;
   }
 
@@ -97,7 +97,7 @@ export class LongDelivery {
           this.#append(pieces);
           if (!this.#admit()) return true;
           watcher.next = revision;
-          if (!this.#deliver()) return true;
+          if (!this.#deliver(revision - 1)) return true;
           pieces.clear();
         }
         this.#revision = revision;
@@ -112,7 +112,7 @@ export class LongDelivery {
     if (this.#at < watcher.pendingCount || this.#scan?.isOver === false) return false;
     watcher.clearPending();
     this.isComplete = true;
-    this.#deliver();
+    this.#deliver(this.#to);
     return true;
   }
 
@@ -168,7 +168,7 @@ export class LongDelivery {
   }
 
   /** Returns false if the watcher accepts no more. */
-  #deliver(): boolean {
+  #deliver(revision: number): boolean {
     const { watcher } = this;
     this.#endPart();
     const count = this.#count;
@@ -179,7 +179,7 @@ export class LongDelivery {
     this.#file = undefined;
     this.#count = 0;
     this.deliveredEventCount += count;
-    watcher.sink.deliverLong!(this.#history.revision, { count, parts });
+    watcher.sink.deliverLong!(revision, { count, parts });
     return watcher.state === WatcherState.LAGGING && watcher.sink.reader.ready;
   }
 }

@@ -121,7 +121,7 @@ test('catching up takes 1000 revisions a response, then one response a revision'
   );
   assert.deepEqual(
     probe.responses.map((r) => r.revision),
-    [2501, 2501, 2501, 2502],
+    [1001, 2001, 2501, 2502],
   );
 });
 

@@ -43,6 +43,7 @@ export interface WatchSink {
   /**
    * Sends one response. For a lagging watcher it has all matching events since the last response up to `revision`, and
    * for a synced one only those of `revision`. `events` is valid only during the call.
+   * Some clients resume after the header's revision, so `revision` never passes an event that has not been sent.
    */
   deliver(revision: number, events: EventPieces): void;
   /**

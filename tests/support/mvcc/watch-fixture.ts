@@ -70,7 +70,11 @@ export class Probe implements WatchSink {
     const wasSynced = this.watcher.state === WatcherState.SYNCED;
     if (wasSynced)
       assert.deepEqual([...revisions], [revision], `${this.#label}: a live response is one revision`);
-    else assert.equal(revision, this.#history.revision);
+    const outstanding = following?.main ?? this.#history.revision + 1;
+    assert.ok(
+      last <= revision && revision < outstanding,
+      `${this.#label}: the header has revision ${revision}`,
+    );
     assert.ok(revisions.size <= 1000);
     this.responses.push({ revision, events: pieces.count, wasSynced });
     this.reader.deliveries++;
