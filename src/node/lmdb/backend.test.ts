@@ -152,7 +152,7 @@ async function withGaps(body: (opened: Opened) => Promise<void>): Promise<void> 
   try {
     await backend.commit((tx) => {
       tx.put('meta', Uint8Array.of(1), Uint8Array.of(2));
-      for (let i = 0; i < 8000; i++) tx.put('auth', keyOf(i), new Uint8Array(600));
+      for (let i = 0; i < 8000; i++) tx.put('auth', keyOf(i), new Uint8Array(1200));
     });
     await backend.commit((tx) => {
       for (let i = 0; i < 8000; i++) tx.delete('auth', keyOf(i));
@@ -192,6 +192,8 @@ test('a defragmentation beside commits makes the file small and loses nothing', 
     );
     assert.deepEqual(byKey(stored()), byKey(model));
     assert.deepEqual(readdirSync(join(path, '..')), ['db', 'db-lock']);
+    // With large pages, the commits beside the first one have freed enough for another.
+    await backend.defragment();
     assert.equal(await backend.defragment(), false, 'there is nothing to gain any more');
     await backend.close();
     const again = await LmdbBackend.open(path);

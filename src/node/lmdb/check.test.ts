@@ -13,8 +13,8 @@ import { TABLES } from '../../mvcc/index.js';
 import { Prng } from '../../stdx/index.js';
 import { LmdbBackend } from './backend.js';
 import { CorruptBackendError, checkLmdbFile } from './check.js';
+import { PAGE_BYTES_AT } from './layout.js';
 
-const PAGE_BYTES = 4096;
 const DAMAGES = Number(process.env['QUOIN_LMDB_DAMAGES'] ?? 150);
 
 /** A database with branches, overflow pages, several tables and a free list. */
@@ -39,14 +39,15 @@ async function makeDatabase(path: string): Promise<void> {
 function damage(content: Uint8Array, seed: number): Uint8Array {
   const prng = new Prng(seed);
   const damaged = content.slice();
-  const page = prng.below(content.length / PAGE_BYTES) * PAGE_BYTES;
+  const pageBytes = new DataView(damaged.buffer).getUint32(PAGE_BYTES_AT, true);
+  const page = prng.below(content.length / pageBytes) * pageBytes;
   const kind = prng.below(5);
   if (kind === 0) return damaged.slice(0, prng.below(content.length));
-  if (kind === 1) damaged.fill(0, page, page + PAGE_BYTES);
+  if (kind === 1) damaged.fill(0, page, page + pageBytes);
   else if (kind === 2)
-    damaged.copyWithin(page, prng.below(content.length / PAGE_BYTES) * PAGE_BYTES, content.length);
+    damaged.copyWithin(page, prng.below(content.length / pageBytes) * pageBytes, content.length);
   else if (kind === 3) damaged[page + prng.below(64)]! ^= 1 << prng.below(8);
-  else damaged[page + prng.below(PAGE_BYTES)]! ^= 1 << prng.below(8);
+  else damaged[page + prng.below(pageBytes)]! ^= 1 << prng.below(8);
   return damaged;
 }
 
@@ -94,7 +95,7 @@ if (childDir !== undefined) {
     await assert.rejects(LmdbBackend.open(path), (error: unknown) => {
       assert.ok(error instanceof CorruptBackendError);
       assert.equal(error.file, path);
-      assert.ok(error.offset >= content.length / 2 - PAGE_BYTES);
+      assert.ok(error.offset >= content.length / 2 - content.readUInt32LE(PAGE_BYTES_AT));
       assert.match(error.message, /cut short/);
       return true;
     });

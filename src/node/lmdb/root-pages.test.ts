@@ -4,17 +4,21 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { tempDir } from '../../../tests/harness/index.js';
 import { LmdbBackend } from './backend.js';
-import { FREE_TREE_AT, LAST_PAGE_AT, MAIN_TREE_AT, TRANSACTION_AT } from './layout.js';
+import { FREE_TREE_AT, LAST_PAGE_AT, MAIN_TREE_AT, PAGE_BYTES_AT, TRANSACTION_AT } from './layout.js';
 import { treeAt } from './trees.js';
 
-const PAGE = 4096;
+const pageOf = (file: Buffer): number => file.readUInt32LE(PAGE_BYTES_AT);
 const newest = (file: Buffer): number =>
-  file.readBigUInt64LE(PAGE + TRANSACTION_AT) > file.readBigUInt64LE(TRANSACTION_AT) ? PAGE : 0;
-const endOfRoot = (file: Buffer, at: number): number => (treeAt(file, newest(file) + at).root + 1) * PAGE - 4;
+  file.readBigUInt64LE(pageOf(file) + TRANSACTION_AT) > file.readBigUInt64LE(TRANSACTION_AT)
+    ? pageOf(file)
+    : 0;
+const endOfRoot = (file: Buffer, at: number): number =>
+  (treeAt(file, newest(file) + at).root + 1) * pageOf(file) - 4;
 
 for (const [name, placeIn] of Object.entries({
   'the last page of the newer meta page': (file: Buffer) => newest(file) + LAST_PAGE_AT + 4,
-  'the transaction of the older meta page': (file: Buffer) => PAGE - newest(file) + TRANSACTION_AT + 2,
+  'the transaction of the older meta page': (file: Buffer) =>
+    pageOf(file) - newest(file) + TRANSACTION_AT + 2,
   'the free list': (file: Buffer) => endOfRoot(file, FREE_TREE_AT),
   'the main tree': (file: Buffer) => endOfRoot(file, MAIN_TREE_AT),
 })) {

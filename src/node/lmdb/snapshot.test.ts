@@ -93,7 +93,8 @@ test('a page that does not match its tree is named in the error', async (t) => {
   const found = readFileSync(backend.path).indexOf('value 250.');
   const fd = openSync(backend.path, 'r+');
   // One of these is the beginning of its page, whatever their size.
-  for (const bytes of [4096, 16_384]) writeSync(fd, new Uint8Array(8), 0, 8, found - (found % bytes));
+  for (const bytes of [4096, 16_384, 32_768, 65_536])
+    writeSync(fd, new Uint8Array(8), 0, 8, found - (found % bytes));
   closeSync(fd);
   const view = backend.snapshot();
   assert.throws(() => shown(view), CorruptBackendError);

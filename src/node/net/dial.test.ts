@@ -4,13 +4,15 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { after, test } from 'node:test';
-import { eventually } from '../../../tests/harness/index.js';
+import { eventually, freePort } from '../../../tests/harness/index.js';
 import { dialFirst } from './dial.js';
 
 const servers: Server[] = [];
 after(() => {
   for (const server of servers) server.close();
 });
+
+const at = (port: number) => ({ host: '127.0.0.1', port });
 
 async function listening(host: string, port = 0): Promise<number> {
   const server = createServer((socket) => socket.on('error', () => {}).resume());
@@ -21,41 +23,30 @@ async function listening(host: string, port = 0): Promise<number> {
 
 test('the next address is tried after a refused connection, and the first error is reported if all fail', async () => {
   const port = await listening('127.0.0.1');
-  const socket = await dialFirst([
-    { host: '127.0.0.2', port },
-    { host: '127.0.0.1', port },
-  ]);
-  assert.equal(socket.remoteAddress, '127.0.0.1');
+  const closed = [at(await freePort()), at(await freePort())];
+  const socket = await dialFirst([closed[0]!, at(port)]);
+  assert.equal(socket.remotePort, port);
   socket.destroy();
-  await assert.rejects(
-    dialFirst([
-      { host: '127.0.0.2', port },
-      { host: '127.0.0.3', port },
-    ]),
-    ({ code, address }: NodeJS.ErrnoException & { address: string }) =>
-      code === 'ECONNREFUSED' && address === '127.0.0.2',
-  );
+  await assert.rejects(dialFirst(closed), { code: 'ECONNREFUSED', port: closed[0]!.port });
 });
 
 test('an address that does not respond causes no delay', { skip: process.platform !== 'linux' }, async () => {
   const port = await listening('127.0.0.1');
+  const silentPort = await freePort();
   // A process that stands still takes connections until its queue is full; the system then drops what comes.
-  const program = `net.createServer().listen({ host: '127.0.0.2', port: ${port}, backlog: 1 }, () => console.log('ready'))`;
+  const program = `net.createServer().listen({ host: '127.0.0.1', port: ${silentPort}, backlog: 1 }, () => console.log('ready'))`;
   const silent = spawn(process.execPath, ['-e', program], { stdio: ['ignore', 'pipe', 'inherit'] });
   const filling: Socket[] = [];
   try {
     await once(silent.stdout, 'data');
     silent.kill('SIGSTOP');
-    for (let i = 0; i < 4; i++) filling.push(connect(port, '127.0.0.2').on('error', () => {}));
+    for (let i = 0; i < 4; i++) filling.push(connect(at(silentPort)).on('error', () => {}));
     await once(filling[1]!, 'connect');
-    const socket = await dialFirst([
-      { host: '127.0.0.2', port },
-      { host: '127.0.0.1', port },
-    ]);
-    assert.equal(socket.remoteAddress, '127.0.0.1');
+    const socket = await dialFirst([at(silentPort), at(port)]);
+    assert.equal(socket.remotePort, port);
     socket.destroy();
     const givenUp = new AbortController();
-    const late = dialFirst([{ host: '127.0.0.2', port }], givenUp.signal);
+    const late = dialFirst([at(silentPort)], givenUp.signal);
     givenUp.abort(new Error('nobody waits any more'));
     await assert.rejects(late, /nobody waits any more/);
   } finally {

@@ -264,7 +264,7 @@ export function backendConformance(name: string, make: () => Promise<BackendUnde
         const staged = await backend.stage();
         await staged.commit((tx) => tx.put('key', bytes('round'), Uint8Array.of(round)));
         const outstanding = [0, 1].map((i) =>
-          backend.commit((tx) => tx.put('key', Uint8Array.of(1, i), new Uint8Array(500_000))),
+          backend.commit((tx) => tx.put('key', Uint8Array.of(1, i), new Uint8Array(2_000_000))),
         );
         staged.promote();
         const expected = [pair(bytes('round'), Uint8Array.of(round))];
@@ -277,7 +277,7 @@ export function backendConformance(name: string, make: () => Promise<BackendUnde
       const after = backend.snapshot();
       assert.deepEqual(dump(after, 'key'), [pair(bytes('round'), Uint8Array.of(3))]);
       after.close();
-      assert.ok(backend.size().allocatedBytes < 500_000);
+      assert.ok(backend.size().allocatedBytes < 2_000_000);
     },
   );
 
