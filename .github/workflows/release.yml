@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 24.16.0
+          node-version: 24.24.0
       - name: Install the tools
         run: |
           sudo apt-get update -q
@@ -69,8 +69,7 @@ jobs:
           path: release
       - uses: actions/setup-node@v4
         with:
-          node-version: 24.16.0
-          registry-url: https://registry.npmjs.org
+          node-version: 24.24.0
       - uses: sigstore/cosign-installer@v3
       - uses: azure/setup-helm@v4
       - name: Read the publisher
@@ -98,6 +97,13 @@ jobs:
         run: |
           docker login --username "$USERNAME" --password-stdin "${REGISTRY%%/*}" <<<"$PASSWORD"
           helm registry login --username "$USERNAME" --password-stdin "${REGISTRY%%/*}" <<<"$PASSWORD"
+      # npm trusts this workflow's identity, so there is no token. It comes first, so that a wrong set-up there leaves no image public.
+      # npm never accepts a version twice, so a second run of this job must pass over it.
+      - name: Publish the npm package
+        run: |
+          file=./release/quoin-$VERSION.tgz
+          published=$(npm view "quoin@$VERSION" dist.shasum 2>/dev/null) || true
+          [ "$published" = "$(sha1sum <"$file" | cut -d' ' -f1)" ] || npm publish --provenance --access public "$file"
       - name: Push and sign the images
         id: images
         working-directory: release
@@ -129,14 +135,6 @@ jobs:
         run: |
           helm push "release/quoin-chart-$VERSION.tgz" "oci://$REGISTRY/charts" 2>&1 | tee pushed
           cosign sign --yes "$REGISTRY/charts/quoin@$(sed -n 's/^Digest: //p' pushed)"
-      # npm never accepts a version twice, so a second run of this job must pass over it.
-      - name: Publish the npm package
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: |
-          file=./release/quoin-$VERSION.tgz
-          published=$(npm view "quoin@$VERSION" dist.shasum 2>/dev/null) || true
-          [ "$published" = "$(sha1sum <"$file" | cut -d' ' -f1)" ] || npm publish --provenance --access public "$file"
       - name: Create the release
         env:
           GH_TOKEN: ${{ github.token }}

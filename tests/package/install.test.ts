@@ -42,7 +42,7 @@ async function projectWith(name: string, source: string): Promise<string> {
   const project = join(folder, name);
   mkdirSync(project);
   writeFileSync(join(project, 'package.json'), '{ "name": "project", "private": true }\n');
-  await run(project, 'npm', 'install', '--no-audit', '--no-fund', source);
+  await run(project, 'npm', 'install', '--no-audit', '--no-fund', '--allow-git=all', source);
   return project;
 }
 
