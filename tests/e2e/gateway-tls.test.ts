@@ -10,6 +10,7 @@ import {
   TestAuthority,
   tlsOptions,
 } from '../harness/index.js';
+import { errorBody } from '../support/api/gateway-errors.js';
 
 const program = programUnderTest();
 
@@ -71,7 +72,7 @@ test(
       const unknown = await post(url, '/v3/kv/range', range, { tls, headers });
       assert.deepEqual(
         [unknown.status, JSON.parse(unknown.text)],
-        [400, { code: 3, message: 'etcdserver: user name is empty' }],
+        [400, errorBody(3, 'etcdserver: user name is empty')],
       );
       const { token } = await postJson(
         url,

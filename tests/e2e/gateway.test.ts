@@ -8,6 +8,7 @@ import { Prng } from '../../src/stdx/index.js';
 import { RPC_METHODS } from '../../src/wire/index.js';
 import { LineStream, post, postJson } from '../harness/clients/gateway.js';
 import { eventually, httpGet, MemberProcess } from '../harness/index.js';
+import { errorBody } from '../support/api/gateway-errors.js';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
 const BODIES = Number(process.env['QUOIN_GATEWAY_BODIES'] ?? 10_000);
@@ -180,7 +181,7 @@ describe('the JSON gateway', () => {
     });
     assert.deepEqual(
       [large.status, JSON.parse(large.text)],
-      [429, { code: 8, message: 'grpc: received message larger than max (3000008 vs. 2097152)' }],
+      [429, errorBody(8, 'grpc: received message larger than max (3000008 vs. 2097152)')],
     );
     const endless = await post(url, '/v3/kv/put', `{"key":"${'A'.repeat(16 * 1024 * 1024)}`);
     assert.equal(endless.status, 429);

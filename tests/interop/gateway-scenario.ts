@@ -27,6 +27,9 @@ const MASKED = new Set([
   'token',
 ]);
 
+/** Upstream's etcd 3.5 and Quoin send these. Debian builds 3.5.30 with the gateway of 3.6, which does not. */
+const OLDER_ERROR_FIELDS = new Set(['error', 'grpc_code', 'http_code', 'http_status']);
+
 const b64 = (text: string): string => Buffer.from(text).toString('base64');
 const A = b64('a');
 
@@ -39,6 +42,7 @@ function masked(name: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   const entries = Object.entries(value as Record<string, unknown>)
     .filter(([key]) => key !== 'storageVersion' && key !== 'dbSizeQuota' && key !== 'downgradeInfo')
+    .filter(([key]) => !('message' in value && OLDER_ERROR_FIELDS.has(key)))
     .map(([key, each]): [string, unknown] => [key, masked(key, each)])
     .sort(([one], [other]) => (one < other ? -1 : 1));
   return Object.fromEntries(entries);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { fakePieceFile } from '../../../tests/support/api/fake-temporary-files.js';
+import { errorBody, errorLine } from '../../../tests/support/api/gateway-errors.js';
 import { Exchange, intakeOf } from '../../../tests/support/api/gateway-exchange.js';
 import { MalformedError, movePieces } from '../../stdx/index.js';
 import type { MethodHandler, ServerCall, StreamCall } from '../../transport/index.js';
@@ -47,7 +48,7 @@ describe('unary methods', () => {
     const broken = new Exchange({ [PUT]: unary(() => assert.fail('not called')) }, '/v3/kv/put')
       .send('{"key":')
       .close();
-    assert.deepEqual(broken.answer, [400, { code: 3, message: 'unexpected EOF' }]);
+    assert.deepEqual(broken.answer, [400, errorBody(3, 'unexpected EOF')]);
   });
 
   test('calls are counted with those that come by gRPC', () => {
@@ -86,18 +87,18 @@ describe('unary methods', () => {
     ];
     for (const [code, status] of statuses) {
       const exchange = new Exchange({ [PUT]: unary((call) => call.finish(code, 'a "text"')) }, '/v3/kv/put');
-      assert.deepEqual(exchange.send('{}').answer, [status, { code, message: 'a "text"' }]);
+      assert.deepEqual(exchange.send('{}').answer, [status, errorBody(code, 'a "text"')]);
       assert.deepEqual(exchange.answers[0]!.headers, { 'Content-Type': 'application/json' });
     }
   });
 
   test('other paths and other verbs', () => {
-    const none = { code: 5, message: 'Not Found' };
+    const none = errorBody(5, 'Not Found');
     for (const path of ['/v3/', '/v3/nope', '/v3/kv/put/', '/v3/kv/range', '/v3/%']) {
       assert.deepEqual(new Exchange({ [PUT]: replies }, path).answer, [404, none]);
     }
     const verb = new Exchange({ [PUT]: replies }, '/v3/kv/put', { method: 'GET' });
-    assert.deepEqual(verb.answer, [501, { code: 12, message: 'Method Not Allowed' }]);
+    assert.deepEqual(verb.answer, [501, errorBody(12, 'Method Not Allowed')]);
   });
 
   test('messages beyond the limit are refused by their size as protobuf', () => {
@@ -105,7 +106,7 @@ describe('unary methods', () => {
     exchange.send(JSON.stringify({ value: Buffer.alloc(1001).toString('base64') }));
     assert.deepEqual(exchange.answer, [
       429,
-      { code: 8, message: 'grpc: received message larger than max (1004 vs. 1000)' },
+      errorBody(8, 'grpc: received message larger than max (1004 vs. 1000)'),
     ]);
     const endless = new Exchange({ [PUT]: unary(() => assert.fail('not called')) }, '/v3/kv/put');
     endless.send(`{"value":"${'x'.repeat(10_000)}`);
@@ -144,7 +145,7 @@ describe('unary methods', () => {
     const bad = new Exchange({ [PUT]: replies }, '/v3/kv/put', { headers: { 'grpc-metadata-x-bin': 'a%' } });
     assert.deepEqual(bad.answer, [
       400,
-      { code: 3, message: 'invalid binary header Grpc-Metadata-X-Bin: illegal base64 data at input byte 1' },
+      errorBody(3, 'invalid binary header Grpc-Metadata-X-Bin: illegal base64 data at input byte 1'),
     ]);
   });
 
@@ -158,13 +159,13 @@ describe('unary methods', () => {
     );
     assert.equal(exchange.clock.timers[0]!.ms, 2000);
     exchange.clock.fire();
-    assert.deepEqual(exchange.answer, [504, { code: 4, message: 'context deadline exceeded' }]);
+    assert.deepEqual(exchange.answer, [504, errorBody(4, 'context deadline exceeded')]);
     assert.equal(cancelled, 1);
     for (const timeout of ['1x', 'S', '', '1.5S']) {
       const refused = new Exchange({ [PUT]: replies }, '/v3/kv/put', {
         headers: { 'Grpc-Timeout': timeout },
       });
-      assert.deepEqual(refused.answer, [400, { code: 3, message: `invalid grpc-timeout: ${timeout}` }]);
+      assert.deepEqual(refused.answer, [400, errorBody(3, `invalid grpc-timeout: ${timeout}`)]);
     }
     const passed = new Exchange({ [PUT]: replies }, '/v3/kv/put', { headers: { 'Grpc-Timeout': '-1S' } });
     assert.equal(passed.answer[0], 504);
@@ -197,10 +198,7 @@ describe('unary methods', () => {
       },
       '/v3/kv/put',
     ).send('{}');
-    assert.deepEqual(malformed.answer, [
-      500,
-      { code: 13, message: 'grpc: error unmarshalling request: proto: bad' },
-    ]);
+    assert.deepEqual(malformed.answer, [500, errorBody(13, 'grpc: error unmarshalling request: proto: bad')]);
     const bug = new Exchange(
       {
         [PUT]: unary(() => {
@@ -209,7 +207,7 @@ describe('unary methods', () => {
       },
       '/v3/kv/put',
     ).send('{}');
-    assert.deepEqual(bug.answer, [500, { code: 13, message: 'internal error' }]);
+    assert.deepEqual(bug.answer, [500, errorBody(13, 'internal error')]);
     assert.equal(bug.errors.length, 1);
   });
 
@@ -258,14 +256,14 @@ describe('streams', () => {
     exchange.close();
     assert.deepEqual(log.slice(2), ['half-closed']);
     call().finish(11, 'compacted');
-    assert.deepEqual(exchange.lines.slice(1), ['{"error":{"code":11,"message":"compacted"}}\n']);
+    assert.deepEqual(exchange.lines.slice(1), [errorLine(11, 'compacted', 400)]);
     assert.equal(exchange.isEnded, true);
   });
 
   test('an error before the first message sets the status, and an empty stream has an empty body', () => {
     const refused = new Exchange({ [WATCH]: stream((call) => call.finish(16, 'who?')) }, '/v3/watch');
     assert.equal(refused.answers[0]!.status, 401);
-    assert.deepEqual(refused.lines, ['{"error":{"code":16,"message":"who?"}}\n']);
+    assert.deepEqual(refused.lines, [errorLine(16, 'who?', 401)]);
     const silent = new Exchange(
       { [WATCH]: stream((call) => void (call.onHalfClose = () => call.finish(0, ''))) },
       '/v3/watch',
@@ -313,7 +311,7 @@ describe('streams', () => {
     exchange.clock.fire();
     assert.deepEqual(late.log, ['cancelled']);
     assert.equal(exchange.answers[0]!.status, 504);
-    assert.deepEqual(exchange.lines, ['{"error":{"code":4,"message":"context deadline exceeded"}}\n']);
+    assert.deepEqual(exchange.lines, [errorLine(4, 'context deadline exceeded', 504)]);
   });
 
   test('a method that takes one message and streams has it and the end of the requests', () => {
@@ -328,7 +326,7 @@ describe('streams', () => {
     const bad = new Exchange({ [OBSERVE]: observe }, '/v3/election/observe').send('{"name":5}');
     assert.deepEqual(bad.answer, [
       400,
-      { code: 3, message: 'proto: (line 1:9): invalid value for bytes field name: 5' },
+      errorBody(3, 'proto: (line 1:9): invalid value for bytes field name: 5'),
     ]);
     assert.deepEqual(log.slice(2), ['cancelled']);
   });
@@ -376,7 +374,7 @@ test('incoming bodies share one memory limit across connections', () => {
     new Exchange(handlers, '/v3/kv/put', { intake }).send(`{"key":"${'x'.repeat(60)}`);
   const first = begin();
   assert.equal(intake.heldBytes, 68);
-  assert.deepEqual(begin().answer, [500, { code: 2, message: 'too many' }]);
+  assert.deepEqual(begin().answer, [500, errorBody(2, 'too many')]);
   assert.equal(intake.heldBytes, 68);
   first.send('"}').close();
   assert.equal(first.answer[0], 200);

@@ -9,7 +9,7 @@ import type { MessageType } from '../../wire/index.js';
 import type { CallResponse } from './gateway-call.js';
 import { type BodyParts, type Envelope, JsonBody, shortJson } from './json-body.js';
 import { JSON_AT_ONCE_BYTES_MAX } from './limits.js';
-import { httpStatusOf, statusJson } from './status-mapping.js';
+import { httpStatusOf, statusJson, streamErrorLine } from './status-mapping.js';
 
 const BARE: Envelope = ['', ''];
 const LINE: Envelope = ['{"result":', '}\n'];
@@ -115,7 +115,7 @@ export class StreamResponse implements CallResponse {
   end(code: number, message: string): void {
     // A stream without messages has no content type either.
     const body = this.#open(httpStatusOf(code), code === Status.OK ? {} : JSON_HEADERS);
-    body?.end(code === Status.OK ? '' : `{"error":${statusJson(code, message)}}\n`);
+    body?.end(code === Status.OK ? '' : streamErrorLine(code, message));
   }
 
   /** Sends the head unless that has been done. Returns undefined if the client is gone. */

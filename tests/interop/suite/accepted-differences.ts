@@ -87,7 +87,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       quoin.startsWith('{"cancel_reason":"rpc error: code = PermissionDenied'),
   },
   {
-    row: 'Fields added after 3.5: `storageVersion`, `dbSizeQuota` and `downgradeInfo` of `Status`, `hash_revision` of `HashKV`, `version` of `Snapshot`',
+    row: 'Fields added after 3.5: `storageVersion`, `dbSizeQuota` and `downgradeInfo` of `Status`, `hash_revision` of `HashKV`',
     accepts: ({ etcd, quoin }) => isOk(quoin) && without(quoin, ...NEWER_FIELDS) === etcd,
   },
   {

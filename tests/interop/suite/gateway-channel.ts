@@ -171,10 +171,10 @@ function outcomeOf({ status, body }: HttpReply): Outcome {
 }
 
 function statusOf(body: Fields, http: number): Outcome {
-  const status = (body['error'] ?? body) as Fields;
-  if (typeof status !== 'object') return { code: -1, message: JSON.stringify(body), http };
-  const shape = body['error'] === undefined ? '' : '{error} ';
-  const code = Number(status['code'] ?? -1);
+  const isStream = typeof body['error'] === 'object';
+  const status = isStream ? (body['error'] as Fields) : body;
+  const shape = isStream ? '{error} ' : '';
+  const code = Number(status['grpc_code'] ?? status['code'] ?? -1);
   const message =
     code === Status.DEADLINE_EXCEEDED ? String(status['message']) : `${shape}${String(status['message'])}`;
   return { code, message, http };
