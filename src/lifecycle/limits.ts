@@ -36,6 +36,10 @@ export const HISTORY_PAUSE_MS_MIN = 50;
 export const HISTORY_PAUSE_MS_MAX = 5000;
 /** A history remembers so many members that forced starts have split off, which is more than two clusters have. */
 export const SPLIT_OFF_MAX = 32;
+/** A restored member remembers so many peers that it has admitted, which allows for restoring each of them several times. */
+export const RESTORE_TOKENS_MAX = 32;
+/** It tries so often to compare its keys with its leader's. A compaction can spoil one try, and a peer may not hash at all. */
+export const RESTORE_COMPARISONS_MAX = 3;
 
 /** A conflict is reported for this long after it was last seen, and logged once in this time. */
 export const CONFLICT_MS = 60_000;

@@ -10,7 +10,7 @@ import { hasUrlIn, labelOf } from './autopilot/settings.js';
 import { SpaceKeeper, type SpaceKeeperParts } from './autopilot/space-keeper.js';
 import type { Closing } from './closing.js';
 import { seekHistory } from './history/history-seeker.js';
-import { guardRestored, isJustRestored } from './history/restore-guard.js';
+import { needsRestoreGuard, RestoreGuard } from './history/restore-guard.js';
 import { SnapshotGuard } from './history/snapshot-guard.js';
 import type { PeerClient, Shared } from './ports.js';
 import type { BootstrapPorts } from './start/bootstrap.js';
@@ -98,12 +98,15 @@ export class Opening {
     await this.#refuseTwin(member.machine.cluster.get(member.options.memberId));
     const snapshots = new SnapshotGuard(member, this.#shared);
     history.admitsSnapshot = (leader, theirs) => snapshots.admits(leader, theirs);
+    const parts = { ...this.#shared, member, waits: this.#waits };
+    if (needsRestoreGuard(member, history)) {
+      const guard = new RestoreGuard({ ...parts, poller: this.#newCursor() });
+      await guard.begin();
+      this.#follow(guard.run());
+    }
     report.member = member;
     report.databaseBytes = () => backend.size().inUseBytes;
     if (this.#hasWaited) report.note('starting');
-    const parts = { ...this.#shared, member, waits: this.#waits };
-    if (history.id === undefined && isJustRestored(member))
-      this.#follow(guardRestored({ ...parts, poller: this.#newCursor() }));
     if (intention === undefined) return;
     this.#autopilot = new Autopilot(intention, {
       ...parts,
@@ -121,6 +124,7 @@ export class Opening {
     const { report } = this;
     const member = must(report.member, 'a member is attached before it serves');
     const waits = this.#waits;
+    history.endVetting();
     history.noteCaughtUp();
     this.#follow(seekHistory({ member, history, report, waits, poller: this.#newCursor() }));
     const holdings = () => ({ ...report.current(), history: history.id });

@@ -8,7 +8,7 @@ import type { StateMachine } from '../state-machine/index.js';
 import { assert, ByteWriter, discardPieces, joinPieces, LostPieceError, type Piece } from '../stdx/index.js';
 import { type Refusal, ReplicatedRequestView, RequestKind } from '../wire/index.js';
 import { AppliedLog } from './applied-logging.js';
-import type { MemberHistory } from './history/member-history.js';
+import { ContradictionError, type MemberHistory } from './history/member-history.js';
 import {
   RESPONSE_BYTES_KEPT,
   SLICE_MS,
@@ -19,6 +19,7 @@ import {
 import type { MemberCounters } from './member-counters.js';
 import type { MemberObserver } from './member-parts.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
+import type { PeerNetwork } from './peer-network.js';
 import type { Proposals } from './proposals.js';
 import type { EntryFormat } from './protocol.js';
 import type { Timeline } from './timeline.js';
@@ -36,6 +37,7 @@ export interface ApplierParts {
   readonly entries: EntryFormat;
   readonly observer?: MemberObserver | undefined;
   readonly history?: MemberHistory | undefined;
+  readonly network?: Pick<PeerNetwork, 'historyOf'>;
   readonly timeline?: Timeline;
 }
 
@@ -59,6 +61,7 @@ export class Applier {
   readonly #counters: MemberCounters;
   observer: MemberObserver | undefined;
   readonly #history: MemberHistory | undefined;
+  readonly #network: ApplierParts['network'];
   readonly #timeline: Timeline | undefined;
   readonly #appliedLog: AppliedLog;
   readonly #warningMs: number;
@@ -98,6 +101,7 @@ export class Applier {
     this.#entries = parts.entries;
     this.observer = parts.observer;
     this.#history = parts.history;
+    this.#network = parts.network;
     this.#timeline = parts.timeline;
     this.#appliedLog = new AppliedLog(parts.machine, parts.sink);
     this.#warningMs = options.warningApplyMs ?? WARNING_APPLY_MS_DEFAULT;
@@ -262,6 +266,13 @@ export class Applier {
       [...cluster.removedIds()].length === 0 &&
       cluster.list().every(({ clientUrls }) => clientUrls.length === 0);
     this.#history?.notePublication(entry, isFirst, store.revision);
+    // This member's own publication may follow in the same batch, and it would serve before the next message is refused.
+    const theirs = this.#network?.historyOf?.(this.#node.leader);
+    if (isFirst && this.#history?.differsFrom(theirs) === true)
+      throw new ContradictionError(
+        `this member did not begin with the same snapshot as history ${theirs}`,
+        theirs,
+      );
   }
 
   #beginLong(isAwaited: boolean): false {

@@ -12,6 +12,14 @@ const patch = (file: string, find: string, replace: string): Patch => ({ file, f
 const returning = (file: string, head: string, value: string): Patch =>
   patch(file, head, `${head} return ${value};`);
 
+const ofRestore = (name: string, ...patches: Patch[]): ClusterMutant => ({
+  name: `restore: ${name}`,
+  patches,
+  scenarios: 'restore',
+});
+
+const GUARD = 'lifecycle/history/restore-guard';
+const RESTORED = 'lifecycle/history/restored-state';
 const AUTOPILOT = 'lifecycle/autopilot';
 const NO_ENTRY_COMPARISON = returning('server/history/entry-comparison', '    holds(message) {', 'false');
 
@@ -38,13 +46,35 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'a restored member votes for one of the old cluster',
     1779,
-    returning('lifecycle/history/restore-guard', 'function isJustRestored(member) {', 'false'),
+    returning('lifecycle/history/restored-state', 'function isJustRestored(member) {', 'false'),
   ),
   {
     name: 'mistakes: a member without data founds beside restored ones',
     patches: [patch('lifecycle/start/first-start', 'restored === undefined ? founding', 'true ? founding')],
     scenarios: 'membership',
   },
+  ofRestore('states are not compared', returning(RESTORED, 'function isSameState(a, b) {', 'true')),
+  ofRestore('leases are no part of the state', patch(RESTORED, 'of lessor.all()', 'of []')),
+  ofRestore(
+    'the keys of etcd are not compared',
+    returning(GUARD, '#judgeKeys({ cluster }, theirs) {', "'same'"),
+  ),
+  ofRestore('a late member serves unchecked', patch(GUARD, 'history.unconfirmed.add(peer.id)', '')),
+  ofRestore('a restart ends the guard', patch(GUARD, 'if (history.restore === undefined)', 'if (true)')),
+  ofRestore('any peer is a witness', patch(GUARD, 'this.#restore.tokens.includes(token)', 'true')),
+  ofRestore('no peer is a witness', patch(GUARD, 'this.#restore.tokens.includes(token)', 'false')),
+  ofRestore(
+    'entries go to peers that are not vetted',
+    patch('peer/etcd/etcd-links', 'vetted?.has(message.to) === false', 'vetted === null'),
+  ),
+  ofRestore(
+    'streams without a history stay open',
+    returning('peer/etcd/etcd-links', '#reopenAfterVetting() {', ''),
+  ),
+  ofRestore(
+    "a new history is not compared with the leader's",
+    patch('server/applier', 'if (isFirst &&', 'if (false &&'),
+  ),
   // Data is given up only with proof.
   mutant(
     'data is set aside without the word of a leader',

@@ -5,6 +5,7 @@
 import type { Disk } from '../../platform/index.js';
 import { crc32c, encodeUtf8 } from '../../stdx/index.js';
 import { readSmallFile, writeSmallFile } from '../small-file.js';
+import type { Restore } from './restored-state.js';
 
 export const HISTORY_NAME = 'history';
 
@@ -17,6 +18,7 @@ export interface HistoryRecord {
   readonly splitOff: readonly string[];
   /** The history of a leader that has contradicted this member's log, or '' if that leader had none. */
   readonly contradictedBy?: string | undefined;
+  readonly restore?: Restore | undefined;
 }
 
 const checksumOf = (line: string): string => crc32c(encodeUtf8(line)).toString(16);

@@ -8,9 +8,10 @@ import type { Entry } from '../../raft/index.js';
 import type { MemberHistory } from '../../server/index.js';
 import type { Identity } from '../../state-machine/index.js';
 import { assert, concatBytes, encodeUtf8, must, toHex } from '../../stdx/index.js';
-import { SPLIT_OFF_MAX } from '../limits.js';
+import { RESTORE_TOKENS_MAX, SPLIT_OFF_MAX } from '../limits.js';
 import { removeSmallFile } from '../small-file.js';
 import { HISTORY_NAME, type HistoryRecord, readHistory, writeHistory } from './history-file.js';
+import type { Restore, RestoredState } from './restored-state.js';
 
 /** What a member passes on to those that join it. */
 export interface SharedHistory {
@@ -31,6 +32,7 @@ const ID_BYTES = 8;
 
 export class History implements MemberHistory {
   vetted: MemberHistory['vetted'];
+  readonly unconfirmed = new Set<bigint>();
   admitsSnapshot: MemberHistory['admitsSnapshot'] = () => true;
   readonly #ports: HistoryPorts;
   #record: HistoryRecord | undefined;
@@ -38,6 +40,7 @@ export class History implements MemberHistory {
   #replayedIndex = Number.POSITIVE_INFINITY;
   /** The histories that this member, while it has none, knows not to be its own. */
   readonly #foreign = new Set<string>();
+  readonly #vettingListeners: (() => void)[] = [];
   #lastPublication: string | undefined;
   #writing: Promise<void> = Promise.resolve();
 
@@ -82,6 +85,37 @@ export class History implements MemberHistory {
 
   noteForeign(other: string): void {
     this.#foreign.add(other);
+  }
+
+  /** Undefined unless this member began with a restored state. */
+  get restore(): Restore | undefined {
+    return this.#record?.restore;
+  }
+
+  noteRestored(state: RestoredState): void {
+    this.#saveSoon({ restore: { state, tokens: this.restore?.tokens ?? [this.instance] } });
+  }
+
+  noteAdmitted(token: string): void {
+    const { state, tokens } = must(this.restore, 'only a restored member vets its peers');
+    if (tokens.includes(token)) return;
+    const admitted = [...tokens.slice(1), token].slice(-RESTORE_TOKENS_MAX);
+    this.#saveSoon({ restore: { state, tokens: [tokens[0]!, ...admitted] } });
+  }
+
+  onVetting(listener: () => void): void {
+    this.#vettingListeners.push(listener);
+  }
+
+  noteConfirmed(): void {
+    this.unconfirmed.clear();
+    for (const listener of this.#vettingListeners) listener();
+  }
+
+  /** The member serves, so its history tells it whom to refuse. */
+  endVetting(): void {
+    this.vetted = undefined;
+    for (const listener of this.#vettingListeners.splice(0)) listener();
   }
 
   hasSplitOff(member: bigint): boolean {
@@ -134,7 +168,7 @@ export class History implements MemberHistory {
   /** `write` appends the entries of a forced start. A crash in between leaves the history unknown, and never a wrong one. */
   async force(first: Entry, removed: readonly bigint[], write: () => Promise<void>): Promise<void> {
     const earlier = this.#record?.splitOff ?? [];
-    await this.#save({ id: undefined, contradictedBy: undefined });
+    await this.#save({ id: undefined, contradictedBy: undefined, restore: undefined });
     await write();
     const id = this.#fingerprintOf(first);
     const splitOff = [...earlier, ...removed.map((member) => member.toString(16))].slice(-SPLIT_OFF_MAX);

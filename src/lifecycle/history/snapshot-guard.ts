@@ -4,7 +4,7 @@
  */
 import { ContradictionError, type Member } from '../../server/index.js';
 import type { Shared } from '../ports.js';
-import { isJustRestored } from './restore-guard.js';
+import { isJustRestored } from './restored-state.js';
 
 export class SnapshotGuard {
   readonly #member: Member;

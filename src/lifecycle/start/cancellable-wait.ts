@@ -42,6 +42,16 @@ export class CancellableWait {
     });
   }
 
+  /** Like {@link within}, without a time limit. */
+  until<T>(work: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const abandon = (): void => reject(new AbandonedError('the server is closing'));
+      this.#waits.add(abandon);
+      void work.then(resolve, reject).then(() => this.#waits.delete(abandon));
+      if (this.#isStopped) abandon();
+    });
+  }
+
   /** Resolves with whether a request to the member has succeeded in time. */
   async succeeds(ms: number, begin: (done: (refusal: unknown) => void) => void): Promise<boolean> {
     const request = new Promise<boolean>((resolve) => begin((refusal) => resolve(refusal === undefined)));

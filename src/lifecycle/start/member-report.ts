@@ -6,6 +6,7 @@ import { isLogOutline, type LogOutline, type Member } from '../../server/index.j
 import type { Condition } from '../condition.js';
 import type { Conflicts } from '../history/conflicts.js';
 import type { History, SharedHistory } from '../history/history.js';
+import { isRestore, type Restore } from '../history/restored-state.js';
 import { REASON_CHARACTERS_MAX } from '../limits.js';
 
 export const REPORT_HEADER = 'x-quoin-member';
@@ -35,6 +36,8 @@ export interface MemberReport {
   readonly history?: SharedHistory | undefined;
   /** True if the member's log still begins at a restored state. */
   readonly isRestored?: boolean;
+  /** The restored state with which the member began. Release 0.4 does not report it. */
+  readonly restore?: Restore | undefined;
   /** True while this member asks whether it may give the cluster its first history. */
   readonly claimsHistory?: boolean;
   /** '0' if there is none. */
@@ -167,6 +170,7 @@ export class OwnReport {
       isDefragmenting: this.claimsDefragmentation || member.counters.defragmentsUnderWay > 0,
       history: this.history?.shared,
       isRestored: member.beginsRestored,
+      restore: this.history?.restore,
       claimsHistory: this.claimsHistory,
       leader: member.leader.toString(16),
       hears: cluster.list().flatMap(({ id }) => (isHeard(id) ? [id.toString(16)] : [])),
@@ -182,11 +186,12 @@ export class OwnReport {
 export function parseReport(header: string | undefined): MemberReport | undefined {
   try {
     const report = JSON.parse(decodeURIComponent(header ?? '')) as MemberReport;
-    const { history, outline } = report;
+    const { history, outline, restore } = report;
     const lists = [report.heardFrom, report.foundedWith, report.wanted, report.admits, report.hears];
     const isValid =
       typeof report.instance === 'string' &&
       lists.every((list) => list === undefined || Array.isArray(list)) &&
+      (restore === undefined || isRestore(restore)) &&
       (outline === undefined || isLogOutline(outline)) &&
       (history === undefined || [history.id, ...history.splitOff].every((id) => /^[0-9a-f]{1,64}$/.test(id)));
     return isValid ? report : undefined;

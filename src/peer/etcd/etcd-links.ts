@@ -34,6 +34,19 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
   start(receiver: PeerReceiver): void {
     this.#receiver = receiver;
     this.connectMembers();
+    this.#reopenAfterVetting();
+  }
+
+  /** Histories are compared when a stream opens, and a restored member opens its first streams before it has one. */
+  #reopenAfterVetting(): void {
+    const { history } = this.#env;
+    const vetted = history?.vetted;
+    if (history === undefined || vetted === undefined) return;
+    history.onVetting(() => {
+      if (history.vetted !== undefined) return;
+      for (const id of [...this.#links.keys()]) if (!vetted.has(id)) this.disconnect(id);
+      this.connectMembers();
+    });
   }
 
   /** Opens the streams of all members that have none yet. */
@@ -47,6 +60,7 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     assert(message.kind !== 'snapshot', 'snapshots are sent with sendSnapshot');
     // etcd's protocol cannot reject a read. The requester will retry.
     if (message.kind === 'read-index-response' && message.reject) return;
+    if (this.#env.history?.vetted?.has(message.to) === false) return;
     if (this.linkTo(message.to)?.send(message) === true) return;
     this.#env.counters.of(message.to).failedSends++;
     this.onUnreachable(message.to);

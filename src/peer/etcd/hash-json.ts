@@ -36,5 +36,6 @@ export function hashOf(bytes: Uint8Array, revision: number): StateHash | undefin
   const hash = integerOf(response?.['hash'] ?? 0);
   const compactRevision = integerOf(response?.['compact_revision'] ?? 0);
   if (response === undefined || hash === undefined || compactRevision === undefined) return undefined;
-  return { revision, compactRevision, hash };
+  const hashed = revision || integerOf((response['header'] as { revision?: unknown } | null)?.revision);
+  return hashed === undefined ? undefined : { revision: hashed, compactRevision, hash };
 }

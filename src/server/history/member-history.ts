@@ -10,10 +10,14 @@ export interface MemberHistory {
   /** Tells this opening of the member from every other, and from a clone. */
   readonly instance: string;
   /**
-   * The peers that may be heard, each with its instance if it reports one. While it is set, all other messages are dropped, and no
-   * report of this member's removal is believed.
+   * The peers that may be heard, each with its instance if it reports one. While it is set, messages from and to all others are
+   * dropped, and no report of this member's removal is believed.
    */
   readonly vetted: ReadonlyMap<bigint, string | undefined> | undefined;
+  /** The vetted peers that may have begun with another state. The member does not publish itself through them. */
+  readonly unconfirmed: ReadonlySet<bigint>;
+  /** Calls back when {@link unconfirmed} has been emptied, and when {@link vetted} has been unset. */
+  onVetting(listener: () => void): void;
   /** True only if the other history is known to be another one. An unknown history is not different. */
   differsFrom(other: string | undefined): boolean;
   /** True if a forced start has removed the member. It may still serve the earlier history, and is not told to stop. */

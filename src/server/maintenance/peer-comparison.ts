@@ -131,6 +131,15 @@ export class PeerComparison {
     });
   }
 
+  /** Calls back with the hash of any member's keys, or with undefined if it gives none. Revision 0 is its newest. */
+  hashOf(id: bigint, revision: number, done: (hash: StateHash | undefined) => void): void {
+    const { clock, machine, memberId, network } = this.#parts;
+    if (id !== memberId)
+      return network.questions ? network.questions.hashKv(id, revision, done) : done(undefined);
+    const finish = (own: StateHash | string): void => done(typeof own === 'string' ? undefined : own);
+    hashInSlices({ clock, isStopped: () => this.#isStopped }, machine.store.hashKv(revision), finish, 0);
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#hashing?.cancel();

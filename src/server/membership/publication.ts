@@ -34,6 +34,7 @@ export class Publication {
     this.#parts = parts;
     this.#memberId = attributes.memberId;
     this.#attributes = MemberAttributes.toBytes(attributes);
+    parts.history?.onVetting(() => this.noteLeader());
   }
 
   get isDone(): boolean {
@@ -52,9 +53,15 @@ export class Publication {
     const { node, log, history, schedule } = this.#parts;
     if (node.leader === NOBODY || this.#isDone) return;
     this.#awaitsEntry = history !== undefined && beginsRestored(node) && log.term(log.lastIndex()) === 1;
-    if (this.#awaitsEntry) return;
+    if (this.#awaitsEntry || this.#awaitsComparison()) return;
     this.begin();
     schedule();
+  }
+
+  #awaitsComparison(): boolean {
+    const { node, history } = this.#parts;
+    if (history === undefined) return false;
+    return node.role === 'leader' ? history.unconfirmed.size > 0 : history.unconfirmed.has(node.leader);
   }
 
   /** A write to the log has become durable. */
