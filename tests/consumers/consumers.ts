@@ -1,0 +1,3 @@
+import type { Consumer } from './consumer.js';
+
+export const CONSUMERS: readonly Consumer[] = [];
