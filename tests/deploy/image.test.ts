@@ -48,10 +48,16 @@ async function servesAndRepairs(t: TestContext, base: Base): Promise<void> {
   const second = start(t, options);
   await serves(second);
   const read = (): Promise<string> => second.exec('etcdctl', '--user=root:secret', 'get', 'key');
-  await read();
-  truncateSync(join(volume, 'default.etcd/member/db'), 8192);
+  const starts = (): number => second.log.split('ready to serve client requests').length;
+  // A commit may find the damage before a read does, and the member then repairs itself without a signal.
   await eventually(async () => {
-    await read().catch(() => {});
+    await eventually(read, 120_000);
+    const before = starts();
+    truncateSync(join(volume, 'default.etcd/member/db'), 8192);
+    await eventually(async () => {
+      await read().catch(() => {});
+      return starts() > before;
+    }, 120_000);
     assert.match(second.log, /"signal":"SIGBUS".*ready to serve client requests/s);
   }, 120_000);
   assert.equal(await eventually(read, 120_000), 'key\nvalue');

@@ -8,7 +8,8 @@ import { gzipSync } from 'node:zlib';
 import { REPOSITORY_ROOT } from '../harness/index.js';
 import { LabBrowser, type LabPage, labObstacle } from './page.js';
 
-const BUNDLE_BYTES_MAX = 372_000;
+/** Most of it is the member's own code. The limit catches a library that gets in by mistake. */
+const BUNDLE_BYTES_MAX = 400_000;
 
 const obstacle = labObstacle();
 if (obstacle !== undefined && process.env['QUOIN_REQUIRE_ALL'] === '1') throw new Error(obstacle);

@@ -5,8 +5,8 @@ import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { runCtl } from '../../../src/ctl/run-ctl.js';
 import { Terminal } from '../../../src/ctl/terminal.js';
-import { startServer } from '../../../src/exports/server.js';
-import { eventually, type MemberProcess, REPOSITORY_ROOT, runCommand, tempDir } from '../../harness/index.js';
+import { openDatabase } from '../../../src/embed/database.js';
+import { eventually, type MemberProcess } from '../../harness/index.js';
 
 export interface Diagnosis {
   readonly code: number;
@@ -64,19 +64,24 @@ export async function untilFound(
   return subjects!;
 }
 
-/** Gives a member the data of a backup of its own, in which one key has this value. */
-export async function restoreWithValue(member: MemberProcess, value: string): Promise<void> {
-  await using server = await startServer({ memory: true });
-  const file = join(tempDir('backup'), 'backup.db');
-  await run('put', 'key', value, `--endpoints=${server.endpoints}`);
-  await run('snapshot', 'save', file, `--endpoints=${server.endpoints}`);
-  const flags = member
-    .flags()
-    .filter((flag) => /^--(name|data-dir|initial-cluster|initial-advertise-peer-urls)=/.test(flag));
-  const { code, stderr } = await runCommand(
-    join(REPOSITORY_ROOT, 'bin/quoinutl'),
-    ['snapshot', 'restore', file, ...flags],
-    { timeoutMs: 60_000 },
+/** Restarts a member with another value in its only key, and with correct checksums, as a bug would leave it. */
+export async function falsifyValue(member: MemberProcess): Promise<void> {
+  await eventually(async () =>
+    assert.match((await run('get', 'key', `--endpoints=${member.endpoint}`)).output, /same/),
   );
-  assert.equal(code, 0, stderr);
+  await member.stop();
+  const database = await openDatabase(join(member.dataDir, 'member', 'db'));
+  const records: [key: Buffer, value: Buffer][] = [];
+  database.scan(
+    'key',
+    new Uint8Array(0),
+    undefined,
+    (key, value) => records.push([Buffer.from(key), Buffer.from(value)]) > 0,
+  );
+  const [key, value] = records.at(-1)!;
+  value.write('fake', value.indexOf('same'));
+  await database.commit((tx) => tx.delete('key', key));
+  await database.commit((tx) => tx.put('key', key, value));
+  await database.close();
+  await member.start();
 }

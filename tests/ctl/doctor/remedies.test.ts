@@ -16,7 +16,7 @@ import {
   skipWithoutServer,
   tempDir,
 } from '../../harness/index.js';
-import { codesOf, doctor, restoreWithValue, run, untilFound } from './diagnosis.js';
+import { codesOf, doctor, falsifyValue, run, untilFound } from './diagnosis.js';
 
 const FAST = ['--heartbeat-interval=50', '--election-timeout=500', '--bcrypt-cost=4'];
 const QUOTA = '--quota-backend-bytes=4000000';
@@ -157,11 +157,10 @@ for (const program of ['quoin', 'etcd'] as const) {
 const skip = skipWithoutServer('quoin') || (findInPath('bash') === undefined && 'needs bash');
 
 test('a leader with other data has blamed its followers', { skip }, async (t) => {
-  const patient = new Patient(t, await ClusterProcess.prepare('quoin', { flags: FAST }));
+  const patient = await Patient.start(t, 'quoin', 3);
   const { cluster } = patient;
   const [damaged, ...sound] = cluster.members as [MemberProcess, ...MemberProcess[]];
-  for (const member of cluster.members) await restoreWithValue(member, member === damaged ? 'other' : 'same');
-  await cluster.start();
+  await falsifyValue(damaged);
   await cluster.lead(damaged);
   await using client = connect(damaged.endpoint);
   for (const member of sound) {

@@ -2,8 +2,14 @@
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { after, before, describe, test } from 'node:test';
-import { ClusterProcess, freePort, MemberProcess, skipWithoutServer } from '../../harness/index.js';
-import { restoreWithValue, run, untilFound } from './diagnosis.js';
+import {
+  ClusterProcess,
+  eventually,
+  freePort,
+  MemberProcess,
+  skipWithoutServer,
+} from '../../harness/index.js';
+import { falsifyValue, run, untilFound } from './diagnosis.js';
 
 const skip = skipWithoutServer('quoin');
 
@@ -16,12 +22,13 @@ describe('a cluster with one odd member', { skip }, () => {
     cluster = await ClusterProcess.prepare('quoin');
     odd = cluster.members[2]!;
     odd.addFlags('--max-txn-ops=64');
-    for (const member of cluster.members) await restoreWithValue(member, member === odd ? 'other' : 'same');
     await cluster.start();
+    await eventually(() => run('put', 'key', 'same', `--endpoints=${cluster.endpoints}`));
+    await falsifyValue(odd);
   });
   after(() => cluster.stop());
 
-  test('restored from another backup', async () => assert.deepEqual(await find('hashes-differ'), [odd.name]));
+  test('with another value', async () => assert.deepEqual(await find('hashes-differ'), [odd.name]));
 
   test('started with another limit', async () => assert.equal((await find('settings-differ')).length, 3));
 
