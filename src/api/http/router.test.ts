@@ -193,7 +193,7 @@ test('a path with dot segments is redirected to the clean path', () => {
     ['/a/.', '/a'],
   ] as const) {
     const { answers } = ask(path);
-    assert.deepEqual([answers[0]!.status, answers[0]!.headers['Location']], [301, meant], path);
+    assert.deepEqual([answers[0]!.status, answers[0]!.headers['Location']], [307, meant], path);
   }
   assert.equal(ask('/a..b/.c').answers[0]!.status, 404);
 });
@@ -203,7 +203,7 @@ test('a path without its trailing slash is redirected', () => {
   const router = new HttpRouter(OPEN, [['/tree/', () => assert.fail('the path is another')]]);
   const request = { path: '/tree', method: 'GET', header: () => undefined } as unknown as HttpRequest;
   router.handle(request, (response) => responses.push(response));
-  assert.deepEqual([responses[0]!.status, responses[0]!.headers['Location']], [301, '/tree/']);
+  assert.deepEqual([responses[0]!.status, responses[0]!.headers['Location']], [307, '/tree/']);
 });
 
 test('everything else is not found', () => {

@@ -50,11 +50,12 @@ export class HttpRouter {
 
   #respond(request: HttpRequest, respond: Respond): void {
     const path = cleanPath(request.path);
-    if (path !== request.path) return respond({ status: 301, headers: { Location: path }, body: '' });
+    // After 301, clients would repeat a POST as a GET.
+    if (path !== request.path) return respond({ status: 307, headers: { Location: path }, body: '' });
     const answer = this.#exact.get(path) ?? this.#serveBelow(path);
     if (answer !== undefined) answer(request, respond);
     else if (this.#below.some(([root]) => root === `${path}/`)) {
-      respond({ status: 301, headers: { Location: `${path}/` }, body: '' });
+      respond({ status: 307, headers: { Location: `${path}/` }, body: '' });
     } else respond(NOT_FOUND);
   }
 

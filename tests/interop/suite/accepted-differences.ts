@@ -119,6 +119,23 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       failure(14, 'etcdserver: request timed out').test(quoin),
   },
   {
+    row: 'JSON with `1.0` for an integer, an unknown name of an enum, or base64 that is unpadded or URL-safe',
+    accepts: ({ name, etcd, quoin }) =>
+      name.startsWith('gateway: ') &&
+      failure(3, '(json: cannot unmarshal number 1.0|unknown value|illegal base64) .*').test(etcd) &&
+      isOk(quoin),
+  },
+  {
+    row: 'JSON with two fields of one `oneof`',
+    accepts: ({ name, quoin }) => name === 'gateway: two members of a oneof' && quoin === '[3,400]',
+  },
+  {
+    row: 'An unknown path below `/v3/`, and a method other than POST',
+    accepts: ({ name, etcd, quoin }) =>
+      (name === 'gateway: an unknown path' && failure(5, 'Not Found').test(quoin)) ||
+      (name.endsWith(' on a path of the gateway') && etcd.startsWith('[405,') && quoin.startsWith('[501,')),
+  },
+  {
     row: '`KV/RangeStream`',
     accepts: ({ name, etcd }) =>
       name.startsWith('range: as a stream') &&
