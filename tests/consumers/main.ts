@@ -1,8 +1,10 @@
 /** Plays scenarios with unmodified programs that people run on etcd. README.md has the options. */
+import { delimiter, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ClusterProcess, findEtcdServers, findServer, versionOf } from '../harness/index.js';
 import type { Consumer, Scenario } from './consumer.js';
 import { CONSUMERS } from './consumers.js';
+import { fromConda } from './install.js';
 import { Stage } from './stage.js';
 
 function exitWith(message: string): never {
@@ -29,9 +31,19 @@ function serverFor({ control }: Consumer): string {
   );
 }
 
+/** With `--latest`, Quoin runs on conda-forge's newest Node.js. */
+async function findLauncher(): Promise<string[]> {
+  if (!flags.latest || flags.etcd) return [];
+  const node = join(await fromConda('nodejs', undefined), 'node');
+  console.log(`Quoin runs on Node.js ${versionOf(node, ['--version'])}.`);
+  return ['env', `PATH=${dirname(node)}${delimiter}${process.env['PATH']}`];
+}
+
 async function play(scenario: Scenario, path: string): Promise<void> {
   const program = flags.etcd ? 'etcd' : 'quoin';
-  const stage = new Stage(await ClusterProcess.launch(program, { path, flags: scenario.flags ?? [] }));
+  const stage = new Stage(
+    await ClusterProcess.launch(program, { path, flags: scenario.flags ?? [], launcherOf: () => launcher }),
+  );
   try {
     await scenario.play(stage);
   } catch (error) {
@@ -71,6 +83,7 @@ if (unknown !== undefined) exitWith(`There is no consumer "${unknown}". The name
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(1));
 
 const chosen = CONSUMERS.filter(({ name }) => names.length === 0 || names.includes(name));
+const launcher = await findLauncher();
 const failed: string[] = [];
 for (const [consumer, path] of chosen.map((each) => [each, serverFor(each)] as const)) {
   if (!(await check(consumer, path))) failed.push(consumer.name);

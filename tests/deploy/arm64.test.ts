@@ -5,12 +5,15 @@ import { test } from 'node:test';
 import { connect } from '../../src/exports/client.js';
 import { QUOIN_VERSION } from '../../src/wire/version.js';
 import { MemberProcess } from '../harness/index.js';
-import { readImage, skipWithoutRelease } from './release-files.js';
+import { ARCHITECTURES, readImage, skipWithoutRelease } from './release-files.js';
 
 const QEMU = 'qemu-aarch64-static';
 const EMULATED_TIMEOUT_MS = 300_000;
+const skip = ARCHITECTURES.includes('arm64')
+  ? skipWithoutRelease(QEMU)
+  : 'there is no arm64 image: run ".ci/run arm64"';
 
-test('the arm64 image takes a password and a put', { skip: skipWithoutRelease(QEMU) }, async (t) => {
+test('the arm64 image takes a password and a put', { skip }, async (t) => {
   const image = readImage(`quoin-${QUOIN_VERSION}.oci.tar`, 'arm64');
   assert.ok(image.compressedBytes < 60e6, `the image has ${image.compressedBytes} bytes`);
   const root = image.unpack();

@@ -7,14 +7,15 @@ import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { QUOIN_VERSION } from '../../src/wire/version.js';
 import { tempDir } from '../harness/index.js';
-import { readImage, releaseFile, skipWithoutRelease } from './release-files.js';
+import { ARCHITECTURES, readImage, releaseFile, skipWithoutRelease } from './release-files.js';
 
 const skip = skipWithoutRelease();
 
 const read = (...path: string[]): string => readFileSync(join(...path), 'utf8');
 
 test('the images name their commit and their components, with licences', { skip }, () => {
-  for (const architecture of ['amd64', 'arm64']) {
+  assert.ok(ARCHITECTURES.length > 0);
+  for (const architecture of ARCHITECTURES) {
     const { config, unpack } = readImage(`quoin-${QUOIN_VERSION}.oci.tar`, architecture);
     assert.match(config.Labels!['org.opencontainers.image.revision'], /^[\da-f]{40}/);
     const root = unpack();

@@ -1,15 +1,21 @@
 /** The files of `npm run release`, which the gate builds into the folder `QUOIN_RELEASE`. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunConfig } from '../../scripts/release/oci.js';
 import { sha256 } from '../../scripts/release/tools.js';
+import { QUOIN_VERSION } from '../../src/wire/version.js';
 import { findInPath, skipUnless, tempDir } from '../harness/index.js';
 
 const RELEASE = process.env['QUOIN_RELEASE'];
 
 export const releaseFile = (name: string): string => join(RELEASE!, name);
+
+/** The architectures for which the release has images. */
+export const ARCHITECTURES = ['amd64', 'arm64'].filter(
+  (name) => RELEASE !== undefined && existsSync(releaseFile(`quoin-${QUOIN_VERSION}-image-${name}.cdx.json`)),
+);
 
 export function skipWithout(...programs: string[]): string | false {
   const missing = programs.filter((name) => findInPath(name) === undefined);
