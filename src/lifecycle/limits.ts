@@ -40,6 +40,8 @@ export const SPLIT_OFF_MAX = 32;
 export const RESTORE_TOKENS_MAX = 32;
 /** It tries so often to compare its keys with its leader's. A compaction can spoil one try, and a peer may not hash at all. */
 export const RESTORE_COMPARISONS_MAX = 3;
+/** A peer that lags has applied a compaction after this many tries, which take at least 0.6 s. */
+export const UNEVEN_COMPACTIONS_MAX = 12;
 
 /** A conflict is reported for this long after it was last seen, and logged once in this time. */
 export const CONFLICT_MS = 60_000;

@@ -10,6 +10,7 @@ import { hasUrlIn, labelOf } from './autopilot/settings.js';
 import { SpaceKeeper, type SpaceKeeperParts } from './autopilot/space-keeper.js';
 import type { Closing } from './closing.js';
 import { seekHistory } from './history/history-seeker.js';
+import { admitOwnMembers, keepOutUnpublished } from './history/old-members.js';
 import { needsRestoreGuard, RestoreGuard } from './history/restore-guard.js';
 import { SnapshotGuard } from './history/snapshot-guard.js';
 import type { PeerClient, Shared } from './ports.js';
@@ -99,10 +100,14 @@ export class Opening {
     const snapshots = new SnapshotGuard(member, this.#shared);
     history.admitsSnapshot = (leader, theirs) => snapshots.admits(leader, theirs);
     const parts = { ...this.#shared, member, waits: this.#waits };
-    if (needsRestoreGuard(member, history)) {
-      const guard = new RestoreGuard({ ...parts, poller: this.#newCursor() });
-      await guard.begin();
-      this.#follow(guard.run());
+    const guard = needsRestoreGuard(member, history)
+      ? new RestoreGuard({ ...parts, poller: this.#newCursor() })
+      : undefined;
+    await guard?.begin();
+    if (history.restore !== undefined) {
+      keepOutUnpublished(parts);
+      const guarded = guard?.run() ?? Promise.resolve();
+      this.#follow(guarded.then(() => admitOwnMembers({ ...parts, poller: this.#newCursor() })));
     }
     report.member = member;
     report.databaseBytes = () => backend.size().inUseBytes;

@@ -97,3 +97,13 @@ test('neither a flood of connections nor late ticks hold proposals back for ever
     CATCH_UP_POLLS,
   );
 });
+
+test('on a starved member, new connections hold proposals back no longer than a pause', () => {
+  const loop = new Loop();
+  loop.pause(200);
+  const polls = loop.run(() => {
+    loop.acceptedCount++;
+    loop.pause(200);
+  });
+  assert.equal(polls, CATCH_UP_POLLS);
+});

@@ -9,7 +9,6 @@
 import type { Clock } from '../platform/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import {
-  CATCH_UP_CONNECTIONS_MIN,
   CATCH_UP_MS_MAX,
   CATCH_UP_MS_MIN,
   CATCH_UP_POLLS,
@@ -29,9 +28,8 @@ export interface ClientSockets {
 interface CatchUp {
   pollsLeft: number;
   acceptedCount: number;
-  /** New connections prolong it until both this time and this count are reached. */
+  /** New connections prolong it until this time at the most, because connected clients wait meanwhile. */
   endsBy: number;
-  endsByCount: number;
   pausedAt: number | undefined;
   readonly waiting: Set<() => void>;
 }
@@ -98,7 +96,6 @@ export class Departures {
     catchUp.pausedAt = now - lateMs;
     catchUp.pollsLeft = CATCH_UP_POLLS;
     catchUp.endsBy = now + Math.min(lateMs, CATCH_UP_MS_MAX);
-    catchUp.endsByCount = catchUp.acceptedCount + CATCH_UP_CONNECTIONS_MIN;
   }
 
   #earliest(readAt: number): number {
@@ -113,7 +110,6 @@ export class Departures {
       pollsLeft: CATCH_UP_POLLS,
       acceptedCount: this.#sockets!.acceptedCount,
       endsBy: now + CATCH_UP_MS_MIN,
-      endsByCount: 0,
       pausedAt: undefined,
       waiting: new Set(),
     };
@@ -125,11 +121,7 @@ export class Departures {
     const { acceptedCount } = this.#sockets!;
     const now = this.#clock.now();
     // libuv accepts one waiting connection per poll.
-    if (
-      acceptedCount > catchUp.acceptedCount &&
-      (now < catchUp.endsBy || acceptedCount < catchUp.endsByCount)
-    )
-      catchUp.pollsLeft = CATCH_UP_POLLS;
+    if (acceptedCount > catchUp.acceptedCount && now < catchUp.endsBy) catchUp.pollsLeft = CATCH_UP_POLLS;
     catchUp.acceptedCount = acceptedCount;
     if (--catchUp.pollsLeft > 0) return this.#clock.defer(this.#afterPoll);
     this.#catchUp = undefined;

@@ -276,8 +276,6 @@ export const CATCH_UP_POLLS = 3;
 /** A flood of connections holds proposals back for as long as the pause took, within these bounds. */
 export const CATCH_UP_MS_MIN = 25;
 export const CATCH_UP_MS_MAX = 2000;
-/** This many are read after a pause however slow the machine is. */
-export const CATCH_UP_CONNECTIONS_MIN = 64;
 /** A smaller request fits into a socket's receive buffer, also as JSON. */
 export const LARGE_REQUEST_BYTES = 32 * 1024;
 /** Tools like `nc` send a FIN right after the request. It means that the client has left only once the request is this old. */

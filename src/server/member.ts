@@ -213,6 +213,7 @@ export class Member {
     return new Ticker(this.options, {
       clock: this.clock,
       stalls: this.timeline.stalls,
+      departures: this.departures,
       isQuietAndAlone: () => this.maintenance.isTrickle && this.machine.cluster.list().length === 1,
       isQuietFollower: () =>
         this.#node.role === 'follower' && this.#writer.isIdle && this.#reads.isIdle && this.#proposals.isIdle,

@@ -119,7 +119,7 @@ export class PeerIntake implements PeerReceiver {
   }
 
   #isUnvetted({ from }: Message): boolean {
-    return this.#parts.history?.vetted?.has(from) === false;
+    return this.#parts.history?.admits(from) === false;
   }
 
   #tellTicker({ kind, from }: Message): void {

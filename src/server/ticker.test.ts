@@ -6,13 +6,14 @@ import { Ticker } from './ticker.js';
 /** `elapsed` follows Raft's election timer. */
 function follower(isQuiet: boolean, electionMs = 1000) {
   const clock = new ManualClock();
-  const state = { wakes: 0, elapsed: 0, most: 0 };
+  const state = { wakes: 0, elapsed: 0, most: 0, lateMs: 0 };
   const tick = (count: number): void => {
     state.wakes++;
     state.elapsed += count;
     state.most = Math.max(state.most, state.elapsed);
   };
-  const parts = { clock, isQuietAndAlone: () => false, isQuietFollower: () => isQuiet, tick };
+  const departures = { noteTick: (_now: number, lateMs: number) => void (state.lateMs = lateMs) };
+  const parts = { clock, isQuietAndAlone: () => false, isQuietFollower: () => isQuiet, tick, departures };
   const ticker = new Ticker({ heartbeatMs: 100, electionMs }, parts);
   ticker.start();
   clock.advance(30);
@@ -65,4 +66,13 @@ test('work ends a rest, but does not start a stopped ticker', () => {
   ticker.stop();
   ticker.endRest();
   assert.equal(clock.timerCount, 0);
+});
+
+test('a pause is reported also if input ends the rest before the late tick', (t) => {
+  const { clock, state, ticker, hear } = follower(true);
+  hear(2);
+  const now = clock.now();
+  t.mock.method(clock, 'now', () => now + 3000);
+  ticker.endRest();
+  assert.ok(state.lateMs >= 2500, `${state.lateMs} ms`);
 });

@@ -1,6 +1,7 @@
 /** Ticks once per heartbeat interval, and less often while a tick has nothing to do, because each wake-up costs CPU time. */
 import type { Clock, Timer } from '../platform/index.js';
 import { assert } from '../stdx/index.js';
+import type { Departures } from './departures.js';
 import { TICK_MS_MAX } from './limits.js';
 import type { Periods } from './timeline.js';
 
@@ -13,6 +14,8 @@ export interface TickerParts {
   readonly clock: Clock;
   /** Receives the periods in which a tick was overdue. */
   readonly stalls?: Periods;
+  /** Learns how late a tick was that is left out, because input came first after a pause. */
+  readonly departures?: Pick<Departures, 'noteTick'> | undefined;
   /** True for a member without peers during a trickle of writes, when it need not seal its log. */
   isQuietAndAlone(): boolean;
   /** True for a follower that has no requests and no writes in progress. */
@@ -61,6 +64,8 @@ export class Ticker {
   /** A follower has work again. The caller has just reset Raft's election timer, so no tick is lost. */
   endRest(): void {
     if (this.#dueTicks === 1) return;
+    const now = this.#parts.clock.now();
+    this.#parts.departures?.noteTick(now, now - this.#dueAt);
     this.stop();
     this.#sleep(1);
   }

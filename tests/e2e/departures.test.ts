@@ -22,8 +22,8 @@ import {
 const [DATA, HEADERS, RST_STREAM, SETTINGS] = [0, 1, 3, 4];
 const [END_STREAM, END_HEADERS, CANCEL] = [1, 4, 8];
 const DEADLINE_MS = 200;
-/** The deadline, and the longest time between two ticks. */
-const WAIT_MS = DEADLINE_MS + 700;
+/** Long enough that a busy machine has the whole catch-up to accept the connections. */
+const WAIT_MS = 2600;
 
 type Protocol = 'grpc' | 'json-http2' | 'json-short' | 'json-chunked';
 type Ending = 'stays' | 'resets' | 'closes' | 'cancels' | 'expires';

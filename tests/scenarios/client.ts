@@ -64,6 +64,10 @@ export class Client {
     return `${hash} at ${header!.revision}`;
   }
 
+  compact(revision: number) {
+    return this.#call('KV/Compact', wire.CompactionRequest, wire.CompactionResponse, { revision });
+  }
+
   grant(id: bigint, ttl: number) {
     return this.#call('Lease/LeaseGrant', wire.LeaseGrantRequest, wire.LeaseGrantResponse, { id, ttl });
   }

@@ -10,11 +10,15 @@ const FLAGS = { token: 'production' };
 const LINGER_MS = 5 * ELECTION_MS;
 const OTHER_SNAPSHOT = /did not begin with the same snapshot/;
 
-/** The database of a cluster that has put these values, and has granted these leases. */
+const COMPACT = 'compact';
+
+/** The database of a cluster that has put these values, has granted these leases, and has compacted at {@link COMPACT}. */
 async function snapshotOf(cluster: Cluster, ...writes: readonly (string | bigint)[]): Promise<MemoryBackend> {
   const source = (await cluster.launch(1))[0]!;
-  for (const each of writes)
-    await (typeof each === 'string' ? source.client.put('day', each) : source.client.grant(each, 600));
+  for (const each of writes) {
+    if (each === COMPACT) await source.client.compact(source.process!.member.machine.store.revision);
+    else await (typeof each === 'string' ? source.client.put('day', each) : source.client.grant(each, 600));
+  }
   await cluster.stop(source);
   return source.backend;
 }
@@ -180,5 +184,48 @@ scenario(
     await cluster.stop(a);
     await cluster.start(c);
     await cluster.agree([b, c]);
+  },
+);
+
+scenario(
+  'a late member whose snapshot has another compaction stops, although no hash can be compared',
+  async (cluster) => {
+    const [a, b, late] = await restoreThree(cluster, [...RIGHT, 'wednesday', COMPACT]);
+    await cluster.start(a, b);
+    for (const value of ['1', '2', '3']) await a.client.put('other', value);
+    for (const each of [a, b]) hideRestore(each);
+    cluster.onEvent = () => neverServes(late);
+    late.start();
+    await cluster.logs(late, OTHER_SNAPSHOT);
+    await cluster.sleep(LINGER_MS);
+  },
+);
+
+scenario(
+  'an old member without a history stays out after the restored ones serve, and after their restart',
+  async (cluster) => {
+    const [a, b, old] = cluster.prepare(['a', 'b', 'old'], FLAGS) as Three;
+    const snapshot = await snapshotOf(cluster, ...RIGHT);
+    await cluster.start(a, b, old);
+    for (const day of [...RIGHT, 'discarded']) await old.client.put('day', day);
+    await cluster.stop(a, b);
+    await cluster.until(() => !old.process!.member.hasLeader);
+    // From here on it shows no history, like etcd.
+    Object.defineProperties(old.report!.history!, { id: { value: undefined }, shared: { value: undefined } });
+    await restore(snapshot, a, b);
+    cluster.onEvent = () => assert.ok(!old.process?.member.hasLeader, 'the old member leads or follows');
+    for (let i = 0; i < 2; i++) {
+      await cluster.start(a, b);
+      await cluster.sleep(LINGER_MS);
+      assert.equal(await b.client.get('day'), 'tuesday');
+      assert.match(a.output, /has the data from before|has run before/);
+      await cluster.stop(a, b);
+    }
+    await cluster.start(a, b);
+    await cluster.stop(old);
+    cluster.onEvent = undefined;
+    await restore(snapshot, old);
+    await cluster.start(old);
+    await cluster.agree([a, b, old]);
   },
 );

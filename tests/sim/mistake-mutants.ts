@@ -61,11 +61,19 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   ),
   ofRestore('a late member serves unchecked', patch(GUARD, 'history.unconfirmed.add(peer.id)', '')),
   ofRestore('a restart ends the guard', patch(GUARD, 'if (history.restore === undefined)', 'if (true)')),
+  ofRestore(
+    'an old member is forgotten',
+    patch('lifecycle/history/old-members', 'history.keptOut.add(each.id)', ''),
+  ),
+  ofRestore(
+    'other compactions are no difference',
+    patch(GUARD, 'theirs !== undefined && compacted[0] !== compacted[1]', 'false'),
+  ),
   ofRestore('any peer is a witness', patch(GUARD, 'this.#restore.tokens.includes(token)', 'true')),
   ofRestore('no peer is a witness', patch(GUARD, 'this.#restore.tokens.includes(token)', 'false')),
   ofRestore(
     'entries go to peers that are not vetted',
-    patch('peer/etcd/etcd-links', 'vetted?.has(message.to) === false', 'vetted === null'),
+    patch('peer/etcd/etcd-links', 'admits(message.to) === false', 'vetted === null'),
   ),
   ofRestore(
     'streams without a history stay open',

@@ -33,6 +33,8 @@ const ID_BYTES = 8;
 export class History implements MemberHistory {
   vetted: MemberHistory['vetted'];
   readonly unconfirmed = new Set<bigint>();
+  /** See `old-members.ts`. */
+  readonly keptOut = new Set<bigint>();
   admitsSnapshot: MemberHistory['admitsSnapshot'] = () => true;
   readonly #ports: HistoryPorts;
   #record: HistoryRecord | undefined;
@@ -77,6 +79,10 @@ export class History implements MemberHistory {
     return this.#record?.contradictedBy !== undefined;
   }
 
+  admits(peer: bigint): boolean {
+    return this.vetted?.has(peer) ?? !this.keptOut.has(peer);
+  }
+
   differsFrom(other: string | undefined): boolean {
     if (other === undefined) return false;
     if (this.id !== undefined) return other !== this.id;
@@ -114,6 +120,7 @@ export class History implements MemberHistory {
 
   /** The member serves, so its history tells it whom to refuse. */
   endVetting(): void {
+    for (const id of this.vetted?.keys() ?? []) this.keptOut.delete(id);
     this.vetted = undefined;
     for (const listener of this.#vettingListeners.splice(0)) listener();
   }

@@ -7,12 +7,18 @@ import type { Member as ClusterMember } from '../../membership/index.js';
 import { ContradictionError, type Member } from '../../server/index.js';
 import { must } from '../../stdx/index.js';
 import type { StateHash } from '../../wire/index.js';
-import { RESTORE_COMPARISONS_MAX, WAIT_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.js';
+import {
+  RESTORE_COMPARISONS_MAX,
+  UNEVEN_COMPACTIONS_MAX,
+  WAIT_PAUSE_MS_MAX,
+  WAIT_PAUSE_MS_MIN,
+} from '../limits.js';
 import type { CancellableWait } from '../start/cancellable-wait.js';
 import { type PeerPoller, type RunningResponse, responseOf } from '../start/peer-poller.js';
 import type { History } from './history.js';
 import {
   hashesDiffer,
+  hasPublished,
   isJustRestored,
   isSameState,
   type Restore,
@@ -41,7 +47,6 @@ interface PeerKeys {
 }
 
 const OTHER_SNAPSHOT = 'did not begin with the same snapshot';
-const hasPublished = (member: ClusterMember | undefined): boolean => member?.clientUrls.length !== 0;
 const tokensOf = ({ id, report }: Peer): readonly string[] => report?.restore?.tokens ?? [id.toString(16)];
 
 export function needsRestoreGuard(member: Member, history: History): boolean {
@@ -56,6 +61,8 @@ export class RestoreGuard {
   readonly #vetted = new Map<bigint, string | undefined>();
   readonly #keys = new Map<bigint, PeerKeys>();
   #comparisonsLeft = RESTORE_COMPARISONS_MAX;
+  /** The compacted revisions of this member and its peer at each of the last tries in which they differed. */
+  #compactions: string[] = [];
 
   constructor(parts: RestoreGuardParts) {
     this.#parts = parts;
@@ -182,13 +189,21 @@ export class RestoreGuard {
       return;
     const isBehind = theirs !== undefined && member.machine.store.revision < theirs.revision;
     const own = theirs && (await this.#hash(member.options.memberId, theirs.revision));
-    if (isBehind || (own !== undefined && hashesDiffer(own, theirs!))) {
+    const compacted = [member.machine.store.compactedRevision, theirs?.compactRevision ?? 0].map((each) =>
+      Math.max(0, each),
+    );
+    const isUneven = theirs !== undefined && compacted[0] !== compacted[1];
+    // Members of one history soon apply the same compactions, so a difference that lasts comes from their snapshots.
+    const hasMoved = this.#compactions.some((pair) => pair !== `${compacted}`);
+    this.#compactions = isUneven ? [...(hasMoved ? [] : this.#compactions), `${compacted}`] : [];
+    const staysUneven = this.#compactions.length === UNEVEN_COMPACTIONS_MAX;
+    if (isBehind || staysUneven || (own !== undefined && hashesDiffer(own, theirs!))) {
       const text = `this member has been restored, but member ${peer.toString(16)} ${OTHER_SNAPSHOT}`;
       return member.fail(new ContradictionError(text, undefined));
     }
-    if (own !== undefined && own.hash === theirs!.hash) this.#comparisonsLeft = 0;
+    if (own !== undefined && !isUneven && own.hash === theirs!.hash) this.#comparisonsLeft = 0;
     // Unknown is not different, unless an earlier comparison has shown a difference.
-    else if (!history.wasContradicted) this.#comparisonsLeft--;
+    else if (!history.wasContradicted && (!isUneven || hasMoved)) this.#comparisonsLeft--;
     if (this.#comparisonsLeft === 0) history.noteConfirmed();
   }
 

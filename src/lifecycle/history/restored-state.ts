@@ -1,4 +1,5 @@
 /** The state with which a restored member began. All restored logs begin alike, so only this tells two snapshots apart. */
+import type { Member as ClusterMember } from '../../membership/index.js';
 import type { Member } from '../../server/index.js';
 import { crc32c, encodeUtf8 } from '../../stdx/index.js';
 import type { StateHash } from '../../wire/index.js';
@@ -25,6 +26,9 @@ export function isRestore(value: unknown): value is Restore {
     Number.isSafeInteger(state?.revision) && Array.isArray(tokens) && /^[\w-]{1,64}$/.test(tokens[0] ?? '')
   );
 }
+
+/** True also for a member that is not listed. */
+export const hasPublished = (member: ClusterMember | undefined): boolean => member?.clientUrls.length !== 0;
 
 /** True if no leader has added to the restored log. */
 export function isJustRestored(member: Member): boolean {

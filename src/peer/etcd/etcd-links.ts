@@ -60,7 +60,7 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     assert(message.kind !== 'snapshot', 'snapshots are sent with sendSnapshot');
     // etcd's protocol cannot reject a read. The requester will retry.
     if (message.kind === 'read-index-response' && message.reject) return;
-    if (this.#env.history?.vetted?.has(message.to) === false) return;
+    if (this.#env.history?.admits(message.to) === false) return;
     if (this.linkTo(message.to)?.send(message) === true) return;
     this.#env.counters.of(message.to).failedSends++;
     this.onUnreachable(message.to);

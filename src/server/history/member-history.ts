@@ -18,6 +18,8 @@ export interface MemberHistory {
   readonly unconfirmed: ReadonlySet<bigint>;
   /** Calls back when {@link unconfirmed} has been emptied, and when {@link vetted} has been unset. */
   onVetting(listener: () => void): void;
+  /** False for a peer that is not vetted, or that may belong to the cluster from before a restore. No message passes then. */
+  admits(peer: bigint): boolean;
   /** True only if the other history is known to be another one. An unknown history is not different. */
   differsFrom(other: string | undefined): boolean;
   /** True if a forced start has removed the member. It may still serve the earlier history, and is not told to stop. */

@@ -4,6 +4,7 @@ import { bytesText, type Clock, type LogSink } from '../../platform/index.js';
 import type { RaftNode } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { AlarmAction, AlarmRequest, AlarmType, RequestKind, StateHash } from '../../wire/index.js';
+import type { MemberHistory } from '../history/member-history.js';
 import { MemoryBudget } from '../maintenance/memory-budget.js';
 import { PeerComparison } from '../maintenance/peer-comparison.js';
 import { Quota } from '../maintenance/quota.js';
@@ -24,6 +25,7 @@ export interface StorageGuardParts {
   readonly backend: Pick<Backend, 'size'>;
   readonly sink: LogSink;
   readonly clock: Clock;
+  readonly history?: MemberHistory | undefined;
   readonly proposals: Pick<Proposals, 'add'>;
   readonly network: Pick<PeerNetwork, 'questions' | 'connectedSince'>;
   readonly node: Pick<RaftNode, 'leader'>;

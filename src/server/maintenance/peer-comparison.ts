@@ -8,6 +8,7 @@ import { NOBODY } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { DamageError } from '../../stdx/index.js';
 import type { StateHash } from '../../wire/index.js';
+import type { MemberHistory } from '../history/member-history.js';
 import {
   COMPARED_BYTES_MAX,
   COMPARISON_CONNECT_MS,
@@ -33,6 +34,7 @@ export interface PeerComparisonParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly network: Pick<PeerNetwork, 'questions' | 'connectedSince'>;
+  readonly history?: Pick<MemberHistory, 'admits'> | undefined;
   /** Default: {@link COMPARISON_INTERVAL_MS}, and never for a store of more than {@link COMPARED_BYTES_MAX}. */
   readonly intervalMs?: number | undefined;
   leader(): bigint;
@@ -178,7 +180,9 @@ export class PeerComparison {
     const { clock, machine, memberId } = this.#parts;
     const leader = this.#parts.leader();
     const asksAll = this.#isSuspicious || leader === memberId || leader === NOBODY;
-    const asked = this.#others().filter((id) => asksAll || id === leader);
+    const asked = this.#others().filter(
+      (id) => (asksAll || id === leader) && this.#parts.history?.admits(id) !== false,
+    );
     if (asked.length === 0) return done();
     const waiting = [done];
     this.#waiting = waiting;

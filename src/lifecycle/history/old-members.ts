@@ -1,0 +1,58 @@
+/**
+ * etcd and releases up to 0.3 show no history, so a member of the old cluster could undo a restore with its longer log at any
+ * later time. It gives itself away: it has run in its own data, and never in the restored history. A restored member therefore
+ * keeps out each peer that has not published itself here, until it has asked that peer.
+ */
+import type { Member } from '../../server/index.js';
+import { WAIT_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.js';
+import type { CancellableWait } from '../start/cancellable-wait.js';
+import { type PeerPoller, type RunningResponse, responseOf } from '../start/peer-poller.js';
+import type { History } from './history.js';
+import { hasPublished } from './restored-state.js';
+
+export interface OldMembersParts {
+  readonly member: Member;
+  readonly history: History;
+  readonly poller: PeerPoller;
+  readonly waits: CancellableWait;
+}
+
+const listsAsPublished = ({ cluster }: RunningResponse, id: bigint): boolean =>
+  hasPublished(cluster.members.find((each) => each.id === id));
+
+/** Must be called before the member starts. */
+export function keepOutUnpublished({ member, history }: Pick<OldMembersParts, 'member' | 'history'>): void {
+  for (const each of member.machine.cluster.list())
+    if (each.id !== member.options.memberId && !hasPublished(each)) history.keptOut.add(each.id);
+}
+
+/** Resolves once no peer is kept out. */
+export async function admitOwnMembers({ member, history, poller, waits }: OldMembersParts): Promise<void> {
+  const { clusterId, memberId } = member.options;
+  const { keptOut } = history;
+  for (let ms = WAIT_PAUSE_MS_MIN; keptOut.size > 0; ms = Math.min(1.2 * ms, WAIT_PAUSE_MS_MAX)) {
+    const others = member.machine.cluster.list().filter(({ id }) => id !== memberId);
+    const responses = await poller.ask(others.flatMap(({ peerUrls }) => peerUrls));
+    const responseBy = new Map(others.map((other) => [other.id, responseOf(responses, clusterId, other)]));
+    // This member may lag behind a publication, and the peer may even lead.
+    const witnesses = [...responseBy].flatMap(([id, response]) =>
+      response === undefined || keptOut.has(id) || history.differsFrom(response.report?.history?.id)
+        ? []
+        : [response],
+    );
+    for (const id of keptOut) {
+      const response = responseBy.get(id);
+      const isKnown =
+        hasPublished(member.machine.cluster.get(id)) || witnesses.some((each) => listsAsPublished(each, id));
+      // A history speaks for itself.
+      const isHarmless =
+        response && (response.report?.history !== undefined || !listsAsPublished(response, id));
+      if (isKnown || isHarmless) keptOut.delete(id);
+      else if (response !== undefined) {
+        const text = `this member has been restored, but the member at ${response.cluster.peerUrl} has the data from before`;
+        history.noteConflict('history', text);
+      }
+    }
+    if (keptOut.size > 0) await waits.within(ms);
+  }
+}
