@@ -1,7 +1,7 @@
 /** Plays scenarios with unmodified programs that people run on etcd. README.md has the options. */
 import { delimiter, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { ClusterProcess, findEtcdServers, findServer, versionOf } from '../harness/index.js';
+import { ClusterProcess, findEtcdServer, findServer, versionOf } from '../harness/index.js';
 import type { Consumer, Scenario } from './consumer.js';
 import { CONSUMERS } from './consumers.js';
 import { fromConda } from './install.js';
@@ -26,7 +26,7 @@ const { values: flags, positionals: names } = readArguments();
 function serverFor({ control }: Consumer): string {
   if (!flags.etcd) return findServer('quoin') ?? exitWith('QUOIN_BIN names no program.');
   return (
-    findEtcdServers().find((path) => versionOf(path, ['--version']).includes(`: ${control}.`)) ??
+    findEtcdServer(control) ??
     exitWith(`QUOIN_ETCD names no folder with etcd ${control}. ".ci/get-etcd ${control} DIR" builds one.`)
   );
 }

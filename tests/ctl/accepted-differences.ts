@@ -6,6 +6,7 @@ export const ACCEPTED: ReadonlyMap<string, string> = new Map([
   ['member add x --peer-urls=http://$PEER3 --learner -w json --hex', '--hex holds here too, as since 3.7'],
   ['member remove $LEARNER -w json --hex', '--hex holds here too, as since 3.7'],
   ['endpoint status -w json', 'has the fields that servers answer since 3.6'],
+  ['endpoint status -w fields', 'prints RaftTerm twice, as etcdctl 3.5.30 does'],
   ['endpoint hashkv -w json', 'has the fields that servers answer since 3.6'],
   ['get conflict', 'the error is a sentence, not a line of a log'],
   ['get conflict -w=fields', 'the error is a sentence, not a line of a log'],

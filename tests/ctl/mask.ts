@@ -1,4 +1,6 @@
 /** Accepted differences between two runs: ids, addresses, times, sizes, and each program's own help. */
+import { withBoxTables } from '../harness/index.js';
+
 export interface Outcome {
   readonly code: number;
   readonly stdout: string;
@@ -60,7 +62,7 @@ export function mask(
 }
 
 function masked(text: string): string {
-  const shown = text.replace(HELP, '<help>\n');
+  const shown = withBoxTables(text).replace(HELP, '<help>\n');
   const result = MASKS.reduce((rest, [pattern, name]) => rest.replace(pattern, name as string), shown);
   return ADDED_MEMBER.test(text)
     ? result

@@ -1,3 +1,4 @@
+export { withBoxTables } from './box-tables.js';
 export { type ClusterOptions, ClusterProcess, type MemberStatus } from './cluster.js';
 export { type CommandOptions, type CommandResult, runCommand } from './command.js';
 export { type EtcdctlClient, installedEtcdctls } from './etcdctl-clients.js';
@@ -15,6 +16,7 @@ export { type MetricFamily, metricSum, parseMetrics } from './metrics-text.js';
 export { type CertificateFiles, type CertificateOptions, TestAuthority } from './pki.js';
 export {
   findEtcdProgram,
+  findEtcdServer,
   findEtcdServers,
   findInPath,
   findServer,

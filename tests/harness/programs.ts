@@ -51,6 +51,11 @@ export function findEtcdServers(): string[] {
   return path === undefined ? [] : [path];
 }
 
+/** The installed etcd server of a release line, such as `3.7`. */
+export function findEtcdServer(line: string): string | undefined {
+  return findEtcdServers().find((path) => versionOf(path, ['--version']).includes(`: ${line}.`));
+}
+
 /** The server's executable, or undefined when it is not there. */
 export function findServer(program: Program): string | undefined {
   if (program === 'etcd') return findEtcdProgram('etcd');

@@ -9,6 +9,7 @@ import {
   type MemberProcess,
   type Program,
   runCommand,
+  withBoxTables,
 } from '../harness/index.js';
 
 const ENVIRONMENT = { ETCDCTL_API: '3' };
@@ -182,7 +183,7 @@ export class ClusterScenario {
 }
 
 function normalLines(text: string): string {
-  const lines = splitJson(text)
+  const lines = splitJson(withBoxTables(text))
     .replace(/^\{"level".*\n/gm, '')
     .replace(/ +/g, ' ')
     .replace(/"cluster_id":\d+|"ClusterID" : \d+/g, 'cluster <id>')

@@ -4,6 +4,7 @@
  */
 import { WebSocket } from 'ws';
 import { LineStream, type PostOptions, post } from '../harness/clients/gateway.js';
+import { WAIT_TIMEOUT_MS } from '../harness/index.js';
 
 /** Fields that differ between any two members. */
 const MASKED = new Set([
@@ -27,7 +28,7 @@ const MASKED = new Set([
   'token',
 ]);
 
-/** Upstream's etcd 3.5 and Quoin send these. Debian builds 3.5.30 with the gateway of 3.6, which does not. */
+/** etcd 3.5 and Quoin send these, and 3.7 does not. */
 const OLDER_ERROR_FIELDS = new Set(['error', 'grpc_code', 'http_code', 'http_status']);
 
 const b64 = (text: string): string => Buffer.from(text).toString('base64');
@@ -291,6 +292,7 @@ export class GatewayScenario {
         const got: string[] = [];
         const socket = new WebSocket(`${this.#url.replace('http', 'ws')}${path}`, protocols);
         const done = (): void => {
+          clearTimeout(timer);
           this.lines.push(`socket ${path} ${messages.join('')} ${socket.protocol}: ${got.join(' | ')}`);
           socket.terminate();
           resolve();
@@ -307,11 +309,13 @@ export class GatewayScenario {
           done();
         });
         socket.on('error', () => {});
+        const timer = setTimeout(done, WAIT_TIMEOUT_MS);
       });
+    // etcd never responds to a valid unary call on a WebSocket, because it waits for the end of the body.
     return ask('/v3/watch', [`{"create_request":{"key":"${A}"}}`, '{"create_request":{"key":"Yg"}}'], 2)
-      .then(() => ask('/v3/kv/range', ['{"key":', '"YQ"}'], 1))
+      .then(() => ask('/v3/watch', ['{"create_request":', '{"key":"YQ"}}'], 1))
       .then(() => ask('/v3/kv/range', ['garbage'], 1))
-      .then(() => ask('/v3/kv/range', ['{"key":"YQ"}'], 1, ['Bearer', 'token']))
+      .then(() => ask('/v3/watch', ['{"create_request":{"key":"YQ"}}'], 1, ['Bearer', 'token']))
       .then(() => ask('/v3/nope', ['{}'], 1))
       .then(() => ask('/v3alpha/watch', ['{}'], 1));
   }
