@@ -1,3 +1,4 @@
 import type { Consumer } from './consumer.js';
+import { PATRONI, PATRONI_4_0_7 } from './patroni/patroni.js';
 
-export const CONSUMERS: readonly Consumer[] = [];
+export const CONSUMERS: readonly Consumer[] = [PATRONI_4_0_7, PATRONI];
