@@ -40,6 +40,8 @@ export const SPLIT_OFF_MAX = 32;
 export const RESTORE_TOKENS_MAX = 32;
 /** It tries so often to compare its keys with its leader's. A compaction can spoil one try, and a peer may not hash at all. */
 export const RESTORE_COMPARISONS_MAX = 3;
+/** A member of the restore that has never started is polled for as long as it is listed, and may wait this long when it does. */
+export const OLD_MEMBER_PAUSE_MS_MAX = 1000;
 /** A peer that lags has applied a compaction after this many tries, which take at least 0.6 s. */
 export const UNEVEN_COMPACTIONS_MAX = 12;
 

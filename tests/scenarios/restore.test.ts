@@ -218,7 +218,7 @@ scenario(
       await cluster.start(a, b);
       await cluster.sleep(LINGER_MS);
       assert.equal(await b.client.get('day'), 'tuesday');
-      assert.match(a.output, /has the data from before|has run before/);
+      assert.match(a.output, /ha(s|ve) the data from before/);
       await cluster.stop(a, b);
     }
     await cluster.start(a, b);
@@ -229,3 +229,13 @@ scenario(
     await cluster.agree([a, b, old]);
   },
 );
+
+scenario('a member that is added after a restore is never kept out', async (cluster) => {
+  const [a, b, c] = await restoreThree(cluster, RIGHT);
+  await cluster.start(a, b, c);
+  const id = await cluster.until(() => a.client.add('http://host-9:2380', true));
+  await cluster.until(() => b.process!.member.machine.cluster.get(id) !== undefined);
+  await cluster.stop(b);
+  await cluster.start(b);
+  assert.ok(b.report!.history!.admits(id));
+});

@@ -98,15 +98,15 @@ export class History implements MemberHistory {
     return this.#record?.restore;
   }
 
-  noteRestored(state: RestoredState): void {
-    this.#saveSoon({ restore: { state, tokens: this.restore?.tokens ?? [this.instance] } });
+  noteRestored(state: RestoredState, members: readonly string[]): void {
+    this.#saveSoon({ restore: { state, members, tokens: this.restore?.tokens ?? [this.instance] } });
   }
 
   noteAdmitted(token: string): void {
-    const { state, tokens } = must(this.restore, 'only a restored member vets its peers');
+    const { tokens, ...rest } = must(this.restore, 'only a restored member vets its peers');
     if (tokens.includes(token)) return;
     const admitted = [...tokens.slice(1), token].slice(-RESTORE_TOKENS_MAX);
-    this.#saveSoon({ restore: { state, tokens: [tokens[0]!, ...admitted] } });
+    this.#saveSoon({ restore: { ...rest, tokens: [tokens[0]!, ...admitted] } });
   }
 
   onVetting(listener: () => void): void {

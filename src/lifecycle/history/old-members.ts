@@ -1,10 +1,10 @@
 /**
  * etcd and releases up to 0.3 show no history, so a member of the old cluster could undo a restore with its longer log at any
  * later time. It gives itself away: it has run in its own data, and never in the restored history. A restored member therefore
- * keeps out each peer that has not published itself here, until it has asked that peer.
+ * keeps out each member of the restore that has not published itself here, until it has asked that peer.
  */
 import type { Member } from '../../server/index.js';
-import { WAIT_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.js';
+import { OLD_MEMBER_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.js';
 import type { CancellableWait } from '../start/cancellable-wait.js';
 import { type PeerPoller, type RunningResponse, responseOf } from '../start/peer-poller.js';
 import type { History } from './history.js';
@@ -22,7 +22,11 @@ const listsAsPublished = ({ cluster }: RunningResponse, id: bigint): boolean =>
 
 /** Must be called before the member starts. */
 export function keepOutUnpublished({ member, history }: Pick<OldMembersParts, 'member' | 'history'>): void {
-  for (const each of member.machine.cluster.list())
+  // A member that was added since has an ID that the old cluster never knew.
+  const restored = member.machine.cluster
+    .list()
+    .filter(({ id }) => history.restore?.members?.includes(id.toString(16)));
+  for (const each of restored)
     if (each.id !== member.options.memberId && !hasPublished(each)) history.keptOut.add(each.id);
 }
 
@@ -30,7 +34,7 @@ export function keepOutUnpublished({ member, history }: Pick<OldMembersParts, 'm
 export async function admitOwnMembers({ member, history, poller, waits }: OldMembersParts): Promise<void> {
   const { clusterId, memberId } = member.options;
   const { keptOut } = history;
-  for (let ms = WAIT_PAUSE_MS_MIN; keptOut.size > 0; ms = Math.min(1.2 * ms, WAIT_PAUSE_MS_MAX)) {
+  for (let ms = WAIT_PAUSE_MS_MIN; keptOut.size > 0; ms = Math.min(1.2 * ms, OLD_MEMBER_PAUSE_MS_MAX)) {
     const others = member.machine.cluster.list().filter(({ id }) => id !== memberId);
     const responses = await poller.ask(others.flatMap(({ peerUrls }) => peerUrls));
     const responseBy = new Map(others.map((other) => [other.id, responseOf(responses, clusterId, other)]));
@@ -49,8 +53,12 @@ export async function admitOwnMembers({ member, history, poller, waits }: OldMem
         response && (response.report?.history !== undefined || !listsAsPublished(response, id));
       if (isKnown || isHarmless) keptOut.delete(id);
       else if (response !== undefined) {
-        const text = `this member has been restored, but the member at ${response.cluster.peerUrl} has the data from before`;
-        history.noteConflict('history', text);
+        // Without a leader this member may have missed the peer's publication.
+        const verb = member.hasLeader ? 'has' : 'may have';
+        history.noteConflict(
+          'history',
+          `this member has been restored, but the member at ${response.cluster.peerUrl} ${verb} the data from before`,
+        );
       }
     }
     if (keptOut.size > 0) await waits.within(ms);

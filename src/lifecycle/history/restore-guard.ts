@@ -78,7 +78,8 @@ export class RestoreGuard {
     history.vetted = this.#vetted;
     if (!isJustRestored(member)) return;
     const keys = must(await this.#hash(member.options.memberId), 'the newest revision can be hashed');
-    history.noteRestored(restoredStateOf(member, keys));
+    const ids = member.machine.cluster.list().map(({ id }) => id.toString(16));
+    history.noteRestored(restoredStateOf(member, keys), ids);
     await history.settled();
   }
 

@@ -13,6 +13,8 @@ export interface RestoredState extends StateHash {
 
 export interface Restore {
   readonly state: RestoredState;
+  /** The IDs of the members that were restored, in hexadecimal. */
+  readonly members?: readonly string[];
   /**
    * Tells two restores of one snapshot apart. The first is a random token of this member, and the others are those of the peers that
    * it has admitted. The member ID stands for a peer that has no token.
