@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AlarmAction, AlarmType } from '../../src/wire/index.js';
-import { eventually, type MemberProcess } from '../harness/index.js';
+import { eventually, findServer, type MemberProcess, versionOf } from '../harness/index.js';
 import { untilEqual } from '../mixed/equality.js';
 import { MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.js';
 
@@ -172,10 +172,11 @@ test('a user without rights under an alarm', { skip }, async (t) => {
 
   await t.test('through etcd, Quoin refuses like a restarted member, and warns of 3.5', async () => {
     await trespass(restarted);
-    // A member of 3.5 checks no permissions from the moment that it applies an alarm.
-    const allCheck = cluster.minor > 5;
+    // Before 3.5.36, a member checks no permissions from the moment that it applies an alarm.
+    const patch = Number(/3\.\d+\.(\d+)/.exec(versionOf(findServer('etcd')!, ['--version']))![1]);
+    const allCheck = cluster.minor > 5 || patch >= 36;
     assert.deepEqual(await holders(cluster, 'guarded'), [allCheck, true, true]);
     await untilEqual(allCheck ? [live, restarted, quoin] : [restarted, quoin], token);
-    await eventually(() => assert.equal(WARNING.test(quoin.log), !allCheck, 'the warning'));
+    await eventually(() => assert.equal(WARNING.test(quoin.log), cluster.minor === 5, 'the warning'));
   });
 });

@@ -26,6 +26,7 @@ import {
   skipUnless,
   skipWithoutServer,
   tempDir,
+  withBoxTables,
 } from '../harness/index.js';
 
 const etcdctl = findEtcdProgram('etcdctl') ?? '';
@@ -135,7 +136,7 @@ describe('a snapshot passes from etcd to Quoin and back', { skip }, () => {
   test('quoinutl reports the same status as etcdutl, in each format', async () => {
     for (const format of ['simple', 'json', 'fields', 'table']) {
       const args = ['snapshot', 'status', original, '-w', format];
-      assert.equal(await ok(quoinutl, ...args), await ok(etcdutl, ...args), format);
+      assert.equal(await ok(quoinutl, ...args), withBoxTables(await ok(etcdutl, ...args)), format);
     }
     const { hash: found } = JSON.parse(await ok(quoinutl, 'hashkv', original, '--write-out=json')) as {
       hash: number;
@@ -174,7 +175,7 @@ describe('a snapshot passes from etcd to Quoin and back', { skip }, () => {
     assert.deepEqual(dump(again), expected);
     for (const format of ['simple', 'json', 'fields', 'table']) {
       const args = ['snapshot', 'status', quoinFile, '-w', format];
-      assert.equal(await ok(quoinutl, ...args), await ok(etcdutl, ...args), format);
+      assert.equal(await ok(quoinutl, ...args), withBoxTables(await ok(etcdutl, ...args)), format);
     }
   });
 
