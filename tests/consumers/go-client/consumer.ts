@@ -8,7 +8,7 @@ const TITLES = {
   TestNaming: 'gRPC finds the registered servers after killed leaders, a compaction and a lost lease',
 };
 
-export const goClient: Consumer = {
+export const GO_CLIENT: Consumer = {
   name: 'go-client',
   control: '3.7',
   async install(isLatest) {

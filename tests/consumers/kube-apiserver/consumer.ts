@@ -87,7 +87,7 @@ export async function scenariosOf(program: string): Promise<Installed> {
   };
 }
 
-export const kubeApiserver: Consumer = {
+export const KUBE_APISERVER: Consumer = {
   name: 'kube-apiserver',
   control: '3.7',
   async install(isLatest) {

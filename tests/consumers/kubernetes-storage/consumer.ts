@@ -44,7 +44,7 @@ async function passUpstream(stage: Stage, test: GoTest, name: string, attempt = 
   }
 }
 
-export const kubernetesStorage: Consumer = {
+export const KUBERNETES_STORAGE: Consumer = {
   name: 'kubernetes-storage',
   control: '3.7',
   async install(isLatest) {
