@@ -119,7 +119,9 @@ export class PeerIntake implements PeerReceiver {
   }
 
   #isUnvetted({ from }: Message): boolean {
-    return this.#parts.history?.admits(from) === false;
+    const { history, network } = this.#parts;
+    if (history === undefined) return false;
+    return !history.admits(from) || (history.isStranger(from) && network.historyOf?.(from) === undefined);
   }
 
   #tellTicker({ kind, from }: Message): void {

@@ -239,3 +239,14 @@ scenario('a member that is added after a restore is never kept out', async (clus
   await cluster.start(b);
   assert.ok(b.report!.history!.admits(id));
 });
+
+scenario('an ID that nobody lists is a stranger until every restored member has started', async (cluster) => {
+  const [a, b, c] = await restoreThree(cluster, RIGHT);
+  await cluster.start(a, b);
+  const added = await cluster.until(() => a.client.add('http://host-9:2380', true));
+  const { history } = b.report!;
+  await cluster.until(() => !history!.isStranger(added));
+  assert.ok(history!.isStranger(99n));
+  await cluster.start(c);
+  await cluster.until(() => !history!.isStranger(99n));
+});

@@ -35,6 +35,7 @@ export class History implements MemberHistory {
   readonly unconfirmed = new Set<bigint>();
   /** See `old-members.ts`. */
   readonly keptOut = new Set<bigint>();
+  readonly listed = new Set<bigint>();
   admitsSnapshot: MemberHistory['admitsSnapshot'] = () => true;
   readonly #ports: HistoryPorts;
   #record: HistoryRecord | undefined;
@@ -83,6 +84,10 @@ export class History implements MemberHistory {
     return this.vetted?.has(peer) ?? !this.keptOut.has(peer);
   }
 
+  isStranger(peer: bigint): boolean {
+    return this.keptOut.size > 0 && this.vetted === undefined && !this.listed.has(peer);
+  }
+
   differsFrom(other: string | undefined): boolean {
     if (other === undefined) return false;
     if (this.id !== undefined) return other !== this.id;
@@ -120,7 +125,10 @@ export class History implements MemberHistory {
 
   /** The member serves, so its history tells it whom to refuse. */
   endVetting(): void {
-    for (const id of this.vetted?.keys() ?? []) this.keptOut.delete(id);
+    for (const id of this.vetted?.keys() ?? []) {
+      this.keptOut.delete(id);
+      this.listed.add(id);
+    }
     this.vetted = undefined;
     for (const listener of this.#vettingListeners.splice(0)) listener();
   }

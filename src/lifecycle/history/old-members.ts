@@ -1,7 +1,8 @@
 /**
  * etcd and releases up to 0.3 show no history, so a member of the old cluster could undo a restore with its longer log at any
  * later time. It gives itself away: it has run in its own data, and never in the restored history. A restored member therefore
- * keeps out each member of the restore that has not published itself here, until it has asked that peer.
+ * keeps out each member of the restore that has not published itself here, until it has asked that peer. The
+ * old member at that address may have another ID, so IDs that no admitted member lists are not heard meanwhile either.
  */
 import type { Member } from '../../server/index.js';
 import { OLD_MEMBER_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.js';
@@ -22,6 +23,7 @@ const listsAsPublished = ({ cluster }: RunningResponse, id: bigint): boolean =>
 
 /** Must be called before the member starts. */
 export function keepOutUnpublished({ member, history }: Pick<OldMembersParts, 'member' | 'history'>): void {
+  for (const { id } of member.machine.cluster.list()) history.listed.add(id);
   // A member that was added since has an ID that the old cluster never knew.
   const restored = member.machine.cluster
     .list()
@@ -44,6 +46,8 @@ export async function admitOwnMembers({ member, history, poller, waits }: OldMem
         ? []
         : [response],
     );
+    for (const { id } of [...others, ...witnesses.flatMap(({ cluster }) => cluster.members)])
+      history.listed.add(id);
     for (const id of keptOut) {
       const response = responseBy.get(id);
       const isKnown =
@@ -54,10 +58,12 @@ export async function admitOwnMembers({ member, history, poller, waits }: OldMem
       if (isKnown || isHarmless) keptOut.delete(id);
       else if (response !== undefined) {
         // Without a leader this member may have missed the peer's publication.
-        const verb = member.hasLeader ? 'has' : 'may have';
+        const finding = member.hasLeader
+          ? 'has the data from before'
+          : 'may have the data from before, which only another restored member can tell: start one first';
         history.noteConflict(
           'history',
-          `this member has been restored, but the member at ${response.cluster.peerUrl} ${verb} the data from before`,
+          `this member has been restored, but the member at ${response.cluster.peerUrl} ${finding}`,
         );
       }
     }

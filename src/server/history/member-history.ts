@@ -20,6 +20,8 @@ export interface MemberHistory {
   onVetting(listener: () => void): void;
   /** False for a peer that is not vetted, or that may belong to the cluster from before a restore. No message passes then. */
   admits(peer: bigint): boolean;
+  /** True for an unknown ID while a member of a restore is kept out. It is heard only if it shows a history. */
+  isStranger(peer: bigint): boolean;
   /** True only if the other history is known to be another one. An unknown history is not different. */
   differsFrom(other: string | undefined): boolean;
   /** True if a forced start has removed the member. It may still serve the earlier history, and is not told to stop. */
