@@ -55,14 +55,15 @@ export function resourceAttributes(log: LogSink): Record<string, string> {
 /** Calls `create` with the headers. Their variables are hidden meanwhile, because the exporter throws on one malformed entry. */
 export function withHeaders<T>(log: LogSink, create: (metadata: Metadata) => T): T {
   const metadata = new Metadata();
+  const variable = variableFor('HEADERS');
+  if (variable !== undefined)
+    readList(variable, log, (key, value) =>
+      metadata.set(key, /-bin$/i.test(key) ? Buffer.from(value) : value),
+    );
   const saved = namesOf('HEADERS')
-    .reverse()
     .filter((name) => name in process.env)
     .map((name) => [name, process.env[name]] as const);
-  for (const [name] of saved) {
-    readList(name, log, (key, value) => metadata.set(key, /-bin$/i.test(key) ? Buffer.from(value) : value));
-    delete process.env[name];
-  }
+  for (const [name] of saved) delete process.env[name];
   try {
     return create(metadata);
   } finally {

@@ -27,7 +27,8 @@ test('spans go by mutual TLS, and malformed headers and attributes are skipped',
     OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: authority.ca,
     OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE: cert,
     OTEL_EXPORTER_OTLP_CLIENT_KEY: key,
-    OTEL_EXPORTER_OTLP_HEADERS: 'bad key=hidden,token=a%20b==,bad=%zz',
+    OTEL_EXPORTER_OTLP_HEADERS: 'other=hidden',
+    OTEL_EXPORTER_OTLP_TRACES_HEADERS: 'bad key=hidden,token=a%20b==,bad=%zz',
     OTEL_RESOURCE_ATTRIBUTES: 'bad,site=north',
   };
   const { collector, member } = await tracePut(
@@ -37,6 +38,7 @@ test('spans go by mutual TLS, and malformed headers and attributes are skipped',
   );
   await eventually(() => collector.spans.length > 0);
   assert.deepEqual([collector.headers['token'], collector.spans[0]!.resource['site']], ['a b==', 'north']);
+  assert.equal(collector.headers['other'], undefined);
   assert.equal(member.log.match(/skipped a malformed entry/g)?.length, 3);
   assert.doesNotMatch(member.log, /hidden/);
 });
