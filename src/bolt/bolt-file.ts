@@ -8,7 +8,7 @@
 import { compareSlices, readUint64LE } from '../stdx/index.js';
 import { BoltCursor } from './bolt-cursor.js';
 import { CorruptBoltError } from './errors.js';
-import { BUCKET_ELEMENT, BUCKET_HEADER_BYTES } from './format.js';
+import { BUCKET_ELEMENT, BUCKET_HEADER_BYTES, type PageSpan } from './format.js';
 import { BUCKET_DEPTH_MAX } from './limits.js';
 import { Page } from './page.js';
 import { PageReader } from './page-reader.js';
@@ -18,12 +18,23 @@ import type { BoltSource } from './source.js';
 /** The check yields after this many steps, about a millisecond. */
 const STEPS_PER_SLICE = 4096;
 
+/** A tree that was checked as it arrived. The source has only its root, as an empty leaf. */
+interface CheckedTree extends PageSpan {
+  readonly root: number;
+}
+
 export class BoltFile {
   readonly #pages: PageReader;
+  readonly #checked: CheckedTree | undefined;
 
   /** The source may be longer than the file's pages, never shorter. Throws CorruptBoltError. */
-  constructor(source: BoltSource) {
+  constructor(source: BoltSource, checked?: CheckedTree) {
     this.#pages = new PageReader(source);
+    this.#checked = checked;
+  }
+
+  get pageBytes(): number {
+    return this.#pages.meta.pageBytes;
   }
 
   /** The total size of the file's pages. Any later bytes are not part of the database. */
@@ -79,6 +90,8 @@ export class BoltFile {
     const use = new PageUse(pageCount);
     use.claim(0);
     use.claim(1);
+    const { firstPage = 0, endPage = 0, root } = this.#checked ?? {};
+    for (let id = firstPage; id < endPage; id++) if (id !== root) use.claim(id);
     pages.use = use;
     try {
       yield* this.#walk(this.buckets(), 0);

@@ -4,7 +4,7 @@
  * given the same records.
  */
 import { assert, compareBytes } from '../stdx/index.js';
-import { BUCKET_HEADER_BYTES } from './format.js';
+import { BUCKET_HEADER_BYTES, type PageSpan } from './format.js';
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.js';
 import { TreeLayout } from './tree-layout.js';
 
@@ -66,6 +66,17 @@ export class BoltLayout {
     }
     this.rootPage = root.finish();
     this.#pageCount = root.nextPage;
+  }
+
+  /** The pages of a bucket, unless it is inline. */
+  spanOf(name: Uint8Array): PageSpan | undefined {
+    let firstPage = FIRST_TREE_PAGE;
+    for (const { name: each, tree, isInline } of this.buckets) {
+      if (isInline) continue;
+      if (compareBytes(each, name) === 0) return { firstPage, endPage: tree.nextPage };
+      firstPage = tree.nextPage;
+    }
+    return undefined;
   }
 
   /** Pages of the file. */

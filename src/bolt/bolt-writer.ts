@@ -10,8 +10,10 @@ import {
   ELEMENT_BYTES,
   PAGE_HEADER_BYTES,
   PageFlag,
+  type PageSpan,
   putMeta,
   putPageHeader,
+  putSpan,
   putUint64,
 } from './format.js';
 import { type PageSink, TreeWriter } from './tree-writer.js';
@@ -33,8 +35,8 @@ export class BoltWriter {
   #tree: TreeWriter | undefined;
   #inline: InlineImage | undefined;
 
-  /** Writes the first pages at once. The sink's view is valid during its call. */
-  constructor(layout: BoltLayout, sink: PageSink) {
+  /** Writes the first pages at once. The sink's view is valid during its call. `span` names a tree for `ArrivingFile`. */
+  constructor(layout: BoltLayout, sink: PageSink, span?: PageSpan) {
     this.#layout = layout;
     this.#sink = sink;
     const { pageBytes, pageCount } = layout;
@@ -52,6 +54,7 @@ export class BoltWriter {
           transactionId: FIRST_TRANSACTION + page,
         });
       }
+      if (page === 0 && span !== undefined) putSpan(buf, span);
       sink(buf);
     }
   }

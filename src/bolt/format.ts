@@ -10,8 +10,13 @@
  * Pages 0 and 1 are metas: commits write them alternately, and the valid one with the higher transaction id
  * counts. A bucket is a tree of its own; its value in the tree above is u64 root page, u64 sequence. A small
  * bucket has root 0 and follows inline as the image of a leaf page.
+ *
+ * bbolt ignores the rest of a meta page, and clears it when it writes or copies the page. There Quoin may name the pages of
+ * one tree, so that a receiver can read them as they arrive: u32 mark, u32 zero, u64 first page, u64 end page.
  */
+
 import { must, putUint32LE, readUint32LE, readUint64LE } from '../stdx/index.js';
+import { PAGE_BYTES_MAX, PAGE_BYTES_MIN } from './limits.js';
 
 export const PAGE_HEADER_BYTES = 16;
 export const ELEMENT_BYTES = 16;
@@ -27,6 +32,10 @@ export const FREELIST_COUNT_ELSEWHERE = 0xffff;
 
 const MAGIC = 0xed0cdaed;
 const VERSION = 2;
+const SPAN_MARK = 0x6e617073;
+const SPAN_AT = PAGE_HEADER_BYTES + META_BYTES;
+/** The bytes of a file that {@link decodeSpan} needs. */
+export const SPAN_END = SPAN_AT + 24;
 const TWO_32 = 4294967296;
 /** The offset of the checksum, which covers all earlier bytes of the meta. */
 const CHECKSUM_AT = 56;
@@ -105,4 +114,29 @@ export function putMeta(buf: Uint8Array, at: number, meta: Meta): void {
   const checksum = fnv1a64(buf, at, at + CHECKSUM_AT);
   putUint32LE(buf, at + CHECKSUM_AT, Number(checksum & 0xffffffffn));
   putUint32LE(buf, at + CHECKSUM_AT + 4, Number(checksum >> 32n));
+}
+
+/** The pages `[firstPage, endPage)`. */
+export interface PageSpan {
+  readonly firstPage: number;
+  readonly endPage: number;
+}
+
+/** Writes a span into the first page of a file. */
+export function putSpan(page: Uint8Array, { firstPage, endPage }: PageSpan): void {
+  putUint32LE(page, SPAN_AT, SPAN_MARK);
+  putUint64(page, SPAN_AT + 8, firstPage);
+  putUint64(page, SPAN_AT + 16, endPage);
+}
+
+/** Returns the span that the beginning of a file names, unless it has none that is possible. */
+export function decodeSpan(head: Uint8Array): (PageSpan & { readonly pageBytes: number }) | undefined {
+  const meta = decodeMeta(head, PAGE_HEADER_BYTES);
+  if (meta === undefined || readUint32LE(head, SPAN_AT) !== SPAN_MARK) return undefined;
+  const { pageBytes, pageCount } = meta;
+  const [firstPage, endPage] = [readUint64LE(head, SPAN_AT + 8), readUint64LE(head, SPAN_AT + 16)];
+  const isInFile = firstPage >= 2 && firstPage < endPage && endPage <= pageCount;
+  return isInFile && pageBytes >= PAGE_BYTES_MIN && pageBytes <= PAGE_BYTES_MAX
+    ? { firstPage, endPage, pageBytes }
+    : undefined;
 }

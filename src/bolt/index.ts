@@ -1,3 +1,4 @@
+export { ArrivingFile } from './arriving-file.js';
 export type { BoltCursor } from './bolt-cursor.js';
 export { BoltFile, isBucket } from './bolt-file.js';
 export { BoltLayout } from './bolt-layout.js';

@@ -25,6 +25,7 @@ export function startIntegrityMaintenance(
     ...shared,
     store: member.machine.store,
     wal,
+    pace: member.maintenance.pacing.paceOf('scrub'),
     intervalMs: config.stateComparisonMs,
     releaseLog: (marker) => member.maintenance.releaseLog(marker),
     onRepaired: (reason) => actions.record('release-damaged-log', reason),

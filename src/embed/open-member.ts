@@ -22,7 +22,13 @@ import {
   durationText,
   type LogSink,
 } from '../platform/index.js';
-import { BackgroundWork, IndexImageKeeper, Logins, type Member } from '../server/index.js';
+import {
+  type BackgroundTask,
+  BackgroundWork,
+  IndexImageKeeper,
+  Logins,
+  type Member,
+} from '../server/index.js';
 import { must } from '../stdx/index.js';
 import { type DataDir, type IndexImageFile, Wal } from '../storage/index.js';
 import type { MemberBackup } from './backup/member-backup.js';
@@ -129,20 +135,20 @@ async function openBackend(
   return backend;
 }
 
-function backgroundOf(member: Member): BackgroundWork {
-  return new BackgroundWork(serverClock, () => member.counters.pendingProposals());
+function backgroundOf(member: Member, task: BackgroundTask): BackgroundWork {
+  return new BackgroundWork(serverClock, member.maintenance.pacing.paceOf(task));
 }
 
 function keepImage(member: Member, file: IndexImageFile, sink: LogSink, closing: Closing): void {
   const { store } = member.machine;
-  const background = backgroundOf(member);
+  const background = backgroundOf(member, 'index-image');
   const keeper = new IndexImageKeeper({ store, file, clock: serverClock, sink, background });
   closing.add(() => keeper.stop());
   keeper.start();
 }
 
 function openWatchable(member: Member, store: Store, { room }: Traffic): WatchableStore {
-  const background = backgroundOf(member);
+  const background = backgroundOf(member, 'watchers');
   return new WatchableStore(store, {
     defer: (fn) => serverClock.defer(fn),
     batchBytesMax: () => room.bytesMax / 4,

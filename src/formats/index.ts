@@ -17,7 +17,9 @@ export { EtcdEntries, type EtcdEntriesOptions } from './entry/etcd-entries.js';
 export { encodeMemberJson, type MemberJson, memberOf, parseMemberJson } from './entry/member-json.js';
 export { v2StoreOf } from './entry/v2-store.js';
 export { readV2Store, type V2Store } from './entry/v2-store-reader.js';
+export { KEY_BUCKET } from './snapshot/buckets.js';
 export { clusterVersionOf } from './snapshot/cluster-version.js';
+export { KeyRecords } from './snapshot/key-records.js';
 export { SnapshotError } from './snapshot/snapshot-error.js';
 export {
   copyRecords,

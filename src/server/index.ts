@@ -31,6 +31,7 @@ export {
   memoryFields,
   memoryNeededFor,
 } from './maintenance/memory-budget.js';
+export { type BackgroundTask, type Pace, Pacing } from './maintenance/pacing.js';
 export { Pauses } from './maintenance/pauses.js';
 export { DivergedError } from './maintenance/peer-comparison.js';
 export { Quota } from './maintenance/quota.js';
@@ -73,7 +74,6 @@ export type { PeerStatus, RepairNetwork, RepairSnapshotMessage } from './repair/
 export type { RepairRequest, RepairResponder, ServingStatus } from './repair/repair-responder.js';
 export { EtcdSnapshots } from './snapshot/etcd-snapshots.js';
 export { PacedChunks } from './snapshot/paced-chunks.js';
-export type { SnapshotPace } from './snapshot/snapshot-pace.js';
 export { recoverStaged } from './snapshot/snapshot-receiver.js';
 export { MemorySpool, type OpenSpool, type Spool } from './snapshot/spool.js';
 export { type SnapshotIntakeParts, type StagedState, StateStaging } from './snapshot/state-staging.js';

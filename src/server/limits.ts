@@ -82,36 +82,12 @@ export const SNAPSHOT_CHUNK_BYTES = 64 * 1024;
 /** The records read or received between two yields to the event loop. They take well under a millisecond. */
 export const SNAPSHOT_SLICE_RECORDS = 256;
 
-/**
- * The snapshot read rate while clients are active, 16 MiB per second. That is a fraction of a disk's throughput, so a
- * request rarely finds the disk or the CPU busy with a snapshot.
- */
-export const SNAPSHOT_BYTES_PER_MS = (16 * 1024 * 1024) / 1000;
-
-/**
- * A snapshot above 1 GiB is read faster so that it takes no longer than this, because the cluster is a member short.
- */
-export const SNAPSHOT_PACED_MS_MAX = 64_000;
-
-/** Clients count as active until no request has arrived for this long. */
-export const SNAPSHOT_CALM_MS = 100;
-
-/** The most idle time that the pacer makes up for with a burst. */
-export const SNAPSHOT_BURST_MS = 20;
-
-/**
- * The bytes and records in one staging transaction. Each transaction costs a sync and holds memory until it is durable.
- * The logs of other members on the same disk wait for that sync, so it should be short.
- */
-export const SNAPSHOT_COMMIT_BYTES = 256 * 1024;
+/** The bytes and records in one staging transaction. Each costs a sync and some rewritten pages, and holds memory until it is durable. */
+export const SNAPSHOT_COMMIT_BYTES = 4 * 1024 * 1024;
 export const SNAPSHOT_COMMIT_RECORDS = 4096;
 
-/**
- * Transactions grow with the snapshot, to a thousandth of the bytes received and at most by the factor below. Otherwise
- * a large snapshot would need tens of thousands of syncs, while the log that the receiver needs next keeps growing.
- */
-export const SNAPSHOT_COMMIT_SHARE = 1 / 1024;
-export const SNAPSHOT_COMMIT_GROWTH_MAX = 16;
+/** The size up to release 0.4, with which released links of the Raft Lab replay. */
+export const OLD_SNAPSHOT_COMMIT_BYTES = 256 * 1024;
 
 /** The most staging transactions in progress. More would only hold memory while they wait for the same disk. */
 export const SNAPSHOT_COMMITS_MAX = 2;
@@ -130,13 +106,17 @@ export const SNAPSHOT_RETRY_MS = 500;
 export const SNAPSHOT_QUICK_RETRIES = 4;
 export const SNAPSHOT_RETRY_MS_MAX = 8000;
 
-/**
- * While clients are active, background work runs for this long and then pauses for a multiple of the time it ran. The
- * factor allows for the receiver of its output, which often runs on the same machine.
- */
-export const BACKGROUND_SLICE_MS = 0.5;
-export const BACKGROUND_REST_FACTOR = 10;
-export const BACKGROUND_REST_MS_MAX = 40;
+/** The share of time that a background task keeps however much it delays clients, and the time in which it regains the rest. */
+export const BACKGROUND_SHARE_MIN = 0.2;
+export const BACKGROUND_RECOVERY_MS = 1000;
+/** A slice that was slow because the process did not run must not stall its task. */
+export const BACKGROUND_REST_MS_MAX = 100;
+
+/** A write is delayed if it takes longer than this many times the usual latency, plus a margin for ordinary jitter. */
+export const DELAYED_WRITE_FACTOR = 2;
+export const DELAYED_WRITE_MS_MIN = 5;
+/** The weight of one write in the usual latency. */
+export const USUAL_WRITE_WEIGHT = 1 / 8;
 
 /** The most concurrent snapshot sends. Each holds a view of the backend, which keeps pages from being reused. */
 export const SNAPSHOT_SENDS_MAX = 2;
@@ -238,9 +218,8 @@ export const SCRUB_FIRST_MS = 10_000;
 export const SCRUB_INTERVAL_FACTOR = 1000;
 export const SCRUB_INTERVAL_MS_MIN = 300_000;
 export const SCRUB_INTERVAL_MS_MAX = 24 * 3_600_000;
-/** A slice of a scrub takes well under a millisecond unless the disk is slow. A rest of this many times that follows. */
+/** A slice of a scrub takes well under a millisecond unless the disk is slow. */
 export const SCRUB_SLICE_BYTES = 128 * 1024;
-export const SCRUB_REST_FACTOR = 20;
 /** How often the scrub checks whether a damaged log segment can be released. */
 export const SCRUB_RELEASE_MS = 100;
 

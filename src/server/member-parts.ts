@@ -7,6 +7,8 @@ import type { HeaderWriter, StateMachine } from '../state-machine/index.js';
 import type { Wal } from '../storage/index.js';
 import type { MemberHistory } from './history/member-history.js';
 import type { RetentionOptions } from './log/log-retention.js';
+import type { Pacing } from './maintenance/pacing.js';
+import type { MemberCounters } from './member-counters.js';
 import type { ReconfigurationOptions } from './membership/reconfiguration.js';
 import type { PeerNetwork } from './peer-network.js';
 import type { ClusterProtocol } from './protocol.js';
@@ -30,7 +32,8 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly backendTrickleMs?: number | undefined;
   readonly backendBatchLimit: number;
   readonly compactionBatchLimit: number;
-  readonly compactionSleepMs: number;
+  /** The pause after each batch of a compaction. Without one, a compaction is paced like other background work. */
+  readonly compactionSleepMs: number | undefined;
   /** The most bytes the backend may use. 0 or undefined selects etcd's default, and a negative value means no limit. */
   readonly quotaBackendBytes?: number;
   /** Returns the memory of the machine or the container. By default the data may use any amount. */
@@ -61,6 +64,8 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly waitsForTimeouts?: boolean;
   /** Leaves out what was added after release 0.4, so that older links of the Raft Lab replay. */
   readonly behavesAsRelease04?: boolean;
+  /** Replaces the pacing of background work, for the same purpose. */
+  readonly newPacing?: (clock: Clock, counters: MemberCounters) => Pacing;
 }
 
 /** Reports why a member has to stop. */

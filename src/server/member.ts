@@ -133,10 +133,9 @@ export class Member {
       },
       onFailure: fail,
     });
-    const keptLogBytes = (): number => this.maintenance.keptLogBytes;
     this.#snapshots = new SnapshotExchange(
       options,
-      { ...parts, keptLogBytes, memory: this.guard.memory },
+      { ...parts, maintenance: this.maintenance, memory: this.guard.memory },
       (event) => advance(() => void this.#node.step(event)),
     );
     if (options.waitsForTimeouts !== true)

@@ -9,8 +9,8 @@ import type { Clock, HttpClient } from '../platform/index.js';
 import type { ConfChange, ConfChangeStep, Entry, ProposedEntry, RaftNode } from '../raft/index.js';
 import type { StateMachine } from '../state-machine/index.js';
 import type { Credentials, MemberChange, ReplicatedRequestView, RequestKind } from '../wire/index.js';
+import type { Pace } from './maintenance/pacing.js';
 import type { SnapshotReader, SnapshotWriter } from './peer-network.js';
-import type { SnapshotPace } from './snapshot/snapshot-pace.js';
 import type { SnapshotIntakeParts } from './snapshot/state-staging.js';
 
 /** The encoding of requests and membership changes in a cluster's log. */
@@ -63,12 +63,7 @@ export interface SnapshotFormat {
   /** Returns the data for Raft's snapshot message, which accompanies the state in `view`. */
   announcement(view: BackendReader): Uint8Array;
   /** Takes ownership of `view`. */
-  source(
-    view: BackendSnapshot,
-    header: SnapshotHeader,
-    clock: Clock,
-    pace: Pick<SnapshotPace, 'pauseAfter'>,
-  ): SnapshotSource;
+  source(view: BackendSnapshot, header: SnapshotHeader, clock: Clock, pace: Pace): SnapshotSource;
   sink(parts: SnapshotIntakeParts): SnapshotSink;
 }
 

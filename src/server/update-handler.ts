@@ -89,6 +89,7 @@ export class UpdateHandler {
     if (update.softState !== null) this.#parts.onLeader(update.softState.leader);
     if (update.entries.length > 0 || update.hardState !== null || update.snapshot !== null)
       timeline.noteUpdate(update, node.role === 'leader', proposals.waitingCount > 0);
+    if (update.entries.length > 0) this.#parts.maintenance.pacing.noteAppended(update.entries[0]!.index);
     if (update.messages.length > 0) for (const message of update.messages) this.#send(message);
     this.#order(update);
     if (update.readStates.length + update.readsDropped.length > 0) this.#settleReads(update);
@@ -184,6 +185,7 @@ export class UpdateHandler {
     );
     this.#parts.node.step({ kind: 'applied', index: last.index });
     this.#parts.timeline.noteApplied(last.index);
+    this.#parts.maintenance.pacing.noteApplied(last.index);
     this.#parts.maintenance.noteApplied(entries);
     this.#parts.retries?.noteApplied();
   }

@@ -148,7 +148,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
   });
   running = member;
   if (packed !== undefined) packed.mayPack = () => member.machine.protocol.usesEtcdFormat;
-  const background = new BackgroundWork(clock, () => member.counters.pendingProposals());
+  const background = new BackgroundWork(clock, member.maintenance.pacing.paceOf('watchers'));
   const watchable = new (old ? OldWatchableStore : WatchableStore)(store, {
     defer: (fn) => clock.defer(fn),
     background: (slice, isUrgent) => background.run(slice, isUrgent),

@@ -38,7 +38,7 @@ export class Source {
     this.clock = clock;
     this.writer = member.options.memberId.toString(16);
     this.#leaseTtlMin = leaseTtlMin(member.options);
-    this.#background = new BackgroundWork(clock, () => member.counters.pendingProposals());
+    this.#background = new BackgroundWork(clock, member.maintenance.pacing.paceOf('backup'));
     const parts = { clock, rules: () => this.#currentRules(), bytesMax: bufferBytes };
     const recorder = new Recorder(parts, machine.appliedIndex, machine.store.revision);
     this.recorder = recorder;

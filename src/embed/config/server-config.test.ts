@@ -72,7 +72,7 @@ test('zero and negative values select the default where they do in etcd', () => 
       `--watch-progress-notify-interval=${value === '0' ? value : '-3s'}`,
       '--snapshot-count=0',
     ]);
-    assert.deepEqual([config.compactionBatchLimit, config.compactionSleepMs], [1000, 10]);
+    assert.deepEqual([config.compactionBatchLimit, config.compactionSleepMs], [1000, undefined]);
     assert.deepEqual([config.backendBatchLimit, config.backendBatchMs], [8000, 100]);
     assert.deepEqual([config.watchProgressNotifyMs, config.snapshotCount], [600_000, 10_000]);
   }

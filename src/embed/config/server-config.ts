@@ -71,7 +71,7 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly keepaliveIntervalMs: number;
   readonly keepaliveTimeoutMs: number;
   readonly compactionBatchLimit: number;
-  readonly compactionSleepMs: number;
+  readonly compactionSleepMs: number | undefined;
   readonly watchProgressNotifyMs: number;
   /** The interval at which members compare their hashes. Undefined selects Quoin's default. */
   readonly stateComparisonMs: number | undefined;
@@ -217,7 +217,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     keepaliveIntervalMs: number('grpc-keepalive-interval'),
     keepaliveTimeoutMs: number('grpc-keepalive-timeout'),
     compactionBatchLimit: positiveOr(1000, 'compaction-batch-limit'),
-    compactionSleepMs: positiveOr(10, 'compaction-sleep-interval'),
+    compactionSleepMs: positiveOr(0, 'compaction-sleep-interval') || undefined,
     watchProgressNotifyMs: Math.max(positiveOr(600_000, 'watch-progress-notify-interval'), 100),
     stateComparisonMs: number('corrupt-check-time') > 0 ? number('corrupt-check-time') : undefined,
     defragmentAboveBytes: BYTES_PER_MEGABYTE * number('bootstrap-defrag-threshold-megabytes'),

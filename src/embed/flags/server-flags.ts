@@ -307,7 +307,7 @@ const ROWS: readonly Row[] = [
     'duration',
     '0',
     'works',
-    'Pause between compaction batches, shortened to a quarter while hashing; 0 means 10ms.',
+    'Pause between compaction batches, shortened to a quarter while hashing; with 0 it pauses only if it delays clients.',
   ],
   [
     'corrupt-check-time',

@@ -4,6 +4,7 @@
  */
 import type { Table } from '../../mvcc/index.js';
 import { LONG_ROLES_KEY, LONG_USERS_KEY } from '../../state-machine/index.js';
+import { encodeUtf8 } from '../../stdx/index.js';
 
 /** A bucket that corresponds to a table, or to the keys of a table that begin with `prefix`. */
 export interface CopiedBucket {
@@ -14,6 +15,8 @@ export interface CopiedBucket {
   /** The table key that holds all records whose names are too long for a key. */
   readonly longKey?: Uint8Array;
 }
+
+export const KEY_BUCKET = encodeUtf8('key');
 
 /** etcd has separate buckets for users, roles and the auth settings. Quoin keeps them in one table. */
 export const COPIED_BUCKETS: readonly CopiedBucket[] = [

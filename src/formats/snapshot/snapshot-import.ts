@@ -69,13 +69,13 @@ export function importRecords(file: BoltFile, backend: Backend, bumpRevision: nu
   return copyRecords(file, new Batch(backend), bumpRevision);
 }
 
-/** As {@link importRecords}. */
+/** As {@link importRecords}. `keys` has checked the keys that were copied before, if any were. */
 export async function copyRecords(
   file: BoltFile,
   batch: RecordTarget,
   bumpRevision: number,
+  keys = new KeyRecords(),
 ): Promise<Imported> {
-  const keys = new KeyRecords();
   const marks = new Map<string, number>();
   const unknownBuckets: string[] = [];
   for (const buckets = file.buckets(); buckets.next(); ) {

@@ -5,6 +5,7 @@
 import { BoltLayout, BoltWriter, type PageSink } from '../../bolt/index.js';
 import { type BackendSnapshot, TABLES } from '../../mvcc/index.js';
 import { AssertionError, EMPTY_BYTES } from '../../stdx/index.js';
+import { KEY_BUCKET } from './buckets.js';
 import { type BucketVisitor, ViewWalk } from './view-walk.js';
 
 type View = Omit<BackendSnapshot, 'close'>;
@@ -26,8 +27,11 @@ export class SnapshotFileWriter {
   #records = 0;
   #writer: BoltWriter | undefined;
 
-  /** The view stays open, and unchanged, until the file is written. */
-  constructor(view: View) {
+  readonly #isForPeer: boolean;
+
+  /** The view stays open, and unchanged, until the file is written. A file for a peer says where its keys are. */
+  constructor(view: View, isForPeer = false) {
+    this.#isForPeer = isForPeer;
     this.#view = view;
     this.#walk = new ViewWalk(view, view.outline ?? view);
   }
@@ -59,7 +63,11 @@ export class SnapshotFileWriter {
    * views are valid during its call.
    */
   write(recordsMax: number, bytesMax: number, sink: PageSink): boolean {
-    this.#writer ??= new BoltWriter(this.#layout, sink);
+    this.#writer ??= new BoltWriter(
+      this.#layout,
+      sink,
+      this.#isForPeer ? this.#layout.spanOf(KEY_BUCKET) : undefined,
+    );
     try {
       if (!this.#walk.step(recordsMax, bytesMax, this.#writer)) return false;
       this.#writer.finish();

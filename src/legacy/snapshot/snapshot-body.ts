@@ -1,7 +1,7 @@
 /** Reads a backend's view as the stream of `snapshot-format.ts`, one slice per call so that other work can run. */
 import { type BackendSnapshot, TABLES } from '../../mvcc/index.js';
 import type { Clock } from '../../platform/index.js';
-import type { SnapshotHeader, SnapshotPace, SnapshotReader } from '../../server/index.js';
+import type { Pace, SnapshotHeader, SnapshotReader } from '../../server/index.js';
 import { PacedChunks, SNAPSHOT_CHUNK_BYTES, SNAPSHOT_SLICE_RECORDS } from '../../server/index.js';
 import { isIdentityRecord } from '../../state-machine/index.js';
 import { ByteWriter, copyOf, EMPTY_BYTES } from '../../stdx/index.js';
@@ -33,12 +33,7 @@ export class SnapshotBody implements SnapshotReader {
   #closed = false;
 
   /** Takes ownership of `view`. */
-  constructor(
-    view: BackendSnapshot,
-    header: SnapshotHeader,
-    clock: Clock,
-    pace: Pick<SnapshotPace, 'pauseAfter'>,
-  ) {
+  constructor(view: BackendSnapshot, header: SnapshotHeader, clock: Clock, pace: Pace) {
     this.#view = view;
     this.#header = header;
     this.#chunks = new PacedChunks(clock, pace, () => this.#nextFrame());

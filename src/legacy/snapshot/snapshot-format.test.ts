@@ -31,7 +31,7 @@ async function backendOf(rows: readonly Row[]): Promise<MemoryBackend> {
 
 async function readAll(backend: MemoryBackend): Promise<Uint8Array[]> {
   const clock = new ManualClock();
-  const body = new SnapshotBody(backend.snapshot(), HEADER, clock, { pauseAfter: () => 0 });
+  const body = new SnapshotBody(backend.snapshot(), HEADER, clock, () => 0);
   const chunks: Uint8Array[] = [];
   for (;;) {
     const next = body.next();
@@ -155,7 +155,7 @@ test('no damaged bit, missing piece, doubled piece or exchanged piece goes unnot
 test('a body that is closed early reports that, and releases its view', async () => {
   const backend = await backendOf([['key', Uint8Array.of(1), Uint8Array.of(1)]]);
   const clock = new ManualClock();
-  const body = new SnapshotBody(backend.snapshot(), HEADER, clock, { pauseAfter: () => 0 });
+  const body = new SnapshotBody(backend.snapshot(), HEADER, clock, () => 0);
   const next = body.next();
   body.close();
   body.close();

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BACKGROUND_REST_FACTOR, BACKGROUND_REST_MS_MAX } from '../limits.js';
 import { BackgroundWork } from './background-work.js';
+import type { Pace } from './pacing.js';
 
 /** Sets up a clock that jumps to the next event. */
-function setUp() {
-  const now = { ms: 0, pending: 0, rests: [] as number[] };
+function setUp(pace: Pace) {
+  const now = { ms: 0, rests: [] as number[] };
   const due: (() => void)[] = [];
   const clock = {
     now: () => now.ms,
@@ -18,7 +18,7 @@ function setUp() {
       return { cancel: () => {} };
     },
   };
-  const work = new BackgroundWork(clock, () => now.pending);
+  const work = new BackgroundWork(clock, pace);
   /** Runs slices whose output is sent at the end of the event-loop iteration, which doubles their duration. */
   const slices = (count: number, ms: number): void => {
     for (let i = 0; i < count; i++) {
@@ -34,38 +34,20 @@ function setUp() {
   return { now, slices, work };
 }
 
-test('without waiting clients, slices run back to back', () => {
-  const { now, slices } = setUp();
+test('a task that need not rest runs its slices back to back', () => {
+  const { now, slices } = setUp(() => 0);
   slices(100, 2);
-  assert.deepEqual(now.rests, []);
-  assert.equal(now.ms, 200);
+  assert.deepEqual([now.rests, now.ms], [[], 200]);
 });
 
-test('while clients wait, it pauses in proportion to its work', () => {
-  const { now, slices } = setUp();
-  now.pending = 1;
+test('the time of a slice includes that of its output, and is counted once', () => {
+  const { now, slices } = setUp((workedMs) => 3 * workedMs);
   slices(101, 2);
-  assert.deepEqual(now.rests, Array(100).fill(2 * BACKGROUND_REST_FACTOR));
+  assert.deepEqual(now.rests, Array(100).fill(6));
 });
 
-test('short slices run together before a pause', () => {
-  const { now, slices } = setUp();
-  now.pending = 1;
-  slices(41, 0.125);
-  assert.deepEqual(now.rests, Array(10).fill(BACKGROUND_REST_FACTOR / 2));
-});
-
-test('a long slice does not stall the work', () => {
-  const { now, slices } = setUp();
-  now.pending = 1;
-  slices(2, 1000);
-  assert.deepEqual(now.rests, [BACKGROUND_REST_MS_MAX]);
-});
-
-test('an urgent slice does not wait for the rest that is due', () => {
-  const { now, slices, work } = setUp();
-  now.pending = 1;
-  slices(1, 2);
+test('urgent slices do not rest', () => {
+  const { now, work } = setUp(() => 5);
   work.run(() => {}, true);
   assert.deepEqual(now.rests, []);
 });

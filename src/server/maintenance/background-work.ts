@@ -1,24 +1,19 @@
-/**
- * Runs low-priority work, such as catching up slow watchers, in one slice per event-loop iteration. While writes are
- * pending, it pauses after it has run for a while. A write takes several iterations to complete and would otherwise be
- * delayed by a slice in each.
- */
+/** Runs a background task in one slice per event-loop iteration, with the rests that its pace asks for. */
 import type { Clock } from '../../platform/index.js';
-import { BACKGROUND_REST_FACTOR, BACKGROUND_REST_MS_MAX, BACKGROUND_SLICE_MS } from '../limits.js';
+import type { Pace } from './pacing.js';
 
 export class BackgroundWork {
   readonly #clock: Clock;
-  readonly #pendingProposals: () => number;
-  /** The time worked since the last pause. */
+  readonly #pace: Pace;
+  /** The time worked that the pace does not know of yet. */
   #workedMs = 0;
 
-  /** `pendingProposals` returns the number of client requests that have no response yet. */
-  constructor(clock: Clock, pendingProposals: () => number) {
+  constructor(clock: Clock, pace: Pace) {
     this.#clock = clock;
-    this.#pendingProposals = pendingProposals;
+    this.#pace = pace;
   }
 
-  /** Calls `slice` once, after the pending events and, unless it is urgent, after any pause that is due. */
+  /** Calls `slice` once, after the pending events and, unless it is urgent, after any rest that is due. */
   run(slice: () => void, isUrgent = false): void {
     const timed = (): void => {
       const began = this.#clock.now();
@@ -28,15 +23,9 @@ export class BackgroundWork {
         this.#workedMs += this.#clock.now() - began;
       });
     };
-    const restMs = this.#takeRestMs();
+    const restMs = this.#pace(this.#workedMs);
+    this.#workedMs = 0;
     if (restMs === 0 || isUrgent) this.#clock.defer(timed);
     else this.#clock.setTimer(restMs, timed);
-  }
-
-  #takeRestMs(): number {
-    if (this.#workedMs < BACKGROUND_SLICE_MS) return 0;
-    const restMs = Math.min(this.#workedMs * BACKGROUND_REST_FACTOR, BACKGROUND_REST_MS_MAX);
-    this.#workedMs = 0;
-    return this.#pendingProposals() > 0 ? restMs : 0;
   }
 }

@@ -32,14 +32,23 @@ class FakeStore {
   }
 }
 
-function setUp() {
+function setUp(compactionSleepMs: number | 'paced' = 10) {
   const store = new FakeStore();
   const clock = new ManualClock();
   let changes = 0;
-  const options = { compactionBatchLimit: 7, compactionSleepMs: 10 };
-  const compactor = new Compactor(store as unknown as Store, clock, options, () => {
-    changes++;
-  });
+  const options = {
+    compactionBatchLimit: 7,
+    compactionSleepMs: compactionSleepMs === 'paced' ? undefined : compactionSleepMs,
+  };
+  const compactor = new Compactor(
+    store as unknown as Store,
+    clock,
+    options,
+    () => 3,
+    () => {
+      changes++;
+    },
+  );
   return { store, clock, compactor, changes: () => changes };
 }
 
@@ -115,4 +124,12 @@ test('a stop ends the work and notifies the waiters', () => {
   assert.deepEqual(store.steps, []);
   compactor.whenFinished(9, (refusal) => told.push(refusal?.message));
   assert.deepEqual(told, [Reason.STOPPED.message, Reason.STOPPED.message]);
+});
+
+test('without a stated pause, a compaction rests only as long as its pace says', () => {
+  const { store, clock, compactor } = setUp('paced');
+  store.slices = 100;
+  compactor.noteChanges();
+  clock.advance(30);
+  assert.equal(store.steps.length, 11);
 });

@@ -1,17 +1,18 @@
 /**
- * Removes compacted records in slices, so that no request waits for it. It pauses after each `compaction-batch-limit`
- * records.
+ * Removes compacted records in slices of `compaction-batch-limit` records, so that no request waits for it. It is paced like
+ * other background work, unless `compaction-sleep-interval` states the pause.
  */
 import type { Store } from '../../mvcc/index.js';
 import type { Clock, Timer } from '../../platform/index.js';
 import { Reason, type Refusal } from '../../wire/index.js';
 import { COMPACTION_READING_PAUSE_SHARE } from '../limits.js';
 import { MemberCounters } from '../member-counters.js';
+import type { Pace } from './pacing.js';
 import { workForSlice } from './time-slice.js';
 
 export interface CompactorOptions {
   readonly compactionBatchLimit: number;
-  readonly compactionSleepMs: number;
+  readonly compactionSleepMs: number | undefined;
 }
 
 /** Is notified when a compaction is applied, and again when its records are gone from the backend. */
@@ -29,6 +30,7 @@ export class Compactor {
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #options: CompactorOptions;
+  readonly #pace: Pace;
   readonly #onChanges: () => void;
   #timer: Timer | undefined;
   #seenRevision: number;
@@ -47,6 +49,7 @@ export class Compactor {
     store: Store,
     clock: Clock,
     options: CompactorOptions,
+    pace: Pace,
     onChanges: () => void,
     counters: MemberCounters = new MemberCounters(),
     listener: CompactionListener = NO_LISTENER,
@@ -57,6 +60,7 @@ export class Compactor {
     this.#store = store;
     this.#clock = clock;
     this.#options = options;
+    this.#pace = pace;
     this.#onChanges = onChanges;
     this.#seenRevision = -2;
     this.#working = true;
@@ -111,13 +115,16 @@ export class Compactor {
     for (const { done } of waiting) done(Reason.STOPPED);
   }
 
-  #arm(pauseMs = this.#options.compactionSleepMs): void {
+  #arm(pauseMs = this.#options.compactionSleepMs ?? 0): void {
     if (this.#timer !== undefined || this.#stopped || !this.#working) return;
     this.#timer = this.#clock.setTimer(pauseMs, () => {
       this.#timer = undefined;
+      const began = this.#clock.now();
       const hasRemoved = this.#work();
       this.#onChanges();
-      this.#arm(this.#options.compactionSleepMs * (hasRemoved ? 1 : COMPACTION_READING_PAUSE_SHARE));
+      const sleepMs = this.#options.compactionSleepMs;
+      if (sleepMs === undefined) this.#arm(this.#pace(this.#clock.now() - began));
+      else this.#arm(sleepMs * (hasRemoved ? 1 : COMPACTION_READING_PAUSE_SHARE));
     });
   }
 

@@ -13,9 +13,9 @@ import {
   SCRUB_INTERVAL_MS_MAX,
   SCRUB_INTERVAL_MS_MIN,
   SCRUB_RELEASE_MS,
-  SCRUB_REST_FACTOR,
   SCRUB_SLICE_BYTES,
 } from '../limits.js';
+import type { Pace } from './pacing.js';
 import { Pauses } from './pauses.js';
 
 export interface ScrubberParts {
@@ -24,6 +24,7 @@ export interface ScrubberParts {
   readonly wal: Pick<Wal, 'segmentNumbers' | 'scrub' | 'beginSegment'>;
   readonly clock: Clock;
   readonly sink: LogSink;
+  readonly pace: Pace;
   /** The time between two passes. By default it grows with the cost of a pass. */
   readonly intervalMs?: number | undefined;
   /** Releases the part of the log that the backend covers. */
@@ -79,7 +80,7 @@ export class Scrubber {
   readonly #rest = (): Promise<void> => {
     const tookMs = this.#parts.clock.now() - this.#sliceBegan;
     this.#workedMs += tookMs;
-    return this.#wait(Math.min(1 + tookMs * SCRUB_REST_FACTOR, this.#parts.intervalMs ?? SCRUB_FIRST_MS));
+    return this.#wait(Math.min(this.#parts.pace(tookMs), this.#parts.intervalMs ?? SCRUB_FIRST_MS));
   };
 
   async #scrubDatabase(): Promise<void> {

@@ -14,6 +14,7 @@ import type { MemberCounters } from '../member-counters.js';
 import { BackendFlusher } from './backend-flusher.js';
 import { type CompactionContinuation, Compactor, type CompactorOptions } from './compactor.js';
 import { MaintenanceLog, type MaintenanceLogParts } from './maintenance-log.js';
+import { Pacing } from './pacing.js';
 
 export interface StateMaintenanceOptions extends RetentionOptions, CompactorOptions {
   readonly backendBatchMs: number;
@@ -21,6 +22,7 @@ export interface StateMaintenanceOptions extends RetentionOptions, CompactorOpti
   readonly backendBatchLimit: number;
   readonly bufferBytesMax?: number | undefined;
   readonly retention?: RetentionOptions;
+  readonly newPacing?: (clock: Clock, counters: MemberCounters) => Pacing;
 }
 
 export interface MaintenanceParts extends MaintenanceLogParts {
@@ -56,12 +58,14 @@ function timedMarkers(wal: MarkedLog, clock: Clock, { markerSeconds }: MemberCou
 }
 
 export class StateMaintenance {
+  readonly pacing: Pacing;
   readonly #flusher: BackendFlusher;
   readonly #retention: LogRetention;
   readonly #compactor: Compactor;
 
   constructor(options: StateMaintenanceOptions, parts: MaintenanceParts, owner: MaintenanceOwner) {
     const { machine, clock, log, wal, counters } = parts;
+    this.pacing = options.newPacing?.(clock, counters) ?? new Pacing(clock);
     const maintenanceLog = new MaintenanceLog(parts);
     this.#retention = new LogRetention(
       log,
@@ -97,6 +101,7 @@ export class StateMaintenance {
       machine.store,
       clock,
       options,
+      this.pacing.paceOf('compaction'),
       () => this.#flusher.noteChanges(),
       counters,
       {

@@ -1,18 +1,21 @@
 /**
- * Receives a snapshot as an etcd database file. The whole file is spooled and verified before it is used, because there
- * is no other way to tell whether it is intact.
+ * Receives a snapshot as an etcd database file. The keys of a Quoin member's file are verified, staged and indexed as they
+ * arrive, and only its other pages are spooled. Any other file is spooled whole, because its pages come in no useful order.
+ * Either way the whole file is verified before the snapshot counts as complete.
  */
-import { BoltFile } from '../../bolt/index.js';
+import { ArrivingFile } from '../../bolt/index.js';
 import {
   copyRecords,
   type EtcdDatabase,
+  KEY_BUCKET,
+  KeyRecords,
   type RecordTarget,
   readEtcdDatabase,
   readV2Store,
   writeAgreement,
 } from '../../formats/index.js';
 import type { Cluster } from '../../membership/index.js';
-import type { StagedBackend, Table } from '../../mvcc/index.js';
+import type { StagedBackend, StoreBuilder, Table } from '../../mvcc/index.js';
 import type { Snapshot } from '../../raft/index.js';
 import { Persisted, writeProtocolChange } from '../../state-machine/index.js';
 import { copyOf, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
@@ -27,6 +30,11 @@ export class DatabaseSink implements SnapshotSink {
   readonly #spool: Promise<Spool>;
   readonly #records: StagedRecords;
   readonly #onV2Keys: () => void;
+  readonly #keys = new KeyRecords();
+  readonly #file = new ArrivingFile((key, value) => {
+    this.#keys.check(key, value);
+    this.#records.add('key', key, value);
+  });
   #bytes = 0;
 
   constructor(parts: SnapshotIntakeParts, spool: Promise<Spool>, onV2Keys: () => void) {
@@ -46,7 +54,9 @@ export class DatabaseSink implements SnapshotSink {
         parts.onDropped(error);
       },
     });
-    this.#records = new StagedRecords(this.#staging);
+    this.#records = new StagedRecords(this.#staging, () =>
+      this.#file.isStreamed ? parts.builder : undefined,
+    );
   }
 
   get recordCount(): number {
@@ -60,7 +70,13 @@ export class DatabaseSink implements SnapshotSink {
   async write(chunk: Uint8Array): Promise<void> {
     await this.#staging.attempt(async () => {
       this.#bytes += chunk.length;
-      await (await this.#spool).write(chunk);
+      if (this.#parts.behavesAsRelease04) return await (await this.#spool).write(chunk);
+      for (let rest = chunk; rest.length > 0; ) {
+        const slice = this.#file.isStreamed ? rest.subarray(0, SLICE_BYTES) : rest;
+        rest = rest.subarray(slice.length);
+        for (const part of this.#file.push(slice)) await (await this.#spool).write(part);
+        if (this.#records.isFull) await this.#records.flush();
+      }
     });
   }
 
@@ -69,7 +85,7 @@ export class DatabaseSink implements SnapshotSink {
       const spool = await this.#spool;
       // From here on the file is read only right after a yield, because an abort removes it.
       await this.#staging.nextTurn();
-      const file = new BoltFile(spool);
+      const file = this.#file.open(spool, KEY_BUCKET);
       for (const _ of file.check()) await this.#staging.nextTurn();
       const database = readEtcdDatabase(file, 'the snapshot');
       const snapshot = { ...this.#parts.snapshot, data: EMPTY_BYTES };
@@ -79,8 +95,9 @@ export class DatabaseSink implements SnapshotSink {
       const cluster = store?.cluster ?? database.cluster;
       checkMembers(cluster, snapshot);
       if (store !== undefined && store.keys.length > 0) this.#onV2Keys();
-      await copyRecords(file, this.#records, 0);
-      await this.#fillBuilder(await this.#staging.settle());
+      await copyRecords(file, this.#records, 0, this.#keys);
+      const staged = await this.#staging.settle();
+      if (!this.#file.isStreamed) await this.#fillBuilder(staged);
       await this.#staging.load();
       const persisted = new Persisted(cluster);
       persisted.identity = this.#parts.identity;
@@ -135,12 +152,15 @@ function checkMembers(cluster: Cluster, { confState }: Snapshot): void {
 /** Writes records to the staged backend in slices. */
 class StagedRecords implements RecordTarget {
   readonly #staging: StateStaging;
+  readonly #builder: () => StoreBuilder | undefined;
   #sliceRecords = 0;
   #sliceBytes = 0;
   count = 0;
 
-  constructor(staging: StateStaging) {
+  /** `builder` returns where keys are indexed, if they come in order. */
+  constructor(staging: StateStaging, builder: () => StoreBuilder | undefined) {
     this.#staging = staging;
+    this.#builder = builder;
   }
 
   get isFull(): boolean {
@@ -149,6 +169,7 @@ class StagedRecords implements RecordTarget {
 
   add(table: Table, key: Uint8Array, value: Uint8Array): void {
     this.#staging.put(table, key, value);
+    if (table === 'key') this.#builder()?.add(key, value);
     this.#sliceRecords++;
     this.#sliceBytes += key.length + value.length;
     this.count++;

@@ -4,6 +4,7 @@ import { SnapshotFileWriter } from '../../formats/index.js';
 import type { BackendSnapshot } from '../../mvcc/index.js';
 import type { Clock } from '../../platform/index.js';
 import { ByteWriter } from '../../stdx/index.js';
+import type { Pace } from '../maintenance/pacing.js';
 import type { SnapshotSource } from '../protocol.js';
 import {
   MEASURE_BYTES,
@@ -13,7 +14,6 @@ import {
   SLICE_RECORDS,
 } from './database-limits.js';
 import { PacedChunks } from './paced-chunks.js';
-import type { SnapshotPace } from './snapshot-pace.js';
 
 export class DatabaseSource implements SnapshotSource {
   readonly #view: BackendSnapshot;
@@ -27,10 +27,10 @@ export class DatabaseSource implements SnapshotSource {
   #isClosed = false;
 
   /** Takes ownership of `view`. */
-  constructor(view: BackendSnapshot, clock: Clock, pace: Pick<SnapshotPace, 'pauseAfter'>) {
+  constructor(view: BackendSnapshot, clock: Clock, pace: Pace) {
     this.#view = view;
     this.#clock = clock;
-    this.#writer = new SnapshotFileWriter(view);
+    this.#writer = new SnapshotFileWriter(view, true);
     this.#chunks = new PacedChunks(clock, pace, () => this.#nextPages());
   }
 

@@ -144,3 +144,18 @@ test('the version of the cluster and its downgrade go along', async () => {
   const { machine } = follower.member;
   assert.deepEqual([machine.version.text, machine.downgrade.target.version], ['3.6.0', '3.5.0']);
 });
+
+for (const sender of ['this release', 'etcd or an older release']) {
+  test(`the keys of ${sender} are ${sender === 'this release' ? 'not ' : ''}spooled`, async () => {
+    const { member: source } = await openMember(99, 'm2', NEW);
+    const { member: follower, spools } = await openMember(1, 'm1', OLD);
+    const file = concatBytes(await source.chunks());
+    // The rest of the first page names the pages of the keys.
+    if (sender !== 'this release') file.fill(0, 80, 4096);
+    await follower.finish(follower.deliver(follower.messageAbout(source), [file]));
+    await follower.until(() => follower.appliedIndex === NEW);
+    assert.equal(follower.digest(), source.digest());
+    follower.store.validate();
+    assert.equal(spools[0]!.sizeBytes < file.length, sender === 'this release');
+  });
+}

@@ -8,10 +8,10 @@ import type { BackendReader, BackendSnapshot } from '../../mvcc/index.js';
 import type { Clock } from '../../platform/index.js';
 import { Persisted } from '../../state-machine/index.js';
 import { encodeUtf8 } from '../../stdx/index.js';
+import type { Pace } from '../maintenance/pacing.js';
 import type { SnapshotFormat, SnapshotHeader, SnapshotSink, SnapshotSource } from '../protocol.js';
 import { DatabaseSink } from './database-sink.js';
 import { DatabaseSource } from './database-source.js';
-import type { SnapshotPace } from './snapshot-pace.js';
 import type { OpenSpool } from './spool.js';
 import type { SnapshotIntakeParts } from './state-staging.js';
 
@@ -33,12 +33,7 @@ export class EtcdSnapshots implements SnapshotFormat {
     return encodeUtf8(v2StoreOf(cluster, clusterVersionOf(view)));
   }
 
-  source(
-    view: BackendSnapshot,
-    _header: SnapshotHeader,
-    clock: Clock,
-    pace: Pick<SnapshotPace, 'pauseAfter'>,
-  ): SnapshotSource {
+  source(view: BackendSnapshot, _header: SnapshotHeader, clock: Clock, pace: Pace): SnapshotSource {
     return new DatabaseSource(view, clock, pace);
   }
 

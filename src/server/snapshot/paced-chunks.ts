@@ -2,23 +2,25 @@
 import type { Clock } from '../../platform/index.js';
 import { EMPTY_BYTES } from '../../stdx/index.js';
 import { SNAPSHOT_CHUNK_BYTES } from '../limits.js';
-import type { SnapshotPace } from './snapshot-pace.js';
+import type { Pace } from '../maintenance/pacing.js';
 
 export class PacedChunks {
   readonly #clock: Clock;
-  readonly #pace: Pick<SnapshotPace, 'pauseAfter'>;
+  readonly #pace: Pace;
   readonly #read: () => Uint8Array | undefined;
   /** The current piece, and how much of it has been returned. */
   #piece: Uint8Array = EMPTY_BYTES;
   #at = 0;
   /** The size of the last chunk returned. */
   #chunkBytes = 0;
+  /** When the last slice began. The wait for the network and the receiver counts as work, because clients share them too. */
+  #beganAt: number | undefined;
 
   /**
    * `read` returns the next piece, which may have any size and is valid until the next call. It returns an empty piece
    * if it needs more time, and undefined at the end.
    */
-  constructor(clock: Clock, pace: Pick<SnapshotPace, 'pauseAfter'>, read: () => Uint8Array | undefined) {
+  constructor(clock: Clock, pace: Pace, read: () => Uint8Array | undefined) {
     this.#clock = clock;
     this.#pace = pace;
     this.#read = read;
@@ -28,6 +30,7 @@ export class PacedChunks {
     return new Promise((resolve, reject) => {
       const read = (): void => {
         try {
+          this.#beganAt ??= this.#clock.now();
           const chunk = this.#next();
           if (chunk?.length === 0) this.#clock.defer(read);
           else resolve(chunk);
@@ -35,7 +38,9 @@ export class PacedChunks {
           reject(error as Error);
         }
       };
-      const pauseMs = this.#pace.pauseAfter(this.#chunkBytes);
+      const now = this.#clock.now();
+      const pauseMs = this.#pace(now - (this.#beganAt ?? now), this.#chunkBytes);
+      this.#beganAt = undefined;
       // Each slice gets its own event-loop iteration, however fast chunks are requested.
       if (pauseMs < 1) this.#clock.defer(read);
       else this.#clock.setTimer(pauseMs, read);

@@ -1,6 +1,7 @@
 /** Sends and receives a member's snapshots. */
 import type { RaftEvent, Snapshot, SnapshotMessage } from '../../raft/index.js';
 import type { MemoryBudget } from '../maintenance/memory-budget.js';
+import type { StateMaintenance } from '../maintenance/state-maintenance.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { MemberOptions, MemberParts } from '../member-parts.js';
 import { isWithinReach, type PeerNetwork, type SnapshotWriter } from '../peer-network.js';
@@ -12,13 +13,9 @@ export interface ExchangeParts
   extends Pick<MemberParts, 'node' | 'log' | 'machine' | 'backend' | 'clock' | 'sink'> {
   readonly network: PeerNetwork;
   readonly snapshots: SnapshotFormat;
-  readonly counters: Pick<
-    MemberCounters,
-    'pendingProposals' | 'receivedStateSeconds' | 'receivedStateSyncSeconds'
-  >;
+  readonly counters: Pick<MemberCounters, 'receivedStateSeconds' | 'receivedStateSyncSeconds'>;
   readonly memory: MemoryBudget;
-  /** Bytes of the log in memory. */
-  keptLogBytes(): number;
+  readonly maintenance: Pick<StateMaintenance, 'keptLogBytes' | 'pacing'>;
 }
 
 export class SnapshotExchange {
@@ -29,7 +26,10 @@ export class SnapshotExchange {
 
   /** `step` passes an event to Raft and processes the resulting updates immediately. */
   constructor(
-    options: Pick<MemberOptions, 'clusterId' | 'memberId' | 'bufferBytesMax' | 'retriesSnapshotsSteadily'>,
+    options: Pick<
+      MemberOptions,
+      'clusterId' | 'memberId' | 'bufferBytesMax' | 'retriesSnapshotsSteadily' | 'behavesAsRelease04'
+    >,
     parts: ExchangeParts,
     step: (event: RaftEvent) => void,
   ) {
@@ -41,7 +41,8 @@ export class SnapshotExchange {
       clusterId,
       bufferBytesMax,
       retriesSteadily,
-      pendingProposals: () => parts.counters.pendingProposals(),
+      pace: parts.maintenance.pacing.paceOf('snapshot'),
+      keptLogBytes: () => parts.maintenance.keptLogBytes,
       // The report is deferred because Raft may still be emitting this very message.
       report: (peer, ok) => parts.clock.defer(() => step({ kind: 'report-snapshot', peer, ok })),
     });
@@ -49,6 +50,7 @@ export class SnapshotExchange {
       ...parts,
       identity: { clusterId, memberId },
       retriesSteadily,
+      behavesAsRelease04: options.behavesAsRelease04,
       commitIndex: () => parts.node.commitIndex,
       receive: (message) => step({ kind: 'receive', message }),
     });

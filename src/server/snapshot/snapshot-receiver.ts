@@ -28,6 +28,8 @@ export interface SnapshotReceiverParts {
   readonly memory?: Pick<MemoryBudget, 'freeBytes'> | undefined;
   /** See `MemberOptions.retriesSnapshotsSteadily`. */
   readonly retriesSteadily?: boolean | undefined;
+  /** See `MemberOptions`. */
+  readonly behavesAsRelease04?: boolean | undefined;
   /** Raft's commit index. */
   commitIndex(): number;
   /** Steps the message and processes the updates immediately, which may call {@link SnapshotReceiver.accept}. */
@@ -85,6 +87,7 @@ export class SnapshotReceiver {
       snapshot,
       identity,
       clock,
+      behavesAsRelease04: this.#parts.behavesAsRelease04,
       builder: this.#newBuilder(),
       stage: () => backend.stage(),
       onComplete: (state) => {

@@ -20,7 +20,7 @@ async function setUp() {
     snapshots: etcdFormats().snapshots,
     clock: fixture.clock,
     sink: { log() {} },
-    pendingProposals: () => 0,
+    pace: () => 0,
     keptLogBytes: () => 0,
     report: (peer, ok) => reports.push([peer, ok]),
   });

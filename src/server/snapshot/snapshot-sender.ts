@@ -9,22 +9,30 @@ import type { Snapshot, SnapshotMessage } from '../../raft/index.js';
 import { readStatePoint, type StateMachine } from '../../state-machine/index.js';
 import { assert, DamageError, EMPTY_BYTES } from '../../stdx/index.js';
 import {
+  FOLLOWER_LOG_BUFFERS,
+  FOLLOWER_LOG_BYTES_MAX,
   SNAPSHOT_QUICK_RETRIES,
   SNAPSHOT_RETRY_MS,
   SNAPSHOT_RETRY_MS_MAX,
   SNAPSHOT_SENDS_MAX,
 } from '../limits.js';
+import type { Pace } from '../maintenance/pacing.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { SnapshotFormat, SnapshotSource } from '../protocol.js';
-import { SnapshotPace, type SnapshotPaceParts } from './snapshot-pace.js';
 
-export interface SnapshotSenderParts extends SnapshotPaceParts {
+export interface SnapshotSenderParts {
   readonly clusterId: bigint;
   readonly machine: StateMachine;
   readonly network: PeerNetwork;
   readonly snapshots: SnapshotFormat;
   readonly clock: Clock;
   readonly sink: LogSink;
+  /** All concurrent sends share it. */
+  readonly pace: Pace;
+  /** Bytes of the log in memory. */
+  keptLogBytes(): number;
+  /** See `MemberOptions`. */
+  readonly bufferBytesMax?: number | undefined;
   /** See `MemberOptions.retriesSnapshotsSteadily`. */
   readonly retriesSteadily?: boolean | undefined;
   /** Reports the outcome of the snapshot to a peer. May be called from within {@link SnapshotSender.send}. */
@@ -33,8 +41,6 @@ export interface SnapshotSenderParts extends SnapshotPaceParts {
 
 export class SnapshotSender {
   readonly #parts: SnapshotSenderParts;
-  /** All concurrent sends share this pace. */
-  readonly #pace: SnapshotPace;
   #durableIndex: number;
   /** Snapshots that wait for the backend to reach the index that Raft announced. */
   #waiting: SnapshotMessage[] = [];
@@ -48,7 +54,6 @@ export class SnapshotSender {
 
   constructor(parts: SnapshotSenderParts) {
     this.#parts = parts;
-    this.#pace = new SnapshotPace(parts, () => parts.machine.store.sizeBytes);
     this.#durableIndex = parts.machine.appliedIndex;
   }
 
@@ -89,6 +94,14 @@ export class SnapshotSender {
     this.#waiting = [];
     for (const body of this.#sending.values()) body.close();
   }
+
+  /** A snapshot is useless if the entries after it are gone when it arrives, so it does not rest once they pile up. */
+  readonly #pace: Pace = (workedMs, bytes) => {
+    const { pace, keptLogBytes, bufferBytesMax = Number.POSITIVE_INFINITY } = this.#parts;
+    const restMs = pace(workedMs, bytes);
+    const keptBytesMax = Math.min(FOLLOWER_LOG_BYTES_MAX, bufferBytesMax * FOLLOWER_LOG_BUFFERS);
+    return keptLogBytes() > keptBytesMax / 2 ? 0 : restMs;
+  };
 
   #noteFailure(peer: bigint): void {
     const { clock, retriesSteadily } = this.#parts;

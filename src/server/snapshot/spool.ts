@@ -1,4 +1,4 @@
-/** Buffers an incoming database file. Its pages are read in random order, so it must be complete first. */
+/** Buffers those pages of an incoming database file that can only be read once it is complete. */
 import type { BoltSource } from '../../bolt/index.js';
 import { concatBytes } from '../../stdx/index.js';
 

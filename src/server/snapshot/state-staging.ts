@@ -9,10 +9,9 @@ import { type Snapshot, sameConfState } from '../../raft/index.js';
 import { type Identity, readStatePoint } from '../../state-machine/index.js';
 import { assert, MalformedError } from '../../stdx/index.js';
 import {
+  OLD_SNAPSHOT_COMMIT_BYTES,
   SNAPSHOT_COMMIT_BYTES,
-  SNAPSHOT_COMMIT_GROWTH_MAX,
   SNAPSHOT_COMMIT_RECORDS,
-  SNAPSHOT_COMMIT_SHARE,
   SNAPSHOT_COMMITS_MAX,
   SNAPSHOT_LOAD_SLICE_MS,
 } from '../limits.js';
@@ -36,6 +35,8 @@ export interface SnapshotIntakeParts {
   readonly snapshot: Snapshot;
   readonly identity: Identity;
   readonly clock: Clock;
+  /** See `MemberOptions`. */
+  readonly behavesAsRelease04?: boolean | undefined;
   /** Creates the staged backend. It is called once. */
   stage(): Promise<StagedBackend>;
   readonly builder: StoreBuilder;
@@ -45,18 +46,11 @@ export interface SnapshotIntakeParts {
   onDropped(error: Error | undefined): void;
 }
 
-/** Returns the factor by which staging transactions have grown once `stagedBytes` are staged. */
-export function commitGrowth(stagedBytes: number): number {
-  const growth = (stagedBytes * SNAPSHOT_COMMIT_SHARE) / SNAPSHOT_COMMIT_BYTES;
-  return Math.min(Math.max(growth, 1), SNAPSHOT_COMMIT_GROWTH_MAX);
-}
-
 export class StateStaging {
   readonly #parts: SnapshotIntakeParts;
   readonly #staging: Promise<StagedBackend>;
   #batch: StagedRecord[] = [];
   #batchBytes = 0;
-  #stagedBytes = 0;
   readonly #commits: Promise<void>[] = [];
   #state: 'open' | 'complete' | 'dropped' = 'open';
 
@@ -85,8 +79,8 @@ export class StateStaging {
 
   /** Commits the buffered records if they fill a transaction. Waits while too many commits are in progress. */
   commitGathered(): Promise<void> {
-    const growth = commitGrowth(this.#stagedBytes);
-    return this.#commitAbove(SNAPSHOT_COMMIT_BYTES * growth, SNAPSHOT_COMMIT_RECORDS * growth);
+    const bytesMax = this.#parts.behavesAsRelease04 ? OLD_SNAPSHOT_COMMIT_BYTES : SNAPSHOT_COMMIT_BYTES;
+    return this.#commitAbove(bytesMax, SNAPSHOT_COMMIT_RECORDS);
   }
 
   /** Commits the rest; all records are durable, and can be read, when it resolves. */
@@ -142,7 +136,6 @@ export class StateStaging {
     const staged = await this.#staging;
     this.#assertOpen();
     const batch = this.#batch;
-    this.#stagedBytes += this.#batchBytes;
     this.#batch = [];
     this.#batchBytes = 0;
     const commit = staged.commit((tx) => {

@@ -269,6 +269,7 @@ export class SupervisedProgram implements Program {
       wal,
       clock: this.#host.clock,
       sink: this.#sink,
+      pace: member.maintenance.pacing.paceOf('scrub'),
       intervalMs: this.#host.parts.scrubMs ?? SCRUB_MS,
       releaseLog: (marker) => member.maintenance.releaseLog(marker),
       onRepaired: () => {},

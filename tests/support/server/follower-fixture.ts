@@ -170,7 +170,7 @@ export class FollowerFixture extends MemberFixture {
     const { index, term } = readStatePoint(this.backend)!;
     const format = this.#formats.snapshots;
     const header = { clusterId, index, term };
-    const body = format.source(this.backend.snapshot(), header, this.clock, { pauseAfter: () => 0 });
+    const body = format.source(this.backend.snapshot(), header, this.clock, () => 0);
     await this.finish(body.prepare?.() ?? Promise.resolve());
     const chunks: Uint8Array[] = [];
     for (;;) {
