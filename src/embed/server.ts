@@ -61,7 +61,13 @@ import { requireRootPassword } from './root-user.js';
 import { closingFields, noteServing, noteStart } from './start-note.js';
 import { startPatiently } from './start-patiently.js';
 import { type MemberStorage, type OpenStorage, openOnDisk } from './storage.js';
-import { bindListeners, listenWithoutMember, SYSTEM, supervisorSettingsOf } from './supervision.js';
+import {
+  bindListeners,
+  type Listeners,
+  listenWithoutMember,
+  SYSTEM,
+  supervisorSettingsOf,
+} from './supervision.js';
 
 /** grpc-go's receive limit is the largest request plus this much for its envelope. */
 const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
@@ -230,6 +236,17 @@ export interface ServerParts {
   readonly onStandby?: () => void;
 }
 
+function closeClients(
+  listeners: Listeners['clients'],
+  { member, watchable }: OpenMember,
+  api: Api,
+): Promise<void> {
+  return listeners.close(member.hasFailed ? 0 : member.requestTimeoutMs, () => {
+    if (!member.hasFailed) watchable.announceProgress();
+    api.openEnded.end();
+  });
+}
+
 type ServedFiles = MemberStorage & MemberFiles;
 
 /** One member with its ports, in this process. It touches neither the process's signals nor its exit code. */
@@ -371,9 +388,7 @@ export class Server {
     closing.add(startProtocolMaintenance(config, open, peerTls, log));
     closing.add(startIntegrityMaintenance(config, open, peerTls, log, this.actions));
     serveClients(config, log, api, clientListeners, { lab, consoleUrl, tracing, profiling }, fatal);
-    closing.add(() =>
-      clientListeners.close(member.hasFailed ? 0 : member.requestTimeoutMs, () => api.openEnded.end()),
-    );
+    closing.add(() => closeClients(clientListeners, open, api));
     closing.add(() => profiling?.close());
     // Leadership is transferred first, so that the peers need not wait for an election timeout.
     closing.add(() => Promise.race([member.handOver(), elapsed(config.electionMs)]));

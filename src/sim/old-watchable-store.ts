@@ -1,7 +1,15 @@
-/** Up to release 0.4, a watcher that was catching up got the store's revision in every header. Released links replay with that. */
+/**
+ * Up to release 0.4, watchers caught up in the order in which they had waited, and got the store's revision in every header.
+ * Released links replay with that.
+ */
 import { WatchableStore, type Watcher, WatcherState, type WatchSink, type WatchSpec } from '../mvcc/index.js';
 
 export class OldWatchableStore extends WatchableStore {
+  constructor(...[history, options]: ConstructorParameters<typeof WatchableStore>) {
+    const pick = (queue: ReadonlySet<Watcher>): Watcher => queue.values().next().value!;
+    super(history, { ...options, order: { batchRecordsMax: Number.POSITIVE_INFINITY, pick } });
+  }
+
   override watch(spec: WatchSpec, sink: WatchSink): Watcher {
     const watcher = super.watch(spec, sink);
     const deliver = sink.deliver.bind(sink);

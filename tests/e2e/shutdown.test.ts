@@ -4,7 +4,13 @@ import { test } from 'node:test';
 import { Status } from '../../src/transport/index.js';
 import { connect } from '../harness/clients/client.js';
 import { LineStream, post } from '../harness/clients/gateway.js';
-import { ClusterProcess, eventually, programUnderTest, skipWithoutServer } from '../harness/index.js';
+import {
+  ClusterProcess,
+  eventually,
+  MemberProcess,
+  programUnderTest,
+  skipWithoutServer,
+} from '../harness/index.js';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);
@@ -69,3 +75,22 @@ test('a stop ends open-ended calls, and clients continue at other members', { sk
     await cluster.stop();
   }
 });
+
+test(
+  'a stop tells a quiet watcher how far it has got, if it asked',
+  { skip: skip || program === 'etcd' },
+  async (t) => {
+    const member = await MemberProcess.launch(program);
+    const client = connect(member.endpoint);
+    t.after(() => client.close());
+    const [asking, other] = [client.watch(), client.watch()];
+    asking.send({ createRequest: { key: 'quiet', progressNotify: true } });
+    other.send({ createRequest: { key: 'quiet' } });
+    await Promise.all([asking.must(), other.must()]);
+    const { header } = await client.kv.put({ key: 'busy', value: 'a' });
+    await member.stop('SIGTERM');
+    const progress = await asking.must();
+    assert.deepEqual([progress.header!.revision, progress.events], [header!.revision, []]);
+    assert.equal(await codeOf(other.next(15_000)), Status.UNAVAILABLE);
+  },
+);

@@ -1,7 +1,7 @@
 /**
  * Catches up lagging watchers, in slices small enough that writers are not delayed.
  *
- * It works in batches. The watcher that has waited longest determines where a batch begins, and all lagging watchers at
+ * It works in batches. `catch-up-order.ts` chooses the watcher at which a batch begins, and all lagging watchers at
  * or after that revision form its cohort. The revisions are read once for the whole cohort, from the event log if it
  * reaches back far enough and otherwise from the store's history. Events that some watcher of the cohort wants are
  * encoded once and kept, until the batch has as many revisions or bytes as a response should. Each watcher that the
@@ -10,6 +10,7 @@
  */
 import { assert } from '../../stdx/index.js';
 import type { RevisionRecord } from '../commit-listener.js';
+import type { CatchUpOrder } from './catch-up-order.js';
 import type { EventLog } from './event-log.js';
 import { EventPieces } from './event-pieces.js';
 import { EVENT_DELETE, EVENT_PUT, EventSegment } from './event-segment.js';
@@ -62,7 +63,8 @@ export class CatchUp {
   readonly #previous: PreviousValues;
   readonly #exits: CatchUpExits;
   readonly #batchBytesMax: () => number;
-  /** The lagging watchers, in the order in which they are served. */
+  readonly #order: CatchUpOrder;
+  /** The lagging watchers, beginning with the one that has waited longest. */
   readonly #queue = new Set<Watcher>();
   readonly #index = new WatcherIndex();
   readonly #matched = new Matches();
@@ -86,6 +88,7 @@ export class CatchUp {
   /** READING_LOG: where in `#segment` the batch begins, and the next event to look at. */
   #logBegin = 0;
   #logAt = 0;
+  #scannedRecords = 0;
   #keptRevisions = 0;
   #keptBytes = 0;
   #lastKept = 0;
@@ -105,7 +108,9 @@ export class CatchUp {
     previous: PreviousValues,
     exits: CatchUpExits,
     batchBytesMax: () => number,
+    order: CatchUpOrder,
   ) {
+    this.#order = order;
     this.#batchBytesMax = batchBytesMax;
     this.#history = history;
     this.#log = log;
@@ -179,9 +184,8 @@ export class CatchUp {
 
   #begin(): void {
     if (!this.#dismiss()) return;
-    const head = first(this.#queue);
-    if (head === undefined) return;
-    const from = head.next;
+    if (this.#queue.size === 0) return;
+    const from = this.#order.pick(this.#queue, this.#log.firstRevision, this.#history.revision).next;
     this.#batch++;
     for (const watcher of this.#queue) if (watcher.next >= from) watcher.cohort = this.#batch;
     this.#keptRevisions = 0;
@@ -200,6 +204,7 @@ export class CatchUp {
     this.#scratchEnd = this.#scratch;
     this.#segment = this.#scratch;
     this.#place.seq = 0;
+    this.#scannedRecords = 0;
     this.#cursor = from;
     this.#to = Math.min(this.#history.revision, this.#log.firstRevision - 1);
     this.#phase = READING;
@@ -273,13 +278,14 @@ export class CatchUp {
       this.#place,
     );
     if (this.#place.seq > 0) return;
-    if (this.#cursor <= this.#to && !this.#full) return;
+    if (this.#cursor <= this.#to && !this.#full && this.#scannedRecords < this.#order.batchRecordsMax) return;
     this.#to = this.#cursor - 1;
     this.#startServing();
   }
 
   readonly #visit = (record: RevisionRecord): void => {
     const kind = record.isDelete ? EVENT_DELETE : EVENT_PUT;
+    this.#scannedRecords++;
     let scratch = this.#scratchEnd;
     const index = scratch.base + scratch.count;
     if (!this.#assign(record.buf, record.keyStart, record.keyEnd, kind, record.main, index)) return;

@@ -68,6 +68,12 @@ export const NEAR_WATCHERS_MAX = 256;
 export const SCAN_RECORDS_PER_STEP_MAX = 256;
 export const SCAN_BYTES_PER_STEP_MAX = 128 * 1024;
 
+/** A batch from the history ends after this many records, or a few milliseconds, so that other watchers get their turn. */
+export const SCAN_RECORDS_PER_BATCH_MAX = 8192;
+
+/** A watcher reads the history by itself if the sweep has this many times as far to go. That adds little work. */
+export const SWEEP_DISTANCE_FACTOR = 16;
+
 /** The logged events examined per slice. They are in memory and take 0.1 us each. */
 export const LOG_EVENTS_PER_STEP_MAX = 2048;
 

@@ -14,6 +14,7 @@
 import { assert } from '../../stdx/index.js';
 import type { CommitListener, CommittedRevision } from '../commit-listener.js';
 import { CatchUp } from './catch-up.js';
+import { type CatchUpOrder, Lanes } from './catch-up-order.js';
 import { EventLog } from './event-log.js';
 import { EventPieces } from './event-pieces.js';
 import type { EventSegment } from './event-segment.js';
@@ -43,6 +44,8 @@ export interface WatchableStoreOptions {
   readonly logBytes?: number;
   /** The memory for the events of a very large revision that watchers share. The default is no limit. */
   readonly batchBytesMax?: () => number;
+  /** Released links of the Raft Lab replay with another order. */
+  readonly order?: CatchUpOrder;
 }
 
 export class WatchableStore implements CommitListener {
@@ -93,6 +96,7 @@ export class WatchableStore implements CommitListener {
         stalled: (watcher) => this.#park(watcher),
       },
       options.batchBytesMax ?? (() => Number.POSITIVE_INFINITY),
+      options.order ?? new Lanes(),
     );
     history.listenToCommits(this);
   }
@@ -209,6 +213,13 @@ export class WatchableStore implements CommitListener {
   /** Delivers all pending events to the synced watchers now. */
   flush(): void {
     this.#distribute(Infinity, Infinity, Infinity, Infinity);
+  }
+
+  /** Tells each watcher that has all its events so, which lets it resume at the newest revision elsewhere. */
+  announceProgress(): void {
+    this.flush();
+    for (const watcher of this.#watchers)
+      if (this.isCaughtUp(watcher)) watcher.sink.caughtUp?.(this.revision);
   }
 
   onCommit(committed: CommittedRevision): void {

@@ -62,6 +62,8 @@ export interface WatchSink {
   shed?(revision: number): void;
   /** The watcher needs revisions below `compactRevision`, which are compacted. This is the last call. */
   compacted(compactRevision: number): void;
+  /** The watcher has all its events up to `revision`, and the member is about to stop. */
+  caughtUp?(revision: number): void;
 }
 
 export interface WatchSpec {

@@ -109,6 +109,10 @@ class StreamWatcher implements WatchSink {
     this.reader.sendLongEvents(this, revision, events);
   }
 
+  caughtUp(revision: number): void {
+    if (this.progressNotify) this.reader.sendProgress(this, revision);
+  }
+
   compacted(compactRevision: number): void {
     this.reader.sendCompacted(this, compactRevision);
   }
@@ -210,6 +214,10 @@ export class WatchStream implements WatchReader, LeaderDependent {
   /** The watcher stays registered: until its client cancels it, it is one that has not caught up. */
   sendCompacted(watcher: StreamWatcher, compactRevision: number): void {
     this.#sent(this.#parts.responses.compacted(this.#call, watcher.idField, compactRevision));
+  }
+
+  sendProgress(watcher: StreamWatcher, revision: number): void {
+    if (this.#ready) this.#sent(this.#parts.responses.progress(this.#call, watcher.idField, revision));
   }
 
   #onMessage(buf: Uint8Array, start: number, end: number): void {
@@ -319,7 +327,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
   }
 
   #tickProgress(): void {
-    const { store, responses } = this.#parts;
+    const { store } = this.#parts;
     this.#progressTimer = undefined;
     this.#lastTickAt = this.#nextTickAt;
     store.flush();
@@ -327,14 +335,8 @@ export class WatchStream implements WatchReader, LeaderDependent {
     for (const watcher of this.#watchers.values()) {
       if (!watcher.progressNotify) continue;
       wanted = true;
-      if (
-        this.#ready &&
-        watcher.quiet &&
-        watcher.watcher !== undefined &&
-        store.isCaughtUp(watcher.watcher)
-      ) {
-        this.#sent(responses.progress(this.#call, watcher.idField, store.revision));
-      }
+      if (watcher.quiet && watcher.watcher !== undefined && store.isCaughtUp(watcher.watcher))
+        this.sendProgress(watcher, store.revision);
       watcher.quiet = true;
     }
     if (wanted && !this.#ended) this.#armProgress();

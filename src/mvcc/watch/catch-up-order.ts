@@ -1,0 +1,60 @@
+/**
+ * Chooses the watcher at whose revision the next batch of a catch-up begins. Three lanes take turns, so that a watcher that is
+ * a little behind never waits for those that are far behind:
+ *
+ * - Watchers within the event log are served in the order in which they have waited.
+ * - One sweep reads the history from the oldest watcher on, and collects the others on its way. A watcher that arrives behind
+ *   it waits for the next sweep, so any number of watchers costs about two readings of the history.
+ * - The newest watcher in the history does not wait for a sweep that is still far away.
+ */
+import { SCAN_RECORDS_PER_BATCH_MAX, SWEEP_DISTANCE_FACTOR } from './limits.js';
+import type { Watcher } from './watcher.js';
+
+export interface CatchUpOrder {
+  /** A batch from the history ends after about this many records, even if no watcher wants them. */
+  readonly batchRecordsMax: number;
+  /** `queue` is not empty, and begins with the watcher that has waited longest. The log begins at `firstLogged`. */
+  pick(queue: ReadonlySet<Watcher>, firstLogged: number, revision: number): Watcher;
+}
+
+export class Lanes implements CatchUpOrder {
+  readonly batchRecordsMax = SCAN_RECORDS_PER_BATCH_MAX;
+  #turn = 0;
+  /** Where the sweep's last batch began, and the revision that was the newest when the sweep began. */
+  #sweptFrom = 0;
+  #sweepEnd = 0;
+
+  pick(queue: ReadonlySet<Watcher>, firstLogged: number, revision: number): Watcher {
+    let logged: Watcher | undefined;
+    let oldest: Watcher | undefined;
+    let newest: Watcher | undefined;
+    let ahead: Watcher | undefined;
+    for (const watcher of queue) {
+      const { next } = watcher;
+      if (next >= firstLogged) {
+        logged ??= watcher;
+        continue;
+      }
+      if (oldest === undefined || next < oldest.next) oldest = watcher;
+      if (newest === undefined || next > newest.next) newest = watcher;
+      const isAhead = next > this.#sweptFrom && next <= this.#sweepEnd;
+      if (isAhead && (ahead === undefined || next < ahead.next)) ahead = watcher;
+    }
+    if (oldest === undefined || newest === undefined) {
+      this.#sweepEnd = 0;
+      return logged!;
+    }
+    const swept = ahead ?? oldest;
+    const end = Math.min(firstLogged, revision + 1);
+    const isSweepFar = SWEEP_DISTANCE_FACTOR * (end - newest.next) < end - swept.next;
+    const lanes = [logged, isSweepFar ? newest : undefined, swept];
+    do this.#turn = (this.#turn + 1) % lanes.length;
+    while (lanes[this.#turn] === undefined);
+    const picked = lanes[this.#turn]!;
+    if (picked === swept) {
+      if (ahead === undefined) this.#sweepEnd = revision;
+      this.#sweptFrom = swept.next;
+    }
+    return picked;
+  }
+}
