@@ -1,0 +1,18 @@
+import type { Entrant } from '../failover/testbed.js';
+import type { Figures } from '../paired-loads.js';
+
+/** A bound on the median of one figure of Quoin. */
+export interface Bound {
+  readonly figure: string;
+  /** True if the bounds are multiples of etcd's figure in the same run. */
+  readonly isRatio?: boolean;
+  readonly min?: number;
+  readonly max?: number;
+}
+
+export interface Situation {
+  readonly name: string;
+  readonly bounds: readonly Bound[];
+  /** Sets a program up, and returns what plays one round. Both programs are set up before the first round. */
+  prepare(entrant: Entrant, after: (cleanUp: () => unknown) => void): Promise<() => Promise<Figures>>;
+}
