@@ -13,7 +13,7 @@ if (QUOIN_NOHUP === undefined ? isDetached() : QUOIN_NOHUP === '1') process.on('
 else stopping.push('SIGHUP');
 // The kernel gives the first process of a container no default: it could not be stopped before it has handlers.
 if (process.pid === 1) for (const signal of stopping) process.on(signal, () => process.exit(2));
-process.env.UV_THREADPOOL_SIZE ??= '8';
+process.env.UV_THREADPOOL_SIZE ??= '16';
 // The name that pgrep and top show. `process.title` would also overwrite the command line.
 try {
   if (process.platform === 'linux') require('node:fs').writeFileSync('/proc/self/comm', 'quoin');

@@ -20,7 +20,7 @@ const ETCD_NAMES = { etcd: 'quoin', etcdctl: 'quoinctl', etcdutl: 'quoinutl' };
 
 /** No `ETCD_` variable is set, because the server refuses a flag whose variable is set too. */
 const COMMON = {
-  Env: ['PATH=/usr/local/bin', 'UV_THREADPOOL_SIZE=8'],
+  Env: ['PATH=/usr/local/bin', 'UV_THREADPOOL_SIZE=16'],
   ExposedPorts: { '2379/tcp': {}, '2380/tcp': {} },
   Entrypoint: [`${INSTALLED_AT}/node/bin/node`, '--disable-sigusr1', ENTRY_POINT],
 };

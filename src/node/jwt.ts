@@ -1,9 +1,11 @@
 /** JSON web tokens as etcd makes them (`--auth-token jwt,...`): claims `username`, `revision` and `exp`. */
+
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { jwtVerify, SignJWT } from 'jose';
 import type { SignedLogin, TokenSigner } from '../platform/index.js';
 import { pemBytes } from './text.js';
+import { threadPool } from './thread-pool.js';
 
 export const JWT_METHODS = [
   'HS256',
@@ -59,14 +61,16 @@ export function openJwtSigner(options: JwtOptions): TokenSigner {
       if (sign === undefined) throw new Error('jwt: no signing key is configured');
       const expiresAt = Math.floor((Date.now() + ttlMs) / 1000);
       const claims = { username: user, revision: authRevision };
-      return new SignJWT(claims)
+      const token = new SignJWT(claims)
         .setProtectedHeader({ alg: method, typ: 'JWT' })
-        .setExpirationTime(expiresAt)
-        .sign(sign);
+        .setExpirationTime(expiresAt);
+      return threadPool.run('compute', () => token.sign(sign));
     },
     async verify(token): Promise<SignedLogin | undefined> {
       try {
-        const { payload } = await jwtVerify(token, verify, { algorithms: [method] });
+        const { payload } = await threadPool.run('compute', () =>
+          jwtVerify(token, verify, { algorithms: [method] }),
+        );
         const { username: user, revision: authRevision, exp } = payload;
         if (typeof user !== 'string' || typeof authRevision !== 'number') return undefined;
         return { user, authRevision, expiresAt: exp === undefined ? Number.POSITIVE_INFINITY : exp * 1000 };

@@ -7,44 +7,79 @@
 const THREADS_DEFAULT = 4;
 /** One for the log, and one for the backend's commits. */
 const THREADS_RESERVED = 2;
+/** A call that has run for this long may never end. */
+const SLOW_CALL_MS = 1000;
 
-/** Name lookups, password hashes, reads of cold pages, and files outside the data directory. */
-export type PoolUse = 'lookup' | 'hash' | 'prefetch' | 'file';
+/**
+ * The part of the threads that each use may take. Files outside the data directory can hang for good, so they get less.
+ * `compute` is compression, encryption and signatures.
+ */
+const SHARES = {
+  lookup: 1 / 2,
+  hash: 1 / 2,
+  prefetch: 1 / 2,
+  compute: 1 / 2,
+  backup: 1 / 4,
+  certificates: 1 / 4,
+  log: 1 / 4,
+} as const;
+
+export type PoolUse = keyof typeof SHARES;
 
 export class ThreadPool {
-  /** The most calls of all uses together, and of one use, so that one that hangs leaves threads for the others. */
+  /** The most calls of all uses together. */
   readonly slots: number;
-  readonly slotsPerUse: number;
+  readonly #threads: number;
   readonly #running = new Map<PoolUse, number>();
   /** The uses take turns, in the order of this map. */
   readonly #waiting = new Map<PoolUse, (() => void)[]>();
+  /** The oldest first. */
+  readonly #calls = new Set<{ readonly beganAt: number }>();
   #runningCount = 0;
 
   constructor(threads: number) {
     this.slots = Math.max(1, threads - THREADS_RESERVED);
-    this.slotsPerUse = Math.ceil(this.slots / 2);
+    this.#threads = threads;
   }
 
-  /** Runs `work` once a slot is free. It must use one thread at a time, and settle when that has finished. */
+  get hasSlowCall(): boolean {
+    const [oldest] = this.#calls;
+    return oldest !== undefined && performance.now() - oldest.beganAt >= SLOW_CALL_MS;
+  }
+
+  /** The most calls of one use, so that one that hangs leaves threads for the others. */
+  slotsOf(use: PoolUse): number {
+    return Math.max(1, Math.floor(this.#threads * SHARES[use]));
+  }
+
+  /** Runs `work` as soon as a slot is free. It must use one thread at a time, and settle when that has finished. */
   async run<T>(use: PoolUse, work: () => Promise<T>): Promise<T> {
-    await new Promise<void>((resolve) => {
-      const queue = this.#waiting.get(use) ?? [];
-      queue.push(resolve);
-      this.#waiting.set(use, queue);
-      this.#admit();
-    });
+    if (this.#hasSlot(use)) this.#count(use, 1);
+    else {
+      await new Promise<void>((resolve) => {
+        const queue = this.#waiting.get(use) ?? [];
+        queue.push(resolve);
+        this.#waiting.set(use, queue);
+      });
+    }
+    const call = { beganAt: performance.now() };
+    this.#calls.add(call);
     try {
       return await work();
     } finally {
+      this.#calls.delete(call);
       this.#count(use, -1);
       this.#admit();
     }
   }
 
+  #hasSlot(use: PoolUse): boolean {
+    return this.#runningCount < this.slots && (this.#running.get(use) ?? 0) < this.slotsOf(use);
+  }
+
   #admit(): void {
     for (const [use, queue] of this.#waiting) {
-      if (this.#runningCount === this.slots) return;
-      if (this.#running.get(use) === this.slotsPerUse) continue;
+      if (!this.#hasSlot(use)) continue;
       this.#count(use, 1);
       queue.shift()!();
       this.#waiting.delete(use);

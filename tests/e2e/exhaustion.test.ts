@@ -69,23 +69,19 @@ test(`${LOGINS} simultaneous logins do not delay other clients`, { skip }, async
   await end(member, client);
 });
 
-test(
-  'the pool has the eight threads that the log and the database need',
-  { skip: skip || hasProc },
-  async () => {
-    const threadsWith = async (env: Readonly<Record<string, string>>): Promise<number> => {
-      const member = await MemberProcess.launch('quoin', { ...READY, env });
-      const client = new RawClient(member.endpoint);
-      await put(client, 'a', '1');
-      const { length } = readdirSync(`/proc/${member.pid}/task`);
-      await end(member, client);
-      return length;
-    };
-    // An empty variable is as good as none.
-    const byItself = await threadsWith({ UV_THREADPOOL_SIZE: '' });
-    assert.equal((await threadsWith({ UV_THREADPOOL_SIZE: '12' })) - byItself, 4);
-  },
-);
+test('the pool has sixteen threads by default', { skip: skip || hasProc }, async () => {
+  const threadsWith = async (env: Readonly<Record<string, string>>): Promise<number> => {
+    const member = await MemberProcess.launch('quoin', { ...READY, env });
+    const client = new RawClient(member.endpoint);
+    await put(client, 'a', '1');
+    const { length } = readdirSync(`/proc/${member.pid}/task`);
+    await end(member, client);
+    return length;
+  };
+  // An empty variable is as good as none.
+  const byItself = await threadsWith({ UV_THREADPOOL_SIZE: '' });
+  assert.equal((await threadsWith({ UV_THREADPOOL_SIZE: '20' })) - byItself, 4);
+});
 
 test('idle connections at every port leave the log its descriptors', { skip: skip || hasProc }, async (t) => {
   const launcher = ['sh', '-c', 'ulimit -n 300 && exec "$0" "$@"'];

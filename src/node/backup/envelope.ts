@@ -6,10 +6,12 @@
  * Each object has its own key and nonce, derived from the salt by HKDF, so there is no limit to the number of objects.
  * The object's name is authenticated, so objects cannot be swapped. Compression and encryption run in the thread pool.
  */
+
 import { createHmac, hkdfSync, randomBytes, subtle } from 'node:crypto';
 import { promisify } from 'node:util';
 import { deflateRawSync, gunzip, gzip } from 'node:zlib';
 import { ArchiveDamageError, BackupError, type Envelope } from '../../backup/index.js';
+import { threadPool } from '../thread-pool.js';
 
 const MAGIC = Buffer.from('QBK1');
 const GZIP_MAGIC = Buffer.of(0x1f, 0x8b);
@@ -31,7 +33,8 @@ function compress(content: Uint8Array): Promise<Buffer> {
   const isWorthwhile =
     content.length < SAMPLED_BYTES_MIN ||
     deflateRawSync(sample, { level: 1 }).length < SAMPLE_BYTES * RATIO_MAX;
-  return promisify(gzip)(content, { level: isWorthwhile ? 1 : 0, chunkSize: chunkSizeFor(content.length) });
+  const options = { level: isWorthwhile ? 1 : 0, chunkSize: chunkSizeFor(content.length) };
+  return threadPool.run('compute', () => promisify(gzip)(content, options));
 }
 
 function idOf(key: Buffer): Buffer {
@@ -51,7 +54,7 @@ async function crypt(
   const derived = Buffer.from(hkdfSync('sha256', key, header.subarray(ID_END), 'quoin backup object', 44));
   const aes = await subtle.importKey('raw', derived.subarray(0, 32), 'AES-GCM', false, [direction]);
   const algorithm = { name: 'AES-GCM', iv: derived.subarray(32), additionalData: Buffer.from(name) };
-  return Buffer.from(await subtle[direction](algorithm, aes, input));
+  return Buffer.from(await threadPool.run('compute', () => subtle[direction](algorithm, aes, input)));
 }
 
 export class NodeEnvelope implements Envelope {
@@ -79,7 +82,7 @@ export class NodeEnvelope implements Envelope {
     );
     try {
       const chunkSize = chunkSizeFor(compressed.readUInt32LE(compressed.length - 4));
-      const content = await promisify(gunzip)(compressed, { chunkSize });
+      const content = await threadPool.run('compute', () => promisify(gunzip)(compressed, { chunkSize }));
       this.#hasOpened = true;
       // `slice` on a Buffer does not copy, and the state machine expects that it does.
       return new Uint8Array(content.buffer, content.byteOffset, content.length);

@@ -1,8 +1,10 @@
 /** An archive in a folder. Every call is asynchronous, so a network file system that hangs does not block the member. */
+
 import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { BackupError, type ObjectStore, RefusedError, type StoredObject } from '../../backup/index.js';
+import { threadPool } from '../thread-pool.js';
 
 /** Objects are written here and then renamed. */
 const UNFINISHED = '.unfinished';
@@ -131,7 +133,7 @@ export class FolderStore implements ObjectStore {
   async #run<T>(action: string, operation: () => Promise<T>): Promise<T> {
     if (this.#isClosed) throw new BackupError(`${this.url} is closed`);
     try {
-      return await operation();
+      return await threadPool.run('backup', operation);
     } catch (error) {
       const code = codeOf(error);
       if (code === undefined) throw error;

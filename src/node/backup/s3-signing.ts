@@ -1,7 +1,9 @@
 /** The checksums and the signature of a request to S3. */
+
 import { createHash, createHmac, type Hash, type Hmac, subtle } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { SignatureV4 } from '@smithy/signature-v4';
+import { threadPool } from '../thread-pool.js';
 
 /** MD5 runs on the main thread. A slice of this size delays a member's clients by about half a millisecond. */
 const MD5_SLICE_BYTES = 256 * 1024;
@@ -57,7 +59,9 @@ export function queryOf(query: Readonly<Record<string, string>>): string {
 
 /** The headers that describe a body. A bucket with Object Lock refuses an upload without a checksum of its own. */
 export async function contentHeadersOf(body: Uint8Array | undefined): Promise<Record<string, string>> {
-  const sha256 = Buffer.from(await subtle.digest('SHA-256', body ?? new Uint8Array()));
+  const sha256 = Buffer.from(
+    await threadPool.run('compute', () => subtle.digest('SHA-256', body ?? new Uint8Array())),
+  );
   const headers = { 'x-amz-content-sha256': sha256.toString('hex') };
   if (body === undefined) return headers;
   const md5 = await md5Of(body);

@@ -3,6 +3,7 @@
  * cannot handle them, so a C callback is registered. The thread that has the fault never continues.
  */
 import { constants } from 'node:os';
+import { threadPool } from '../thread-pool.js';
 import { loadPackage } from './load-package.js';
 
 const { SIGBUS, SIGSEGV, SIGABRT, SIGALRM } = constants.signals;
@@ -53,7 +54,9 @@ export function catchMappedFileFaults(onFault: (signal: string) => 'restart' | '
   const handler = koffi.register(handle, koffi.pointer(koffi.proto('void', ['int'])));
   for (const signal of names.keys()) setHandler(signal, handler);
   // An exit waits for lmdb's thread. If that has a fault now, it waits for the handler, which can no longer run.
-  process.once('exit', () => {
+  process.once('exit', (code) => {
+    // It would also wait for a thread that hangs on a name server or a file system.
+    if (threadPool.hasSlowCall) exit(code);
     setHandler(SIGALRM, SIG_DFL);
     alarm(EXIT_SECONDS_MAX);
   });
