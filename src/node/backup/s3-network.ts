@@ -1,7 +1,9 @@
 /** HTTP requests to a bucket and to the services that give credentials, directly or through a proxy. */
+
 import { setMaxListeners } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
+import { lookUpForSocket } from '../net/host-resolver.js';
 import { type Route, routeTo } from './s3-proxy.js';
 
 /** A request fails after this long without any traffic. */
@@ -11,7 +13,7 @@ const SILENCE_MS = 10_000;
 const IDLE_CONNECTION_MS = 4000;
 
 /** The number of connections is not limited, because the callers limit their requests. */
-const POOL = { keepAlive: true, timeout: IDLE_CONNECTION_MS };
+const POOL = { keepAlive: true, timeout: IDLE_CONNECTION_MS, lookup: lookUpForSocket };
 
 export interface HttpRequest {
   readonly origin: string;

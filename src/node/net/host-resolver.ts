@@ -1,11 +1,32 @@
 /** Host names to addresses, and back, by the system's resolver. */
 import { lookup, lookupService, Resolver } from 'node:dns/promises';
-import { isIP } from 'node:net';
+import { isIP, type LookupFunction } from 'node:net';
+import { threadPool } from '../thread-pool.js';
+import { SharedLookups } from './shared-lookups.js';
 
 const REVERSE_TIMEOUT_MS = 1000;
 
+/** The resolver and its threads belong to the process, so its members share this. */
+const lookups = new SharedLookups(threadPool);
+
 /** All addresses of a host, as the system prefers them. Rejects if there are none. */
-export async function addressesOf(host: string): Promise<readonly string[]> {
+export function addressesOf(host: string): Promise<readonly string[]> {
+  return isIP(host) === 0 ? lookups.get(host, () => findAddresses(host)) : findAddresses(host);
+}
+
+/** {@link addressesOf} as the option `lookup` of Node.js's sockets. */
+export const lookUpForSocket: LookupFunction = (host, { all }, done) => {
+  addressesOf(host).then(
+    (addresses) => {
+      const found = addresses.map((address) => ({ address, family: isIP(address) }));
+      if (all === true) done(null, found);
+      else done(null, found[0]!.address, found[0]!.family);
+    },
+    (error) => done(error, []),
+  );
+};
+
+async function findAddresses(host: string): Promise<readonly string[]> {
   const find = async (name: string): Promise<string[]> =>
     (await lookup(name, { all: true })).map(({ address }) => address);
   try {
@@ -27,11 +48,18 @@ export async function resolveHost(host: string): Promise<string> {
 }
 
 /** All names of an address, without a dot at their end; none if it has none, or the resolver fails. */
-export async function namesOf(address: string): Promise<readonly string[]> {
+export function namesOf(address: string): Promise<readonly string[]> {
+  return lookups.get(`names of ${address}`, () => findNames(address)).catch(() => []);
+}
+
+async function findNames(address: string): Promise<readonly string[]> {
   const resolver = new Resolver({ timeout: REVERSE_TIMEOUT_MS, tries: 2 });
   const names: string[] = await resolver.reverse(address).catch(() => []);
   // If a hosts file lists several names, the reverse lookup above omits the first.
-  const first = await lookupService(address, 0).catch(() => undefined);
+  const first = await lookupService(address, 0).catch((error) => {
+    if (names.length === 0) throw error;
+    return undefined;
+  });
   if (first !== undefined && isIP(first.hostname) === 0) names.unshift(first.hostname);
   return names.map((name) => name.replace(/\.$/, ''));
 }

@@ -45,15 +45,21 @@ export async function foreignAddress(
 
 /**
  * Checks by forward lookup of the hosts, then by reverse lookup of the address, where `*` matches any number
- * of labels.
+ * of labels. The lookups run side by side, because the name of a lost member must not keep the others out.
  */
 async function isAddressOf(hosts: readonly string[], address: string): Promise<boolean> {
   const endings = hosts.filter((host) => host.startsWith('*.')).map((host) => host.slice(1));
   const names = hosts.filter((host) => !host.startsWith('*.'));
-  for (const name of names) {
-    const found: readonly string[] = await addressesOf(name).catch(() => []);
-    if (found.includes(address)) return true;
-  }
-  const known = await namesOf(address);
-  return known.some((name) => names.includes(name) || endings.some((ending) => name.endsWith(ending)));
+  const byAddress = async (): Promise<boolean> =>
+    (await namesOf(address)).some(
+      (name) => names.includes(name) || endings.some((ending) => name.endsWith(ending)),
+    );
+  const checks = names.map(async (name) => (await addressesOf(name)).includes(address));
+  if (endings.length > 0) return isAnyTrue([...checks, byAddress()]);
+  return (await isAnyTrue(checks)) || byAddress();
+}
+
+/** Resolves as soon as one is true. A failure counts as false. */
+function isAnyTrue(checks: readonly Promise<boolean>[]): Promise<boolean> {
+  return Promise.any(checks.map(async (check) => (await check) || Promise.reject())).catch(() => false);
 }
