@@ -9,6 +9,6 @@ export function passwordHasher(cost: number): PasswordHasher {
   };
   return {
     hash: async (password) => (await hasher()).hash(password),
-    matches: async (password, stored) => (await hasher()).matches(password, stored),
+    matches: async (password, stored, hasLeft) => (await hasher()).matches(password, stored, hasLeft),
   };
 }

@@ -12,7 +12,7 @@ test('a password matches its hash and no other', async () => {
   assert.equal(await hasher.matches('secret', new TextEncoder().encode('no hash')), false);
 });
 
-test('so much work runs at once, in its order, whether it succeeds or not', async () => {
+test('so much work runs at once, the oldest first and then the newest, whether it succeeds or not', async () => {
   const turns = new Turns(2);
   const begun: number[] = [];
   const finish: (() => void)[] = [];
@@ -27,7 +27,7 @@ test('so much work runs at once, in its order, whether it succeeds or not', asyn
   const outcomes = Promise.allSettled(results);
   for (let ended = 0; ended < 5; ended++) {
     await new Promise((resolve) => setImmediate(resolve));
-    assert.deepEqual(begun, [0, 1, 2, 3, 4].slice(0, ended + 2));
+    assert.deepEqual(begun, [0, 1, 2, 4, 3].slice(0, ended + 2));
     finish[ended]!();
   }
   assert.deepEqual(
@@ -35,4 +35,34 @@ test('so much work runs at once, in its order, whether it succeeds or not', asyn
     ['fulfilled', 'rejected', 'fulfilled', 'fulfilled', 'fulfilled'],
   );
   assert.equal(await turns.run(() => Promise.resolve(7)), 7);
+});
+
+test('a queue that is longer than its callers wait wastes few turns, and a patient caller gets one', async () => {
+  const turns = new Turns(1);
+  let now = 0;
+  let inTime = 0;
+  let endTurn = (): void => {};
+  const work = () =>
+    new Promise<boolean>((resolve) => {
+      endTurn = () => resolve(true);
+    });
+  let isPatientIn = false;
+  // Three come for each turn, and each waits for ten turns.
+  while (now < 200) {
+    const deadline = now + 10;
+    const hasLeft = (): boolean => now >= deadline;
+    for (let i = 0; i < 3; i++)
+      void turns.run(work, hasLeft).then((hasRun) => {
+        if (hasRun && !hasLeft()) inTime++;
+      });
+    if (now === 50)
+      void turns.run(work).then(() => {
+        isPatientIn = true;
+      });
+    await new Promise((resolve) => setImmediate(resolve));
+    now++;
+    endTurn();
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  assert.ok(inTime >= 150 && isPatientIn, `${inTime} of 200 turns were useful`);
 });

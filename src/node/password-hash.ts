@@ -1,51 +1,74 @@
 /**
- * Runs bcrypt in the thread pool, because a hash takes about 60 ms and must not block the main thread. Log
- * writes need the pool too, so hashing uses at most half of it, and at most one thread per CPU. Further
- * hashes are queued.
+ * Runs bcrypt in the thread pool, because a hash takes about 60 ms and must not block the main thread. Hashing
+ * uses its share of the pool, and at most one thread per CPU. Further hashes are queued.
  */
+
 import { availableParallelism } from 'node:os';
 import type { PasswordHasher } from '../platform/index.js';
 import { encodeLossless } from '../stdx/index.js';
 import { loadPackage } from './runtime/load-package.js';
+import { threadPool } from './thread-pool.js';
 
 const { compare, hash } = loadPackage<typeof import('bcrypt')>('bcrypt');
 
-/** libuv's pool size if `UV_THREADPOOL_SIZE` is not set. */
-const POOL_THREADS_DEFAULT = 4;
+/** One turn in this many goes to the oldest task. */
+const OLDEST_EACH = 4;
 
 /** A password need not be UTF-8. */
 const bytesOf = (password: string): Buffer => Buffer.from(encodeLossless(password));
 
 export function bcryptHasher(cost: number): PasswordHasher {
-  const poolThreads = Number(process.env['UV_THREADPOOL_SIZE']) || POOL_THREADS_DEFAULT;
-  const turns = new Turns(Math.max(1, Math.min(availableParallelism(), Math.floor(poolThreads / 2))));
+  const turns = new Turns(Math.min(availableParallelism(), threadPool.slotsOf('hash')));
+  const run = <T>(work: () => Promise<T>, hasLeft?: () => boolean): Promise<T | undefined> =>
+    turns.run(() => threadPool.run('hash', work), hasLeft);
   return {
-    hash: async (password) => new TextEncoder().encode(await turns.run(() => hash(bytesOf(password), cost))),
-    matches: (password, stored) => {
+    hash: async (password) => new TextEncoder().encode(await run(() => hash(bytesOf(password), cost))),
+    matches: async (password, stored, hasLeft) => {
       const text = new TextDecoder('latin1').decode(stored);
-      return turns.run(() => compare(bytesOf(password), text));
+      return (await run(() => compare(bytesOf(password), text), hasLeft)) === true;
     },
   };
 }
 
-/** Limits the number of concurrent tasks, and runs the rest in arrival order. */
+interface Waiting {
+  hasLeft(): boolean;
+  resolve(hasTurn: boolean): void;
+}
+
+/**
+ * Limits the number of concurrent tasks. In a queue that is longer than its callers wait, the oldest caller is always about
+ * to leave, so arrival order would waste every turn. Most turns therefore go to the newest. The others keep a patient
+ * caller from waiting for ever.
+ */
 export class Turns {
   #free: number;
-  readonly #waiting: (() => void)[] = [];
+  #givenCount = 0;
+  readonly #waiting: Waiting[] = [];
 
   constructor(atOnce: number) {
     this.#free = atOnce;
   }
 
-  async run<T>(work: () => Promise<T>): Promise<T> {
+  /** Resolves with undefined if the caller has left before its turn. */
+  async run<T>(work: () => Promise<T>, hasLeft = (): boolean => false): Promise<T | undefined> {
     if (this.#free > 0) this.#free--;
-    else await new Promise<void>((resolve) => void this.#waiting.push(resolve));
+    else if (!(await new Promise((resolve) => void this.#waiting.push({ hasLeft, resolve }))))
+      return undefined;
     try {
       return await work();
     } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.#free++;
-      else next();
+      this.#passOn();
     }
+  }
+
+  #passOn(): void {
+    const isOldest = this.#givenCount % OLDEST_EACH === 0;
+    while (this.#waiting.length > 0) {
+      const next = (isOldest ? this.#waiting.shift() : this.#waiting.pop())!;
+      const hasTurn = !next.hasLeft();
+      next.resolve(hasTurn);
+      if (hasTurn) return void this.#givenCount++;
+    }
+    this.#free++;
   }
 }

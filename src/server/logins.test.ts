@@ -60,7 +60,8 @@ class FakeMember {
 
 const hasher = {
   hash: async (password: string) => encodeUtf8(password),
-  matches: async (password: string, stored: Uint8Array) => password === new TextDecoder().decode(stored),
+  matches: async (password: string, stored: Uint8Array, hasLeft?: () => boolean) =>
+    hasLeft?.() !== true && password === new TextDecoder().decode(stored),
 };
 const random = { float: () => 0.5, bytes: (length: number) => new Uint8Array(length).fill(7) };
 
@@ -168,4 +169,12 @@ test('a password longer than bcrypt looks at is refused', async () => {
   const { logins } = open();
   assert.equal(await logins.hashPassword('x'.repeat(73)), Reason.PASSWORD_TOO_LONG);
   assert.equal(await logins.hashPassword('abc'), 'YWJj');
+});
+
+test('a login that was cancelled or has expired is dropped, and does not count as a wrong password', async () => {
+  const { member, logins } = open();
+  const arrivedAt = member.clock.now() - 10;
+  for (const call of [{ finished: true }, { arrivedAt, timeoutMs: 10 }])
+    assert.equal(await logins.checkPassword('root', 'secret', call), Reason.DEADLINE_EXCEEDED);
+  assert.equal(await logins.checkPassword('root', 'secret', { arrivedAt, timeoutMs: 11 }), undefined);
 });

@@ -133,7 +133,7 @@ export class Logins implements LoginListener {
   ): Promise<void> {
     for (let tries = 0; tries < LOGIN_TRIES_MAX; tries++) {
       const { revision } = this.#auth;
-      const refusal = await this.checkPassword(user, password);
+      const refusal = await this.checkPassword(user, password, call);
       if (refusal !== undefined) return done(refusal);
       const outcome = await this.#issue(user, revision, call);
       if (typeof outcome === 'string' || outcome.message !== Reason.AUTH_OLD_REVISION.message)
@@ -148,13 +148,17 @@ export class Logins implements LoginListener {
   }
 
   /** Checks against this member's own copy of the users. */
-  async checkPassword(name: string, password: string): Promise<Refusal | undefined> {
+  async checkPassword(name: string, password: string, call?: Requester): Promise<Refusal | undefined> {
     if (!this.#auth.enabled) return Reason.AUTH_NOT_ENABLED;
     const user = this.#auth.user(name);
     if (user === undefined) return Reason.AUTH_FAILED;
     if (user.noPassword) return Reason.NO_PASSWORD_USER;
-    const matches = await this.#options.hasher.matches(password, user.passwordHash);
-    return matches ? undefined : Reason.AUTH_FAILED;
+    const deadline = (call?.arrivedAt ?? this.#clock.now()) + (call?.timeoutMs ?? Number.POSITIVE_INFINITY);
+    const hasLeft = (): boolean => call?.finished === true || this.#clock.now() >= deadline;
+    let isDropped = false;
+    if (await this.#options.hasher.matches(password, user.passwordHash, () => (isDropped = hasLeft())))
+      return undefined;
+    return isDropped ? Reason.DEADLINE_EXCEEDED : Reason.AUTH_FAILED;
   }
 
   async #issue(user: string, authRevision: number, call?: Requester): Promise<Refusal | string> {

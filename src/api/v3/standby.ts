@@ -134,11 +134,16 @@ function handlersOf(context: ReadContext, { clusterId, backend }: StandbyCopy): 
     else readTxn(context, call, request, end - start);
   };
   const authenticate = passwordMethod(context, AuthenticateRequest, (call, { name, password }) => {
-    void context.logins.logIn(name, password, (outcome) => {
-      if (call.finished) return;
-      if (typeof outcome !== 'string') refuse(call, outcome);
-      else replyWith(context, call, AuthenticateResponse, { header: header(), token: outcome });
-    });
+    void context.logins.logIn(
+      name,
+      password,
+      (outcome) => {
+        if (call.finished) return;
+        if (typeof outcome !== 'string') refuse(call, outcome);
+        else replyWith(context, call, AuthenticateResponse, { header: header(), token: outcome });
+      },
+      call,
+    );
   });
   const reportStatus = (call: ServerCall): void => {
     const { allocatedBytes: dbSize, inUseBytes: dbSizeInUse } = backend.size();

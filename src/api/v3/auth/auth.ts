@@ -263,6 +263,7 @@ function passwords(context: ApiContext): Methods {
         password,
         (outcome) => {
           if (call.finished) return;
+          if (outcome === Reason.DEADLINE_EXCEEDED) return refuse(call, outcome);
           if (typeof outcome !== 'string') {
             const fields = { user: name, remote: call.remoteAddress, error: outcome.message };
             context.log.log('warn', 'invalid authentication was requested', fields);
