@@ -15,7 +15,11 @@ export async function withAuthorities(
   const { settings } = source;
   if (settings.trustedCaFile !== '' || settings.isSelfSigned || source.hasAuthorities === true) return source;
   const pool = await defaultAuthorities();
-  return { settings, current: () => ({ ...source.current(), authorities: () => pool }) };
+  return {
+    settings,
+    current: () => ({ ...source.current(), authorities: () => pool }),
+    refresh: async () => source.refresh?.(),
+  };
 }
 
 /** Rejects with a `MisconfiguredError` if the server's certificate is not accepted. */

@@ -49,7 +49,8 @@ export async function listenClient(
     chooseProtocol(socket, handlers, () => undecided.delete(socket), certifiedName);
   };
   const acceptor = secure && new TlsAcceptor(secure.tls, (socket, name) => choose(socket, secure, name));
-  const options = { noDelay: true, pauseOnConnect: false, ...KEEP_ALIVE };
+  // TLS reads the socket itself, after the acceptor has checked its files.
+  const options = { noDelay: true, pauseOnConnect: plain === undefined, ...KEEP_ALIVE };
   const server = createServer(options, (socket) => {
     if (!admit(socket)) return;
     if (acceptor === undefined) choose(socket, plain!);

@@ -156,7 +156,7 @@ test('unusable files give an error when they are opened', async () => {
   assert.throws(open({ keyFile: written('cut.pem', cut) }), /cut\.pem: tls: failed to parse private key: /);
 });
 
-test('unreadable files leave the current certificate in use', () => {
+test('unreadable files leave the current certificate in use', async () => {
   const lines: string[] = [];
   const log = { log: (_level: string, message: string) => void lines.push(message) };
   const files = new ReloadingFiles(settings, log);
@@ -165,11 +165,13 @@ test('unreadable files leave the current certificate in use', () => {
   symlinkSync(circle, circle);
   renameSync(certFile, `${certFile}.kept`);
   renameSync(circle, certFile);
-  assert.equal(files.current(), material);
+  for (let i = 0; i < 2; i++) await files.refresh();
   assert.equal(files.current(), material);
   assert.deepEqual(lines, ['failed to reload TLS files; the former ones go on']);
   rmSync(certFile);
   renameSync(`${certFile}.kept`, certFile);
+  assert.equal(files.current(), material, 'only a refresh touches the files');
+  await files.refresh();
   assert.notEqual(files.current(), material);
   assert.equal(lines.at(-1), 'reloaded TLS files');
 });

@@ -52,12 +52,16 @@ interface Handshake {
   readonly late: NodeJS.Timeout;
 }
 
+const ignore = (): void => {};
+
 export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
   readonly #onSecure: OnSecure;
   readonly #asks: boolean;
   /** Oldest first. */
   readonly #handshakes = new Set<Handshake>();
+  /** Connections that wait for the check of the files. */
+  readonly #waiting = new Set<Socket>();
 
   constructor(options: TlsAcceptorOptions, onSecure: OnSecure) {
     this.#options = options;
@@ -65,12 +69,22 @@ export class TlsAcceptor {
     this.#asks = asksForCertificate(options.files.settings);
   }
 
-  /** Begins a handshake. */
+  /** Begins a handshake, once the files have been checked for changes. */
   accept(raw: Socket): void {
+    const remoteAddress = addressOf(raw);
+    this.#waiting.add(raw.on('error', ignore));
+    void this.#options.files.refresh().then(() => {
+      if (!this.#waiting.delete(raw)) return;
+      if (!raw.destroyed) return this.#begin(raw.off('error', ignore), remoteAddress);
+      const error = raw.errored === null ? 'EOF' : handshakeErrorText(raw.errored);
+      this.#options.onRejected({ remoteAddress, serverName: '', names: undefined, error });
+    });
+  }
+
+  #begin(raw: Socket, remoteAddress: string): void {
     const { files, protocols, handshakesMax, handshakeTimeoutMs } = this.#options;
     const material = files.current();
     if (this.#handshakes.size >= (handshakesMax ?? HANDSHAKES_MAX)) this.#dropOldest();
-    const remoteAddress = addressOf(raw);
     const host = raw.remoteAddress;
     const socket = new TLSSocket(raw, {
       isServer: true,
@@ -93,6 +107,8 @@ export class TlsAcceptor {
 
   /** Drops connections in their handshake. */
   close(): void {
+    for (const raw of this.#waiting) raw.destroy();
+    this.#waiting.clear();
     for (const handshake of [...this.#handshakes]) {
       this.#end(handshake);
       handshake.socket.destroy();

@@ -28,13 +28,23 @@ function problemOf(socket: TLSSocket, name: string, files: TlsSource): string | 
   return distrustOf(shown, files.current().authorities(), expected) ?? exclusionOf(certificate, settings);
 }
 
+/** Waits for `work`, and then throws if the socket was lost or given up meanwhile. */
+async function whileConnected(socket: Socket, work: Promise<void>, signal?: AbortSignal): Promise<void> {
+  const ignore = (): void => {};
+  socket.on('error', ignore);
+  await work;
+  if (signal?.aborted !== true && socket.readyState === 'open') return void socket.off('error', ignore);
+  socket.destroy();
+  throw signal?.reason ?? socket.errored ?? Object.assign(new Error('EOF'), { code: 'ECONNRESET' });
+}
+
 /**
  * Performs the handshake on a connected socket. Resolves once the peer has proved that it is `serverName`, so
  * that no data goes to anyone else. Otherwise it sends `closingBytes`, closes the socket and rejects. A Quoin
  * member recognises them as HTTP/2 by their start, whatever was negotiated; to others they are
  * noise. `signal` aborts the handshake.
  */
-export function secure(
+export async function secure(
   socket: Socket,
   serverName: string,
   files: TlsSource,
@@ -42,6 +52,7 @@ export function secure(
   closingBytes?: (error: string) => Uint8Array,
   signal?: AbortSignal,
 ): Promise<TLSSocket> {
+  if (files.refresh !== undefined) await whileConnected(socket, files.refresh(), signal);
   const name = asciiName(serverName);
   let giveUp: () => void;
   return new Promise<TLSSocket>((resolve, reject) => {

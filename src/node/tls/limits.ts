@@ -9,6 +9,11 @@ export const HANDSHAKE_TIMEOUT_MS = 10_000;
  */
 export const HANDSHAKES_MAX = 1000;
 
+/** A handshake waits this long for the check of the certificate files. Members give up a connection after two seconds. */
+export const FILES_WAIT_MS_MAX = 500;
+/** A check that takes this long is logged. No busy machine explains it. */
+export const FILES_HANG_MS = 5000;
+
 /** Go's limits on the work that an unverified peer can cause: signature checks in a chain, and key size. */
 export const SIGNATURE_CHECKS_MAX = 100;
 export const SHOWN_RSA_BITS_MAX = 8192;

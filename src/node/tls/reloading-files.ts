@@ -1,19 +1,25 @@
 /**
  * The current certificate, key, authorities and revocation list of one side. Each handshake reloads changed
  * files, so no restart is needed and no connection is lost. (etcd reloads certificates and revocation lists,
- * but not authorities.) An unusable change is logged once, and the previous content stays in use.
+ * but not authorities.) An unusable change is logged once, and the previous content stays in use. So it does
+ * while the files do not respond: after the start, they are only read in the thread pool.
  */
+
 import { constants } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { type BigIntStats, readFileSync, statSync } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import type { LogSink } from '../../platform/index.js';
 import { pemBytes } from '../text.js';
+import { threadPool } from '../thread-pool.js';
 import { type AuthorityPool, poolOf } from './authority-pool.js';
 import { fileErrorText } from './go-errors.js';
+import { FILES_WAIT_MS_MAX } from './limits.js';
 import { type PairFile, pairProblem } from './pair-problem.js';
 import { certificateBlocks } from './pem.js';
 import { RevocationList } from './revocation-list.js';
 import { asksForCertificate, hasCertificate, type TlsSettings } from './settings.js';
+import { SharedCheck } from './shared-check.js';
 import { systemAuthorities } from './system-authorities.js';
 import { earliestValidity, type Validity } from './validity.js';
 
@@ -47,14 +53,20 @@ const SESSION_CONTEXT = 'quoin';
 /** Where the material comes from. */
 export interface TlsSource {
   readonly settings: TlsSettings;
-  /** Returns the current material, as a new object if it has changed. */
+  /** Returns the material that was read last, as a new object if it has changed. */
   current(): TlsMaterial;
+  /** Looks for changes. A handshake waits for this, which takes a bounded time. */
+  refresh?(): Promise<void>;
 }
+
+/** Returns a file's content. Throws {@link TlsFileError}. */
+type Load = (path: string) => Buffer;
 
 export class ReloadingFiles implements TlsSource {
   readonly settings: TlsSettings;
   readonly #log: LogSink;
   readonly #paths: readonly string[];
+  readonly #check: SharedCheck;
   #material: TlsMaterial;
   /** The files' state when they were read last. */
   #seen: string;
@@ -67,16 +79,32 @@ export class ReloadingFiles implements TlsSource {
     this.#paths = [certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile, crlFile].filter(
       (path) => path !== '',
     );
-    this.#seen = this.#look();
-    this.#material = this.#read();
+    this.#seen = this.#paths.map(looksOf).join(' ');
+    this.#material = this.#read(readTlsFile);
+    const warn = (): void =>
+      log.log('warn', 'TLS files do not respond; the former ones go on', { paths: this.#paths });
+    this.#check = new SharedCheck(() => this.#reload(), FILES_WAIT_MS_MAX, warn);
   }
 
   current(): TlsMaterial {
-    const looks = this.#look();
-    if (looks === this.#seen) return this.#material;
-    this.#seen = looks;
+    return this.#material;
+  }
+
+  async refresh(): Promise<void> {
+    if (this.#paths.length > 0) await this.#check.run();
+  }
+
+  async #reload(): Promise<void> {
+    const looks = await Promise.all(this.#paths.map(lookOnThread));
+    if (looks.join(' ') === this.#seen) return;
+    this.#seen = looks.join(' ');
+    const contents = await Promise.all(this.#paths.map((path, i) => readOnThread(path, looks[i]!)));
     try {
-      this.#material = this.#read();
+      this.#material = this.#read((path) => {
+        const content = contents[this.#paths.indexOf(path)]!;
+        if (content instanceof TlsFileError) throw content;
+        return content;
+      });
       this.#log.log('info', 'reloaded TLS files', { paths: this.#paths });
     } catch (error) {
       if (!(error instanceof TlsFileError)) throw error;
@@ -85,17 +113,12 @@ export class ReloadingFiles implements TlsSource {
         error: error.message,
       });
     }
-    return this.#material;
   }
 
-  #look(): string {
-    return this.#paths.map(looksOf).join(' ');
-  }
-
-  #read(): TlsMaterial {
+  #read(load: Load): TlsMaterial {
     const { settings } = this;
     const { versions, certFile, keyFile, trustedCaFile } = settings;
-    const trusted = trustedCaFile === '' ? undefined : readAuthorities(trustedCaFile);
+    const trusted = trustedCaFile === '' ? undefined : readAuthorities(trustedCaFile, load);
     const base: SecureContextOptions = {
       minVersion: versions.min,
       maxVersion: versions.max,
@@ -105,9 +128,9 @@ export class ReloadingFiles implements TlsSource {
       ca: trusted?.blocks ?? [],
       sessionIdContext: SESSION_CONTEXT,
     };
-    const pair = hasCertificate(settings) ? readPair(certFile, keyFile) : undefined;
+    const pair = hasCertificate(settings) ? readPair(certFile, keyFile, load) : undefined;
     const clientPair =
-      settings.clientCertFile === '' ? pair : readPair(settings.clientCertFile, settings.clientKeyFile);
+      settings.clientCertFile === '' ? pair : readPair(settings.clientCertFile, settings.clientKeyFile, load);
     let client = this.#paths.length === 0 ? undefined : contextOf(base, clientPair);
     let validities: readonly Validity[] | undefined;
     const blocksOf = (each: Pair | undefined) =>
@@ -116,7 +139,7 @@ export class ReloadingFiles implements TlsSource {
       server: pair === undefined ? undefined : contextOf(base, pair),
       client: () => (client ??= contextOf(base)),
       authorities: () => trusted?.pool ?? systemAuthorities(),
-      revoked: this.#readRevoked(),
+      revoked: this.#readRevoked(load),
       validities: () =>
         (validities ??= [
           earliestValidity('cert-file', blocksOf(pair)),
@@ -126,10 +149,10 @@ export class ReloadingFiles implements TlsSource {
     };
   }
 
-  #readRevoked(): RevocationList | undefined {
+  #readRevoked(load: Load): RevocationList | undefined {
     const { crlFile } = this.settings;
     if (crlFile === '' || !asksForCertificate(this.settings)) return undefined;
-    const content = readTlsFile(crlFile);
+    const content = load(crlFile);
     try {
       return new RevocationList(content);
     } catch (error) {
@@ -142,16 +165,33 @@ export class ReloadingFiles implements TlsSource {
 const PIPES_READ = new Map<string, Buffer>();
 
 /** A replaced file has a new inode, and a rewritten file has a new timestamp. */
+function looksFrom(stats: BigIntStats): string {
+  if (!stats.isFile() && !stats.isDirectory()) return 'pipe';
+  const { dev, ino, size, mtimeNs, ctimeNs } = stats;
+  return `${dev}:${ino}:${size}:${mtimeNs}:${ctimeNs}`;
+}
+
+const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown';
+
 function looksOf(path: string): string {
   try {
-    if (PIPES_READ.has(path)) return 'pipe';
-    const stats = statSync(path, { bigint: true });
-    if (!stats.isFile() && !stats.isDirectory()) return 'pipe';
-    const { dev, ino, size, mtimeNs, ctimeNs } = stats;
-    return `${dev}:${ino}:${size}:${mtimeNs}:${ctimeNs}`;
+    return PIPES_READ.has(path) ? 'pipe' : looksFrom(statSync(path, { bigint: true }));
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code ?? 'unknown';
+    return codeOf(error);
   }
+}
+
+async function lookOnThread(path: string): Promise<string> {
+  if (PIPES_READ.has(path)) return 'pipe';
+  return threadPool.run('certificates', () => stat(path, { bigint: true })).then(looksFrom, codeOf);
+}
+
+async function readOnThread(path: string, looks: string): Promise<Buffer | TlsFileError> {
+  // A new pipe may never get a writer, and would then keep its thread and end all reloading.
+  if (looks === 'pipe') return PIPES_READ.get(path) ?? new TlsFileError(`${path}: not a regular file`);
+  return threadPool
+    .run('certificates', () => readFile(path))
+    .then(pemBytes, (error) => new TlsFileError(fileErrorText(path, error)));
 }
 
 /** Throws {@link TlsFileError}. */
@@ -170,16 +210,16 @@ interface Pair {
   readonly key: PairFile;
 }
 
-function readPair(certFile: string, keyFile: string): Pair {
+function readPair(certFile: string, keyFile: string, load: Load): Pair {
   return {
-    cert: { path: certFile, content: readTlsFile(certFile) },
-    key: { path: keyFile, content: readTlsFile(keyFile) },
+    cert: { path: certFile, content: load(certFile) },
+    key: { path: keyFile, content: load(keyFile) },
   };
 }
 
 /** Parses strictly, because skipping part of the file could silently leave no certificate trusted. */
-function readAuthorities(path: string): { blocks: string[]; pool: AuthorityPool } {
-  const blocks = [...certificateBlocks(readTlsFile(path))];
+function readAuthorities(path: string, load: Load): { blocks: string[]; pool: AuthorityPool } {
+  const blocks = [...certificateBlocks(load(path))];
   if (blocks.length === 0) throw new TlsFileError(`${path}: no certificate found`);
   try {
     return { blocks, pool: poolOf(blocks) };
