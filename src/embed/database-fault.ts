@@ -15,10 +15,10 @@ const CRASH_LOOP_MS = 60_000;
 /** If the database is to blame, the server starts again and repairs it, unless it has been told to stop. */
 export function restartOnDatabaseFault(
   { backendPath, memberDir, path }: DataDir,
-  log: LogSink,
+  log: LogSink & { closeSync(): void },
   isStopping: () => boolean,
 ): void {
-  catchMappedFileFaults((signal) => {
+  const decide = (signal: string): 'restart' | 'exit' | 'crash' => {
     try {
       checkLmdbFile(backendPath, 'whole');
     } catch (error) {
@@ -39,6 +39,12 @@ export function restartOnDatabaseFault(
     const remedy = `check the system log for errors of the disk, and run quoinutl verify on ${path}`;
     log.log('fatal', 'the member has crashed', { signal, database: backendPath, remedy });
     return 'crash';
+  };
+  catchMappedFileFaults((signal) => {
+    const action = decide(signal);
+    // None of the three ways runs the listeners of `exit`.
+    log.closeSync();
+    return action;
   });
 }
 

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { TestAuthority, tempDir } from '../../tests/harness/index.js';
 import type { CopyStore } from '../lifecycle/index.js';
 import { readServerConfig } from './config/server-config.js';
-import { readHostFacts } from './host-facts.js';
+import { readHostFacts, refreshHostFacts } from './host-facts.js';
 import { openTls } from './listeners/tls-files.js';
 
 const path = tempDir('host');
@@ -26,7 +26,11 @@ test('each volume is reported once, and only if it is there', async () => {
   assert.ok(data!.freeBytes > 0 && data!.freeBytes <= data!.sizeBytes);
   const moved = { ...folders, walDir: join(path, 'moved') };
   assert.equal(readHostFacts({ folders: moved, copies }, tls).volumes.length, 1);
-  assert.deepEqual(readHostFacts({ folders }, tls), { volumes: [], certificates: [] }, 'a member in memory');
+  assert.deepEqual(
+    readHostFacts({ folders }, tls),
+    { volumes: [], certificates: [], droppedLogLines: 0 },
+    'a member in memory',
+  );
 });
 
 test('a file expires with its earliest certificate, and a renewal counts without a handshake', async () => {
@@ -47,7 +51,9 @@ test('a file expires with its earliest certificate, and a renewal counts without
   assert.deepEqual([expiries()['cert-file'], expiries()['peer-trusted-ca-file']], [+later, +soon]);
   const next = await authority.issue({ notAfter: renewed });
   copyFileSync(next.cert, served.cert);
+  await refreshHostFacts(tls);
   assert.equal(expiries()['cert-file'], +later, 'the old pair stays in use until the key fits');
   copyFileSync(next.key, served.key);
+  await refreshHostFacts(tls);
   assert.equal(expiries()['cert-file'], +renewed);
 });

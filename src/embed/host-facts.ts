@@ -1,16 +1,30 @@
 /** Reads the free space and the certificates of a member. Only a scrape or a report pays for it. */
+
 import { statfsSync, statSync } from 'node:fs';
 import type { CertificateValidity, HostFacts, VolumeSpace } from '../api/index.js';
 import type { MemberFiles } from '../lifecycle/index.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
+import type { LogSink } from '../platform/index.js';
 import type { MemberTls } from './listeners/tls-files.js';
 
-export function readHostFacts(files: Pick<MemberFiles, 'folders' | 'copies'>, tls: MemberTls): HostFacts {
+export function readHostFacts(
+  files: Pick<MemberFiles, 'folders' | 'copies'>,
+  tls: MemberTls,
+  log?: LogSink,
+): HostFacts {
+  // A caller that cannot wait sees a renewal the next time.
+  void refreshHostFacts(tls);
   const isOnDisk = files.copies !== undefined;
   return {
     volumes: isOnDisk ? volumesOf(files.folders) : [],
     certificates: [...certificatesOf(tls.clients, ''), ...certificatesOf(tls.peers, 'peer-')],
+    droppedLogLines: log?.droppedCount ?? 0,
   };
+}
+
+/** Lets the next facts show a renewed certificate, even if no handshake has met it yet. */
+export async function refreshHostFacts({ clients, peers }: MemberTls): Promise<void> {
+  await Promise.all([clients?.refresh(), peers.refresh()]);
 }
 
 function volumesOf({ path, walDir }: MemberFiles['folders']): VolumeSpace[] {

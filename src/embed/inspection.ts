@@ -28,6 +28,7 @@ export interface InspectionSetup {
   readonly closing: Closing;
   readonly condition: () => Condition;
   readonly host: () => HostFacts;
+  readonly refreshHost: () => Promise<void>;
   readonly fatal: (error: Error) => void;
 }
 
@@ -45,7 +46,7 @@ export function openInspection(
   context: ApiContext,
   { member, backend, network, watchable }: OpenMember,
   writeMetrics: (out: Exposition) => void,
-  { actions, peerTls, consoleUrl, closing, fatal, condition }: InspectionSetup,
+  { actions, peerTls, consoleUrl, closing, fatal, condition, refreshHost }: InspectionSetup,
 ): OpenInspection {
   const http = new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, peerTls, signal, onAccepted));
   closing.add(() => http.close());
@@ -58,7 +59,7 @@ export function openInspection(
   });
   const reported = { context, backend, actions, condition, writeMetrics, processMetrics };
   const ownReport = () => memberReport({ ...reported, slowRequests: slowRequests.recent });
-  const view = new ClusterView({ member, network, http, ownReport });
+  const view = new ClusterView({ member, network, http, ownReport, refreshHost });
   const members = () => view.members();
   const times = new RevisionTimes();
   return {

@@ -38,7 +38,12 @@ export interface Monitoring {
 export function openMonitoring(
   context: ApiContext,
   open: OpenMember,
-  { actions, condition, host }: Pick<InspectionSetup, 'actions' | 'condition' | 'host'>,
+  {
+    actions,
+    condition,
+    host,
+    refreshHost,
+  }: Pick<InspectionSetup, 'actions' | 'condition' | 'host' | 'refreshHost'>,
   services: ServiceTable,
   watchTimes: WatchTimes,
   { hasExtensiveMetrics, featureGates }: Pick<ServerConfig, 'hasExtensiveMetrics' | 'featureGates'>,
@@ -65,7 +70,7 @@ export function openMonitoring(
     writeHostMetrics(out, host());
     open.backup?.writeMetrics(out);
   };
-  const metrics = metricsEndpoint(writeMetrics, () => runtime.text());
+  const metrics = metricsEndpoint(writeMetrics, () => refreshHost().then(() => runtime.text()));
   return {
     calls,
     writeMetrics,

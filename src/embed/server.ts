@@ -370,6 +370,7 @@ export class Server {
       fatal,
       condition,
       host: listeners.host,
+      refreshHost: listeners.refreshHost,
     };
     const api = openApi(config, log, open, setup);
     this.#context = api.context;

@@ -22,7 +22,7 @@ import { OutsideClient, RepairPeerNetwork } from '../peer/index.js';
 import type { LogSink } from '../platform/index.js';
 import type { ServerConfig } from './config/server-config.js';
 import { isSecure } from './config/urls.js';
-import { readHostFacts } from './host-facts.js';
+import { readHostFacts, refreshHostFacts } from './host-facts.js';
 import { ClientListeners } from './listeners/client-listeners.js';
 import { MetricsListeners } from './listeners/metrics-listeners.js';
 import { PeerListeners } from './listeners/peer-listener.js';
@@ -69,6 +69,7 @@ export interface Listeners {
   readonly peerTls: ReloadingFiles;
   readonly peerClient: PeerClient;
   readonly host: () => HostFacts;
+  readonly refreshHost: () => Promise<void>;
 }
 
 export interface ListenerParts {
@@ -94,14 +95,23 @@ export async function bindListeners({
   const condition = () => report.condition();
   const clients = new ClientListeners(config, tls.clients, log, connections, condition);
   const peers = new PeerListeners(config, tls.peers, log, connections, () => report.headers());
-  const host = () => readHostFacts(files, tls);
+  const host = () => readHostFacts(files, tls, log);
   const metrics = new MetricsListeners(config, tls.clients, log, connections, condition, host);
   const all = [clients, peers, metrics];
   const close = async (): Promise<void> => void (await Promise.all(all.map((each) => each.close(0))));
   closing.add(close);
   for (const each of all) await each.bind();
   if (closing.hasBegun) closing.add(close);
-  return { clients, peers, metrics, connections, peerTls: tls.peers, peerClient, host };
+  return {
+    clients,
+    peers,
+    metrics,
+    connections,
+    peerTls: tls.peers,
+    peerClient,
+    host,
+    refreshHost: () => refreshHostFacts(tls),
+  };
 }
 
 /** Clients are turned away, so that they move to other members. */

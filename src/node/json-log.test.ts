@@ -9,16 +9,20 @@ const dir = mkdtempSync(join(tmpdir(), 'quoin-log-'));
 after(() => rmSync(dir, { recursive: true }));
 
 /** The lines that `write` leaves in a file of its own. */
-function linesOf(name: string, options: Partial<LogOptions>, write: (log: JsonLog) => void): string[] {
+async function linesOf(
+  name: string,
+  options: Partial<LogOptions>,
+  write: (log: JsonLog) => void,
+): Promise<string[]> {
   const path = join(dir, name);
   const log = new JsonLog({ level: 'info', format: 'json', outputs: [path], ...options });
   write(log);
-  log.close();
+  await log.close();
   return readFileSync(path, 'utf8').split('\n').slice(0, -1);
 }
 
-test("a line is etcd's: level, time, message, then the fields in order", () => {
-  const lines = linesOf('json', {}, (log) => {
+test("a line is etcd's: level, time, message, then the fields in order", async () => {
+  const lines = await linesOf('json', {}, (log) => {
     log.log('info', 'a "quoted" message', {
       'member-id': 0xf00dn,
       count: 3,
@@ -34,12 +38,14 @@ test("a line is etcd's: level, time, message, then the fields in order", () => {
   assert.deepEqual(Object.keys(JSON.parse(lines[1]!)), ['level', 'ts', 'caller', 'msg']);
 });
 
-test('each message has the caller that logged it', () => {
-  const lines = linesOf('callers', {}, (log) => {
-    for (let i = 0; i < 2; i++) log.log('info', 'first');
-    log.log('info', 'second');
-    log.log('info', 'a part of its own', {}, 'raft');
-  }).map((line) => JSON.parse(line));
+test('each message has the caller that logged it', async () => {
+  const lines = (
+    await linesOf('callers', {}, (log) => {
+      for (let i = 0; i < 2; i++) log.log('info', 'first');
+      log.log('info', 'second');
+      log.log('info', 'a part of its own', {}, 'raft');
+    })
+  ).map((line) => JSON.parse(line));
   const callers = lines.map(({ caller }) => caller);
   for (const caller of callers) assert.match(caller, /^node\/json-log\.test\.js:\d+$/);
   assert.equal(callers[0], callers[1]);
@@ -47,8 +53,8 @@ test('each message has the caller that logged it', () => {
   assert.deepEqual(Object.keys(lines[3]), ['level', 'ts', 'logger', 'caller', 'msg']);
 });
 
-test('a message that comes by the thousand is written a hundred times, then one in a hundred', () => {
-  const lines = linesOf('flood', {}, (log) => {
+test('a message that comes by the thousand is written a hundred times, then one in a hundred', async () => {
+  const lines = await linesOf('flood', {}, (log) => {
     for (let i = 0; i < 5000; i++) log.log('warn', 'again');
     log.log('info', 'another');
   });
@@ -57,8 +63,8 @@ test('a message that comes by the thousand is written a hundred times, then one 
   assert.equal(JSON.parse(lines.at(-1)!).msg, 'another');
 });
 
-test('messages below the level are dropped', () => {
-  const lines = linesOf('level', { level: 'warn' }, (log) => {
+test('messages below the level are dropped', async () => {
+  const lines = await linesOf('level', { level: 'warn' }, (log) => {
     for (const level of ['debug', 'info', 'warn', 'error', 'fatal'] as const) log.log(level, level);
   });
   assert.deepEqual(
@@ -67,17 +73,19 @@ test('messages below the level are dropped', () => {
   );
 });
 
-test('the console format is for people', () => {
-  const [line] = linesOf('console', { format: 'console' }, (log) => log.log('error', 'broken', { code: 5 }));
+test('the console format is for people', async () => {
+  const [line] = await linesOf('console', { format: 'console' }, (log) =>
+    log.log('error', 'broken', { code: 5 }),
+  );
   assert.match(line!, /^\S+Z\terror\tnode\/json-log\.test\.js:\d+\tbroken\t\{"code":5\}$/);
 });
 
-test("every output gets every line; files are the owner's and are appended to", () => {
+test("every output gets every line; files are the owner's and are appended to", async () => {
   const paths = [join(dir, 'one'), join(dir, 'two')];
   for (let i = 0; i < 2; i++) {
     const log = new JsonLog({ level: 'info', format: 'json', outputs: paths });
     log.log('info', `line ${i}`);
-    log.close();
+    await log.close();
   }
   for (const path of paths) {
     assert.equal(readFileSync(path, 'utf8').split('\n').length, 3);
@@ -85,13 +93,13 @@ test("every output gets every line; files are the owner's and are appended to", 
   }
 });
 
-test('a log that cannot be written stops nothing', () => {
+test('a log that cannot be written stops nothing', async () => {
   const log = new JsonLog({ level: 'info', format: 'json', outputs: [join(dir, 'closed')] });
-  log.close();
-  log.close();
+  await log.close();
+  await log.close();
   log.log('info', 'nowhere');
   if (!existsSync('/dev/full')) return;
   const full = new JsonLog({ level: 'info', format: 'json', outputs: ['/dev/full'] });
   full.log('info', 'no room');
-  full.close();
+  await full.close();
 });

@@ -2,12 +2,21 @@
  * etcd's log line: one JSON object with `level`, `ts`, `caller`, `msg` and then the fields in order (zap's production encoder).
  * Identifiers are expected as lower-case hexadecimal text; a bigint is written that way.
  */
-import { closeSync, openSync, writeSync } from 'node:fs';
 import type { LogLevel, LogSink, Progress } from '../platform/index.js';
 import { type LogRotation, RotatingFile } from './fs/rotating-file.js';
 import { LogCallers, mayRepeat } from './log-caller.js';
+import { type LogDestination, openLogFile, openStandardStream } from './log-destination.js';
+import { LogWriter } from './log-writer.js';
 
 const SEVERITY: Record<LogLevel, number> = { debug: 0, info: 1, warn: 2, error: 3, fatal: 6 };
+
+/** About 4,000 lines for each destination, which outlast the restart of a log collector. */
+export const LOG_QUEUE_BYTES_MAX = 1024 * 1024;
+
+/** How long a process that is about to end tries to write its last lines. */
+const LAST_LINES_MS = 1000;
+
+export const LINES_DROPPED = 'dropped log lines because the output did not take them';
 
 /** A file that cannot be opened. `message` is for the operator. */
 export class LogOutputError extends Error {
@@ -23,41 +32,16 @@ export interface LogOptions {
   readonly rotation?: LogRotation | undefined;
   /** Also receives each line that is written, and formats it by itself. */
   readonly terminal?: LogSink;
+  /** What `terminal` writes to. It is closed with the log. */
+  readonly terminalWriter?: LogWriter;
 }
 
-/** Where lines go. */
-interface Output {
-  write(text: string): void;
-  close(): void;
-}
-
-/** One of the process's streams, or a file that grows. */
-class DescriptorOutput implements Output {
-  readonly #descriptor: number;
-  readonly #isOwn: boolean;
-
-  constructor(descriptor: number, isOwn: boolean) {
-    this.#descriptor = descriptor;
-    this.#isOwn = isOwn;
-  }
-
-  write(text: string): void {
-    writeSync(this.#descriptor, text);
-  }
-
-  close(): void {
-    if (this.#isOwn) closeSync(this.#descriptor);
-  }
-}
-
-function outputOf(name: string, rotation: LogRotation | undefined): Output {
-  if (name === 'stdout') return new DescriptorOutput(1, false);
-  if (name === 'stderr' || name === 'default' || name === 'systemd/journal') {
-    return new DescriptorOutput(2, false);
-  }
+function destinationOf(name: string, rotation: LogRotation | undefined): LogDestination {
+  if (name === 'stdout') return openStandardStream(1);
+  if (name === 'stderr' || name === 'default' || name === 'systemd/journal') return openStandardStream(2);
   try {
     if (rotation !== undefined) return new RotatingFile(name, rotation);
-    return new DescriptorOutput(openSync(name, 'a', 0o600), true);
+    return openLogFile(name);
   } catch (error) {
     throw new LogOutputError(`cannot write the log to ${name}: ${(error as Error).message}`);
   }
@@ -77,7 +61,9 @@ function timestamp(): string {
 export class JsonLog implements LogSink {
   readonly #threshold: number;
   readonly #format: 'json' | 'console';
-  readonly #outputs: Output[];
+  readonly #outputs: readonly LogWriter[];
+  /** The outputs and the terminal. */
+  readonly #writers: readonly LogWriter[];
   readonly #callers = new LogCallers();
   readonly #terminal: LogSink | undefined;
   readonly progress: Progress | undefined;
@@ -88,7 +74,22 @@ export class JsonLog implements LogSink {
     this.#format = options.format;
     this.#terminal = options.terminal;
     this.progress = options.terminal?.progress;
-    this.#outputs = options.outputs.map((name) => outputOf(name, options.rotation));
+    const writing = {
+      queueBytesMax: LOG_QUEUE_BYTES_MAX,
+      droppedLine: (count: number) =>
+        this.#lineOf('warn', this.#callers.of(LINES_DROPPED, this.#callers.of).caller, LINES_DROPPED, {
+          count,
+        }),
+    };
+    this.#outputs = options.outputs.map(
+      (name) => new LogWriter(destinationOf(name, options.rotation), writing),
+    );
+    this.#writers = this.#outputs.concat(options.terminalWriter ?? []);
+    process.once('exit', this.closeSync);
+  }
+
+  get droppedCount(): number {
+    return this.#writers.reduce((sum, { droppedCount }) => sum + droppedCount, 0);
   }
 
   log(
@@ -102,29 +103,28 @@ export class JsonLog implements LogSink {
     const known = this.#callers.of(logger ?? message, this.log);
     if (logger === undefined && !mayRepeat(known, Date.now())) return;
     this.#terminal?.log(level, message, fields);
-    const { caller } = known;
-    const ts = timestamp();
-    const line =
-      this.#format === 'json'
-        ? JSON.stringify({ level, ts, logger, caller, msg: message, ...fields }, plain)
-        : [
-            ts,
-            level,
-            ...(logger === undefined ? [] : [logger]),
-            caller,
-            message,
-            JSON.stringify(fields, plain),
-          ].join('\t');
-    for (const output of this.#outputs) {
-      try {
-        output.write(`${line}\n`);
-      } catch {
-        // A log that cannot be written (a closed pipe, a full disk) must not stop the store.
-      }
-    }
+    const line = this.#lineOf(level, known.caller, message, fields, logger);
+    for (const output of this.#outputs) output.write(line);
   }
 
-  close(): void {
-    for (const output of this.#outputs.splice(0)) output.close();
+  /** Waits up to a second for the last lines to be written. */
+  async close(): Promise<void> {
+    const deadline = performance.now() + LAST_LINES_MS;
+    await Promise.all(this.#writers.map((writer) => writer.close(deadline)));
+    process.off('exit', this.closeSync);
+  }
+
+  /** Like {@link close}, but blocks. It runs by itself when the process exits. */
+  readonly closeSync = (): void => {
+    const deadline = performance.now() + LAST_LINES_MS;
+    for (const writer of this.#writers) writer.closeSync(deadline);
+  };
+
+  #lineOf(level: LogLevel, caller: string, message: string, fields: object, logger?: string): string {
+    const ts = timestamp();
+    if (this.#format === 'json')
+      return `${JSON.stringify({ level, ts, logger, caller, msg: message, ...fields }, plain)}\n`;
+    const names = logger === undefined ? [caller] : [logger, caller];
+    return `${[ts, level, ...names, message, JSON.stringify(fields, plain)].join('\t')}\n`;
   }
 }

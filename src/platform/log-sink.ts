@@ -15,5 +15,7 @@ export interface Progress {
 export interface LogSink {
   /** Present only if a person watches the log on a terminal. A log line clears it. */
   readonly progress?: Progress | undefined;
+  /** The lines that were lost because a destination did not take them. */
+  readonly droppedCount?: number;
   log(level: LogLevel, message: string, fields?: Readonly<Record<string, unknown>>, logger?: string): void;
 }

@@ -1,7 +1,8 @@
 /** The log for a person at a terminal: short lines, with errors and remedies on lines of their own. */
-import { writeSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import { JsonLog, type LogOptions } from '../node/json-log.js';
+import { JsonLog, LINES_DROPPED, LOG_QUEUE_BYTES_MAX, type LogOptions } from '../node/json-log.js';
+import { openStandardStream } from '../node/log-destination.js';
+import { LogWriter } from '../node/log-writer.js';
 import type { LogLevel, LogSink } from '../platform/index.js';
 import { printable } from '../stdx/index.js';
 import { briefLine, type Fields, type Line } from './log-wording.js';
@@ -142,14 +143,12 @@ export function openReadableLog(
     Object.hasOwn(DESCRIPTORS, name) && isatty(DESCRIPTORS[name]!);
   const name = options.outputs.find(isTerminal);
   if (name === undefined) return { log: new JsonLog(options), terminal: undefined };
-  const write = (text: string): void => {
-    try {
-      writeSync(DESCRIPTORS[name]!, text);
-    } catch {
-      // A terminal that was closed must not stop the program.
-    }
-  };
+  const terminalWriter = new LogWriter(openStandardStream(DESCRIPTORS[name]!), {
+    queueBytesMax: LOG_QUEUE_BYTES_MAX,
+    droppedLine: (count) => `warning: ${LINES_DROPPED} (count: ${count})\n`,
+  });
+  const write = (text: string): void => terminalWriter.write(text);
   const terminal = new TerminalLog({ isTTY: true, write }, { isComplete, usesColour: usesColour() });
   const outputs = options.outputs.filter((each) => !isTerminal(each));
-  return { log: new JsonLog({ ...options, outputs, terminal }), terminal };
+  return { log: new JsonLog({ ...options, outputs, terminal, terminalWriter }), terminal };
 }

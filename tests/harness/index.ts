@@ -40,4 +40,5 @@ export { skipUnless, skipWithoutServer } from './requirement.js';
 export { TcpRelay, type Valve, type Valves, withLatency } from './tcp-relay.js';
 export { removeDir, tempDir } from './temp-dir.js';
 export { channelCredentials, etcdctlFlags, type TlsAccess, tlsOptions } from './tls.js';
+export { UnreadOutput } from './unread-output.js';
 export { eventually, sleep, WAIT_TIMEOUT_MS } from './wait.js';

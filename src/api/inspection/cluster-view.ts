@@ -25,6 +25,8 @@ export interface ClusterViewParts {
   readonly network: Pick<PeerNetwork, 'programOf'>;
   readonly http: HttpCaller;
   readonly ownReport: () => MemberReport;
+  /** Called before a report, so that it shows a renewed certificate. */
+  readonly refreshHost: () => Promise<void>;
 }
 
 interface Outcome {
@@ -58,14 +60,15 @@ export class ClusterView {
 
   /** Serves this member's report to its peers. Like Raft's messages, it is protected only by the peer port's certificates. */
   get endpoint(): Endpoint {
-    const { member, ownReport } = this.#parts;
+    const { member, ownReport, refreshHost } = this.#parts;
     return [
       REPORT_PATH,
-      (request, respond) => {
+      async (request, respond) => {
         if (request.method !== 'GET') return respond(METHOD_NOT_ALLOWED);
         if (request.header(CLUSTER_HEADER) !== member.options.clusterId.toString(16)) {
           return respond({ status: 412, headers: TEXT_HEADERS, body: 'cluster ID mismatch\n' });
         }
+        await refreshHost();
         if (member.isStopped) return respond({ status: 503, headers: TEXT_HEADERS, body: 'stopping\n' });
         const headers = { 'Content-Type': 'application/protobuf' };
         respond({ status: 200, headers, body: MemberReport.toBytes(ownReport()) });
@@ -74,13 +77,13 @@ export class ClusterView {
   }
 
   async members(): Promise<MemberView[]> {
-    const { member, ownReport } = this.#parts;
+    const { member, ownReport, refreshHost } = this.#parts;
     const { cluster } = member.machine;
     for (const id of this.#contacts.keys()) if (cluster.get(id) === undefined) this.#contacts.delete(id);
     const listed = cluster.list();
     const contacts = await Promise.all(
       listed.map(({ id, peerUrls }) =>
-        id === member.options.memberId ? undefined : this.#refresh(id, peerUrls),
+        id === member.options.memberId ? refreshHost().then(() => undefined) : this.#refresh(id, peerUrls),
       ),
     );
     const now = member.clock.now();

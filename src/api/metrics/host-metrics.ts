@@ -1,4 +1,4 @@
-/** The metrics of a member's disks and certificates, which etcd does not have. */
+/** The metrics of a member's disks, certificates and log output, which etcd does not have. */
 import type { Exposition, Labels } from './exposition.js';
 
 export interface VolumeSpace {
@@ -18,9 +18,18 @@ export interface CertificateValidity {
 export interface HostFacts {
   readonly volumes: readonly VolumeSpace[];
   readonly certificates: readonly CertificateValidity[];
+  readonly droppedLogLines: number;
 }
 
-export function writeHostMetrics(out: Exposition, { volumes, certificates }: HostFacts): void {
+export function writeHostMetrics(
+  out: Exposition,
+  { volumes, certificates, droppedLogLines }: HostFacts,
+): void {
+  out.counter(
+    'quoin_log_lines_dropped_total',
+    'Log lines that were dropped because an output did not take them, summed over the outputs.',
+    droppedLogLines,
+  );
   out.series(
     'quoin_disk_free_bytes',
     'gauge',

@@ -74,7 +74,7 @@ export class StandbyServer {
     await metrics.bind();
     const router = new HttpRouter(
       undefined,
-      this.#endpoints(() => readHostFacts(files, tls)),
+      this.#endpoints(() => readHostFacts(files, tls, log)),
     );
     const handle = (request: HttpRequest, respond: Respond): void => router.handle(request, respond);
     metrics.serveHttp(createHttpServer(handle));

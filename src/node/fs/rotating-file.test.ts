@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
+import { LogWriter } from '../log-writer.js';
 import { type LogRotation, RotatingFile } from './rotating-file.js';
 
 const root = mkdtempSync(join(tmpdir(), 'quoin-rotate-'));
@@ -38,12 +39,17 @@ class World {
   }
 }
 
+async function write(file: RotatingFile, text: string): Promise<void> {
+  await file.makeRoom(text.length);
+  file.noteWritten(writeSync(file.descriptor, text));
+}
+
 const line = (text: string): string => `${text.padEnd(39)}\n`;
 
-test('a file that would grow too large is put aside, with the time in its name', () => {
+test('a file that would grow too large is put aside, with the time in its name', async () => {
   const world = new World();
   const file = world.open();
-  for (const text of ['a', 'b', 'c']) file.write(line(text));
+  for (const text of ['a', 'b', 'c']) await write(file, line(text));
   file.close();
   assert.deepEqual(world.files, ['member-2026-03-04T05-06-07.089.log', 'member.log']);
   assert.equal(world.read('member-2026-03-04T05-06-07.089.log'), line('a') + line('b'));
@@ -51,34 +57,34 @@ test('a file that would grow too large is put aside, with the time in its name',
   assert.equal(statSync(world.path).mode & 0o777, 0o600);
 });
 
-test('an existing file counts towards the size limit', () => {
+test('an existing file counts towards the size limit', async () => {
   const world = new World();
   world.open().close();
   writeFileSync(world.path, 'x'.repeat(90));
   const file = world.open();
-  file.write(line('a'));
+  await write(file, line('a'));
   file.close();
   assert.equal(world.read('member.log'), line('a'));
   assert.equal(world.files.length, 2);
 });
 
-test('a line of any length is written, and nothing is lost within a millisecond', () => {
+test('a line of any length is written, and nothing is lost within a millisecond', async () => {
   const world = new World();
   const file = world.open();
   const long = 'y'.repeat(500);
-  for (let i = 0; i < 5; i++) file.write(`${i}${long}`);
+  for (let i = 0; i < 5; i++) await write(file, `${i}${long}`);
   file.close();
   assert.equal(world.files.length, 5);
   assert.equal(world.files.map((name) => world.read(name)[0]).join(''), '01234');
 });
 
-test('a file that cannot be rotated keeps growing', () => {
+test('a file that cannot be rotated keeps growing', async () => {
   const world = new World();
   const file = world.open();
-  file.write(line('a'));
-  file.write(line('b'));
+  await write(file, line('a'));
+  await write(file, line('b'));
   rmSync(world.path);
-  file.write(line('c'));
+  await write(file, line('c'));
   file.close();
   assert.deepEqual(world.files, []);
 });
@@ -88,7 +94,7 @@ test('old files are removed by number', async () => {
   const file = world.open({ backupsMax: 2 });
   for (let i = 0; i < 9; i++) {
     world.now += 1000;
-    file.write(line(String(i)));
+    await write(file, line(String(i)));
   }
   await file.tended;
   file.close();
@@ -104,7 +110,7 @@ test('and by age; other files stay', async () => {
   writeFileSync(join(world.folder, 'member-notes.log'), 'mine');
   for (let i = 0; i < 9; i++) {
     world.now += DAY_MS / 2;
-    file.write(line(String(i)));
+    await write(file, line(String(i)));
   }
   await file.tended;
   file.close();
@@ -117,7 +123,7 @@ test('rotated files are compressed if that is enabled', async () => {
   const file = world.open({ isCompressed: true, backupsMax: 5 });
   for (let i = 0; i < 5; i++) {
     world.now += 1000;
-    file.write(line(String(i)));
+    await write(file, line(String(i)));
   }
   await file.tended;
   file.close();
@@ -126,4 +132,15 @@ test('rotated files are compressed if that is enabled', async () => {
   assert.equal(world.files.length, 3);
   const first = gunzipSync(readFileSync(join(world.folder, compressed[0]!))).toString();
   assert.equal(first, line('0') + line('1'));
+});
+
+test('a log writer rotates the file', async () => {
+  const world = new World();
+  const writer = new LogWriter(world.open(), { queueBytesMax: 1000, droppedLine: String });
+  for (const text of ['a', 'b', 'c']) writer.write(line(text));
+  await writer.close(Number.POSITIVE_INFINITY);
+  assert.deepEqual(
+    world.files.map((name) => world.read(name)),
+    [line('a'), line('b') + line('c')],
+  );
 });

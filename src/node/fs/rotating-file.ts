@@ -2,11 +2,14 @@
  * A log file that is rotated when it grows too large, as lumberjack does for etcd: `x.log` becomes
  * `x-2006-01-02T15-04-05.000.log` beside it, and old ones are removed by number and by age, or compressed.
  */
-import { closeSync, fstatSync, openSync, renameSync, writeSync } from 'node:fs';
-import { readdir, readFile, unlink, writeFile } from 'node:fs/promises';
+
+import { close, fstatSync, open, openSync } from 'node:fs';
+import { readdir, readFile, rename, unlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import type { LogDestination } from '../log-destination.js';
+import { threadPool } from '../thread-pool.js';
 import { makeFolder } from './make-folder.js';
 
 export interface LogRotation {
@@ -39,7 +42,8 @@ interface Backup {
   readonly isCompressed: boolean;
 }
 
-export class RotatingFile {
+export class RotatingFile implements LogDestination {
+  readonly isNonBlocking = false;
   readonly #path: string;
   readonly #rotation: LogRotation;
   readonly #now: () => number;
@@ -63,24 +67,25 @@ export class RotatingFile {
     return this.#tending;
   }
 
-  write(text: string): void {
-    const bytes = Buffer.from(text, 'utf8');
-    if (this.#bytes > 0 && this.#bytes + bytes.length > this.#rotation.bytesMax) {
-      try {
-        this.#rotate();
-      } catch {
-        // If rotation fails, the file keeps growing, which is better than losing the line.
-      }
-    }
-    writeSync(this.#descriptor, bytes);
-    this.#bytes += bytes.length;
+  get descriptor(): number {
+    return this.#descriptor;
+  }
+
+  makeRoom(bytes: number): Promise<void> | undefined {
+    if (this.#bytes === 0 || this.#bytes + bytes <= this.#rotation.bytesMax) return undefined;
+    // If rotation fails, the file keeps growing, which is better than losing lines.
+    return this.#rotate().catch(() => {});
+  }
+
+  noteWritten(bytes: number): void {
+    this.#bytes += bytes;
   }
 
   close(): void {
-    closeSync(this.#descriptor);
+    close(this.#descriptor, () => {});
   }
 
-  #rotate(): void {
+  async #rotate(): Promise<void> {
     let stamp = stampOf(this.#now(), this.#rotation.isLocalTime);
     // Two within a millisecond must not overwrite one another.
     if (stamp <= this.#lastStamp) stamp = nextStamp(this.#lastStamp);
@@ -88,24 +93,27 @@ export class RotatingFile {
     const extension = extname(this.#path);
     const stem = basename(this.#path, extension);
     const backup = join(dirname(this.#path), `${stem}-${stamp}${extension}`);
-    renameSync(this.#path, backup);
+    await rename(this.#path, backup);
     let fresh: number;
     try {
-      fresh = openSync(this.#path, 'a', MODE);
+      fresh = await promisify(open)(this.#path, 'a', MODE);
     } catch (error) {
       // There is no space or descriptor for a new file, so keep the old one under its usual name.
-      renameSync(backup, this.#path);
+      await rename(backup, this.#path);
       throw error;
     }
-    closeSync(this.#descriptor);
+    const full = this.#descriptor;
     this.#descriptor = fresh;
     this.#bytes = 0;
+    await promisify(close)(full);
     this.#tend();
   }
 
   #tend(): void {
     // Files that cannot be removed or compressed now are tried again after the next rotation.
-    this.#tending = this.#tending.then(() => this.#tendBackups()).catch(() => {});
+    this.#tending = this.#tending
+      .then(() => threadPool.run('log', () => this.#tendBackups()))
+      .catch(() => {});
   }
 
   async #tendBackups(): Promise<void> {
