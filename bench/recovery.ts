@@ -5,15 +5,26 @@
  * usage: npm run bench:recovery -- [SITUATION...] [--rounds 3] [--megabytes 400] [--clients 5000]
  *                                  [--quoin-only] [--etcd PATH] [--quoin PATH] [--json FILE]
  */
+
 import { parseArgs } from 'node:util';
 import { findServer } from '../tests/harness/index.js';
 import type { Entrant } from './failover/testbed.js';
 import { addFigures, findPrograms, report, type Samples } from './paired-loads.js';
+import { accept } from './recovery/accept.js';
 import { crowd } from './recovery/crowd.js';
 import { join } from './recovery/join.js';
+import { log } from './recovery/log.js';
+import { logins } from './recovery/logins.js';
+import { names } from './recovery/names.js';
 import { resumedWatches } from './recovery/resumed-watches.js';
 import type { Situation } from './recovery/situation.js';
 import { median, pairedRatio } from './samples.js';
+
+function canPlay({ name, whyNot }: Situation): boolean {
+  const reason = whyNot?.();
+  if (reason !== undefined) console.error(`${name} is skipped: ${reason}`);
+  return reason === undefined;
+}
 
 function readOptions() {
   const { values, positionals } = parseArgs({
@@ -32,12 +43,14 @@ function readOptions() {
     if (/^[1-9]\d*$/.test(values[flag])) return Number(values[flag]);
     throw new Error(`--${flag} must be a whole number of at least 1`);
   };
-  const all = [join(whole('megabytes')), resumedWatches, crowd(whole('clients'))];
-  const names = all.map(({ name }) => name);
-  const unknown = positionals.find((name) => !names.includes(name));
+  const all = [join(whole('megabytes')), resumedWatches, names, log, logins, accept, crowd(whole('clients'))];
+  const known = all.map(({ name }) => name);
+  const unknown = positionals.find((name) => !known.includes(name));
   if (unknown !== undefined)
-    throw new Error(`there is no situation "${unknown}"; the names are ${names.join(', ')}`);
-  const situations = all.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
+    throw new Error(`there is no situation "${unknown}"; the names are ${known.join(', ')}`);
+  const situations = all
+    .filter(({ name }) => positionals.length === 0 || positionals.includes(name))
+    .filter(canPlay);
   return { ...values, rounds: whole('rounds'), situations };
 }
 

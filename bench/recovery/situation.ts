@@ -13,6 +13,8 @@ export interface Bound {
 export interface Situation {
   readonly name: string;
   readonly bounds: readonly Bound[];
+  /** Why this machine cannot play it, if so. */
+  whyNot?(): string | undefined;
   /** Sets a program up, and returns what plays one round. Both programs are set up before the first round. */
   prepare(entrant: Entrant, after: (cleanUp: () => unknown) => void): Promise<() => Promise<Figures>>;
 }
