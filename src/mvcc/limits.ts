@@ -65,6 +65,8 @@ export const SLICE_KEYS = 1024;
 
 /** The changes of one revision that are read for watchers between two yields. They take about a millisecond. */
 export const SCANNED_IN_REVISION_MAX = 4096;
+/** Matching a key from the index takes about this part of the time for reading its record. */
+export const SKIPPED_RECORD_WEIGHT = 1 / 8;
 
 /** How many records can be passed to the backend in the time it takes to change one key. */
 export const FLUSHED_PER_SLICE_KEY = 2;

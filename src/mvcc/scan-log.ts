@@ -1,12 +1,14 @@
 /** Scans changes in revision order, for watchers that are catching up. */
 import type { RevisionRecord } from './commit-listener.js';
-import { SCANNED_IN_REVISION_MAX } from './limits.js';
+import { SCANNED_IN_REVISION_MAX, SKIPPED_RECORD_WEIGHT } from './limits.js';
 import type { LogRecord } from './records/log-record.js';
 import type { StoreState } from './state.js';
 
-/** The sequence number at which a scan resumes within a revision, or 0 at its beginning. */
 export interface ScanPlace {
+  /** The sequence number at which a scan resumes within a revision, or 0 at its beginning. */
   seq: number;
+  /** Changes of other keys are passed over without reading their records, and count for {@link SKIPPED_RECORD_WEIGHT}. */
+  readonly wants?: ((buf: Uint8Array, keyStart: number, keyEnd: number) => boolean) | undefined;
 }
 
 export interface ScanBounds {
@@ -47,6 +49,16 @@ export function scanLog(
     }
     if (log.main !== main) inRevision = 0;
     main = log.main;
+    if (place?.wants !== undefined) {
+      const { arena, table } = state.index;
+      const address = table.address(log.id);
+      const keyStart = arena.offsetOf(address);
+      if (!place.wants(arena.segmentOf(address), keyStart, keyStart + table.keyLength(log.id))) {
+        records += SKIPPED_RECORD_WEIGHT;
+        inRevision += SKIPPED_RECORD_WEIGHT;
+        continue;
+      }
+    }
     record.load(seq);
     records++;
     inRevision++;

@@ -478,3 +478,14 @@ test('misuse throws instead of returning an error', () => {
   assert.throws(() => store.compact(1), /between transactions/);
   assert.throws(() => store.compactSome(1), /between transactions/);
 });
+
+test('a scan passes over the changes of keys that are not wanted, eight for one', () => {
+  const store = new Store(new MapBackend());
+  for (let i = 0; i < 100; i++) txn(store, () => put(store, i % 50 === 10 ? 'w' : 'other', ''));
+  txn(store, () => del(store, 'w'));
+  const place = { seq: 0, wants: (_buf: Uint8Array, start: number, end: number) => end - start === 1 };
+  const seen: number[] = [];
+  const scan = (from: number, recordsMax: number): number =>
+    store.scanRevisions(from, 200, recordsMax, 1e9, ({ main }) => seen.push(main), place);
+  assert.deepEqual([scan(2, 1), scan(10, 100), seen], [10, 103, [12, 62, 102]]);
+});

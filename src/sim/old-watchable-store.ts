@@ -7,7 +7,10 @@ import { WatchableStore, type Watcher, WatcherState, type WatchSink, type WatchS
 export class OldWatchableStore extends WatchableStore {
   constructor(...[history, options]: ConstructorParameters<typeof WatchableStore>) {
     const pick = (queue: ReadonlySet<Watcher>): Watcher => queue.values().next().value!;
-    super(history, { ...options, order: { batchRecordsMax: Number.POSITIVE_INFINITY, pick } });
+    super(history, {
+      ...options,
+      order: { batchRecordsMax: Number.POSITIVE_INFINITY, readsEveryRecord: true, pick },
+    });
   }
 
   override watch(spec: WatchSpec, sink: WatchSink): Watcher {

@@ -13,6 +13,8 @@ import type { Watcher } from './watcher.js';
 export interface CatchUpOrder {
   /** A batch from the history ends after about this many records, even if no watcher wants them. */
   readonly batchRecordsMax: number;
+  /** Reads the records of keys that nobody watches too, as release 0.4 did. */
+  readonly readsEveryRecord?: boolean;
   /** `queue` is not empty, and begins with the watcher that has waited longest. The log begins at `firstLogged`. */
   pick(queue: ReadonlySet<Watcher>, firstLogged: number, revision: number): Watcher;
 }

@@ -10,6 +10,8 @@
  */
 import { assert } from '../../stdx/index.js';
 import type { RevisionRecord } from '../commit-listener.js';
+import { SKIPPED_RECORD_WEIGHT } from '../limits.js';
+import type { ScanPlace } from '../scan-log.js';
 import type { CatchUpOrder } from './catch-up-order.js';
 import type { EventLog } from './event-log.js';
 import { EventPieces } from './event-pieces.js';
@@ -83,7 +85,7 @@ export class CatchUp {
   /** READING: the next revision to read, and the last one wanted. SERVING: the last one the batch covers. */
   #cursor = 0;
   /** The read position within that revision, if it is very large. */
-  readonly #place = { seq: 0 };
+  readonly #place: ScanPlace;
   #to = 0;
   /** READING_LOG: where in `#segment` the batch begins, and the next event to look at. */
   #logBegin = 0;
@@ -111,6 +113,10 @@ export class CatchUp {
     order: CatchUpOrder,
   ) {
     this.#order = order;
+    this.#place = {
+      seq: 0,
+      wants: order.readsEveryRecord ? undefined : (buf, start, end) => this.#isWatched(buf, start, end),
+    };
     this.#batchBytesMax = batchBytesMax;
     this.#history = history;
     this.#log = log;
@@ -281,6 +287,13 @@ export class CatchUp {
     if (this.#cursor <= this.#to && !this.#full && this.#scannedRecords < this.#order.batchRecordsMax) return;
     this.#to = this.#cursor - 1;
     this.#startServing();
+  }
+
+  #isWatched(buf: Uint8Array, keyStart: number, keyEnd: number): boolean {
+    this.#scannedRecords += SKIPPED_RECORD_WEIGHT;
+    this.#matched.count = 0;
+    this.#index.match(buf, keyStart, keyEnd, this.#matched);
+    return this.#matched.count > 0;
   }
 
   readonly #visit = (record: RevisionRecord): void => {
