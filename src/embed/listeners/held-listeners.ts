@@ -192,7 +192,7 @@ export class HeldListeners {
       protocols: traffic === 'http' ? ['http/1.1'] : both,
       onRejected: (rejection) => this.#noteRejected(rejection),
       // Peers log this reason. gRPC clients would take it for a successful connection and reconnect immediately.
-      ...(side === 'peer' ? { closingBytes } : {}),
+      ...(side === 'peer' ? { closingBytes } : { hasSmallBuffers: true }),
     };
   }
 

@@ -41,6 +41,7 @@ interface Accepting {
 async function accepting(bounds: {
   handshakeTimeoutMs?: number;
   handshakesMax?: number;
+  hasSmallBuffers?: boolean;
 }): Promise<Accepting> {
   const rejections: Rejection[] = [];
   const accepted: Socket[] = [];
@@ -116,6 +117,28 @@ test('above the limit, the oldest pending handshake is dropped for a new one', a
   await eventually(() => silent.every((socket) => socket.destroyed), {
     details: () => 'closing drops the rest',
   });
+});
+
+test('with small buffers, TLS begins with the first bytes, and failures before them are reported', async () => {
+  const { port, rejections, accepted } = await accepting({ hasSmallBuffers: true, handshakesMax: 1 });
+  const silent = await silentSocket(port);
+  const leaving = await silentSocket(port);
+  await eventually(() => silent.destroyed, { details: () => 'the oldest is dropped' });
+  leaving.end();
+  await eventually(() => rejections.length === 2, { details: () => 'both are reported' });
+  assert.deepEqual(
+    rejections.map(({ error }) => error),
+    ['too many handshakes in progress', 'EOF'],
+  );
+  let wasReadFirst = false;
+  servers.at(-1)!.once('connection', (raw: Socket) => {
+    raw.on('newListener', (name) => {
+      wasReadFirst ||= name === 'data';
+    });
+  });
+  await shakeHands(port);
+  await eventually(() => accepted.length === 1, { details: () => 'the handshake succeeds' });
+  assert.ok(wasReadFirst);
 });
 
 test('a connection that is not TLS is dropped and reported', async () => {

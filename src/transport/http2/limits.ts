@@ -85,8 +85,10 @@ export const FLUSH_BYTES = 262_144;
  */
 export const TURN_BYTES_MAX = 524_288;
 
-/** A connection's initial output buffer size, and the largest that it keeps between event-loop iterations. */
-export const OUT_BYTES_INITIAL = 4096;
+/** A connection's first output buffer. It is enough for a client that only renews a lease and waits for events. */
+export const OUT_BYTES_INITIAL = 512;
+/** Its size once that was too small, and the largest that it keeps between event-loop iterations. */
+export const OUT_BYTES_USUAL = 4096;
 export const OUT_BYTES_KEPT = 65_536;
 
 /** The size and maximum number of the output buffers that connections share when their own is too small. */

@@ -56,3 +56,27 @@ test('a buffer is used again only after the stream has sent it', () => {
   }
   assert.equal(new Set(written.map(({ buffer }) => buffer)).size, 2);
 });
+
+test('a connection has small buffers until it needs more, and then keeps the larger ones', () => {
+  const clock = new ManualClock();
+  const buffers = new Set<ArrayBufferLike>();
+  // As with TLS, no write finishes at once.
+  const peer = {
+    bufferedBytes: 0,
+    write(bytes: Uint8Array) {
+      buffers.add(bytes.buffer);
+      peer.bufferedBytes = bytes.length;
+    },
+  };
+  const out = new OutBuffer(peer as unknown as ByteStream, new FlushQueue(clock), () => {});
+  for (const bytes of [100, 100, 100, 3000, 3000, 100, 3000, 3000]) {
+    peer.bufferedBytes = 0;
+    out.reserve(bytes);
+    out.len += bytes;
+    clock.runDeferred();
+  }
+  assert.deepEqual(
+    [...buffers].map(({ byteLength }) => byteLength),
+    [512, 512, 4096, 4096],
+  );
+});

@@ -14,6 +14,7 @@ import {
   OUT_BYTES_INITIAL,
   OUT_BYTES_KEPT,
   OUT_BYTES_SHARED,
+  OUT_BYTES_USUAL,
   OUT_SHARED_MAX,
   TURN_BYTES_MAX,
 } from './limits.js';
@@ -35,6 +36,7 @@ export class OutBuffer implements Flushable {
   readonly #queue: FlushQueue;
   /** The buffer to go back to after a large write. */
   #own: Uint8Array;
+  #ownBytes = OUT_BYTES_INITIAL;
   /** The earlier own buffer. TLS never finishes a write at once, so two take turns. */
   #spare: Uint8Array | undefined;
   /** True if `buf` is a shared buffer. */
@@ -232,6 +234,12 @@ export class OutBuffer implements Flushable {
    * Returns a buffer for `need` bytes, preferably a shared one, since busy connections send one at a time.
    */
   #larger(need: number): Uint8Array {
+    if (need <= OUT_BYTES_USUAL) {
+      this.#ownBytes = OUT_BYTES_USUAL;
+      this.#own = new Uint8Array(OUT_BYTES_USUAL);
+      this.#spare = undefined;
+      return this.#own;
+    }
     this.#isShared = need <= OUT_BYTES_SHARED && (sharedBuffers.length > 0 || sharedCount < OUT_SHARED_MAX);
     if (this.#isShared) {
       const shared = sharedBuffers.pop();
@@ -248,8 +256,8 @@ export class OutBuffer implements Flushable {
   #giveBack(sent: Uint8Array, isFree: boolean): void {
     if (sent === this.#own) {
       if (!isFree) {
-        this.#own = this.#spare ?? new Uint8Array(OUT_BYTES_INITIAL);
-        this.#spare = sent.length === OUT_BYTES_INITIAL ? sent : undefined;
+        this.#own = this.#spare ?? new Uint8Array(this.#ownBytes);
+        this.#spare = sent.length === this.#ownBytes ? sent : undefined;
       }
     } else if (this.#isShared) {
       if (isFree) sharedBuffers.push(sent);
