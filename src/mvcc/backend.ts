@@ -56,7 +56,26 @@ export interface BackendTransaction {
   delete(table: Table, key: Uint8Array, valueBytesMin?: number): void;
 }
 
+/** A record of the `key` table that will be read soon. */
+export interface WantedRecord {
+  readonly key: Uint8Array;
+  readonly valueBytes: number;
+}
+
+/** What a backend offers whose reads may have to wait for a disk. None of it changes what a read returns. */
+export interface BackendDisk {
+  /** The real time in milliseconds. */
+  now(): number;
+  /** Changes whenever a read has waited for the disk, and perhaps at other times. */
+  waitCount(): number;
+  /** Brings the records into memory without blocking the thread. The backend may be replaced or closed meanwhile. */
+  prefetch(records: readonly WantedRecord[]): Promise<void>;
+  /** Brings the records of the `key` table from this key on into memory, with large reads. Returns their bytes. */
+  readAhead(from: Uint8Array): number;
+}
+
 export interface Backend extends BackendReader {
+  readonly disk?: BackendDisk | undefined;
   /**
    * Runs `fill` at once and commits all it wrote as one atomic, durable transaction. Resolves when it is on disk.
    * Transactions commit in call order; several may be outstanding. A rejection is fatal to the member.

@@ -14,9 +14,14 @@
  * in between begins the pass again.
  */
 import { assert } from '../stdx/index.js';
-import type { BackendTransaction } from './backend.js';
+import { type BackendTransaction, OUTLINED_BYTES_MAX } from './backend.js';
 import { PENDING_DELETES_MAX, SCANS_PER_DELETE } from './limits.js';
-import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
+import {
+  mainOfRevisionKey,
+  putRevisionKey,
+  subOfRevisionKey,
+  TOMBSTONE_KEY_BYTES,
+} from './records/revision-key.js';
 import type { StoreState } from './state.js';
 
 export const SCHEDULED_COMPACT_KEY = latin1('scheduledCompactRev');
@@ -124,7 +129,12 @@ export class Compaction {
   flush(tx: BackendTransaction): () => void {
     for (let i = 0; i < this.#deleteCount; i++) {
       const at = i * TOMBSTONE_KEY_BYTES;
-      tx.delete('key', this.#deletes.subarray(at, at + this.#deleteLengths[i]!), this.#deleteValueBytes[i]);
+      const key = this.#deletes.subarray(at, at + this.#deleteLengths[i]!);
+      const valueBytes = this.#deleteValueBytes[i]!;
+      // Deleting a short value reads it, because it is stored with its neighbours.
+      if (valueBytes <= OUTLINED_BYTES_MAX)
+        this.#state.cold.willPass(mainOfRevisionKey(key), subOfRevisionKey(key), valueBytes);
+      tx.delete('key', key, valueBytes);
     }
     if (this.#deleteCount > 0) this.#deletes = new Uint8Array(0);
     this.#deleteCount = 0;

@@ -1,5 +1,6 @@
 export type {
   Backend,
+  BackendDisk,
   BackendIntegrity,
   BackendReader,
   BackendSnapshot,
@@ -7,6 +8,7 @@ export type {
   ReplaceableBackend,
   StagedBackend,
   Table,
+  WantedRecord,
 } from './backend.js';
 export { OUTLINED_BYTES_MAX, TABLES } from './backend.js';
 export type { CommitListener, CommittedRevision, RevisionRecord } from './commit-listener.js';

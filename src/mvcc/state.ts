@@ -8,6 +8,7 @@ import {
   SLICE_KEYS,
   SORTING_BYTES_PER_KEY,
 } from './limits.js';
+import { ColdReads } from './records/cold-reads.js';
 import { keyFieldBytes } from './records/key-value.js';
 import { NARROW_ENTRY_BYTES } from './records/log-chunk.js';
 import { RecordSource } from './records/record-source.js';
@@ -31,6 +32,7 @@ export class StoreState {
   readonly log = new RevisionLog();
   readonly ring: SlabRing;
   readonly source: RecordSource;
+  readonly cold: ColdReads;
   readonly counters: StoreCounters;
 
   revision = 1;
@@ -64,6 +66,7 @@ export class StoreState {
     this.#ringBytesBeside = options.ringBytesBeside;
     this.ring = new SlabRing(this.#ringBytesMax);
     this.source = new RecordSource(this.ring, backend);
+    this.cold = new ColdReads(backend.disk, this.source);
     this.counters = options.counters ?? new StoreCounters();
     this.slice = new SliceBudget(options.sliceKeys ?? SLICE_KEYS);
   }

@@ -25,7 +25,8 @@ export interface ReadContext {
     | 'readBarrier'
     | 'header'
     | 'clock'
-  >;
+  > &
+    Partial<Pick<Member, 'maintenance'>>;
   readonly machine: StateMachine;
   readonly logins: Logins;
   readonly options: ApiOptions;

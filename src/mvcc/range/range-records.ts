@@ -15,6 +15,7 @@ import {
   type Span,
 } from '../records/key-value.js';
 import type { StoreState } from '../state.js';
+import type { PrefetchList } from './prefetch-list.js';
 import type { RangeQuery } from './range-query.js';
 import { RepeatedReads } from './repeated-reads.js';
 
@@ -169,6 +170,14 @@ export class RangeRecords {
     const { ring, index } = this.#state;
     if (ref < 0 || ring.has(index.table.slab(ref))) return false;
     return this.#reads.note(ref, index.table.kvLength(ref), ring.bytesMax * REPEATED_RING_SHARE);
+  }
+
+  /** Adds the record to the list unless it is in the ring. */
+  want(ref: number, list: PrefetchList): void {
+    const { ring, log } = this.#state;
+    log.seek(this.seqOf(ref));
+    const slab = ref < 0 ? log.slab : this.#state.index.table.slab(ref);
+    if (!ring.has(slab)) list.add(log.main, log.sub, log.kvLength);
   }
 
   #fetch(ref: number): StoreState['source'] {

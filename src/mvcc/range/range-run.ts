@@ -4,6 +4,7 @@
  * happen, and the range sees the transaction's writes.
  */
 import type { ByteWriter, PieceWriter } from '../../stdx/index.js';
+import { PrefetchList } from './prefetch-list.js';
 import type { RangeReader } from './range.js';
 import type { RangePage } from './range-page.js';
 import { needsSelection, type RangeQuery } from './range-query.js';
@@ -28,6 +29,9 @@ export class RangeRun {
   readonly #sorted: SortedRange | undefined;
   #count = 0;
   #remaining: number;
+  #needsPrefetch = false;
+  /** How many of the next records from the backend have been prefetched. */
+  #prefetched = 0;
 
   /** The run takes ownership of `query`, whose revision must be readable now, or 0 within a transaction. */
   constructor(parts: () => RangedParts, query: RangeQuery) {
@@ -48,21 +52,51 @@ export class RangeRun {
    * run is over.
    */
   step(page: RangePage, out: ByteWriter, pieces?: PieceWriter): boolean {
-    const { reader, compactedRevision } = this.#parts();
-    const { revision } = this.query;
-    if (reader !== this.#reader || (revision > 0 && revision < compactedRevision)) {
+    if (!this.#isValid()) {
       this.isOvertaken = true;
       return true;
     }
-    if (this.#sorted !== undefined) return this.#sorted.step(page, out, pieces);
+    this.#reader.cold.beginSlice(this.#prefetched);
+    if (this.#sorted !== undefined) {
+      const isOver = this.#sorted.step(page, out, pieces);
+      this.#endSlice();
+      return isOver;
+    }
     page.keysMax = this.#remaining;
-    reader.page(this.query, page, out, pieces);
+    this.#reader.page(this.query, page, out, pieces);
     return this.addPage(page);
+  }
+
+  /**
+   * Loads the next records in the background if the last step ended for the disk, and otherwise returns undefined. The
+   * promise tells whether they really had to be read from the disk.
+   */
+  prefetch(): Promise<boolean> | undefined {
+    if (!this.#needsPrefetch || !this.#isValid()) return undefined;
+    this.#needsPrefetch = false;
+    const list = new PrefetchList();
+    if (this.#sorted !== undefined) this.#sorted.listNext(list);
+    else this.#reader.listNext(this.query, this.#remaining, list);
+    this.#prefetched = list.records.length;
+    return this.#prefetched > 0 ? this.#reader.cold.prefetch(list.records) : undefined;
+  }
+
+  #isValid(): boolean {
+    const { reader, compactedRevision } = this.#parts();
+    const { revision } = this.query;
+    return reader === this.#reader && (revision <= 0 || revision >= compactedRevision);
+  }
+
+  #endSlice(): void {
+    const { cold } = this.#reader;
+    this.#needsPrefetch = cold.needsPrefetch;
+    this.#prefetched = cold.prefetchedLeft;
   }
 
   /** Accounts for a page that was read at the run's revision. Returns true if it was the last. */
   addPage(page: RangePage): boolean {
     const { query } = this;
+    this.#endSlice();
     this.#count += page.count;
     this.#remaining -= page.appended;
     if (page.isLast) {
@@ -94,6 +128,7 @@ export function beginRange(
     if (!reader.isReadable(query)) return undefined;
   } else {
     page.keysMax = query.keysMax;
+    reader.cold.beginSlice(0);
     reader.page(query, page, out);
     if (query.status !== 'ok') return undefined;
     if (page.isLast) {

@@ -5,13 +5,16 @@
 import type { ByteWriter, PieceWriter } from '../../stdx/index.js';
 import { Interval } from '../interval.js';
 import { NO_PAGE } from '../key-index/page-pool.js';
+import type { ColdReads } from '../records/cold-reads.js';
 import type { StoreState } from '../state.js';
+import type { PrefetchList } from './prefetch-list.js';
 import { RangePage } from './range-page.js';
 import { hasFilter, needsSelection, passesFilter, type RangeQuery } from './range-query.js';
 import { NEWEST, NO_RECORD, RangeRecords } from './range-records.js';
 import { SortedRange } from './sorted-range.js';
 
 export class RangeReader {
+  readonly cold: ColdReads;
   readonly #state: StoreState;
   readonly #interval: Interval;
   readonly #records: RangeRecords;
@@ -20,6 +23,7 @@ export class RangeReader {
 
   constructor(state: StoreState) {
     this.#state = state;
+    this.cold = state.cold;
     this.#interval = new Interval(state.index.tree);
     this.#records = new RangeRecords(state);
   }
@@ -48,13 +52,30 @@ export class RangeReader {
     if (this.isReadable(query)) this.#walk(query, page, out, pieces);
   }
 
+  /** Lists the records that pages with `keysMax` keys in all would fetch next. */
+  listNext(query: RangeQuery, keysMax: number, list: PrefetchList): void {
+    if (!this.isReadable(query)) return;
+    const { tree } = this.#state.index;
+    const walk = this.#interval;
+    let keys = 0;
+    for (walk.openQuery(query); walk.page !== NO_PAGE; walk.nextLeaf()) {
+      for (let slot = walk.slot; slot < walk.slotEnd; slot++) {
+        if (keys >= keysMax || !list.visit()) return;
+        const ref = this.#records.visible(tree.idAt(walk.page, slot));
+        if (ref === NO_RECORD) continue;
+        keys++;
+        this.#records.want(ref, list);
+      }
+    }
+  }
+
   /** A range with filters or another order, to be read in steps. */
   sorted(query: RangeQuery): SortedRange {
     // The range needs its own records, because other reads at other revisions run between its steps.
     const records = new RangeRecords(this.#state);
     // Pin the revision, because the newest one may change before the next step.
     records.revision = query.revision > 0 ? query.revision : this.#revisionOf(query);
-    return new SortedRange(this.#state.index, records, query);
+    return new SortedRange(this.#state.index, records, query, this.cold);
   }
 
   /** Sets the query's status and the revision to read at. */
@@ -142,7 +163,9 @@ export class RangeReader {
           records.keep(ref);
         }
         records.appendToRun(ref, query, out, pieces);
-        isFull = (pieces?.bytes ?? out.len) + records.runBytes - bytesBefore >= page.bytesMax;
+        isFull =
+          (page.endsByTime && this.cold.endsSlice()) ||
+          (pieces?.bytes ?? out.len) + records.runBytes - bytesBefore >= page.bytesMax;
       }
     }
     page.count = count;

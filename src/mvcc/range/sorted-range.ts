@@ -10,8 +10,10 @@ import { ByteWriter, type PieceWriter } from '../../stdx/index.js';
 import { Interval } from '../interval.js';
 import type { KeyIndex } from '../key-index/key-index.js';
 import { NO_PAGE } from '../key-index/page-pool.js';
+import type { ColdReads } from '../records/cold-reads.js';
 import type { KeyValueFields } from '../records/key-value.js';
 import { BestRecords } from './best-records.js';
+import type { PrefetchList } from './prefetch-list.js';
 import type { RangePage } from './range-page.js';
 import {
   hasFilter,
@@ -38,6 +40,7 @@ const BEST_RECORDS_MAX = 10_000;
 export class SortedRange {
   readonly #records: RangeRecords;
   readonly #query: RangeQuery;
+  readonly #cold: ColdReads;
   /** The limits of the current step. */
   #bounds: RangePage | undefined;
   readonly #selection: Selection | BestRecords;
@@ -47,7 +50,8 @@ export class SortedRange {
   #take = 0;
 
   /** The range takes ownership of `records`. The query's bytes must not change while it runs. */
-  constructor(index: KeyIndex, records: RangeRecords, query: RangeQuery) {
+  constructor(index: KeyIndex, records: RangeRecords, query: RangeQuery, cold: ColdReads) {
+    this.#cold = cold;
     this.#records = records;
     this.#query = query;
     const [isDescending, isByKey] = [query.sortOrder === SORT_DESCEND, query.sortTarget === SORT_BY_KEY];
@@ -75,8 +79,16 @@ export class SortedRange {
       if (visits >= visitsMax || (pieces?.bytes ?? out.len) - bytesBefore >= bytesMax) return false;
       const ref = this.#records.refOf(this.#selection.seqAt(this.#appended++));
       this.#records.append(ref, this.#query, out, pieces);
+      if (bounds.endsByTime && this.#cold.endsSlice()) break;
     }
-    return true;
+    return this.#appended === this.#take;
+  }
+
+  /** Lists the records that the next steps will fetch. */
+  listNext(list: PrefetchList): void {
+    const records = this.#records;
+    for (let at = this.#appended; at < this.#take && list.visit(); at++)
+      records.want(records.refOf(this.#selection.seqAt(at)), list);
   }
 
   *#prepare(collector: Collector): Generator<void, void> {

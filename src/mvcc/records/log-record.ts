@@ -43,6 +43,7 @@ export class LogRecord implements RevisionRecord {
       this.#writeTombstone(log.id, keyLength);
     } else {
       const source = state.source;
+      state.cold.willPass(this.main, this.sub, log.kvLength);
       source.fetch(log.slab, log.kvOffset, log.kvLength, this.main, this.sub);
       const length = source.end - source.start;
       this.#reserve(length);

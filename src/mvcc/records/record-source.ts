@@ -17,6 +17,8 @@ export class RecordSource {
   end = 0;
   /** True if frame bytes precede `start`. */
   isFramed = false;
+  /** The number of records fetched from the backend so far. */
+  fetches = 0;
 
   constructor(ring: SlabRing, backend: Backend) {
     this.ring = ring;
@@ -32,6 +34,7 @@ export class RecordSource {
       this.isFramed = true;
       return;
     }
+    this.fetches++;
     putRevisionKey(this.#key, 0, main, sub, false);
     this.buf = committedRecord(this.#backend, this.#key);
     this.start = 0;

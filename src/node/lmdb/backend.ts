@@ -16,6 +16,7 @@ import { DiskError, type DiskErrorCode, type Progress } from '../../platform/ind
 import { assert } from '../../stdx/index.js';
 import { CorruptBackendError } from './check.js';
 import { LmdbCopy } from './copy.js';
+import { LmdbDisk } from './disk.js';
 import { LmdbEnvironment, syncDirOf } from './environment.js';
 import { holdLargeFile, isUnbegun, LOCK_SUFFIX, removeLmdbFiles } from './files.js';
 
@@ -25,6 +26,7 @@ const COPY_SUFFIX = '.copy';
 const FREE_BYTES_WORTHWHILE = 1024 * 1024;
 
 export class LmdbBackend implements ReplaceableBackend {
+  readonly disk = new LmdbDisk(() => this.#environment);
   readonly #path: string;
   #environment: LmdbEnvironment;
   #staged: LmdbEnvironment | undefined;

@@ -84,6 +84,8 @@ const ROOT_OPTIONS = {
   noSubdir: true,
   overlappingSync: false,
   noMemInit: true,
+  // See `disk.ts`.
+  noReadAhead: true,
   maxReaders: MAX_READERS,
   maxDbs: TABLES.length + 2,
 } as unknown as Omit<RootDatabaseOptionsWithPath, 'path'>;
@@ -191,8 +193,24 @@ export class LmdbEnvironment {
     to: Uint8Array | undefined,
     visit: (key: Uint8Array, value: Uint8Array) => boolean,
   ): void {
+    if (table === 'key' && to === undefined) return this.#scanFile(table, from, to, visit);
     const reader = this.#inParts === undefined ? this.#raw : new FinishedReader(this.#raw);
     reader.scan(table, from, to, visit);
+  }
+
+  /** A scan that may be long reads the file, because the map would load one page at a time. */
+  #scanFile(...args: Parameters<BackendReader['scan']>): void {
+    const view = this.snapshot();
+    try {
+      view.scan(...args);
+    } finally {
+      view.close();
+    }
+  }
+
+  /** The library uses a read transaction of its own for this, and waits for it when it closes. */
+  async touch(keys: Uint8Array[]): Promise<void> {
+    if (!this.#closed) await this.#stores.key.prefetch(keys);
   }
 
   commit(fill: (tx: BackendTransaction) => void): Promise<void> {

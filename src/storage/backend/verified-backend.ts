@@ -3,6 +3,7 @@
  * above it is unaware of both.
  */
 import type {
+  BackendDisk,
   BackendIntegrity,
   BackendReader,
   BackendSnapshot,
@@ -14,8 +15,10 @@ import type {
 import type { IntegrityOptions } from './integrity/record-checksums.js';
 import { VerifiedContent } from './integrity/verified-content.js';
 import { verifiedView } from './integrity/verified-view.js';
+import { packedDisk } from './packs/packed-disk.js';
 
 export class VerifiedBackend implements ReplaceableBackend {
+  readonly disk: BackendDisk | undefined;
   readonly #inner: ReplaceableBackend;
   readonly #mayPack = (): boolean => this.mayPack();
   readonly #options: IntegrityOptions;
@@ -28,6 +31,7 @@ export class VerifiedBackend implements ReplaceableBackend {
   constructor(inner: ReplaceableBackend, options: IntegrityOptions, mayPack: () => boolean = () => false) {
     this.#options = options;
     this.#inner = inner;
+    this.disk = inner.disk && packedDisk(inner.disk);
     this.mayPack = mayPack;
     this.#content = new VerifiedContent(inner, this.#mayPack, options);
   }

@@ -4,10 +4,11 @@ import { endRange } from '../../../state-machine/index.js';
 import { PieceWriter } from '../../../stdx/index.js';
 import type { ReadContext } from '../context.js';
 import { RANGE_SLICE_BYTES, RANGE_SLICE_VISITS } from '../limits.js';
+import { waitsForDisk } from './prefetch.js';
 import { type Reading, SlicedRead } from './sliced-read.js';
 
 /** Shared by all slices. */
-const slice = new RangePage(RANGE_SLICE_BYTES, RANGE_SLICE_VISITS);
+const slice = new RangePage(RANGE_SLICE_BYTES, RANGE_SLICE_VISITS, { endsByTime: true });
 
 /** The fields `more` and `count`. */
 const OUTCOME_BYTES_MAX = 16;
@@ -17,6 +18,7 @@ export class LongRange extends SlicedRead {
   readonly #again: () => void;
   readonly #pieces = new PieceWriter();
   #hasBegun = false;
+  readonly #resume = (): void => this.context.traffic.reads.add(this);
 
   /**
    * `beginning` is the start of the response, and `run` continues it. `again` returns the function that restarts the
@@ -39,12 +41,12 @@ export class LongRange extends SlicedRead {
 
   override step(): boolean {
     const { call, context } = this;
-    if (this.#hasBegun || call.finished) return super.step();
+    if (call.finished) return super.step();
     // The range waits while the client reads its earlier responses, unless that would keep other clients waiting.
-    this.#hasBegun = call.hasRoom || context.traffic.room.isLargest(call);
-    if (this.#hasBegun) return super.step();
+    this.#hasBegun ||= call.hasRoom || context.traffic.room.isLargest(call);
+    if (this.#hasBegun) return !waitsForDisk(context, this.#run, this.#resume) && super.step();
     call.enter?.('send');
-    call.whenRoom(() => context.traffic.reads.add(this));
+    call.whenRoom(this.#resume);
     return false;
   }
 

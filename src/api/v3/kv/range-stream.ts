@@ -32,6 +32,7 @@ import {
 } from '../context.js';
 import { RANGE_STREAM_CLAIM_BYTES, RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS } from '../limits.js';
 import { whenReadable } from '../when-readable.js';
+import { waitsForDisk } from './prefetch.js';
 
 const CUSTOM_SORT: Refusal = {
   code: Status.UNIMPLEMENTED,
@@ -47,7 +48,7 @@ const TAG_RANGE_RESPONSE = 0x0a;
 
 /** Shared by all pieces. Nothing keeps them across event-loop iterations. */
 const query = new RangeQuery();
-const page = new RangePage(RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS);
+const page = new RangePage(RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS, { endsByTime: true });
 
 /** As etcd 3.7: a sort target without an order passes, and sorts as it does without a stream. */
 function checkRangeStream(request: RangeRequest): Refusal | undefined {
@@ -100,6 +101,7 @@ class RangeStream {
   readonly work = (): void => {
     const call = this.#call;
     if (call.finished) return;
+    if (this.#run !== undefined && waitsForDisk(this.#context, this.#run, this.#schedule)) return;
     const { room, rangeBytesMax } = this.#context.traffic;
     const heldBytes = this.#run?.heldBytes ?? 0;
     const bytes = heldBytes + RANGE_STREAM_CLAIM_BYTES;
@@ -112,9 +114,9 @@ class RangeStream {
     else if (!this.#isCongested && !call.finished) this.#schedule();
   };
 
-  #schedule(): void {
+  readonly #schedule = (): void => {
     this.#context.traffic.reads.continueLater(this.#call, this.#share, this.work);
-  }
+  };
 
   #sendPiece(): Refusal | undefined {
     const { machine, member } = this.#context;

@@ -33,7 +33,7 @@ const HEADER_GROWTH_BYTES = 16;
 const view = new RangeRequestView();
 const query = new RangeQuery();
 /** The first piece of any range. */
-const start = new RangePage(RANGE_START_BYTES, RANGE_START_VISITS);
+const start = new RangePage(RANGE_START_BYTES, RANGE_START_VISITS, { endsByTime: true });
 
 /** The state machine's `fillQuery` for a view: one function for both shapes would slow the most frequent request down. */
 function fillQuery(): void {
