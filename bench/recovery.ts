@@ -11,6 +11,7 @@ import { findServer } from '../tests/harness/index.js';
 import type { Entrant } from './failover/testbed.js';
 import { addFigures, findPrograms, report, type Samples } from './paired-loads.js';
 import { accept } from './recovery/accept.js';
+import { cold } from './recovery/cold.js';
 import { crowd } from './recovery/crowd.js';
 import { join } from './recovery/join.js';
 import { log } from './recovery/log.js';
@@ -18,6 +19,7 @@ import { logins } from './recovery/logins.js';
 import { names } from './recovery/names.js';
 import { resumedWatches } from './recovery/resumed-watches.js';
 import type { Situation } from './recovery/situation.js';
+import { tls } from './recovery/tls.js';
 import { median, pairedRatio } from './samples.js';
 
 function canPlay({ name, whyNot }: Situation): boolean {
@@ -43,7 +45,7 @@ function readOptions() {
     if (/^[1-9]\d*$/.test(values[flag])) return Number(values[flag]);
     throw new Error(`--${flag} must be a whole number of at least 1`);
   };
-  const all = [join(whole('megabytes')), resumedWatches, names, log, logins, accept, crowd(whole('clients'))];
+  const all = [join(whole('megabytes')), resumedWatches, names, log, logins, accept, cold, tls, crowd(whole('clients'))];
   const known = all.map(({ name }) => name);
   const unknown = positionals.find((name) => !known.includes(name));
   if (unknown !== undefined)
