@@ -54,3 +54,13 @@ test('watchers that keep arriving before and behind it do not starve one in the 
   }
   middle.checkComplete();
 });
+
+test('a watcher that the sweep has passed makes progress before the sweep ends', () => {
+  const { f } = setUp();
+  const far = f.watch({ key: QUIET, startRevision: 2 });
+  f.turns(3 * BATCH_TURNS);
+  const passed = f.watch({ key: BUSY, startRevision: 2 });
+  f.turns(3 * BATCH_TURNS);
+  assert.ok(passed.responses.length > 0);
+  assert.equal(far.responses.length, 0);
+});

@@ -1,11 +1,13 @@
 /**
- * Chooses the watcher at whose revision the next batch of a catch-up begins. Three lanes take turns, so that a watcher that is
+ * Chooses the watcher at whose revision the next batch of a catch-up begins. Four lanes take turns, so that a watcher that is
  * a little behind never waits for those that are far behind:
  *
  * - Watchers within the event log are served in the order in which they have waited.
  * - One sweep reads the history from the oldest watcher on, and collects the others on its way. A watcher that arrives behind
  *   it waits for the next sweep, so any number of watchers costs about two readings of the history.
  * - The newest watcher in the history does not wait for a sweep that is still far away.
+ * - Of those that the sweep has passed, one is served that has waited longest. A client that reads slowly drops out of every
+ *   sweep, and would otherwise get one response from each.
  */
 import { SCAN_RECORDS_PER_BATCH_MAX, SWEEP_DISTANCE_FACTOR } from './limits.js';
 import type { Watcher } from './watcher.js';
@@ -31,6 +33,7 @@ export class Lanes implements CatchUpOrder {
     let oldest: Watcher | undefined;
     let newest: Watcher | undefined;
     let ahead: Watcher | undefined;
+    let passed: Watcher | undefined;
     for (const watcher of queue) {
       const { next } = watcher;
       if (next >= firstLogged) {
@@ -40,6 +43,7 @@ export class Lanes implements CatchUpOrder {
       if (oldest === undefined || next < oldest.next) oldest = watcher;
       if (newest === undefined || next > newest.next) newest = watcher;
       const isAhead = next > this.#sweptFrom && next <= this.#sweepEnd;
+      if (next <= this.#sweptFrom) passed ??= watcher;
       if (isAhead && (ahead === undefined || next < ahead.next)) ahead = watcher;
     }
     if (oldest === undefined || newest === undefined) {
@@ -49,7 +53,7 @@ export class Lanes implements CatchUpOrder {
     const swept = ahead ?? oldest;
     const end = Math.min(firstLogged, revision + 1);
     const isSweepFar = SWEEP_DISTANCE_FACTOR * (end - newest.next) < end - swept.next;
-    const lanes = [logged, isSweepFar ? newest : undefined, swept];
+    const lanes = [logged, isSweepFar ? newest : undefined, ahead && passed, swept];
     do this.#turn = (this.#turn + 1) % lanes.length;
     while (lanes[this.#turn] === undefined);
     const picked = lanes[this.#turn]!;
