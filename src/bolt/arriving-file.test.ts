@@ -81,6 +81,17 @@ test("a file that announces another bucket's tree is refused", () => {
   assert.throws(() => receive(fileOf(new Prng(1), 100, NAMES[2]), () => 100), /not the root of the bucket/);
 });
 
+test('a damaged overflow count is refused before the pages that it claims have arrived', () => {
+  const bytes = fileOf(new Prng(2), 1500);
+  const at = Buffer.from(bytes).indexOf('00000700');
+  const page = at - (at % PAGE_BYTES);
+  bytes[page + 12] = 200;
+  assert.throws(
+    () => receive(bytes.subarray(0, page + 2 * PAGE_BYTES), () => 100),
+    /overflow does not match/,
+  );
+});
+
 test('a truncated file is refused', () => {
   const bytes = fileOf(new Prng(2), 100);
   for (let length = 0; length < bytes.length; length += 256)

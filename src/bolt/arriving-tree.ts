@@ -4,7 +4,7 @@
  */
 import { compareSlices, concatBytes, copyOf, EMPTY_BYTES, readUint32LE } from '../stdx/index.js';
 import { CorruptBoltError } from './errors.js';
-import { PAGE_HEADER_BYTES, type PageSpan } from './format.js';
+import { ELEMENT_BYTES, PAGE_HEADER_BYTES, type PageSpan } from './format.js';
 import { Page, PageElement } from './page.js';
 
 /** The views stay valid, because they are parts of the bytes that were pushed. */
@@ -63,7 +63,7 @@ export class ArrivingTree {
     let at = 0;
     for (;;) {
       const left = buf.length - at;
-      const pages = left < PAGE_HEADER_BYTES ? 1 : 1 + readUint32LE(buf, at + 12);
+      const pages = left < this.#pageBytes ? 1 : this.#countPages(buf, at);
       if (left > 0 && this.#nextPage + pages > this.#span.endPage) this.#fail('it overflows beyond its tree');
       this.#wantedBytes = pages * this.#pageBytes;
       if (left < this.#wantedBytes) break;
@@ -76,6 +76,17 @@ export class ArrivingTree {
     }
     this.#pieces = [buf.subarray(at)];
     this.#piecesBytes = buf.length - at;
+  }
+
+  /** Only a leaf with one record overflows. A damaged count must not make the reader wait for, and keep, the rest of the file. */
+  #countPages(buf: Uint8Array, at: number): number {
+    const pages = 1 + readUint32LE(buf, at + 12);
+    if (pages === 1) return pages;
+    const element = at + PAGE_HEADER_BYTES;
+    const recordBytes = readUint32LE(buf, element + 8) + readUint32LE(buf, element + 12);
+    if (pages !== Math.ceil((PAGE_HEADER_BYTES + ELEMENT_BYTES + recordBytes) / this.#pageBytes))
+      this.#fail('its overflow does not match its record');
+    return pages;
   }
 
   #readLeaf(page: Page, id: number): void {
