@@ -57,7 +57,7 @@ async function accepting(bounds: {
       accepted.push(socket.on('error', () => {}));
     },
   );
-  const server = createServer((socket) => acceptor.accept(socket));
+  const server = createServer({ pauseOnConnect: true }, (socket) => acceptor.accept(socket));
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return { port: (server.address() as AddressInfo).port, rejections, accepted, acceptor };

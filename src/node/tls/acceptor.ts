@@ -12,7 +12,7 @@ import { type AlternativeNames, alternativeNames, commonNameOf } from './certifi
 import { exclusionOf, foreignAddress, revocationOf } from './client-checks.js';
 import { canonicalAddress } from './general-names.js';
 import { handshakeErrorText } from './go-errors.js';
-import { HANDSHAKE_TIMEOUT_MS, HANDSHAKES_MAX } from './limits.js';
+import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS, HANDSHAKES_MAX } from './limits.js';
 import { closeWith } from './rejection.js';
 import type { ReloadingFiles, TlsMaterial } from './reloading-files.js';
 import { asksForCertificate } from './settings.js';
@@ -68,11 +68,13 @@ export class TlsAcceptor {
   readonly #handshakes = new Set<Handshake>();
   /** Connections that wait for the check of the files. */
   readonly #waiting = new Set<Socket>();
+  readonly #checks: NodeJS.Timeout;
 
   constructor(options: TlsAcceptorOptions, onSecure: OnSecure) {
     this.#options = options;
     this.#onSecure = onSecure;
     this.#asks = asksForCertificate(options.files.settings);
+    this.#checks = setInterval(() => void options.files.refresh(), FILES_CHECK_INTERVAL_MS).unref();
   }
 
   /** Begins a handshake, once the files have been checked for changes. */
@@ -113,6 +115,7 @@ export class TlsAcceptor {
       raw.pause().unshift(chunk);
       this.#begin(handshake);
     });
+    raw.resume();
   }
 
   #begin(handshake: Handshake): void {
@@ -134,6 +137,7 @@ export class TlsAcceptor {
 
   /** Drops connections in their handshake. */
   close(): void {
+    clearInterval(this.#checks);
     for (const raw of this.#waiting) raw.destroy();
     this.#waiting.clear();
     for (const handshake of [...this.#handshakes]) {

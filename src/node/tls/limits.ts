@@ -11,6 +11,8 @@ export const HANDSHAKES_MAX = 1000;
 
 /** A handshake waits this long for the check of the certificate files. Members give up a connection after two seconds. */
 export const FILES_WAIT_MS_MAX = 500;
+/** Without handshakes the files are checked this often, so that an overdue check falls back on recent content. */
+export const FILES_CHECK_INTERVAL_MS = 10_000;
 /** A check that takes this long is logged. No busy machine explains it. */
 export const FILES_HANG_MS = 5000;
 

@@ -70,6 +70,8 @@ export class ReloadingFiles implements TlsSource {
   #material: TlsMaterial;
   /** The files' state when they were read last. */
   #seen: string;
+  /** True if one of them could not be read then. That may pass without a change, so each check tries again. */
+  #isUnread = false;
 
   /** Throws {@link TlsFileError} if the files cannot be used. */
   constructor(settings: TlsSettings, log: LogSink) {
@@ -96,7 +98,8 @@ export class ReloadingFiles implements TlsSource {
 
   async #reload(): Promise<void> {
     const looks = await Promise.all(this.#paths.map(lookOnThread));
-    if (looks.join(' ') === this.#seen) return;
+    const isChanged = looks.join(' ') !== this.#seen;
+    if (!isChanged && !this.#isUnread) return;
     this.#seen = looks.join(' ');
     const contents = await Promise.all(this.#paths.map((path, i) => readOnThread(path, looks[i]!)));
     try {
@@ -105,9 +108,12 @@ export class ReloadingFiles implements TlsSource {
         if (content instanceof TlsFileError) throw content;
         return content;
       });
+      this.#isUnread = false;
       this.#log.log('info', 'reloaded TLS files', { paths: this.#paths });
     } catch (error) {
       if (!(error instanceof TlsFileError)) throw error;
+      this.#isUnread = contents.includes(error);
+      if (!isChanged) return;
       this.#log.log('warn', 'failed to reload TLS files; the former ones go on', {
         paths: this.#paths,
         error: error.message,
