@@ -41,6 +41,8 @@ function openLog(config: ServerConfig, flags: ResolvedFlags): ReturnType<typeof 
 /** Resolves once the member serves. The process exits on a signal or a fatal error. */
 export async function runServer(config: ServerConfig, flags: ResolvedFlags): Promise<void> {
   const { log, terminal } = openLog(config, flags);
+  // The start has long steps without the event loop, and its log must tell how far it came if it is killed.
+  log.setMayBlock(true);
   for (const note of [...flags.notes, ...config.notes]) log.log(note.level, note.message, note.fields);
   boundYoungGeneration();
   widenOldGeneration();
@@ -72,6 +74,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
     log.log('fatal', 'failed to start', { error: (error as Error).message });
     process.exit(1);
   }
+  log.setMayBlock(false);
   void server.ended.then((end) => {
     // After a failure the process has already exited, and after a signal the signal handler exits.
     if (end.kind === 'removed') process.exit(0);

@@ -107,6 +107,11 @@ export class JsonLog implements LogSink {
     for (const output of this.#outputs) output.write(line);
   }
 
+  /** See {@link LogWriter.mayBlock}. */
+  setMayBlock(mayBlock: boolean): void {
+    for (const output of this.#outputs) output.mayBlock = mayBlock;
+  }
+
   /** Waits up to a second for the last lines to be written. */
   async close(): Promise<void> {
     const deadline = performance.now() + LAST_LINES_MS;

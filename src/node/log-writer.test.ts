@@ -42,6 +42,16 @@ for (const isNonBlocking of [true, false]) {
   );
 }
 
+test('while it may block, a line is in the file at once', async () => {
+  const path = join(tempDir('log'), 'file');
+  const writer = new LogWriter(openLogFile(path), OPTIONS);
+  writer.mayBlock = true;
+  writer.write('one\n');
+  writer.write('two\n');
+  assert.equal(readFileSync(path, 'utf8'), 'one\ntwo\n');
+  await writer.close(0);
+});
+
 test('a process that crashes writes its last lines to a file and to a pipe', () => {
   const path = join(tempDir('log'), 'file');
   const program = `

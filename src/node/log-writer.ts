@@ -28,6 +28,8 @@ export interface LogWriterOptions {
 
 export class LogWriter {
   droppedCount = 0;
+  /** While this is set, a file that is not rotated is written at once, and may block the caller. */
+  mayBlock = false;
   readonly #destination: LogDestination;
   readonly #options: LogWriterOptions;
   readonly #queue: string[] = [];
@@ -92,14 +94,15 @@ export class LogWriter {
   }
 
   #pump(): void {
-    const { isNonBlocking } = this.#destination;
+    const { isNonBlocking, makeRoom } = this.#destination;
+    const isDirect = isNonBlocking || (this.mayBlock && makeRoom === undefined);
     while (
       !this.#isClosed &&
       this.#thread === 'none' &&
       (this.#batch !== undefined || this.#queue.length > 0)
     ) {
       const batch = (this.#batch ??= this.#take(isNonBlocking ? PIPE_BATCH_BYTES : FILE_BATCH_BYTES));
-      if (!isNonBlocking) return void this.#writeOnThread(batch);
+      if (!isDirect) return void this.#writeOnThread(batch);
       try {
         this.#advance(writeSync(this.#destination.descriptor, batch));
       } catch (error) {
