@@ -45,7 +45,17 @@ function readOptions() {
     if (/^[1-9]\d*$/.test(values[flag])) return Number(values[flag]);
     throw new Error(`--${flag} must be a whole number of at least 1`);
   };
-  const all = [join(whole('megabytes')), resumedWatches, names, log, logins, accept, cold, tls, crowd(whole('clients'))];
+  const all = [
+    join(whole('megabytes')),
+    resumedWatches,
+    names,
+    log,
+    logins,
+    accept,
+    cold,
+    tls,
+    crowd(whole('clients')),
+  ];
   const known = all.map(({ name }) => name);
   const unknown = positionals.find((name) => !known.includes(name));
   if (unknown !== undefined)

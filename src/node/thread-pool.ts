@@ -15,7 +15,8 @@ const SLOW_CALL_MS = 1000;
  * `compute` is compression, encryption and signatures.
  */
 const SHARES = {
-  lookup: 1 / 2,
+  lookup: 1 / 4,
+  'slow-lookup': 1 / 4,
   hash: 1 / 2,
   prefetch: 1 / 2,
   compute: 1 / 2,

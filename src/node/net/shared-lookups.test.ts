@@ -4,7 +4,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { ThreadPool } from '../thread-pool.js';
 import { SharedLookups } from './shared-lookups.js';
 
-/** Two lookups run at a time, and each counts as slow. */
+/** One lookup runs at a time, beside one of a name that has timed out. Each counts as slow. */
 function open() {
   const lookups = new SharedLookups(new ThreadPool(4), 0);
   const asked: { name: string; give(found: string[]): void; fail(code: string): void }[] = [];

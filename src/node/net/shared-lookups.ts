@@ -1,6 +1,6 @@
 /**
  * Keeps slow name lookups from delaying others. The system's resolver needs a thread and cannot be interrupted, so callers
- * share one pending lookup per name, and names whose lookups time out take turns on a single thread.
+ * share one pending lookup per name, and names whose lookups time out have threads of their own.
  */
 import type { ThreadPool } from '../thread-pool.js';
 
@@ -24,8 +24,6 @@ export class SharedLookups {
   readonly #slowMs: number;
   /** The least recently used first. */
   readonly #names = new Map<string, Name>();
-  /** The last lookup of a name that has timed out before. */
-  #slowLane: Promise<unknown> = Promise.resolve();
 
   constructor(pool: ThreadPool, slowMs = SLOW_MS) {
     this.#pool = pool;
@@ -43,9 +41,7 @@ export class SharedLookups {
   }
 
   #begin(name: Name, find: () => Promise<Found>): Promise<Found> {
-    const run = (): Promise<Found> => this.#pool.run('lookup', () => this.#ask(name, find));
-    const lookup = name.hasTimedOut ? this.#slowLane.then(run) : run();
-    if (name.hasTimedOut) this.#slowLane = lookup.catch(() => {});
+    const lookup = this.#pool.run(name.hasTimedOut ? 'slow-lookup' : 'lookup', () => this.#ask(name, find));
     return new Promise((resolve, reject) => {
       const { lastGood } = name;
       const timer = lastGood && setTimeout(resolve, this.#slowMs, lastGood);
