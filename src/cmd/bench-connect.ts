@@ -13,7 +13,7 @@ import { ClientConnection, FlushQueue } from '../transport/index.js';
  */
 const flushQueue = new FlushQueue(systemClock);
 
-/** A run ends before its TLS files change, so there is nothing to log. */
+/** Changes of the TLS files are of no interest to a run. */
 const SILENT: LogSink = { log: () => {} };
 
 /** Rejects with the system's error, which names the address. */
@@ -26,6 +26,12 @@ export async function connectForLoad({ host, port }: Endpoint, tls?: LoadTls): P
   return new ClientConnection(stream, { clock: systemClock, authority: `${host}:${port}`, flushQueue });
 }
 
+/** Parsing the files costs more than a handshake, so connections share them. */
+const opened = new Map<string, ReloadingFiles>();
+
 function filesOf(tls: LoadTls): ReloadingFiles {
-  return new ReloadingFiles(settingsToConnect(tls), SILENT);
+  const key = JSON.stringify(tls);
+  const files = opened.get(key) ?? new ReloadingFiles(settingsToConnect(tls), SILENT);
+  opened.set(key, files);
+  return files;
 }

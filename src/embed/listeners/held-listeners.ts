@@ -74,8 +74,8 @@ export interface Serving {
 }
 
 /**
- * The most connections that may wait until the member serves, which equals the limit on concurrent handshakes. Beyond
- * the limit the oldest is closed. Its client has probably given up, and will otherwise reconnect.
+ * The most connections that may wait until the member serves. Beyond the limit the oldest is closed.
+ * Its client has probably given up, and will otherwise reconnect.
  */
 export const HELD_MAX = 1000;
 

@@ -8,11 +8,12 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { must } from '../../stdx/index.js';
 import { addressOf } from '../net/socket-address.js';
+import { memoryBytes } from '../runtime/memory-limit.js';
 import { type AlternativeNames, alternativeNames, commonNameOf } from './certificate-names.js';
 import { exclusionOf, foreignAddress, revocationOf } from './client-checks.js';
 import { canonicalAddress } from './general-names.js';
 import { handshakeErrorText } from './go-errors.js';
-import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS, HANDSHAKES_MAX } from './limits.js';
+import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS, handshakesMaxFor } from './limits.js';
 import { closeWith } from './rejection.js';
 import type { ReloadingFiles, TlsMaterial } from './reloading-files.js';
 import { asksForCertificate } from './settings.js';
@@ -64,6 +65,7 @@ export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
   readonly #onSecure: OnSecure;
   readonly #asks: boolean;
+  readonly #handshakesMax: number;
   /** Oldest first. */
   readonly #handshakes = new Set<Handshake>();
   /** Connections that wait for the check of the files. */
@@ -74,6 +76,7 @@ export class TlsAcceptor {
     this.#options = options;
     this.#onSecure = onSecure;
     this.#asks = asksForCertificate(options.files.settings);
+    this.#handshakesMax = options.handshakesMax ?? handshakesMaxFor(memoryBytes());
     this.#checks = setInterval(() => void options.files.refresh(), FILES_CHECK_INTERVAL_MS).unref();
   }
 
@@ -90,9 +93,9 @@ export class TlsAcceptor {
   }
 
   #admit(raw: Socket, remoteAddress: string): void {
-    const { files, handshakesMax, handshakeTimeoutMs, hasSmallBuffers } = this.#options;
+    const { files, handshakeTimeoutMs, hasSmallBuffers } = this.#options;
     const material = files.current();
-    if (this.#handshakes.size >= (handshakesMax ?? HANDSHAKES_MAX)) this.#dropOldest();
+    if (this.#handshakes.size >= this.#handshakesMax) this.#dropOldest();
     const host = raw.remoteAddress;
     const late = setTimeout(
       () => this.#reject(handshake, 'i/o timeout'),

@@ -4,10 +4,16 @@
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
 
 /**
- * Maximum number of concurrent handshakes at one address. OpenSSL holds about 50 kB for each, so 50 MB at
- * most. The oldest is dropped first, so that silent connections cannot keep others out.
+ * The most concurrent handshakes at one address. The oldest is dropped first, so that silent connections cannot keep others
+ * out. That also drops honest ones in a crowd, whose retries make it worse, so the limit is as high as memory allows.
  */
-export const HANDSHAKES_MAX = 1000;
+export function handshakesMaxFor(memoryBytes: number): number {
+  return Math.max(HANDSHAKES_MIN, Math.floor((memoryBytes * HANDSHAKE_SHARE) / HANDSHAKE_BYTES));
+}
+const HANDSHAKES_MIN = 1000;
+const HANDSHAKE_SHARE = 1 / 8;
+/** What OpenSSL holds for each. */
+const HANDSHAKE_BYTES = 50_000;
 
 /** A handshake waits this long for the check of the certificate files. Members give up a connection after two seconds. */
 export const FILES_WAIT_MS_MAX = 500;
