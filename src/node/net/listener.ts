@@ -71,7 +71,10 @@ export async function listenClient(
       });
     }
   });
-  await bind(server, target);
+  await bind(server, target).catch((error) => {
+    acceptor?.close();
+    throw error;
+  });
   // A failed accept (no descriptor left) loses that connection, but must not crash the process.
   server.on('error', () => {});
   const bound = server.address();
