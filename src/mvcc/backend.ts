@@ -71,7 +71,7 @@ export interface BackendDisk {
   /** Brings the records into memory without blocking the thread. The backend may be replaced or closed meanwhile. */
   prefetch(records: readonly WantedRecord[]): Promise<void>;
   /** Brings the records of the `key` table from this key on into memory, with large reads. Returns their bytes. */
-  readAhead(from: Uint8Array): number;
+  readAhead(from: Uint8Array, bytesMax?: number): number;
 }
 
 export interface Backend extends BackendReader {

@@ -131,5 +131,7 @@ export const PREFETCH_VISITS_MAX = 4096;
 
 /** A pass in revision order asks after this many bytes whether it has waited for the disk, which takes a system call. */
 export const PASS_CHECK_BYTES = 128 * 1024;
+/** A record of this size is worth a system call to avoid reading it from the disk one page at a time. */
+export const LONG_RECORD_BYTES = 32 * 1024;
 /** What a record takes in the backend besides its value. */
 export const PASS_RECORD_BYTES = 17;

@@ -1,6 +1,7 @@
 import { ByteReader } from '../../stdx/index.js';
 import type { Backend } from '../backend.js';
 import { committedRecord } from '../corrupt-store.js';
+import { LONG_RECORD_BYTES } from '../limits.js';
 import { putRevisionKey, REVISION_KEY_BYTES } from './revision-key.js';
 import type { SlabRing } from './slab-ring.js';
 
@@ -19,6 +20,7 @@ export class RecordSource {
   isFramed = false;
   /** The number of records fetched from the backend so far. */
   fetches = 0;
+  #diskWaits = 0;
 
   constructor(ring: SlabRing, backend: Backend) {
     this.ring = ring;
@@ -36,9 +38,19 @@ export class RecordSource {
     }
     this.fetches++;
     putRevisionKey(this.#key, 0, main, sub, false);
+    if (kvLength >= LONG_RECORD_BYTES) this.#loadIfCold(kvLength);
     this.buf = committedRecord(this.#backend, this.#key);
     this.start = 0;
     this.end = this.buf.length;
     this.isFramed = false;
+  }
+
+  /** Loads the record with one read, if anything has waited for the disk since the last long one. */
+  #loadIfCold(bytes: number): void {
+    const { disk } = this.#backend;
+    const waits = disk?.waitCount() ?? 0;
+    if (waits === this.#diskWaits) return;
+    this.#diskWaits = waits;
+    disk!.readAhead(this.#key, bytes);
   }
 }

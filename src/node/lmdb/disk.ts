@@ -46,7 +46,7 @@ export class LmdbDisk implements BackendDisk {
   }
 
   /** A view reads the file instead of the map, and there the kernel turns sequential reads into large ones. */
-  readAhead(from: Uint8Array): number {
+  readAhead(from: Uint8Array, bytesMax = AHEAD_BYTES_MAX): number {
     const { fsRead } = process.resourceUsage();
     const deadline = this.now() + AHEAD_MS_MAX;
     let bytes = 0;
@@ -55,7 +55,7 @@ export class LmdbDisk implements BackendDisk {
       view = this.#file().snapshot();
       view.scan('key', from, undefined, (key, value) => {
         bytes += key.length + value.length;
-        return bytes < AHEAD_BYTES_MAX && this.now() < deadline;
+        return bytes < bytesMax && this.now() < deadline;
       });
     } catch (error) {
       // The read that needs the damaged page reports it.

@@ -22,13 +22,13 @@ export class SlowBackend extends MemoryBackend {
       for (let turn = 0; turn < 3; turn++) await new Promise((resolve) => setImmediate(resolve));
       for (const { key } of records) this.loaded.add(toHex(key));
     },
-    readAhead: (from) => {
+    readAhead: (from, bytesMax = AHEAD_BYTES) => {
       this.readsAhead++;
       let bytes = 0;
       this.scan('key', from, undefined, (key, value) => {
         this.loaded.add(toHex(key));
         bytes += key.length + value.length;
-        return bytes < AHEAD_BYTES;
+        return bytes < bytesMax;
       });
       return bytes;
     },

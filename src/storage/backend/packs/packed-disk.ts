@@ -12,7 +12,7 @@ export function packedDisk(inner: BackendDisk): BackendDisk {
     now: () => inner.now(),
     waitCount: () => inner.waitCount(),
     prefetch: (records) => inner.prefetch(records.map(placeOf)),
-    readAhead: (from) => inner.readAhead(from),
+    readAhead: (from, bytesMax) => inner.readAhead(from, bytesMax),
   };
 }
 
