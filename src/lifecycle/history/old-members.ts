@@ -21,6 +21,12 @@ export interface OldMembersParts {
 const listsAsPublished = ({ cluster }: RunningResponse, id: bigint): boolean =>
   hasPublished(cluster.members.find((each) => each.id === id));
 
+/** A history speaks for itself, and a member without data has nothing with which to undo a restore. */
+const isHarmless = (response: RunningResponse, id: bigint): boolean =>
+  response.report?.history !== undefined ||
+  response.report?.hasHistory === false ||
+  !listsAsPublished(response, id);
+
 /** Must be called before the member starts. */
 export function keepOutUnpublished({ member, history }: Pick<OldMembersParts, 'member' | 'history'>): void {
   for (const { id } of member.machine.cluster.list()) history.listed.add(id);
@@ -52,10 +58,7 @@ export async function admitOwnMembers({ member, history, poller, waits }: OldMem
       const response = responseBy.get(id);
       const isKnown =
         hasPublished(member.machine.cluster.get(id)) || witnesses.some((each) => listsAsPublished(each, id));
-      // A history speaks for itself.
-      const isHarmless =
-        response && (response.report?.history !== undefined || !listsAsPublished(response, id));
-      if (isKnown || isHarmless) keptOut.delete(id);
+      if (isKnown || (response && isHarmless(response, id))) keptOut.delete(id);
       else if (response !== undefined) {
         // Without a leader this member may have missed the peer's publication.
         const finding = member.hasLeader
