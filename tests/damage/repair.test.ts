@@ -221,7 +221,7 @@ describe('repair', { concurrency: 2 }, () => {
       const program = `
         import { writeSync } from 'node:fs';
         import { restartOnDatabaseFault } from '${new URL('../../src/embed/database-fault.js', import.meta.url)}';
-        const log = { log: (_, message) => writeSync(1, message + ';') };
+        const log = { log: (_, message) => writeSync(1, message + ';'), closeSync() {} };
         restartOnDatabaseFault(${JSON.stringify({ backendPath })}, log, () => false);
         process.kill(process.pid, 'SIGSEGV');`;
       const { stdout, signal } = spawnSync(process.execPath, ['--input-type=module', '-e', program], {
