@@ -41,6 +41,23 @@ test('the map has no read-ahead, and a scan of all records does not use it', asy
   assert.ok(residentKib() >= RECORDS.length, 'a prefetch maps the pages');
 });
 
+test('a scan of all records sees the same state as the get before it, while a commit lands', async (t) => {
+  const backend = await filled(t);
+  for (let i = 0; i < 3; i++) {
+    const key = Uint8Array.of(9, i);
+    const committed = backend.commit((tx) => tx.put('key', key, key));
+    for (let isThere = false; !isThere; ) {
+      await new Promise((resolve) => setImmediate(resolve));
+      isThere = backend.get('key', key) !== undefined;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+      let count = 0;
+      backend.scan('key', key, undefined, () => ++count > 0);
+      assert.equal(count, Number(isThere));
+    }
+    await committed;
+  }
+});
+
 test('prefetches end if the database is replaced or closed meanwhile', async (t) => {
   const backend = await filled(t);
   const staged = await backend.stage();

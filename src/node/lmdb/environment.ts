@@ -193,7 +193,9 @@ export class LmdbEnvironment {
     to: Uint8Array | undefined,
     visit: (key: Uint8Array, value: Uint8Array) => boolean,
   ): void {
-    if (table === 'key' && to === undefined) return this.#scanFile(table, from, to, visit);
+    // During a commit, a new view could be ahead of what the caller has just read.
+    if (table === 'key' && to === undefined && this.#uncommitted === 0)
+      return this.#scanFile(table, from, to, visit);
     const reader = this.#inParts === undefined ? this.#raw : new FinishedReader(this.#raw);
     reader.scan(table, from, to, visit);
   }
