@@ -1,7 +1,7 @@
 /** Command lines that both tools answer alike, and the files they are about. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { REPOSITORY_ROOT, runCommand, tempDir } from '../harness/index.js';
+import { REPOSITORY_ROOT, runCommand, tempDir, withBoxTables } from '../harness/index.js';
 import { databaseFixture, withHash } from './snapshot-fixture.js';
 
 export interface Outcome {
@@ -79,7 +79,8 @@ export async function makeFolder(): Promise<string> {
 /** `program` is called by the name of etcd's tool, which errors repeat. */
 export async function runLine(program: string, cwd: string, line: string): Promise<Outcome> {
   const { code, stdout, stderr } = await runCommand(program, line.split(' '), { cwd, timeoutMs: 60_000 });
-  return { code, stdout, errors: stderr.split('\n').filter((text) => text.startsWith('Error: ')) };
+  const errors = stderr.split('\n').filter((text) => text.startsWith('Error: '));
+  return { code, stdout: withBoxTables(stdout), errors };
 }
 
 const pathOf = (version: Version): string =>
