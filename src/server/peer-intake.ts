@@ -118,10 +118,12 @@ export class PeerIntake implements PeerReceiver {
     return false;
   }
 
-  #isUnvetted({ from }: Message): boolean {
+  #isUnvetted({ kind, from }: Message): boolean {
     const { history, network } = this.#parts;
     if (history === undefined) return false;
-    return !history.admits(from) || (history.isStranger(from) && network.historyOf?.(from) === undefined);
+    if (!history.admits(from)) return true;
+    // A proposal replaces no log, and the autopilot of a member without data sends its own under a random ID.
+    return kind !== 'propose' && history.isStranger(from) && network.historyOf?.(from) === undefined;
   }
 
   #tellTicker({ kind, from }: Message): void {
