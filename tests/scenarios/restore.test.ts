@@ -190,7 +190,8 @@ scenario(
 scenario(
   'a late member whose snapshot has another compaction stops, although no hash can be compared',
   async (cluster) => {
-    const [a, b, late] = await restoreThree(cluster, [...RIGHT, 'wednesday', COMPACT]);
+    // With another revision, the history's identity would already differ.
+    const [a, b, late] = await restoreThree(cluster, [...RIGHT.slice(0, -1), 'sunday', COMPACT]);
     await cluster.start(a, b);
     for (const value of ['1', '2', '3']) await a.client.put('other', value);
     for (const each of [a, b]) hideRestore(each);

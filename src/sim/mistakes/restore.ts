@@ -3,7 +3,7 @@ import { firstStart } from '../../lifecycle/index.js';
 import { Cluster, type Sha1 } from '../../membership/index.js';
 import { EMPTY_CONF_STATE, NOBODY } from '../../raft/index.js';
 import { Persisted } from '../../state-machine/index.js';
-import { EMPTY_BYTES, type Prng } from '../../stdx/index.js';
+import { decodeLatin1, EMPTY_BYTES, type Prng } from '../../stdx/index.js';
 import {
   CRC32C,
   type MemoryBackend,
@@ -37,12 +37,12 @@ export async function restoredImage(
   const persisted = Object.assign(new Persisted(cluster), { identity: metadata, confState });
   const backend = snapshot.crashClone(prng, {});
   const verified = new VerifiedBackend(backend, { checksum: CRC32C, path: 'db' });
-  // A run compacts nothing, so the `meta` table holds only what belongs to the former cluster.
+  // Except for the marks of compactions, the `meta` table holds only what belongs to the former cluster.
   for (const table of ['members', 'meta'] as const) {
     const former: Uint8Array[] = [];
     verified.scan(table, EMPTY_BYTES, undefined, (key) => former.push(key.slice()) > 0);
     await verified.commit((tx) => {
-      for (const key of former) tx.delete(table, key);
+      for (const key of former) if (!decodeLatin1(key).endsWith('CompactRev')) tx.delete(table, key);
     });
   }
   await verified.commit((tx) => persisted.write(tx, index, 1));
