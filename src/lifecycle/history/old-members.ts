@@ -18,14 +18,16 @@ export interface OldMembersParts {
   readonly waits: CancellableWait;
 }
 
+/** A joiner lists nobody until it has its snapshot, which says nothing about any member. */
 const listsAsPublished = ({ cluster }: RunningResponse, id: bigint): boolean =>
-  hasPublished(cluster.members.find((each) => each.id === id));
+  cluster.members.length > 0 && hasPublished(cluster.members.find((each) => each.id === id));
 
 /** A history speaks for itself, and a member without data has nothing with which to undo a restore. */
-const isHarmless = (response: RunningResponse, id: bigint): boolean =>
-  response.report?.history !== undefined ||
-  response.report?.hasHistory === false ||
-  !listsAsPublished(response, id);
+function isHarmless(response: RunningResponse, id: bigint): boolean {
+  const { report, cluster } = response;
+  if (report?.history !== undefined || report?.hasHistory === false) return true;
+  return cluster.members.length > 0 && !listsAsPublished(response, id);
+}
 
 /** Must be called before the member starts. */
 export function keepOutUnpublished({ member, history }: Pick<OldMembersParts, 'member' | 'history'>): void {
