@@ -51,6 +51,12 @@ function relief(
     return { variant: 'fragmented', remedy, commands: [defragment] };
   }
   const compact = compaction(facts);
+  if (compact.length === 0 && !tight.every(isQuoin)) {
+    // etcd frees the pages of a compaction with its next writes, and the alarm allows none.
+    const remedy =
+      'The history is already compacted, but etcd may still count the freed space as in use. If the database fills again, delete keys or raise --quota-backend-bytes. Defragment it';
+    return { variant: 'compacted', remedy, commands: [defragment] };
+  }
   if (compact.length === 0) {
     const remedy =
       'The history is already compacted. Delete keys that you do not need, or restart the members with a larger --quota-backend-bytes. Then run doctor again.';

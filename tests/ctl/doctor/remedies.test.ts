@@ -112,9 +112,8 @@ for (const program of ['quoin', 'etcd'] as const) {
     await patient.follow(await patient.diagnose('alarm-nospace'));
     await patient.expectHealthy();
     await patient.shell(`quoinctl compaction --physical ${await patient.fill()}`);
-    await patient.follow(
-      await patient.diagnose('alarm-nospace', program === 'etcd' ? 'fragmented' : 'stale'),
-    );
+    // Whether etcd already reports the compacted pages as free is a race inside it. Its file needs a defragmentation either way.
+    await patient.follow(await patient.diagnose('alarm-nospace', program === 'etcd' ? undefined : 'stale'));
     await patient.expectHealthy();
   });
 

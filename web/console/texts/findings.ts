@@ -136,6 +136,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   ],
   'alarm-nospace stale': ['空间已经足够，但 NOSPACE 告警仍未解除', '解除告警后集群即可恢复写入：'],
   'alarm-nospace fragmented': ['数据库文件超出配额，但数据本身没有', '请整理碎片，然后解除告警：'],
+  'alarm-nospace compacted': [
+    '数据库已达到配额（NOSPACE 告警）',
+    '历史已经压缩过，但 etcd 可能仍把释放的空间算作已用。如果数据库再次写满，请删除键或提高配额。请整理碎片，然后解除告警：',
+  ],
   'alarm-nospace live-data': [
     '数据库已达到配额（NOSPACE 告警）',
     '历史已经压缩过。请删除不需要的键，或用更大的 --quota-backend-bytes 重启成员。',
