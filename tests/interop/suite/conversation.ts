@@ -32,6 +32,8 @@ export interface How extends CallOptions {
 /** A message that is late is a difference; one that comes is waited for no longer than it takes. */
 const SILENCE_MS = 15_000;
 
+const CHANGE_OF_MEMBERS = /^Cluster\/Member(?!List)/;
+
 export class Conversation {
   readonly lines: Line[] = [];
   readonly target: Target;
@@ -98,7 +100,17 @@ export class Conversation {
       this.#options(how),
     );
     if (outcome.code !== 0) this.#coverage.failed(this.#name, outcome.code, outcome.message);
+    if (CHANGE_OF_MEMBERS.test(name)) await this.#passThroughLog(how);
     return outcome;
+  }
+
+  /**
+   * etcd responds to a change of the members before its Raft knows that the change is applied, and until then drops the next
+   * one. Listing the alarms takes a later entry and changes nothing. Without a quorum it fails, which does not matter.
+   */
+  async #passThroughLog(how: How): Promise<void> {
+    const options = this.#options({ ...how, timeoutMs: 1000 });
+    await this.channel(how).unary(methodOf('Maintenance/Alarm'), {}, options);
   }
 
   /** Any bytes to any path, by gRPC. */
