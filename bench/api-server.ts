@@ -18,7 +18,7 @@ import {
   TestAuthority,
   tempDir,
   tlsOptions,
-} from '../tests/harness/index.js';
+} from '../tests/support/harness/index.js';
 import { addFigures, type Figures, findPrograms, report, type Samples } from './paired-loads.js';
 import { memoryOf, runningMs } from './process-usage.js';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { findInPath, runCommand, skipUnless, skipWithoutServer } from '../tests/harness/index.js';
+import { findInPath, runCommand, skipUnless, skipWithoutServer } from '../tests/support/harness/index.js';
 
 const skip =
   skipWithoutServer('quoin') || skipUnless(findInPath('h2load') !== undefined, 'h2load is not installed');

@@ -10,6 +10,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { EMPTY_BYTES, encodeUtf8 } from '../src/base/stdx/index.js';
 import {
   callUnary,
   encodePut,
@@ -19,9 +20,8 @@ import {
   PUT_PATH,
   parseEndpoint,
   RANGE_PATH,
-} from '../src/bench/index.js';
-import { connectForLoad } from '../src/cmd/bench-connect.js';
-import { EMPTY_BYTES, encodeUtf8 } from '../src/stdx/index.js';
+} from '../src/clients/bench/index.js';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
 import {
   AuthDisableRequest,
   AuthEnableRequest,
@@ -34,8 +34,8 @@ import {
   type MessageType,
   Permission,
   PermissionType,
-} from '../src/wire/index.js';
-import { MemberProcess, removeDir } from '../tests/harness/index.js';
+} from '../src/rpc/wire/index.js';
+import { MemberProcess, removeDir } from '../tests/support/harness/index.js';
 import { runH2load } from './h2load.js';
 import { cpuSeconds } from './process-usage.js';
 import { formatColumns, formatRatio, median, pairedRatio } from './samples.js';

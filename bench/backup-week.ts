@@ -4,12 +4,12 @@
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { withWorkspace } from '../src/node/backup/workspace.js';
-import { FakeBucket, TEST_CREDENTIALS } from '../tests/backup/fake-bucket.js';
-import { Generator } from '../tests/backup/generator.js';
-import type { MemoryStore } from '../tests/backup/memory-store.js';
-import { bytes, clientOf, succeeds } from '../tests/backup/support.js';
-import { MemberProcess, tempDir } from '../tests/harness/index.js';
+import { withWorkspace } from '../src/host/node/backup/workspace.js';
+import { FakeBucket, TEST_CREDENTIALS } from '../tests/features/backup/fake-bucket.js';
+import { Generator } from '../tests/features/backup/generator.js';
+import type { MemoryStore } from '../tests/features/backup/memory-store.js';
+import { bytes, clientOf, succeeds } from '../tests/features/backup/support.js';
+import { MemberProcess, tempDir } from '../tests/support/harness/index.js';
 import { formatColumns } from './samples.js';
 
 const { values } = parseArgs({

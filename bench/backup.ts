@@ -6,9 +6,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { summarizeAll } from '../src/backup/index.js';
-import { FakeBucket, TEST_CREDENTIALS } from '../tests/backup/fake-bucket.js';
-import { archiveAt, archived, bytes, clientOf } from '../tests/backup/support.js';
+import { summarizeAll } from '../src/member/backup/index.js';
+import { FakeBucket, TEST_CREDENTIALS } from '../tests/features/backup/fake-bucket.js';
+import { archiveAt, archived, bytes, clientOf } from '../tests/features/backup/support.js';
 import {
   ClusterProcess,
   MemberProcess,
@@ -17,7 +17,7 @@ import {
   runCommand,
   sleep,
   tempDir,
-} from '../tests/harness/index.js';
+} from '../tests/support/harness/index.js';
 import { memoryOf } from './process-usage.js';
 import { formatColumns, formatRatio, pairedRatio } from './samples.js';
 

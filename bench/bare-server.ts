@@ -1,16 +1,16 @@
 /** Quoin's transport without anything behind it, for the servers that Quoin is measured against. */
 import { gunzipSync } from 'node:zlib';
-import { systemClock } from '../src/node/clock.js';
-import { listenClient } from '../src/node/net/listener.js';
-import { encodeUtf8 } from '../src/stdx/index.js';
+import { encodeUtf8 } from '../src/base/stdx/index.js';
+import { systemClock } from '../src/host/node/clock.js';
+import { listenClient } from '../src/host/node/net/listener.js';
 import {
   FlushQueue,
   type MethodHandler,
   RECV_MESSAGE_BYTES_DEFAULT,
   ServerConnection,
   type ServiceTable,
-} from '../src/transport/index.js';
-import { KeyValue, PutResponse, RangeResponse, ResponseHeader } from '../src/wire/index.js';
+} from '../src/rpc/transport/index.js';
+import { KeyValue, PutResponse, RangeResponse, ResponseHeader } from '../src/rpc/wire/index.js';
 
 export const HEADER = ResponseHeader.create({
   clusterId: 1n << 63n,

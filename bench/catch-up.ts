@@ -9,17 +9,17 @@
  */
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { encodePut, type LoadConnection, PUT_PATH, parseEndpoint } from '../src/bench/index.js';
-import { connectForLoad } from '../src/cmd/bench-connect.js';
-import { encodeUtf8 } from '../src/stdx/index.js';
-import { Status } from '../src/transport/index.js';
+import { encodeUtf8 } from '../src/base/stdx/index.js';
+import { encodePut, type LoadConnection, PUT_PATH, parseEndpoint } from '../src/clients/bench/index.js';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
+import { Status } from '../src/rpc/transport/index.js';
 import {
   ClusterProcess,
   findServer,
   type MemberProcess,
   type Program,
   sleep,
-} from '../tests/harness/index.js';
+} from '../tests/support/harness/index.js';
 import { formatColumns } from './samples.js';
 import { type Latencies, STEADY_VALUE_BYTES, SteadyPuts } from './steady-puts.js';
 

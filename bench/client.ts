@@ -5,8 +5,8 @@
  */
 import { parseArgs } from 'node:util';
 import { Etcd3 } from 'etcd3';
-import { connect } from '../src/exports/client.js';
-import { MemberProcess, removeDir } from '../tests/harness/index.js';
+import { connect } from '../src/programs/exports/client.js';
+import { MemberProcess, removeDir } from '../tests/support/harness/index.js';
 
 interface Contender {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** Calls in a closed loop, and what they cost; and many keys put quickly. */
-import { call, Histogram, type LoadConnection, TXN } from '../src/bench/index.js';
-import { PutRequest, RequestOp } from '../src/wire/index.js';
-import { sleep } from '../tests/harness/index.js';
+import { call, Histogram, type LoadConnection, TXN } from '../src/clients/bench/index.js';
+import { PutRequest, RequestOp } from '../src/rpc/wire/index.js';
+import { sleep } from '../tests/support/harness/index.js';
 import type { Contender } from './contender.js';
 import type { Figures } from './paired-loads.js';
 import { cpuSeconds } from './process-usage.js';

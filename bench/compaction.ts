@@ -5,10 +5,10 @@
  * usage: npm run bench:compaction -- [--overwrites 300000] [--rounds 3] [--etcd PATH] [--quoin PATH] [--json FILE]
  */
 import { parseArgs } from 'node:util';
-import { COMPACT, call, callUnary, type LoadConnection, STATUS } from '../src/bench/index.js';
-import { encodeUtf8 } from '../src/stdx/index.js';
-import { CompactionRequest } from '../src/wire/index.js';
-import { sleep } from '../tests/harness/index.js';
+import { encodeUtf8 } from '../src/base/stdx/index.js';
+import { COMPACT, call, callUnary, type LoadConnection, STATUS } from '../src/clients/bench/index.js';
+import { CompactionRequest } from '../src/rpc/wire/index.js';
+import { sleep } from '../tests/support/harness/index.js';
 import { fillWith } from './closed-calls.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';
 import { cpuSeconds } from './process-usage.js';

@@ -5,7 +5,7 @@
  */
 import { parseArgs } from 'node:util';
 import type { Page } from 'playwright-core';
-import { connect } from '../src/exports/client.js';
+import { connect } from '../src/programs/exports/client.js';
 import {
   ConsoleBrowser,
   press,
@@ -13,9 +13,9 @@ import {
   serveConsole,
   skipWithoutBrowser,
   visit,
-} from '../tests/console/browser.js';
-import { run } from '../tests/ctl/doctor/diagnosis.js';
-import { MemberProcess, removeDir, sleep } from '../tests/harness/index.js';
+} from '../tests/features/console/browser.js';
+import { run } from '../tests/features/ctl/doctor/diagnosis.js';
+import { MemberProcess, removeDir, sleep } from '../tests/support/harness/index.js';
 import { memoryOf, peakBytesSinceLastCall, runningMs } from './process-usage.js';
 import { formatColumns } from './samples.js';
 

@@ -9,7 +9,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
 import type { Page } from 'playwright-core';
-import { connect } from '../src/exports/client.js';
+import { connect } from '../src/programs/exports/client.js';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -17,8 +17,14 @@ import {
   sees,
   skipWithoutBrowser,
   visit,
-} from '../tests/console/browser.js';
-import { ClusterProcess, MemberProcess, removeDir, sleep, WAIT_TIMEOUT_MS } from '../tests/harness/index.js';
+} from '../tests/features/console/browser.js';
+import {
+  ClusterProcess,
+  MemberProcess,
+  removeDir,
+  sleep,
+  WAIT_TIMEOUT_MS,
+} from '../tests/support/harness/index.js';
 import { formatColumns } from './samples.js';
 
 const { values: flags } = parseArgs({

@@ -1,8 +1,8 @@
 /** A cluster of one program under measurement: real etcd or Quoin, started alike with etcd's flags. */
 import { join } from 'node:path';
-import { call, type LoadConnection, STATUS } from '../src/bench/index.js';
-import { connectForLoad } from '../src/cmd/bench-connect.js';
-import { freePort, MemberProcess, type TestAuthority, tempDir } from '../tests/harness/index.js';
+import { call, type LoadConnection, STATUS } from '../src/clients/bench/index.js';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
+import { freePort, MemberProcess, type TestAuthority, tempDir } from '../tests/support/harness/index.js';
 
 /** A member with a large database may need long to stop. */
 const STOP_TIMEOUT_MS = 600_000;

@@ -7,7 +7,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { findServer } from '../tests/harness/index.js';
+import { findServer } from '../tests/support/harness/index.js';
 import { INCIDENT_ROWS } from './failover/incidents.js';
 import { formatTable, hasMissed, type Result, summarize } from './failover/report.js';
 import { ROLLING_RESTART } from './failover/rolling-restart.js';

@@ -6,6 +6,7 @@
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
+import { encodeUtf8 } from '../src/base/stdx/index.js';
 import {
   COMPACT,
   call,
@@ -15,12 +16,11 @@ import {
   parseEndpoint,
   RANGE_PATH,
   STATUS,
-} from '../src/bench/index.js';
-import { connectForLoad } from '../src/cmd/bench-connect.js';
-import { encodeUtf8 } from '../src/stdx/index.js';
-import { RangeRequest } from '../src/wire/index.js';
-import { sleep } from '../tests/harness/index.js';
-import { PoliteClient } from '../tests/overload/polite-client.js';
+} from '../src/clients/bench/index.js';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
+import { RangeRequest } from '../src/rpc/wire/index.js';
+import { PoliteClient } from '../tests/faults/overload/polite-client.js';
+import { sleep } from '../tests/support/harness/index.js';
 import type { Contender } from './contender.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';
 import { runningMs } from './process-usage.js';

@@ -6,11 +6,11 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { PUT_PATH, RANGE_PATH, STATUS, TXN_PATH } from '../src/bench/index.js';
-import { NodeDisk } from '../src/node/fs/disk.js';
-import { ByteWriter } from '../src/stdx/index.js';
-import type { MethodHandler, ServerCall, StreamCall } from '../src/transport/index.js';
-import { Event, StatusResponse, TxnResponse, WatchResponse } from '../src/wire/index.js';
+import { ByteWriter } from '../src/base/stdx/index.js';
+import { PUT_PATH, RANGE_PATH, STATUS, TXN_PATH } from '../src/clients/bench/index.js';
+import { NodeDisk } from '../src/host/node/fs/disk.js';
+import type { MethodHandler, ServerCall, StreamCall } from '../src/rpc/transport/index.js';
+import { Event, StatusResponse, TxnResponse, WatchResponse } from '../src/rpc/wire/index.js';
 import { answering, HEADER, KEY_VALUE, PUT_RESPONSE, RANGE_RESPONSE, serveBare } from './bare-server.js';
 
 /** Written before it is used, as a segment of the log is, and then round and round. */

@@ -7,7 +7,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { sleep } from '../tests/harness/index.js';
+import { sleep } from '../tests/support/harness/index.js';
 import { goProgram } from './go-program.js';
 import { type Figures, type Load, measure, report, withPair } from './paired-loads.js';
 

@@ -4,8 +4,15 @@
  * To get there sooner they go in transactions of several, and one by one to be measured.
  */
 import { randomFillSync } from 'node:crypto';
-import { callUnary, encodePut, Histogram, type LoadConnection, PUT_PATH, TXN } from '../src/bench/index.js';
-import { ByteWriter, encodeUtf8 } from '../src/stdx/index.js';
+import { ByteWriter, encodeUtf8 } from '../src/base/stdx/index.js';
+import {
+  callUnary,
+  encodePut,
+  Histogram,
+  type LoadConnection,
+  PUT_PATH,
+  TXN,
+} from '../src/clients/bench/index.js';
 
 const CLIENTS = 64;
 /** Values are cut from so many random bytes, at any offset: more than any window in which repetition would be found. */

@@ -11,9 +11,9 @@ import { readdirSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { COMPACT, call, type LoadConnection, parseEndpoint, STATUS } from '../src/bench/index.js';
-import { connectForLoad } from '../src/cmd/bench-connect.js';
-import { Status } from '../src/transport/index.js';
+import { COMPACT, call, type LoadConnection, parseEndpoint, STATUS } from '../src/clients/bench/index.js';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
+import { Status } from '../src/rpc/transport/index.js';
 import {
   ClusterProcess,
   findServer,
@@ -21,7 +21,7 @@ import {
   type Program,
   removeDir,
   sleep,
-} from '../tests/harness/index.js';
+} from '../tests/support/harness/index.js';
 import { GrowingPuts, type PutFigures } from './growing-puts.js';
 import { memoryOf } from './process-usage.js';
 import { Pulse } from './pulse.js';

@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { tempDir } from '../tests/harness/index.js';
+import { tempDir } from '../tests/support/harness/index.js';
 
 export interface H2loadRun {
   /** `http://host:port/package.Service/Method`. */

@@ -3,10 +3,10 @@
  * twice. Tells when it has reached a revision that it is asked for.
  */
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { parseEndpoint } from '../src/bench/index.js';
-import { connectForLoad } from '../src/cmd/bench-connect.js';
-import { ByteReader } from '../src/stdx/index.js';
-import { WatchCreateRequest, WatchRequest } from '../src/wire/index.js';
+import { ByteReader } from '../src/base/stdx/index.js';
+import { parseEndpoint } from '../src/clients/bench/index.js';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
+import { WatchCreateRequest, WatchRequest } from '../src/rpc/wire/index.js';
 import { yieldProcessor } from './yield-processor.js';
 
 export interface WatchedHistory {

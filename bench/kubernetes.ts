@@ -6,10 +6,18 @@
  * All clients but h2load, which reads the snapshots, are in this process. They use the same processors as the servers. Latencies are those that the clients saw.
  */
 import { parseArgs } from 'node:util';
-import { call, callUnary, Histogram, type LoadConnection, PUT, RANGE, TXN } from '../src/bench/index.js';
-import { ByteReader, EMPTY_BYTES, encodeUtf8 } from '../src/stdx/index.js';
-import { WatchCreateRequest, WatchProgressRequest, WatchRequest } from '../src/wire/index.js';
-import { eventually, sleep } from '../tests/harness/index.js';
+import { ByteReader, EMPTY_BYTES, encodeUtf8 } from '../src/base/stdx/index.js';
+import {
+  call,
+  callUnary,
+  Histogram,
+  type LoadConnection,
+  PUT,
+  RANGE,
+  TXN,
+} from '../src/clients/bench/index.js';
+import { WatchCreateRequest, WatchProgressRequest, WatchRequest } from '../src/rpc/wire/index.js';
+import { eventually, sleep } from '../tests/support/harness/index.js';
 import { closedLoop, fillWith } from './closed-calls.js';
 import { drainResponses } from './h2load.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';

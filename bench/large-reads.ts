@@ -8,10 +8,10 @@
  * pause behind it. A first round warms up and is not counted.
  */
 import { parseArgs } from 'node:util';
-import { call, encodeRange, type LoadConnection, RANGE, TXN } from '../src/bench/index.js';
-import { encodeUtf8 } from '../src/stdx/index.js';
-import { PutRequest, RequestOp, WatchCreateRequest, WatchRequest } from '../src/wire/index.js';
-import { sleep } from '../tests/harness/index.js';
+import { encodeUtf8 } from '../src/base/stdx/index.js';
+import { call, encodeRange, type LoadConnection, RANGE, TXN } from '../src/clients/bench/index.js';
+import { PutRequest, RequestOp, WatchCreateRequest, WatchRequest } from '../src/rpc/wire/index.js';
+import { sleep } from '../tests/support/harness/index.js';
 import type { Contender } from './contender.js';
 import { drainResponses } from './h2load.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';

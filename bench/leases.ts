@@ -6,9 +6,15 @@
  *                                [--only healthy|leader-killed] [--quoin-only] [--etcd PATH] [--quoin PATH]
  */
 import { parseArgs } from 'node:util';
-import { call, Histogram } from '../src/bench/index.js';
-import { LEASE_METHODS, MAINTENANCE_METHODS } from '../src/client/index.js';
-import { eventually, findServer, type MemberProcess, sleep, withLatency } from '../tests/harness/index.js';
+import { call, Histogram } from '../src/clients/bench/index.js';
+import { LEASE_METHODS, MAINTENANCE_METHODS } from '../src/clients/client/index.js';
+import {
+  eventually,
+  findServer,
+  type MemberProcess,
+  sleep,
+  withLatency,
+} from '../tests/support/harness/index.js';
 import { type Entrant, type Testbed, withTestbeds } from './failover/testbed.js';
 import { Services } from './leases/services.js';
 import { findPrograms } from './paired-loads.js';

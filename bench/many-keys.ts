@@ -6,6 +6,7 @@
  * All clients are in this process and use the same processors as the servers.
  */
 import { parseArgs } from 'node:util';
+import { EMPTY_BYTES, encodeUtf8, Prng } from '../src/base/stdx/index.js';
 import {
   callUnary,
   encodePut,
@@ -13,8 +14,7 @@ import {
   type LoadConnection,
   PUT_PATH,
   RANGE_PATH,
-} from '../src/bench/index.js';
-import { EMPTY_BYTES, encodeUtf8, Prng } from '../src/stdx/index.js';
+} from '../src/clients/bench/index.js';
 import { closedLoop, fillWith } from './closed-calls.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';
 import { readRange } from './range-reader.js';

@@ -7,10 +7,10 @@
  */
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { COMPACT, call, type LoadConnection, PUT } from '../src/bench/index.js';
-import { encodeUtf8 } from '../src/stdx/index.js';
-import { WatchCreateRequest, WatchRequest } from '../src/wire/index.js';
-import { findEtcdProgram, findServer, sleep } from '../tests/harness/index.js';
+import { encodeUtf8 } from '../src/base/stdx/index.js';
+import { COMPACT, call, type LoadConnection, PUT } from '../src/clients/bench/index.js';
+import { WatchCreateRequest, WatchRequest } from '../src/rpc/wire/index.js';
+import { findEtcdProgram, findServer, sleep } from '../tests/support/harness/index.js';
 import { Contender } from './contender.js';
 import { cpuSeconds, type Memory, memoryOf } from './process-usage.js';
 import { formatColumns } from './samples.js';

@@ -1,7 +1,7 @@
 /** Loads that real etcd and Quoin get in turn, round by round, and the table of what came of them. */
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findEtcdProgram, findServer } from '../tests/harness/index.js';
+import { findEtcdProgram, findServer } from '../tests/support/harness/index.js';
 import { Contender } from './contender.js';
 import { formatColumns, formatRatio, median, pairedRatio } from './samples.js';
 

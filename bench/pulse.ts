@@ -3,9 +3,9 @@
  * but the server's event loop can hold it up.
  */
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { encodeRange, parseEndpoint, RANGE_PATH } from '../src/bench/index.js';
-import { connectForLoad } from '../src/cmd/bench-connect.js';
-import { encodeUtf8 } from '../src/stdx/index.js';
+import { encodeUtf8 } from '../src/base/stdx/index.js';
+import { encodeRange, parseEndpoint, RANGE_PATH } from '../src/clients/bench/index.js';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
 
 const PERIOD_MS = 2;
 

@@ -5,9 +5,9 @@
  * usage: npm run bench:quiet -- [--etcd PATH] [--quoin PATH] [--members 1] [--rounds 5] [--seconds 20] [--only WORD] [--json FILE]
  */
 import { parseArgs } from 'node:util';
-import { call, PUT } from '../src/bench/index.js';
-import { encodeUtf8 } from '../src/stdx/index.js';
-import { sleep } from '../tests/harness/index.js';
+import { encodeUtf8 } from '../src/base/stdx/index.js';
+import { call, PUT } from '../src/clients/bench/index.js';
+import { sleep } from '../tests/support/harness/index.js';
 import type { Contender } from './contender.js';
 import { addFigures, report, type Samples, withPair } from './paired-loads.js';
 import { runningMs } from './process-usage.js';

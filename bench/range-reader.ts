@@ -1,9 +1,9 @@
 /** Reads ranges whole in a thread of its own, so that the responses do not hold up a measurement beside it. */
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { encodeRange, type LoadConnection, parseEndpoint, RANGE_PATH } from '../src/bench/index.js';
-import { connectForLoad } from '../src/cmd/bench-connect.js';
-import { encodeUtf8 } from '../src/stdx/index.js';
-import { Status } from '../src/transport/index.js';
+import { encodeUtf8 } from '../src/base/stdx/index.js';
+import { encodeRange, type LoadConnection, parseEndpoint, RANGE_PATH } from '../src/clients/bench/index.js';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
+import { Status } from '../src/rpc/transport/index.js';
 
 export interface RangeTask {
   readonly endpoint: string;

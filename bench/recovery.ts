@@ -7,7 +7,7 @@
  */
 
 import { parseArgs } from 'node:util';
-import { findServer } from '../tests/harness/index.js';
+import { findServer } from '../tests/support/harness/index.js';
 import type { Entrant } from './failover/testbed.js';
 import { addFigures, findPrograms, report, type Samples } from './paired-loads.js';
 import { accept } from './recovery/accept.js';

@@ -6,10 +6,10 @@
  */
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
-import { parseEndpoint } from '../src/bench/index.js';
-import { connectForLoad } from '../src/cmd/bench-connect.js';
-import { loseDisk, settled } from '../tests/e2e/autopilot-support.js';
-import { ClusterProcess, put, RawClient, sleep } from '../tests/harness/index.js';
+import { parseEndpoint } from '../src/clients/bench/index.js';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
+import { loseDisk, settled } from '../tests/features/e2e/autopilot-support.js';
+import { ClusterProcess, put, RawClient, sleep } from '../tests/support/harness/index.js';
 import { SteadyPuts } from './steady-puts.js';
 
 const { values: flags } = parseArgs({

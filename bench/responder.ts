@@ -4,7 +4,7 @@
  *
  * usage: node dist/bench/responder.js PORT
  */
-import { PUT_PATH, RANGE_PATH } from '../src/bench/index.js';
+import { PUT_PATH, RANGE_PATH } from '../src/clients/bench/index.js';
 import { answering, PUT_RESPONSE, RANGE_RESPONSE, serveBare } from './bare-server.js';
 
 const services = new Map([

@@ -5,8 +5,8 @@
  */
 import { connect, type Socket } from 'node:net';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { encodeUtf8 } from '../src/stdx/index.js';
-import { WatchCreateRequest, WatchRequest } from '../src/wire/index.js';
+import { encodeUtf8 } from '../src/base/stdx/index.js';
+import { WatchCreateRequest, WatchRequest } from '../src/rpc/wire/index.js';
 import { yieldProcessor } from './yield-processor.js';
 
 function header(name: string, value: string): Uint8Array {

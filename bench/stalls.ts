@@ -11,9 +11,9 @@ import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import type { LoadConnection } from '../src/bench/index.js';
-import { encodeUtf8 } from '../src/stdx/index.js';
-import { Status } from '../src/transport/index.js';
+import { encodeUtf8 } from '../src/base/stdx/index.js';
+import type { LoadConnection } from '../src/clients/bench/index.js';
+import { Status } from '../src/rpc/transport/index.js';
 import {
   CompactionRequest,
   DefragmentRequest,
@@ -32,8 +32,8 @@ import {
   TxnRequest,
   WatchCreateRequest,
   WatchRequest,
-} from '../src/wire/index.js';
-import { findServer, sleep, tempDir } from '../tests/harness/index.js';
+} from '../src/rpc/wire/index.js';
+import { findServer, sleep, tempDir } from '../tests/support/harness/index.js';
 import { Contender } from './contender.js';
 import { Pulse } from './pulse.js';
 import { formatColumns } from './samples.js';

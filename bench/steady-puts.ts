@@ -2,10 +2,17 @@
  * Puts at a steady rate, sent when their time has come, whether or not others were answered (an open loop). Their latency
  * counts from that time, so that a pause of the server is seen by all puts that fell into it.
  */
-import { encodePut, Histogram, type LoadConnection, type Metadata, PUT_PATH } from '../src/bench/index.js';
-import { encodeUtf8 } from '../src/stdx/index.js';
-import { Status } from '../src/transport/index.js';
-import { sleep } from '../tests/harness/index.js';
+
+import { encodeUtf8 } from '../src/base/stdx/index.js';
+import {
+  encodePut,
+  Histogram,
+  type LoadConnection,
+  type Metadata,
+  PUT_PATH,
+} from '../src/clients/bench/index.js';
+import { Status } from '../src/rpc/transport/index.js';
+import { sleep } from '../tests/support/harness/index.js';
 
 export const STEADY_VALUE_BYTES = 256;
 const STEADY_KEYS = 10_000;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeUtf8 } from '../src/stdx/index.js';
+import { encodeUtf8 } from '../src/base/stdx/index.js';
 import {
   Compare,
   CompareTarget,
@@ -9,7 +9,7 @@ import {
   ResponseHeader,
   TxnRequest,
   TxnResponse,
-} from '../src/wire/index.js';
+} from '../src/rpc/wire/index.js';
 import { encodeUpdate, revisionOfUpdate } from './update-call.js';
 
 test("an update's bytes are those of the table codec", () => {

@@ -1,6 +1,6 @@
 /** Kubernetes' write, by hand: with the table codec the clients take as much of the processors as the server. */
-import { ByteReader, ByteWriter } from '../src/stdx/index.js';
-import { beginLength, CompareTarget, endLength } from '../src/wire/index.js';
+import { ByteReader, ByteWriter } from '../src/base/stdx/index.js';
+import { beginLength, CompareTarget, endLength } from '../src/rpc/wire/index.js';
 
 const out = new ByteWriter();
 

@@ -1,6 +1,6 @@
 /** The comparison as a table for people and as JSON for scripts. */
 import { cpus, totalmem } from 'node:os';
-import { call, STATUS } from '../src/bench/index.js';
+import { call, STATUS } from '../src/clients/bench/index.js';
 import type { Contender } from './contender.js';
 import type { LoadResult } from './loads.js';
 import { memoryOf } from './process-usage.js';

@@ -17,9 +17,9 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { loadStanzas } from '../scripts/debian/load.js';
 import { parseStanzas, readIndex } from '../scripts/debian/stanzas.js';
-import { call, PUT, RANGE } from '../src/bench/index.js';
-import { encodeUtf8, equalBytes } from '../src/stdx/index.js';
-import { findEtcdProgram, findInPath, findServer, TestAuthority } from '../tests/harness/index.js';
+import { encodeUtf8, equalBytes } from '../src/base/stdx/index.js';
+import { call, PUT, RANGE } from '../src/clients/bench/index.js';
+import { findEtcdProgram, findInPath, findServer, TestAuthority } from '../tests/support/harness/index.js';
 import { Contender } from './contender.js';
 import { GO_LOADS, LARGE_PUTS, LOADS, type Load } from './loads.js';
 import {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { runCommand, skipWithoutServer } from '../tests/harness/index.js';
+import { runCommand, skipWithoutServer } from '../tests/support/harness/index.js';
 
 test(
   'a hundred slow watchers, and a watch from the first revision on',

@@ -21,7 +21,7 @@ const EXTERNAL = ['lmdb', 'bcrypt', 'fs-native-extensions', 'koffi', '@opentelem
 /** Only the client uses the user's OpenTelemetry. The server's metrics and tracing have their own, whether the user has one or not. */
 function isExternal(id, importer) {
   if (id.startsWith('node:')) return true;
-  const isServer = /[\\/](?:prom-client|@opentelemetry|src[\\/]tracing)[\\/]/.test(importer ?? '');
+  const isServer = /[\\/](?:prom-client|@opentelemetry|host[\\/]tracing)[\\/]/.test(importer ?? '');
   return EXTERNAL.includes(id) && !isServer;
 }
 
@@ -38,9 +38,9 @@ const WITHOUT_PROXY_OPTIONS = {
   load: { filter: { id: /^\0absent$/ }, handler: () => 'module.exports = {};' },
 };
 
-const PROGRAMS = { quoinutl: 'cmd/quoinutl', 'quoin-bench': 'cmd/quoin-bench' };
+const PROGRAMS = { quoinutl: 'programs/cmd/quoinutl', 'quoin-bench': 'programs/cmd/quoin-bench' };
 /** bin/quoin needs `debugger` before the program is there. */
-const MEMBER = { quoin: 'cmd/quoin', debugger: 'node/runtime/debugger' };
+const MEMBER = { quoin: 'programs/cmd/quoin', debugger: 'host/node/runtime/debugger' };
 /**
  * CommonJS, because an ES import of a Node.js module loads everything that it could export. Line breaks are
  * kept for the log's `caller`.
@@ -61,7 +61,7 @@ const MEMBER_OUTPUT = {
   },
 };
 /** People run this tool often, so its startup time matters. */
-const TOOL = { quoinctl: 'cmd/quoinctl', 'compiled-file': 'node/runtime/compiled-file' };
+const TOOL = { quoinctl: 'programs/cmd/quoinctl', 'compiled-file': 'host/node/runtime/compiled-file' };
 /**
  * A short command loads one file, stripped of whitespace and precompiled here. Names are kept for stack
  * traces.
@@ -77,17 +77,17 @@ const TOOL_OUTPUT = {
     groups: [
       {
         name: TOOL_START,
-        test: /[\\/]src[\\/](?:ctl[\\/](?:run-ctl|commands[\\/]get)|node[\\/]client[\\/]rpc-client)\.js$/,
+        test: /[\\/](?:programs[\\/]ctl[\\/](?:run-ctl|commands[\\/]get)|host[\\/]node[\\/]client[\\/]rpc-client)\.js$/,
       },
     ],
   },
 };
 /** The importable modules, by their name after `quoin/`. */
 export const FACES = {
-  index: 'exports/server',
-  client: 'exports/client',
-  testing: 'exports/testing',
-  etcd3: 'exports/etcd3',
+  index: 'programs/exports/server',
+  client: 'programs/exports/client',
+  testing: 'programs/exports/testing',
+  etcd3: 'programs/exports/etcd3',
 };
 
 const inputsOf = (root, table, extension) =>
@@ -115,7 +115,9 @@ async function bundleMember(root, folder) {
 }
 
 async function compile(root, file) {
-  const { compileFile } = await import(pathToFileURL(join(root, 'dist/src/node/runtime/compiled-file.js')));
+  const { compileFile } = await import(
+    pathToFileURL(join(root, 'dist/src/host/node/runtime/compiled-file.js'))
+  );
   await compileFile(file);
 }
 

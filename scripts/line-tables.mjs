@@ -1,5 +1,5 @@
 // Profiles show source files and lines. A source map would take too long to read in a running member, so each bundled file of
-// the server gets a table with one entry per line (`FILE.lines`), which src/profiling/source-lines.ts reads.
+// the server gets a table with one entry per line (`FILE.lines`), which src/host/profiling/source-lines.ts reads.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { decodedMappings, TraceMap } from '@jridgewell/trace-mapping';

@@ -8,8 +8,8 @@
  * `--take` the first N stanzas only.
  */
 import { parseArgs } from 'node:util';
-import { call, type LoadConnection, parseEndpoint, STATUS } from '../src/bench/index.js';
-import { connectForLoad } from '../src/cmd/bench-connect.js';
+import { call, type LoadConnection, parseEndpoint, STATUS } from '../src/clients/bench/index.js';
+import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
 import { historyOf } from './debian/history.js';
 import { loadStanzas } from './debian/load.js';
 import { fieldOf, parseStanzas, readIndex, type Stanza } from './debian/stanzas.js';

@@ -1,19 +1,20 @@
 /** The references of the server's flags and metrics, for `npm run reference`. */
+
+import type { FlagSpec } from '../src/base/flags/go-flags.js';
+import { groupItems } from '../src/base/flags/help-groups.js';
+import { SERVER_FLAGS } from '../src/host/config/flags/server-flags.js';
+import { writeBackupMetrics } from '../src/host/embed/backup/member-backup.js';
+import { writeStandbyMetrics } from '../src/host/embed/backup/standby-server.js';
 import {
   CallMetrics,
   writeConditionMetrics,
   writeHostMetrics,
   writeMemberMetrics,
-} from '../src/api/index.js';
-import { Exposition, type Labels } from '../src/api/metrics/exposition.js';
-import { FLAG_GROUPS } from '../src/cmd/server-help.js';
-import { writeBackupMetrics } from '../src/embed/backup/member-backup.js';
-import { writeStandbyMetrics } from '../src/embed/backup/standby-server.js';
-import { SERVER_FLAGS } from '../src/embed/flags/server-flags.js';
-import type { FlagSpec } from '../src/flags/go-flags.js';
-import { groupItems } from '../src/flags/help-groups.js';
-import type { Condition } from '../src/lifecycle/index.js';
-import { RPC_METHODS } from '../src/wire/index.js';
+} from '../src/member/api/index.js';
+import { Exposition, type Labels } from '../src/member/api/metrics/exposition.js';
+import type { Condition } from '../src/member/lifecycle/index.js';
+import { FLAG_GROUPS } from '../src/programs/cmd/server-help.js';
+import { RPC_METHODS } from '../src/rpc/wire/index.js';
 
 const GENERATED = 'This page is generated from the source by `npm run reference`.';
 const OWN_MARK = ' Quoin only.';

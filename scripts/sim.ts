@@ -13,12 +13,12 @@
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { encodeSimLink } from '../src/lab/index.js';
-import { type SimProtocol, type SimulationResult, simulate } from '../src/sim/index.js';
-import { simulateBackup } from '../tests/sim/backup/backup-run.js';
-import { environment } from '../tests/sim/environment.js';
-import { simulateFailover } from '../tests/sim/failover/failover-run.js';
-import { REGRESSION_SEEDS } from '../tests/sim/regression-seeds.js';
+import { encodeSimLink } from '../src/simulation/lab/index.js';
+import { type SimProtocol, type SimulationResult, simulate } from '../src/simulation/sim/index.js';
+import { simulateBackup } from '../tests/simulated/sim/backup/backup-run.js';
+import { environment } from '../tests/simulated/sim/environment.js';
+import { simulateFailover } from '../tests/simulated/sim/failover/failover-run.js';
+import { REGRESSION_SEEDS } from '../tests/simulated/sim/regression-seeds.js';
 import { parseSimOptions } from './simulator/options.js';
 import { count, noTotals, printTotals } from './simulator/totals.js';
 import { runWorkers } from './simulator/workers.js';

@@ -33,7 +33,9 @@ const isQuick = (source) => isInTier(source, 'quick') && !isInTier(source, 'notQ
 function isSelected(source) {
   const isIn = (tier) => isInTier(source, tier);
   if (flags.has('--skip-slow') && isIn('slow')) return false;
-  if (parts.some((part) => source.includes(part))) return true;
+  // A filter may leave out the group: `tests/lab` is `tests/features/lab`.
+  const withoutGroup = source.replace(/^(src|tests)\/\w+\//, '$1/');
+  if (parts.some((part) => source.includes(part) || withoutGroup.includes(part))) return true;
   if (flags.has('--slow') && isIn('slow')) return true;
   if (flags.has('--quick') && isQuick(source)) return true;
   if (parts.length > 0 || flags.has('--slow') || flags.has('--quick')) return false;

@@ -39,7 +39,7 @@ jobs:
           (cd "$RUNNER_TEMP/again" && npm run release)
           npm run release:compare -- dist/release "$RUNNER_TEMP/again/dist/release"
       - name: Test the files that are published
-        run: sudo env "PATH=$PATH" "QUOIN_RELEASE=$PWD/dist/release" npm test -- tests/deploy/{image,arm64,hosts,contents}
+        run: sudo env "PATH=$PATH" "QUOIN_RELEASE=$PWD/dist/release" npm test -- tests/release/deploy/{image,arm64,hosts,contents}
       - uses: actions/upload-artifact@v4
         with:
           name: release

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, findInPath, type MemberProcess } from '../../tests/harness/index.js';
+import { eventually, findInPath, type MemberProcess } from '../../tests/support/harness/index.js';
 import type { Testbed } from './testbed.js';
 
 const ATTACH_TIMEOUT_MS = 5000;

@@ -1,6 +1,7 @@
 /** One member fails or slows down, while a client of a follower keeps sending requests. */
-import { eventually, type MemberProcess, sleep } from '../../tests/harness/index.js';
-import { whyNoNetwork } from '../../tests/netns/network.js';
+
+import { whyNoNetwork } from '../../tests/faults/netns/network.js';
+import { eventually, type MemberProcess, sleep } from '../../tests/support/harness/index.js';
 import { delaySyncs, starveByQuota, starveBySignals, whyNoQuota, whyNoSlowDisk } from './faults.js';
 import type { Figures, Round, Row } from './row.js';
 import {

@@ -1,5 +1,5 @@
 /** Combines the rounds of a row, judges Quoin's figures, and formats the table. */
-import type { Program } from '../../tests/harness/index.js';
+import type { Program } from '../../tests/support/harness/index.js';
 import { formatColumns, median } from '../samples.js';
 import type { Figures, Row } from './row.js';
 

@@ -2,7 +2,13 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { etcdctlFlags, findInPath, REPOSITORY_ROOT, sleep, tempDir } from '../../tests/harness/index.js';
+import {
+  etcdctlFlags,
+  findInPath,
+  REPOSITORY_ROOT,
+  sleep,
+  tempDir,
+} from '../../tests/support/harness/index.js';
 import type { Figures, Round, Row } from './row.js';
 import type { Testbed } from './testbed.js';
 

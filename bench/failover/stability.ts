@@ -1,7 +1,7 @@
 /** Conditions in which a change of leader would not help. Each row counts the terms that begin. */
-import { callUnary, encodePut, PUT_PATH } from '../../src/bench/index.js';
-import { sleep, type Valve, type Valves } from '../../tests/harness/index.js';
-import { whyNoNetwork } from '../../tests/netns/network.js';
+import { callUnary, encodePut, PUT_PATH } from '../../src/clients/bench/index.js';
+import { whyNoNetwork } from '../../tests/faults/netns/network.js';
+import { sleep, type Valve, type Valves } from '../../tests/support/harness/index.js';
 import { starveByQuota, whyNoQuota } from './faults.js';
 import type { Round, Row } from './row.js';
 import { countFailed, medianPutMs, SteadyClient } from './steady-client.js';

@@ -1,6 +1,7 @@
 /** A client that starts a put and a linearizable get every 20 ms, whether or not earlier ones have ended. It never retries. */
-import { callUnary, encodePut, type LoadConnection, PUT, RANGE } from '../../src/bench/index.js';
-import { ByteWriter } from '../../src/stdx/index.js';
+
+import { ByteWriter } from '../../src/base/stdx/index.js';
+import { callUnary, encodePut, type LoadConnection, PUT, RANGE } from '../../src/clients/bench/index.js';
 import { median } from '../samples.js';
 
 export interface Request {

@@ -1,7 +1,8 @@
 /** The clusters of one row: on loopback, behind relays, or in network namespaces. */
 import { join } from 'node:path';
-import { call, type LoadConnection, STATUS } from '../../src/bench/index.js';
-import { connectForLoad } from '../../src/cmd/bench-connect.js';
+import { call, type LoadConnection, STATUS } from '../../src/clients/bench/index.js';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
+import { Network } from '../../tests/faults/netns/network.js';
 import {
   eventually,
   freePort,
@@ -13,8 +14,7 @@ import {
   type TlsAccess,
   tempDir,
   type Valves,
-} from '../../tests/harness/index.js';
-import { Network } from '../../tests/netns/network.js';
+} from '../../tests/support/harness/index.js';
 
 export interface Entrant {
   readonly program: Program;

@@ -1,9 +1,9 @@
 /** A health probe comes behind 2,000 new connections, while 200 clients keep a member busy with small reads. */
 import { connect, type Socket } from 'node:net';
-import { call, PUT, RANGE } from '../../src/bench/index.js';
-import { connectForLoad } from '../../src/cmd/bench-connect.js';
-import { encodeUtf8 } from '../../src/stdx/index.js';
-import { httpGet, MemberProcess, removeDir, sleep } from '../../tests/harness/index.js';
+import { encodeUtf8 } from '../../src/base/stdx/index.js';
+import { call, PUT, RANGE } from '../../src/clients/bench/index.js';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
+import { httpGet, MemberProcess, removeDir, sleep } from '../../tests/support/harness/index.js';
 import type { Figures } from '../paired-loads.js';
 import type { Situation } from './situation.js';
 

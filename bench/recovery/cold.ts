@@ -2,12 +2,12 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
-import { call, PUT, RANGE, STATUS } from '../../src/bench/index.js';
-import { MAINTENANCE_METHODS } from '../../src/client/index.js';
-import { connectForLoad } from '../../src/cmd/bench-connect.js';
-import { encodeUtf8 } from '../../src/stdx/index.js';
-import { eventually, freePort, MemberProcess, removeDir } from '../../tests/harness/index.js';
-import { makeMemoryGroup } from '../../tests/harness/memory-group.js';
+import { encodeUtf8 } from '../../src/base/stdx/index.js';
+import { call, PUT, RANGE, STATUS } from '../../src/clients/bench/index.js';
+import { MAINTENANCE_METHODS } from '../../src/clients/client/index.js';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
+import { eventually, freePort, MemberProcess, removeDir } from '../../tests/support/harness/index.js';
+import { makeMemoryGroup } from '../../tests/support/harness/memory-group.js';
 import type { Entrant } from '../failover/testbed.js';
 import type { Figures } from '../paired-loads.js';
 import { runningMs } from '../process-usage.js';

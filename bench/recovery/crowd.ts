@@ -1,14 +1,15 @@
 /** Thousands of clients, each with a TLS connection, a lease and a watch, go through a rolling restart of three members. */
-import { call, type LoadConnection, PUT, RANGE } from '../../src/bench/index.js';
-import { LEASE_METHODS } from '../../src/client/index.js';
-import { encodeUtf8 } from '../../src/stdx/index.js';
+
+import { encodeUtf8 } from '../../src/base/stdx/index.js';
+import { call, type LoadConnection, PUT, RANGE } from '../../src/clients/bench/index.js';
+import { LEASE_METHODS } from '../../src/clients/client/index.js';
 import {
   LeaseKeepAliveRequest,
   WatchCreateRequest,
   WatchRequest,
   WatchResponse,
-} from '../../src/wire/index.js';
-import { eventually, sleep } from '../../tests/harness/index.js';
+} from '../../src/rpc/wire/index.js';
+import { eventually, sleep } from '../../tests/support/harness/index.js';
 import { type Testbed, withTestbeds } from '../failover/testbed.js';
 import type { Figures } from '../paired-loads.js';
 import { cpuSeconds, memoryOf } from '../process-usage.js';

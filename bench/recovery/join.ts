@@ -1,11 +1,11 @@
 /** A learner joins a member that serves 20 puts per second, and gets a snapshot. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { call, PUT, RANGE } from '../../src/bench/index.js';
-import { CLUSTER_METHODS } from '../../src/client/index.js';
-import { connectForLoad } from '../../src/cmd/bench-connect.js';
-import { encodeUtf8 } from '../../src/stdx/index.js';
-import { eventually, freePort, MemberProcess, removeDir, sleep } from '../../tests/harness/index.js';
+import { encodeUtf8 } from '../../src/base/stdx/index.js';
+import { call, PUT, RANGE } from '../../src/clients/bench/index.js';
+import { CLUSTER_METHODS } from '../../src/clients/client/index.js';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
+import { eventually, freePort, MemberProcess, removeDir, sleep } from '../../tests/support/harness/index.js';
 import { cpuSeconds } from '../process-usage.js';
 import { fill } from './fill.js';
 import type { Situation } from './situation.js';

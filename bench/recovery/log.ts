@@ -1,10 +1,17 @@
 /** Nobody reads a member's standard output, while failed logins fill it with warnings. Then the reader returns. */
-import { callUnary, PUT_PATH } from '../../src/bench/index.js';
-import { connectForLoad } from '../../src/cmd/bench-connect.js';
-import { LINES_DROPPED } from '../../src/node/json-log.js';
-import { encodeUtf8 } from '../../src/stdx/index.js';
-import { PutRequest } from '../../src/wire/index.js';
-import { eventually, MemberProcess, removeDir, sleep, UnreadOutput } from '../../tests/harness/index.js';
+
+import { encodeUtf8 } from '../../src/base/stdx/index.js';
+import { callUnary, PUT_PATH } from '../../src/clients/bench/index.js';
+import { LINES_DROPPED } from '../../src/host/node/json-log.js';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
+import { PutRequest } from '../../src/rpc/wire/index.js';
+import {
+  eventually,
+  MemberProcess,
+  removeDir,
+  sleep,
+  UnreadOutput,
+} from '../../tests/support/harness/index.js';
 import type { Figures } from '../paired-loads.js';
 import type { Situation } from './situation.js';
 import { enableAuth, LOGIN_DEADLINE_MS, logIn } from './users.js';

@@ -1,8 +1,8 @@
 /** 200 users log in at once and retry after their deadline. Then a larger crowd begins to log in and leaves. */
-import { call } from '../../src/bench/index.js';
-import { AUTH_METHODS } from '../../src/client/index.js';
-import { connectForLoad } from '../../src/cmd/bench-connect.js';
-import { MemberProcess, removeDir, sleep } from '../../tests/harness/index.js';
+import { call } from '../../src/clients/bench/index.js';
+import { AUTH_METHODS } from '../../src/clients/client/index.js';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
+import { MemberProcess, removeDir, sleep } from '../../tests/support/harness/index.js';
 import type { Figures } from '../paired-loads.js';
 import type { Situation } from './situation.js';
 import { enableAuth, logIn, PASSWORD } from './users.js';

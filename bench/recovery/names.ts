@@ -5,10 +5,10 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { callUnary, PUT_PATH } from '../../src/bench/index.js';
-import { connectForLoad } from '../../src/cmd/bench-connect.js';
-import { encodeUtf8 } from '../../src/stdx/index.js';
-import { PutRequest } from '../../src/wire/index.js';
+import { encodeUtf8 } from '../../src/base/stdx/index.js';
+import { callUnary, PUT_PATH } from '../../src/clients/bench/index.js';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
+import { PutRequest } from '../../src/rpc/wire/index.js';
 import {
   eventually,
   freePort,
@@ -17,7 +17,7 @@ import {
   sleep,
   TcpRelay,
   tempDir,
-} from '../../tests/harness/index.js';
+} from '../../tests/support/harness/index.js';
 import type { Entrant } from '../failover/testbed.js';
 import type { Figures } from '../paired-loads.js';
 import type { Situation } from './situation.js';

@@ -1,9 +1,10 @@
 /** 100 watches of a quiet key resume over a history of 300,000 changes, while other clients write and open watches. */
-import { call, type LoadConnection, PUT } from '../../src/bench/index.js';
-import { connectForLoad } from '../../src/cmd/bench-connect.js';
-import { encodeUtf8 } from '../../src/stdx/index.js';
-import { WatchCreateRequest, WatchRequest, WatchResponse } from '../../src/wire/index.js';
-import { MemberProcess, sleep } from '../../tests/harness/index.js';
+
+import { encodeUtf8 } from '../../src/base/stdx/index.js';
+import { call, type LoadConnection, PUT } from '../../src/clients/bench/index.js';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
+import { WatchCreateRequest, WatchRequest, WatchResponse } from '../../src/rpc/wire/index.js';
+import { MemberProcess, sleep } from '../../tests/support/harness/index.js';
 import { fill } from './fill.js';
 import type { Situation } from './situation.js';
 import { steadyCalls } from './steady-calls.js';

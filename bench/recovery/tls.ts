@@ -1,8 +1,9 @@
 /** Clients with certificates connect, make one call and stay idle. */
-import { call, type LoadConnection, RANGE } from '../../src/bench/index.js';
-import { connectForLoad } from '../../src/cmd/bench-connect.js';
-import { encodeUtf8 } from '../../src/stdx/index.js';
-import { MemberProcess, sleep, TestAuthority } from '../../tests/harness/index.js';
+
+import { encodeUtf8 } from '../../src/base/stdx/index.js';
+import { call, type LoadConnection, RANGE } from '../../src/clients/bench/index.js';
+import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
+import { MemberProcess, sleep, TestAuthority } from '../../tests/support/harness/index.js';
 import { memoryOf } from '../process-usage.js';
 import type { Situation } from './situation.js';
 

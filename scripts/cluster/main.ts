@@ -3,8 +3,8 @@
  * each to kill, pause, continue and start a member, to see what the others make of it. Without a terminal it just runs.
  */
 import { join } from 'node:path';
-import { printable } from '../../src/stdx/index.js';
-import { REPOSITORY_ROOT } from '../../tests/harness/index.js';
+import { printable } from '../../src/base/stdx/index.js';
+import { REPOSITORY_ROOT } from '../../tests/support/harness/index.js';
 import { Controls, KEYS_HELP } from './controls.js';
 import { LocalMember } from './local-member.js';
 import { type LogLine, readLogLine } from './log-line.js';

@@ -1,7 +1,7 @@
 /** The members' logs on a terminal: warnings and changes of state, with names in place of IDs. */
-import type { LogLevel } from '../../src/platform/index.js';
-import { printable } from '../../src/stdx/index.js';
-import { TerminalLog, usesColour } from '../../src/tool/terminal-log.js';
+import type { LogLevel } from '../../src/base/platform/index.js';
+import { printable } from '../../src/base/stdx/index.js';
+import { TerminalLog, usesColour } from '../../src/programs/tool/terminal-log.js';
 import type { LogLine } from './log-line.js';
 
 /** On one machine these only repeat that a member is not running, which the screen says already. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../tests/harness/index.js';
+import { tempDir } from '../../tests/support/harness/index.js';
 import { addressesOf, flagsOf, OptionsError, readOptions } from './options.js';
 
 test('members get ports and flags of their own, and the user’s flags last', () => {

@@ -1,7 +1,8 @@
 /** All versions of one package, read in two ways that must agree: back through old revisions, and forth by a watch. */
-import { call, type LoadConnection, RANGE } from '../../src/bench/index.js';
-import { equalBytes } from '../../src/stdx/index.js';
-import { type KeyValue, WatchCreateRequest, WatchRequest, WatchResponse } from '../../src/wire/index.js';
+
+import { equalBytes } from '../../src/base/stdx/index.js';
+import { call, type LoadConnection, RANGE } from '../../src/clients/bench/index.js';
+import { type KeyValue, WatchCreateRequest, WatchRequest, WatchResponse } from '../../src/rpc/wire/index.js';
 import { keyOf } from './stanzas.js';
 
 const WATCH_PATH = '/etcdserverpb.Watch/Watch';

@@ -1,6 +1,6 @@
 /** Writes the packages, one key each, in transactions that follow one another: versions of a name keep their order. */
-import { call, type LoadConnection, ProgressBar, TXN } from '../../src/bench/index.js';
-import { PutRequest, RequestOp } from '../../src/wire/index.js';
+import { call, type LoadConnection, ProgressBar, TXN } from '../../src/clients/bench/index.js';
+import { PutRequest, RequestOp } from '../../src/rpc/wire/index.js';
 import { batchesOf, keyOf, type Stanza } from './stanzas.js';
 
 export interface LoadSummary {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeUtf8 } from '../../src/stdx/index.js';
+import { encodeUtf8 } from '../../src/base/stdx/index.js';
 import { batchesOf, fieldOf, parseStanzas, type Stanza } from './stanzas.js';
 
 const INDEX = [

@@ -1,7 +1,8 @@
 /** Reads all packages back, by pages of the prefix and one by one, and compares every byte. */
-import { call, type LoadConnection, ProgressBar, prefixEnd, RANGE } from '../../src/bench/index.js';
-import { compareBytes, EMPTY_BYTES, encodeUtf8, equalBytes } from '../../src/stdx/index.js';
-import type { KeyValue } from '../../src/wire/index.js';
+
+import { compareBytes, EMPTY_BYTES, encodeUtf8, equalBytes } from '../../src/base/stdx/index.js';
+import { call, type LoadConnection, ProgressBar, prefixEnd, RANGE } from '../../src/clients/bench/index.js';
+import type { KeyValue } from '../../src/rpc/wire/index.js';
 import { KEY_PREFIX, keyOf, type Stanza } from './stanzas.js';
 
 const PAGE_KEYS = 500;

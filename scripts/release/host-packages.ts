@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { QUOIN_VERSION } from '../../src/wire/version.js';
+import { QUOIN_VERSION } from '../../src/rpc/wire/version.js';
 import type { SharedFiles } from './manuals.js';
 import { INSTALLED_AT, type Payload, PROGRAMS, useShellLaunchers } from './payload.js';
 import { maintainerOf, type Publisher, securityPolicy } from './publisher.js';

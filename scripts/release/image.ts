@@ -1,7 +1,7 @@
 /** The file system and the settings of Quoin's image, and of the variant that stands in for etcd's. */
 import { chmodSync, cpSync, mkdirSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { API_VERSION, QUOIN_VERSION } from '../../src/wire/version.js';
+import { API_VERSION, QUOIN_VERSION } from '../../src/rpc/wire/version.js';
 import { distributionOf, packagesOf } from './components.js';
 import { type Layer, layerOf, type RunConfig } from './oci.js';
 import { INSTALLED_AT, type Payload, PROGRAMS, useDirectLaunchers } from './payload.js';

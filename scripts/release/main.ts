@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } fro
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { QUOIN_VERSION } from '../../src/wire/version.js';
+import { QUOIN_VERSION } from '../../src/rpc/wire/version.js';
 import { downloadNode } from './download.js';
 import { writeArchive, writeDebianPackage } from './host-packages.js';
 import { buildRoot, labelsOf, layersOf, VARIANTS } from './image.js';

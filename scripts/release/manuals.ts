@@ -1,12 +1,12 @@
 /** Manual pages and shell completion, made from the programs' own help. */
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { serverHelp } from '../../src/cmd/server-help.js';
-import { CATALOG as CTL_COMMANDS } from '../../src/ctl/catalog.js';
-import { commandHelp, globalHelp } from '../../src/ctl/help.js';
-import { CATALOG as UTL_COMMANDS } from '../../src/utl/catalog.js';
-import { usageOf } from '../../src/utl/help.js';
-import { QUOIN_VERSION } from '../../src/wire/version.js';
+import { serverHelp } from '../../src/programs/cmd/server-help.js';
+import { CATALOG as CTL_COMMANDS } from '../../src/programs/ctl/catalog.js';
+import { commandHelp, globalHelp } from '../../src/programs/ctl/help.js';
+import { CATALOG as UTL_COMMANDS } from '../../src/programs/utl/catalog.js';
+import { usageOf } from '../../src/programs/utl/help.js';
+import { QUOIN_VERSION } from '../../src/rpc/wire/version.js';
 import { PROGRAMS } from './payload.js';
 import { BUILD_DATE, REPOSITORY, run } from './tools.js';
 

@@ -55,7 +55,7 @@ function addDependencies({ folder, runtime }: Copy, scratch: string): void {
 
 /** V8 accepts only a code cache of its own. Without one the programs start a little later. */
 function compileForRuntime({ folder, runtime }: Copy): void {
-  const compiler = pathToFileURL(join(REPOSITORY, 'dist/src/node/runtime/compiled-file.js')).href;
+  const compiler = pathToFileURL(join(REPOSITORY, 'dist/src/host/node/runtime/compiled-file.js')).href;
   const built = join(folder, 'dist/package');
   for (const name of filesBelow(built).filter((each) => each.endsWith('.v8'))) {
     rmSync(join(built, name));

@@ -1,7 +1,7 @@
 /** Who publishes Quoin, and where. All of it comes from one file, which is empty until the project has a publisher. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { QUOIN_VERSION } from '../../src/wire/version.js';
+import { QUOIN_VERSION } from '../../src/rpc/wire/version.js';
 import { git, REPOSITORY, ReleaseError } from './tools.js';
 
 const FILE = 'deploy/publisher.json';

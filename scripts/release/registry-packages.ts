@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
-import { QUOIN_VERSION } from '../../src/wire/version.js';
+import { QUOIN_VERSION } from '../../src/rpc/wire/version.js';
 import { maintainerOf, type Publisher, securityPolicy } from './publisher.js';
 import { copyFile, copyFolder, REPOSITORY, run, tar, writeFile } from './tools.js';
 

@@ -1,5 +1,5 @@
 /** The software bill of materials, in the CycloneDX format. */
-import { QUOIN_VERSION } from '../../src/wire/version.js';
+import { QUOIN_VERSION } from '../../src/rpc/wire/version.js';
 import { type Component, distinct } from './components.js';
 import { BUILD_DATE, sha256 } from './tools.js';
 

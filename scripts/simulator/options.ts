@@ -1,5 +1,5 @@
 /** The simulator's options, from its command line. */
-import type { SimProtocol } from '../../src/sim/index.js';
+import type { SimProtocol } from '../../src/simulation/sim/index.js';
 
 export interface SimOptions {
   readonly first: number;

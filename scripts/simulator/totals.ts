@@ -1,6 +1,6 @@
 /** The sums over many seeds. */
-import type { SimulationResult } from '../../src/sim/index.js';
-import type { BackupResult } from '../../tests/sim/backup/backup-run.js';
+import type { SimulationResult } from '../../src/simulation/sim/index.js';
+import type { BackupResult } from '../../tests/simulated/sim/backup/backup-run.js';
 
 const SUMMED = [
   'members',

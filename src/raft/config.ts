@@ -1,4 +1,4 @@
-import { assert } from '../stdx/index.js';
+import { assert } from '../base/stdx/index.js';
 import type { NodeId } from './entry.js';
 import { NOBODY } from './entry.js';
 import type { TraceEvent } from './trace.js';

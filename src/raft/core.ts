@@ -1,5 +1,5 @@
 /** The state of a raft node, which the handlers read and change, and how it sends. It decides nothing by itself. */
-import { assert } from '../stdx/index.js';
+import { assert } from '../base/stdx/index.js';
 import { restoreConfiguration } from './confchange/restore.js';
 import type { RaftConfig } from './config.js';
 import { assertRaftConfig } from './config.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BASE, Bench, entry } from '../../tests/support/raft/node-fixture.js';
-import { AssertionError, EMPTY_BYTES } from '../stdx/index.js';
+import { BASE, Bench, entry } from '../../tests/support/fixtures/raft/node-fixture.js';
+import { AssertionError, EMPTY_BYTES } from '../base/stdx/index.js';
 import type { ConfChange } from './conf-change.js';
 import { encodeConfChange } from './confchange/codec.js';
 import type { Entry, NodeId } from './entry.js';

@@ -1,5 +1,5 @@
 /** Elections (thesis 3.4) and the dry run before them (thesis 9.6). */
-import { assert } from '../stdx/index.js';
+import { assert } from '../base/stdx/index.js';
 import type { RaftCore } from './core.js';
 import type { Entry, NodeId } from './entry.js';
 import { EntryKind, NOBODY } from './entry.js';

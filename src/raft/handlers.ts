@@ -2,7 +2,7 @@
  * The handler for each role and message kind. Terms have already been compared (see `terms.ts`), so any
  * message with a term has the current one.
  */
-import { AssertionError } from '../stdx/index.js';
+import { AssertionError } from '../base/stdx/index.js';
 import type { RaftCore } from './core.js';
 import type { Message, MessageKind, MessageOf } from './message.js';
 import { receiveAppend } from './receive/append.js';

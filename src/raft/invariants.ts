@@ -2,7 +2,7 @@
  * Invariants that can be checked from outside: of one node at one time, and of a node between two times. Properties of
  * the whole cluster (one leader a term, logs that match) need all nodes and are checked by simulators.
  */
-import { assert } from '../stdx/index.js';
+import { assert } from '../base/stdx/index.js';
 import { assertConfState } from './confchange/conf-state.js';
 import type { RaftCore } from './core.js';
 import { EntryKind, NOBODY } from './entry.js';

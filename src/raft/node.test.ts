@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BASE, BASE_TERM, Bench, entry, logTerms, proposal } from '../../tests/support/raft/node-fixture.js';
-import { AssertionError, EMPTY_BYTES } from '../stdx/index.js';
+import {
+  BASE,
+  BASE_TERM,
+  Bench,
+  entry,
+  logTerms,
+  proposal,
+} from '../../tests/support/fixtures/raft/node-fixture.js';
+import { AssertionError, EMPTY_BYTES } from '../base/stdx/index.js';
 import type { ConfChange } from './conf-change.js';
 import { decodeConfChange, encodeConfChange } from './confchange/codec.js';
 import { DEFAULT_RAFT_CONFIG } from './config.js';

@@ -5,7 +5,7 @@
  * The state is in `core.ts`; the reactions are in `receive/`, one message a file, and chosen in `handlers.ts`; changes of
  * role in `roles/`; what a leader does in `leader/`; elections in `election.ts`.
  */
-import { assert, unreachable } from '../stdx/index.js';
+import { assert, unreachable } from '../base/stdx/index.js';
 import type { ConfChange } from './conf-change.js';
 import { encodeConfChange } from './confchange/codec.js';
 import type { RaftConfig } from './config.js';

@@ -3,7 +3,7 @@
  * dist/src/raft/raft.bench.js`. A single voter counts its own write; in a cluster of three, one follower's
  * responses are counted as well.
  */
-import { EMPTY_BYTES } from '../stdx/index.js';
+import { EMPTY_BYTES } from '../base/stdx/index.js';
 import { DEFAULT_RAFT_CONFIG } from './config.js';
 import type { NodeId } from './entry.js';
 import { EMPTY_CONF_STATE, EntryKind } from './entry.js';

@@ -1,5 +1,5 @@
 /** Switching to another configuration, which etcd's raft does when the entry is applied (thesis chapter 4 differs: when appended). */
-import { assert, EMPTY_BYTES } from '../stdx/index.js';
+import { assert, EMPTY_BYTES } from '../base/stdx/index.js';
 import type { ConfChange } from './conf-change.js';
 import { isLeaveJoint, jointMode } from './conf-change.js';
 import type { ChangeResult, Configuration } from './confchange/changer.js';

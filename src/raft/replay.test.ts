@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import type { Comparison } from '../../tests/support/raft/interaction/index.js';
-import { replayScript, SCRIPT_KINDS } from '../../tests/support/raft/interaction/index.js';
+import type { Comparison } from '../../tests/support/fixtures/raft/interaction/index.js';
+import { replayScript, SCRIPT_KINDS } from '../../tests/support/fixtures/raft/interaction/index.js';
 
 /** The folder that has package.json: scripts are not compiled, so they stay in the source tree. */
 function repositoryRoot(): string {

@@ -1,5 +1,5 @@
 /** Turns what has happened in a node since the last update into the next one. */
-import { assert } from '../stdx/index.js';
+import { assert } from '../base/stdx/index.js';
 import type { RaftCore } from './core.js';
 import type { Entry, HardState, NodeId } from './entry.js';
 import { broadcastHeartbeat } from './leader/replication.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster } from '../../tests/support/raft/simulation/cluster.js';
+import { Cluster } from '../../tests/support/fixtures/raft/simulation/cluster.js';
 import { formatTrace } from './trace.js';
 
 test('every trace event has a line with node, term and a reason', () => {

@@ -8,7 +8,7 @@ import {
   RANDOM_SCRIPT_MS,
   randomScript,
   SimRun,
-} from '../../src/lab/index.js';
+} from '../../src/simulation/lab/index.js';
 import { followTheme } from '../kit/theme.js';
 import { setLanguageOnce } from './i18n/index.js';
 import { storyOf } from './lessons/story.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AssertionError, EMPTY_BYTES, MalformedError, toHex } from '../../stdx/index.js';
+import { AssertionError, EMPTY_BYTES, MalformedError, toHex } from '../../base/stdx/index.js';
 import type { ConfChange } from '../conf-change.js';
 import { EntryKind } from '../entry.js';
 import { decodeConfChange, encodeConfChange } from './codec.js';

@@ -4,7 +4,7 @@
  * change {1 transition, 2 changes {1 type, 2 node}, 3 context}. A V2 change with no fields set is empty, and
  * means: leave the joint configuration.
  */
-import { assert, ByteReader, ByteWriter, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
+import { assert, ByteReader, ByteWriter, EMPTY_BYTES, MalformedError } from '../../base/stdx/index.js';
 import type { ConfChange, ConfChangeStep, ConfChangeTransition, ConfChangeType } from '../conf-change.js';
 import { EntryKind } from '../entry.js';
 

@@ -1,4 +1,4 @@
-import { assert } from '../../stdx/index.js';
+import { assert } from '../../base/stdx/index.js';
 import type { ConfChangeStep, ConfChangeType } from '../conf-change.js';
 import type { ConfState, NodeId } from '../entry.js';
 import { EMPTY_CONF_STATE } from '../entry.js';

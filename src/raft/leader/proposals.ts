@@ -1,6 +1,6 @@
 /** How a leader takes proposals into its log (thesis 3.5). */
 
-import { EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
+import { EMPTY_BYTES, MalformedError } from '../../base/stdx/index.js';
 import type { ConfChange } from '../conf-change.js';
 import { isLeaveJoint } from '../conf-change.js';
 import { decodeConfChange } from '../confchange/codec.js';

@@ -1,5 +1,5 @@
 /** A leader's messages to the others: entries, snapshots, heartbeats (thesis 3.5, 5.3); and when an entry is committed. */
-import { assert } from '../../stdx/index.js';
+import { assert } from '../../base/stdx/index.js';
 import type { RaftCore } from '../core.js';
 import type { Entry, NodeId } from '../entry.js';
 import { PROBES_DUE_MAX } from '../limits.js';

@@ -6,7 +6,7 @@
  * `committed` is known to be durable on a quorum; up to `applying` entries were handed out to be applied; up to `applied`
  * the state machine has reported them. Entries at or below `committed` never change.
  */
-import { assert } from '../../stdx/index.js';
+import { assert } from '../../base/stdx/index.js';
 import type { Entry } from '../entry.js';
 import type { Snapshot } from '../message.js';
 import type { LogPointers, LogPosition } from '../trace.js';

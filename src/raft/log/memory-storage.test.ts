@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AssertionError, EMPTY_BYTES, Prng } from '../../stdx/index.js';
+import { AssertionError, EMPTY_BYTES, Prng } from '../../base/stdx/index.js';
 import type { Entry } from '../entry.js';
 import { EMPTY_CONF_STATE, EntryKind } from '../entry.js';
 import { ENTRY_OVERHEAD_BYTES } from '../limits.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../stdx/index.js';
+import { assert } from '../../base/stdx/index.js';
 import type { ConfState, Entry, HardState } from '../entry.js';
 import { EMPTY_CONF_STATE, EMPTY_HARD_STATE } from '../entry.js';
 import type { Snapshot } from '../message.js';

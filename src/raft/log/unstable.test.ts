@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EMPTY_BYTES } from '../../stdx/index.js';
+import { EMPTY_BYTES } from '../../base/stdx/index.js';
 import type { Entry } from '../entry.js';
 import { EMPTY_CONF_STATE, EntryKind } from '../entry.js';
 import { Unstable } from './unstable.js';

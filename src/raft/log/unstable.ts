@@ -10,7 +10,7 @@
  * Invariants: `offset <= inProgressEnd <= offset + entries.length`; `entries[i].index === offset + i`; a snapshot is
  * pending only with `offset > snapshot.index`.
  */
-import { assert } from '../../stdx/index.js';
+import { assert } from '../../base/stdx/index.js';
 import type { Entry } from '../entry.js';
 import type { Snapshot } from '../message.js';
 import type { LogPosition } from '../trace.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AssertionError } from '../../stdx/index.js';
+import { AssertionError } from '../../base/stdx/index.js';
 import { Inflights } from './inflights.js';
 import { Progress } from './progress.js';
 

@@ -11,7 +11,7 @@
  * Invariants: `match < next`; everything up to `match` is durable there and equals the leader's log; in probe and
  * snapshot the window is empty; `pendingSnapshot > 0` only in snapshot.
  */
-import { assert } from '../../stdx/index.js';
+import { assert } from '../../base/stdx/index.js';
 import type { NodeId } from '../entry.js';
 import type { ProgressState, ProgressStatus } from '../status.js';
 import type { Inflights } from './inflights.js';

@@ -1,5 +1,5 @@
 /** The configuration in force, with the progress of each of its members and the votes of the present election. */
-import { assert } from '../../stdx/index.js';
+import { assert } from '../../base/stdx/index.js';
 import { compareIds } from '../confchange/conf-state.js';
 import type { ConfState, NodeId } from '../entry.js';
 import { jointIndex, jointVote } from '../quorum/joint.js';

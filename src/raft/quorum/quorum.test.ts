@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Prng } from '../../stdx/index.js';
+import { Prng } from '../../base/stdx/index.js';
 import { jointIndex, jointVote } from './joint.js';
 import type { VoteResult } from './majority.js';
 import { majorityIndex, majorityVote } from './majority.js';

@@ -7,7 +7,7 @@
  * every earlier one. Since a number is never used twice in a term and responses of other terms are dropped,
  * an old response cannot release a new read.
  */
-import { assert } from '../../stdx/index.js';
+import { assert } from '../../base/stdx/index.js';
 import type { NodeId } from '../entry.js';
 import { WAITING_READS_MAX } from '../limits.js';
 import type { ReadState } from '../update.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../stdx/index.js';
+import { assert } from '../../base/stdx/index.js';
 import type { RaftCore } from '../core.js';
 import type { Entry } from '../entry.js';
 import type { AppendMessage } from '../message.js';

@@ -1,4 +1,4 @@
-import { assert } from '../../stdx/index.js';
+import { assert } from '../../base/stdx/index.js';
 import { sameConfState } from '../confchange/conf-state.js';
 import { restoreConfiguration } from '../confchange/restore.js';
 import type { RaftCore } from '../core.js';

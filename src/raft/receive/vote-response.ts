@@ -1,4 +1,4 @@
-import { must } from '../../stdx/index.js';
+import { must } from '../../base/stdx/index.js';
 import type { RaftCore } from '../core.js';
 import { countVote } from '../election.js';
 import type { VoteResponseMessage } from '../message.js';

@@ -1,4 +1,4 @@
-import { must } from '../../stdx/index.js';
+import { must } from '../../base/stdx/index.js';
 import type { RaftCore } from '../core.js';
 import { NOBODY } from '../entry.js';
 import type { VoteMessage } from '../message.js';

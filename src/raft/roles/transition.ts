@@ -2,7 +2,7 @@
  * How a node changes its role (thesis figure 3.3). Every change but that to pre-candidate starts afresh:
  * time-outs are redrawn, votes, progress and pending transfer are forgotten, waiting reads are dropped.
  */
-import { assert } from '../../stdx/index.js';
+import { assert } from '../../base/stdx/index.js';
 import type { RaftCore } from '../core.js';
 import type { NodeId } from '../entry.js';
 import { NOBODY } from '../entry.js';

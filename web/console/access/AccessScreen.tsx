@@ -1,6 +1,6 @@
 /** Answers "may this user do that?" with the rule that decides, and lists the users and roles. */
 import { createMemo, For, type JSX, Show } from 'solid-js';
-import type { Access } from '../../../src/console/protocol.js';
+import type { Access } from '../../../src/admin/console/protocol.js';
 import { Command, commandLine, Problem, rangeText } from '../parts/small.js';
 import { call } from '../shell/api.js';
 import { cluster } from '../shell/live.js';

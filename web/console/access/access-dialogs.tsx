@@ -6,7 +6,7 @@ import {
   type GrantRow,
   lockoutBy,
   type Permission,
-} from '../../../src/console/protocol.js';
+} from '../../../src/admin/console/protocol.js';
 import { Confirm } from '../parts/sheet.js';
 import { Choice, commandLine, rangeText } from '../parts/small.js';
 import { call } from '../shell/api.js';

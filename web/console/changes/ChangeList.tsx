@@ -1,6 +1,6 @@
 /** The preview of a change to many keys. Each key opens to show its difference. */
 import { createSignal, For, type JSX, Show } from 'solid-js';
-import type { ChangeRow } from '../../../src/console/protocol.js';
+import type { ChangeRow } from '../../../src/admin/console/protocol.js';
 import { count, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { Difference } from '../values/Difference.js';

@@ -1,6 +1,6 @@
 /** What happened below a prefix, deletions included. */
 import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
-import { nameOfShown, shownName } from '../../../src/stdx/index.js';
+import { nameOfShown, shownName } from '../../../src/base/stdx/index.js';
 import { cluster } from '../shell/live.js';
 import { go, hrefWith, parameter } from '../shell/route.js';
 import { count } from '../texts/format.js';

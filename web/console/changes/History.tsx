@@ -1,6 +1,6 @@
 /** The changes of a key or a prefix, newest first, each with its difference and the way back. */
 import { createMemo, For, type JSX, Show } from 'solid-js';
-import type { ChangeRow, HistoryPage, RevisionRow, Scope } from '../../../src/console/protocol.js';
+import type { ChangeRow, HistoryPage, RevisionRow, Scope } from '../../../src/admin/console/protocol.js';
 import { openSheet } from '../parts/sheet.js';
 import { Problem, Restricted } from '../parts/small.js';
 import { cluster } from '../shell/live.js';

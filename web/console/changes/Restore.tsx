@@ -1,6 +1,6 @@
 /** Brings a key or a prefix back to an earlier revision, after showing every consequence. */
 import { createSignal, type JSX, Show } from 'solid-js';
-import type { Scope, UndoPreview } from '../../../src/console/protocol.js';
+import type { Scope, UndoPreview } from '../../../src/admin/console/protocol.js';
 import { Consent, Progress, type Step } from '../keys/long-work.js';
 import { Confirm } from '../parts/sheet.js';
 import { commandLine, Problem } from '../parts/small.js';

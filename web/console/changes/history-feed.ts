@@ -1,6 +1,6 @@
 /** The changes of a key or a prefix: older pages on request, and new changes as they happen. */
 import { createEffect, createMemo, createSignal, on } from 'solid-js';
-import type { HistoryPage, Scope } from '../../../src/console/protocol.js';
+import type { HistoryPage, Scope } from '../../../src/admin/console/protocol.js';
 import { asCallError, type CallError, call } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
 import { load, onChanges } from '../shell/load.js';

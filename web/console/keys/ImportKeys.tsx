@@ -1,14 +1,14 @@
 /** Compares a file with the cluster, and writes the keys that differ. */
 import { createMemo, createSignal, type JSX, Show } from 'solid-js';
-import { BATCH_KEYS_MAX, type ChangeRow, type Comparison } from '../../../src/console/protocol.js';
+import { BATCH_KEYS_MAX, type ChangeRow, type Comparison } from '../../../src/admin/console/protocol.js';
 import {
   batchesOf,
   type FileEntry,
   type KeyFile,
   KeyFileError,
   readKeyFile,
-} from '../../../src/key-file/index.js';
-import { encodeLossless } from '../../../src/stdx/index.js';
+} from '../../../src/admin/key-file/index.js';
+import { encodeLossless } from '../../../src/base/stdx/index.js';
 import { ChangeList } from '../changes/ChangeList.js';
 import { Confirm } from '../parts/sheet.js';
 import { FileField, Problem, Prose } from '../parts/small.js';

@@ -1,7 +1,7 @@
 /** One key: its facts, its value in several views, its history, and the editor. */
 import { createMemo, createResource, createSignal, For, type JSX, Match, Show, Switch } from 'solid-js';
-import type { Entry } from '../../../src/console/protocol.js';
-import { asciiLowerCase, encodeLossless, firstLiteralOf } from '../../../src/stdx/index.js';
+import type { Entry } from '../../../src/admin/console/protocol.js';
+import { asciiLowerCase, encodeLossless, firstLiteralOf } from '../../../src/base/stdx/index.js';
 import { History } from '../changes/History.js';
 import { LeaseLinks } from '../leases/LeaseDialog.js';
 import { Choice, download, Problem, WriteButton } from '../parts/small.js';

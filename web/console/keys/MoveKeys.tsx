@@ -1,7 +1,7 @@
 /** Renames or copies a key, or every key below a prefix. */
 import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
-import { MOVE_KEYS_MAX, type MoveRow, type Scope } from '../../../src/console/protocol.js';
-import { batchesOf } from '../../../src/key-file/index.js';
+import { MOVE_KEYS_MAX, type MoveRow, type Scope } from '../../../src/admin/console/protocol.js';
+import { batchesOf } from '../../../src/admin/key-file/index.js';
 import { Confirm } from '../parts/sheet.js';
 import { Problem } from '../parts/small.js';
 import { CallError, call, sleep } from '../shell/api.js';

@@ -1,7 +1,7 @@
 /** The hits of a search, as they are found. It says "none" only when it has searched everything. */
 import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
-import type { SearchPage } from '../../../src/console/protocol.js';
-import { asciiLowerCase, firstLiteralOf, patternOfShown, printable } from '../../../src/stdx/index.js';
+import type { SearchPage } from '../../../src/admin/console/protocol.js';
+import { asciiLowerCase, firstLiteralOf, patternOfShown, printable } from '../../../src/base/stdx/index.js';
 import { Meter, Problem, Restricted } from '../parts/small.js';
 import { call, sleep } from '../shell/api.js';
 import { noteSearch } from '../shell/live.js';

@@ -1,6 +1,6 @@
 /** The tree, or with an empty separator the flat list. It follows changes while its rows stay where they are. */
 import { createEffect, createMemo, type JSX, on, Show } from 'solid-js';
-import type { ChildRow } from '../../../src/console/protocol.js';
+import type { ChildRow } from '../../../src/admin/console/protocol.js';
 import { Problem, Restricted } from '../parts/small.js';
 import { sleep } from '../shell/api.js';
 import { situation } from '../shell/live.js';

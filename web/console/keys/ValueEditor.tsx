@@ -1,6 +1,6 @@
 /** Edits one value. Every keystroke goes into a draft, so that leaving the editor loses nothing. */
 import { createSignal, type JSX, Show } from 'solid-js';
-import type { Entry } from '../../../src/console/protocol.js';
+import type { Entry } from '../../../src/admin/console/protocol.js';
 import { openSheet } from '../parts/sheet.js';
 import { Choice } from '../parts/small.js';
 import { t } from '../texts/index.js';

@@ -1,5 +1,5 @@
 import { createSignal, type JSX, Show } from 'solid-js';
-import { decodeLossless } from '../../../src/stdx/index.js';
+import { decodeLossless } from '../../../src/base/stdx/index.js';
 import { FileField } from '../parts/small.js';
 import { bytes } from '../texts/format.js';
 import { t } from '../texts/index.js';

@@ -1,6 +1,6 @@
 /** The dialogs that create and change keys. Each write is guarded by the revision that the user has seen. */
 import { createSignal, type JSX, Show } from 'solid-js';
-import type { Entry } from '../../../src/console/protocol.js';
+import type { Entry } from '../../../src/admin/console/protocol.js';
 import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
 import { commandLine } from '../parts/small.js';
 import { asCallError, CallError, call, sleep } from '../shell/api.js';

@@ -1,4 +1,4 @@
-import type { Scope } from '../../../src/console/protocol.js';
+import type { Scope } from '../../../src/admin/console/protocol.js';
 import { call } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
 import { load } from '../shell/load.js';

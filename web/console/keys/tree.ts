@@ -1,7 +1,7 @@
 /** The tree of keys: which levels are open, the pages loaded of each, and the rows that follow from them. */
 import { createMemo, createSignal } from 'solid-js';
-import type { ChildRow } from '../../../src/console/protocol.js';
-import { compareBytes, encodeLossless } from '../../../src/stdx/index.js';
+import type { ChildRow } from '../../../src/admin/console/protocol.js';
+import { compareBytes, encodeLossless } from '../../../src/base/stdx/index.js';
 import { asCallError, type CallError, call } from '../shell/api.js';
 
 const PAGE = 200;

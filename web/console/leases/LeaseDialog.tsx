@@ -1,6 +1,6 @@
 /** A lease with its time and its keys, which is also the preview of its revocation. */
 import { createSignal, For, type JSX, Show } from 'solid-js';
-import type { LeaseDetails } from '../../../src/console/protocol.js';
+import type { LeaseDetails } from '../../../src/admin/console/protocol.js';
 import { Consent } from '../keys/long-work.js';
 import { Confirm, openSheet } from '../parts/sheet.js';
 import { commandLine, Problem } from '../parts/small.js';

@@ -1,6 +1,6 @@
 /** Who holds a lock or leads an election, and who waits. */
 import { For, Index, type JSX, Show } from 'solid-js';
-import type { Contender } from '../../../src/console/protocol.js';
+import type { Contender } from '../../../src/admin/console/protocol.js';
 import { Problem, Table } from '../parts/small.js';
 import { call } from '../shell/api.js';
 import { cluster, now } from '../shell/live.js';

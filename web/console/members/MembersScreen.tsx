@@ -1,6 +1,6 @@
 /** Each member, and what an operation on it will cost before it is done. */
 import { For, type JSX, Show } from 'solid-js';
-import type { MemberRow } from '../../../src/console/protocol.js';
+import type { MemberRow } from '../../../src/admin/console/protocol.js';
 import { stateText } from '../overview/Ring.js';
 import { openSheet } from '../parts/sheet.js';
 import { cluster, hasLeader, isBlind } from '../shell/live.js';

@@ -1,7 +1,7 @@
 /** The dialogs that change the members. */
 import { createSignal, type JSX } from 'solid-js';
-import type { MemberRow } from '../../../src/console/protocol.js';
-import { shellWord } from '../../../src/stdx/index.js';
+import type { MemberRow } from '../../../src/admin/console/protocol.js';
+import { shellWord } from '../../../src/base/stdx/index.js';
 import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
 import { Command, commandLine } from '../parts/small.js';
 import { call } from '../shell/api.js';

@@ -1,6 +1,6 @@
 /** The last minutes: who led, and three figures. Each chart gives its current and its highest value as text. */
 import { createMemo, createSignal, Index, type JSX, Show } from 'solid-js';
-import type { Sample } from '../../../src/console/protocol.js';
+import type { Sample } from '../../../src/admin/console/protocol.js';
 import { cluster, isBlind, samples } from '../shell/live.js';
 import { clock, duration, figure, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';

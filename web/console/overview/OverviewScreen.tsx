@@ -1,6 +1,6 @@
 /** Says in one sentence whether to act, and then what to do. */
 import { For, type JSX, Show } from 'solid-js';
-import type { BackupState, MemberRow } from '../../../src/console/protocol.js';
+import type { BackupState, MemberRow } from '../../../src/admin/console/protocol.js';
 import { Meter, Prose, Table } from '../parts/small.js';
 import { cluster, goneSince, hasLeader } from '../shell/live.js';
 import { OtherConsoles } from '../shell/OtherConsoles.js';

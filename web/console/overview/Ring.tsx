@@ -1,6 +1,6 @@
 /** The members in a ring, drawn as in the Lab. A line joins the leader to each member that follows it. */
 import { For, type JSX, Show } from 'solid-js';
-import type { MemberRow } from '../../../src/console/protocol.js';
+import type { MemberRow } from '../../../src/admin/console/protocol.js';
 import { MemberBody } from '../../kit/MemberBody.js';
 import { CROWN, MEMBER_RADIUS } from '../../kit/member-shape.js';
 import { cluster } from '../shell/live.js';

@@ -1,6 +1,6 @@
 /** The slow requests of the last minutes, each with the step that took most of its time. */
 import { Index, type JSX, Show } from 'solid-js';
-import type { Overview } from '../../../src/console/protocol.js';
+import type { Overview } from '../../../src/admin/console/protocol.js';
 import { Table } from '../parts/small.js';
 import { cluster } from '../shell/live.js';
 import { clock, count, safe } from '../texts/format.js';

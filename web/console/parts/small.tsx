@@ -1,7 +1,7 @@
 /** Small parts that several screens use. */
 import { createSignal, For, type JSX, Show } from 'solid-js';
-import type { KeyRangeRow } from '../../../src/console/protocol.js';
-import { portableWord } from '../../../src/stdx/index.js';
+import type { KeyRangeRow } from '../../../src/admin/console/protocol.js';
+import { portableWord } from '../../../src/base/stdx/index.js';
 import type { CallError } from '../shell/api.js';
 import { cluster, mayWrite } from '../shell/live.js';
 import { safe } from '../texts/format.js';

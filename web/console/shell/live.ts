@@ -1,7 +1,7 @@
 /** The picture of the cluster, which is polled while the tab is visible. */
 import { createEffect, createSignal, onCleanup } from 'solid-js';
 import { createStore, reconcile } from 'solid-js/store';
-import type { Overview, Sample } from '../../../src/console/protocol.js';
+import type { Overview, Sample } from '../../../src/admin/console/protocol.js';
 import { asCallError, type CallError, call, isFromProxy, sleep } from './api.js';
 
 const POLL_MS = 500;

@@ -1,5 +1,5 @@
 /** Numbers, times and untrusted text as the page shows them. */
-import { shownName } from '../../../src/stdx/index.js';
+import { shownName } from '../../../src/base/stdx/index.js';
 import { t } from './index.js';
 
 const UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];

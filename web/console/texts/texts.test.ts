@@ -24,7 +24,7 @@ test('both languages name the same values', () => {
 });
 
 test("every code of doctor's findings has a Chinese text", () => {
-  const folder = new URL('../../../../src/doctor/checks/', import.meta.url);
+  const folder = new URL('../../../../src/admin/doctor/checks/', import.meta.url);
   const source = readdirSync(folder)
     .map((name) => readFileSync(new URL(name, folder), 'utf8'))
     .join('');

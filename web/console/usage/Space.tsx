@@ -1,6 +1,6 @@
 /** The database by prefix, and the steps that free space. */
 import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
-import type { ChildRow, UsageSoFar } from '../../../src/console/protocol.js';
+import type { ChildRow, UsageSoFar } from '../../../src/admin/console/protocol.js';
 import { openSheet } from '../parts/sheet.js';
 import { Meter, Problem, Restricted, Table } from '../parts/small.js';
 import { call } from '../shell/api.js';

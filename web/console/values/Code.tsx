@@ -8,7 +8,7 @@ import {
   onCleanup,
   Show,
 } from 'solid-js';
-import { asciiLowerCase } from '../../../src/stdx/index.js';
+import { asciiLowerCase } from '../../../src/base/stdx/index.js';
 import { count } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import type { Editor, EditorOptions } from './editor.js';

@@ -1,6 +1,6 @@
 /** The lines in which two values differ, with a little context. */
 import { createMemo, createSignal, For, type JSX, onCleanup, onMount, Show } from 'solid-js';
-import type { Shown } from '../../../src/console/protocol.js';
+import type { Shown } from '../../../src/admin/console/protocol.js';
 import { Problem } from '../parts/small.js';
 import { call } from '../shell/api.js';
 import { load } from '../shell/load.js';

@@ -1,5 +1,5 @@
 /** The rows of a difference. Whole values are compared first, and only then cut around what differs. */
-import { hexEscapes, printable } from '../../../src/stdx/index.js';
+import { hexEscapes, printable } from '../../../src/base/stdx/index.js';
 import { foldManagedFields, indentedJson, JSON_STRING, kindOf, yamlText } from './formats.js';
 import { equalEnds, hunksOf } from './hunks.js';
 

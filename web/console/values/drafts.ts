@@ -3,7 +3,7 @@
  * tab's storage and so outlive a reload, because a browser may write that storage to disk.
  */
 import { createEffect, createSignal, on } from 'solid-js';
-import type { Entry } from '../../../src/console/protocol.js';
+import type { Entry } from '../../../src/admin/console/protocol.js';
 import { cluster } from '../shell/live.js';
 
 const NAME = `quoin-drafts ${location.pathname}`;

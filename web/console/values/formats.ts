@@ -1,5 +1,5 @@
 /** The ways in which a value can be shown. None of them changes a number or drops a byte silently. */
-import { encodeLossless, printable } from '../../../src/stdx/index.js';
+import { encodeLossless, printable } from '../../../src/base/stdx/index.js';
 
 export type View = 'text' | 'json' | 'yaml' | 'hex';
 export type Kind = 'text' | 'json' | 'binary' | 'kubernetes' | 'kubernetes-json' | 'encrypted';

@@ -9,7 +9,7 @@ import {
   encodeBase64,
   isUtf8,
   MalformedError,
-} from '../../../src/stdx/index.js';
+} from '../../../src/base/stdx/index.js';
 import { parseExactly } from './exact-json.js';
 
 const MAGIC_BYTES = 4;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { mock, test } from 'node:test';
-import { kubernetesObject } from '../../../tests/console/sample-data.js';
+import { kubernetesObject } from '../../../tests/features/console/sample-data.js';
 import { compare, piecesOf } from './compare.js';
 import { parseExactly } from './exact-json.js';
 import { foldManagedFields, indentedJson, kindOf } from './formats.js';

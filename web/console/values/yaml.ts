@@ -1,5 +1,5 @@
 /** Shows JSON and Kubernetes objects as YAML. This file is loaded on demand. */
-import { encodeLossless } from '../../../src/stdx/index.js';
+import { encodeLossless } from '../../../src/base/stdx/index.js';
 import { parseExactly } from './exact-json.js';
 import { decodeKubernetes } from './kubernetes.js';
 import fieldTable from './kubernetes-fields.txt?raw';

@@ -1,6 +1,6 @@
 /** A client at hand: what to put, delete or read, and through which member; and what concerns the whole cluster. */
 import { createEffect, createSignal, For, type JSX } from 'solid-js';
-import type { LabAction } from '../../../src/lab/index.js';
+import type { LabAction } from '../../../src/simulation/lab/index.js';
 import { type TextKey, t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { ActionButton } from './ActionButton.js';

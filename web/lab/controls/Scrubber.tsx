@@ -1,6 +1,6 @@
 /** Where the run is shown, over the marks of what happened. */
 import { createEffect, createMemo, For, type JSX } from 'solid-js';
-import type { LabMark } from '../../../src/lab/index.js';
+import type { LabMark } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 

@@ -1,5 +1,5 @@
 /** Actions that need a look at the whole cluster. */
-import type { LabAction, MemberView } from '../../../src/lab/index.js';
+import type { LabAction, MemberView } from '../../../src/simulation/lab/index.js';
 import { presentLeader } from '../log/box.js';
 
 /**

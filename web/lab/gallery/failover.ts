@@ -1,5 +1,5 @@
 /** The scenario about failover, which is Quoin's own addition to Raft. */
-import { labScript } from '../../../src/lab/index.js';
+import { labScript } from '../../../src/simulation/lab/index.js';
 import { valueIn } from '../lessons/observe.js';
 import type { Scenario } from './scenario.js';
 import { leads, missing, operation } from './staging.js';

@@ -6,8 +6,8 @@ import {
   LabRun,
   type LabScript,
   type LabView,
-} from '../../../src/lab/index.js';
-import { test } from '../../../tests/support/unhooked-test.js';
+} from '../../../src/simulation/lab/index.js';
+import { test } from '../../../tests/support/fixtures/unhooked-test.js';
 import { galleryTexts } from '../i18n/en/gallery.js';
 import { setLanguageOnce } from '../i18n/index.js';
 import { actionText, traceText } from '../timeline/event-text.js';

@@ -2,7 +2,7 @@
  * One moment of a run, reduced to what a small picture shows. Sketches are stored, because playing every scenario would
  * delay the gallery by seconds.
  */
-import type { LabView, MemberView } from '../../../src/lab/index.js';
+import type { LabView, MemberView } from '../../../src/simulation/lab/index.js';
 import { entryAt } from '../log/box.js';
 import { columnsOf } from '../log/columns.js';
 import { roleOf, stateOf } from '../stage/member-look.js';

@@ -5,7 +5,7 @@ import {
   type LabScript,
   labScript,
   type MutantName,
-} from '../../../src/lab/index.js';
+} from '../../../src/simulation/lab/index.js';
 import { leaderOf } from '../lessons/observe.js';
 import type { Outcome } from './scenario.js';
 

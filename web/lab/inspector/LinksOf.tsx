@@ -1,6 +1,6 @@
 /** The links of a member as buttons: lines are hard to click, and out of reach for the keyboard. */
 import { For, type JSX } from 'solid-js';
-import type { MemberView } from '../../../src/lab/index.js';
+import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { linkCut } from '../stage/link-look.js';

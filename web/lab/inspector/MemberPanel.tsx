@@ -1,6 +1,6 @@
 /** All that a member knows, and what can be done to it. */
 import { For, Index, type JSX, Show } from 'solid-js';
-import type { MemberView } from '../../../src/lab/index.js';
+import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { MemberActions } from '../controls/MemberActions.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';

@@ -1,6 +1,6 @@
 /** A client's request: the way it goes, ticked off step by step. */
 import { For, type JSX, Show } from 'solid-js';
-import type { OperationView } from '../../../src/lab/index.js';
+import type { OperationView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { operationText, stepText } from './operation-text.js';

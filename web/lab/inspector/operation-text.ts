@@ -1,5 +1,5 @@
 /** A client's request in words. */
-import type { OperationKind, OperationStepName, OperationView } from '../../../src/lab/index.js';
+import type { OperationKind, OperationStepName, OperationView } from '../../../src/simulation/lab/index.js';
 import { type TextKey, t } from '../i18n/index.js';
 
 const NAMES: Readonly<Record<OperationKind, TextKey>> = {

@@ -1,5 +1,5 @@
 /** The two courses: five members through the six steps, three members through the two kinds of reads. */
-import { labScript } from '../../../src/lab/index.js';
+import { labScript } from '../../../src/simulation/lab/index.js';
 import type { Course, Lesson } from './card.js';
 import { CRASH, REMAIN, RETURN } from './crash.js';
 import { ELECTION } from './election.js';

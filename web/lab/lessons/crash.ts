@@ -1,5 +1,5 @@
 /** Steps 3 to 5: the leader crashes with an uncommitted entry, the others elect and go on, and it comes back. */
-import type { LabView } from '../../../src/lab/index.js';
+import type { LabView } from '../../../src/simulation/lab/index.js';
 import { card, type Lesson, type Notes, numberIn, TIMER_SPEED } from './card.js';
 import {
   agree,

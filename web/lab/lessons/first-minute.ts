@@ -3,7 +3,7 @@
  * follows from the run.
  */
 import { type Accessor, createSignal, type Setter } from 'solid-js';
-import { type LabScript, type LabView, labScript } from '../../../src/lab/index.js';
+import { type LabScript, type LabView, labScript } from '../../../src/simulation/lab/index.js';
 import type { Session } from '../session/session.js';
 import { candidateOf, leaderOf } from './observe.js';
 

@@ -1,7 +1,7 @@
 /** The machine against the engine, with a port that plays at once instead of frame by frame. */
 import assert from 'node:assert/strict';
-import { LabRun, type LabScript, type LabView } from '../../../src/lab/index.js';
-import { test } from '../../../tests/support/unhooked-test.js';
+import { LabRun, type LabScript, type LabView } from '../../../src/simulation/lab/index.js';
+import { test } from '../../../tests/support/fixtures/unhooked-test.js';
 import { neighbour, type Place, placeOf as placeIn, viewAtPlace } from '../session/places.js';
 import { COURSES, LESSON_IDS, placeOf } from './courses.js';
 import {

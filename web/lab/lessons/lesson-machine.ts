@@ -3,7 +3,7 @@
  * free play. One press of a key goes one card on, whatever is going on; another one goes back to where the run stood
  * still before. It acts on the run through a port and waits for conditions of the view; it draws nothing.
  */
-import type { LabAction, LabScript, LabView } from '../../../src/lab/index.js';
+import type { LabAction, LabScript, LabView } from '../../../src/simulation/lab/index.js';
 import type { Place } from '../session/places.js';
 import type { Card, Lesson, Notes } from './card.js';
 import { lessonAfter, placeOf } from './courses.js';

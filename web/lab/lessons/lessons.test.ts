@@ -1,7 +1,7 @@
 /** The lessons run on the engine itself: what each card waits for comes, and the texts have what they speak of. */
 import assert from 'node:assert/strict';
-import { LabRun, type LabView } from '../../../src/lab/index.js';
-import { test } from '../../../tests/support/unhooked-test.js';
+import { LabRun, type LabView } from '../../../src/simulation/lab/index.js';
+import { test } from '../../../tests/support/fixtures/unhooked-test.js';
 import { lessonTexts as english } from '../i18n/en/lessons.js';
 import { lessonTexts as chinese } from '../i18n/zh-cn/lessons.js';
 import { neighbour } from '../session/places.js';

@@ -1,5 +1,5 @@
 /** Step 6: two leaders on two sides of a partition, and three of five members down: late or no answers, no wrong ones. */
-import type { LabAction, LabView } from '../../../src/lab/index.js';
+import type { LabAction, LabView } from '../../../src/simulation/lab/index.js';
 import { type Card, card, type Lesson, type Notes, numberIn, TIMER_SPEED } from './card.js';
 import { agree, followersOf, hasResponse, holdsDurably, leaderOf, memberOf, operationOf } from './observe.js';
 

@@ -1,5 +1,5 @@
 /** Plays cards without a reader: to begin a course in its middle, and to test that the awaited events come. */
-import { LabRun } from '../../../src/lab/index.js';
+import { LabRun } from '../../../src/simulation/lab/index.js';
 import type { Card, Course, Notes } from './card.js';
 import type { Bookmark } from './lesson-machine.js';
 

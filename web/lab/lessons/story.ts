@@ -3,7 +3,7 @@
  * Meanwhile the stage has the page to itself; the laboratory with all its panels opens on demand. One for each session.
  */
 import { type Accessor, batch, createSignal, type Setter } from 'solid-js';
-import type { RunEnd } from '../../../src/lab/index.js';
+import type { RunEnd } from '../../../src/simulation/lab/index.js';
 import type { Scenario } from '../gallery/scenario.js';
 import { placeOf as placeIn } from '../session/places.js';
 import type { Session } from '../session/session.js';

@@ -1,5 +1,5 @@
 /** Step 2: a write in its two phases: copied (dashed boxes), then committed (solid boxes) (thesis 3.5). */
-import type { LabView, OperationView } from '../../../src/lab/index.js';
+import type { LabView, OperationView } from '../../../src/simulation/lab/index.js';
 import { type Card, card, type Lesson, type Notes, numberIn } from './card.js';
 import { hasResponse, holdsDurably, leaderOf, memberOf, operationOf, running } from './observe.js';
 

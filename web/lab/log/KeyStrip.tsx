@@ -10,7 +10,7 @@ import {
   onMount,
   Show,
 } from 'solid-js';
-import type { MemberView } from '../../../src/lab/index.js';
+import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 
 export function KeyStrip(props: { readonly member: MemberView; readonly onMore: () => void }): JSX.Element {

@@ -1,6 +1,6 @@
 /** One entry of one member, or all that set the cluster up: dashed, solid or filled, by what the member knows of it. */
 import { createMemo, type JSX, Show } from 'solid-js';
-import type { MemberView } from '../../../src/lab/index.js';
+import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { classes } from '../../kit/classes.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';

@@ -3,7 +3,7 @@
  * below a row are what the present leader knows of that member (match) and sends it next.
  */
 import { createMemo, createSignal, Index, type JSX, onCleanup, onMount, Show } from 'solid-js';
-import type { MemberView } from '../../../src/lab/index.js';
+import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { classes } from '../../kit/classes.js';
 import { t } from '../i18n/index.js';
 import { holdsDurably } from '../lessons/observe.js';

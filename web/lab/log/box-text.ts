@@ -1,5 +1,5 @@
 /** A box of the log grid in words, for tooltips and screen readers. */
-import type { EntryView } from '../../../src/lab/index.js';
+import type { EntryView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Box } from './box.js';
 import { publisherOf } from './columns.js';

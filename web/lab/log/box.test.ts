@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { EntryView, MemberView } from '../../../src/lab/index.js';
+import type { EntryView, MemberView } from '../../../src/simulation/lab/index.js';
 import { boxOf, entryAt, presentLeader } from './box.js';
 
 const entry = (index: number, term: number): EntryView => ({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LabRun, labScript } from '../../../src/lab/index.js';
+import { LabRun, labScript } from '../../../src/simulation/lab/index.js';
 import { columnsOf, endShowing, fitting } from './columns.js';
 
 const LETTERS = ({ letters }: { letters: number }): number => letters;

@@ -6,7 +6,7 @@ import {
   type LabScript,
   labScript,
   MUTANT_NAMES,
-} from '../../../src/lab/index.js';
+} from '../../../src/simulation/lab/index.js';
 import { Dialog } from '../../kit/Dialog.js';
 import { type TextKey, t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';

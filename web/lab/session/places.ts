@@ -1,5 +1,5 @@
 /** The views of an event: the moments on the way, if it has any, and its own view at last. */
-import type { LabView, ViewableRun } from '../../../src/lab/index.js';
+import type { LabView, ViewableRun } from '../../../src/simulation/lab/index.js';
 
 /** An event, and which of its views; the last one is the event's own. */
 export interface Place {

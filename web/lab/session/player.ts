@@ -3,7 +3,7 @@
  * client's change takes several steps at the same simulated time, each is held for a moment, if time passes slowly enough
  * to be looked at.
  */
-import type { LabView, ViewableRun } from '../../../src/lab/index.js';
+import type { LabView, ViewableRun } from '../../../src/simulation/lab/index.js';
 import { nextWithin, viewsOf } from './places.js';
 
 export type PauseWhen = (view: LabView) => boolean;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { labScript } from '../../../src/lab/index.js';
+import { labScript } from '../../../src/simulation/lab/index.js';
 import { Session } from './session.js';
 
 const SEED = 11;

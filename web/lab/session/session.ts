@@ -16,7 +16,7 @@ import {
   SimRun,
   type SimRunOptions,
   type ViewableRun,
-} from '../../../src/lab/index.js';
+} from '../../../src/simulation/lab/index.js';
 import { neighbour, type Place, placeOf, viewAtPlace } from './places.js';
 import { type PauseWhen, Player } from './player.js';
 import type { Selection } from './selection.js';

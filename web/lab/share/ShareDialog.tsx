@@ -1,6 +1,6 @@
 /** Things to take away: a link with a title that plays from a chosen moment, code for another page, and a video. */
 import { createMemo, createResource, createSignal, For, type JSX, Show } from 'solid-js';
-import { type LabMark, TITLE_CHARS_MAX } from '../../../src/lab/index.js';
+import { type LabMark, TITLE_CHARS_MAX } from '../../../src/simulation/lab/index.js';
 import { Dialog } from '../../kit/Dialog.js';
 import { t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';

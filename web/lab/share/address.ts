@@ -1,6 +1,6 @@
 /** Addresses for others: a link, and the code that puts the page into another one. */
 import { createEffect, createMemo, on } from 'solid-js';
-import { encodeScript } from '../../../src/lab/index.js';
+import { encodeScript } from '../../../src/simulation/lab/index.js';
 import { language } from '../i18n/index.js';
 import type { Story } from '../lessons/story.js';
 import type { Session } from '../session/session.js';

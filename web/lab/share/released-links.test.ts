@@ -6,9 +6,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DEFAULT_LAB_OPTIONS, decodeFragment, LabRun, SimRun } from '../../../src/lab/index.js';
-import { REPOSITORY_ROOT } from '../../../tests/harness/index.js';
-import { test } from '../../../tests/support/unhooked-test.js';
+import { DEFAULT_LAB_OPTIONS, decodeFragment, LabRun, SimRun } from '../../../src/simulation/lab/index.js';
+import { test } from '../../../tests/support/fixtures/unhooked-test.js';
+import { REPOSITORY_ROOT } from '../../../tests/support/harness/index.js';
 import { SCENARIOS } from '../gallery/scenarios.js';
 import { LESSON_IDS, placeOf } from '../lessons/courses.js';
 import { rehearse } from '../lessons/rehearse.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { LabRun, SIZE_MAX, SIZE_MIN } from '../../../src/lab/index.js';
-import { test } from '../../../tests/support/unhooked-test.js';
+import { LabRun, SIZE_MAX, SIZE_MIN } from '../../../src/simulation/lab/index.js';
+import { test } from '../../../tests/support/fixtures/unhooked-test.js';
 import { whatIfScript } from './what-if-script.js';
 
 for (const role of ['leader', 'follower'] as const) {

@@ -1,5 +1,5 @@
 /** The simulation that the console links to: `?what-if=SIZE,leader` or `?what-if=SIZE,follower`. */
-import { SIZE_MAX, SIZE_MIN } from '../../../src/lab/index.js';
+import { SIZE_MAX, SIZE_MIN } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';

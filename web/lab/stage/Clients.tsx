@@ -1,6 +1,6 @@
 /** Clients beside the member they asked: what each wants, and how that ended. */
 import { createMemo, Index, type JSX } from 'solid-js';
-import type { OperationView } from '../../../src/lab/index.js';
+import type { OperationView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import { operationText } from '../inspector/operation-text.js';
 import { lettersOf } from '../log/columns.js';

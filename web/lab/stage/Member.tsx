@@ -4,7 +4,7 @@
  * is crashed, hatched is paused, a square learns. The ring outside is the time-out running down.
  */
 import { For, type JSX, Show } from 'solid-js';
-import type { MemberView } from '../../../src/lab/index.js';
+import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { classes } from '../../kit/classes.js';
 import { MemberBody } from '../../kit/MemberBody.js';
 import { CROWN } from '../../kit/member-shape.js';

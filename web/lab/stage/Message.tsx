@@ -1,6 +1,6 @@
 /** A message on its way: what it is for by its shape, requests filled and answers hollow, its term by its colour. */
 import { createMemo, type JSX, Match, Show, Switch } from 'solid-js';
-import type { MessageView } from '../../../src/lab/index.js';
+import type { MessageView } from '../../../src/simulation/lab/index.js';
 import { classes } from '../../kit/classes.js';
 import { reducedMotion } from '../../kit/theme.js';
 import { t } from '../i18n/index.js';

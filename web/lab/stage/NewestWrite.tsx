@@ -1,6 +1,6 @@
 /** The newest write in a member's log as a box below it: dashed, solid or filled like those of the log grid. */
 import { createMemo, type JSX, Show } from 'solid-js';
-import type { MemberView } from '../../../src/lab/index.js';
+import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { classes } from '../../kit/classes.js';
 import { boxOf } from '../log/box.js';
 import { entryText, isWrite, lettersOf } from '../log/columns.js';

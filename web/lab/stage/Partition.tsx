@@ -1,6 +1,6 @@
 /** A cut network: a ground for each group, a line between them, and under each whether it could commit. */
 import { For, type JSX, Show } from 'solid-js';
-import type { MemberView } from '../../../src/lab/index.js';
+import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import { lettersOf } from '../log/columns.js';
 import { type Room, STAGE_HEIGHT } from './geometry.js';

@@ -3,7 +3,7 @@
  * there is drawn; what moves reads the session's time. A network that is cut in groups is drawn in groups.
  */
 import { createMemo, createSignal, For, Index, type JSX, onCleanup, onMount, Show } from 'solid-js';
-import type { MessageView } from '../../../src/lab/index.js';
+import type { MessageView } from '../../../src/simulation/lab/index.js';
 import { ActionButton } from '../controls/ActionButton.js';
 import { t } from '../i18n/index.js';
 import { ReadRound } from '../read/ReadRound.js';

@@ -1,6 +1,6 @@
 /** The election time-out running down around a member; a leader's ring is the time until its next heartbeat. */
 import { type JSX, Show } from 'solid-js';
-import type { MemberView } from '../../../src/lab/index.js';
+import type { MemberView } from '../../../src/simulation/lab/index.js';
 import type { Session } from '../session/session.js';
 import { TIMER_RADIUS } from './geometry.js';
 

@@ -1,5 +1,5 @@
 /** The text under a member, and its room. */
-import type { MemberView } from '../../../src/lab/index.js';
+import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 
 const NOTE_HEIGHT = 30;

@@ -1,5 +1,5 @@
 /** A network that is cut into groups, where members hear only those of their own. */
-import type { CutView, MemberView } from '../../../src/lab/index.js';
+import type { CutView, MemberView } from '../../../src/simulation/lab/index.js';
 import { stateOf } from './member-look.js';
 
 export interface Group {

@@ -1,7 +1,7 @@
 /** The legend explains what is on the stage, and what it has explained does not move. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LabRun, labScript } from '../../../src/lab/index.js';
+import { LabRun, labScript } from '../../../src/simulation/lab/index.js';
 import { extended, fewest, type Sign, signsOf } from './legend-signs.js';
 
 const has = (run: LabRun, ...signs: Sign[]): boolean[] => {

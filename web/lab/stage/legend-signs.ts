@@ -1,5 +1,5 @@
 /** Which signs are to be seen just now, so that the legend explains them and nothing else. */
-import type { LabView, MemberView } from '../../../src/lab/index.js';
+import type { LabView, MemberView } from '../../../src/simulation/lab/index.js';
 import { boxOf, presentLeader } from '../log/box.js';
 import { isWrite } from '../log/columns.js';
 import { isRunning } from './member-look.js';

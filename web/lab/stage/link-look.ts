@@ -1,5 +1,5 @@
 /** The traffic that a link lets pass, and how that is shown. */
-import type { CutView } from '../../../src/lab/index.js';
+import type { CutView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 
 /** `forward`: nothing passes from the first to the second. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LabRun, labScript, type MessageView } from '../../../src/lab/index.js';
+import { LabRun, labScript, type MessageView } from '../../../src/simulation/lab/index.js';
 import { flightOf, isAside, isResponse, shapeOf } from './message-look.js';
 
 const message = (lost: boolean): MessageView => ({

@@ -1,5 +1,5 @@
 /** Which shape a message has on the stage and where it is on its way. */
-import type { LabView, MemberView, MessageView } from '../../../src/lab/index.js';
+import type { LabView, MemberView, MessageView } from '../../../src/simulation/lab/index.js';
 import { type TextKey, t } from '../i18n/index.js';
 import { entryAt } from '../log/box.js';
 

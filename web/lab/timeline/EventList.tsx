@@ -1,6 +1,6 @@
 /** The last events up to the place shown, newest first, each with what the core said about its reasons. */
 import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
-import type { LabEvent, ViewableRun } from '../../../src/lab/index.js';
+import type { LabEvent, ViewableRun } from '../../../src/simulation/lab/index.js';
 import { language, t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { actionText, traceText } from './event-text.js';

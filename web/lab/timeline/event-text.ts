@@ -1,5 +1,5 @@
 /** An event in the reader's language: what was done, and what the core decided and why. */
-import type { TraceLine, TraceValues } from '../../../src/lab/index.js';
+import type { TraceLine, TraceValues } from '../../../src/simulation/lab/index.js';
 import { known, t } from '../i18n/index.js';
 
 /** Values that are words of the engine, and where their texts are. */

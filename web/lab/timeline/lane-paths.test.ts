@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberSpan, MessageTrack, OperationView } from '../../../src/lab/index.js';
+import type { MemberSpan, MessageTrack, OperationView } from '../../../src/simulation/lab/index.js';
 import {
   axisTimes,
   firstAtLeast,

@@ -1,0 +1,59 @@
+/** What the handler of a call is given. */
+import type { CallOptions } from '../../clients/client/index.js';
+import type { Inspector, UsageSum } from '../inspect/index.js';
+import type { UndoPlan } from '../undo/index.js';
+import type { Fields } from './fields.js';
+import type { Masks } from './masks.js';
+import type { Picture } from './picture.js';
+import type { Calls, ResponseOf } from './protocol.js';
+import type { RevisionClock } from './revision-clock.js';
+import type { ConsoleRpcs, Source } from './source.js';
+
+/** What a session keeps between calls. */
+export interface Workspace {
+  readonly source: Source;
+  readonly rpc: ConsoleRpcs;
+  readonly inspector: Inspector;
+  /** The measurement in progress. */
+  usage?: {
+    readonly prefix: string;
+    readonly sum: UsageSum;
+    readonly total: number;
+    readonly revision: number;
+    next: Uint8Array;
+  };
+}
+
+/** The one undo that is planned and not yet applied. */
+export interface Undo {
+  readonly id: string;
+  readonly plan: UndoPlan;
+  readonly owner: Workspace;
+  applied: number;
+  isStopped: boolean;
+}
+
+export interface PlannedUndo {
+  current: Undo | undefined;
+  /** By ID. */
+  readonly running: Map<string, Undo>;
+}
+
+export interface Context extends Pick<Workspace, 'source' | 'rpc' | 'inspector'> {
+  readonly workspace: Workspace;
+  readonly planned: PlannedUndo;
+  readonly user: string | undefined;
+  readonly picture: Picture;
+  readonly masks: Masks;
+  readonly clock: RevisionClock;
+  /** True while keys are read from one member's own copy. */
+  readonly serializable: boolean;
+  /** The options of a read. It is cancelled when the page stops waiting. */
+  readonly options: CallOptions;
+  /** Logs an action with the user and the address. */
+  audit(action: string, fields: Readonly<Record<string, unknown>>): void;
+}
+
+export type Handlers<Names extends keyof Calls> = {
+  readonly [Name in Names]: (context: Context, request: Fields) => Promise<ResponseOf<Name>>;
+};

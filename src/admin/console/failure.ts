@@ -1,0 +1,29 @@
+import { Status } from '../../base/stdx/index.js';
+import { EtcdError } from '../../clients/client/index.js';
+import { UndoError } from '../undo/index.js';
+import type { Failure } from './protocol.js';
+
+/** An expected failure of a call. */
+export class ConsoleError extends Error {
+  override readonly name = 'ConsoleError';
+  readonly code: Failure['code'];
+
+  constructor(code: Failure['code'], message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+/** Returns undefined for an error that is not expected. */
+export function failureOf(error: unknown): Failure | undefined {
+  if (error instanceof ConsoleError) return { code: error.code, message: error.message };
+  if (error instanceof UndoError) return { code: 'other', message: error.message };
+  return error instanceof EtcdError ? { code: codeOf(error), message: error.message } : undefined;
+}
+
+function codeOf({ code, reason, mayHaveBeenDone }: EtcdError): Failure['code'] {
+  if (mayHaveBeenDone) return 'unknown-outcome';
+  if (reason === 'PERMISSION_DENIED' || reason === 'USER_EMPTY') return 'denied';
+  if (reason === 'COMPACTED') return 'compacted';
+  return code === Status.UNAVAILABLE || code === Status.DEADLINE_EXCEEDED ? 'unavailable' : 'other';
+}

@@ -1,0 +1,145 @@
+/** The calls that read keys and their history. */
+import { randomUUID } from 'node:crypto';
+import { decodeLossless } from '../../base/stdx/index.js';
+import type { Child, KeyValue } from '../../rpc/wire/index.js';
+import { dropsLease, planUndo, storedPast } from '../undo/index.js';
+import type { Context, Handlers } from './context.js';
+import { ConsoleError } from './failure.js';
+import { PREVIEW_BYTES, UNDO_BYTES_MAX, UNDO_CHANGES_SHOWN, UNDO_KEPT_MS } from './limits.js';
+import type { ChildRow, Entry, Shown } from './protocol.js';
+import { planOneRevision } from './revert-plan.js';
+
+const CHANGED_SINCE_SHOWN = 5;
+const LEASE_TIMEOUT_MS = 1000;
+
+export function childRow(child: Child): ChildRow {
+  return { ...child, key: decodeLossless(child.key) };
+}
+
+function preview({ masks }: Context, kv: KeyValue | undefined, revision?: number): Shown | undefined {
+  return (
+    kv && {
+      ...masks.show(kv.key, kv.value.subarray(0, PREVIEW_BYTES), kv.value.length),
+      revision: revision ?? kv.modRevision,
+    }
+  );
+}
+
+/** The remaining time is unknown without a leader. */
+export async function leaseOf({ rpc, options, serializable }: Context, id: bigint): Promise<Entry['lease']> {
+  if (id === 0n) return undefined;
+  const asked = serializable
+    ? undefined
+    : rpc.lease.timeToLive({ id }, { ...options, timeoutMs: LEASE_TIMEOUT_MS });
+  return { id: id.toString(16), ttl: (await asked?.catch(() => undefined))?.ttl };
+}
+
+export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo' | 'followUndo'> = {
+  async children({ inspector, serializable, options }, request) {
+    const place = {
+      prefix: request.bytes('prefix'),
+      separator: request.bytes('separator'),
+      start: request.bytes('start'),
+    };
+    const page = await inspector.children({ ...place, limit: request.count('limit'), serializable }, options);
+    const { children, next, total, restricted, header } = page;
+    return {
+      children: children.map(childRow),
+      next: decodeLossless(next),
+      total,
+      restricted,
+      revision: header?.revision ?? 0,
+    };
+  },
+
+  async search({ inspector, masks, serializable, options }, request) {
+    const place = { start: request.bytes('start'), revision: request.count('revision'), serializable };
+    const sought = { pattern: request.bytes('pattern'), inValues: request.is('inValues') };
+    const { hits, next, revision, scanned, total, restricted } = await inspector.search(
+      { ...place, ...sought, limit: 200 },
+      options,
+    );
+    const shown = hits
+      .filter(({ key, inKey }) => inKey || !masks.covers(key))
+      .map(({ key, excerpt }) => ({ key: decodeLossless(key), excerpt: decodeLossless(excerpt) }));
+    return { hits: shown, next: decodeLossless(next), revision, scanned, total, restricted };
+  },
+
+  async get(context, request) {
+    const { rpc, masks, serializable, options } = context;
+    const [key, reveal] = [request.bytes('key'), request.is('reveal')];
+    const [kv] = (await rpc.kv.range({ key, serializable }, options)).kvs;
+    if (kv === undefined) return {};
+    if (reveal && masks.covers(key)) context.audit('reveal', { key: request.text('key') });
+    const { value, createRevision, modRevision, version } = kv;
+    const lease = await leaseOf(context, kv.lease);
+    return {
+      entry: {
+        value: masks.show(key, value, value.length, reveal),
+        createRevision,
+        modRevision,
+        version,
+        lease,
+      },
+    };
+  },
+
+  async planUndo(context, request) {
+    const { planned, workspace } = context;
+    // The reading ends when the dialog is closed.
+    const { kv } = context.rpc;
+    const range: typeof kv.range = (read) => kv.range(read, { signal: context.options.signal });
+    const rpc = { lease: context.rpc.lease, kv: { txn: kv.txn, range } };
+    // Revision 0 would select the present.
+    if (request.count('revision') === 0) throw new ConsoleError('invalid', 'revision must be at least 1');
+    const limits = {
+      goneLeases: request.is('detach') ? 'detach' : 'skip',
+      bytesMax: UNDO_BYTES_MAX,
+    } as const;
+    const revert = request.is('isOneRevision')
+      ? await planOneRevision(context, rpc, request.scope(), request.count('revision') + 1, limits)
+      : undefined;
+    const plan =
+      revert ?? (await planUndo(rpc, request.scope(), storedPast(rpc, request.count('revision')), limits));
+    // A plan that the page has abandoned must not replace the one that it shows.
+    if (context.options.signal?.aborted) throw new ConsoleError('other', 'the preview was cancelled');
+    const id = randomUUID();
+    planned.current = { id, plan, owner: workspace, applied: 0, isStopped: false };
+    setTimeout(forget, UNDO_KEPT_MS, planned, id).unref();
+    const counts = { create: 0, change: 0, delete: 0 };
+    for (const { kind } of plan.changes) counts[kind]++;
+    const changes = plan.changes.slice(0, UNDO_CHANGES_SHOWN).map(({ key, kind, current, past }) => ({
+      ...{ key: decodeLossless(key), kind },
+      ...{
+        before: preview(context, current, plan.currentRevision),
+        after: preview(context, past, plan.pastRevision),
+      },
+    }));
+    const leasesGone = plan.skipped.length + plan.changes.filter(({ isLeaseGone }) => isLeaseGone).length;
+    return {
+      id,
+      counts,
+      changes,
+      transactions: plan.transactions.length,
+      leasesGone,
+      leasesDropped: plan.changes.filter(dropsLease).length,
+      changedSince: {
+        count: plan.changedSince.length,
+        keys: plan.changedSince.slice(0, CHANGED_SINCE_SHOWN).map(({ key }) => decodeLossless(key)),
+      },
+      mayMissDeletions: revert?.mayMissDeletions === true,
+    };
+  },
+
+  async followUndo({ planned, workspace }, request) {
+    // This request may overtake the one that applies the plan.
+    const undo = planned.running.get(request.text('id')) ?? planned.current;
+    if (undo?.id !== request.text('id') || undo.owner !== workspace) return {};
+    undo.isStopped ||= request.is('stop');
+    return { applied: undo.applied };
+  },
+};
+
+function forget(planned: Context['planned'], id: string): void {
+  if (planned.current?.id === id) planned.current = undefined;
+}

@@ -1,0 +1,18 @@
+/** The `quoinctl` lines that the page offers. */
+import { shellWord } from '../../base/stdx/index.js';
+
+const OWN_ENDPOINTS = / --endpoints=((?:'[^']*'|\S)+)/;
+
+/**
+ * Names the cluster in `QUOINCTL_` variables, because a line is pasted into any shell. They override the variables that
+ * are exported there, whereas a flag and its variable together are an error. `settings` has the values by flag.
+ */
+export function offeredLine(settings: Readonly<Record<string, string | undefined>>, command: string): string {
+  const own = OWN_ENDPOINTS.exec(command)?.[1];
+  const variables = Object.entries(settings).flatMap(([flag, value]) => {
+    if (value === undefined) return [];
+    const word = (flag === 'endpoints' && own) || shellWord(value);
+    return `QUOINCTL_${flag.toUpperCase().replaceAll('-', '_')}=${word}`;
+  });
+  return [...variables, 'quoinctl', command.replace(OWN_ENDPOINTS, '')].join(' ');
+}

@@ -1,0 +1,47 @@
+/** Plans to undo one revision alone. It finds the keys through History, so it reads no others and needs no watch. */
+
+import { EMPTY_BYTES } from '../../base/stdx/index.js';
+import { type KeyRange, rangeOfPrefix } from '../../clients/client/index.js';
+import {
+  planRevertOf,
+  type RevertPlan,
+  storedPast,
+  type UndoClient,
+  type UndoOptions,
+} from '../undo/index.js';
+import type { Context } from './context.js';
+import { ConsoleError } from './failure.js';
+
+/** The search for later deletions ends after this many pages, and the preview then says so. */
+const LATER_PAGES_MAX = 20;
+
+export async function planOneRevision(
+  { inspector, options }: Context,
+  rpc: UndoClient,
+  scope: KeyRange,
+  revision: number,
+  undoOptions: UndoOptions,
+): Promise<RevertPlan> {
+  let page = await inspector.history({ ...scope, after: revision - 1, before: revision + 1 }, options);
+  const [changed] = page.revisions;
+  if (revision <= page.compactRevision) throw new ConsoleError('compacted', 'that revision is compacted');
+  if (changed === undefined) throw new ConsoleError('other', 'that revision changed none of these keys');
+  const { puts, deletes, changes, commonPrefix } = changed;
+  const around = commonPrefix.length < scope.key.length ? scope : rangeOfPrefix(commonPrefix);
+  const isListed = changes.length === puts + deletes;
+  const ranges = isListed ? changes.map(({ key }) => ({ key, rangeEnd: EMPTY_BYTES })) : [around];
+  const findDeleted = async (onDeleted: (key: Uint8Array) => void): Promise<boolean> => {
+    let [before, isComplete] = [0, true];
+    for (let pages = 0; pages < LATER_PAGES_MAX; pages++, before = page.next) {
+      page = await inspector.history({ ...around, after: revision, before }, options);
+      for (const later of page.revisions) {
+        isComplete &&= later.deletes === 0 || later.changes.length === later.puts + later.deletes;
+        for (const { key, current } of later.changes) if (current === undefined) onDeleted(key);
+      }
+      if (page.next === 0) return isComplete;
+    }
+    return false;
+  };
+  const mistake = { before: storedPast(rpc, revision - 1), after: storedPast(rpc, revision) };
+  return planRevertOf(rpc, ranges, mistake, undoOptions, findDeleted);
+}

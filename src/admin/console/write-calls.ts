@@ -1,0 +1,123 @@
+/**
+ * The calls that change the cluster. Each is logged before it is sent, because its outcome may remain unknown. A write is
+ * not cancelled when the page goes away.
+ */
+
+import { decodeLossless } from '../../base/stdx/index.js';
+import type { CallOptions } from '../../clients/client/index.js';
+import { AlarmAction, AlarmType } from '../../rpc/wire/index.js';
+import { type MemberFacts, nameOf } from '../doctor/index.js';
+import { applyUndo } from '../undo/index.js';
+import type { Context, Handlers } from './context.js';
+import { ConsoleError, failureOf } from './failure.js';
+import type { Fields } from './fields.js';
+import { MAINTENANCE_TIMEOUT_MS } from './limits.js';
+
+const CONFLICTS_SHOWN = 10;
+const STOPPED = new Error('the user has stopped the undo');
+
+function memberOf({ picture }: Context, request: Fields): MemberFacts {
+  const member = picture.facts.members.find(({ id }) => id === request.id('id'));
+  if (member === undefined) throw new ConsoleError('other', 'there is no such member');
+  return member;
+}
+
+function reach({ source }: Context, member: MemberFacts | undefined): CallOptions {
+  const options = member && source.optionsFor(member);
+  if (options === undefined) throw new ConsoleError('unavailable', 'this console cannot reach that member');
+  return options;
+}
+
+export const WRITE_CALLS: Handlers<
+  'applyUndo' | 'compact' | 'defragment' | 'disarm' | 'moveLeader' | 'addLearner' | 'promote' | 'removeMember'
+> = {
+  async applyUndo({ rpc, planned, workspace, audit }, request) {
+    const { current } = planned;
+    if (current?.id !== request.text('id') || current.owner !== workspace) {
+      throw new ConsoleError('other', 'this preview has expired: open it again');
+    }
+    planned.current = undefined;
+    const { changes, pastRevision } = current.plan;
+    audit('undo', {
+      revision: pastRevision,
+      keys: changes.length,
+      first: changes[0] && decodeLossless(changes[0].key),
+    });
+    const onProgress = (applied: number): void => {
+      current.applied = applied;
+      if (current.isStopped && applied < changes.length) throw STOPPED;
+    };
+    planned.running.set(current.id, current);
+    const result = await applyUndo(rpc, current.plan, { onProgress });
+    planned.running.delete(current.id);
+    if (result.outcome === 'failed') {
+      if (result.error === STOPPED) return { outcome: 'stopped', applied: result.applied, keys: [] };
+      const failure = failureOf(result.error);
+      if (failure === undefined) throw result.error;
+      throw new ConsoleError(
+        failure.code,
+        `${failure.message} (after ${result.applied} of ${changes.length} keys)`,
+      );
+    }
+    const keys = result.outcome === 'conflict' ? result.keys.slice(0, CONFLICTS_SHOWN) : [];
+    return { outcome: result.outcome, applied: result.applied, keys: keys.map((key) => decodeLossless(key)) };
+  },
+
+  async compact({ rpc, audit }, request) {
+    const revision = request.count('revision');
+    audit('compact', { revision });
+    await rpc.kv.compact({ revision, physical: true }, { timeoutMs: MAINTENANCE_TIMEOUT_MS });
+    return {};
+  },
+
+  async defragment(context, request) {
+    const member = memberOf(context, request);
+    context.audit('defragment', { member: nameOf(member) });
+    await context.rpc.maintenance.defragment(
+      {},
+      { ...reach(context, member), timeoutMs: MAINTENANCE_TIMEOUT_MS },
+    );
+    return {};
+  },
+
+  /** Only NOSPACE. Lifting CORRUPT takes the comparison of hashes that `doctor` makes. */
+  async disarm({ rpc, audit }) {
+    audit('disarm', { alarm: 'NOSPACE' });
+    for (const raised of (await rpc.maintenance.alarm({})).alarms) {
+      if (raised.alarm === AlarmType.NOSPACE)
+        await rpc.maintenance.alarm({ ...raised, action: AlarmAction.DEACTIVATE });
+    }
+    return {};
+  },
+
+  async moveLeader(context, request) {
+    const member = memberOf(context, request);
+    context.audit('move-leader', { member: nameOf(member) });
+    await context.rpc.maintenance.moveLeader({ targetId: member.id }, reach(context, context.picture.leader));
+    return {};
+  },
+
+  async addLearner({ rpc, audit }, request) {
+    const [name, peerUrl] = [request.text('name'), request.text('peerUrl')];
+    audit('add-learner', { name, 'peer-url': peerUrl });
+    const { member, members } = await rpc.cluster.memberAdd({ peerUrls: [peerUrl], isLearner: true });
+    const pairs = members.flatMap((each) =>
+      each.peerUrls.map((url) => `${each.id === member?.id ? name : each.name}=${url}`),
+    );
+    return { initialCluster: pairs.join(',') };
+  },
+
+  async promote(context, request) {
+    const member = memberOf(context, request);
+    context.audit('promote', { member: nameOf(member) });
+    await context.rpc.cluster.memberPromote({ id: member.id });
+    return {};
+  },
+
+  async removeMember(context, request) {
+    const member = memberOf(context, request);
+    context.audit('remove-member', { member: nameOf(member) });
+    await context.rpc.cluster.memberRemove({ id: member.id });
+    return {};
+  },
+};

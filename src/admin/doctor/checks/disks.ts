@@ -1,0 +1,131 @@
+/** Disks that are nearly full, or too slow for a log that every write waits for. */
+import { bytesText } from '../../../base/platform/index.js';
+import { type Facts, type MemberFacts, nameOf } from '../facts.js';
+import type { Finding } from '../finding.js';
+
+/** Fewer samples since the start are meaningless, because the first ones are always slow. */
+const COUNT_MIN = 100;
+/** One slow operation between two readings may be chance. */
+const RECENT_COUNT_MIN = 2;
+const STALLED_SECONDS_MIN = 2;
+/**
+ * A disk is short of space only if both the share and the bytes are low, so that neither a small empty disk nor a large
+ * one with plenty of room is reported. deploy/monitoring/rules.yaml has the same limits.
+ */
+const LOW = { part: 0.2, bytes: 2 ** 30 };
+const CRITICAL = { part: 0.1, bytes: 2 ** 28 };
+/** A repair needs room for this many further copies of the database. */
+const SPARE_COPIES = 2;
+
+interface Operation {
+  /** The common part of the names of its metrics. */
+  readonly metric: string;
+  readonly secondsMax: number;
+  readonly code: string;
+  readonly what: string;
+  readonly reason: string;
+  readonly remedy: string;
+}
+
+const LOG_WRITES: Operation = {
+  metric: 'disk_wal_fsync',
+  // One heartbeat interval. Slower syncs cause leader elections.
+  secondsMax: 0.1,
+  code: 'disk-sync-slow',
+  what: 'writes to the log',
+  reason: 'Every write waits for the log, and a long wait on the leader can cause an election.',
+  remedy:
+    'Move the log to a faster or dedicated disk (--wal-dir). Measure the disk with "fio --fdatasync=1".',
+};
+
+const COMMITS: Operation = {
+  metric: 'disk_backend_commit',
+  secondsMax: 0.25,
+  code: 'disk-commit-slow',
+  what: 'commits to the database',
+  reason: 'Slow commits delay requests and make the log grow.',
+  remedy: 'Move the data directory to a faster disk, or send smaller transactions.',
+};
+
+export function checkDisks({ members }: Facts): Finding[] {
+  return members
+    .flatMap((member) => [
+      stalled(member) ?? slow(member, LOG_WRITES),
+      slow(member, COMMITS),
+      ...nearlyFull(member),
+    ])
+    .filter((finding) => finding !== undefined);
+}
+
+/** How long the latest writes to the log took; undefined if there were too few to tell. */
+export function recentSyncSeconds(member: MemberFacts): number | undefined {
+  return recentSeconds(member, LOG_WRITES);
+}
+
+/** Quoin reports the figure. For etcd it is the mean between two readings of the counters. */
+function recentSeconds({ metrics, earlierMetrics }: MemberFacts, { metric }: Operation): number | undefined {
+  const reported = metrics?.sum(`quoin_${metric}_recent_seconds`);
+  if (reported !== undefined) return reported || undefined;
+  const grown = (suffix: string): number => {
+    const name = `etcd_${metric}_duration_seconds_${suffix}`;
+    return (metrics?.sum(name) ?? Number.NaN) - (earlierMetrics?.sum(name) ?? Number.NaN);
+  };
+  return grown('count') >= RECENT_COUNT_MIN ? grown('sum') / grown('count') : undefined;
+}
+
+function nearlyFull(member: MemberFacts): Finding[] {
+  const { metrics, status } = member;
+  return (metrics?.samples('quoin_disk_free_bytes') ?? []).flatMap(({ labels, value: free }): Finding[] => {
+    const size = metrics?.sum('quoin_disk_size_bytes', labels) ?? 0;
+    if (free >= Math.min(size * LOW.part, LOW.bytes + SPARE_COPIES * (status?.dbSize ?? 0))) return [];
+    const disk = labels['volume'] === 'wal' ? 'the log' : 'the data directory';
+    return [
+      {
+        severity: free < Math.min(size * CRITICAL.part, CRITICAL.bytes) ? 'error' : 'warning',
+        code: 'disk-nearly-full',
+        subjects: [nameOf(member)],
+        problem: `the disk of ${disk} has only ${bytesText(free)} of ${bytesText(size)} free`,
+        reason: 'A member stops when its disk is full. A repair or a defragmentation needs room before that.',
+        remedy:
+          'Enlarge the disk, or delete other files on it. "quoinutl copies list" shows old data that the member keeps.',
+        commands: [],
+      },
+    ];
+  });
+}
+
+function stalled(member: MemberFacts): Finding | undefined {
+  const seconds = member.metrics?.sum('quoin_disk_wal_fsync_pending_seconds') ?? 0;
+  if (seconds < STALLED_SECONDS_MIN) return undefined;
+  return {
+    severity: 'error',
+    code: 'disk-stalled',
+    subjects: [nameOf(member)],
+    problem: `a write to the log has been waiting for the disk for ${Math.round(seconds * 1000)} ms`,
+    reason: 'The member cannot acknowledge writes until the disk responds.',
+    remedy: 'Check whether the disk is full, and look for I/O errors in the kernel log.',
+    commands: [],
+  };
+}
+
+function slow(member: MemberFacts, operation: Operation): Finding | undefined {
+  const { metric, secondsMax, code, what, reason, remedy } = operation;
+  const finding = {
+    severity: 'warning',
+    code,
+    subjects: [nameOf(member)],
+    reason,
+    remedy,
+    commands: [],
+  } as const;
+  const recent = recentSeconds(member, operation);
+  if (recent !== undefined && recent > secondsMax) {
+    return { ...finding, problem: `the latest ${what} took ${Math.round(recent * 1000)} ms each` };
+  }
+  const times = member.metrics?.histogram(`etcd_${metric}_duration_seconds`);
+  const seconds = times?.quantile(0.99) ?? 0;
+  if (times === undefined || times.count < COUNT_MIN || seconds <= secondsMax) return undefined;
+  const since = `1% of the ${what} since the member started took ${Math.round(seconds * 1000)} ms or more`;
+  const problem = recent === undefined ? since : `${since}, but the latest ones were fast`;
+  return { ...finding, variant: 'past', problem };
+}

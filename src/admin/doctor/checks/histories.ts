@@ -1,0 +1,110 @@
+/** Processes that must not be taken for one cluster: other histories, other clusters on one list, and twins. */
+import { shellWord } from '../../../base/stdx/index.js';
+import { type Voice, voicesOf } from '../conditions.js';
+import type { Facts } from '../facts.js';
+import type { Finding } from '../finding.js';
+import { groupsOf } from '../groups.js';
+
+export function checkHistories(facts: Facts): Finding[] {
+  const voices = voicesOf(facts);
+  const differing = histories(voices);
+  // Members also take a peer of another history for another cluster, and one remedy covers both.
+  return [...(differing.length > 0 ? differing : clusters(voices)), ...twins(voices)];
+}
+
+/** True if the members may hold unrelated data, so that neither a majority nor the member list proves anything. */
+export function isSplit(facts: Facts): boolean {
+  return histories(voicesOf(facts)).length > 0;
+}
+
+/** Goes before the remedy of a conflict that is known only from the members' memory. */
+const MAY_BE_OVER =
+  'Members report this for a minute, so if you have just resolved it, run doctor again later. ';
+
+const labelsOf = (voices: readonly Voice[]): string[] => [...new Set(voices.map(({ label }) => label))];
+
+/** The processes that have met a conflict of this kind, and a sentence for each. Only root gets the members' own. */
+function reported(voices: readonly Voice[], kind: string, what: string): [Voice[], string[]] {
+  const reporters = voices.filter(({ condition }) => condition.conflicts.some((each) => each.kind === kind));
+  const texts = reporters.flatMap(({ label, condition }) =>
+    condition.conflicts
+      .filter((each) => each.kind === kind)
+      .map(({ text }) => text || `${label} has met ${what}`),
+  );
+  return [reporters, [...new Set(texts)]];
+}
+
+/** The larger side may be the empty one, so no side is blamed. */
+function histories(voices: readonly Voice[]): Finding[] {
+  const split = groupsOf(voices, ({ condition }) => condition.clusterId)
+    .map((cluster) => groupsOf(cluster, ({ condition }) => condition.history))
+    .filter((sides) => sides.length > 1)
+    .flat();
+  const [reporters, texts] = reported(voices, 'history', 'a process of another history');
+  if (split.length === 0 && reporters.length === 0) return [];
+  const shown = split.map((side) => `${labelsOf(side).join(', ')}: ${side[0]!.condition.history}`);
+  const sources = split.flatMap((side) => side.find(({ endpoint }) => endpoint !== undefined) ?? []);
+  const snapshots = sources.length === 0 ? '' : ' Save each side that serves first:';
+  return [
+    {
+      severity: 'error',
+      code: 'histories-differ',
+      subjects: labelsOf(split.length > 0 ? split.flat() : reporters),
+      problem: `there are different histories under one cluster ID (${(split.length > 0 ? shown : texts).join('; ')})`,
+      reason:
+        'They come from different foundings, restores or forced starts, and each may hold writes that the others lack.',
+      remedy: `${split.length > 0 ? '' : MAY_BE_OVER}Delete nothing, and decide which history to keep: it need not be the one with the most members. Then stop each member of the others, run "quoinutl copies set-aside --data-dir DIR" for it, and start it again. Its data is kept as a copy.${snapshots}`,
+      commands: sources.map(
+        ({ condition, endpoint }) =>
+          `snapshot save ${shellWord(`backup-${condition.history}.db`)} --endpoints=${shellWord(endpoint!)}`,
+      ),
+    },
+  ];
+}
+
+function clusters(voices: readonly Voice[]): Finding[] {
+  const split = groupsOf(voices, ({ condition }) => condition.wantedDigest)
+    .map((list) => groupsOf(list, ({ condition }) => condition.clusterId))
+    .filter((sides) => sides.length > 1)
+    .flat();
+  const [reporters, texts] = reported(voices, 'cluster', 'another cluster at a wanted address');
+  if (split.length === 0 && reporters.length === 0) return [];
+  const shown = split.map((side) => `${labelsOf(side).join(', ')}: cluster ${side[0]!.condition.clusterId}`);
+  return [
+    {
+      severity: 'error',
+      code: 'list-spans-clusters',
+      subjects: labelsOf(split.length > 0 ? split.flat() : reporters),
+      problem: `the wanted members belong to different clusters (${(split.length > 0 ? shown : texts).join('; ')})`,
+      reason:
+        'The autopilot never merges clusters, so each keeps its own data, with fewer members than wanted.',
+      remedy: `${split.length > 0 ? '' : MAY_BE_OVER}If the list names a wrong address, correct it. If the members are meant to be one cluster, decide whose data to keep. Then stop each of the others, run "quoinutl copies set-aside --data-dir DIR" for it, and start it again.`,
+      commands: [],
+    },
+  ];
+}
+
+function twins(voices: readonly Voice[]): Finding[] {
+  const idOf = ({ condition: { clusterId, history, memberId } }: Voice): string =>
+    memberId && `${clusterId} ${history} ${memberId}`;
+  const pairs = groupsOf(voices, idOf).filter(
+    (same) => new Set(same.map(({ condition }) => condition.name)).size > 1,
+  );
+  const [reporters, texts] = reported(voices, 'twin', "a second process with one member's name or ID");
+  if (pairs.length === 0 && reporters.length === 0) return [];
+  const shown = pairs.map(
+    (same) => `${labelsOf(same).join(' and ')} are both ${same[0]!.condition.memberId}`,
+  );
+  return [
+    {
+      severity: 'error',
+      code: 'member-twin',
+      subjects: labelsOf(pairs.length > 0 ? pairs.flat() : reporters),
+      problem: `two processes act as one member (${[...shown, ...texts].join('; ')})`,
+      reason:
+        'Only one of them can take part. The usual causes are a cloned disk and an old host that has returned.',
+      remedy: `${pairs.length > 0 ? '' : MAY_BE_OVER}Stop the process that is not at the peer URL in the member list. To make it a member of its own, give it another name, and run "quoinutl copies set-aside --data-dir DIR" for it.`,
+      commands: ['member list'],
+    },
+  ];
+}

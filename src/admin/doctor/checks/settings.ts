@@ -1,0 +1,117 @@
+/** Settings that differ where members should be alike, or do not fit the network. */
+import { parseDuration } from '../../../base/flags/index.js';
+import { bytesText } from '../../../base/platform/index.js';
+import { type Facts, type MemberFacts, nameOf } from '../facts.js';
+import type { Finding } from '../finding.js';
+import { quotaOf } from './space.js';
+
+/** Flags that the members should share, with their defaults. */
+const SHARED: Readonly<Record<string, string>> = {
+  'heartbeat-interval': '100',
+  'election-timeout': '1000',
+  'auto-compaction-mode': 'periodic',
+  'auto-compaction-retention': '0',
+  'max-request-bytes': '1572864',
+  'max-txn-ops': '128',
+  'auth-token': 'simple',
+  'client-cert-auth': 'false',
+};
+const ROUND_TRIPS_MIN = 20;
+
+export function checkSettings(facts: Facts): Finding[] {
+  return [...quotas(facts), ...flags(facts), ...schemes(facts), ...heartbeats(facts)];
+}
+
+function quotas({ members }: Facts): Finding[] {
+  const known = members.filter((member) => quotaOf(member) > 0);
+  if (new Set(known.map(quotaOf)).size < 2) return [];
+  const shown = known.map((member) => `${nameOf(member)}: ${bytesText(quotaOf(member))}`);
+  return [
+    {
+      severity: 'warning',
+      code: 'quotas-differ',
+      subjects: known.map(nameOf),
+      problem: `the quotas differ (${shown.join(', ')})`,
+      reason: 'The smallest quota applies: when one member is full, the whole cluster refuses writes.',
+      remedy: `Restart the members with the same --quota-backend-bytes=${Math.max(...known.map(quotaOf))}`,
+      commands: [],
+    },
+  ];
+}
+
+/**
+ * Environment variables and config files are not visible, so only members configured by flags are compared.
+ */
+function flags({ members }: Facts): Finding[] {
+  const told = members.filter((member) => (member.flags?.size ?? 0) > 1 && !member.flags!.has('config-file'));
+  return Object.entries(SHARED).flatMap(([name, fallback]) => {
+    const settingOf = (member: MemberFacts): string => member.flags!.get(name) ?? fallback;
+    if (new Set(told.map((member) => meaningOf(settingOf(member)))).size < 2) return [];
+    const shown = told.map((member) => `${nameOf(member)}: ${settingOf(member)}`);
+    return [
+      {
+        severity: 'warning',
+        code: 'settings-differ',
+        subjects: told.map(nameOf),
+        problem: `--${name} differs (${shown.join(', ')})`,
+        reason: "The cluster's behaviour depends on which member serves a request or is the leader.",
+        remedy: `Restart the members one at a time with the same --${name}.`,
+        commands: [],
+      },
+    ];
+  });
+}
+
+/** `60m` is `1h`. */
+function meaningOf(text: string): string | number {
+  return parseDuration(text) ?? text;
+}
+
+/** Members with TLS beside members without it. */
+function schemes({ members }: Facts): Finding[] {
+  const schemeOf = ({ clientUrls }: MemberFacts): string =>
+    [...new Set(clientUrls.map(protocolOf))].join('+');
+  const started = members.filter(({ clientUrls }) => clientUrls.length > 0);
+  if (new Set(started.map(schemeOf)).size < 2) return [];
+  const shown = started.map((member) => `${nameOf(member)}: ${schemeOf(member)}`);
+  return [
+    {
+      severity: 'warning',
+      code: 'schemes-differ',
+      subjects: started.map(nameOf),
+      problem: `some members use TLS and others do not (${shown.join(', ')})`,
+      reason:
+        'A client configured for one scheme fails on the other members, or connects without encryption.',
+      remedy: 'Give all members the same scheme in --listen-client-urls and --advertise-client-urls.',
+      commands: [],
+    },
+  ];
+}
+
+function protocolOf(url: string): string {
+  return url.slice(0, Math.max(0, url.indexOf(':')));
+}
+
+function heartbeats({ members }: Facts): Finding[] {
+  return members.flatMap((member) => {
+    const heartbeatMs = Number(member.flags?.get('heartbeat-interval') ?? SHARED['heartbeat-interval']);
+    const trips = member.metrics?.histogram('etcd_network_peer_round_trip_time_seconds');
+    const medianMs = (trips?.quantile(0.5) ?? 0) * 1000;
+    if (trips === undefined || trips.count < ROUND_TRIPS_MIN || medianMs <= heartbeatMs) return [];
+    return [
+      {
+        severity: 'warning',
+        code: 'heartbeat-too-short',
+        subjects: [nameOf(member)],
+        problem: `the round trip to another member takes ${Math.round(medianMs)} ms, but heartbeats are sent every ${heartbeatMs} ms`,
+        reason: 'Followers may start an election while heartbeats are still in transit.',
+        remedy: `Restart all members with --heartbeat-interval=${roundedUp(medianMs)} --election-timeout=${10 * roundedUp(medianMs)}`,
+        commands: [],
+      },
+    ];
+  });
+}
+
+function roundedUp(ms: number): number {
+  return Math.ceil(ms / 50) * 50;
+}

@@ -1,0 +1,183 @@
+/** The facts about a cluster. The checks are functions of them. */
+import type { MemberCondition, MemberReport, SlowRequest, StatusResponse } from '../../rpc/wire/index.js';
+import type { Metrics } from './metrics/metrics.js';
+
+export interface Facts {
+  readonly nowMs: number;
+  /** In the order of `--endpoints`. */
+  readonly endpoints: readonly EndpointFacts[];
+  /** As the cluster lists them. */
+  readonly members: readonly MemberFacts[];
+  /** Undefined if no member responded. */
+  readonly isAuthEnabled: boolean | undefined;
+  /** The files that this program was given. */
+  readonly ownCertificates: readonly CertificateFacts[];
+  /** Set if a member gathered the facts over its peer connections, and so has no second route to the others. */
+  readonly seenFrom?: bigint | undefined;
+}
+
+/** The result of probing one address. */
+export interface EndpointFacts {
+  readonly endpoint: string;
+  /**
+   * `closed`: nothing listens, or the address is unreachable. `refused`: something listens, but the
+   * connection fails. `silent`: no response came in time. `denied`: it requires a login.
+   * `leaderless`: it requires a login, which it cannot grant without a leader. `not-serving`: its condition says
+   * that it starts, waits or repairs.
+   */
+  readonly state: 'answers' | 'closed' | 'refused' | 'silent' | 'denied' | 'leaderless' | 'not-serving';
+  /** Why there is no status. */
+  readonly problem: string;
+  readonly certificate: CertificateFacts | undefined;
+  readonly status: StatusResponse | undefined;
+  /** Read only from a leaderless endpoint, because metrics need no login. */
+  readonly metrics?: Metrics | undefined;
+  /** What the process says without a login. */
+  readonly condition?: MemberCondition | undefined;
+}
+
+export interface MemberFacts {
+  readonly id: bigint;
+  /** '' for one that was never started. */
+  readonly name: string;
+  readonly isLearner: boolean;
+  readonly peerUrls: readonly string[];
+  readonly clientUrls: readonly string[];
+  /** The addresses at which it was looked for: those that were given, and those that it advertises. */
+  readonly endpoints: readonly EndpointFacts[];
+  /** From the first endpoint where it answers. */
+  readonly status: StatusResponse | undefined;
+  /** How many entries it has not applied that the leader had committed a moment before. */
+  readonly lag: number | undefined;
+  /** How far its clock is ahead of this machine's, to about a second. */
+  readonly clockAheadMs: number | undefined;
+  readonly metrics: Metrics | undefined;
+  /** A reading from a few seconds before, for a member that does not report its recent disk latency. */
+  readonly earlierMetrics?: Metrics | undefined;
+  /** Its automatic actions, if it reports them. */
+  readonly actions?: readonly { readonly action: string; readonly atMs: number; readonly message: string }[];
+  readonly slowRequests?: readonly SlowRequest[] | undefined;
+  /** Set if it responds to another member. While it is `starting`, it serves no clients. */
+  readonly seenByPeer?: 'starting' | 'running';
+  /** As the inspection service has it from the peer port. {@link conditionOf} also looks at its endpoints. */
+  readonly condition?: MemberCondition | undefined;
+  /** The flags on its command line; undefined if it does not report them. */
+  readonly flags: ReadonlyMap<string, string> | undefined;
+  readonly hash: HashFacts | undefined;
+}
+
+export interface HashFacts {
+  readonly hash: number;
+  /** Hashes are comparable only if both the revision and the compact revision are equal. */
+  readonly revision: number;
+  readonly compactRevision: number;
+}
+
+export interface CertificateFacts {
+  /** An endpoint, or a file. */
+  readonly source: string;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** The facts that only the inspection service has. `relayed` is the condition of a member that gives no report. */
+export function reportedFacts(
+  report: MemberReport | undefined,
+  relayed: MemberCondition | undefined,
+): Pick<MemberFacts, 'actions' | 'slowRequests' | 'seenByPeer' | 'condition'> {
+  if (report === undefined) return relayed === undefined ? {} : { condition: relayed };
+  const actions = report.actions.map(({ action, reason, wallTimeMs }) => ({
+    action,
+    atMs: wallTimeMs,
+    message: reason,
+  }));
+  const { slowRequests, serving, condition } = report;
+  return { actions, slowRequests, seenByPeer: serving ? 'running' : 'starting', condition };
+}
+
+/** Undefined for etcd, for an older Quoin, and for a member that is down. Another process may have taken its address. */
+export function conditionOf(member: MemberFacts): MemberCondition | undefined {
+  const candidates = [member.condition, ...member.endpoints.map(({ condition }) => condition)];
+  return candidates.find(
+    (each) =>
+      each !== undefined &&
+      (each.memberId === member.id.toString(16) ||
+        (each.phase !== 'serving' && [each.name, ''].includes(member.name))),
+  );
+}
+
+/** Undefined unless the member is known to run without serving clients. */
+export function idlePhaseOf(member: MemberFacts): 'starting' | 'waiting' | 'repairing' | undefined {
+  const phase = member.status === undefined ? conditionOf(member)?.phase : undefined;
+  if (phase === 'starting' || phase === 'waiting' || phase === 'repairing') return phase;
+  return member.seenByPeer === 'starting' ? 'starting' : undefined;
+}
+
+/** The name, or for a member without one its id. */
+export function nameOf(member: MemberFacts): string {
+  return member.name === '' ? member.id.toString(16) : member.name;
+}
+
+export function votersOf({ members }: Facts): readonly MemberFacts[] {
+  return members.filter((member) => !member.isLearner);
+}
+
+export function quorumOf(facts: Facts): number {
+  return Math.floor(votersOf(facts).length / 2) + 1;
+}
+
+/** The members whose status is known. */
+export function responding({ members }: Facts): readonly MemberFacts[] {
+  return members.filter(({ status }) => status !== undefined);
+}
+
+export function isQuoin({ metrics }: MemberFacts): boolean {
+  return metrics?.sum('nodejs_version_info') !== undefined;
+}
+
+/** The form in which a status lists an alarm. An alarm for no member in particular has no ID. */
+const ALARM = /(?:memberID:(\d+)\s+)?alarm:(\w+)/;
+
+/** The IDs of the members for which this alarm is raised. They may be former members, or 0. */
+export function alarmed({ members }: Facts, kind: 'NOSPACE' | 'CORRUPT'): bigint[] {
+  const matches = members.flatMap(({ status }) => status?.errors ?? []).map((text) => ALARM.exec(text));
+  return [...new Set(matches.flatMap((match) => (match?.[2] === kind ? [BigInt(match[1] ?? 0)] : [])))];
+}
+
+/**
+ * True if the member responds, or is unreachable from here but connected to other members. A hung member keeps its
+ * connections for a while, so they prove nothing about a silent one. A member that waits or repairs votes only if it
+ * gives its peers a report.
+ */
+export function isAlive({ members }: Facts, member: MemberFacts): boolean {
+  const { id, status, endpoints, seenByPeer } = member;
+  const phase = idlePhaseOf(member);
+  if (phase !== undefined) return phase === 'starting' || seenByPeer === 'starting';
+  if (
+    status !== undefined ||
+    seenByPeer !== undefined ||
+    endpoints.some(({ state }) => state === 'leaderless')
+  )
+    return true;
+  const remote = { Remote: id.toString(16) };
+  const isSeen = members.some(({ metrics }) => (metrics?.sum('etcd_network_active_peers', remote) ?? 0) > 0);
+  return isSeen && endpoints.every(({ state }) => state !== 'silent');
+}
+
+/** The member that most others take for the leader. */
+export function leaderOf({ members }: Facts): MemberFacts | undefined {
+  const named = members.map(({ status }) => status?.leader ?? 0n).filter((id) => id !== 0n);
+  const votes = (id: bigint): number => named.filter((each) => each === id).length;
+  const [first] = [...new Set(named)].sort((a, b) => votes(b) - votes(a));
+  return members.find(({ id }) => id === first);
+}
+
+/** Seconds since the member's process began. */
+export function uptimeOf({ nowMs }: Facts, { metrics }: MemberFacts): number | undefined {
+  const start = metrics?.sum('process_start_time_seconds');
+  return start === undefined ? undefined : Math.max(1, nowMs / 1000 - start);
+}
+
+export function hasQuorum(facts: Facts): boolean {
+  return votersOf(facts).filter((member) => isAlive(facts, member)).length >= quorumOf(facts);
+}

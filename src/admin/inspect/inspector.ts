@@ -1,0 +1,164 @@
+/** The inspection service of any cluster. Where the server lacks it, as etcd does, ranges and watches give the same pages. */
+
+import { EMPTY_BYTES, type KeySpan, spanOfPrefix, spanOfRange } from '../../base/stdx/index.js';
+import { type CallOptions, hasReason } from '../../clients/client/index.js';
+import {
+  ChildrenRequest,
+  type ChildrenResponse,
+  HistoryRequest,
+  type HistoryResponse,
+  LeasesResponse,
+  SearchRequest,
+  type SearchResponse,
+  UsageRequest,
+  type UsageResponse,
+} from '../../rpc/wire/index.js';
+import { RangeReader, searchByRanges, usageByRanges } from './by-ranges.js';
+import { historyByWatch } from './by-watch.js';
+import { FollowedChildren } from './followed-children.js';
+import { grantsOfUser, readableSpans } from './grants.js';
+import type { InspectedRpcs, Sleep } from './ports.js';
+import { ValuePages } from './value-pages.js';
+
+/** Without the service, each lease costs a request. */
+const LEASES_ASKED_MAX = 100;
+
+export interface InspectorParts {
+  readonly rpc: InspectedRpcs;
+  readonly sleep: Sleep;
+  /** The caller's name, if it is known. Without the service, it is needed to find the ranges that a user may read. */
+  readonly user?: string | undefined;
+}
+
+export class Inspector {
+  readonly #parts: InspectorParts;
+  readonly #followed = new FollowedChildren();
+  readonly #values = new ValuePages();
+  #usesRanges = false;
+
+  constructor(parts: InspectorParts) {
+    this.#parts = parts;
+  }
+
+  /** True once the server has turned out to lack the service. Times, old sizes and watchers are then unknown. */
+  get usesRanges(): boolean {
+    return this.#usesRanges;
+  }
+
+  children(draft: Partial<ChildrenRequest>, options: CallOptions = {}): Promise<ChildrenResponse> {
+    const request = ChildrenRequest.create(draft);
+    return this.#either(
+      () => this.#parts.rpc.inspection.children(request, leaderOptions(request, options)),
+      () =>
+        this.#byRanges(spanOfPrefix(request.prefix), request, options, (reader, spans) =>
+          this.#followed.read(
+            { ...this.#parts, options: leaderOptions(request, options) },
+            reader,
+            spans,
+            request,
+          ),
+        ),
+    );
+  }
+
+  search(draft: Partial<SearchRequest>, options: CallOptions = {}): Promise<SearchResponse> {
+    const request = SearchRequest.create(draft);
+    return this.#either(
+      () => this.#parts.rpc.inspection.search(request, leaderOptions(request, options)),
+      () =>
+        this.#byRanges(spanOfPrefix(request.prefix), request, options, (reader) =>
+          searchByRanges(reader, request, this.#values),
+        ),
+    );
+  }
+
+  usage(draft: Partial<UsageRequest>, options: CallOptions = {}): Promise<UsageResponse> {
+    const request = UsageRequest.create(draft);
+    return this.#either(
+      () => this.#parts.rpc.inspection.usage(request, leaderOptions(request, options)),
+      () =>
+        this.#byRanges(spanOfPrefix(request.prefix), request, options, (reader) =>
+          usageByRanges(reader, request, this.#values),
+        ),
+    );
+  }
+
+  /** Without the service, a page that begins at the present covers at most `depth` revisions. */
+  history(
+    draft: Partial<HistoryRequest>,
+    options: CallOptions = {},
+    depth = Number.POSITIVE_INFINITY,
+  ): Promise<HistoryResponse> {
+    const request = HistoryRequest.create(draft);
+    const { rpc, sleep } = this.#parts;
+    const ports = { rpc, sleep, options: leaderOptions(request, options) };
+    const replay = async (reader: RangeReader, spans: readonly KeySpan[]) => {
+      await reader.begin();
+      return historyByWatch(ports, spans, request, { newest: reader.revision, depth });
+    };
+    return this.#either(
+      () => rpc.inspection.history(request, ports.options),
+      () => this.#byRanges(spanOfRange(request.key, request.rangeEnd), request, options, replay),
+    );
+  }
+
+  /** Without the service, the list has the first leases rather than the largest. */
+  leases(options: CallOptions = {}): Promise<LeasesResponse> {
+    const { lease, inspection } = this.#parts.rpc;
+    const oneByOne = async (): Promise<LeasesResponse> => {
+      const { header, leases: all } = await lease.leases({}, options);
+      const asked = all
+        .slice(0, LEASES_ASKED_MAX)
+        .map(({ id }) => lease.timeToLive({ id, keys: true }, options));
+      const leases = (await Promise.all(asked)).map(({ id, grantedTtl, keys }) => ({
+        id,
+        grantedTtl,
+        keys: keys.length,
+        key: keys[0] ?? EMPTY_BYTES,
+      }));
+      return LeasesResponse.create({
+        header,
+        leases: leases.sort((a, b) => b.keys - a.keys),
+        total: all.length,
+      });
+    };
+    return this.#either(() => inspection.leases({}, options), oneByOne);
+  }
+
+  async #either<T>(byService: () => Promise<T>, without: () => Promise<T>): Promise<T> {
+    try {
+      if (!this.#usesRanges) return await byService();
+    } catch (error) {
+      if (!hasReason(error, 'UNIMPLEMENTED')) throw error;
+      this.#usesRanges = true;
+    }
+    return without();
+  }
+
+  /** Tries the whole span, and then the parts of it that the user may read. */
+  async #byRanges<T>(
+    span: KeySpan,
+    request: { readonly serializable: boolean; readonly revision?: number },
+    options: CallOptions,
+    read: (reader: RangeReader, spans: readonly KeySpan[]) => Promise<T>,
+  ) {
+    const { rpc, user } = this.#parts;
+    const within = async (spans: readonly KeySpan[], restricted: boolean) => {
+      const reader = new RangeReader(rpc, spans, request, options);
+      return { ...(await read(reader, spans)), header: reader.header, restricted };
+    };
+    try {
+      return await within([span], false);
+    } catch (error) {
+      if (user === undefined || !hasReason(error, 'PERMISSION_DENIED')) throw error;
+      return within(readableSpans(await grantsOfUser(rpc, user, options), span), true);
+    }
+  }
+}
+
+function leaderOptions(
+  { serializable }: { readonly serializable: boolean },
+  options: CallOptions,
+): CallOptions {
+  return { ...options, requireLeader: !serializable };
+}

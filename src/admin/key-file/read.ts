@@ -1,0 +1,151 @@
+/** Reads both formats of an export, and the JSON of `etcdctl get` and of the gateway. Where a file is ambiguous, it stops. */
+import { decodeBase64, decodeLossless } from '../../base/stdx/index.js';
+import { type JsonNode, parseJson } from './json.js';
+import { type FileProblem, KeyFileError } from './problems.js';
+import { BINARY, type FileEntry } from './write.js';
+
+export interface KeyFile {
+  readonly entries: readonly FileEntry[];
+  /** True for an export of release 0.3, or a part of a result: its keys may have had leases that it does not name. */
+  readonly omitsLeases: boolean;
+  /** True if the result was cut by `--limit`. */
+  readonly isPartial: boolean;
+}
+
+/** The platform's `TextDecoder`. */
+type Decoder = new (encoding: string, options: { fatal: boolean }) => { decode(bytes: Uint8Array): string };
+type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
+
+const TEXT_FIELDS = ['key', 'keyBase64', 'value', 'valueBase64', 'lease'];
+const BASE64_FIELDS = /^(?:key|value|lease|version|(?:create|mod)(?:_r|R)evision)$/;
+/** Valid base64 that a person has more likely typed as text: any word, number or path, or else only a common word. */
+const WORD_OR_PATH = /^(?:[A-Z]?[a-z0-9/]+$|\/[a-z]{2,}\/)/;
+const COMMON_WORD = /^(?:true|True|TRUE|null|none|auto|info|warn|prod|test|disabled)$/;
+const RELEASED_START = /^\{"kvs":\[\r?\n\{"key":"/;
+
+/** With `isBase64`, text in "kvs" is decoded even if it looks like plain text. Throws {@link KeyFileError}. */
+export function readKeyFile(bytes: Uint8Array, decoder: Decoder, isBase64 = false): KeyFile {
+  return new Reader(textOf(bytes, decoder), isBase64).file();
+}
+
+/** PowerShell redirects output as UTF-16. JSON begins with ASCII, so a zero byte shows that even without a BOM. */
+function textOf(bytes: Uint8Array, decoder: Decoder): string {
+  const [first, second] = bytes;
+  const isLittle = first === 0xff || second === 0;
+  const encoding = isLittle ? 'UTF-16LE' : first === 0xfe || first === 0 ? 'UTF-16BE' : 'UTF-8';
+  try {
+    return new decoder(encoding, { fatal: true }).decode(bytes);
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
+    const text = new decoder(encoding, { fatal: false }).decode(bytes);
+    const at = text.indexOf('\ufffd');
+    throw new KeyFileError(at === text.length - 1 ? 'cut-off' : 'encoding', text, at, encoding);
+  }
+}
+
+class Reader {
+  readonly #text: string;
+  readonly #isBase64: boolean;
+
+  constructor(text: string, isBase64: boolean) {
+    this.#text = text;
+    this.#isBase64 = isBase64;
+  }
+
+  file(): KeyFile {
+    const root = this.#object(parseJson(this.#text));
+    const [keys, kvs, more] = ['keys', 'kvs', 'more'].map((name) => root.fields.get(name));
+    const hasHeader = root.fields.get('header')?.kind === 'object';
+    const list = keys ?? kvs;
+    if (list === undefined) this.#fail(hasHeader ? 'no-keys' : 'shape', root);
+    if (keys !== undefined && kvs !== undefined) this.#fail('unknown-field', kvs, '"kvs"');
+    if (list.kind !== 'list') this.#fail('shape', list);
+    if (list.items.length === 0) this.#fail('no-keys', list);
+    const nodes = list.items.map((item) => this.#object(item));
+    const isResult = hasHeader || nodes.some(({ fields }) => fields.has('mod_revision'));
+    const doubted = isResult || this.#isReleasedExport(nodes) ? COMMON_WORD : WORD_OR_PATH;
+    const seen = new Set<string>();
+    const entries = nodes.map((node) => {
+      const entry = keys === undefined ? this.#base64Entry(node, doubted) : this.#textEntry(node);
+      if (entry.key === '') this.#fail('empty-key', node);
+      if (seen.has(entry.key)) this.#fail('repeated-key', node, `"${entry.key}"`);
+      seen.add(entry.key);
+      return entry;
+    });
+    if (keys === undefined && !nodes.some(({ fields }) => fields.has('value')))
+      this.#fail('keys-only', nodes[0]!);
+    return {
+      entries,
+      omitsLeases: keys === undefined && !isResult && !entries.some(({ lease }) => lease),
+      isPartial: more?.kind === 'literal' && more.text === 'true',
+    };
+  }
+
+  #isReleasedExport(nodes: readonly ObjectNode[]): boolean {
+    const isEncoded = (key: JsonNode | undefined): boolean =>
+      key?.kind === 'string' && !WORD_OR_PATH.test(key.text);
+    return RELEASED_START.test(this.#text) && nodes.some(({ fields }) => isEncoded(fields.get('key')));
+  }
+
+  #textEntry(node: ObjectNode): FileEntry {
+    this.#checkFields(node, (name) => TEXT_FIELDS.includes(name));
+    const read = (name: string): string => {
+      const encoded = node.fields.get(`${name}Base64`);
+      if (encoded !== undefined && node.fields.has(name)) this.#fail('repeated-field', encoded, `"${name}"`);
+      if (encoded !== undefined) return this.#decoded(node, `${name}Base64`);
+      const text = this.#string(node, name);
+      return /\p{Cs}/u.test(text) ? this.#fail('string', node.fields.get(name)!) : text;
+    };
+    const [key, value] = [read('key'), read('value')];
+    if (!node.fields.has('lease')) return { key, value };
+    const id = this.#string(node, 'lease');
+    if (!/^[0-9a-f]{1,16}$/i.test(id)) this.#fail('lease', node.fields.get('lease')!, `"${id}"`);
+    return withLease({ key, value }, BigInt(`0x${id}`));
+  }
+
+  #base64Entry(node: ObjectNode, doubted: RegExp): FileEntry {
+    this.#checkFields(node, (name) => BASE64_FIELDS.test(name));
+    const key = this.#decoded(node, 'key', doubted);
+    // Protobuf's JSON leaves out an empty value.
+    const value = node.fields.has('value') ? this.#decoded(node, 'value', doubted) : '';
+    const lease = node.fields.get('lease');
+    if (lease === undefined) return { key, value };
+    const id = 'text' in lease ? lease.text : lease.kind;
+    if (/^-?\d{1,19}$/.test(id)) return withLease({ key, value }, BigInt(id));
+    // A tool such as jq has rounded the ID. The key still had a lease, which will not be found.
+    if (/^-?\d(?:\.\d+)?e\+?1\d$/i.test(id)) return withLease({ key, value }, BigInt(Math.round(Number(id))));
+    this.#fail('lease', lease, id);
+  }
+
+  #decoded(node: ObjectNode, name: string, doubted?: RegExp): string {
+    const text = this.#string(node, name);
+    const bytes = decodeBase64(text) ?? this.#fail('not-base64', node.fields.get(name)!, `"${text}"`);
+    const decoded = decodeLossless(bytes);
+    if (!this.#isBase64 && doubted?.test(text) && BINARY.test(decoded))
+      this.#fail('maybe-text', node.fields.get(name)!, `"${text}"`);
+    return decoded;
+  }
+
+  #string(node: ObjectNode, name: string): string {
+    const field = node.fields.get(name) ?? this.#fail('missing-field', node, `"${name}"`);
+    return field.kind === 'string' ? field.text : this.#fail('not-string', field, `"${name}"`);
+  }
+
+  #object(node: JsonNode): ObjectNode {
+    return node.kind === 'object' ? node : this.#fail('shape', node);
+  }
+
+  /** A misspelled field would otherwise lose a value or a lease. */
+  #checkFields(node: ObjectNode, isKnown: (name: string) => boolean): void {
+    for (const [name, field] of node.fields)
+      if (!isKnown(name)) this.#fail('unknown-field', field, `"${name}"`);
+  }
+
+  #fail(problem: FileProblem, { at }: JsonNode, detail = ''): never {
+    throw new KeyFileError(problem, this.#text, at, detail);
+  }
+}
+
+function withLease(entry: FileEntry, id: bigint): FileEntry {
+  return id === 0n ? entry : { ...entry, lease: BigInt.asUintN(64, id).toString(16) };
+}

@@ -1,0 +1,61 @@
+/** The members of the cluster. */
+import { Status } from '../../../base/stdx/index.js';
+import type { Member } from '../../../rpc/wire/index.js';
+import { OptionRules, type Warn } from '../checks/options.js';
+import { BOOLEAN, checkValue, ID } from '../checks/values.js';
+import { CALL_RULES, type CallOptions } from '../engine/call-options.js';
+import { EtcdError } from '../errors.js';
+import { serializable } from '../json.js';
+import type { Rpcs } from '../rpc/rpc.js';
+
+const ADD_OPTIONS = new OptionRules({ ...CALL_RULES, isLearner: BOOLEAN }, [
+  'isLearner',
+  'learner',
+  'asLearner',
+  'voter',
+]);
+
+/** The members of the cluster. */
+export class Members {
+  readonly #rpc: Rpcs;
+  readonly #warn: Warn | undefined;
+
+  /** @internal */
+  constructor(rpc: Rpcs, warn: Warn | undefined) {
+    this.#warn = warn;
+    this.#rpc = rpc;
+  }
+
+  async list(options?: CallOptions): Promise<readonly Member[]> {
+    return (await this.#rpc.cluster.memberList({ linearizable: true }, options)).members.map(serializable);
+  }
+
+  /** Adds a member to the cluster; start it afterwards. A learner has no vote until it is promoted. */
+  async add(
+    peerUrls: readonly string[],
+    given: CallOptions & { readonly isLearner?: boolean } = {},
+  ): Promise<Member> {
+    ADD_OPTIONS.check('members.add', given, this.#warn);
+    const { isLearner = false, ...options } = given;
+    const { member } = await this.#rpc.cluster.memberAdd({ peerUrls, isLearner }, options);
+    if (member === undefined) throw new EtcdError(Status.INTERNAL, 'the response contains no member');
+    return serializable(member);
+  }
+
+  /** Turns a learner into a voting member. */
+  async promote(id: bigint, options?: CallOptions): Promise<void> {
+    checkValue('the member id', id, ID);
+    await this.#rpc.cluster.memberPromote({ id }, options);
+  }
+
+  /** Changes a member's peer URLs. */
+  async update(id: bigint, peerUrls: readonly string[], options?: CallOptions): Promise<void> {
+    checkValue('the member id', id, ID);
+    await this.#rpc.cluster.memberUpdate({ id, peerUrls }, options);
+  }
+
+  async remove(id: bigint, options?: CallOptions): Promise<void> {
+    checkValue('the member id', id, ID);
+    await this.#rpc.cluster.memberRemove({ id }, options);
+  }
+}

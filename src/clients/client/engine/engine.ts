@@ -1,0 +1,152 @@
+/** Requests and streams to a cluster: connections, logins, deadlines and repetition behind two methods. */
+import { Status } from '../../../base/stdx/index.js';
+import { AuthenticateRequest, AuthenticateResponse } from '../../../rpc/wire/index.js';
+import { EtcdError, invalidArgument } from '../errors.js';
+import { CALL_TIMEOUT_MS } from '../limits.js';
+import type { CallHost } from './call-host.js';
+import type { CallOptions, MethodTraits } from './call-options.js';
+import { Discovery, type FindEndpoints } from './discovery.js';
+import { type Endpoint, parseEndpoint } from './endpoint.js';
+import type { Link, LinkOptions } from './link.js';
+import { Links } from './links.js';
+import { AUTHENTICATE_PATH, Login, type User } from './login.js';
+import type { ClientPorts } from './ports.js';
+import { StreamCall, type StreamHandlers } from './stream-call.js';
+import { type Decode, UnaryCall } from './unary-call.js';
+
+export interface EngineOptions extends LinkOptions {
+  /** `host:port`, `http://...`, `https://...` or `unix:///...`; or a function that finds them. */
+  readonly endpoints: readonly string[] | FindEndpoints;
+  /** The client logs in with this name and password, and again whenever its token is rejected. */
+  readonly user?: User | undefined;
+  /** A token that was issued elsewhere, such as a JWT. The client sends it instead of logging in. */
+  readonly token?: string | undefined;
+  /** The largest request that the client sends. Messages of streams are not checked. Default: no limit. */
+  readonly maxSendMessageBytes?: number;
+  /** The time limit for requests that have none of their own. Default: 10 seconds. 0 means no limit. */
+  readonly timeoutMs?: number;
+  /** How long a request waits while no endpoint can be reached. Default: {@link timeoutMs}. */
+  readonly offlineMs?: number;
+}
+
+const AUTHENTICATE: MethodTraits = {
+  path: AUTHENTICATE_PATH,
+  isRepeatable: true,
+  needsLeader: true,
+  isOpenEnded: false,
+};
+
+export class Engine implements CallHost {
+  readonly ports: ClientPorts;
+  readonly links: Links;
+  readonly login: Login;
+  readonly offlineMs: number;
+  waitsForFirstDial = false;
+  isClosed = false;
+  /** The time limit of requests that have none of their own; Infinity for none. */
+  readonly timeoutMs: number;
+  readonly #maxSendMessageBytes: number;
+  readonly #closing = new AbortController();
+
+  constructor(options: EngineOptions, ports: ClientPorts) {
+    this.ports = ports;
+    this.timeoutMs = durationOf(options.timeoutMs ?? CALL_TIMEOUT_MS, 'timeoutMs');
+    this.offlineMs = options.offlineMs ?? this.timeoutMs;
+    this.#maxSendMessageBytes = options.maxSendMessageBytes ?? Number.POSITIVE_INFINITY;
+    const { endpoints } = options;
+    if (typeof endpoints === 'function') {
+      this.links = new Links([], ports, options);
+      new Discovery(endpoints, this.links, ports.clock);
+    } else {
+      this.links = new Links(parseEndpoints(endpoints), ports, options);
+    }
+    this.login = new Login(options.user, options.token, async ({ name, password }) => {
+      const request = AuthenticateRequest.toBytes({ name, password });
+      const decode: Decode<string> = (...response) => AuthenticateResponse.decode(...response).token;
+      return this.unary(AUTHENTICATE, request, decode);
+    });
+  }
+
+  /** `request` must not change until the response is there: it may be sent again. */
+  unary<A>(method: MethodTraits, request: Uint8Array, decode: Decode<A>, options?: CallOptions): Promise<A> {
+    if (request.length > this.#maxSendMessageBytes) {
+      const text = `trying to send message larger than max (${request.length} vs. ${this.#maxSendMessageBytes})`;
+      return Promise.reject(new EtcdError(Status.RESOURCE_EXHAUSTED, text));
+    }
+    return new Promise((resolve, reject) => {
+      new UnaryCall(this, method, request, decode, options, resolve, reject).start();
+    });
+  }
+
+  stream(method: MethodTraits, handlers: StreamHandlers, options: CallOptions = {}): StreamCall {
+    return new StreamCall(this, method, handlers, options);
+  }
+
+  timeoutOf(method: MethodTraits, { timeoutMs }: CallOptions): number {
+    if (timeoutMs !== undefined) return durationOf(timeoutMs, 'timeoutMs');
+    return method.isOpenEnded ? Number.POSITIVE_INFINITY : this.timeoutMs;
+  }
+
+  deadlineOf(method: MethodTraits, options: CallOptions): number {
+    return this.ports.clock.now() + this.timeoutOf(method, options);
+  }
+
+  linkOf(endpoint: string): Link {
+    return this.links.at(parseEndpoint(endpoint));
+  }
+
+  get endpoints(): readonly Endpoint[] {
+    return this.links.all.map((link) => link.endpoint);
+  }
+
+  setEndpoints(endpoints: readonly string[]): void {
+    this.links.setEndpoints(parseEndpoints(endpoints));
+  }
+
+  closedError(): EtcdError {
+    return new EtcdError(Status.CANCELLED, 'the client is closed', { reason: 'CLOSED' });
+  }
+
+  unreachableError(link?: Link): EtcdError {
+    const problems = link === undefined ? this.links.problems : `${link.endpoint.name}: ${link.problem}`;
+    return new EtcdError(Status.UNAVAILABLE, `no endpoint can be reached: ${problems}`, {
+      reason: 'UNREACHABLE',
+    });
+  }
+
+  /** See {@link Simulation.busy}. Outside a simulation this returns `work` itself. */
+  busy<T>(what: string, work: Promise<T>): Promise<T> {
+    return this.ports.simulation?.busy(what, work) ?? work;
+  }
+
+  /** See {@link Simulation.wait}. */
+  wait<T>(what: string, work: Promise<T>, loop?: object): Promise<T> {
+    return this.ports.simulation?.wait(what, work, loop) ?? work;
+  }
+
+  /** Aborted when the engine is closed. */
+  get closing(): AbortSignal {
+    return this.#closing.signal;
+  }
+
+  /** Requests still open end with the reason `CLOSED`. */
+  close(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.links.close();
+    this.#closing.abort(this.closedError());
+  }
+}
+
+function parseEndpoints(endpoints: readonly string[]): Endpoint[] {
+  if (!Array.isArray(endpoints) || endpoints.length === 0) {
+    throw invalidArgument('there must be an endpoint: endpoints must be an array that is not empty');
+  }
+  return endpoints.map(parseEndpoint);
+}
+
+/** 0 stands for none, as it does everywhere in etcd. */
+function durationOf(ms: number, name: string): number {
+  if (!(ms >= 0)) throw invalidArgument(`${name} must be a number of milliseconds, not ${ms}`);
+  return ms === 0 ? Number.POSITIVE_INFINITY : ms;
+}

@@ -1,0 +1,107 @@
+/**
+ * The token of a user. It is fetched for the first request that needs it, and again when a server no longer takes it:
+ * only the server knows when that is.
+ */
+import type { Metadata } from '../../../rpc/transport/index.js';
+import { EtcdError } from '../errors.js';
+import { type CallOptions, pairsOf } from './call-options.js';
+
+/** The credentials of a user. */
+export interface User {
+  readonly name: string;
+  readonly password: string;
+}
+
+const TOKEN_FIELDS = /^(token|authorization)$/i;
+const REQUIRE_LEADER = ['hasleader', 'true'] as const;
+/** Frozen: the transport encodes such metadata once. */
+const NONE: Metadata = Object.freeze([]);
+const LEADER: Metadata = Object.freeze([REQUIRE_LEADER]);
+
+export const AUTHENTICATE_PATH = '/etcdserverpb.Auth/Authenticate';
+
+/** Of a login. It shows no token: etcd 3.4 refuses the login of a caller whose token has expired. */
+export function loginMetadata(requireLeader: boolean, extra: CallOptions['metadata']): Metadata {
+  return joined(requireLeader ? LEADER : NONE, extra);
+}
+
+function joined(own: Metadata, extra: CallOptions['metadata']): Metadata {
+  return extra === undefined ? own : [...own, ...pairsOf(extra)!];
+}
+
+/** Asks a server for a token. */
+export type Authenticate = (user: User) => Promise<string>;
+
+export class Login {
+  readonly #user: User | undefined;
+  readonly #authenticate: Authenticate;
+  /** Undefined before the first login; '' if the cluster has no users. */
+  #token: string | undefined;
+  #plain: Metadata = NONE;
+  #withLeader: Metadata = LEADER;
+  #pending: Promise<void> | undefined;
+
+  /** `token` was issued elsewhere, and is shown until a server refuses it. */
+  constructor(user: User | undefined, token: string | undefined, authenticate: Authenticate) {
+    this.#user = user;
+    this.#authenticate = authenticate;
+    if (token !== undefined) this.#take(token);
+  }
+
+  get hasUser(): boolean {
+    return this.#user !== undefined;
+  }
+
+  /**
+   * True if a request that met a change of users or roles can simply be sent again. That is so without a token: the server
+   * then identifies the caller by its certificate, each time anew.
+   */
+  survivesAuthChange(extra: CallOptions['metadata']): boolean {
+    const hasToken =
+      this.#token !== undefined || pairsOf(extra)?.some(([name]) => TOKEN_FIELDS.test(name)) === true;
+    return !hasToken;
+  }
+
+  /** A token must be had first: {@link renew}. */
+  get isNeeded(): boolean {
+    return this.#user !== undefined && this.#token === undefined;
+  }
+
+  /** Names the login that a request was made with. */
+  get token(): string | undefined {
+    return this.#token;
+  }
+
+  metadata(requireLeader: boolean, extra: CallOptions['metadata']): Metadata {
+    return joined(requireLeader ? this.#withLeader : this.#plain, extra);
+  }
+
+  /** Logs in, unless that was done since the request that was made with `used`. */
+  renew(used: string | undefined): Promise<void> {
+    if (this.#token !== used && this.#token !== undefined) return Promise.resolve();
+    this.#pending ??= this.#logIn().finally(() => {
+      this.#pending = undefined;
+    });
+    return this.#pending;
+  }
+
+  async #logIn(): Promise<void> {
+    const user = this.#user;
+    if (user === undefined) return;
+    let token = '';
+    try {
+      token = await this.#authenticate(user);
+    } catch (error) {
+      // A cluster without users serves every caller.
+      if (!(error instanceof EtcdError) || error.reason !== 'AUTH_NOT_ENABLED') throw error;
+    }
+    this.#take(token);
+  }
+
+  #take(token: string): void {
+    this.#token = token;
+    const field = ['token', token] as const;
+    this.#plain = token === '' ? NONE : Object.freeze([field]);
+    this.#withLeader = token === '' ? LEADER : Object.freeze([REQUIRE_LEADER, field]);
+  }
+}

@@ -1,0 +1,42 @@
+/** Endpoints that follow the cluster's member list. */
+import type { Member } from '../../../rpc/wire/index.js';
+import { CALL_TIMEOUT_MS } from '../limits.js';
+import type { CallOptions } from './call-options.js';
+import { type Endpoint, parseEndpoint } from './endpoint.js';
+import type { Engine } from './engine.js';
+import { sleep } from './timers.js';
+
+export type ListMembers = (options: CallOptions) => Promise<readonly Member[]>;
+
+/** As Go's client does: the client URLs of the members that have started and are not learners. */
+export async function syncEndpoints(engine: Engine, list: ListMembers, options: CallOptions): Promise<void> {
+  const members = (await list(options)).filter(({ name, isLearner }) => name !== '' && !isLearner);
+  // A client that uses TLS must not be led to send its credentials in plain text.
+  const needsTls = engine.endpoints.every(({ isSecure }) => isSecure);
+  const endpoints = members
+    .flatMap(({ clientUrls }) => clientUrls.flatMap(parsed))
+    .filter(({ isSecure }) => isSecure || !needsTls);
+  if (endpoints.length > 0 && !engine.isClosed) engine.links.setEndpoints(endpoints, CALL_TIMEOUT_MS);
+}
+
+function parsed(url: string): Endpoint[] {
+  try {
+    return [parseEndpoint(url)];
+  } catch {
+    return [];
+  }
+}
+
+/** Syncs until the client is closed. While that fails, the endpoints that the client started with are tried as well. */
+export async function keepSyncing(engine: Engine, list: ListMembers, intervalMs: number): Promise<void> {
+  const seeds = engine.endpoints;
+  while (!engine.isClosed) {
+    try {
+      await syncEndpoints(engine, list, { timeoutMs: CALL_TIMEOUT_MS });
+    } catch {
+      const known = new Set(engine.endpoints.map(({ name }) => name));
+      engine.links.setEndpoints([...engine.endpoints, ...seeds.filter(({ name }) => !known.has(name))]);
+    }
+    await sleep(engine.ports.clock, intervalMs, engine.closing);
+  }
+}

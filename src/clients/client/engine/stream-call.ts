@@ -1,0 +1,224 @@
+/**
+ * One stream to a member. Until the first response has come, a stream that fails for no fault of the request is opened
+ * again, elsewhere, with what was sent; after that its owner must know how to go on.
+ */
+import type { Timer } from '../../../base/platform/index.js';
+import { type ClientStream, Status } from '../../../rpc/transport/index.js';
+import { onAbort } from '../abort.js';
+import { CancelledError, deadlineExceeded, EtcdError } from '../errors.js';
+import { reasonOf } from '../reasons.js';
+import type { CallHost } from './call-host.js';
+import type { CallOptions, MethodTraits } from './call-options.js';
+import { isMemberUnfit, nextStep } from './fate.js';
+import type { Link } from './link.js';
+import { waitForLink } from './link-wait.js';
+import type { CallTrace } from './ports.js';
+import { backOffMs, pauseUnlessClosed } from './timers.js';
+
+export interface StreamHandlers {
+  /** The bytes may be kept. */
+  onMessage(message: Uint8Array, start: number, end: number): void;
+  /** The stream is over; without an error the server has ended it in order. Called once, nothing follows. */
+  onEnd(error: EtcdError | undefined): void;
+}
+
+const LOGINS_MAX = 2;
+
+export class StreamCall {
+  readonly #host: CallHost;
+  readonly #method: MethodTraits;
+  readonly #handlers: StreamHandlers;
+  readonly #options: CallOptions;
+  readonly #deadlineAt: number;
+  #trace: CallTrace | undefined;
+  #wire: ClientStream | undefined;
+  #link: Link | undefined;
+  #token: string | undefined;
+  /** Sent, or to be sent, while the stream may still be opened anew; undefined once a response has come. */
+  #unanswered: Uint8Array[] | undefined = [];
+  #isHalfClosed = false;
+  #isPaused = false;
+  #hasEnded = false;
+  #failures = 0;
+  #logins = 0;
+  #timer: Timer | undefined;
+  #unsubscribe: (() => void) | undefined;
+
+  constructor(host: CallHost, method: MethodTraits, handlers: StreamHandlers, options: CallOptions) {
+    this.#host = host;
+    this.#method = method;
+    this.#handlers = handlers;
+    this.#options = options;
+    this.#deadlineAt = host.deadlineOf(method, options);
+    if (options.endpoint !== undefined) host.linkOf(options.endpoint);
+    // Not before the owner has the stream in its hands.
+    host.ports.clock.defer(() => this.#begin());
+  }
+
+  #begin(): void {
+    if (this.#hasEnded) return;
+    const { signal } = this.#options;
+    if (signal?.aborted === true) {
+      this.#end(new CancelledError(signal.reason));
+      return;
+    }
+    this.#unsubscribe = onAbort(signal, this.#onAbort);
+    this.#trace = this.#host.ports.tracer?.begin(this.#method.path);
+    this.#open();
+  }
+
+  /** The endpoint that answers. */
+  get endpoint(): string | undefined {
+    return this.#link?.endpoint.name;
+  }
+
+  get hasEnded(): boolean {
+    return this.#hasEnded;
+  }
+
+  /** Sends one message, which must not change until a response has come. */
+  send(message: Uint8Array): void {
+    if (this.#hasEnded) return;
+    this.#unanswered?.push(message);
+    this.#wire?.send(message, 0, message.length);
+  }
+
+  /** No more messages from us. */
+  halfClose(): void {
+    this.#isHalfClosed = true;
+    this.#wire?.halfClose();
+  }
+
+  /** Holds the server back. */
+  pause(): void {
+    this.#isPaused = true;
+    this.#wire?.pause();
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.#wire?.resume();
+  }
+
+  /** {@link cancel}, as the member does not answer: others are preferred for a while. */
+  blame(): void {
+    if (this.#link !== undefined) this.#host.links.rest(this.#link);
+    this.cancel();
+  }
+
+  /** Ends the stream; no handler is called any more. */
+  cancel(): void {
+    if (this.#hasEnded) return;
+    this.#finish(Status.CANCELLED, 'cancelled');
+    this.#wire?.cancel();
+  }
+
+  #open(): void {
+    const host = this.#host;
+    if (host.login.isNeeded) {
+      this.#logIn();
+      return;
+    }
+    const { endpoint, metadata, requireLeader } = this.#options;
+    const link = endpoint === undefined ? host.links.pick(this.#link) : host.linkOf(endpoint);
+    const connection = link?.connection;
+    if (connection === undefined) {
+      this.#waitForLink(link);
+      return;
+    }
+    this.#link = link;
+    this.#token = host.login.token;
+    const fields = host.login.metadata(requireLeader ?? this.#method.needsLeader, metadata);
+    const wire = connection.stream(
+      this.#method.path,
+      this.#trace === undefined ? fields : [...fields, ...this.#trace.metadata],
+      this.#deadlineAt === Number.POSITIVE_INFINITY
+        ? this.#deadlineAt
+        : this.#deadlineAt - host.ports.clock.now(),
+    );
+    this.#wire = wire;
+    wire.onMessage = (message, start, end) => {
+      if (this.#hasEnded) return;
+      this.#unanswered = undefined;
+      this.#handlers.onMessage(message, start, end);
+    };
+    wire.onStatus = (code, text) => {
+      if (this.#wire === wire) this.#onStatus(code, text, wire.untouched);
+    };
+    if (this.#isPaused) wire.pause();
+    for (const message of this.#unanswered ?? []) wire.send(message, 0, message.length);
+    if (this.#isHalfClosed) wire.halfClose();
+  }
+
+  #onStatus(code: number, text: string, untouched: boolean): void {
+    if (this.#hasEnded) return;
+    if (code === Status.OK) {
+      this.#end(undefined);
+      return;
+    }
+    const host = this.#host;
+    const reason = host.isClosed ? 'CLOSED' : reasonOf(code, text);
+    const error = new EtcdError(code, text, { reason, endpoint: this.endpoint });
+    if (this.#link !== undefined && isMemberUnfit(reason)) host.links.rest(this.#link);
+    const canLogIn = host.login.hasUser && this.#logins < LOGINS_MAX;
+    const step = nextStep({ code, reason, untouched }, this.#method.isRepeatable, canLogIn);
+    if (step === 'give-up' || this.#unanswered === undefined || reason === 'CLOSED') this.#end(error);
+    else if (step === 'log-in') this.#logIn();
+    else this.#retry(error);
+  }
+
+  #logIn(): void {
+    this.#logins++;
+    // The login serves other calls, too, and has a deadline of its own.
+    if (this.#deadlineAt !== Number.POSITIVE_INFINITY) {
+      const { clock } = this.#host.ports;
+      const leftMs = Math.max(0, this.#deadlineAt - clock.now());
+      this.#timer = clock.setTimer(leftMs, () => this.#end(deadlineExceeded()));
+    }
+    this.#host.login.renew(this.#token).then(
+      () => {
+        this.#timer?.cancel();
+        if (!this.#hasEnded) this.#open();
+      },
+      (error: EtcdError) => this.#end(error),
+    );
+  }
+
+  #retry(error: EtcdError): void {
+    const { clock } = this.#host.ports;
+    const pauseMs = backOffMs(this.#host.ports, this.#failures++);
+    if (clock.now() + pauseMs >= this.#deadlineAt) this.#end(error);
+    else this.#timer = pauseUnlessClosed(this.#host, pauseMs, () => this.#open());
+  }
+
+  #waitForLink(link: Link | undefined): void {
+    const host = this.#host;
+    if (host.isClosed) {
+      this.#end(host.closedError());
+      return;
+    }
+    this.#timer = waitForLink(host, link, this.#deadlineAt - host.ports.clock.now(), (mayContinue) => {
+      if (mayContinue) this.#open();
+      else this.#end(host.unreachableError(link));
+    });
+  }
+
+  readonly #onAbort = (): void => {
+    const wire = this.#wire;
+    this.#end(new CancelledError(this.#options.signal?.reason));
+    wire?.cancel();
+  };
+
+  #end(error: EtcdError | undefined): void {
+    if (this.#hasEnded) return;
+    this.#finish(error?.code ?? Status.OK, error?.message ?? '');
+    this.#handlers.onEnd(error);
+  }
+
+  #finish(code: number, message: string): void {
+    this.#hasEnded = true;
+    this.#timer?.cancel();
+    this.#unsubscribe?.();
+    this.#trace?.end(code, message, this.endpoint);
+  }
+}

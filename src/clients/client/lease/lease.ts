@@ -1,0 +1,159 @@
+/** A lease that is kept alive, and that knows when it can no longer be sure of itself. */
+import type { Timer } from '../../../base/platform/index.js';
+import { onAbort } from '../abort.js';
+import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.js';
+import type { Engine } from '../engine/engine.js';
+import { EtcdError, LeaseLostError } from '../errors.js';
+import { type Cleanup, type Release, revocationOf } from './cleanup.js';
+import type { Renewals } from './renewals.js';
+
+export interface LeaseParts {
+  readonly engine: Engine;
+  readonly renewals: Renewals;
+  readonly cleanup: Cleanup;
+  /** The leases that the client renews, by id. */
+  readonly alive: Map<bigint, Lease>;
+}
+
+/** A renewal is asked for when this part of the time has passed. */
+const RENEW_AFTER = 1 / 3;
+/** A member that has not answered after a further part is given up. */
+const TIMEOUT_SHARE = 1 / 6;
+/** So much before the end the lease counts as lost: clocks run differently, and a holder must let go of its work. */
+const MARGIN = 1 / 10;
+
+/**
+ * A lease that the client renews until it is revoked or released. Its keys are deleted when it expires. If the client cannot
+ * renew it, `signal` is aborted before the server can let it expire.
+ */
+export class Lease {
+  readonly id: bigint;
+  /** The time to live in seconds, as the server granted it. */
+  readonly ttl: number;
+  readonly #context: LeaseParts;
+  readonly #renewals: Renewals;
+  readonly #ending = new AbortController();
+  readonly #revocation: Release;
+  #expiresAt: number;
+  #timer: Timer | undefined;
+  #unsubscribe: (() => void) | undefined;
+
+  /** @internal `askedAt` is the time of the request that granted or renewed it. */
+  constructor(context: LeaseParts, id: bigint, ttl: number, askedAt: number) {
+    this.id = id;
+    this.ttl = ttl;
+    this.#context = context;
+    this.#renewals = context.renewals;
+    this.#revocation = revocationOf(id);
+    this.#expiresAt = askedAt + ttl * 1000;
+    this.#waitToRenew();
+    this.#unsubscribe = onAbort(context.engine.closing, () =>
+      this.#lose('is no longer kept alive: the client is closed'),
+    );
+  }
+
+  /** Aborted with a `LeaseLostError` when the lease is lost, revoked or released. */
+  get signal(): AbortSignal {
+    return this.#ending.signal;
+  }
+
+  /** True while the lease certainly exists. After a pause of the process this is correct even before `signal` has fired. */
+  get isAlive(): boolean {
+    if (!this.signal.aborted && this.#leftMs() <= 0) this.#lose('was not renewed in time');
+    return !this.signal.aborted;
+  }
+
+  /** The milliseconds until the lease counts as lost, unless it is renewed before. */
+  get remainingMs(): number {
+    return this.isAlive ? this.#leftMs() : 0;
+  }
+
+  #leftMs(): number {
+    return this.#expiresAt - this.ttl * 1000 * MARGIN - this.#context.engine.ports.clock.now();
+  }
+
+  #waitToRenew(): void {
+    const ttlMs = this.ttl * 1000;
+    const dueMs = this.#expiresAt - ttlMs * (1 - RENEW_AFTER) - this.#context.engine.ports.clock.now();
+    this.#after(dueMs, () => {
+      this.#renewals.renew(this.id, (ttl, askedAt) => this.#onRenewed(ttl, askedAt));
+      this.#waitForRenewal();
+    });
+  }
+
+  #waitForRenewal(): void {
+    const leftMs = this.#leftMs();
+    const waitLimitMs = this.ttl * 1000 * TIMEOUT_SHARE;
+    this.#after(Math.min(leftMs, waitLimitMs), () => {
+      if (!this.isAlive) return;
+      this.#renewals.goElsewhere();
+      this.#waitForRenewal();
+    });
+  }
+
+  #after(ms: number, fn: () => void): void {
+    this.#timer?.cancel();
+    this.#timer = this.#context.engine.ports.clock.setTimer(Math.max(0, ms), fn);
+  }
+
+  #onRenewed(ttl: number, askedAt: number): void {
+    if (!this.isAlive) return;
+    if (ttl <= 0) {
+      this.#lose('has expired or was revoked');
+      return;
+    }
+    this.#expiresAt = Math.max(this.#expiresAt, askedAt + ttl * 1000);
+    this.#waitToRenew();
+  }
+
+  #lose(what: string): void {
+    this.#end(new LeaseLostError(this.id, `lease ${this.id.toString(16)} ${what}`));
+  }
+
+  #end(reason: unknown): void {
+    if (this.signal.aborted) return;
+    this.#timer?.cancel();
+    this.#unsubscribe?.();
+    this.#renewals.forget(this.id);
+    this.#context.alive.delete(this.id);
+    this.#ending.abort(reason);
+  }
+
+  /** Stops renewing the lease and aborts `signal`. The lease and its keys remain until the time to live is over. */
+  release(): void {
+    this.#lose('is no longer kept alive');
+  }
+
+  /**
+   * Ends the lease now and deletes its keys. If the cluster cannot be reached in time, this rejects and the client keeps trying
+   * in the background.
+   */
+  async revoke(options?: CallOptions): Promise<void> {
+    const { engine, cleanup } = this.#context;
+    CALL_OPTIONS.check('revoke', options, engine.ports.warn);
+    await cleanup.wait(
+      `the revocation of lease ${this.id.toString(16)}`,
+      this.startRevoking(options),
+      options,
+    );
+  }
+
+  /** @internal Revokes it in the background. */
+  startRevoking(options?: CallOptions): Promise<void> {
+    this.#lose('was revoked');
+    return this.#context.cleanup.start(this.#revocation, options);
+  }
+
+  toJSON(): { id: string; ttl: number; isAlive: boolean } {
+    return { id: this.id.toString(), ttl: this.ttl, isAlive: this.isAlive };
+  }
+
+  /** Like {@link revoke}, but does not throw if the cluster cannot be reached. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    try {
+      await this.revoke();
+    } catch (error) {
+      if (!(error instanceof EtcdError)) throw error;
+    }
+  }
+}

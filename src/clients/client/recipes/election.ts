@@ -1,0 +1,136 @@
+/** One leader among many candidates, and a value that it shows to all. */
+import { SortOrder, SortTarget } from '../../../rpc/wire/index.js';
+import { interruptible, onAbort } from '../abort.js';
+import { OptionRules } from '../checks/options.js';
+import { checkValue, SIGNAL, STRING } from '../checks/values.js';
+import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.js';
+import { LeaseLostError } from '../errors.js';
+import { serializable } from '../json.js';
+import { text } from '../keys/codec.js';
+import type { Entry } from '../keys/entry.js';
+import { decodeKey, quoted, rangeOfPrefix } from '../keys/key.js';
+import { Keyspace } from '../keys/keyspace.js';
+import { decodeText, encodeText } from '../keys/text.js';
+import type { Follow } from '../watch/follow.js';
+import { Holding } from './holding.js';
+import type { Place } from './locks.js';
+import { acquire, HOLD_OPTIONS, type HoldOptions, type Tenure } from './tenure.js';
+import { below, lineOf, standInLine } from './waiting-line.js';
+
+/** The leader of an election, as other clients see it. */
+export interface Leader {
+  /** The value that it campaigned with, or proclaimed last. */
+  readonly value: string;
+  readonly key: string;
+  /** The leader's fencing token. */
+  readonly fence: number;
+  readonly lease: bigint;
+}
+
+/** This process's leadership of an election. */
+export class Leadership extends Holding {
+  readonly #tenure: Tenure;
+
+  /** @internal */
+  constructor(tenure: Tenure, skip: number) {
+    super(tenure, skip);
+    this.#tenure = tenure;
+  }
+
+  /** Changes the value that others see. Rejects with a `LeaseLostError` if this process no longer leads. */
+  async proclaim(value: string, options?: CallOptions): Promise<void> {
+    const { context, claims } = this.#tenure;
+    checkValue('proclaim: the value', value, STRING);
+    CALL_OPTIONS.check('proclaim', options, context.engine.ports.warn);
+    const requestPut = { key: claims[0]!.key, value: encodeText(value), lease: this.lease.id };
+    const request = { compare: [this.condition], success: [{ requestPut }] };
+    if (this.isHeld && (await context.rpc.kv.txn(request, options)).succeeded) return;
+    throw new LeaseLostError(this.lease.id, 'this process is no longer the leader');
+  }
+
+  /** The same as {@link release}. */
+  resign(options?: CallOptions): Promise<void> {
+    return this.release(options);
+  }
+}
+
+const OBSERVE_OPTIONS = new OptionRules({ signal: SIGNAL });
+
+/** An election. Compatible with `etcdctl elect` and Go's `concurrency.Election`. */
+export class Election {
+  readonly #place: Place;
+
+  /** @internal */
+  constructor(place: Place) {
+    this.#place = place;
+  }
+
+  /** Becomes a candidate, and resolves when this process leads. A candidate that gives up is removed from the election. */
+  async campaign(value: string, options: HoldOptions = {}): Promise<Leadership> {
+    const { context, name, skip } = this.#place;
+    checkValue('campaign: the value', value, STRING);
+    HOLD_OPTIONS.check('campaign', options, context.engine.ports.warn);
+    const tenure = await acquire(
+      context,
+      `the leadership of ${quoted(name)}`,
+      options,
+      (candidate, deadline) =>
+        standInLine(candidate, { ...lineOf(name, candidate), value: encodeText(value) }, deadline, true),
+    );
+    return new Leadership(tenure!, skip);
+  }
+
+  /** The current leader, or undefined if there is none. */
+  async leader(options?: CallOptions): Promise<Leader | undefined> {
+    const { context, name, skip } = this.#place;
+    CALL_OPTIONS.check('leader', options, context.engine.ports.warn);
+    const oldest = { sortTarget: SortTarget.CREATE, sortOrder: SortOrder.ASCEND, limit: 1 };
+    const [kv] = (await context.rpc.kv.range({ ...rangeOfPrefix(below(name, '')), ...oldest }, options)).kvs;
+    return kv && leaderOf(decodeKey(kv.key, skip), { ...kv, value: decodeText(kv.value) });
+  }
+
+  /** Yields the current leader and then each change; undefined while there is none. Brief leaderships may be skipped. */
+  observe(options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<Leader | undefined, void> {
+    OBSERVE_OPTIONS.check('observe', options, this.#place.context.engine.ports.warn);
+    const stopping = new AbortController();
+    return interruptible(this.#observe(options, stopping.signal), () => stopping.abort());
+  }
+
+  async *#observe(
+    options: { readonly signal?: AbortSignal },
+    stop: AbortSignal,
+  ): AsyncGenerator<Leader | undefined, void> {
+    const { context, name, skip } = this.#place;
+    const prefix = below(name, '');
+    const candidates = await new Keyspace(context, prefix, text).follow({ signal: options.signal });
+    const steps = candidates.steps();
+    const unsubscribe = onAbort(stop, () => candidates.close());
+    let shown: string | undefined = 'no leader was reported yet';
+    try {
+      for (;;) {
+        const first = oldestOf(candidates);
+        const now = first && `${first.createRevision} ${first.value}`;
+        if (now !== shown) yield first && leaderOf(decodeKey(prefix, skip) + first.key, first);
+        shown = now;
+        const step = await context.engine.wait(`a new leader of ${quoted(name)}`, steps.next(), steps);
+        if (step.done === true) return;
+      }
+    } finally {
+      unsubscribe();
+      candidates.close();
+    }
+  }
+}
+
+function oldestOf(candidates: Follow<string>): Entry<string> | undefined {
+  let oldest: Entry<string> | undefined;
+  for (const key of candidates.keys()) {
+    const entry = candidates.entry(key)!;
+    if (oldest === undefined || entry.createRevision < oldest.createRevision) oldest = entry;
+  }
+  return oldest;
+}
+
+function leaderOf(key: string, { value, createRevision, lease }: Omit<Entry<string>, 'key'>): Leader {
+  return serializable({ key, value, fence: createRevision, lease });
+}

@@ -1,0 +1,174 @@
+/**
+ * A queue with the keys of Go's `recipe.Queue`: one key for each item, and the oldest is taken first. Each transaction also
+ * writes a short-lived receipt, so that a retry after a lost response can tell whether the first attempt was applied.
+ */
+import { concatBytes, Status } from '../../../base/stdx/index.js';
+import { type Compare, type RequestOp, SortOrder, SortTarget } from '../../../rpc/wire/index.js';
+import { EXPIRES, GUARDS, OptionRules } from '../checks/options.js';
+import { CALL_OPTIONS, CALL_RULES, type CallOptions } from '../engine/call-options.js';
+import { Deadline } from '../engine/deadline.js';
+import { retry } from '../engine/timers.js';
+import { EtcdError, hasReason, isTransient } from '../errors.js';
+import { type Codec, encodeValue } from '../keys/codec.js';
+import { EntryReader } from '../keys/entry.js';
+import { isAtRevision, isCreatedAt } from '../keys/guarded-writes.js';
+import { encodeKey, type KeyRange, quoted, rangeOfPrefix } from '../keys/key.js';
+import type { Grant } from '../lease/leases.js';
+import type { Draft } from '../rpc/draft.js';
+import { nextEvent } from './key-events.js';
+import type { Place } from './locks.js';
+import { below, uniqueName } from './waiting-line.js';
+
+/** Receipts share a lease. It must outlive its use plus the time for settling, with a margin. */
+const RECEIPT_TTL_SECONDS = 120;
+const RECEIPT_LEASE_USE_MS = 30_000;
+/** How long the client tries to learn the outcome of a transaction that it has sent. */
+const SETTLE_MS = 50_000;
+
+const ENQUEUE_OPTIONS = new OptionRules(CALL_RULES, EXPIRES, GUARDS, ['priority', 'delay', 'delayMs']);
+
+/** The lease of the receipts, for all queues of a client. */
+const receiptLeases = new WeakMap<object, Grant>();
+
+/**
+ * A first-in, first-out queue. Each item is delivered to one consumer, and is removed when it is delivered. Compatible with Go's
+ * `recipe.Queue`.
+ */
+export class Queue<Out, In = Out> {
+  readonly #place: Place;
+  readonly #codec: Codec<Out, In>;
+  readonly #items: KeyRange;
+  /** `jobs/__mail` for the queue `jobs/mail`: Go's client would take every key that starts with the name for an item. */
+  readonly #receipts: Uint8Array;
+
+  /** @internal */
+  constructor(place: Place, codec: Codec<Out, In>) {
+    const { name, skip } = place;
+    const split = Math.max(skip, name.lastIndexOf(0x2f, -2) + 1);
+    this.#place = place;
+    this.#codec = codec;
+    this.#items = rangeOfPrefix(below(name, ''));
+    this.#receipts = concatBytes([name.subarray(0, split), encodeKey('__'), name.subarray(split)]);
+  }
+
+  /** Adds an item. A lost response does not add it twice. */
+  async enqueue(value: In, options: CallOptions = {}): Promise<void> {
+    const { context, name } = this.#place;
+    ENQUEUE_OPTIONS.check('enqueue', options, context.engine.ports.warn);
+    const requestPut = {
+      key: below(name, uniqueName(context)),
+      value: await encodeValue(this.#codec, value),
+    };
+    await this.#run(options, false, (deadline) => this.#once([], { requestPut }, deadline));
+  }
+
+  /**
+   * Waits for the oldest item and removes it. By default the wait has no time limit. If the item cannot be decoded, it is removed
+   * and this rejects with an `InvalidValueError`.
+   */
+  async dequeue(options: CallOptions = {}): Promise<Out> {
+    return (await this.#take(options, true)) as Out;
+  }
+
+  /** Like {@link dequeue}, but resolves with undefined if the queue is empty. */
+  tryDequeue(options: CallOptions = {}): Promise<Out | undefined> {
+    return this.#take(options, false);
+  }
+
+  /** The number of items in the queue. */
+  async size(options?: CallOptions): Promise<number> {
+    const { engine, rpc } = this.#place.context;
+    CALL_OPTIONS.check('size', options, engine.ports.warn);
+    return (await rpc.kv.range({ ...this.#items, countOnly: true }, options)).count;
+  }
+
+  #run<T>(
+    options: CallOptions,
+    isPatient: boolean,
+    operation: (deadline: Deadline) => Promise<T>,
+  ): Promise<T> {
+    const { context, name } = this.#place;
+    const timeoutMs = options.timeoutMs ?? (isPatient ? undefined : context.engine.timeoutMs);
+    return Deadline.run(context.engine, `the queue ${quoted(name)}`, { ...options, timeoutMs }, operation);
+  }
+
+  async #take(options: CallOptions, isPatient: boolean): Promise<Out | undefined> {
+    const { context, skip } = this.#place;
+    CALL_OPTIONS.check('dequeue', options, context.engine.ports.warn);
+    const oldest = { ...this.#items, sortTarget: SortTarget.MOD, sortOrder: SortOrder.ASCEND, limit: 1 };
+    const taken = await this.#run(options, isPatient, async (deadline) => {
+      for (;;) {
+        const { header, kvs } = await deadline.retry((limits) => context.rpc.kv.range(oldest, limits));
+        const [kv] = kvs;
+        if (kv !== undefined) {
+          const { key, modRevision } = kv;
+          if (await this.#once([isAtRevision(key, modRevision)], { requestDeleteRange: { key } }, deadline))
+            return kv;
+        } else if (isPatient) {
+          await nextEvent(context, 'put', this.#items, (header?.revision ?? 0) + 1, deadline.signal);
+        } else {
+          return undefined;
+        }
+      }
+    });
+    return taken && (await new EntryReader(this.#codec as Codec<Out, never>, skip).read(taken)).value;
+  }
+
+  /**
+   * Applies the operation at most once, and resolves with whether it was applied. Once it may have been, the caller's signal and
+   * time limit no longer count: giving up then could lose an item.
+   */
+  async #once(
+    compare: readonly Draft<Compare>[],
+    operation: Draft<RequestOp>,
+    deadline: Deadline,
+  ): Promise<boolean> {
+    const { context } = this.#place;
+    const { ports, closing } = context.engine;
+    const key = below(this.#receipts, uniqueName(context));
+    let sentAt: number | undefined;
+    let lease = 0n;
+    const attempt = async (): Promise<boolean> => {
+      if (sentAt === undefined) lease = await this.#receiptLease(deadline);
+      const request = {
+        compare: [...compare, isCreatedAt(key, 0)],
+        success: [operation, { requestPut: { key, lease } }],
+        failure: [{ requestRange: { key } }],
+      };
+      const { succeeded, responses } = await context.rpc.kv.txn(request, {
+        ...deadline.options,
+        signal: undefined,
+      });
+      return succeeded || responses[0]?.responseRange?.kvs.length === 1;
+    };
+    const mayRetry = (error: unknown): boolean => {
+      if (error instanceof EtcdError && error.mayHaveBeenDone) sentAt ??= ports.clock.now();
+      if (sentAt !== undefined) return isTransient(error) && ports.clock.now() - sentAt < SETTLE_MS;
+      const isLeaseGone = hasReason(error, 'LEASE_NOT_FOUND');
+      if (isLeaseGone) receiptLeases.delete(context);
+      return (isLeaseGone || isTransient(error)) && error !== deadline.signal.reason;
+    };
+    try {
+      return await context.engine.busy(
+        'the outcome of a queue operation',
+        retry(ports, closing, attempt, mayRetry),
+      );
+    } catch (error) {
+      if (sentAt === undefined && !(hasReason(error, 'CLOSED') && lease !== 0n)) throw error;
+      const { reason, message } = error as EtcdError;
+      const text = `the outcome of the queue operation is unknown: ${message}`;
+      throw new EtcdError(Status.UNAVAILABLE, text, { reason, mayHaveBeenDone: true, cause: error });
+    }
+  }
+
+  async #receiptLease(deadline: Deadline): Promise<bigint> {
+    const { context } = this.#place;
+    deadline.signal.throwIfAborted();
+    let grant = receiptLeases.get(context);
+    if (grant === undefined || context.engine.ports.clock.now() - grant.askedAt > RECEIPT_LEASE_USE_MS) {
+      grant = await deadline.retry((options) => context.leases.grantOnce(RECEIPT_TTL_SECONDS, options));
+      receiptLeases.set(context, grant);
+    }
+    return grant.id;
+  }
+}

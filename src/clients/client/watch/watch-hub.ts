@@ -1,0 +1,335 @@
+/**
+ * All watches of a client over one stream. When the stream breaks, each watch goes on at another member with the revision
+ * after the last one that was delivered whole, so that none is lost and none comes twice.
+ */
+import type { Timer } from '../../../base/platform/index.js';
+import { Status } from '../../../base/stdx/index.js';
+import {
+  type Event,
+  type ResponseHeader,
+  type WatchCreateRequest,
+  WatchRequest,
+  WatchResponse,
+} from '../../../rpc/wire/index.js';
+import { onAbort } from '../abort.js';
+import type { Engine } from '../engine/engine.js';
+import type { StreamCall } from '../engine/stream-call.js';
+import { backOffMs } from '../engine/timers.js';
+import { CompactedError, EtcdError } from '../errors.js';
+import { reasonOf } from '../reasons.js';
+import { KV_METHODS, WATCH } from '../rpc/methods.js';
+import { callMethod } from '../rpc/rpc.js';
+
+export type WatchSpec = Pick<WatchCreateRequest, 'key' | 'rangeEnd'> &
+  Partial<Pick<WatchCreateRequest, 'prevKv' | 'filters'>>;
+
+export interface WatchSink {
+  /** The server watches: what happens from `revision` on will come. Called once. */
+  onStart(revision: number): void;
+  /** All that happened to the watched keys in one revision or several, in order. */
+  onEvents(events: readonly Event[], header: ResponseHeader | undefined): void;
+  /** The server has confirmed the watch: at first, and after each loss of the stream. Called before {@link onStart}. */
+  onConnected?(response: WatchResponse): void;
+  /** The stream broke; the watch goes on with another one. */
+  onDisconnected?(error: EtcdError | undefined): void;
+  /** The watch is over. Nothing is called afterwards. */
+  onError(error: EtcdError): void;
+}
+
+export class Watcher {
+  readonly spec: WatchSpec;
+  readonly sink: WatchSink;
+  /** The next revision to be delivered; 0 before the server has said what "now" is. */
+  nextRevision: number;
+  /** The server's name for it on the present stream; -1 while it has none. */
+  id = -1;
+  hasStarted = false;
+  isOver = false;
+  /** Its reader has enough for now, and the server keeps what happens. */
+  isResting = false;
+  /** Counts how often the server was asked to end it: what was asked for before is void. */
+  releases = 0;
+  /** Parts of a response that was too large for one message. */
+  fragments: Event[] = [];
+
+  constructor(spec: WatchSpec, fromRevision: number, sink: WatchSink) {
+    this.spec = spec;
+    this.nextRevision = fromRevision;
+    this.sink = sink;
+  }
+}
+
+export class WatchHub {
+  readonly #engine: Engine;
+  readonly #watchers = new Set<Watcher>();
+  #stream: StreamCall | undefined;
+  readonly #byId = new Map<number, Watcher>();
+  /** Asked for and not confirmed yet: the server confirms in the order in which it was asked. */
+  #creating: { readonly watcher: Watcher; readonly releases: number }[] = [];
+  #failures = 0;
+  /** The stream has replaced an earlier one, and has not responded yet. */
+  #isHistoryUnchecked = false;
+  #reopening: Timer | undefined;
+
+  constructor(engine: Engine) {
+    this.#engine = engine;
+    onAbort(engine.closing, () => {
+      for (const watcher of [...this.#watchers]) this.#fail(watcher, engine.closedError());
+    });
+  }
+
+  /** Watches from a revision on; from 0, what comes from now on. */
+  watch(spec: WatchSpec, fromRevision: number, sink: WatchSink): Watcher {
+    const watcher = new Watcher(spec, fromRevision, sink);
+    this.#watchers.add(watcher);
+    this.#create(watcher);
+    return watcher;
+  }
+
+  /** The sink is not called any more. */
+  cancel(watcher: Watcher): void {
+    if (watcher.isOver) return;
+    this.#release(watcher);
+    this.#remove(watcher);
+  }
+
+  #remove(watcher: Watcher): void {
+    watcher.isOver = true;
+    this.#watchers.delete(watcher);
+    if (this.#watchers.size > 0) return;
+    this.#stream?.cancel();
+    this.#forgetStream();
+  }
+
+  /** Nothing is delivered until {@link wake}; the server keeps it meanwhile, unless it is compacted. */
+  rest(watcher: Watcher): void {
+    if (watcher.isOver || watcher.isResting) return;
+    this.#release(watcher);
+    watcher.isResting = true;
+  }
+
+  wake(watcher: Watcher): void {
+    if (watcher.isOver || !watcher.isResting) return;
+    watcher.isResting = false;
+    this.#create(watcher);
+  }
+
+  /** Has the server end its part of a watch. */
+  #release(watcher: Watcher): void {
+    watcher.releases++;
+    if (watcher.id < 0) return;
+    this.#send({ cancelRequest: { watchId: watcher.id } });
+    this.#byId.delete(watcher.id);
+    watcher.id = -1;
+    watcher.fragments = [];
+  }
+
+  #create(watcher: Watcher): void {
+    if (this.#reopening !== undefined) return;
+    this.#stream ??= this.#open();
+    this.#creating.push({ watcher, releases: watcher.releases });
+    this.#send({
+      createRequest: {
+        filters: [],
+        prevKv: false,
+        ...watcher.spec,
+        startRevision: watcher.nextRevision,
+        progressNotify: true,
+        fragment: true,
+        watchId: 0,
+      },
+    });
+  }
+
+  #send(request: Partial<WatchRequest>): void {
+    this.#stream?.send(WatchRequest.toBytes(request as WatchRequest));
+  }
+
+  #open(): StreamCall {
+    const stream = this.#engine.stream(WATCH, {
+      onMessage: (message, start, end) => {
+        this.#failures = 0;
+        if (this.#isHistoryUnchecked) void this.#checkHistory();
+        this.#onResponse(WatchResponse.decode(message, start, end));
+      },
+      onEnd: (error) => this.#onEnd(error),
+    });
+    return stream;
+  }
+
+  #onResponse(response: WatchResponse): void {
+    if (response.created) {
+      this.#onCreated(response);
+      return;
+    }
+    const watcher = this.#byId.get(response.watchId);
+    if (watcher === undefined) return;
+    if (response.canceled) {
+      this.#onCanceled(watcher, response);
+      return;
+    }
+    if (response.fragment || watcher.fragments.length > 0) watcher.fragments.push(...response.events);
+    if (response.fragment) return;
+    const events = watcher.fragments.length > 0 ? watcher.fragments : response.events;
+    watcher.fragments = [];
+    this.#deliver(watcher, events, response.header);
+  }
+
+  #deliver(watcher: Watcher, events: readonly Event[], header: ResponseHeader | undefined): void {
+    const last = events.at(-1);
+    const revision = header?.revision ?? 0;
+    if (last === undefined) {
+      // Progress: nothing has happened to these keys up to this revision.
+      watcher.nextRevision = Math.max(watcher.nextRevision, revision + 1);
+      return;
+    }
+    const from = watcher.nextRevision;
+    const isNews = (event: Event): boolean => (event.kv?.modRevision ?? 0) >= from;
+    const news = events.every(isNews) ? events : events.filter(isNews);
+    watcher.nextRevision = Math.max(from, (last.kv?.modRevision ?? 0) + 1);
+    if (news.length > 0) watcher.sink.onEvents(news, header);
+  }
+
+  #onCreated(response: WatchResponse): void {
+    const asked = this.#creating.shift();
+    if (asked === undefined) return;
+    const { watcher, releases } = asked;
+    if (releases !== watcher.releases) {
+      if (!response.canceled) this.#send({ cancelRequest: { watchId: response.watchId } });
+      return;
+    }
+    if (response.canceled) {
+      this.#onCanceled(watcher, response);
+      return;
+    }
+    watcher.id = response.watchId;
+    this.#byId.set(watcher.id, watcher);
+    if (watcher.nextRevision === 0) watcher.nextRevision = (response.header?.revision ?? 0) + 1;
+    watcher.sink.onConnected?.(response);
+    if (watcher.hasStarted) return;
+    watcher.hasStarted = true;
+    watcher.sink.onStart(watcher.nextRevision);
+  }
+
+  /** The server has ended a watch: its revision is compacted, its user may not watch, or the token is no longer good. */
+  #onCanceled(watcher: Watcher, response: WatchResponse): void {
+    this.#byId.delete(response.watchId);
+    watcher.id = -1;
+    watcher.fragments = [];
+    const endpoint = this.#stream?.endpoint;
+    if (response.compactRevision > 0) {
+      this.#fail(watcher, new CompactedError(response.compactRevision, endpoint));
+      return;
+    }
+    const text = response.cancelReason.replace(/^rpc error: code = \w+ desc = /, '');
+    const reason = reasonOf(Status.UNKNOWN, text);
+    const { login } = this.#engine;
+    const isAuthChange = reason === 'AUTH_OLD_REVISION';
+    if (
+      login.hasUser
+        ? isAuthChange || reason === 'INVALID_AUTH_TOKEN'
+        : isAuthChange && login.survivesAuthChange(undefined)
+    ) {
+      // The token belongs to the stream: all its watches move to another one.
+      this.#stream?.cancel();
+      this.#onEnd(new EtcdError(Status.UNAUTHENTICATED, text, { reason, endpoint }));
+      return;
+    }
+    const code = reason === 'PERMISSION_DENIED' ? Status.PERMISSION_DENIED : Status.UNKNOWN;
+    this.#fail(
+      watcher,
+      new EtcdError(code, text === '' ? 'the server cancelled the watch' : text, { endpoint }),
+    );
+  }
+
+  #fail(watcher: Watcher, error: EtcdError): void {
+    if (watcher.isOver) return;
+    this.#remove(watcher);
+    watcher.sink.onError(error);
+  }
+
+  #forgetStream(): void {
+    this.#stream = undefined;
+    this.#creating = [];
+    this.#byId.clear();
+    this.#reopening?.cancel();
+    this.#reopening = undefined;
+  }
+
+  #onEnd(error: EtcdError | undefined): void {
+    this.#forgetStream();
+    for (const watcher of [...this.#watchers]) {
+      watcher.id = -1;
+      watcher.fragments = [];
+      if (error !== undefined && isFinal(error, watcher)) this.#fail(watcher, error);
+      else watcher.sink.onDisconnected?.(error);
+    }
+    // A sink may have opened a new stream by now.
+    this.#stream?.cancel();
+    this.#forgetStream();
+    if (this.#watchers.size === 0) return;
+    const { clock } = this.#engine.ports;
+    const pauseMs = backOffMs(this.#engine.ports, this.#failures++);
+    const { login } = this.#engine;
+    const usedToken = login.token;
+    this.#reopening = clock.setTimer(pauseMs, () => {
+      if (error?.reason !== 'INVALID_AUTH_TOKEN' && error?.reason !== 'AUTH_OLD_REVISION') this.#reopen();
+      else
+        login.renew(usedToken).then(
+          () => this.#reopen(),
+          (problem: EtcdError) => this.#onEnd(problem),
+        );
+    });
+  }
+
+  #reopen(): void {
+    // The last watch may have ended during a login, and a new one may have a stream already.
+    if (this.#reopening === undefined) return;
+    this.#reopening = undefined;
+    for (const watcher of this.#watchers) if (!watcher.isResting) this.#create(watcher);
+    this.#isHistoryUnchecked = true;
+  }
+
+  /**
+   * A cluster that was set back to a backup takes a watch for revisions that it has yet to reach, and would be silent
+   * until then. Only a response of the whole cluster shows it: a member may lag behind.
+   */
+  async #checkHistory(): Promise<void> {
+    this.#isHistoryUnchecked = false;
+    let latest: Watcher | undefined;
+    for (const watcher of this.#watchers) {
+      if (latest === undefined || watcher.nextRevision > latest.nextRevision) latest = watcher;
+    }
+    if (latest === undefined) return;
+    const seen = latest.nextRevision - 1;
+    try {
+      const request = { key: latest.spec.key, countOnly: true };
+      const { header } = await callMethod(this.#engine, KV_METHODS.range, request);
+      if ((header?.revision ?? seen) >= seen) return;
+    } catch {
+      // The next stream will ask again.
+      return;
+    }
+    const text = 'the cluster is at an earlier revision than before: it was restored or replaced';
+    for (const watcher of [...this.#watchers]) {
+      if (watcher.nextRevision <= seen) continue;
+      this.#release(watcher);
+      this.#fail(watcher, new EtcdError(Status.DATA_LOSS, text, { reason: 'HISTORY_CHANGED' }));
+    }
+  }
+}
+
+/** A watch that stands outlives every outage; one that never stood fails like a request. */
+function isFinal(error: EtcdError, watcher: Watcher): boolean {
+  switch (error.reason) {
+    case 'CLOSED':
+    case 'AUTH_FAILED':
+    case 'PERMISSION_DENIED':
+    case 'UNIMPLEMENTED':
+      return true;
+    case 'UNREACHABLE':
+      return !watcher.hasStarted;
+    default:
+      return false;
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * A stream to a member that reopens on another member when it breaks. Its owner then resends its requests.
+ * Once established, it survives any outage, unless its callers require a leader (`hasleader`).
+ */
+
+import { Status } from '../../../../base/stdx/index.js';
+import type { ClientStream, Metadata } from '../../../../rpc/transport/index.js';
+import type { Link } from '../../../client/index.js';
+import { demandsLeader } from '../caller-metadata.js';
+import { WAIT_MS } from '../limits.js';
+import type { GiveUp, Outcome, Upstream } from '../upstream.js';
+
+export interface ResumingStreamOwner {
+  /** Called each time the stream opens or reopens, before anything is sent on it. */
+  onOpen(): void;
+  onMessage(message: Uint8Array, start: number, end: number): void;
+  /** Called when the stream is lost. It will be reopened. */
+  onBreak(): void;
+  /** Called when the stream fails permanently. Nothing is called afterwards. */
+  onEnd(outcome: Outcome): void;
+}
+
+export class ResumingStream {
+  readonly #upstream: Upstream;
+  readonly #path: string;
+  readonly #metadata: Metadata;
+  readonly #owner: ResumingStreamOwner;
+  #wire: ClientStream | undefined;
+  #giveUp: GiveUp | undefined;
+  #isPaused = false;
+  #hasStood = false;
+  #hasEnded = false;
+  #failures = 0;
+  #failingSince: number;
+
+  constructor(upstream: Upstream, path: string, metadata: Metadata, owner: ResumingStreamOwner) {
+    this.#upstream = upstream;
+    this.#path = path;
+    this.#metadata = metadata;
+    this.#owner = owner;
+    this.#failingSince = upstream.clock.now();
+    // Deferred, so that the owner has the object before any callback.
+    upstream.clock.defer(() => this.#open());
+  }
+
+  get isOpen(): boolean {
+    return this.#wire !== undefined;
+  }
+
+  /** To be called while it is open; the bytes are copied. */
+  send(message: Uint8Array): void {
+    this.#wire?.send(message, 0, message.length);
+  }
+
+  /** Holds the member back. */
+  pause(): void {
+    this.#isPaused = true;
+    this.#wire?.pause();
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.#wire?.resume();
+  }
+
+  cancel(): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#giveUp?.();
+    this.#wire?.cancel();
+    this.#wire = undefined;
+  }
+
+  #open(): void {
+    if (this.#hasEnded) return;
+    this.#giveUp = this.#upstream.reach((link) => {
+      const connection = link?.connection;
+      if (link === undefined || connection === undefined) {
+        this.#onFailure(this.#upstream.unreachable, undefined);
+        return;
+      }
+      const wire = connection.stream(this.#path, this.#metadata);
+      this.#wire = wire;
+      wire.onMessage = (message, start, end) => {
+        if (this.#wire !== wire) return;
+        this.#hasStood = true;
+        this.#failures = 0;
+        this.#owner.onMessage(message, start, end);
+      };
+      wire.onStatus = (code, message) => {
+        if (this.#wire !== wire) return;
+        this.#wire = undefined;
+        if (this.#failures === 0) this.#failingSince = this.#upstream.clock.now();
+        this.#owner.onBreak();
+        this.#onFailure({ code, message, untouched: wire.untouched }, link);
+      };
+      if (this.#isPaused) wire.pause();
+      this.#owner.onOpen();
+    });
+  }
+
+  #onFailure(outcome: Outcome, link: Link | undefined): void {
+    if (this.#hasEnded) return;
+    this.#failures++;
+    if (!this.#isTemporary(outcome, link) || !this.#mayWait()) {
+      this.#hasEnded = true;
+      this.#owner.onEnd(outcome);
+      return;
+    }
+    const timer = this.#upstream.clock.setTimer(this.#upstream.pauseMs(this.#failures), () => this.#open());
+    this.#giveUp = () => timer.cancel();
+  }
+
+  /** A member that is stopping ends its streams with OK or CANCELLED. */
+  #isTemporary(outcome: Outcome, link: Link | undefined): boolean {
+    if (this.#upstream.isClosed) return false;
+    if (outcome.code === Status.OK || outcome.code === Status.CANCELLED) return true;
+    return this.#upstream.mayRetry(outcome, true, link);
+  }
+
+  #mayWait(): boolean {
+    if (this.#hasStood && !demandsLeader(this.#metadata)) return true;
+    return this.#upstream.clock.now() - this.#failingSince < WAIT_MS;
+  }
+}

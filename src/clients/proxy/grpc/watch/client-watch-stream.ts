@@ -1,0 +1,192 @@
+/** One caller's Watch stream: its requests, its watches and its backpressure. */
+import { MalformedError, Status } from '../../../../base/stdx/index.js';
+import type { StreamCall } from '../../../../rpc/transport/index.js';
+import type { WatchCreateRequest } from '../../../../rpc/wire/index.js';
+import { SHARED_BACKLOG_BYTES } from '../limits.js';
+import type { Outcome } from '../upstream.js';
+import { ClientWatch, type WatchOwner } from './client-watch.js';
+import { type ProgressSubject, StreamProgress } from './stream-progress.js';
+import { NO_WATCH_ID, type WatchMessage, writeControl } from './watch-message.js';
+import type { WatchPool } from './watch-pool.js';
+import { readWatchRequest } from './watch-request.js';
+import type { SourceWatch, WatchSource, WatchSourceOwner } from './watch-source.js';
+
+const DUPLICATE_ID = 'mvcc: duplicate watch ID provided on the WatchStream';
+
+function isResting({ own, shared, isOver }: ClientWatch): boolean {
+  return own === undefined && shared === undefined && !isOver;
+}
+
+export class ClientWatchStream implements WatchSourceOwner, WatchOwner, ProgressSubject {
+  readonly #call: StreamCall;
+  readonly #pool: WatchPool;
+  readonly #watches = new Map<bigint, ClientWatch>();
+  /** The stream to a member for what is not shared; there is none while everything is. */
+  #own: WatchSource | undefined;
+  #nextId = 0n;
+  /** The caller reads too slowly. */
+  #isBlocked = false;
+  #hasEnded = false;
+  readonly #progress: StreamProgress;
+
+  constructor(call: StreamCall, pool: WatchPool) {
+    this.#call = call;
+    this.#pool = pool;
+    this.#progress = new StreamProgress(this, pool);
+    call.onMessage = (message, start, end) => this.#onMessage(message, start, end);
+    // As on a member, a caller that has closed its side still receives events.
+    call.onHalfClose = undefined;
+    call.onDrain = () => this.#onDrain();
+    call.onCancel = () => this.#close();
+    pool.streams.add(this);
+  }
+
+  #onMessage(message: Uint8Array, start: number, end: number): void {
+    if (this.#hasEnded) return;
+    try {
+      const { request, watchId } = readWatchRequest(message, start, end);
+      if (request.createRequest !== undefined) this.#create(request.createRequest, watchId);
+      else if (request.cancelRequest !== undefined) this.#cancel(watchId);
+      else if (request.progressRequest !== undefined) this.#progress.ask();
+    } catch (error) {
+      if (!(error instanceof MalformedError)) throw error;
+      const text = `grpc: failed to unmarshal the received message: ${error.message}`;
+      this.onEnd({ code: Status.INTERNAL, message: text, untouched: false });
+    }
+  }
+
+  #create(request: WatchCreateRequest, id: bigint): void {
+    const watch = new ClientWatch(this, this.#pool.specOf(request), id, request.progressNotify);
+    this.#watchAlone(watch, request.startRevision);
+  }
+
+  #watchAlone(watch: ClientWatch, from: number): void {
+    this.#own ??= this.#pool.newSource(this);
+    watch.own = this.#own.add(watch.spec, from, watch);
+    this.#progress.moved();
+  }
+
+  #cancel(id: bigint): void {
+    const watch = this.#watches.get(id);
+    if (watch === undefined) return;
+    const header = watch.shared?.header ?? this.#own?.header ?? this.#pool.header;
+    watch.isOver = true;
+    this.#pool.withdraw(watch);
+    const hasResponse = watch.own !== undefined && this.#own?.remove(watch.own, true) === true;
+    if (!hasResponse) watch.confirmEnd(header);
+  }
+
+  get own(): WatchSource | undefined {
+    return this.#own;
+  }
+
+  get hasShared(): boolean {
+    return [...this.#watches.values()].some(({ shared }) => shared !== undefined);
+  }
+
+  get isResting(): boolean {
+    return [...this.#watches.values()].some(isResting);
+  }
+
+  respondToProgress(message: WatchMessage): void {
+    this.send(message.withId(NO_WATCH_ID));
+  }
+
+  onProgress(message: WatchMessage): void {
+    this.#progress.onOwnResponse(message);
+  }
+
+  admit(watch: ClientWatch, message: WatchMessage): bigint | undefined {
+    if (message.canceled) {
+      watch.isOver = true;
+      this.send(message.withId(NO_WATCH_ID));
+      this.#rest();
+      return undefined;
+    }
+    const { requestedId } = watch;
+    if (requestedId !== 0n && this.#watches.has(requestedId)) {
+      watch.isOver = true;
+      if (watch.own !== undefined) this.release(watch.own);
+      const refusal = { created: true, canceled: true, reason: DUPLICATE_ID };
+      this.send(writeControl(message.header, NO_WATCH_ID, refusal));
+      return undefined;
+    }
+    const id = requestedId === 0n ? this.#takeId() : requestedId;
+    this.#watches.set(id, watch);
+    this.#progress.moved();
+    return id;
+  }
+
+  /** Ids count up and are not used twice, but for those that callers choose. */
+  #takeId(): bigint {
+    while (this.#watches.has(this.#nextId)) this.#nextId++;
+    return this.#nextId++;
+  }
+
+  offer(watch: ClientWatch): void {
+    this.#pool.offer(watch);
+  }
+
+  end(watch: ClientWatch, keepsId: boolean): void {
+    this.#pool.withdraw(watch);
+    if (!keepsId && watch.id !== undefined) this.#watches.delete(watch.id);
+    this.#rest();
+  }
+
+  release(own: SourceWatch): void {
+    this.#own?.remove(own, false);
+    this.#progress.moved();
+    this.#rest();
+  }
+
+  /** Closes the caller's own stream to the member once it has no watches. */
+  #rest(): void {
+    if (this.#own === undefined || this.#own.watchCount > 0) return;
+    this.#own.close();
+    this.#own = undefined;
+  }
+
+  send(message: Uint8Array): void {
+    if (this.#hasEnded || this.#call.send(message, 0, message.length)) return;
+    if (!this.#isBlocked) {
+      this.#isBlocked = true;
+      this.#own?.pause();
+      this.#call.pause();
+    }
+    if (this.#call.bufferedBytes > SHARED_BACKLOG_BYTES) this.#leaveShared();
+  }
+
+  /** Shared watches continue without this caller, which rejoins them when it has caught up. */
+  #leaveShared(): void {
+    for (const watch of this.#watches.values()) {
+      if (watch.shared === undefined) continue;
+      this.#pool.withdraw(watch);
+      this.#progress.moved();
+    }
+  }
+
+  #onDrain(): void {
+    if (!this.#isBlocked || this.#hasEnded) return;
+    this.#isBlocked = false;
+    for (const watch of this.#watches.values()) {
+      if (isResting(watch)) this.#watchAlone(watch, watch.next);
+    }
+    this.#own?.resume();
+    this.#call.resume();
+  }
+
+  onEnd({ code, message }: Outcome): void {
+    this.#close();
+    this.#call.finish(code, message);
+  }
+
+  #close(): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#pool.streams.delete(this);
+    this.#own?.close();
+    for (const watch of this.#watches.values()) this.#pool.withdraw(watch);
+    this.#watches.clear();
+    this.#pool.rest();
+  }
+}

@@ -1,0 +1,227 @@
+/**
+ * The watches on one stream to a member. If the stream breaks, each resumes on another member at the first
+ * undelivered revision, so that no event is lost or repeated.
+ */
+
+import { MalformedError, Status } from '../../../../base/stdx/index.js';
+import type { Metadata } from '../../../../rpc/transport/index.js';
+import { WatchRequest } from '../../../../rpc/wire/index.js';
+import { ResumingStream, type ResumingStreamOwner } from '../calls/resuming-stream.js';
+import type { Outcome, Upstream } from '../upstream.js';
+import { WatchMessage, watchIdField, writeControl } from './watch-message.js';
+import type { WatchSpec } from './watch-spec.js';
+
+const PATH = '/etcdserverpb.Watch/Watch';
+
+export interface WatchSink {
+  /** Called once, when the member creates or rejects the watch. */
+  onCreated(message: WatchMessage): void;
+  /** Receives the events of whole revisions, or a progress notification. */
+  onMessages(messages: readonly WatchMessage[]): void;
+  /** Called when the member cancels the watch, or rejects it on resumption. */
+  onCanceled(message: WatchMessage): void;
+}
+
+/** A watch as its source knows it. */
+export interface SourceWatch {
+  readonly spec: WatchSpec;
+  readonly sink: WatchSink;
+  /** The first undelivered revision; 0 until a member has reported the current revision. */
+  next: number;
+}
+
+interface Entry extends SourceWatch {
+  /** The member's id for the watch on the current stream. */
+  id: bigint | undefined;
+  isCreated: boolean;
+  /** The member has ended it, and knows its id until it is cancelled. */
+  isOver: boolean;
+  /** It was cancelled, and its caller waits for the confirmation. */
+  isLeaving: boolean;
+  /** The fragments received so far of a revision that spans several messages. */
+  parts: WatchMessage[];
+}
+
+export interface WatchSourceOwner {
+  /** Receives the response to {@link WatchSource.askProgress}. */
+  onProgress(message: WatchMessage): void;
+  /** No member takes the stream. */
+  onEnd(outcome: Outcome): void;
+}
+
+export class WatchSource implements ResumingStreamOwner {
+  readonly #owner: WatchSourceOwner;
+  readonly #stream: ResumingStream;
+  /** Turns a member's message into one for callers: without the namespace, if there is one. */
+  readonly #rewrite: ((message: Uint8Array) => Uint8Array) | undefined;
+  readonly #entries = new Set<Entry>();
+  #byId = new Map<bigint, Entry>();
+  /** Asked for and not confirmed: the member confirms in the order in which it was asked. */
+  #creating: (Entry | undefined)[] = [];
+  /** The number of progress requests to send once the stream is open. */
+  #progressRequests = 0;
+  /** The header of the last message. */
+  header: Uint8Array = new Uint8Array(0);
+
+  constructor(
+    upstream: Upstream,
+    metadata: Metadata,
+    owner: WatchSourceOwner,
+    rewrite: ((message: Uint8Array) => Uint8Array) | undefined,
+  ) {
+    this.#owner = owner;
+    this.#rewrite = rewrite;
+    this.#stream = new ResumingStream(upstream, PATH, metadata, this);
+  }
+
+  get watchCount(): number {
+    return this.#entries.size;
+  }
+
+  add(spec: WatchSpec, next: number, sink: WatchSink): SourceWatch {
+    const state = { id: undefined, isCreated: false, isOver: false, isLeaving: false, parts: [] };
+    const entry: Entry = { spec, sink, next, ...state };
+    this.#entries.add(entry);
+    if (this.#stream.isOpen) this.#create(entry);
+    return entry;
+  }
+
+  /**
+   * Removes a watch, which then receives no more events. Returns false if no member can confirm that.
+   * Otherwise, if `isConfirmed`, the member confirms through `onCanceled`.
+   */
+  remove(watch: SourceWatch, isConfirmed: boolean): boolean {
+    const entry = watch as Entry;
+    const { id } = entry;
+    if (id === undefined) {
+      this.#forget(entry);
+      return false;
+    }
+    this.#send({ cancelRequest: { watchId: Number(id) } });
+    entry.isLeaving = true;
+    if (!isConfirmed) this.#forget(entry);
+    return true;
+  }
+
+  #forget(entry: Entry): void {
+    this.#entries.delete(entry);
+    if (entry.id !== undefined) this.#byId.delete(entry.id);
+    entry.id = undefined;
+    const at = this.#creating.indexOf(entry);
+    // Its confirmation is still to come, and must not be taken for another one's.
+    if (at >= 0) this.#creating[at] = undefined;
+  }
+
+  /** Requests the revision up to which all watches are current. A member that is behind does not respond. */
+  askProgress(): void {
+    if (this.#stream.isOpen) this.#send({ progressRequest: {} });
+    else this.#progressRequests++;
+  }
+
+  pause(): void {
+    this.#stream.pause();
+  }
+
+  resume(): void {
+    this.#stream.resume();
+  }
+
+  close(): void {
+    this.#stream.cancel();
+  }
+
+  #send(request: Partial<WatchRequest>): void {
+    if (this.#stream.isOpen) this.#stream.send(WatchRequest.toBytes(request as WatchRequest));
+  }
+
+  #create(entry: Entry): void {
+    this.#creating.push(entry);
+    // Progress notifications advance the revision at which an idle watch would resume.
+    const createRequest = {
+      ...entry.spec.request,
+      startRevision: entry.next,
+      progressNotify: true,
+      watchId: 0,
+    };
+    this.#send({ createRequest });
+  }
+
+  onOpen(): void {
+    for (const entry of this.#entries) this.#create(entry);
+    for (; this.#progressRequests > 0; this.#progressRequests--) this.askProgress();
+  }
+
+  onBreak(): void {
+    this.#byId = new Map();
+    this.#creating = [];
+    for (const entry of [...this.#entries]) {
+      entry.id = undefined;
+      entry.parts = [];
+      if (entry.isOver || entry.isLeaving) this.#entries.delete(entry);
+      if (!entry.isLeaving) continue;
+      const confirmation = writeControl(this.header, watchIdField(0n), { canceled: true });
+      entry.sink.onCanceled(new WatchMessage(confirmation, 0, confirmation.length));
+    }
+  }
+
+  onEnd(outcome: Outcome): void {
+    this.#owner.onEnd(outcome);
+  }
+
+  onMessage(bytes: Uint8Array, start: number, end: number): void {
+    let message: WatchMessage;
+    try {
+      const rewritten = this.#rewrite?.(bytes.subarray(start, end));
+      message =
+        rewritten === undefined
+          ? new WatchMessage(bytes, start, end)
+          : new WatchMessage(rewritten, 0, rewritten.length);
+    } catch (error) {
+      if (!(error instanceof MalformedError)) throw error;
+      this.close();
+      const text = `malformed response from a member: ${error.message}`;
+      this.#owner.onEnd({ code: Status.INTERNAL, message: text, untouched: false });
+      return;
+    }
+    if (message.revision > 0) this.header = message.header;
+    if (message.created) this.#onCreated(message);
+    else if (message.watchId === -1n) this.#owner.onProgress(message);
+    else this.#onWatchMessage(message);
+  }
+
+  #onCreated(message: WatchMessage): void {
+    const entry = this.#creating.shift();
+    if (entry === undefined) {
+      if (!message.canceled) this.#send({ cancelRequest: { watchId: Number(message.watchId) } });
+      return;
+    }
+    if (message.canceled) this.#entries.delete(entry);
+    else {
+      entry.id = message.watchId;
+      this.#byId.set(message.watchId, entry);
+      if (entry.next === 0) entry.next = message.revision + 1;
+    }
+    const isFirst = !entry.isCreated;
+    entry.isCreated = true;
+    if (isFirst) entry.sink.onCreated(message);
+    else if (message.canceled) entry.sink.onCanceled(message);
+  }
+
+  #onWatchMessage(message: WatchMessage): void {
+    const entry = this.#byId.get(message.watchId);
+    if (entry === undefined) return;
+    if (message.canceled) {
+      // The member keeps a watch that failed because of compaction until it is cancelled.
+      if (entry.isLeaving || !message.isCompacted) this.#forget(entry);
+      entry.isOver = true;
+      entry.sink.onCanceled(message);
+      return;
+    }
+    entry.parts.push(message);
+    if (message.hasMore) return;
+    const { parts } = entry;
+    entry.parts = [];
+    entry.next = Math.max(entry.next, (message.lastRevision || message.revision) + 1);
+    entry.sink.onMessages(parts);
+  }
+}

@@ -1,0 +1,92 @@
+/** The settings of `backup-flags.ts`. */
+
+import { parseTime, TimeTextError } from '../../base/platform/index.js';
+import type { BackupSettings, Target } from '../../member/backup/index.js';
+import { type Location, LocationError, parseLocation } from '../node/backup/location.js';
+import { ConfigError } from './config-error.js';
+import type { Environment, ResolvedFlags } from './resolved-flags.js';
+
+export interface ArchiveConfig {
+  readonly url: string;
+  readonly location: Location;
+  /** Empty if the archive is not encrypted. */
+  readonly keyFile: string;
+}
+
+export interface RestoreConfig extends ArchiveConfig {
+  readonly target: Target;
+  /** Empty if the archive decides. */
+  readonly timelineId: string;
+  readonly isStandby: boolean;
+}
+
+export interface BackupConfig {
+  readonly backup: (ArchiveConfig & BackupSettings) | undefined;
+  readonly restore: RestoreConfig | undefined;
+}
+
+const INTERVAL_MS_MIN = 10;
+
+function fail(message: string): never {
+  throw new ConfigError(message, 1);
+}
+
+export function readBackup(flags: ResolvedFlags, environment: Environment): BackupConfig {
+  const archiveOf = (flag: string): ArchiveConfig | undefined => {
+    const url = flags.value(flag) as string;
+    if (url === '') return undefined;
+    try {
+      return {
+        url,
+        location: parseLocation(url, environment),
+        keyFile: flags.value('backup-key-file') as string,
+      };
+    } catch (error) {
+      if (!(error instanceof LocationError)) throw error;
+      return fail(`--${flag} ${error.message}`);
+    }
+  };
+  const backup = archiveOf('backup-url');
+  return {
+    backup: backup && { ...backup, ...readSettings(flags) },
+    restore: readRestore(flags, archiveOf('restore-from')),
+  };
+}
+
+function readSettings(flags: ResolvedFlags): BackupSettings {
+  const duration = (flag: string, isOptional: boolean): number => {
+    const ms = flags.value(flag) as number;
+    if (ms >= INTERVAL_MS_MIN || (isOptional && ms === 0)) return ms;
+    return fail(`--${flag} must be ${isOptional ? '0 or ' : ''}at least ${INTERVAL_MS_MIN}ms`);
+  };
+  return {
+    intervalMs: duration('backup-interval', false),
+    baseIntervalMs: duration('backup-base-interval', false),
+    retentionMs: duration('backup-retention', true),
+    verifyIntervalMs: duration('backup-verify-interval', true),
+  };
+}
+
+function readRestore(flags: ResolvedFlags, archive: ArchiveConfig | undefined): RestoreConfig | undefined {
+  const given = ['restore-to-time', 'restore-to-revision', 'standby', 'restore-timeline'].filter((name) =>
+    flags.value(name),
+  );
+  if (archive === undefined)
+    return given.length === 0 ? undefined : fail(`--${given[0]} needs --restore-from`);
+  const [first, second] = given.filter((name) => name !== 'restore-timeline');
+  if (second !== undefined) fail(`--${first} and --${second} cannot be set at the same time`);
+  const timelineId = flags.value('restore-timeline') as string;
+  return { ...archive, target: readTarget(flags), timelineId, isStandby: first === 'standby' };
+}
+
+function readTarget(flags: ResolvedFlags): Target {
+  const revision = flags.value('restore-to-revision') as number;
+  const time = flags.value('restore-to-time') as string;
+  if (time === '') return revision === 0 ? { kind: 'latest' } : { kind: 'revision', revision };
+  try {
+    return { kind: 'time', time: parseTime(time, undefined) };
+  } catch (error) {
+    if (!(error instanceof TimeTextError)) throw error;
+    return fail(`--restore-to-time: ${error.message}`);
+  }
+}

@@ -1,0 +1,43 @@
+/** The flags for metrics, traces and profiles. */
+import type { TracingOptions } from '../tracing/index.js';
+import { ConfigError } from './config-error.js';
+import type { ResolvedFlags } from './resolved-flags.js';
+
+export interface DiagnosticsConfig {
+  /** Times calls, too. */
+  readonly hasExtensiveMetrics: boolean;
+  /** Undefined if tracing is off. */
+  readonly tracing: TracingOptions | undefined;
+  /** As in etcd, the log level `debug` implies it. */
+  readonly enablePprof: boolean;
+}
+
+export function readDiagnostics(flags: ResolvedFlags): DiagnosticsConfig {
+  return {
+    hasExtensiveMetrics: flags.value('metrics') === 'extensive',
+    tracing: readTracing(flags),
+    enablePprof: flags.value('enable-pprof') === true || flags.value('log-level') === 'debug',
+  };
+}
+
+/** The sampling rate is per million. */
+const RATE_MAX = 1_000_000;
+
+/** The error texts are etcd's. */
+function readTracing(flags: ResolvedFlags): TracingOptions | undefined {
+  if (flags.value('enable-distributed-tracing') !== true) return undefined;
+  const samplingRate = flags.value('distributed-tracing-sampling-rate') as number;
+  if (samplingRate < 0 || samplingRate > RATE_MAX) {
+    const bound = samplingRate < 0 ? 'positive' : `less than ${RATE_MAX}`;
+    throw new ConfigError(
+      `distributed tracing configurition is not valid: (tracing sampling rate must be ${bound})`,
+      1,
+    );
+  }
+  return {
+    address: flags.value('distributed-tracing-address') as string,
+    serviceName: flags.value('distributed-tracing-service-name') as string,
+    instanceId: flags.value('distributed-tracing-instance-id') as string,
+    samplingRate,
+  };
+}

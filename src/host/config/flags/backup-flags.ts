@@ -1,0 +1,51 @@
+/** The flags for continuous backup, and for starting from an archive. */
+import type { FlagKind } from '../../../base/flags/go-flags.js';
+
+export const BACKUP_FLAGS: readonly (readonly [
+  name: string,
+  kind: FlagKind,
+  fallback: string,
+  usage: string,
+])[] = [
+  ['backup-url', 'string', '', 'Folder or s3://BUCKET/PREFIX in which to keep a continuous backup.'],
+  [
+    'backup-key-file',
+    'string',
+    '',
+    'File with the key that encrypts the archive of --backup-url and --restore-from.',
+  ],
+  ['backup-retention', 'duration', '168h', 'How far back a restore stays possible; 0 keeps everything.'],
+  ['backup-interval', 'duration', '1s', 'How often new changes are uploaded.'],
+  ['backup-base-interval', 'duration', '6h', 'How often a base snapshot is uploaded, if there were changes.'],
+  [
+    'backup-verify-interval',
+    'duration',
+    '0',
+    'How often the uploading member verifies the archive; 0 means never.',
+  ],
+  [
+    'restore-from',
+    'string',
+    '',
+    'Archive or snapshot file from which a new cluster starts. It is ignored if the cluster exists.',
+  ],
+  [
+    'restore-to-time',
+    'string',
+    '',
+    'Time to which --restore-from restores, with its zone; the latest if empty.',
+  ],
+  ['restore-to-revision', 'uint', '0', 'Revision to which --restore-from restores; 0 means the latest.'],
+  [
+    'restore-timeline',
+    'string',
+    '',
+    'Timeline that --restore-from uses, if the archive has several that fit.',
+  ],
+  [
+    'standby',
+    'bool',
+    'false',
+    'Follow the archive of --restore-from and serve serializable reads, until promoted.',
+  ],
+];

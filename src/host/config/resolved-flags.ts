@@ -1,0 +1,206 @@
+/**
+ * The values of flags, from the command line and the environment, or from a configuration file, which is then alone.
+ * Precedence and messages are etcd's: a flag and its environment variable may not both be set. Every variable may begin
+ * with `QUOIN_` instead of `ETCD_`, and wins over the other.
+ */
+
+import {
+  FlagError,
+  type FlagSpec,
+  type FlagValue,
+  type ParsedFlags,
+  parseFlagValue,
+} from '../../base/flags/go-flags.js';
+import { refusalOf } from '../../base/flags/retired-flags.js';
+import type { LogLevel } from '../../base/platform/index.js';
+import { ConfigError } from './config-error.js';
+import { parseConfigFile } from './config-file.js';
+import { KNOWN_FLAGS, renameOldFlags } from './flags/flag-aliases.js';
+import { SERVER_FLAGS } from './flags/server-flags.js';
+import { shownValue } from './secrets.js';
+
+/** A log line to be written once logging is up. */
+export interface ConfigNote {
+  readonly level: LogLevel;
+  readonly message: string;
+  readonly fields: Readonly<Record<string, string>>;
+}
+
+export interface ResolvedFlags {
+  value(name: string): FlagValue;
+  /** Given by flag or environment, or in the file. */
+  isSet(name: string): boolean;
+  /** True if a configuration file gave all settings. */
+  readonly isFromFile: boolean;
+  readonly notes: readonly ConfigNote[];
+}
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** The first one wins. */
+const PREFIXES = ['QUOIN_', 'ETCD_'] as const;
+
+/** Environment variables that are not flags and are known all the same. */
+const OTHER_VARIABLES = new Set([
+  'ETCD_UNSUPPORTED_ARCH',
+  'ETCD_VERIFY',
+  'ETCD_VERSION',
+  'ETCD_ROOT_PASSWORD',
+  'QUOIN_NEXT_STEPS',
+]);
+
+function variableOf(prefix: string, flag: string): string {
+  return prefix + flag.toUpperCase().replaceAll('-', '_');
+}
+
+/** The value of a setting's variable, unless it is unset or empty. */
+export function variableValue(environment: Environment, name: string): string | undefined {
+  return PREFIXES.map((prefix) => environment[variableOf(prefix, name)]).find(Boolean);
+}
+
+/** The name of a variable of this setting that is set but empty, as a shell leaves it when a secret is missing. */
+export function emptyVariable(environment: Environment, name: string): string | undefined {
+  return PREFIXES.map((prefix) => variableOf(prefix, name)).find((variable) => environment[variable] === '');
+}
+
+/** The configuration file that command line or environment name, if they do. */
+export function configFileOf(parsed: ParsedFlags, environment: Environment): string | undefined {
+  return (parsed.given.get('config-file') as string | undefined) || variableValue(environment, 'config-file');
+}
+
+/** Whoever names the key's setting wants encryption. Release 0.3 started in these cases, so they are not errors. */
+function plainBackupNotes(values: ReadonlyMap<string, FlagValue>, environment: Environment): ConfigNote[] {
+  if (!values.get('backup-url') || values.get('backup-key-file')) return [];
+  const isEmpty =
+    values.has('backup-key-file') || emptyVariable(environment, 'backup-key-file') !== undefined;
+  const isIgnored = variableValue(environment, 'backup-key-file') !== undefined;
+  if (!isEmpty && !isIgnored) return [];
+  const cause = isIgnored
+    ? 'ETCD_BACKUP_KEY_FILE is ignored; set backup-key-file in the configuration file'
+    : 'the setting for its key file is empty';
+  return [{ level: 'warn', message: `the backup is not encrypted, because ${cause}`, fields: {} }];
+}
+
+/** Resolves the settings from the file at `path`, ignoring flags and environment. Throws {@link ConfigError}. */
+export function resolveFile(path: string, text: string, environment: Environment): ResolvedFlags {
+  const file = parseConfigFile(text, path);
+  const notes: ConfigNote[] = [
+    {
+      level: 'info',
+      message:
+        'loaded server configuration, other configuration command line flags and environment variables will be ignored if provided',
+      fields: { path },
+    },
+  ];
+  for (const { key, position } of file.unknown) {
+    notes.push({
+      level: 'warn',
+      message: 'unknown key in the configuration file',
+      fields: { key, position },
+    });
+  }
+  notes.push(...plainBackupNotes(file.values, environment));
+  return resolved(file.values, true, notes);
+}
+
+/** Merges the command line and the environment. Throws {@link ConfigError} if both set the same flag. */
+export function resolveFlags(parsed: ParsedFlags, environment: Environment): ResolvedFlags {
+  const values = new Map<string, FlagValue>(parsed.given);
+  const notes: ConfigNote[] = [];
+  const known = new Set<string>(OTHER_VARIABLES);
+  if (environment['ETCD_VERSION']) {
+    // Images set it for their own use; it must not print a version instead of starting.
+    notes.push({
+      level: 'warn',
+      message: 'cannot set special environment variable',
+      fields: { key: 'ETCD_VERSION', value: environment['ETCD_VERSION'] },
+    });
+  }
+  for (const spec of KNOWN_FLAGS.values()) {
+    if (spec.name === 'version') continue;
+    for (const prefix of PREFIXES) {
+      const variable = variableOf(prefix, spec.name);
+      known.add(variable);
+      const text = environment[variable];
+      if (text === undefined || text === '') continue;
+      if (parsed.given.has(spec.name)) {
+        throw new ConfigError(
+          `conflicting environment variable ${JSON.stringify(variable)} is shadowed by corresponding command-line flag (either unset environment variable or disable flag)`,
+          1,
+        );
+      }
+      notes.push(useVariable(spec, variable, text, values));
+    }
+  }
+  for (const variable of Object.keys(environment)) {
+    if (variable.startsWith('ETCD_') && !known.has(variable)) {
+      notes.push({
+        level: 'warn',
+        message: 'unrecognized environment variable',
+        fields: { 'environment-variable': variable },
+      });
+    }
+  }
+  notes.push(...plainBackupNotes(values, environment));
+  return resolved(values, false, notes);
+}
+
+function useVariable(
+  spec: FlagSpec,
+  variable: string,
+  text: string,
+  values: Map<string, FlagValue>,
+): ConfigNote {
+  if (values.has(spec.name)) {
+    const fields = { 'environment-variable': variable, used: variableOf(PREFIXES[0], spec.name) };
+    return { level: 'warn', message: 'environment variable is shadowed by another', fields };
+  }
+  values.set(spec.name, valueFromEnvironment(spec, variable, text));
+  return {
+    level: 'info',
+    message: 'recognized and used environment variable',
+    fields: { 'variable-name': variable, 'variable-value': shownValue(spec.name, text) },
+  };
+}
+
+function resolved(
+  given: ReadonlyMap<string, FlagValue>,
+  isFromFile: boolean,
+  notes: ConfigNote[],
+): ResolvedFlags {
+  const { values, old, retired } = renameOldFlags(given);
+  for (const [name, today] of old) {
+    notes.push({
+      level: 'warn',
+      message: 'this name of a flag is deprecated',
+      fields: { flag: name, 'use-instead': today },
+    });
+  }
+  for (const [name, value] of retired) {
+    const refusal = refusalOf(name, value);
+    if (refusal !== undefined) throw new ConfigError(`--${name}=${value} is not supported: ${refusal}`, 1);
+    notes.push({
+      level: 'warn',
+      message: 'this flag of an older release is accepted but has no effect',
+      fields: { flag: name, because: KNOWN_FLAGS.get(name)!.usage },
+    });
+  }
+  return {
+    value: (name) => {
+      const spec = SERVER_FLAGS.get(name)!;
+      return values.get(name) ?? parseFlagValue(spec, spec.default);
+    },
+    isSet: (name) => values.has(name),
+    isFromFile,
+    notes,
+  };
+}
+
+function valueFromEnvironment(spec: FlagSpec, variable: string, text: string): FlagValue {
+  try {
+    return parseFlagValue(spec, text, variable);
+  } catch (error) {
+    if (!(error instanceof FlagError)) throw error;
+    throw new ConfigError(error.message, 1);
+  }
+}

@@ -1,0 +1,36 @@
+/** The directories in which a restore and a standby build their database, on the disk where it will stay. */
+import { existsSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { BootstrapError } from '../../../member/lifecycle/index.js';
+import type { DataDir } from '../../../store/storage/index.js';
+import type { RestoreConfig } from '../../config/backup.js';
+
+type Folders = Pick<DataDir, 'backendPath'>;
+
+export const restoreFolder = ({ backendPath }: Folders): string => join(dirname(backendPath), 'restore.tmp');
+
+export const standbyFolder = ({ backendPath }: Folders): string => join(dirname(backendPath), 'standby');
+
+/** `quoinutl standby promote` creates this file, and the standby waits for it. */
+export const promotionRequest = (folders: Folders): string => join(standbyFolder(folders), 'promote');
+
+export const standbyStatusFile = (folders: Folders): string => join(standbyFolder(folders), 'status.json');
+
+/** A member would otherwise create an empty cluster in the place of the one that was to be restored. */
+export function refuseUnfinishedRestore(folders: DataDir, restore: RestoreConfig | undefined): void {
+  if (restore?.isStandby !== true && existsSync(standbyFolder(folders))) {
+    throw new BootstrapError(`${folders.path} belongs to a standby: start it with --standby`);
+  }
+  if (restore?.isStandby !== false && existsSync(restoreFolder(folders))) {
+    throw new BootstrapError(
+      `a restore into ${folders.path} was interrupted: remove the directory and restore again`,
+    );
+  }
+}
+
+/** A crash can leave them behind just after the log was created. */
+export function removeRestoreFolders(folders: Folders): void {
+  for (const path of [restoreFolder(folders), standbyFolder(folders)]) {
+    if (existsSync(path)) rmSync(path, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,315 @@
+/**
+ * The copies of a member on real files. A copy is a folder `copies/NAME` beside the log, the database and the marks, because
+ * they may be on different disks and a rename needs no room. The note in the member's directory holds the copy's state, from
+ * which {@link FileCopies.finish} completes whatever a kill has interrupted. Every change needs the lock of the directories.
+ */
+import { randomBytes } from 'node:crypto';
+import { linkSync, readFileSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs';
+import { copyFile, open, rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { DiskError } from '../../../base/platform/index.js';
+import type { Copy, CopyNote, CopyStore } from '../../../member/lifecycle/index.js';
+import { DataDirError } from '../../../store/storage/index.js';
+import { LOCK_SUFFIX } from '../../node/lmdb/files.js';
+import { isPresent, namesIn } from '../takeover/layout.js';
+import {
+  adopt,
+  bytesOf,
+  dataFilesOf,
+  type Folders,
+  filesIn,
+  foldersBelow,
+  foldersOf,
+  makeFolder,
+  moveAll,
+  moveFile,
+  SEGMENT_FILE,
+  syncFolder,
+  unusedPath,
+  writeSmallFile,
+} from './files.js';
+import { type CopyState, NOTE_FILE, NOTE_NAMES, readNote } from './note.js';
+import {
+  finishOldSetAside,
+  listOldCopies,
+  OLD_DAMAGED,
+  OLD_SET_ASIDE,
+  OLD_SUFFIX,
+  oldDamagedFiles,
+  oldSetAsideFolders,
+} from './old-copies.js';
+
+const COPIES = 'copies';
+/** The number orders the copies without a clock. The random part keeps the name of a deleted copy from coming back. */
+const COPY_NAME = /^\d+-[0-9a-f]{8}$/;
+/** A file whose name was already taken in its copy. */
+const LATER_FILE = /\.\d+$/;
+const UNFINISHED_DATABASE = 'unfinished-db';
+/** In the member's directory, with the name of the copy whose files are moving back into use. */
+const RESTORE_MARK = 'restoring';
+
+/** Where a copy's files are. */
+export interface CopyPlace extends Folders {
+  /** Ends the names of the log's segments. */
+  readonly segmentSuffix: string;
+}
+
+export class FileCopies implements CopyStore {
+  readonly #folders: Folders;
+
+  constructor(folders: Folders) {
+    this.#folders = folders;
+  }
+
+  async list(): Promise<readonly Copy[]> {
+    const names = this.#names().filter((name) => !this.#isAbandoned(name));
+    return [...listOldCopies(this.#folders), ...names.map((name) => this.#describe(name))];
+  }
+
+  setAside(note: CopyNote): Promise<string> {
+    return this.#needingRoom('set the data aside', () => {
+      const name = this.#begin(note, 'filling');
+      this.#fill(name);
+      return name;
+    });
+  }
+
+  create(note: CopyNote): Promise<string> {
+    return this.#needingRoom('create a copy', () => this.#begin(note, 'complete'));
+  }
+
+  moveDatabase(name: string): Promise<void> {
+    const { backendPath } = this.#folders;
+    return this.#needingRoom('move the database', () => {
+      const folder = dirname(backendPath);
+      // The image of a database that has diverged could pass for one of its replacement.
+      for (const file of [join(folder, 'index'), backendPath + LOCK_SUFFIX]) rmSync(file, { force: true });
+      syncFolder(folder);
+      if (!isPresent(backendPath)) return;
+      if (this.#hasLinkedDatabase(name)) rmSync(backendPath);
+      else moveFile({ from: backendPath, to: this.#placeFor(name, backendPath) });
+      syncFolder(folder);
+    });
+  }
+
+  keepDatabase(name: string): Promise<void> {
+    const { backendPath } = this.#folders;
+    return this.#needingRoom('keep the database', async () => {
+      if (!isPresent(backendPath) || this.#hasLinkedDatabase(name)) return;
+      const to = this.#placeFor(name, backendPath);
+      try {
+        linkSync(backendPath, to);
+      } catch {
+        // Some file systems have no hard links.
+        await copyDurably(backendPath, to);
+      }
+      syncFolder(dirname(to));
+    });
+  }
+
+  moveLog(name: string): Promise<void> {
+    return this.#needingRoom('move the log', () => {
+      const segments = filesIn(this.#folders.walDir, SEGMENT_FILE);
+      moveAll(
+        segments.map((from) => ({ from, to: this.#placeFor(name, from) })),
+        () => {},
+      );
+    });
+  }
+
+  async remove(name: string): Promise<void> {
+    if (name === OLD_SET_ASIDE) return removeAll(oldSetAsideFolders(this.#folders));
+    if (name === OLD_DAMAGED) return removeAll(oldDamagedFiles(this.#folders));
+    if (!this.#names().includes(name)) return;
+    const state = this.#stateOf(name);
+    if (state !== undefined && state !== 'deleting') this.#change(name, state, 'deleting');
+    // The note with the state goes last.
+    await removeAll([...this.#filesOf(name), ...this.#partsOf(name)]);
+  }
+
+  async freeBytes(): Promise<number> {
+    const volumes = foldersOf(this.#folders).map((folder) => statfsSync(folder));
+    return Math.min(...volumes.map(({ bavail, bsize }) => bavail * bsize));
+  }
+
+  placeOf(name: string): CopyPlace {
+    const folders = this.#folders;
+    if (name === OLD_DAMAGED)
+      return { ...folders, backendPath: folders.backendPath + OLD_SUFFIX, segmentSuffix: OLD_SUFFIX };
+    const path = name === OLD_SET_ASIDE ? [name] : [COPIES, name];
+    return { ...foldersBelow(folders, ...path), segmentSuffix: '' };
+  }
+
+  /**
+   * Brings a copy back into use. The data in use first becomes a copy with `note`, whose name is returned. A kill between the
+   * two steps leaves both copies, and a member without data.
+   */
+  restore(name: string, note: CopyNote): Promise<string | undefined> {
+    return this.#needingRoom('restore the copy', async () => {
+      const { backendPath } = this.placeOf(name);
+      // After an interrupted repair, the database is also that of another copy, which must not change.
+      if ((statSync(backendPath, { throwIfNoEntry: false })?.nlink ?? 1) > 1)
+        await copyDurably(backendPath, backendPath);
+      const mark = join(this.#folders.memberDir, RESTORE_MARK);
+      writeSmallFile(`${mark}.tmp`, name);
+      const kept = dataFilesOf(this.#folders).length > 0 ? await this.setAside(note) : undefined;
+      moveFile({ from: `${mark}.tmp`, to: mark });
+      await this.#finishRestore();
+      return kept;
+    });
+  }
+
+  /** Completes what a kill has interrupted. Nothing may have the data open. */
+  finish(): Promise<void> {
+    return this.#needingRoom('finish moving the data', async () => {
+      finishOldSetAside(this.#folders);
+      await this.#finishRestore();
+      for (const name of this.#names()) {
+        if (this.#stateOf(name) === 'filling') this.#fill(name);
+        else if (this.#isAbandoned(name)) await this.remove(name);
+      }
+    });
+  }
+
+  async #finishRestore(): Promise<void> {
+    const mark = join(this.#folders.memberDir, RESTORE_MARK);
+    if (!isPresent(mark)) return;
+    const name = readFileSync(mark, 'utf8');
+    if (name === OLD_DAMAGED) {
+      for (const from of oldDamagedFiles(this.#folders))
+        moveFile({ from, to: from.slice(0, -OLD_SUFFIX.length) });
+    } else if (name === OLD_SET_ASIDE || COPY_NAME.test(name)) {
+      const up = name === OLD_SET_ASIDE ? '../..' : '../../..';
+      const files = dataFilesOf(this.placeOf(name)).filter((file) => !LATER_FILE.test(file));
+      for (const from of files) moveFile({ from, to: join(from, up, basename(from)) });
+      if (!this.#hasMore(name)) await this.remove(name);
+    }
+    await removeAll([mark]);
+  }
+
+  /** True if files remain that a restore does not take: those of a second repair, or what release 0.3 had kept. */
+  #hasMore(name: string): boolean {
+    const files = foldersOf(this.placeOf(name)).flatMap((part) => filesIn(part, /./));
+    return files.some((file) => LATER_FILE.test(file) || file.endsWith(OLD_SUFFIX));
+  }
+
+  #names(): string[] {
+    const names = foldersOf(this.#folders).flatMap((folder) => namesIn(join(folder, COPIES)));
+    return [...new Set(names)]
+      .filter((name) => COPY_NAME.test(name))
+      .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
+  }
+
+  #partsOf(name: string): string[] {
+    return foldersOf(this.#folders).map((folder) => join(folder, COPIES, name));
+  }
+
+  #filesOf(name: string): string[] {
+    const files = this.#partsOf(name).flatMap((part) => filesIn(part, /./));
+    return files.filter((file) => !NOTE_FILE.test(basename(file)));
+  }
+
+  #notePath(name: string, state: CopyState): string {
+    return join(this.#folders.memberDir, COPIES, name, NOTE_NAMES[state]);
+  }
+
+  /** Undefined if the disk of the member's directory was lost, and another has kept its part of the copy. */
+  #stateOf(name: string): CopyState | undefined {
+    return (Object.keys(NOTE_NAMES) as CopyState[]).find((state) => isPresent(this.#notePath(name, state)));
+  }
+
+  #change(name: string, from: CopyState, to: CopyState): void {
+    moveFile({ from: this.#notePath(name, from), to: this.#notePath(name, to) });
+  }
+
+  #isAbandoned(name: string): boolean {
+    const state = this.#stateOf(name) ?? 'draft';
+    return state === 'deleting' || (state === 'draft' && this.#filesOf(name).length === 0);
+  }
+
+  #describe(name: string): Copy {
+    const parts = this.#partsOf(name);
+    const notes = parts.flatMap((part) => filesIn(part, NOTE_FILE)).map(readNote);
+    const changed = parts.map((part) => statSync(part, { throwIfNoEntry: false })?.mtimeMs ?? 0);
+    const note = notes.findLast((each) => each !== undefined) ?? {
+      reason: 'its note is missing or damaged',
+      wallTime: Math.floor(Math.max(...changed)),
+      isKept: true,
+    };
+    return { ...note, name, bytes: bytesOf(this.#filesOf(name)) };
+  }
+
+  /** Takes all the room that the copy will need, before anything is decided. Each disk gets the note, since any may be lost. */
+  #begin(note: CopyNote, state: CopyState): string {
+    const number = Number.parseInt(this.#names().at(-1) ?? '0', 10) + 1;
+    const name = `${number}-${randomBytes(4).toString('hex')}`;
+    const parts = this.#partsOf(name);
+    try {
+      for (const part of parts) {
+        makeFolder(part);
+        const path = part === parts.at(-1) ? this.#notePath(name, 'draft') : join(part, NOTE_NAMES.complete);
+        writeSmallFile(path, `${JSON.stringify(note, undefined, 2)}\n`);
+      }
+      this.#change(name, 'draft', state);
+    } catch (error) {
+      for (const part of parts.filter(isPresent)) rmSync(part, { recursive: true });
+      throw error;
+    }
+    return name;
+  }
+
+  #fill(name: string): void {
+    const moves = dataFilesOf(this.#folders).map((from) => ({ from, to: this.#placeFor(name, from) }));
+    moveAll(moves, () => {
+      // What an earlier attempt has moved is still in the copy, so only completing it is safe then.
+      if (this.#filesOf(name).length === 0) this.#change(name, 'filling', 'draft');
+    });
+    this.#change(name, 'filling', 'complete');
+  }
+
+  #placeFor(name: string, file: string): string {
+    if (!this.#names().includes(name)) throw new DataDirError(`there is no copy named ${name}`);
+    const part = join(dirname(file), COPIES, name);
+    makeFolder(part);
+    return unusedPath(join(part, basename(file)));
+  }
+
+  #hasLinkedDatabase(name: string): boolean {
+    const { backendPath } = this.#folders;
+    const path = join(dirname(backendPath), COPIES, name, basename(backendPath));
+    const kept = statSync(path, { bigint: true, throwIfNoEntry: false });
+    return kept?.ino === statSync(backendPath, { bigint: true }).ino;
+  }
+
+  async #needingRoom<T>(task: string, work: () => T | Promise<T>): Promise<T> {
+    try {
+      return await work();
+    } catch (error) {
+      const { code, path = this.#folders.memberDir } = error as NodeJS.ErrnoException;
+      if (code !== 'ENOSPC' && code !== 'EDQUOT') throw error;
+      throw new DiskError('ENOSPC', 'write', path, `no room to ${task}; nothing was deleted`);
+    }
+  }
+}
+
+async function removeAll(paths: readonly string[]): Promise<void> {
+  for (const path of paths.filter(isPresent)) {
+    await rm(path, { recursive: true });
+    syncFolder(dirname(path));
+  }
+}
+
+/** `to` is an unused path, or `from` itself. */
+async function copyDurably(from: string, to: string): Promise<void> {
+  const unfinished = join(dirname(to), UNFINISHED_DATABASE);
+  try {
+    await copyFile(from, unfinished);
+    const file = await open(unfinished, 'r+');
+    await file.sync().finally(() => file.close());
+    adopt(unfinished);
+    renameSync(unfinished, to);
+    syncFolder(dirname(to));
+  } finally {
+    await rm(unfinished, { force: true });
+  }
+}

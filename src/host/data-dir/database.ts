@@ -1,0 +1,56 @@
+import { DamageError } from '../../base/stdx/index.js';
+import { VerifiedBackend } from '../../store/storage/index.js';
+import { NODE_CRC32 } from '../node/checksum.js';
+import { LmdbBackend } from '../node/lmdb/backend.js';
+
+type OnDamage = ((error: DamageError) => void) | undefined;
+
+export class Database extends VerifiedBackend {
+  readonly #file: LmdbBackend;
+  readonly #report: (error: DamageError) => void;
+  readonly #health: { isDamaged: boolean };
+
+  constructor(file: LmdbBackend, onDamage: OnDamage) {
+    const health = { isDamaged: false };
+    const report = (error: DamageError): void => {
+      health.isDamaged = true;
+      onDamage?.(error);
+    };
+    super(file, { checksum: NODE_CRC32, path: file.path, onDamage: onDamage && report });
+    this.#file = file;
+    this.#report = report;
+    this.#health = health;
+  }
+
+  override close(): Promise<void> {
+    if (this.#health.isDamaged) this.#file.closeSnapshots();
+    return super.close();
+  }
+
+  get path(): string {
+    return this.#file.path;
+  }
+
+  get snapshotCount(): number {
+    return this.#file.snapshotCount;
+  }
+
+  /** The copy has the records with their old checksums, so it hides no damage. */
+  defragment(): Promise<boolean> {
+    return this.#file.defragment().catch((error: unknown) => {
+      if (error instanceof DamageError) this.#report(error);
+      throw error;
+    });
+  }
+}
+
+/** Opens or creates a database. Rejects with DamageError if it is damaged. */
+export async function openDatabase(path: string, onDamage?: OnDamage): Promise<Database> {
+  const file = await LmdbBackend.open(path);
+  try {
+    return new Database(file, onDamage);
+  } catch (error) {
+    await file.close();
+    throw error;
+  }
+}

@@ -1,0 +1,126 @@
+/** Says what a takeover of a data directory would do, what it needs and what blocks it. Changes nothing. */
+import { statfsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { DiskError } from '../../../base/platform/index.js';
+import { EtcdDataError, v2KeysOf } from '../../../store/formats/index.js';
+import { DATABASE_DIR_IN_SNAP, DataDirError } from '../../../store/storage/index.js';
+import { SEGMENT_BYTES_FIRST, SEGMENT_GROWTH } from '../../../store/storage/wal/limits.js';
+import { type Contents, contentsOf, isOnOwnDisk } from './contents.js';
+import { type EtcdFiles, lockEtcdLog, openEtcdFiles, requireBothParts } from './etcd-files.js';
+import { type Layout, layoutOf } from './layout.js';
+
+export interface SpaceNeed {
+  /** The directories that share this file system. */
+  readonly dirs: readonly string[];
+  /** An estimate that errs on the high side. etcd's files are kept, so none of their space is freed. */
+  readonly neededBytes: number;
+  readonly freeBytes: number;
+}
+
+/** What a takeover of sound files would do. */
+export interface Outlook {
+  readonly databasePath: string;
+  /** The size of etcd's database. */
+  readonly databaseBytes: number;
+  readonly warnings: readonly string[];
+  /** One for each file system that is written to. */
+  readonly space: readonly SpaceNeed[];
+}
+
+export interface Inspection {
+  readonly layout: Layout;
+  /** Undefined if the directories cannot be read. Only `etcd` is taken over. */
+  readonly contents: Contents | undefined;
+  /** Why a takeover would be refused now; empty if it would not. */
+  readonly blockers: readonly string[];
+  /** etcd holds the directory. That is one of the blockers, and its files were not read, since they change. */
+  readonly isEtcdRunning: boolean;
+  /** Present if etcd's files were read and belong together. */
+  readonly etcd?: Outlook & Pick<EtcdFiles, 'database' | 'etcdLog' | 'taken'>;
+}
+
+/** lmdb's pages are filled less tightly than bbolt's can be, and a commit copies those it changes. */
+const DATABASE_GROWTH = 1.5;
+const DATABASE_SPARE_BYTES = 1024 * 1024;
+
+/** An empty `walDir` stands for the default. */
+export async function inspectTakeover(
+  dataDir: string,
+  walDir = '',
+  hasAutopilot = false,
+): Promise<Inspection> {
+  const layout = layoutOf(dataDir, walDir);
+  let contents: Contents | undefined;
+  let isEtcdRunning = false;
+  try {
+    contents = contentsOf(layout);
+    if (contents === 'both') throw twoLogsError(layout);
+    if (contents !== 'etcd') return { layout, contents, blockers: [], isEtcdRunning };
+    requireBothParts(layout);
+    isEtcdRunning = isLockedByEtcd(layout);
+    if (isEtcdRunning) throw new DataDirError(`etcd is running on ${layout.dataDir}: stop it first`);
+    const files = await openEtcdFiles(layout, hasAutopilot);
+    files.source.close();
+    const { database, etcdLog, taken } = files;
+    const etcd = { ...outlookOf(layout, files), database, etcdLog, taken };
+    return { layout, contents, blockers: [], isEtcdRunning, etcd };
+  } catch (error) {
+    if (!isFileProblem(error)) throw error;
+    return { layout, contents, blockers: [error.message], isEtcdRunning };
+  }
+}
+
+/** The lock is released at once, so that an inspection does not keep etcd from starting. */
+function isLockedByEtcd(layout: Layout): boolean {
+  try {
+    lockEtcdLog(layout)();
+    return false;
+  } catch (error) {
+    // A read-only copy can be inspected, too.
+    if ((error as NodeJS.ErrnoException).code === 'EROFS') return false;
+    if (error instanceof DataDirError) return true;
+    throw error;
+  }
+}
+
+/** True for what the operator can put right, false for a bug. */
+export function isFileProblem(error: unknown): error is Error {
+  if ([DataDirError, EtcdDataError, DiskError].some((type) => error instanceof type)) return true;
+  return error instanceof Error && (error as NodeJS.ErrnoException).syscall !== undefined;
+}
+
+export function twoLogsError({ walDir }: Layout): DataDirError {
+  return new DataDirError(
+    `${walDir} holds both an etcd log (NUMBER-NUMBER.wal) and a Quoin log (NUMBER.wal); move away the one that is out of date`,
+  );
+}
+
+export function outlookOf(layout: Layout, { source, etcdLog, taken }: EtcdFiles): Outlook {
+  const { memberDir, snapDir, walDir } = layout;
+  const isSnapApart = isOnOwnDisk(snapDir);
+  const entryBytes = taken.entries.reduce((sum, { data }) => sum + data.length, 0);
+  const needs = [
+    [isSnapApart ? snapDir : memberDir, Math.ceil(source.sizeBytes * DATABASE_GROWTH) + DATABASE_SPARE_BYTES],
+    // The log allocates its next segment ahead of time.
+    [walDir, (SEGMENT_BYTES_FIRST + entryBytes) * (1 + SEGMENT_GROWTH)],
+  ] as const;
+  const v2Keys = v2KeysOf(etcdLog);
+  const v2Warning = `Quoin has no v2 API: ${v2Keys} v2 keys are not taken over, and remain only in etcd's old files`;
+  return {
+    databasePath: isSnapApart ? join(snapDir, DATABASE_DIR_IN_SNAP, 'db') : join(memberDir, 'db'),
+    databaseBytes: source.sizeBytes,
+    warnings: v2Keys > 0 ? [v2Warning] : [],
+    space: byFileSystem(needs),
+  };
+}
+
+function byFileSystem(needs: readonly (readonly [dir: string, bytes: number])[]): SpaceNeed[] {
+  const byDevice = new Map<number, SpaceNeed>();
+  for (const [dir, bytes] of needs) {
+    const { dev } = statSync(dir);
+    const { bavail, bsize } = statfsSync(dir);
+    const { dirs = [], neededBytes = 0 } = byDevice.get(dev) ?? {};
+    byDevice.set(dev, { dirs: [...dirs, dir], neededBytes: neededBytes + bytes, freeBytes: bavail * bsize });
+  }
+  return [...byDevice.values()];
+}

@@ -1,0 +1,89 @@
+/**
+ * The directories of a member, and the names that a switch between etcd and Quoin uses in them. Any of the directories may be a
+ * link or a mount point, so a switch moves only files, and never from one disk to another. Every start loads this file.
+ */
+import { lstatSync, readdirSync } from 'node:fs';
+import { join, relative, resolve, sep } from 'node:path';
+import { DATABASE_DIR_IN_SNAP } from '../../../store/storage/index.js';
+
+export interface Layout {
+  readonly dataDir: string;
+  readonly memberDir: string;
+  /** Holds etcd's database and snapshots. */
+  readonly snapDir: string;
+  readonly walDir: string;
+}
+
+/**
+ * A directory in the log directory that exists from the moment a switch is decided until it is complete. It has the name of a
+ * log file that sorts after all others, so etcd tries to read it and fails.
+ */
+export const SWITCH_NAME = 'ffffffffffffffff-0000000000000000.wal';
+/** In the log directory: the switch directory before and after it has that name. */
+export const DRAFT_NAME = 'switch.tmp';
+/** Where the new log and the new database are written, each on the disk where it will stay. */
+export const STAGED_LOG_NAME = 'new-log.tmp';
+export const STAGED_DATABASE_NAME = 'new-db.tmp';
+
+/** What Quoin 0.2 left of an interrupted takeover: two directories beside `member`, and one in the log directory. */
+export const OLD_NAMES = { leaving: 'member.etcd', staged: 'member.quoin', stagedLog: 'quoin.new' } as const;
+
+/** An empty `walDir` stands for the default. */
+export function layoutOf(dataDir: string, walDir = ''): Layout {
+  const memberDir = resolve(dataDir, 'member');
+  return {
+    dataDir: resolve(dataDir),
+    memberDir,
+    snapDir: join(memberDir, 'snap'),
+    walDir: walDir === '' ? join(memberDir, 'wal') : resolve(walDir),
+  };
+}
+
+/** True if there is anything at `path`, even a link to nowhere. */
+export function isPresent(path: string): boolean {
+  try {
+    lstatSync(path);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** The names in a directory, sorted; none if there is no such directory. */
+export function namesIn(dir: string): string[] {
+  try {
+    return readdirSync(dir).sort();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT' || code === 'ENOTDIR') return [];
+    throw error;
+  }
+}
+
+/** The directory of Quoin's database, as `openDataDir` finds it. */
+export function databaseDirOf({ memberDir, snapDir }: Layout): string {
+  const inSnap = join(snapDir, DATABASE_DIR_IN_SNAP);
+  return isPresent(inSnap) ? inSnap : memberDir;
+}
+
+/** Where Quoin 0.2 left the new log if `--wal-dir` named a directory below `member`: it moved that directory away. */
+export function misplacedLogOf({ memberDir, walDir }: Layout): string {
+  const moved = isBelow(walDir, memberDir) ? join(memberDir, 'etcd', relative(memberDir, walDir)) : walDir;
+  return join(moved, OLD_NAMES.stagedLog);
+}
+
+export function isBelow(path: string, dir: string): boolean {
+  return path.startsWith(dir + sep);
+}
+
+/** A quick check: false if the directories hold nothing of etcd's and nothing of a switch. */
+export function mayNeedTakeover(layout: Layout): boolean {
+  const { dataDir, snapDir, walDir } = layout;
+  const paths = [
+    snapDir,
+    misplacedLogOf(layout),
+    ...[OLD_NAMES.leaving, OLD_NAMES.staged].map((name) => join(dataDir, name)),
+    ...[SWITCH_NAME, DRAFT_NAME, STAGED_LOG_NAME, OLD_NAMES.stagedLog].map((name) => join(walDir, name)),
+  ];
+  return paths.some(isPresent);
+}

@@ -1,0 +1,54 @@
+/** Quoin 0.2 took over by renaming whole directories. This completes or discards a takeover that it left unfinished. */
+import { mkdirSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { isEtcdLogFile } from '../../../store/formats/index.js';
+import { DataDirError } from '../../../store/storage/index.js';
+import { syncDirOf } from '../../node/lmdb/environment.js';
+import { holdsRecords, isOldTakeoverDecided, isQuoinLogFile } from './contents.js';
+import { isPresent, type Layout, misplacedLogOf, namesIn, OLD_NAMES } from './layout.js';
+
+export function settleOldTakeover(layout: Layout): void {
+  const { dataDir, memberDir, snapDir, walDir } = layout;
+  const leaving = join(dataDir, OLD_NAMES.leaving);
+  const staged = join(dataDir, OLD_NAMES.staged);
+  if (!isOldTakeoverDecided(layout)) {
+    const paths = [join(walDir, OLD_NAMES.stagedLog), staged];
+    for (const path of paths.filter(isPresent)) rmSync(path, { recursive: true });
+    return;
+  }
+  if (holdsRecords(join(snapDir, 'db'))) {
+    throw new DataDirError(
+      `etcd was started on ${dataDir} during an unfinished takeover and has written to ${snapDir}; ` +
+        'replace this member, or move away the files that etcd has created since',
+    );
+  }
+  if (!isPresent(join(memberDir, 'db'))) {
+    // All that can be there is what a failed start of etcd has left.
+    if (isPresent(memberDir)) rename(memberDir, join(isPresent(staged) ? staged : leaving, 'failed-start'));
+    rename(isPresent(staged) ? staged : leaving, memberDir);
+  }
+  if (!isPresent(join(memberDir, 'db'))) return;
+  if (isPresent(leaving)) rename(leaving, join(memberDir, 'etcd'));
+  for (const stagedLog of [join(walDir, OLD_NAMES.stagedLog), misplacedLogOf(layout)]) {
+    if (isPresent(stagedLog)) installLog(stagedLog, walDir);
+  }
+}
+
+function installLog(stagedLog: string, walDir: string): void {
+  const kept = join(walDir, 'etcd');
+  const oldFiles = namesIn(walDir).filter(isEtcdLogFile);
+  mkdirSync(oldFiles.length > 0 ? kept : walDir, { recursive: true, mode: 0o700 });
+  syncDirOf(walDir);
+  // The new files come first: etcd would start a new cluster in a directory without a log.
+  for (const name of namesIn(stagedLog).filter(isQuoinLogFile))
+    rename(join(stagedLog, name), join(walDir, name));
+  for (const name of oldFiles) rename(join(walDir, name), join(kept, name));
+  rmSync(stagedLog, { recursive: true });
+  syncDirOf(stagedLog);
+}
+
+function rename(from: string, to: string): void {
+  renameSync(from, to);
+  syncDirOf(to);
+  syncDirOf(from);
+}

@@ -1,0 +1,205 @@
+/** `--data-dir` may hold an etcd member: Quoin converts its files and continues as that member. */
+import { existsSync, rmSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { bytesText, durationText, type LogSink, type Progress } from '../../../base/platform/index.js';
+import type { Member } from '../../../store/membership/index.js';
+import { DataDirError } from '../../../store/storage/index.js';
+import { DataDirLock } from '../../node/fs/data-dir-lock.js';
+import { MARK_FILE } from '../copies/files.js';
+import { contentsOf, FILES, filesIn, holdsRecords } from './contents.js';
+import { writeDatabase, writeLog } from './convert.js';
+import { type EtcdFiles, lockEtcdLog, openEtcdFiles, requireBothParts } from './etcd-files.js';
+import { isFileProblem, type Outlook, outlookOf, twoLogsError } from './inspect.js';
+import { deleteKept, stepsToKeep } from './kept-files.js';
+import { databaseDirOf, isPresent, type Layout, STAGED_DATABASE_NAME, STAGED_LOG_NAME } from './layout.js';
+import { settleOldTakeover } from './old-takeover.js';
+import { decideSwitch, finishSwitch, makeDir, removeIfEmpty, type Step, writeFile } from './switch.js';
+
+/** In `member/wal` if the log is elsewhere. Without it, etcd started without `--wal-dir` would begin an empty cluster. */
+export const LOG_NOTE_NAME = 'log-is-elsewhere.wal';
+
+export interface TakeoverOptions {
+  /** How long to wait for the lock. */
+  readonly waitLimitMs?: number;
+  /** The autopilot brings a member that was removed back into its cluster, so such a member is taken over too. */
+  readonly hasAutopilot?: boolean;
+  /** Resolves with the reason why Quoin cannot be in a cluster with these members, if there is one. */
+  readonly checkPeers?: (others: readonly Member[]) => Promise<string | undefined>;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * Converts the directories if they hold an etcd member, after finishing any switch that was interrupted. Rejects with
+ * DataDirError or DataDirInUseError.
+ */
+export async function takeOverEtcdData(
+  layout: Layout,
+  log: LogSink,
+  options: TakeoverOptions = {},
+): Promise<void> {
+  const { waitLimitMs = 0 } = options;
+  const { dataDir, walDir } = layout;
+  const lock = await DataDirLock.acquire(dataDir, { ...(isPresent(walDir) && { walDir }), waitLimitMs, log });
+  try {
+    settleSwitch(layout, log);
+    const contents = contentsOf(layout);
+    if (contents === 'both') throw twoLogsError(layout);
+    if (contents === 'etcd') await takeOver(layout, log, options);
+    else clearFailedStart(layout, log);
+  } catch (error) {
+    if (!isFileProblem(error) || error instanceof DataDirError) throw error;
+    throw new DataDirError(
+      `cannot finish the takeover of ${dataDir}; the next start continues it: ${error.message}`,
+    );
+  } finally {
+    await lock.remove();
+  }
+}
+
+/** Finishes a switch that was decided, and discards one that was not. The caller holds the lock. */
+export function settleSwitch(layout: Layout, log: LogSink): void {
+  if (contentsOf(layout) === 'switching') {
+    log.log('info', 'finishing an interrupted switch between etcd and Quoin', { path: layout.memberDir });
+  }
+  settleOldTakeover(layout);
+  finishSwitch(layout);
+}
+
+/** etcd creates an empty database before it finds that it cannot read the log. */
+function clearFailedStart({ snapDir }: Layout, log: LogSink): void {
+  const path = join(snapDir, 'db');
+  try {
+    if (holdsRecords(path)) {
+      log.log('warn', "ignoring a database of etcd that lies beside Quoin's data", { path });
+    } else if (isPresent(path)) {
+      rmSync(path);
+      removeIfEmpty(snapDir);
+      log.log('warn', 'removed the empty database that a failed start of etcd has left', { path });
+    }
+  } catch (error) {
+    if (!isFileProblem(error)) throw error;
+    // etcd may have run as another user.
+    log.log('warn', 'cannot remove what a failed start of etcd has left', { path, error: error.message });
+  }
+}
+
+async function takeOver(layout: Layout, log: LogSink, options: TakeoverOptions): Promise<void> {
+  requireBothParts(layout);
+  const began = performance.now();
+  let fields: Fields;
+  let unlock = (): void => {};
+  try {
+    unlock = lockEtcdLog(layout);
+    log.log('info', 'taking over the data directory of etcd', { path: layout.memberDir });
+    fields = await stageAndDecide(layout, log, options);
+  } catch (error) {
+    finishSwitch(layout);
+    if (!isFileProblem(error)) throw error;
+    throw new DataDirError(
+      `cannot take over ${layout.dataDir} from etcd, and has not changed it: ${error.message}`,
+    );
+  } finally {
+    unlock();
+  }
+  finishSwitch(layout);
+  const took = durationText(performance.now() - began);
+  log.log('info', 'took over the data directory of etcd', { ...fields, took });
+}
+
+/** Resolves with the fields for the log line. */
+async function stageAndDecide(
+  layout: Layout,
+  log: LogSink,
+  { checkPeers, hasAutopilot = false }: TakeoverOptions,
+): Promise<Fields> {
+  const changedAt = (): bigint => statSync(join(layout.snapDir, 'db'), { bigint: true }).mtimeNs;
+  const changedBefore = changedAt();
+  log.progress?.show("reading etcd's log");
+  const files = await openEtcdFiles(layout, hasAutopilot);
+  let outlook: Outlook;
+  let staged: Staged;
+  try {
+    const { membership, identity } = files.taken;
+    const problem = await checkPeers?.(
+      membership.cluster.list().filter(({ id }) => id !== identity.memberId),
+    );
+    if (problem !== undefined) throw new DataDirError(problem);
+    outlook = outlookOf(layout, files);
+    for (const warning of outlook.warnings) log.log('warn', warning, { path: layout.memberDir });
+    staged = await stage(layout, files, outlook, log.progress);
+  } finally {
+    files.source.close();
+  }
+  // etcd writes to its database before it tries to lock its log.
+  if (changedAt() !== changedBefore)
+    throw new DataDirError('etcd was started during the takeover; disable it and try again');
+  const stale = [
+    ...filesIn(databaseDirOf(layout), FILES.quoinDatabase),
+    ...filesIn(layout.memberDir, MARK_FILE),
+  ];
+  const old = [...filesIn(layout.snapDir, FILES.etcdSnap), ...filesIn(layout.walDir, FILES.etcdLog)];
+  deleteKept(layout, 'etcd');
+  deleteKept(layout, 'quoin.old');
+  const keepOld = stepsToKeep(layout, 'etcd', old);
+  makeDir(layout, dirname(outlook.databasePath));
+  leaveLogNote(layout);
+  decideSwitch(layout, [...stepsToKeep(layout, 'quoin.old', stale), ...staged.steps, ...keepOld]);
+  return {
+    'cluster-id': files.taken.identity.clusterId,
+    'local-member-id': files.taken.identity.memberId,
+    'applied-index': files.database.index,
+    'last-index': files.etcdLog.lastIndex,
+    revision: staged.revision,
+    'old-files': [...new Set(keepOld.map(({ to }) => dirname(to)))].join(', '),
+  };
+}
+
+interface Staged {
+  readonly revision: number;
+  readonly steps: readonly Step[];
+}
+
+async function stage(
+  layout: Layout,
+  files: EtcdFiles,
+  { databasePath, space }: Outlook,
+  progress: Progress | undefined,
+): Promise<Staged> {
+  const { memberDir, snapDir, walDir } = layout;
+  const stagedDatabase = join(
+    dirname(databasePath) === memberDir ? memberDir : snapDir,
+    STAGED_DATABASE_NAME,
+  );
+  const stagedLog = join(walDir, STAGED_LOG_NAME);
+  try {
+    makeDir(layout, stagedDatabase);
+    files.source.showReads(progress, 'converting the database');
+    const revision = await writeDatabase(join(stagedDatabase, 'db'), files);
+    makeDir(layout, stagedLog);
+    progress?.show('converting the log');
+    await writeLog(stagedLog, files.taken);
+    const install = (from: string, to: string): Step => ({ action: 'install', from, to });
+    const segments = filesIn(stagedLog, /\.wal$/).map((from) => install(from, join(walDir, basename(from))));
+    return { revision, steps: [install(join(stagedDatabase, 'db'), databasePath), ...segments] };
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
+    const needs = space.map(
+      ({ dirs, neededBytes, freeBytes }) =>
+        `up to ${bytesText(neededBytes)} in ${dirs[0]}, where ${bytesText(freeBytes)} are free`,
+    );
+    throw new DataDirError(`no space left on device: the takeover needs ${needs.join(', and ')}`);
+  }
+}
+
+function leaveLogNote(layout: Layout): void {
+  const usual = join(layout.memberDir, 'wal');
+  const isDeadLink = isPresent(usual) && !existsSync(usual);
+  if (isDeadLink || filesIn(usual, /\.wal$/).length > 0) return;
+  makeDir(layout, usual);
+  writeFile(
+    layout,
+    join(usual, LOG_NOTE_NAME),
+    `The log of this member is in ${layout.walDir} (--wal-dir).\n`,
+  );
+}

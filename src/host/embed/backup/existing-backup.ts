@@ -1,0 +1,24 @@
+/** An archive that holds a timeline shows that members without data are not those of a new cluster. */
+import type { Closing } from '../../../member/lifecycle/index.js';
+import type { BackupConfig } from '../../config/backup.js';
+import { openArchive } from '../../node/backup/open-archive.js';
+
+/** Resolves with the reason to create no cluster, or with undefined if the archive is empty. */
+export async function findBackup(
+  { location, keyFile }: NonNullable<BackupConfig['backup']>,
+  closing: Closing,
+): Promise<string | undefined> {
+  const archive = await openArchive(location, keyFile, { isPatient: false });
+  const { url } = archive.store;
+  const start = 'no member has data, and this member creates no empty cluster, because';
+  const forget = closing.add(() => archive.store.close());
+  try {
+    if ((await archive.timelineIds()).length === 0) return undefined;
+    return `${start} ${url} holds a backup. Mount the volumes, or start the members with --restore-from=${url}. For an empty cluster, give them another --backup-url`;
+  } catch (error) {
+    return `${start} it cannot tell whether ${url} holds a backup: ${(error as Error).message}. Correct that, or start the members once without --backup-url`;
+  } finally {
+    forget();
+    archive.store.close();
+  }
+}

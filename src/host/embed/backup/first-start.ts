@@ -1,0 +1,235 @@
+/**
+ * `--restore-from` for a member without data. If the cluster is running, the member joins it and the archive or snapshot
+ * file is not read. Otherwise the founders agree on a new cluster as usual. Its ID includes the restored state, so they
+ * can agree only if they have all found the same one.
+ */
+import { mkdirSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { type HttpClient, type LogSink, timeText } from '../../../base/platform/index.js';
+import { must } from '../../../base/stdx/index.js';
+import {
+  type Archive,
+  BackupError,
+  choose,
+  isRecent,
+  locate,
+  pointText,
+  replayTo,
+  restoredRevision,
+  type Summary,
+  summarizeAll,
+} from '../../../member/backup/index.js';
+import type { Closing, Opening, PeerClient, StartPorts } from '../../../member/lifecycle/index.js';
+import { AbandonedError, type FirstStart, firstStart } from '../../../member/lifecycle/index.js';
+import { fetchRemoteCluster } from '../../../member/server/index.js';
+import type { RestoreConfig } from '../../config/backup.js';
+import type { ServerConfig } from '../../config/server-config.js';
+import { restoreFolder } from '../../data-dir/backup/folders.js';
+import { installState, type Origin, tokenFor } from '../../data-dir/backup/install.js';
+import { openArchive } from '../../node/backup/open-archive.js';
+import { NodeWorkspace } from '../../node/backup/workspace.js';
+import { systemClock } from '../../node/clock.js';
+import { resolveHost } from '../../node/net/host-resolver.js';
+import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
+import type { MemberStorage } from '../storage.js';
+import { sha1 } from './founding.js';
+import { readOwnArchive, refuseOlderState } from './newer-backup.js';
+import { checkSnapshotFile, installSnapshotFile } from './snapshot-file.js';
+
+/** While the founders wait for each other, the archive is read again this often, in case it has grown. */
+const ORIGIN_AGE_MS_MAX = 3000;
+
+const ASK_PEER_MS = 2000;
+const PROGRESS_INTERVAL_MS = 5000;
+
+export interface FirstStartParts {
+  readonly config: ServerConfig;
+  readonly storage: MemberStorage;
+  readonly log: LogSink;
+  readonly closing: Closing;
+  readonly opening: Opening;
+  readonly peerClient: PeerClient;
+  readonly peerTls: ReloadingFiles;
+}
+
+export type OpeningPorts = StartPorts & { readonly http: HttpClient };
+
+type PortsWith = (findToken: () => Promise<string>) => OpeningPorts;
+
+interface Found {
+  readonly summary: Summary;
+  readonly origin: Origin;
+  readonly foundAt: number;
+}
+
+/** An archive or a snapshot file. */
+interface Source {
+  /** The token of the new cluster. It includes the state that this member would restore. */
+  token(): Promise<string>;
+  /** Creates the member's data, with the help of the restore folder. */
+  install(start: FirstStart): Promise<void>;
+  close(): void;
+}
+
+/** Resolves with the ports for opening the member, whose data has been restored if it is a founder. */
+export async function startFromArchive(
+  parts: FirstStartParts,
+  restore: RestoreConfig,
+  portsWith: PortsWith,
+): Promise<OpeningPorts> {
+  const { location, keyFile } = restore;
+  const source =
+    location.kind === 'folder' && statSync(location.path, { throwIfNoEntry: false })?.isFile()
+      ? snapshotSource(parts, location.path)
+      : new ArchiveSource(parts, restore, await openArchive(location, keyFile));
+  parts.closing.add(() => source.close());
+  try {
+    return await startFrom(source, parts, portsWith);
+  } catch (error) {
+    throw parts.closing.hasBegun ? new AbandonedError() : error;
+  } finally {
+    source.close();
+  }
+}
+
+async function startFrom(
+  source: Source,
+  parts: FirstStartParts,
+  portsWith: PortsWith,
+): Promise<OpeningPorts> {
+  const { opening, storage, closing } = parts;
+  const folder = restoreFolder(storage.folders);
+  // An interrupted restore may have left its database.
+  for (const path of [storage.folders.backendPath, folder]) rmSync(path, { recursive: true, force: true });
+  const ports = portsWith(() => source.token());
+  const start = await (ports.enrol?.() ?? withoutAutopilot(source, parts, ports));
+  if (start.founders.length === 0) return { ...ports, enrol: async () => start };
+  opening.noteWaiting('the member is restoring its data');
+  mkdirSync(folder, 0o700);
+  const installed = source.install(start).then(() => rmSync(folder, { recursive: true }));
+  closing.add(async () => {
+    source.close();
+    await installed.catch(() => {});
+  });
+  await installed;
+  return ports;
+}
+
+async function withoutAutopilot(
+  source: Source,
+  { config, log: sink }: FirstStartParts,
+  { http, waiting }: OpeningPorts,
+): Promise<FirstStart> {
+  const ports = { sha1, clock: systemClock, sink, http, waiting, resolveHost };
+  const others = [...config.initialCluster].flatMap(([name, urls]) => (name === config.name ? [] : urls));
+  const exists =
+    config.initialClusterState === 'existing' ||
+    (await fetchRemoteCluster(others, http, ASK_PEER_MS, undefined)) !== undefined;
+  if (exists) return firstStart({ ...config, initialClusterState: 'existing' }, ports);
+  return firstStart({ ...config, initialClusterToken: await source.token() }, ports);
+}
+
+function snapshotSource({ config, storage, log }: FirstStartParts, path: string): Source {
+  let hash: string | undefined;
+  return {
+    async token() {
+      hash ??= await checkSnapshotFile(path, config);
+      return `${config.initialClusterToken} restored from ${hash}`;
+    },
+    async install(start) {
+      log.log('info', 'restoring from the snapshot file', { path });
+      const revision = await installSnapshotFile(path, storage, start);
+      log.log('info', 'restored from the snapshot file', { revision });
+    },
+    close() {},
+  };
+}
+
+class ArchiveSource implements Source {
+  readonly #parts: FirstStartParts;
+  readonly #restore: RestoreConfig;
+  readonly #archive: Archive;
+  readonly #warned = new Set<string>();
+  #found: Found | undefined;
+
+  constructor(parts: FirstStartParts, restore: RestoreConfig, archive: Archive) {
+    this.#parts = parts;
+    this.#restore = restore;
+    this.#archive = archive;
+  }
+
+  readonly #warn = (message: string): void => {
+    if (!this.#warned.has(message)) this.#parts.log.log('warn', message);
+    this.#warned.add(message);
+  };
+
+  close(): void {
+    this.#archive.store.close();
+  }
+
+  async token(): Promise<string> {
+    if (this.#found === undefined || systemClock.now() - this.#found.foundAt > ORIGIN_AGE_MS_MAX) {
+      const { target, timelineId } = this.#restore;
+      const { backup } = this.#parts.config;
+      const isSame = backup?.url === this.#restore.url;
+      const own = backup === undefined || isSame ? undefined : await readOwnArchive(backup);
+      const summaries = await summarizeAll(this.#archive);
+      const summary = await choose(this.#archive, summaries, target, timelineId, Date.now(), this.#warn);
+      const { index, revision } = await locate({ archive: this.#archive, warn: this.#warn }, summary, target);
+      const flags =
+        target.kind === 'latest' && timelineId === '' ? undefined : JSON.stringify([target, timelineId]);
+      if (backup !== undefined)
+        refuseOlderState(own ?? summaries, backup.url, {
+          source: summaries,
+          chosen: summary,
+          revision,
+          flags,
+        });
+      const origin = {
+        timeline: summary.timeline.id,
+        index,
+        revision,
+        newRevision: restoredRevision(summaries),
+        flags,
+      };
+      this.#found = { summary, origin, foundAt: systemClock.now() };
+    }
+    return tokenFor(this.#parts.config.initialClusterToken, this.#found.origin);
+  }
+
+  async install(start: FirstStart): Promise<void> {
+    const { log, storage, closing } = this.#parts;
+    const { summary, origin } = must(this.#found, 'a founder has read the archive');
+    const workspace = new NodeWorkspace(restoreFolder(storage.folders));
+    log.log('info', 'restoring from the archive', {
+      url: this.#archive.store.url,
+      timeline: origin.timeline,
+      revision: origin.revision,
+    });
+    if (this.#restore.target.kind === 'latest' && !isRecent(summary, Date.now())) {
+      this.#warn(`the backup ends at ${timeText(summary.last.time)}; any later changes are not restored`);
+    }
+    let loggedAt = systemClock.now();
+    const onProgress = (step: string, share: number): void => {
+      if (closing.hasBegun) throw new BackupError('the member is stopping');
+      if (systemClock.now() - loggedAt < PROGRESS_INTERVAL_MS) return;
+      loggedAt = systemClock.now();
+      log.log('info', 'still restoring from the archive', { step, percent: Math.floor(100 * share) });
+    };
+    const parts = { archive: this.#archive, workspace, onProgress, warn: this.#warn };
+    const replica = await replayTo(parts, summary, { kind: 'index', index: origin.index });
+    await replica.settle();
+    await replica.backend.close();
+    await installState(
+      storage.disk,
+      storage.folders,
+      join(workspace.path, replica.name, 'db'),
+      origin,
+      start,
+    );
+    log.log('info', 'restored from the archive', {
+      restored: pointText(replica.point),
+      'new-revision': origin.newRevision,
+    });
+  }
+}

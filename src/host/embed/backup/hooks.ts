@@ -1,0 +1,83 @@
+/** The points at which a server's start uses an archive. A server without these flags loads no other backup code. */
+import { existsSync } from 'node:fs';
+import type { LogSink } from '../../../base/platform/index.js';
+import type { Closing, Opening } from '../../../member/lifecycle/index.js';
+import { BootstrapError } from '../../../member/lifecycle/index.js';
+import { holdsState } from '../../../store/state-machine/index.js';
+import type { ServerConfig } from '../../config/server-config.js';
+import {
+  refuseUnfinishedRestore,
+  removeRestoreFolders,
+  restoreFolder,
+} from '../../data-dir/backup/folders.js';
+import { NodeHttpClient } from '../../node/http/http-client.js';
+import type { MemberStorage } from '../storage.js';
+import type { FirstStartParts, OpeningPorts } from './first-start.js';
+import type { BackupParts, MemberBackup } from './member-backup.js';
+
+export interface ArchiveStartParts {
+  readonly config: ServerConfig;
+  readonly storage: MemberStorage;
+  readonly log: LogSink;
+  readonly closing: Closing;
+  readonly onStandby?: () => void;
+  readonly onFailure?: (error: Error) => void;
+}
+
+const isOnDisk = ({ image }: MemberStorage): boolean => image !== undefined;
+
+/** Runs the standby, if this is one. Resolves with false if the server was closed in the meantime. */
+export async function standBy(parts: ArchiveStartParts): Promise<boolean> {
+  const { config, storage, closing, onStandby = () => {}, onFailure: onFatal = () => {} } = parts;
+  const { restore } = config;
+  if (!isOnDisk(storage)) {
+    if (restore !== undefined)
+      throw new BootstrapError('--restore-from needs a data directory, but the server is in memory');
+    return true;
+  }
+  if (storage.folders.hasWal) {
+    removeRestoreFolders(storage.folders);
+    return true;
+  }
+  refuseUnfinishedRestore(storage.folders, restore);
+  if (restore?.isStandby !== true) return true;
+  await (await import('./standby.js')).runStandby({ ...parts, restore, onServing: onStandby, onFatal });
+  return !closing.hasBegun;
+}
+
+export async function backupOf(
+  { backup }: ServerConfig,
+  storage: MemberStorage,
+  parts: BackupParts,
+): Promise<MemberBackup | undefined> {
+  const memberDir = isOnDisk(storage) ? storage.folders.memberDir : undefined;
+  return backup && (await import('./member-backup.js')).openBackup(backup, memberDir, parts);
+}
+
+/** Returns the ports for opening the member. A founder without data restores it first, if it is told to. */
+export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts> {
+  const { restore, backup } = parts.config;
+  const { folders } = parts.storage;
+  const isTold = restore !== undefined && !restore.isStandby && !folders.hasWal;
+  const portsWith = (archive: Parameters<Opening['startPorts']>[1]): OpeningPorts => ({
+    http: new NodeHttpClient(parts.peerTls),
+    ...parts.opening.startPorts(parts.peerClient, archive),
+  });
+  if (isTold && !(await hasLostLog(parts.storage))) {
+    return (await import('./first-start.js')).startFromArchive(parts, restore, (findToken) =>
+      portsWith({ findToken }),
+    );
+  }
+  const findBackup =
+    backup && (async () => (await import('./existing-backup.js')).findBackup(backup, parts.closing));
+  return portsWith({ findBackup });
+}
+
+/** A start that only waited for its peers leaves an empty database. Any other is the member's own, and is kept. */
+async function hasLostLog({ folders, openBackend }: MemberStorage): Promise<boolean> {
+  if (!existsSync(folders.backendPath) || existsSync(restoreFolder(folders))) return false;
+  const backend = await openBackend();
+  const hasState = holdsState(backend);
+  await backend.close();
+  return hasState;
+}

@@ -1,0 +1,111 @@
+/** Wires a member's continuous backup. This file is loaded only if `--backup-url` is set. */
+
+import type { HttpClient, LogSink } from '../../../base/platform/index.js';
+import type { Exposition } from '../../../member/api/index.js';
+import { type BackupStatus, BUFFER_BYTES_MAX, Source, Uploader } from '../../../member/backup/index.js';
+import type { Closing, OwnReport } from '../../../member/lifecycle/index.js';
+import type { Member } from '../../../member/server/index.js';
+import type { BackupConfig } from '../../config/backup.js';
+import { FileLocalState } from '../../node/backup/local-state.js';
+import { openArchive } from '../../node/backup/open-archive.js';
+import { systemRandom } from '../../node/random.js';
+import { cacheBytes } from '../../node/runtime/memory-limit.js';
+import { askLeader, askPeers, type PeerReport } from './peer-reports.js';
+import { verifyInProcess } from './verify-process.js';
+
+export interface BackupParts {
+  readonly member: Member;
+  readonly report: OwnReport;
+  readonly peerClient: HttpClient;
+  readonly log: LogSink;
+  readonly closing: Closing;
+}
+
+export interface MemberBackup {
+  /** Called once the member is ready. */
+  start(): void;
+  writeMetrics(out: Exposition): void;
+}
+
+/**
+ * Reads the key file, and begins to record. The member must not have been started, and stops after the backup.
+ * `memberDir` is undefined if its data is in memory.
+ */
+export async function openBackup(
+  config: NonNullable<BackupConfig['backup']>,
+  memberDir: string | undefined,
+  { member, report, peerClient, log, closing }: BackupParts,
+): Promise<MemberBackup> {
+  const archive = await openArchive(config.location, config.keyFile, { isPatient: false });
+  const local = new FileLocalState(memberDir);
+  const stopping = new AbortController();
+  const uploader = new Uploader({
+    archive,
+    source: new Source(member, local.progress, cacheBytes(BUFFER_BYTES_MAX, 2)),
+    local,
+    log,
+    random: systemRandom,
+    settings: config,
+    verify: (timeline) => verifyInProcess(config, timeline, memberDir, stopping.signal),
+    history: () => report.history?.id,
+    askLeader: () => askLeader(member, peerClient),
+    askPeers: () => askPeers(member, peerClient),
+  });
+  report.backup = (): PeerReport => ({ timeline: uploader.timeline, upload: uploader.report() });
+  closing.add(async () => {
+    await uploader.stop();
+    stopping.abort();
+  });
+  return {
+    start: () => uploader.start(),
+    writeMetrics: (out) => writeBackupMetrics(out, uploader.status, config.intervalMs),
+  };
+}
+
+export function writeBackupMetrics(out: Exposition, status: BackupStatus, intervalMs: number): void {
+  const gauge = (name: string, help: string, value: number | boolean): void =>
+    out.gauge(`quoin_backup_${name}`, help, Number(value));
+  const counter = (name: string, help: string, value: number): void =>
+    out.counter(`quoin_backup_${name}`, help, value);
+  const lagSeconds = Math.max(Date.now() - status.safeTime, 0) / 1000;
+  gauge(
+    'lag_seconds',
+    'Age of the last moment that this member knows to be in the archive. Use the lowest value of all members.',
+    lagSeconds,
+  );
+  gauge('interval_seconds', 'How often new changes are uploaded.', intervalMs / 1000);
+  gauge('uploader', 'Whether this member is the one that uploads.', status.isUploader);
+  gauge('failing', "Whether this member's last attempt at a backup task has failed.", status.errors.size > 0);
+  gauge(
+    'base_timestamp_seconds',
+    'Time of the newest base snapshot that this member knows of.',
+    status.baseTime / 1000,
+  );
+  gauge('buffered_bytes', 'Memory that holds log entries for the archive.', status.bufferedBytes);
+  counter(
+    'uploaded_bytes_total',
+    'Bytes of log segments that this member has uploaded.',
+    status.uploadedBytes,
+  );
+  counter('failures_total', 'Failed attempts at backup tasks.', status.failures);
+  counter('gaps_total', 'Gaps in the archive that this member has recorded.', status.gaps);
+  gauge('forked', 'Whether two clusters have written to the archive.', status.isForked);
+  gauge(
+    'timeline_lost',
+    "Whether the cluster's previous timeline has vanished from the archive.",
+    status.lostTimeline !== undefined,
+  );
+  gauge(
+    'clock_suspect',
+    "Whether this member's clock has stepped within a day, or differs from the previous uploader's or the bucket's.",
+    status.isClockSuspect,
+  );
+  counter('clock_steps_total', "Steps of this member's clock.", status.clockSteps);
+  if (status.verification === undefined) return;
+  gauge(
+    'verified_timestamp_seconds',
+    'Time of the last scheduled verification.',
+    status.verification.time / 1000,
+  );
+  gauge('damaged', 'Whether the last scheduled verification found damage.', !status.verification.isIntact);
+}

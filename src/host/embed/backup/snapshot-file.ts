@@ -1,0 +1,72 @@
+/** A snapshot file as the state from which a new cluster starts. */
+import { createHash } from 'node:crypto';
+import { createReadStream, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { BackupError, pointText } from '../../../member/backup/index.js';
+import type { FirstStart } from '../../../member/lifecycle/index.js';
+import { BoltFile } from '../../../store/bolt/index.js';
+import { importSnapshot } from '../../../store/formats/index.js';
+import type { ServerConfig } from '../../config/server-config.js';
+import { restoreFolder } from '../../data-dir/backup/folders.js';
+import { openDatabase } from '../../data-dir/database.js';
+import { createRestoredLog } from '../../data-dir/restored-log.js';
+import { FileBoltSource } from '../../node/fs/bolt-source.js';
+import { syncDirOf } from '../../node/lmdb/environment.js';
+import type { MemberStorage } from '../storage.js';
+import { readOwnArchive } from './newer-backup.js';
+
+const HASH_BYTES = 32;
+
+/** Resolves with the file's hash, or rejects with a BackupError if the file must not be restored. */
+export async function checkSnapshotFile(path: string, { restore, backup }: ServerConfig): Promise<string> {
+  if (restore?.target.kind !== 'latest' || restore.timelineId !== '') {
+    throw new BackupError(`${path} is a snapshot file, in which no time, revision or timeline can be chosen`);
+  }
+  // A snapshot has no time to compare, and the flag may be left from an earlier restore.
+  const [own] = backup === undefined ? [] : await readOwnArchive(backup);
+  if (own !== undefined) {
+    throw new BackupError(
+      `nothing is restored, because --backup-url may be newer than ${path}: timeline ${own.id} ends at ${pointText(own.last)}. ` +
+        `To restore that, start the members with --restore-from=${backup?.url}. To restore the snapshot, give them an empty --backup-url`,
+    );
+  }
+  const source = new FileBoltSource(path);
+  try {
+    const contentBytes = source.sizeBytes - HASH_BYTES;
+    const hash = createHash('sha256');
+    if (contentBytes > 0)
+      for await (const chunk of createReadStream(path, { end: contentBytes - 1 })) hash.update(chunk);
+    const digest = hash.digest();
+    if (contentBytes > 0 && digest.equals(source.read(contentBytes, HASH_BYTES)))
+      return digest.toString('hex');
+  } finally {
+    source.close();
+  }
+  throw new BackupError(
+    `${path} does not end with its hash, so it is damaged, incomplete or no snapshot. For a copy of a database, use "quoinutl snapshot restore --skip-hash-check"`,
+  );
+}
+
+/** Builds the database in the restore folder, which must exist. The log is created last. */
+export async function installSnapshotFile(
+  path: string,
+  { disk, folders }: MemberStorage,
+  start: FirstStart,
+): Promise<number> {
+  const databasePath = join(restoreFolder(folders), 'db');
+  const options = { identity: start.metadata, members: start.founders, bumpRevision: 0 };
+  const source = new FileBoltSource(path);
+  let revision: number;
+  try {
+    const file = new BoltFile(source);
+    for (const _ of file.check());
+    const backend = await openDatabase(databasePath);
+    ({ revision } = await importSnapshot(file, backend, options).finally(() => backend.close()));
+  } finally {
+    source.close();
+  }
+  renameSync(databasePath, folders.backendPath);
+  syncDirOf(folders.backendPath);
+  await createRestoredLog(disk, folders.walDir, start);
+  return revision;
+}

@@ -1,0 +1,178 @@
+/** The client and metrics ports of a standby. */
+
+import { type HttpRequest, type LogSink, type Respond, timeText } from '../../../base/platform/index.js';
+import {
+  type Endpoint,
+  type Exposition,
+  type HostFacts,
+  HttpRouter,
+  metricsEndpoint,
+  StandbyServices,
+  TEXT_HEADERS,
+  writeHostMetrics,
+} from '../../../member/api/index.js';
+import type { Followed, Follower } from '../../../member/backup/index.js';
+import type { MemberFiles } from '../../../member/lifecycle/index.js';
+import { API_VERSION } from '../../../rpc/wire/index.js';
+import type { ServerConfig } from '../../config/server-config.js';
+import { systemClock } from '../../node/clock.js';
+import { gunzip } from '../../node/gunzip.js';
+import { createHttpServer } from '../../node/http/http-server.js';
+import { openJwtSigner } from '../../node/jwt.js';
+import { OpenConnections } from '../../node/net/open-connections.js';
+import { systemRandom } from '../../node/random.js';
+import { fileDescriptorLimit, RuntimeMetrics } from '../../node/runtime/runtime-metrics.js';
+import { readHostFacts } from '../host-facts.js';
+import { ClientListeners } from '../listeners/client-listeners.js';
+import type { HeldListeners } from '../listeners/held-listeners.js';
+import { answerHttp2 } from '../listeners/http2-exchange.js';
+import { MetricsListeners } from '../listeners/metrics-listeners.js';
+import { openTls } from '../listeners/tls-files.js';
+import { passwordHasher } from '../password-hasher.js';
+import { newTraffic } from '../traffic.js';
+
+export interface StandbyServerParts {
+  readonly config: ServerConfig;
+  readonly log: LogSink;
+  readonly follower: Follower;
+  /** Why the last poll of the archive failed, if it did. */
+  readonly error: () => string | undefined;
+  readonly onFatal: (error: Error) => void;
+}
+
+export class StandbyServer {
+  readonly #parts: StandbyServerParts;
+  readonly #services: StandbyServices;
+  readonly #traffic = newTraffic({ clock: systemClock, hasLeader: true });
+  #listeners: HeldListeners[] = [];
+  #copy: Followed | undefined;
+
+  constructor(parts: StandbyServerParts) {
+    const { config, log } = parts;
+    this.#parts = parts;
+    this.#services = new StandbyServices({
+      clock: systemClock,
+      log,
+      traffic: this.#traffic,
+      options: { maxTxnOps: config.maxTxnOps, version: API_VERSION },
+      loginOptions: {
+        hasher: passwordHasher(config.bcryptCost),
+        signer: config.jwt === undefined ? undefined : openJwtSigner(config.jwt),
+        simpleTokenTtlMs: config.simpleTokenTtlMs,
+        random: systemRandom,
+      },
+    });
+  }
+
+  async open(files: Pick<MemberFiles, 'folders' | 'copies'>): Promise<void> {
+    const { config, log, onFatal } = this.#parts;
+    const tls = await openTls(config, files.folders.path, log);
+    const connections = new OpenConnections(fileDescriptorLimit(), log);
+    const clients = new ClientListeners(config, tls.clients, log, connections, undefined);
+    const metrics = new MetricsListeners(config, tls.clients, log, connections, undefined);
+    this.#listeners = [clients, metrics];
+    await clients.bind();
+    await metrics.bind();
+    const router = new HttpRouter(
+      undefined,
+      this.#endpoints(() => readHostFacts(files, tls, log)),
+    );
+    const handle = (request: HttpRequest, respond: Respond): void => router.handle(request, respond);
+    metrics.serveHttp(createHttpServer(handle));
+    clients.serve({
+      options: {
+        services: this.#services.table,
+        maxRecvMessageBytes: config.maxRequestBytes,
+        intake: this.#traffic.intake,
+        unsent: this.#traffic.unsent,
+        gunzip,
+        onHandlerError: (error) => onFatal(error as Error),
+      },
+      http: createHttpServer(handle),
+      onHttpCall: answerHttp2(handle),
+    });
+  }
+
+  serve(copy: Followed | undefined): void {
+    this.#copy = copy;
+    if (copy === undefined) return this.#services.serve(undefined);
+    const { machine, header, backend } = copy.replica;
+    this.#services.serve({ machine, header, backend, clusterId: BigInt(`0x0${copy.timeline.clusterId}`) });
+  }
+
+  async close(): Promise<void> {
+    this.serve(undefined);
+    await Promise.all(this.#listeners.map((each) => each.close(0)));
+  }
+
+  get #lagSeconds(): number {
+    return Math.round(this.#parts.follower.lagMs) / 1000;
+  }
+
+  #endpoints(host: () => HostFacts): Endpoint[] {
+    const runtime = new RuntimeMetrics();
+    const status = (): number => (this.#copy === undefined ? 503 : 200);
+    const headers = { 'Content-Type': 'application/json' };
+    const write = (out: Exposition): void => {
+      writeHostMetrics(out, host());
+      writeStandbyMetrics(out, {
+        isFailing: this.#parts.error() !== undefined,
+        isForked: this.#parts.follower.isForked,
+        lagSeconds: this.#lagSeconds,
+        revision: this.#copy?.replica.point.revision,
+      });
+    };
+    return [
+      metricsEndpoint(write, () => runtime.text()),
+      ['/livez', (_, respond) => respond({ status: 200, headers: TEXT_HEADERS, body: 'ok\n' })],
+      [
+        '/readyz',
+        (_, respond) =>
+          respond({ status: status(), headers: TEXT_HEADERS, body: status() === 200 ? 'ok\n' : 'loading\n' }),
+      ],
+      [
+        '/health',
+        (_, respond) => respond({ status: status(), headers, body: `${JSON.stringify(this.#health())}\n` }),
+      ],
+    ];
+  }
+
+  /** The error itself is only in the log, because this page needs no login. */
+  #health(): object {
+    const { follower, error } = this.#parts;
+    if (this.#copy === undefined)
+      return { health: 'false', reason: 'the standby has not loaded the backup yet' };
+    const standby = {
+      timeline: this.#copy.timeline.id,
+      revision: this.#copy.replica.point.revision,
+      completeUntil: timeText(follower.completeUntil),
+      lagSeconds: this.#lagSeconds,
+      isFollowing: error() === undefined,
+      isForked: follower.isForked,
+    };
+    return { health: 'true', reason: '', standby };
+  }
+}
+
+interface StandbyFigures {
+  readonly isFailing: boolean;
+  readonly isForked: boolean;
+  readonly lagSeconds: number;
+  /** Undefined until the backup is loaded. */
+  readonly revision: number | undefined;
+}
+
+export function writeStandbyMetrics(
+  out: Exposition,
+  { isFailing, isForked, lagSeconds, revision }: StandbyFigures,
+): void {
+  out.gauge('quoin_standby_failing', 'Whether the last poll of the archive has failed.', Number(isFailing));
+  out.gauge('quoin_standby_forked', 'Whether two clusters have written to the archive.', Number(isForked));
+  if (revision === undefined) return;
+  out.gauge(
+    'quoin_standby_lag_seconds',
+    'Age of the last moment up to which the standby is known to be complete.',
+    lagSeconds,
+  );
+  out.gauge('quoin_standby_revision', 'Revision of the standby.', revision);
+}

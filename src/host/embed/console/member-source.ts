@@ -1,0 +1,116 @@
+/** The console's source inside a member. Its calls go straight to the member's services. */
+
+import { factsOfViews, offeredLine, type Source, type Users } from '../../../admin/console/index.js';
+import { Status, toHex } from '../../../base/stdx/index.js';
+import {
+  AUTH_METHODS,
+  type CallOptions,
+  CLUSTER_METHODS,
+  EtcdError,
+  INSPECTION_METHODS,
+  KV_METHODS,
+  LEASE_METHODS,
+  MAINTENANCE_METHODS,
+  type Method,
+  type Service,
+} from '../../../clients/client/index.js';
+import type { ApiContext, LocalCalls } from '../../../member/api/index.js';
+import { type MemberView, Reason } from '../../../rpc/wire/index.js';
+
+/** A login waits this long for a majority before it settles for the member's own copy of the users. */
+const CATCH_UP_MS = 1000;
+
+export interface MemberSourceParts {
+  readonly context: ApiContext;
+  readonly calls: LocalCalls;
+  readonly members: () => Promise<MemberView[]>;
+}
+
+export function memberSource(parts: MemberSourceParts): Source {
+  const { member, machine } = parts.context;
+  const { memberId, electionMs, clientUrls } = member.options;
+  return {
+    users: usersOf(parts.context),
+    async observe() {
+      return { facts: factsOfViews(await parts.members(), machine.auth.enabled), electionMs, self: memberId };
+    },
+    fingerprint() {
+      const peers = machine.cluster
+        .list()
+        .map(({ id, isLearner }) => [id, isLearner, member.connectedSince(id)]);
+      return [member.isStopped, member.leader, member.term, machine.alarms.isAnyRaised, peers].join();
+    },
+    rpcsOf(user) {
+      const service = <T extends object>(methods: T): Service<T> => {
+        const functions = Object.entries(methods).map(([name, method]) => [
+          name,
+          (request: object = {}, options: CallOptions = {}) =>
+            callLocally(parts, user, method, request, options),
+        ]);
+        return Object.fromEntries(functions);
+      };
+      return {
+        ...{ kv: service(KV_METHODS), lease: service(LEASE_METHODS), auth: service(AUTH_METHODS) },
+        ...{
+          cluster: service(CLUSTER_METHODS),
+          maintenance: service(MAINTENANCE_METHODS),
+          inspection: service(INSPECTION_METHODS),
+        },
+      };
+    },
+    optionsFor: ({ id }) => (id === memberId ? {} : undefined),
+    lineOf: (command, user) => offeredLine({ endpoints: clientUrls[0] ?? '', user }, command),
+  };
+}
+
+function callLocally(
+  { calls, context }: MemberSourceParts,
+  user: string | undefined,
+  method: Method<object, object>,
+  request: object,
+  { signal, timeoutMs = context.member.requestTimeoutMs, requireLeader = method.needsLeader }: CallOptions,
+): Promise<object> {
+  return new Promise((resolve, reject) => {
+    // The backend of a stopped member may be closed.
+    if (context.member.isStopped) return reject(new EtcdError(Reason.STOPPED.code, Reason.STOPPED.message));
+    const local = {
+      path: method.path,
+      message: method.request.toBytes(request),
+      user,
+      timeoutMs,
+      requireLeader,
+    };
+    // Encoding may throw, so the listener is added after it.
+    const cancel = (): void => call.fail(Status.CANCELLED, 'context canceled');
+    signal?.addEventListener('abort', cancel);
+    const call = calls.begin(local, ({ code, message, response }) => {
+      signal?.removeEventListener('abort', cancel);
+      if (response !== undefined) return resolve(method.answer.decode(response));
+      const isLost =
+        code === Status.DEADLINE_EXCEEDED ||
+        /timed out|leader changed/.test(message) ||
+        message === Reason.STOPPED.message;
+      reject(new EtcdError(code, message, { mayHaveBeenDone: isLost && !method.isRepeatable }));
+    });
+  });
+}
+
+function usersOf({ member, machine: { auth }, logins }: ApiContext): Users {
+  return {
+    get isEnabled() {
+      return auth.enabled;
+    },
+    catchUp: () =>
+      new Promise((resolve) => {
+        if (!member.hasLeader) return resolve(false);
+        setTimeout(resolve, CATCH_UP_MS, false).unref();
+        member.readBarrier((refusal) => resolve(refusal === undefined));
+      }),
+    hasPassword: async (name, password) => (await logins.checkPassword(name, password)) === undefined,
+    stampOf(name) {
+      const user = auth.user(name);
+      return user && toHex(user.passwordHash);
+    },
+    isRoot: (name) => auth.isRoot(name),
+  };
+}

@@ -1,0 +1,62 @@
+/** Opens tracing and profiling. Their code is loaded only if they are on. */
+
+import type { LogSink } from '../../base/platform/index.js';
+import type { Closing } from '../../member/lifecycle/index.js';
+import type { Member } from '../../member/server/index.js';
+import { shownCommandLine } from '../config/secrets.js';
+import type { ServerConfig } from '../config/server-config.js';
+import { serverClock } from '../node/clock.js';
+import { systemRandom } from '../node/random.js';
+import type { Profiling } from '../profiling/index.js';
+import type { Tracing } from '../tracing/index.js';
+
+/** As in etcd, a bad address does not prevent the start. */
+export async function startTracing(
+  { tracing: options }: ServerConfig,
+  member: Member,
+  log: LogSink,
+  closing: Closing,
+): Promise<Tracing | undefined> {
+  if (options === undefined) return undefined;
+  const { openTracing } = await import('../tracing/index.js');
+  try {
+    const tracing = openTracing(options, { member, clock: serverClock, random: systemRandom, log });
+    closing.add(() => tracing.close());
+    log.log('info', 'distributed tracing setup enabled', { address: options.address });
+    return tracing;
+  } catch (error) {
+    log.log('error', 'failed to set up distributed tracing', {
+      address: options.address,
+      error: (error as Error).message,
+    });
+    return undefined;
+  }
+}
+
+/** The cluster cannot lose its leader or its majority by the pause of a learner or of its only voter. */
+function mayPause({ machine, options }: Member): boolean {
+  const { voters } = machine.confState;
+  return voters.length === 1 || !voters.includes(options.memberId);
+}
+
+/** Call it before the store is loaded, because a heap profile covers only what is allocated afterwards. */
+export async function startProfiling(
+  config: ServerConfig,
+  member: () => Member,
+  log: LogSink,
+): Promise<Profiling | undefined> {
+  if (!config.enablePprof) return undefined;
+  try {
+    const { Profiling } = await import('../profiling/index.js');
+    const profiling = new Profiling({
+      pauseMsMax: () => (mayPause(member()) ? Number.POSITIVE_INFINITY : config.electionMs / 2),
+      commandLine: shownCommandLine([process.argv[1] ?? process.execPath, ...process.argv.slice(2)]),
+    });
+    log.log('info', 'pprof is enabled', { path: '/debug/pprof' });
+    return profiling;
+  } catch (error) {
+    // Node.js can be built or started without its inspector.
+    log.log('error', 'failed to enable pprof', { error: (error as Error).message });
+    return undefined;
+  }
+}

@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict';
+import { appendFileSync, copyFileSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { TestAuthority, tempDir } from '../../../tests/support/harness/index.js';
+import type { CopyStore } from '../../member/lifecycle/index.js';
+import { readServerConfig } from '../config/server-config.js';
+import { readHostFacts, refreshHostFacts } from './host-facts.js';
+import { openTls } from './listeners/tls-files.js';
+
+const path = tempDir('host');
+const folders = { path, memberDir: path, walDir: path };
+const inDays = (days: number): Date => new Date((Math.floor(Date.now() / 1000) + days * 86_400) * 1000);
+
+function tlsOf(...flags: string[]): ReturnType<typeof openTls> {
+  const command = readServerConfig(flags, {});
+  assert.ok(command.kind === 'run');
+  return openTls(command.config, path, { log: () => {} });
+}
+
+test('each volume is reported once, and only if it is there', async () => {
+  const tls = await tlsOf();
+  const copies = {} as CopyStore;
+  const [data, ...others] = readHostFacts({ folders, copies }, tls).volumes;
+  assert.deepEqual([data?.volume, others], ['data', []]);
+  assert.ok(data!.freeBytes > 0 && data!.freeBytes <= data!.sizeBytes);
+  const moved = { ...folders, walDir: join(path, 'moved') };
+  assert.equal(readHostFacts({ folders: moved, copies }, tls).volumes.length, 1);
+  assert.deepEqual(
+    readHostFacts({ folders }, tls),
+    { volumes: [], certificates: [], droppedLogLines: 0 },
+    'a member in memory',
+  );
+});
+
+test('a file expires with its earliest certificate, and a renewal counts without a handshake', async () => {
+  const authority = await TestAuthority.make('authority');
+  const [soon, later, renewed] = [inDays(1 / 64), inDays(20), inDays(200)];
+  const served = await authority.issue({ notAfter: later });
+  appendFileSync(authority.ca, `\n${readFileSync((await authority.issue({ notAfter: soon })).cert)}`);
+  const tls = await tlsOf(
+    ...['--listen-client-urls=https://127.0.0.1:1', '--advertise-client-urls=https://127.0.0.1:1'],
+    ...[`--cert-file=${served.cert}`, `--key-file=${served.key}`],
+    ...(await authority.peerFlags()),
+  );
+  const expiries = () =>
+    Object.fromEntries(
+      readHostFacts({ folders }, tls).certificates.map(({ flag, untilMs }) => [flag, untilMs]),
+    );
+  assert.deepEqual(Object.keys(expiries()), ['cert-file', 'peer-cert-file', 'peer-trusted-ca-file']);
+  assert.deepEqual([expiries()['cert-file'], expiries()['peer-trusted-ca-file']], [+later, +soon]);
+  const next = await authority.issue({ notAfter: renewed });
+  copyFileSync(next.cert, served.cert);
+  await refreshHostFacts(tls);
+  assert.equal(expiries()['cert-file'], +later, 'the old pair stays in use until the key fits');
+  copyFileSync(next.key, served.key);
+  await refreshHostFacts(tls);
+  assert.equal(expiries()['cert-file'], +renewed);
+});

@@ -1,0 +1,77 @@
+/** Wires the inspection service to a real member. */
+import {
+  type ApiContext,
+  ClusterView,
+  type Endpoint,
+  type Exposition,
+  type HostFacts,
+  inspectionService,
+  knownCaller,
+  memberReport,
+  REVISION_TIME_MS,
+  RevisionTimes,
+  SlowRequests,
+} from '../../member/api/index.js';
+import type { Closing, Condition } from '../../member/lifecycle/index.js';
+import type { AutomaticActions } from '../../member/server/index.js';
+import type { MethodHandler } from '../../rpc/transport/index.js';
+import type { MemberView } from '../../rpc/wire/index.js';
+import { NodeHttpCaller } from '../node/http/http-caller.js';
+import type { ReloadingFiles } from '../node/tls/reloading-files.js';
+import type { OpenMember } from './open-member.js';
+import { dialTo } from './peer-network.js';
+
+export interface InspectionSetup {
+  readonly actions: AutomaticActions;
+  readonly peerTls: ReloadingFiles;
+  readonly consoleUrl: string | undefined;
+  readonly closing: Closing;
+  readonly condition: () => Condition;
+  readonly host: () => HostFacts;
+  readonly refreshHost: () => Promise<void>;
+  readonly fatal: (error: Error) => void;
+}
+
+export interface OpenInspection {
+  readonly methods: readonly [string, MethodHandler][];
+  readonly members: () => Promise<MemberView[]>;
+  readonly slowRequests: SlowRequests;
+  /** For the peer port. */
+  readonly reportEndpoint: Endpoint;
+  /** Starts recording the times of revisions. Call it once the member has caught up. */
+  start(): void;
+}
+
+export function openInspection(
+  context: ApiContext,
+  { member, backend, network, watchable }: OpenMember,
+  writeMetrics: (out: Exposition) => void,
+  { actions, peerTls, consoleUrl, closing, fatal, condition, refreshHost }: InspectionSetup,
+): OpenInspection {
+  const http = new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, peerTls, signal, onAccepted));
+  closing.add(() => http.close());
+  const startSeconds = Math.round(Date.now() / 1000 - process.uptime());
+  const consoleMetric = consoleUrl === undefined ? '' : `quoin_console_info{url="${consoleUrl}"} 1\n`;
+  const processMetrics = `process_start_time_seconds ${startSeconds}\nnodejs_version_info 1\n${consoleMetric}`;
+  const slowRequests = new SlowRequests({
+    member,
+    userOf: (call) => (context.machine.auth.enabled ? knownCaller(context, call)?.user : undefined),
+  });
+  const reported = { context, backend, actions, condition, writeMetrics, processMetrics };
+  const ownReport = () => memberReport({ ...reported, slowRequests: slowRequests.recent });
+  const view = new ClusterView({ member, network, http, ownReport, refreshHost });
+  const members = () => view.members();
+  const times = new RevisionTimes();
+  return {
+    methods: inspectionService(context, { watchable, times, members, onError: fatal }),
+    members,
+    slowRequests,
+    reportEndpoint: view.endpoint,
+    start() {
+      const note = (): void => times.note(member.machine.store.revision, Date.now());
+      note();
+      const timer = setInterval(note, REVISION_TIME_MS).unref();
+      closing.add(() => clearInterval(timer));
+    },
+  };
+}

@@ -1,0 +1,75 @@
+/** The client port's HTTP: which endpoints there are, and the server that takes the connections. */
+import type { Server } from 'node:http';
+import type { HttpRequest, Respond } from '../../../base/platform/index.js';
+import {
+  bridgeWebSocket,
+  type Endpoint,
+  type GatewayOptions,
+  gatewayEndpoints,
+  HttpRouter,
+  isAllowedSocket,
+  JSON_BYTES_PER_MESSAGE_BYTE,
+  labEndpoint,
+  versionEndpoint,
+} from '../../../member/api/index.js';
+import type { HttpCallHandler } from '../../../rpc/transport/index.js';
+import { API_VERSION } from '../../../rpc/wire/index.js';
+import type { ServerConfig } from '../../config/server-config.js';
+import { readPage } from '../../node/http/asset-folder.js';
+import { createHttpServer } from '../../node/http/http-server.js';
+import { answerHttp2 } from './http2-exchange.js';
+
+export interface ClientHttpParts {
+  readonly clusterVersion: () => string;
+  readonly gateway: GatewayOptions;
+  /** Health, metrics and the like. */
+  readonly monitoring: readonly Endpoint[];
+  readonly lab: LabFiles;
+  /** Undefined if the console is off. */
+  readonly consoleUrl: string | undefined;
+}
+
+/** Undefined if the Lab was not built, or is not wanted. */
+export type LabFiles = ReadonlyMap<string, Uint8Array> | undefined;
+
+export async function readLab(config: ServerConfig): Promise<LabFiles> {
+  return config.enableLab ? readPage('lab') : undefined;
+}
+
+export interface ClientHttp {
+  /** Answers HTTP/1.1. */
+  readonly server: Server;
+  readonly handleShort: ((request: HttpRequest, respond: Respond) => void) | undefined;
+  /** Answers the same by HTTP/2. */
+  readonly onHttpCall: HttpCallHandler;
+}
+
+export function clientHttp(config: ServerConfig, parts: ClientHttpParts): ClientHttp {
+  const endpoints = [versionEndpoint(API_VERSION, parts.clusterVersion), ...parts.monitoring];
+  if (config.enableGrpcGateway) endpoints.push(...gatewayEndpoints(parts.gateway));
+  if (config.enableLab) endpoints.push(labEndpoint(parts.lab));
+  const options = { cors: config.cors, hostWhitelist: config.hostWhitelist };
+  const router = new HttpRouter(options, endpoints);
+  const messageBytesMax = parts.gateway.maxRecvMessageBytes * JSON_BYTES_PER_MESSAGE_BYTE;
+  const openSocket = (request: HttpRequest): ReturnType<typeof bridgeWebSocket> =>
+    isAllowedSocket(options, request.header('origin'), request.header('host'))
+      ? bridgeWebSocket(router, request)
+      : undefined;
+  const handle = (request: HttpRequest, respond: Respond): void => {
+    const { consoleUrl } = parts;
+    const isHome = request.path === '/' && request.method === 'GET' && router.servesPath(request);
+    if (consoleUrl === undefined || !isHome) return router.handle(request, respond);
+    const host = (request.header('host') ?? '').replace(/:\d+$/, '');
+    const location = consoleUrl.replace(/(?<=\/\/)(0\.0\.0\.0|\[::\])/, () => host);
+    respond({ status: 302, headers: { Location: `${location}/` }, body: '' });
+  };
+  const server = createHttpServer(
+    handle,
+    config.enableGrpcGateway ? { upgrade: { handler: openSocket, messageBytesMax } } : {},
+  );
+  return {
+    server,
+    handleShort: config.enableGrpcGateway ? handle : undefined,
+    onHttpCall: answerHttp2(handle),
+  };
+}

@@ -1,0 +1,44 @@
+/** The ports of `--listen-metrics-urls`: health and metrics, for monitoring without access to the client port. */
+import type { Server } from 'node:http';
+import type { LogSink } from '../../../base/platform/index.js';
+import { type HostFacts, HttpRouter, notServingEndpoints } from '../../../member/api/index.js';
+import type { Condition } from '../../../member/lifecycle/index.js';
+import type { ServerConfig } from '../../config/server-config.js';
+import type { OpenConnections } from '../../node/net/open-connections.js';
+import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
+import { closingServer } from './closing-server.js';
+import { HeldListeners } from './held-listeners.js';
+
+export class MetricsListeners extends HeldListeners {
+  /** The ports answer from `condition` until {@link serveHttp}. A standby has none. */
+  constructor(
+    config: ServerConfig,
+    tls: ReloadingFiles | undefined,
+    log: LogSink,
+    connections: OpenConnections,
+    condition: (() => Condition) | undefined,
+    host?: () => HostFacts,
+  ) {
+    super({
+      urls: config.listenMetricsUrls,
+      reusePort: config.reusePort,
+      log,
+      tls,
+      side: 'client',
+      connections,
+      note: 'serving metrics',
+      maxConcurrentStreams: 1,
+      keepalive: { minTimeMs: 0, permitWithoutStream: false, intervalMs: 0, timeoutMs: 0 },
+    });
+    if (condition !== undefined)
+      this.respondEarly(closingServer(new HttpRouter(undefined, notServingEndpoints(condition, host))));
+  }
+
+  /** Serves plain HTTP alone. */
+  serveHttp(http: Server): void {
+    this.serve({
+      options: { services: new Map(), maxRecvMessageBytes: 0, gunzip: () => undefined },
+      http,
+    });
+  }
+}

@@ -1,0 +1,28 @@
+/** A disk and a backend that are gone with the server: for tests, and for programs that need a store while they run. */
+import { MemorySpool } from '../../member/server/index.js';
+import { MemoryBackend, MemoryDisk, openDataDir } from '../../store/storage/index.js';
+import type { OpenStorage, ServedBackend } from './storage.js';
+
+class ServedMemoryBackend extends MemoryBackend implements ServedBackend {
+  readonly path = 'memory';
+
+  /** An in-memory backend never has free space to reclaim. */
+  defragment(): Promise<boolean> {
+    return Promise.resolve(false);
+  }
+}
+
+/** Files of a log are filled with zeros when they are made, which costs memory here and time at the start. */
+const SMALL_SEGMENTS = { segmentBytesFirst: 64 * 1024, segmentBytesMax: 4 * 1024 * 1024 };
+
+export const openInMemory: OpenStorage = async (config, log) => {
+  const disk = new MemoryDisk();
+  const folders = await openDataDir(disk, config.dataDir, { log });
+  return {
+    disk,
+    folders,
+    segments: SMALL_SEGMENTS,
+    openBackend: async () => new ServedMemoryBackend(),
+    openSpool: async () => new MemorySpool(),
+  };
+};

@@ -1,0 +1,103 @@
+/** The member's monitoring: health, metrics and variables, wired to where they are counted. */
+import type { ApiContext, Endpoint } from '../../member/api/index.js';
+import {
+  CallMetrics,
+  conditionEndpoint,
+  type DebugVariables,
+  debugVarsEndpoint,
+  type Exposition,
+  HealthCounters,
+  healthEndpoints,
+  metricsEndpoint,
+  raftVariables,
+  type WatchTimes,
+  whyNotReady,
+  writeConditionMetrics,
+  writeHostMetrics,
+  writeMemberMetrics,
+} from '../../member/api/index.js';
+import { CallCounters, type ServiceTable } from '../../rpc/transport/index.js';
+import { API_VERSION } from '../../rpc/wire/index.js';
+import { shownCommandLine } from '../config/secrets.js';
+import type { ServerConfig } from '../config/server-config.js';
+import { fileDescriptorLimit, RuntimeMetrics } from '../node/runtime/runtime-metrics.js';
+import type { InspectionSetup } from './inspection.js';
+import type { OpenMember } from './open-member.js';
+
+export interface Monitoring {
+  /** For the connections of the client port. */
+  readonly calls: CallCounters;
+  /** Writes the member's own metrics, without those of the process. */
+  readonly writeMetrics: (out: Exposition) => void;
+  /** Health and metrics. */
+  readonly endpoints: readonly Endpoint[];
+  /** Further endpoints of the client port. */
+  readonly debugEndpoints: readonly Endpoint[];
+}
+
+export function openMonitoring(
+  context: ApiContext,
+  open: OpenMember,
+  {
+    actions,
+    condition,
+    host,
+    refreshHost,
+  }: Pick<InspectionSetup, 'actions' | 'condition' | 'host' | 'refreshHost'>,
+  services: ServiceTable,
+  watchTimes: WatchTimes,
+  { hasExtensiveMetrics, featureGates }: Pick<ServerConfig, 'hasExtensiveMetrics' | 'featureGates'>,
+): Monitoring {
+  const { member, backend, watchable, network, wal } = open;
+  const calls = new CallCounters(hasExtensiveMetrics);
+  const health = new HealthCounters();
+  const measured = {
+    member,
+    actions,
+    storage: { backend, wal, watchable },
+    network,
+    calls: new CallMetrics(calls, services.keys()),
+    health,
+    traffic: context.traffic,
+    watchTimes,
+    version: API_VERSION,
+    featureGates,
+  };
+  const runtime = new RuntimeMetrics();
+  const writeMetrics = (out: Exposition): void => {
+    writeMemberMetrics(out, measured);
+    writeConditionMetrics(out, condition(), member);
+    writeHostMetrics(out, host());
+    open.backup?.writeMetrics(out);
+  };
+  const metrics = metricsEndpoint(writeMetrics, () => refreshHost().then(() => runtime.text()));
+  return {
+    calls,
+    writeMetrics,
+    endpoints: [
+      ...healthEndpoints(context, health, () => whyNotReady(condition())),
+      metrics,
+      conditionEndpoint(condition),
+    ],
+    debugEndpoints: [debugVarsEndpoint(() => debugVariables(open))],
+  };
+}
+
+/** The names under `memstats` are those of Go that mean the same here; the last two are of Node.js. */
+function debugVariables({ member }: OpenMember): DebugVariables {
+  const { rss, heapUsed, heapTotal, external, arrayBuffers } = process.memoryUsage();
+  return {
+    cmdline: shownCommandLine([process.argv[1] ?? process.execPath, ...process.argv.slice(2)]),
+    file_descriptor_limit: fileDescriptorLimit(),
+    memstats: {
+      Alloc: heapUsed,
+      Sys: rss,
+      HeapAlloc: heapUsed,
+      HeapInuse: heapUsed,
+      HeapSys: heapTotal,
+      External: external,
+      ArrayBuffers: arrayBuffers,
+    },
+    'raft.status': raftVariables(member.raftStatus()),
+  };
+}

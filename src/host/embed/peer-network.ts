@@ -1,0 +1,163 @@
+/** The network between members, on sockets. */
+
+import type { Socket } from 'node:net';
+import type { ByteStream, HttpRequest, LogSink } from '../../base/platform/index.js';
+import { ChangingPeerNetwork, GrpcPeerNetwork } from '../../member/legacy/index.js';
+import type { NetworkIdentity } from '../../member/lifecycle/index.js';
+import {
+  type ClusterView,
+  DIAL_MS,
+  EtcdPeerNetwork,
+  type PeerCounterTable,
+} from '../../member/peer/index.js';
+import type { Peer, PeerNetwork } from '../../member/server/index.js';
+import { refusalFrames, type ServiceTable } from '../../rpc/transport/index.js';
+import { QUOIN_VERSION } from '../../rpc/wire/index.js';
+import type { ProtocolName } from '../../store/storage/index.js';
+import { isSecure, type MemberUrl, parseMemberUrl, serverNameOf, UrlError } from '../config/urls.js';
+import { NODE_CRC32 } from '../node/checksum.js';
+import { serverClock } from '../node/clock.js';
+import { GrowingPool } from '../node/http/growing-pool.js';
+import { NodeHttpCaller } from '../node/http/http-caller.js';
+import type { HttpReply } from '../node/http/http-exchange.js';
+import { type ConnectTarget, connect, connectByTls } from '../node/net/connector.js';
+import { dial } from '../node/net/dial.js';
+import { OpenConnections } from '../node/net/open-connections.js';
+import { systemRandom } from '../node/random.js';
+import { secure } from '../node/tls/connector.js';
+import type { ReloadingFiles } from '../node/tls/reloading-files.js';
+
+export interface PeerNetworkSettings {
+  readonly electionMs: number;
+  readonly maxRequestBytes: number;
+  readonly advertisePeerUrls: readonly string[];
+}
+
+export interface PeerNetworkParts {
+  readonly config: PeerNetworkSettings;
+  readonly clusterId: bigint;
+  readonly memberId: bigint;
+  /** The peers that a joining member knows before it has a configuration. */
+  readonly remotes: readonly Peer[];
+  readonly log: LogSink;
+  /** For `https:` and `unixs:`; without it they cannot be reached. */
+  readonly tls: ReloadingFiles | undefined;
+}
+
+/** A network with what the peer port must serve for it. */
+export interface ServedPeerNetwork extends PeerNetwork {
+  readonly counters: PeerCounterTable;
+  readonly services: ServiceTable;
+  /** The largest message that connections by HTTP/2 must let in. */
+  readonly messageBytesMax: number;
+  /** Serves an HTTP/1.1 request. Returns false if the path does not belong to the network. */
+  serve?(request: HttpRequest, respond: (response: HttpReply) => void, view: ClusterView): boolean;
+}
+
+/** Starts a connection to a peer URL. Returns undefined for an unsupported URL, and throws if Node.js rejects it. */
+function connectTo(text: string, tls: ReloadingFiles | undefined): ByteStream | undefined {
+  try {
+    const url = parseMemberUrl(text);
+    const target = targetOf(url);
+    if (!isSecure(url)) return connect(target);
+    return tls === undefined
+      ? undefined
+      : connectByTls({ address: target, serverName: serverNameOf(url) }, tls);
+  } catch (error) {
+    if (error instanceof UrlError) return undefined;
+    throw error;
+  }
+}
+
+function targetOf({ host, port, path }: MemberUrl): ConnectTarget {
+  return path === '' ? { host, port } : { path };
+}
+
+/** {@link connectTo} for HTTP/1.1. */
+export async function dialTo(
+  text: string,
+  tls: ReloadingFiles | undefined,
+  signal: AbortSignal,
+  onAccepted: () => void,
+): Promise<Socket> {
+  const url = parseMemberUrl(text);
+  if (isSecure(url) && tls === undefined)
+    throw new Error('no certificate is configured for connections to peers');
+  const socket = await dial(targetOf(url), signal);
+  if (!isSecure(url) || tls === undefined) return socket;
+  onAccepted();
+  return secure(
+    socket,
+    serverNameOf(url),
+    tls,
+    ['http/1.1'],
+    (error) => refusalFrames('client', error),
+    signal,
+  );
+}
+
+export function peerCaller(tls: ReloadingFiles | undefined): NodeHttpCaller {
+  return new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, tls, signal, onAccepted));
+}
+
+/** The return type makes the compiler check that the network satisfies the member's port. */
+export function openPeerNetwork(parts: PeerNetworkParts): GrpcPeerNetwork & PeerNetwork {
+  const { config, clusterId, memberId } = parts;
+  return new GrpcPeerNetwork({
+    self: { clusterId, memberId, version: QUOIN_VERSION, peerUrls: config.advertisePeerUrls },
+    remotes: parts.remotes,
+    connect: (url) => connectTo(url, parts.tls),
+    clock: serverClock,
+    random: systemRandom,
+    log: parts.log,
+    checksum: NODE_CRC32,
+    electionMs: config.electionMs,
+    entryBytesMax: config.maxRequestBytes,
+  });
+}
+
+export interface EtcdPeerNetworkParts extends PeerNetworkParts {
+  /** The etcd version that this member reports, as `major.minor.patch`. */
+  readonly version: () => string;
+  readonly history?: NetworkIdentity['history'];
+  /** The process's budget of descriptors. Default: no limit. */
+  readonly connections?: OpenConnections;
+}
+
+/** The network of a cluster that speaks etcd's protocol. */
+export function openEtcdPeerNetwork(parts: EtcdPeerNetworkParts): EtcdPeerNetwork & ServedPeerNetwork {
+  const { config, clusterId, memberId, tls } = parts;
+  return new EtcdPeerNetwork({
+    self: { clusterId, memberId, peerUrls: config.advertisePeerUrls },
+    version: parts.version,
+    history: parts.history,
+    remotes: parts.remotes,
+    http: peerCaller(tls),
+    forwardingPool: new GrowingPool({
+      dial: (url, signal, onAccepted) => dialTo(url, tls, signal, onAccepted),
+      clock: serverClock,
+      descriptors: parts.connections ?? new OpenConnections(0, parts.log),
+      connectMs: config.electionMs + DIAL_MS,
+    }),
+    clock: serverClock,
+    random: systemRandom,
+    log: parts.log,
+    electionMs: config.electionMs,
+  });
+}
+
+export interface ChangingNetworkParts extends EtcdPeerNetworkParts {
+  readonly config: PeerNetworkSettings & { readonly peerProtocol?: ProtocolName };
+  readonly logProtocol: NetworkIdentity['logProtocol'];
+}
+
+/** Opens the network for the protocol with which the log began. */
+export function openNetworkOf(protocol: ProtocolName, parts: ChangingNetworkParts): ServedPeerNetwork {
+  if (protocol === 'etcd') return openEtcdPeerNetwork(parts);
+  return new ChangingPeerNetwork({
+    quoin: openPeerNetwork(parts),
+    openEtcd: () => openEtcdPeerNetwork(parts),
+    protocol: parts.logProtocol,
+    isWanted: parts.config.peerProtocol === 'etcd',
+  });
+}

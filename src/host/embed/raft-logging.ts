@@ -1,0 +1,31 @@
+/**
+ * Raft's decisions as lines of the log: elections, votes and changes of the configuration are what etcd's operators
+ * look for.
+ */
+import type { LogLevel, LogSink } from '../../base/platform/index.js';
+import { etcdLogLines, type TraceEvent } from '../../raft/index.js';
+
+const LEVELS: Readonly<Record<string, LogLevel>> = {
+  DEBUG: 'debug',
+  INFO: 'info',
+  WARN: 'warn',
+  ERROR: 'error',
+};
+
+/** Events that etcd logs at level debug only, and those that come with every message to a slow or absent follower. */
+const VERBOSE: ReadonlySet<TraceEvent['kind']> = new Set([
+  'append-rejected',
+  'append-refused',
+  'progress-decreased',
+  'replication-paused',
+  'snapshot-sent',
+  'snapshot-caught-up',
+  'peer-unreachable',
+] as const);
+
+export function raftLog(sink: LogSink, isVerbose: boolean): (event: TraceEvent) => void {
+  return (event) => {
+    if (!isVerbose && VERBOSE.has(event.kind)) return;
+    for (const { level, text } of etcdLogLines(event)) sink.log(LEVELS[level] ?? 'info', text, {}, 'raft');
+  };
+}

@@ -1,0 +1,401 @@
+/**
+ * The composition root of the server: chooses the implementations, wires them, opens in the order in which a start may
+ * fail, and closes in reverse. When to open and close is the supervisor's decision.
+ */
+
+import type { LogSink } from '../../base/platform/index.js';
+import { ByteWriter } from '../../base/stdx/index.js';
+import {
+  type ApiContext,
+  authService,
+  clusterService,
+  electionService,
+  HttpRouter,
+  healthService,
+  judgeAdmin,
+  kvService,
+  leaseService,
+  lockService,
+  maintenanceService,
+  OpenEndedCalls,
+  rateLimited,
+  snapshotService,
+  WatchTimes,
+  watchService,
+} from '../../member/api/index.js';
+import {
+  type Closing,
+  type MemberFiles,
+  type Opening,
+  type ServerEnd,
+  Supervisor,
+} from '../../member/lifecycle/index.js';
+import { AutoCompactor, type AutomaticActions, type Member } from '../../member/server/index.js';
+import { type ServiceTable, SlowCalls } from '../../rpc/transport/index.js';
+import { API_VERSION } from '../../rpc/wire/index.js';
+import { type DataDir, Wal } from '../../store/storage/index.js';
+import { withAssignedPorts } from '../config/assigned-ports.js';
+import type { ServerConfig } from '../config/server-config.js';
+import { folderFlagsOf } from '../data-dir/folder-flags.js';
+import { newSha256 } from '../node/background-sha256.js';
+import { serverClock } from '../node/clock.js';
+import { gunzip } from '../node/gunzip.js';
+import { createHttpServer } from '../node/http/http-server.js';
+import type { OpenConnections } from '../node/net/open-connections.js';
+import { systemRandom } from '../node/random.js';
+import type { Profiling } from '../profiling/index.js';
+import type { Tracing } from '../tracing/index.js';
+import { backupOf, standBy, startPortsOf } from './backup/hooks.js';
+import type { MemberConsole } from './console/member-console.js';
+import { startProfiling, startTracing } from './diagnostics.js';
+import { type InspectionSetup, type OpenInspection, openInspection } from './inspection.js';
+import { startIntegrityMaintenance } from './integrity-maintenance.js';
+import { type ClientHttpParts, clientHttp, readLab } from './listeners/client-http.js';
+import type { ClientListeners } from './listeners/client-listeners.js';
+import type { MetricsListeners } from './listeners/metrics-listeners.js';
+import type { PeerListeners } from './listeners/peer-listener.js';
+import { type Monitoring, openMonitoring } from './monitoring.js';
+import { type OpenMember, openMember } from './open-member.js';
+import { peerEndpoints } from './peer-endpoints.js';
+import { startProtocolMaintenance } from './protocol-maintenance.js';
+import { requireRootPassword } from './root-user.js';
+import { closingFields, noteServing, noteStart } from './start-note.js';
+import { startPatiently } from './start-patiently.js';
+import { type MemberStorage, type OpenStorage, openOnDisk } from './storage.js';
+import {
+  bindListeners,
+  type Listeners,
+  listenWithoutMember,
+  SYSTEM,
+  supervisorSettingsOf,
+} from './supervision.js';
+
+/** grpc-go's receive limit is the largest request plus this much for its envelope. */
+const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
+
+/** The initial size of the response buffer, which grows as needed. */
+const SCRATCH_BYTES = 256 * 1024;
+
+function servicesOf(
+  config: ServerConfig,
+  context: ApiContext,
+  open: OpenMember,
+  times: WatchTimes,
+): ServiceTable {
+  return new Map([
+    ...rateLimited(context, kvService(context), config.rateLimits),
+    ...leaseService(context),
+    ...watchService(context, open.watchable, { clock: serverClock, random: systemRandom, config, times }),
+    ...clusterService(context),
+    ...authService(context),
+    ...lockService(context, open.watchable),
+    ...electionService(context, open.watchable),
+    ...maintenanceService(context, open.backend),
+    ...snapshotService(context, { backend: open.backend, newSha256 }),
+    ...healthService(context),
+  ]);
+}
+
+function startAutoCompaction(config: ServerConfig, member: Member, log: LogSink): AutoCompactor | undefined {
+  if (config.autoCompaction === undefined) return undefined;
+  const compactor = new AutoCompactor(member, serverClock, log, config.autoCompaction);
+  compactor.start();
+  return compactor;
+}
+
+function elapsed(ms: number): Promise<void> {
+  return new Promise((resolve) => void serverClock.setTimer(ms, resolve));
+}
+
+/** Starts serving peers. No leader can be elected without them, so this comes before the member is ready. */
+function servePeers(open: OpenMember, api: Api, listeners: PeerListeners, opening: Opening): void {
+  const { member, network, logins } = open;
+  const endpoints = peerEndpoints({
+    version: API_VERSION,
+    clusterId: member.options.clusterId,
+    members: () => member.machine.cluster.list(),
+    reportHeaders: () => opening.report.headers(),
+    reach: (path) => opening.reach(path),
+    // The first version is decided only once all members are up. Until then an etcd cluster reports 3.0.
+    clusterVersion: () =>
+      member.machine.version.text ||
+      (member.isReady && member.machine.protocol.usesEtcdFormat ? '3.0.0' : ''),
+    isDowngrading: (done) =>
+      member.readBarrier((refusal) =>
+        done(refusal === undefined ? member.machine.downgrade.target.enabled : undefined),
+      ),
+    judgeAdmin: (token, done) => judgeAdmin({ machine: member.machine, logins }, token, done),
+    report: api.inspection.reportEndpoint,
+    network,
+  });
+  listeners.serve({
+    services: network.services,
+    messageBytesMax: network.messageBytesMax,
+    http: createHttpServer(endpoints),
+    onHandlerError: (error) => opening.events.onFatal(error as Error),
+  });
+}
+
+/** The services for clients, and the endpoints for monitoring. */
+interface Api {
+  readonly context: ApiContext;
+  readonly services: ServiceTable;
+  readonly openEnded: OpenEndedCalls;
+  readonly monitoring: Monitoring;
+  readonly inspection: OpenInspection;
+}
+
+function openApi(config: ServerConfig, log: LogSink, open: OpenMember, setup: InspectionSetup): Api {
+  const context: ApiContext = {
+    member: open.member,
+    machine: open.member.machine,
+    logins: open.logins,
+    options: { maxTxnOps: config.maxTxnOps, version: API_VERSION },
+    traffic: open.traffic,
+    log,
+    scratch: new ByteWriter(SCRATCH_BYTES),
+  };
+  const openEnded = new OpenEndedCalls();
+  const watchTimes = new WatchTimes(serverClock);
+  const services = openEnded.follow(servicesOf(config, context, open, watchTimes));
+  const monitoring = openMonitoring(context, open, setup, services, watchTimes, config);
+  const inspection = openInspection(context, open, monitoring.writeMetrics, setup);
+  return {
+    context,
+    services: new Map([...services, ...inspection.methods]),
+    openEnded,
+    monitoring,
+    inspection,
+  };
+}
+
+function serveMetrics(listeners: MetricsListeners, { monitoring }: Api): void {
+  const router = new HttpRouter(undefined, monitoring.endpoints);
+  listeners.serveHttp(createHttpServer((request, respond) => router.handle(request, respond)));
+}
+
+/** The parts of the client port that may be off. */
+interface Extras extends Pick<ClientHttpParts, 'lab' | 'consoleUrl'> {
+  readonly tracing: Tracing | undefined;
+  readonly profiling: Profiling | undefined;
+}
+
+function serveClients(
+  config: ServerConfig,
+  log: LogSink,
+  { context, services, monitoring, inspection }: Api,
+  clients: ClientListeners,
+  { tracing, profiling, ...pages }: Extras,
+  fatal: (error: Error) => void,
+): void {
+  const { warningUnaryMs, warningApplyMs } = config;
+  const shared = {
+    services: tracing?.traced(services) ?? services,
+    slowCalls: new SlowCalls(serverClock, log, warningUnaryMs, warningApplyMs, inspection.slowRequests),
+    maxRecvMessageBytes: config.maxRequestBytes + RECEIVE_OVERHEAD_BYTES,
+    intake: context.traffic.intake,
+    unsent: context.traffic.unsent,
+    // An exception in a handler is a bug, and the member must not continue from an unknown state.
+    onHandlerError: (error: unknown) => fatal(error as Error),
+  };
+  const isAuthEnabled = (): boolean => context.machine.auth.enabled;
+  const http = clientHttp(config, {
+    gateway: {
+      ...shared,
+      counters: monitoring.calls,
+      clock: serverClock,
+      isAuthEnabled,
+      txnItemsMax: context.traffic.txnItemsMax,
+    },
+    clusterVersion: () => context.machine.version.orOf(API_VERSION),
+    monitoring: [...monitoring.endpoints, ...monitoring.debugEndpoints, ...(profiling?.endpoints ?? [])],
+    ...pages,
+  });
+  context.member.departures?.follow(clients);
+  clients.serve({
+    options: {
+      ...shared,
+      counters: monitoring.calls,
+      gunzip,
+    },
+    http: http.server,
+    handleShort: http.handleShort,
+    onHttpCall: http.onHttpCall,
+  });
+}
+
+export type { ServerEnd };
+
+export interface ServerParts {
+  readonly config: ServerConfig;
+  readonly log: LogSink;
+  /** Default: on disk, where the configuration says. */
+  readonly openStorage?: OpenStorage;
+  /** Called synchronously when a serving member hits a fatal error, before any further response is sent. */
+  readonly onFailure?: (error: Error) => void;
+  /** Called when a standby serves. The start goes on when it is promoted. */
+  readonly onStandby?: () => void;
+}
+
+function closeClients(
+  listeners: Listeners['clients'],
+  { member, watchable }: OpenMember,
+  api: Api,
+): Promise<void> {
+  return listeners.close(member.hasFailed ? 0 : member.requestTimeoutMs, () => {
+    if (!member.hasFailed) watchable.announceProgress();
+    api.openEnded.end();
+  });
+}
+
+type ServedFiles = MemberStorage & MemberFiles;
+
+/** One member with its ports, in this process. It touches neither the process's signals nor its exit code. */
+export class Server {
+  readonly #parts: ServerParts;
+  readonly #supervisor: Supervisor<ServedFiles>;
+  /** From the first opening on it has the assigned ports, which clients must find again after a repair. */
+  #config: ServerConfig;
+  /** Resolves when the server has stopped, whatever the cause. */
+  readonly ended: Promise<ServerEnd>;
+  /** What the server has done by itself. The record outlives each opening of the member. */
+  readonly actions: AutomaticActions;
+  /** Where the member keeps its files; undefined before the start. */
+  folders: DataDir | undefined;
+  #clientUrls: readonly string[] = [];
+  #console: MemberConsole | undefined;
+  #context: ApiContext | undefined;
+
+  constructor(parts: ServerParts) {
+    const { config, log, openStorage = openOnDisk, onFailure = () => {} } = parts;
+    this.#parts = parts;
+    this.#config = config;
+    this.#supervisor = new Supervisor(supervisorSettingsOf(config, log), {
+      ...SYSTEM,
+      clock: serverClock,
+      sink: log,
+      onFailure,
+      openFiles: async (closing) => {
+        const storage = await openStorage(this.#config, log, closing);
+        return { ...storage, folderFlags: folderFlagsOf(storage.folders) };
+      },
+      serve: (files, opening) => this.#serve(files, opening),
+      listen: (files, closing) =>
+        listenWithoutMember({ config: this.#config, files, report: this.#supervisor.report, log, closing }),
+    });
+    this.ended = this.#supervisor.ended;
+    this.actions = this.#supervisor.actions;
+  }
+
+  /** The URLs at which clients reach the server, with port 0 replaced by the assigned port. */
+  get clientUrls(): readonly string[] {
+    return this.#clientUrls;
+  }
+
+  /** The address at which to open the console, with its one-time code if it needs one. Undefined if the console is off. */
+  get consoleLink(): string | undefined {
+    return this.#console?.link;
+  }
+
+  /** False while it starts or repairs its files, and if it was closed meanwhile. */
+  get isServing(): boolean {
+    return this.#supervisor.isServing;
+  }
+
+  /** Grows by one with each client request and each applied entry. It may fall after a repair. */
+  get operationCount(): number {
+    const context = this.#context;
+    return context === undefined ? 0 : context.traffic.shares.requestCount + context.machine.appliedIndex;
+  }
+
+  /** Resolves once the member serves, or when it was closed before. Rejects if it cannot start, with all closed again. */
+  start(): Promise<void> {
+    return this.#supervisor.start();
+  }
+
+  /**
+   * Transfers leadership, finishes the requests in progress, and closes. It may be called at any time, even during the
+   * start.
+   */
+  close(): Promise<void> {
+    return this.#supervisor.close();
+  }
+
+  /** Returns the console's URL, if it is on. Its code is loaded only then. */
+  async #bindConsole(connections: OpenConnections, closing: Closing): Promise<string | undefined> {
+    const { config, log } = this.#parts;
+    if (config.console.urls.length === 0) return undefined;
+    this.#console ??= new (await import('./console/member-console.js')).MemberConsole(config, log);
+    await this.#console.bind(connections, closing);
+    return this.#console.advertisedUrl;
+  }
+
+  async #serve(storage: ServedFiles, opening: Opening): Promise<void> {
+    const { log } = this.#parts;
+    const { closing, report } = opening;
+    const { folders } = storage;
+    const config = this.#config;
+    if (!(await standBy({ ...this.#parts, config, storage, closing }))) return closing.run();
+    // Bind the ports first, so that a port in use is reported before a long recovery.
+    const listeners = await bindListeners({ config, files: storage, report, log, closing });
+    const { clients: clientListeners, peers: peerListeners, metrics: metricsListeners, peerTls } = listeners;
+    const consoleUrl = await this.#bindConsole(listeners.connections, closing);
+    this.#clientUrls = clientListeners.boundUrls();
+    this.#config = withAssignedPorts(config, this.#clientUrls);
+    this.folders = folders;
+    noteStart(config, folders, await Wal.exists(storage.disk, folders.walDir), log);
+    const fatal = opening.events.onFatal;
+    const ports = await startPortsOf({ ...listeners, config, storage, log, closing, opening });
+    const profiling = await startProfiling(config, () => open.member, log);
+    const forceNewCluster = opening.isForced;
+    const open: OpenMember = await openMember(
+      { ...this.#config, forceNewCluster },
+      storage,
+      log,
+      closing,
+      listeners,
+      ports,
+    );
+    const { member } = open;
+    closing.add(() => peerListeners.close());
+    closing.add(() => member.stop());
+    await opening.attach(member, open.backend);
+    const tracing = await startTracing(config, member, log, closing);
+    open.backup = await backupOf(config, storage, { ...listeners, member, report, log, closing });
+    const condition = () => report.condition();
+    const setup = {
+      actions: this.actions,
+      peerTls,
+      consoleUrl,
+      closing,
+      fatal,
+      condition,
+      host: listeners.host,
+      refreshHost: listeners.refreshHost,
+    };
+    const api = openApi(config, log, open, setup);
+    this.#context = api.context;
+    servePeers(open, api, peerListeners, opening);
+    serveMetrics(metricsListeners, api);
+    closing.add(() => metricsListeners.close(0));
+    this.#console?.serve(api, fatal, closing);
+    const lab = await readLab(config);
+    await startPatiently(member, log, closing, config.featureGates.get('InitialCorruptCheck')!.isOn);
+    await requireRootPassword(config, member, log, closing);
+    if (closing.hasBegun || member.hasFailed) return;
+    api.inspection.start();
+    open.backup?.start();
+    const compactor = startAutoCompaction(config, member, log);
+    closing.add(() => compactor?.stop());
+    closing.add(startProtocolMaintenance(config, open, peerTls, log));
+    closing.add(startIntegrityMaintenance(config, open, peerTls, log, this.actions));
+    serveClients(config, log, api, clientListeners, { lab, consoleUrl, tracing, profiling }, fatal);
+    closing.add(() => closeClients(clientListeners, open, api));
+    closing.add(() => profiling?.close());
+    // Leadership is transferred first, so that the peers need not wait for an election timeout.
+    closing.add(() => Promise.race([member.handOver(), elapsed(config.electionMs)]));
+    closing.add(() => log.log('info', 'closing etcd server', closingFields(config, folders)));
+    noteServing(config, member.options.memberId, log);
+    log.log('info', 'ready to serve client requests', {});
+  }
+}

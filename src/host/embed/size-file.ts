@@ -1,0 +1,35 @@
+/** Follows the file that holds the wanted number of members. */
+
+import type { LogSink } from '../../base/platform/index.js';
+import { type AutopilotConfig, readSizeFile } from '../config/autopilot.js';
+import { systemClock } from '../node/clock.js';
+
+/** The size is asked for with every response to a peer, and the file is read at most this often. */
+const REREAD_MS = 250;
+
+/** A file that is missing or half written leaves the size as it was. */
+export function followSize(
+  { size, sizeFile, candidates }: AutopilotConfig,
+  log: LogSink,
+): (() => number) | undefined {
+  if (size === undefined) return undefined;
+  let current = size;
+  let readAt = Number.NEGATIVE_INFINITY;
+  let problem = '';
+  return () => {
+    if (sizeFile === '' || systemClock.now() - readAt < REREAD_MS) return current;
+    readAt = systemClock.now();
+    try {
+      const read = readSizeFile(sizeFile, candidates.size);
+      if (read !== current)
+        log.log('info', 'the wanted cluster size has changed', { from: current, to: read });
+      [current, problem] = [read, ''];
+    } catch (error) {
+      const { message } = error as Error;
+      if (message !== problem)
+        log.log('warn', 'cannot read the wanted cluster size', { error: message, size: current });
+      problem = message;
+    }
+    return current;
+  };
+}

@@ -1,0 +1,48 @@
+/** Periodically logs that the member is not ready. A start waits for a quorum, however long that takes. */
+
+import { durationText, type LogSink, type Timer } from '../../base/platform/index.js';
+import type { Closing } from '../../member/lifecycle/index.js';
+import type { Member } from '../../member/server/index.js';
+import { systemClock } from '../node/clock.js';
+
+/** Resolves when the member is ready, or when the server begins to close before. `comparesFirst`: see InitialCorruptCheck. */
+export async function startPatiently(
+  member: Member,
+  log: LogSink,
+  closing: Closing,
+  comparesFirst: boolean,
+): Promise<void> {
+  if (closing.hasBegun) return;
+  let timer: Timer | undefined;
+  const closed = new Promise<void>((resolve) => {
+    closing.add(() => {
+      timer?.cancel();
+      resolve();
+    });
+  });
+  const watch = (): void => {
+    timer = systemClock.setTimer(member.requestTimeoutMs, () => {
+      log.log('warn', 'failed to publish local member to cluster through raft', {
+        'local-member-id': member.options.memberId,
+        'publish-timeout': durationText(member.requestTimeoutMs),
+        leader: member.leader,
+        error: member.hasLeader ? 'etcdserver: request timed out' : 'etcdserver: no leader',
+      });
+      watch();
+    });
+  };
+  watch();
+  await Promise.race([member.start(), closed]);
+  timer?.cancel();
+  if (closing.hasBegun) return;
+  const { options } = member;
+  log.log('info', 'published local member to cluster through raft', {
+    'local-member-id': options.memberId,
+    'local-member-attributes': `{Name:${options.name} ClientURLs:[${options.clientUrls.join(' ')}]}`,
+    'cluster-id': options.clusterId,
+    'publish-timeout': durationText(member.requestTimeoutMs),
+  });
+  if (!comparesFirst) return;
+  log.log('info', 'starting initial corruption check', { 'local-member-id': options.memberId });
+  await Promise.race([new Promise<void>((resolve) => member.guard.comparison.check(resolve)), closed]);
+}

@@ -1,0 +1,115 @@
+/** Where a member keeps its data: in folders on a disk, or in memory for as long as it runs. */
+import { dirname, join, resolve } from 'node:path';
+import type { Disk, LogSink, TemporaryFiles } from '../../base/platform/index.js';
+import type { DamageError } from '../../base/stdx/index.js';
+import type { Closing, CopyStore } from '../../member/lifecycle/index.js';
+import { type OpenSpool, oldPeerAmong } from '../../member/server/index.js';
+import type { ReplaceableBackend } from '../../store/mvcc/index.js';
+import { type DataDir, IndexImageFile, openDataDir, Wal } from '../../store/storage/index.js';
+import type { ServerConfig } from '../config/server-config.js';
+import { layoutOf, mayNeedTakeover } from '../data-dir/takeover/layout.js';
+import { NodeHttpClient } from '../node/http/http-client.js';
+import { openPeerTls } from './listeners/tls-files.js';
+import { closingFields } from './start-note.js';
+
+/** A backend with the parts that serving needs besides the member's. */
+export interface ServedBackend extends ReplaceableBackend {
+  /** Where it is kept, for the log. */
+  readonly path: string;
+  /** The number of open views of the current content. */
+  readonly snapshotCount: number;
+  /** Returns free space to the system while the member keeps serving. Resolves with whether that was worthwhile. */
+  defragment(): Promise<boolean>;
+  /** True if new records may be written in a way that release 0.1 cannot read. */
+  mayPack?: () => boolean;
+}
+
+export interface MemberStorage {
+  readonly disk: Disk;
+  readonly folders: DataDir;
+  /** Sizes of the log's files; default: those of a server. */
+  readonly segments?: { readonly segmentBytesFirst: number; readonly segmentBytesMax: number };
+  /** `onDamage` is told of damage before the read that met it throws. */
+  openBackend(onDamage?: (error: DamageError) => void): Promise<ServedBackend>;
+  /** The index image, which saves a start from reading the backend. Undefined if a start has nothing to read. */
+  readonly image?: IndexImageFile;
+  /** Opens the buffer for an incoming snapshot. */
+  readonly openSpool: OpenSpool;
+  /** For responses that do not fit into memory. Undefined without a disk. */
+  readonly temporaryFiles?: TemporaryFiles;
+  /** The data that the member no longer uses. Undefined if the data does not outlast the member. */
+  readonly copies?: CopyStore;
+}
+
+/** Resources are added to `closing`. */
+export type OpenStorage = (config: ServerConfig, log: LogSink, closing: Closing) => Promise<MemberStorage>;
+
+/** A process that was killed may take a moment to end. */
+const LOCK_TIMEOUT_MS = 3000;
+
+/** Beside the backend, where there must be room for a database. */
+const SPOOL_NAME = 'received';
+const RESPONSE_NAME = 'response';
+
+/** Opens and locks the configured directories. The modules that only disk storage needs are loaded here. */
+export const openOnDisk: OpenStorage = async (config, log, closing) => {
+  const [
+    { DataDirLock },
+    { dirPermissionProblem },
+    { NodeDisk },
+    { openDatabase },
+    { NODE_CRC32 },
+    { FileCopies },
+    { NodeTemporaryFiles },
+  ] = await Promise.all([
+    import('../node/fs/data-dir-lock.js'),
+    import('../node/fs/data-dir-permission.js'),
+    import('../node/fs/disk.js'),
+    import('../data-dir/database.js'),
+    import('../node/checksum.js'),
+    import('../data-dir/copies/file-copies.js'),
+    import('../node/fs/temporary-files.js'),
+  ]);
+  const disk = new NodeDisk();
+  const dataDir = resolve(config.dataDir);
+  const walDir = config.walDir === '' ? {} : { walDir: resolve(config.walDir) };
+  const layout = layoutOf(dataDir, config.walDir);
+  if (mayNeedTakeover(layout)) {
+    const { takeOverEtcdData } = await import('../data-dir/takeover/take-over.js');
+    await takeOverEtcdData(layout, log, {
+      waitLimitMs: LOCK_TIMEOUT_MS,
+      hasAutopilot: config.autopilot !== undefined,
+      checkPeers: async (others) => {
+        // The start opens the certificates again, and logs then.
+        const tls = await openPeerTls(config, dataDir, { log: () => {} });
+        return oldPeerAmong(others, new NodeHttpClient(tls));
+      },
+    });
+  }
+  const found = await openDataDir(disk, dataDir, { ...walDir, log });
+  const problem = dirPermissionProblem(dataDir);
+  if (problem !== undefined) log.log('warn', 'check file permission', { error: problem });
+  const lock = await DataDirLock.acquire(dataDir, {
+    walDir: found.walDir,
+    waitLimitMs: LOCK_TIMEOUT_MS,
+    log,
+  });
+  closing.add(() => log.log('info', 'closed etcd server', closingFields(config, found)));
+  closing.add(() => lock.release());
+  const copies = new FileCopies(found);
+  await copies.finish();
+  const folders = { ...found, hasWal: await Wal.exists(disk, found.walDir) };
+  const image = new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32);
+  return {
+    disk,
+    folders,
+    image,
+    copies,
+    temporaryFiles: new NodeTemporaryFiles(join(dirname(folders.backendPath), RESPONSE_NAME), log),
+    openBackend: (onDamage) => openDatabase(folders.backendPath, onDamage),
+    openSpool: async () => {
+      const { FileSpool } = await import('../node/fs/file-spool.js');
+      return FileSpool.open(join(dirname(folders.backendPath), SPOOL_NAME));
+    },
+  };
+};

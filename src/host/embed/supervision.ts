@@ -1,0 +1,139 @@
+/** The supervisor's settings and ports for a real server, apart from the member itself. */
+import { createHash } from 'node:crypto';
+import type { LogSink } from '../../base/platform/index.js';
+import type { HostFacts } from '../../member/api/index.js';
+import { LEGACY_PROTOCOL } from '../../member/legacy/index.js';
+import type {
+  Closing,
+  IdlePorts,
+  MemberFiles,
+  OwnReport,
+  PeerClient,
+  SupervisorSettings,
+} from '../../member/lifecycle/index.js';
+import { OutsideClient, RepairPeerNetwork } from '../../member/peer/index.js';
+import type { ServerConfig } from '../config/server-config.js';
+import { isSecure } from '../config/urls.js';
+import { NODE_CRC32 } from '../node/checksum.js';
+import { systemClock } from '../node/clock.js';
+import { createHttpServer } from '../node/http/http-server.js';
+import { OpenConnections } from '../node/net/open-connections.js';
+import { systemRandom } from '../node/random.js';
+import { fileDescriptorLimit } from '../node/runtime/runtime-metrics.js';
+import type { ReloadingFiles } from '../node/tls/reloading-files.js';
+import { asksForCertificate } from '../node/tls/settings.js';
+import { readHostFacts, refreshHostFacts } from './host-facts.js';
+import { ClientListeners } from './listeners/client-listeners.js';
+import { MetricsListeners } from './listeners/metrics-listeners.js';
+import { PeerListeners } from './listeners/peer-listener.js';
+import { openTls } from './listeners/tls-files.js';
+import { peerCaller } from './peer-network.js';
+import { followSize } from './size-file.js';
+
+export const SYSTEM = {
+  clock: systemClock,
+  random: systemRandom,
+  sha1: (bytes: Uint8Array): Uint8Array => createHash('sha1').update(bytes).digest(),
+  checksum: NODE_CRC32,
+  legacyProtocol: LEGACY_PROTOCOL,
+};
+
+export function supervisorSettingsOf(config: ServerConfig, log: LogSink): SupervisorSettings {
+  const { autopilot, name, maxLearners, electionMs, initialCluster, forceNewCluster } = config;
+  const token = config.initialClusterToken;
+  return {
+    name,
+    token,
+    initialCluster,
+    electionMs,
+    forceNewCluster,
+    authenticatesPeers: config.listenPeerUrls.every(isSecure) && asksForCertificate(config.peerTls),
+    autopilot: autopilot && {
+      name,
+      peerUrls: [...config.advertisePeerUrls].sort(),
+      candidates: autopilot.candidates,
+      size: followSize(autopilot, log),
+      token,
+      mayFound: config.initialClusterState === 'new',
+      maxLearners,
+      electionMs,
+    },
+  };
+}
+
+export interface Listeners {
+  readonly clients: ClientListeners;
+  readonly peers: PeerListeners;
+  readonly metrics: MetricsListeners;
+  readonly connections: OpenConnections;
+  readonly peerTls: ReloadingFiles;
+  readonly peerClient: PeerClient;
+  readonly host: () => HostFacts;
+  readonly refreshHost: () => Promise<void>;
+}
+
+export interface ListenerParts {
+  readonly config: ServerConfig;
+  readonly files: MemberFiles;
+  readonly report: OwnReport;
+  readonly log: LogSink;
+  readonly closing: Closing;
+}
+
+/** Binds all ports. Until a member serves them, they respond from the report. */
+export async function bindListeners({
+  config,
+  files,
+  report,
+  log,
+  closing,
+}: ListenerParts): Promise<Listeners> {
+  const tls = await openTls(config, files.folders.path, log);
+  const connections = new OpenConnections(fileDescriptorLimit(), log);
+  const peerClient = new OutsideClient({ http: peerCaller(tls.peers), clock: systemClock });
+  closing.add(() => peerClient.stop());
+  const condition = () => report.condition();
+  const clients = new ClientListeners(config, tls.clients, log, connections, condition);
+  const peers = new PeerListeners(config, tls.peers, log, connections, () => report.headers());
+  const host = () => readHostFacts(files, tls, log);
+  const metrics = new MetricsListeners(config, tls.clients, log, connections, condition, host);
+  const all = [clients, peers, metrics];
+  const close = async (): Promise<void> => void (await Promise.all(all.map((each) => each.close(0))));
+  closing.add(close);
+  for (const each of all) await each.bind();
+  if (closing.hasBegun) closing.add(close);
+  return {
+    clients,
+    peers,
+    metrics,
+    connections,
+    peerTls: tls.peers,
+    peerClient,
+    host,
+    refreshHost: () => refreshHostFacts(tls),
+  };
+}
+
+/** Clients are turned away, so that they move to other members. */
+export async function listenWithoutMember(parts: ListenerParts): Promise<IdlePorts> {
+  const { config, report, log } = parts;
+  const { clients, peers, peerTls, peerClient } = await bindListeners(parts);
+  clients.turnAway();
+  return {
+    client: peerClient,
+    openRepairNetwork: (self, history) => {
+      const network = new RepairPeerNetwork({
+        self,
+        history,
+        reportHeaders: () => report.headers(),
+        http: peerCaller(peerTls),
+        clock: systemClock,
+        log,
+        electionMs: config.electionMs,
+      });
+      const server = createHttpServer((request, respond) => network.serve(request, respond));
+      peers.serve({ services: new Map(), messageBytesMax: 0, http: server, onHandlerError: () => {} });
+      return network;
+    },
+  };
+}

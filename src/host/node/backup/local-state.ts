@@ -1,0 +1,55 @@
+/** A member's notes about its backup: `backup.json` and `backup.times` in its `member` directory. */
+import { constants, readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Lineage, LocalState, Progress } from '../../../member/backup/index.js';
+import { replaceFile } from './folder-store.js';
+
+/** Reads the first line of a file as JSON. Returns undefined if the file is missing or torn. */
+export function readNote<T>(path: string): T | undefined {
+  try {
+    return Object(JSON.parse(readFileSync(path, 'utf8').split('\n')[0]!)) as T;
+  } catch {
+    return undefined;
+  }
+}
+
+export function writeNote(path: string, note: object): Promise<void> {
+  return replaceFile(path, `${path}.new`, `${JSON.stringify(note)}\n`);
+}
+
+export class FileLocalState implements LocalState {
+  readonly #memberDir: string | undefined;
+  #isSaving = false;
+  #unsaved: Progress | undefined;
+  lineage: Lineage = {};
+  readonly progress: Progress | undefined;
+
+  /** Without a directory the notes last as long as the process. */
+  constructor(memberDir: string | undefined) {
+    this.#memberDir = memberDir;
+    if (memberDir === undefined) return;
+    this.lineage = readNote(join(memberDir, 'backup.json')) ?? {};
+    const progress = readNote<Progress>(join(memberDir, 'backup.times'));
+    if (Array.isArray(progress?.marks)) this.progress = progress;
+  }
+
+  async saveLineage(lineage: Lineage): Promise<void> {
+    if (this.#memberDir !== undefined) await writeNote(join(this.#memberDir, 'backup.json'), lineage);
+    this.lineage = lineage;
+  }
+
+  async saveProgress(progress: Progress): Promise<void> {
+    this.#unsaved = progress;
+    if (this.#isSaving || this.#memberDir === undefined) return;
+    this.#isSaving = true;
+    // The file is overwritten in place, because ext4 flushes a file that is truncated or replaced.
+    const options = { mode: 0o600, flag: constants.O_WRONLY | constants.O_CREAT };
+    while (this.#unsaved !== undefined) {
+      const line = `${JSON.stringify(this.#unsaved)}\n`;
+      this.#unsaved = undefined;
+      await writeFile(join(this.#memberDir, 'backup.times'), line, options).catch(() => {});
+    }
+    this.#isSaving = false;
+  }
+}

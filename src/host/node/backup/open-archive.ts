@@ -1,0 +1,21 @@
+import { createHash } from 'node:crypto';
+import { Archive } from '../../../member/backup/index.js';
+import { NodeEnvelope } from './envelope.js';
+import { FolderStore } from './folder-store.js';
+import { readKeyFile } from './key-file.js';
+import type { Location } from './location.js';
+import type { RetryOptions } from './s3-retries.js';
+
+/** Makes no request yet. `keyFile` is empty for an archive that is not encrypted. Rejects with a BackupError. */
+export async function openArchive(
+  location: Location,
+  keyFile: string,
+  options: RetryOptions = {},
+): Promise<Archive> {
+  const envelope = new NodeEnvelope(keyFile === '' ? [] : readKeyFile(keyFile));
+  const store =
+    location.kind === 'folder'
+      ? new FolderStore(location.path)
+      : await (await import('./s3-store.js')).S3Store.open(location, options);
+  return new Archive(store, envelope, () => createHash('sha256'));
+}

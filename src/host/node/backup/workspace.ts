@@ -1,0 +1,92 @@
+/** The temporary files of a replay, in a directory of their own. */
+import { randomInt, randomUUID } from 'node:crypto';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { open, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import type { ScratchBackend, ScratchFile, Workspace } from '../../../member/backup/index.js';
+import { VerifiedBackend } from '../../../store/storage/index.js';
+import { NODE_CRC32 } from '../checksum.js';
+import { FileBoltSource } from '../fs/bolt-source.js';
+import { makeFolder } from '../fs/make-folder.js';
+import { LmdbBackend } from '../lmdb/backend.js';
+import { hashPasswordSync } from '../password-hash-sync.js';
+
+export class NodeWorkspace implements Workspace {
+  readonly path: string;
+  readonly hashSeed = randomInt(2 ** 32);
+  readonly hashPassword = (password: string): Uint8Array => hashPasswordSync(password);
+
+  /** `path` is a directory that exists. */
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  async newFile(): Promise<ScratchFile> {
+    const path = join(this.path, `${randomUUID()}.snapshot`);
+    const handle = await open(path, 'ax', 0o600);
+    let source: FileBoltSource | undefined;
+    return {
+      append: (bytes) => handle.appendFile(bytes),
+      read: () => (source ??= new FileBoltSource(path)),
+      async remove() {
+        source?.close();
+        await handle.close();
+        await rm(path, { force: true });
+      },
+    };
+  }
+
+  newBackend(): Promise<ScratchBackend> {
+    return this.openBackend(randomUUID());
+  }
+
+  /** Opens or creates the backend with this name. */
+  async openBackend(name: string): Promise<ScratchBackend> {
+    const folder = join(this.path, name);
+    makeFolder(folder, 0o700);
+    const path = join(folder, 'db');
+    const backend = new VerifiedBackend(await LmdbBackend.open(path), { checksum: NODE_CRC32, path });
+    backend.mayPack = () => true;
+    return {
+      name,
+      backend,
+      async remove() {
+        await backend.close();
+        await rm(folder, { recursive: true, force: true });
+      },
+    };
+  }
+
+  pause(): Promise<void> {
+    return setImmediate();
+  }
+}
+
+/** For tools: runs `work`, and then `cleanUp`. The files hold the cluster's data, so an interrupt removes them too. */
+export async function withCleanUp<T>(cleanUp: () => void, work: () => Promise<T>): Promise<T> {
+  const interrupt = (signal: NodeJS.Signals): void => {
+    cleanUp();
+    process.exit(signal === 'SIGINT' ? 130 : 143);
+  };
+  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
+  try {
+    return await work();
+  } finally {
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+    cleanUp();
+  }
+}
+
+/** For tools: runs `work` with a workspace in a new directory below `parent`. */
+export function withWorkspace<T>(
+  work: (workspace: NodeWorkspace) => Promise<T>,
+  parent = tmpdir(),
+): Promise<T> {
+  const path = mkdtempSync(join(parent, 'quoin-replay-'));
+  return withCleanUp(
+    () => rmSync(path, { recursive: true, force: true }),
+    () => work(new NodeWorkspace(path)),
+  );
+}

@@ -1,0 +1,14 @@
+/** A client of one cluster's RPCs and nothing above them: little to load for programs that start for one request. */
+import { Engine, Rpcs } from '../../../clients/client/index.js';
+import { type ClientOptions, settled } from './client-options.js';
+
+export interface RpcClient {
+  readonly rpc: Rpcs;
+  close(): void;
+}
+
+/** Returns at once; the first request connects. */
+export function connectRpc(options: ClientOptions): RpcClient {
+  const engine = new Engine(...settled(options));
+  return { rpc: new Rpcs(engine), close: () => engine.close() };
+}

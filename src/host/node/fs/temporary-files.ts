@@ -1,0 +1,100 @@
+/** Temporary files in a folder of the member, since the system's temporary folder may be memory. */
+import { close, fdatasync, openSync, readSync, statfsSync, unlinkSync, writeSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { LogSink, TemporaryFile, TemporaryFiles } from '../../../base/platform/index.js';
+
+/** Linux's tmpfs and ramfs, whose files count towards the memory limit. */
+const MEMORY_FILE_SYSTEMS = [0x01021994, 0x858458f6];
+
+class NodeTemporaryFile implements TemporaryFile {
+  readonly #fd: number;
+  readonly #report: (error: unknown) => void;
+  #isFlushing = false;
+  #isClosed = false;
+
+  constructor(fd: number, report: (error: unknown) => void) {
+    this.#fd = fd;
+    this.#report = report;
+  }
+
+  write(bytes: Uint8Array, position: number): boolean {
+    return this.#transfer(bytes, (at) => writeSync(this.#fd, bytes, at, bytes.length - at, position + at));
+  }
+
+  read(target: Uint8Array, position: number): boolean {
+    return this.#transfer(target, (at) => readSync(this.#fd, target, at, target.length - at, position + at));
+  }
+
+  flush(done: (isOk: boolean) => void): void {
+    this.#isFlushing = true;
+    fdatasync(this.#fd, (error) => {
+      this.#isFlushing = false;
+      if (error !== null) this.#report(error);
+      if (this.#isClosed) this.close();
+      done(error === null);
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    // Freeing a large file takes milliseconds, so another thread does it.
+    if (!this.#isFlushing) close(this.#fd, () => {});
+  }
+
+  #transfer(bytes: Uint8Array, transfer: (at: number) => number): boolean {
+    try {
+      for (let at = 0; at < bytes.length; ) {
+        const count = transfer(at);
+        if (count === 0) throw new Error('unexpected end of file');
+        at += count;
+      }
+      return true;
+    } catch (error) {
+      this.#report(error);
+      return false;
+    }
+  }
+}
+
+export class NodeTemporaryFiles implements TemporaryFiles {
+  readonly #path: string;
+  readonly #log: LogSink;
+  #lastError = '';
+
+  /** Each file has the name `path` for a moment. */
+  constructor(path: string, log: LogSink) {
+    this.#path = path;
+    this.#log = log;
+  }
+
+  open(): TemporaryFile | undefined {
+    let file: TemporaryFile | undefined;
+    try {
+      file = new NodeTemporaryFile(openSync(this.#path, 'w+', 0o600), this.#report);
+      unlinkSync(this.#path);
+      return file;
+    } catch (error) {
+      file?.close();
+      this.#report(error);
+      return undefined;
+    }
+  }
+
+  freeBytes(): number {
+    try {
+      const { type, bavail, bsize } = statfsSync(dirname(this.#path));
+      return MEMORY_FILE_SYSTEMS.includes(type) ? 0 : bavail * bsize;
+    } catch (error) {
+      this.#report(error);
+      return 0;
+    }
+  }
+
+  /** Clients can provoke the same error at any rate, so it is logged once. */
+  readonly #report = (error: unknown): void => {
+    const text = error instanceof Error ? error.message : String(error);
+    if (text !== this.#lastError)
+      this.#log.log('warn', 'failed to use a temporary file for a large response', { error: text });
+    this.#lastError = text;
+  };
+}

@@ -1,0 +1,31 @@
+/** Reads a web page's static files from a directory, once. */
+import { existsSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
+import { dirname, join, relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/**
+ * Returns the files by relative path, with forward slashes; undefined if the directory is missing or empty.
+ */
+export async function readAssetFolder(folder: string): Promise<ReadonlyMap<string, Uint8Array> | undefined> {
+  const assets = new Map<string, Uint8Array>();
+  const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(() => []);
+  for (const entry of entries) {
+    if (!entry.isFile()) continue;
+    const path = join(entry.parentPath, entry.name);
+    assets.set(relative(folder, path).split(sep).join('/'), await readFile(path));
+  }
+  return assets.size === 0 ? undefined : assets;
+}
+
+/** Reads `dist/NAME`, which is above this file both as it was compiled and as a part of a bundle. */
+export async function readPage(
+  name: 'console' | 'lab',
+): Promise<ReadonlyMap<string, Uint8Array> | undefined> {
+  // A user's own CommonJS bundle has no `import.meta`, and no pages.
+  if (import.meta.url === undefined) return undefined;
+  const here = dirname(fileURLToPath(import.meta.url));
+  const above = ['..', '../..', '../../../..'].map((up) => join(here, up, name));
+  const folder = above.find((each) => existsSync(join(each, 'index.html')));
+  return folder === undefined ? undefined : readAssetFolder(folder);
+}

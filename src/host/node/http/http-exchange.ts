@@ -1,0 +1,173 @@
+/** A `node:http` request and its response, as the endpoints see them. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type {
+  BodyFlow,
+  BodyReader,
+  BodyWriter,
+  BytesWriter,
+  HttpRequest,
+  HttpResponse,
+} from '../../../base/platform/index.js';
+import { noteActivity } from '../../../base/stdx/index.js';
+import { certifiedNameOf } from '../net/certified-socket.js';
+import { heldSince } from '../net/held-input.js';
+import { addressOf } from '../net/socket-address.js';
+import { SocketWriter } from '../net/socket-writer.js';
+import { writeChunk } from '../write-chunk.js';
+
+/** Writes an HTTP/1.1 response body. */
+export type HttpBodyWriter = BodyWriter & BytesWriter;
+
+export type HttpReply = HttpResponse<HttpBodyWriter>;
+
+/**
+ * Servers must accept an absolute URL as the target, although only proxies are sent one (RFC 9112, section
+ * 3.2.2).
+ */
+const ORIGIN = /^https?:\/\/[^/?]*/i;
+
+export class HttpExchange implements HttpRequest {
+  readonly method: string;
+  readonly path: string;
+  readonly query: URLSearchParams;
+  readonly remoteAddress: string;
+  readonly isSecure: boolean;
+  readonly arrivedAt: number | undefined;
+  onGone: (() => void) | undefined;
+  readonly #request: IncomingMessage;
+  #isTaken = false;
+
+  constructor(request: IncomingMessage) {
+    this.#request = request;
+    const url = (request.url ?? '').replace(ORIGIN, '') || '/';
+    const question = url.indexOf('?');
+    const { socket } = request;
+    this.method = request.method ?? 'GET';
+    this.path = question < 0 ? url : url.slice(0, question);
+    this.query = new URLSearchParams(question < 0 ? '' : url.slice(question + 1));
+    this.remoteAddress = addressOf(socket);
+    this.arrivedAt = heldSince(socket);
+    this.isSecure = isTls(socket);
+  }
+
+  get headers(): readonly (readonly [string, string])[] {
+    const { rawHeaders } = this.#request;
+    const pairs: (readonly [string, string])[] = [];
+    for (let i = 0; i + 1 < rawHeaders.length; i += 2) pairs.push([rawHeaders[i]!, rawHeaders[i + 1]!]);
+    return pairs;
+  }
+
+  get isHalfClosed(): boolean {
+    return this.#request.socket.readableEnded;
+  }
+
+  get connection(): object {
+    return this.#request.socket;
+  }
+
+  get certificateName(): string {
+    return certifiedNameOf(this.#request.socket) ?? '';
+  }
+
+  header(name: string): string | undefined {
+    const value = this.#request.headers[name];
+    return Array.isArray(value) ? value[0] : value;
+  }
+
+  readBody(reader: BodyReader): BodyFlow {
+    this.#isTaken = true;
+    const request = this.#request;
+    request.on('data', (chunk: Buffer) => {
+      noteActivity(chunk.length);
+      reader.onChunk(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length));
+    });
+    request.on('end', () => reader.onEnd());
+    return { pause: () => pauseBody(request), resume: () => void request.resume() };
+  }
+
+  /** Called after the handler has seen the request. An unread body would block the next request. */
+  dropBodyUnlessTaken(): void {
+    if (!this.#isTaken) this.#request.resume();
+  }
+}
+
+const ignoreChunk = (): void => {};
+
+/**
+ * In Node.js 20 the parser goes on reading a paused socket into which bytes were put back. With a listener for data, it
+ * reads through the socket's stream instead, which does stop.
+ */
+function pauseBody(request: IncomingMessage): void {
+  const { socket } = request;
+  request.pause();
+  if (!socket.listeners('data').includes(ignoreChunk)) socket.on('data', ignoreChunk);
+}
+
+function isTls(socket: Socket): boolean {
+  return 'encrypted' in socket && socket.encrypted === true;
+}
+
+class ResponseWriter implements HttpBodyWriter {
+  onDrain: (() => void) | undefined;
+  readonly #response: ServerResponse;
+  #writer: SocketWriter | undefined;
+
+  constructor(response: ServerResponse) {
+    this.#response = response;
+    response.on('drain', () => this.onDrain?.());
+  }
+
+  get bufferedBytes(): number {
+    return this.#response.writableLength;
+  }
+
+  write(content: string | Uint8Array): boolean {
+    return this.#response.destroyed || this.#response.write(content);
+  }
+
+  writeAll(pieces: readonly Uint8Array[]): boolean {
+    const response = this.#response;
+    const { socket } = response;
+    if (response.destroyed) return true;
+    // A response that is queued after an earlier one on the connection has no socket yet.
+    if (socket !== null && response.chunkedEncoding) {
+      this.#writer ??= new SocketWriter(socket);
+      return writeChunk(this.#writer, pieces);
+    }
+    let hasRoom = true;
+    response.cork();
+    for (const piece of pieces) hasRoom = response.write(piece);
+    response.uncork();
+    return hasRoom;
+  }
+
+  end(): void {
+    this.#response.end();
+  }
+
+  destroy(): void {
+    this.#response.destroy();
+  }
+}
+
+export function writeResponse(method: string, response: ServerResponse, answer: HttpReply): void {
+  if (response.destroyed) return;
+  const { status, headers, body } = answer;
+  if (typeof body === 'function') {
+    response.writeHead(status, headers);
+    // Send the headers now, so that the client knows it is being served before any content arrives.
+    response.flushHeaders();
+    if (method === 'HEAD') response.end();
+    else body(new ResponseWriter(response));
+    return;
+  }
+  if (status === 204) {
+    // A 204 response has no body, not even an empty one.
+    response.writeHead(status, headers).end();
+    return;
+  }
+  const bytes = typeof body === 'string' ? Buffer.from(body, 'utf8') : body;
+  response.writeHead(status, { ...headers, 'Content-Length': bytes.length });
+  response.end(method === 'HEAD' ? undefined : bytes);
+}

@@ -1,0 +1,127 @@
+/** HTTP/1.1 by `node:http`, for sockets that the listener hands over. */
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { HttpRequest } from '../../../base/platform/index.js';
+import { HttpExchange, type HttpReply, writeResponse } from './http-exchange.js';
+import { type NodeWebSocket, WebSocketAcceptor } from './web-socket.js';
+
+/** Returns the handler for a requested WebSocket, or undefined to serve the request without an upgrade. */
+export type UpgradeHandler = (request: HttpRequest) => ((socket: NodeWebSocket) => void) | undefined;
+
+export interface HttpServerOptions {
+  /** Default: etcd's. */
+  readonly headTimeoutMs?: number;
+  readonly upgrade?: { readonly handler: UpgradeHandler; readonly messageBytesMax: number };
+}
+
+export type HttpHandler = (request: HttpRequest, respond: (response: HttpReply) => void) => void;
+
+/** A request's head must have arrived after this long (etcd's ReadHeaderTimeout). */
+export const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
+
+/** Maximum total size of a request's headers, the same as for HTTP/2. */
+const HEADER_BYTES_MAX = 65_536;
+
+/**
+ * Closes connections whose request headers take too long. A listening server does this itself, but this one
+ * is given its sockets.
+ */
+class HeadTimeouts {
+  readonly #ms: number;
+  readonly #timers = new WeakMap<Socket, NodeJS.Timeout>();
+  /** The number of responses in progress, since clients may pipeline requests. */
+  readonly #responses = new WeakMap<Socket, number>();
+
+  constructor(ms: number) {
+    this.#ms = ms;
+  }
+
+  /** Starts timing a connection. It is already known if it returns after a declined upgrade. */
+  begin(socket: Socket): void {
+    if (!this.#timers.has(socket)) socket.once('close', () => this.end(socket));
+    this.#await(socket);
+  }
+
+  end(socket: Socket): void {
+    clearTimeout(this.#timers.get(socket));
+  }
+
+  responseBegins(socket: Socket): void {
+    this.end(socket);
+    this.#responses.set(socket, (this.#responses.get(socket) ?? 0) + 1);
+  }
+
+  responseEnds(socket: Socket): void {
+    const left = this.#responses.get(socket)! - 1;
+    this.#responses.set(socket, left);
+    if (left === 0) this.#await(socket);
+  }
+
+  #await(socket: Socket): void {
+    this.end(socket);
+    if (!socket.destroyed) this.#timers.set(socket, setTimeout(() => socket.destroy(), this.#ms).unref());
+  }
+}
+
+/**
+ * Creates a server that receives sockets through `emit('connection', socket)`. It does not track them, so the
+ * caller must close them.
+ */
+export function createHttpServer(handler: HttpHandler, options: HttpServerOptions = {}): Server {
+  const heads = new HeadTimeouts(options.headTimeoutMs ?? HEAD_TIMEOUT_MS);
+  // Requests have no time limit, because a watch is a request. As in etcd, an idle connection stays open
+  // until the header time-out; closing it earlier would race with clients that are about to reuse it.
+  const limits = { maxHeaderSize: HEADER_BYTES_MAX, requestTimeout: 0, keepAliveTimeout: 0 };
+  const server = createServer(limits, (request: IncomingMessage, response: ServerResponse) => {
+    const { socket } = request;
+    const exchange = new HttpExchange(request);
+    heads.responseBegins(socket);
+    response.once('close', () => {
+      heads.responseEnds(socket);
+      if (!response.writableFinished) exchange.onGone?.();
+    });
+    // An aborted body is reported by the response's close event.
+    request.on('error', () => {});
+    response.on('error', () => {});
+    handler(exchange, (answer) => writeResponse(exchange.method, response, answer));
+    exchange.dropBodyUnlessTaken();
+  });
+  server.on('connection', (socket: Socket) => heads.begin(socket));
+  if (options.upgrade !== undefined) takeUpgrades(server, heads, options.upgrade);
+  return server;
+}
+
+/**
+ * Node.js detaches every connection that offers an upgrade, including curl's offer of HTTP/2. If we decline
+ * the offer, the connection is handed back to the server without it.
+ */
+function takeUpgrades(
+  server: Server,
+  heads: HeadTimeouts,
+  { handler, messageBytesMax }: NonNullable<HttpServerOptions['upgrade']>,
+): void {
+  const acceptor = new WebSocketAcceptor(messageBytesMax);
+  server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
+    heads.end(socket);
+    const isWebSocket = request.method === 'GET' && request.headers.upgrade?.toLowerCase() === 'websocket';
+    const use = isWebSocket ? handler(new HttpExchange(request)) : undefined;
+    if (use !== undefined) return acceptor.accept(request, socket, head, use);
+    socket.unshift(Buffer.concat([headWithoutOffer(request), head]));
+    server.emit('connection', socket);
+    socket.resume();
+  });
+}
+
+/** The headers of an upgrade offer. */
+const OFFER_HEADERS = ['upgrade', 'connection', 'http2-settings'];
+
+function headWithoutOffer({ method, url, httpVersion, rawHeaders, headers }: IncomingMessage): Buffer {
+  const lines = [`${method} ${url} HTTP/${httpVersion}`];
+  for (let i = 0; i + 1 < rawHeaders.length; i += 2) {
+    if (!OFFER_HEADERS.includes(rawHeaders[i]!.toLowerCase())) {
+      lines.push(`${rawHeaders[i]}: ${rawHeaders[i + 1]}`);
+    }
+  }
+  if (/\bclose\b/i.test(headers.connection ?? '')) lines.push('Connection: close');
+  return Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1');
+}

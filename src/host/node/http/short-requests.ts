@@ -1,0 +1,241 @@
+/**
+ * Serves the short requests of an HTTP/1.1 connection without `node:http`, whose streams cost more than the requests
+ * themselves. At the first request of another kind the connection goes to `node:http` for good.
+ */
+import { STATUS_CODES } from 'node:http';
+import type { Socket } from 'node:net';
+import type {
+  BodyFlow,
+  BodyReader,
+  BodyWriter,
+  HttpRequest,
+  HttpResponse,
+  Respond,
+} from '../../../base/platform/index.js';
+import { noteActivity } from '../../../base/stdx/index.js';
+import { systemClock } from '../clock.js';
+import { certifiedNameOf } from '../net/certified-socket.js';
+import { heldSince } from '../net/held-input.js';
+import { addressOf } from '../net/socket-address.js';
+import { SocketWriter } from '../net/socket-writer.js';
+import { writeChunk } from '../write-chunk.js';
+import { HEAD_TIMEOUT_MS } from './http-server.js';
+import { parseShortHead, SHORT_BODY_BYTES_MAX, SHORT_HEAD_BYTES_MAX, type ShortHead } from './short-head.js';
+
+export interface ShortRequestsOwner {
+  handle(request: HttpRequest, respond: Respond): void;
+  /** Called when a request has begun to be served, and when its response has been written or cannot be. */
+  onBusy(isBusy: boolean): void;
+  /** Takes the socket, which is paused and has its unread bytes back. */
+  handOver(): void;
+}
+
+const NOTHING = Buffer.alloc(0);
+const HEAD_END = Buffer.from('\r\n\r\n');
+const LAST_CHUNK = Buffer.from('0\r\n\r\n');
+const NO_QUERY = new URLSearchParams();
+const NO_FLOW: BodyFlow = { pause() {}, resume() {} };
+
+let date = { second: 0, text: '' };
+
+function headOf({ status, headers }: HttpResponse, framing: string): string {
+  const second = Math.floor(Date.now() / 1000);
+  if (second !== date.second) date = { second, text: new Date().toUTCString() };
+  let head = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\n`;
+  for (const name in headers) head += `${name}: ${headers[name]}\r\n`;
+  return `${head}${framing}\r\nDate: ${date.text}\r\nConnection: keep-alive\r\n\r\n`;
+}
+
+class ShortRequest implements HttpRequest {
+  readonly method = 'POST';
+  readonly query = NO_QUERY;
+  readonly path: string;
+  readonly headers: ShortHead['headers'];
+  readonly connection: ShortRequests;
+  readonly arrivedAt: number;
+  onGone: (() => void) | undefined = undefined;
+  reader: BodyReader | undefined = undefined;
+  readonly #values: ShortHead['values'];
+
+  constructor(connection: ShortRequests, { path, headers, values }: ShortHead) {
+    this.connection = connection;
+    this.arrivedAt = connection.inputArrivedAt;
+    this.path = path;
+    this.headers = headers;
+    this.#values = values;
+  }
+
+  get remoteAddress(): string {
+    return this.connection.remoteAddress;
+  }
+
+  get isHalfClosed(): boolean {
+    return this.connection.isHalfClosed;
+  }
+
+  get isSecure(): boolean {
+    return this.connection.isSecure;
+  }
+
+  get certificateName(): string {
+    return this.connection.certificateName;
+  }
+
+  header(name: string): string | undefined {
+    return this.#values.get(name);
+  }
+
+  readBody(reader: BodyReader): BodyFlow {
+    this.reader = reader;
+    return NO_FLOW;
+  }
+}
+
+export class ShortRequests {
+  readonly remoteAddress: string;
+  readonly isSecure: boolean;
+  readonly certificateName: string;
+  /** When the latest chunk arrived. A pipelined request is handled later. */
+  inputArrivedAt = 0;
+  readonly #socket: Socket;
+  readonly #owner: ShortRequestsOwner;
+  readonly #writer: SocketWriter;
+  #input: Buffer = NOTHING;
+  /** Clients repeat their heads byte for byte. */
+  #last: { readonly text: string; readonly head: ShortHead } | undefined;
+  #request: ShortRequest | undefined;
+  #body: BodyWriter | undefined;
+  #isReading = false;
+  readonly #listeners = Object.entries({
+    data: (chunk: Buffer) => this.#onData(chunk),
+    drain: () => (this.#body === undefined ? this.#read() : this.#body.onDrain?.()),
+    // As with `node:http`, a client that ends its side has given up.
+    end: () => this.#onEnd(),
+    close: () => this.#onEnd(),
+    timeout: () => void this.#socket.destroy(),
+  });
+
+  constructor(socket: Socket, owner: ShortRequestsOwner) {
+    this.#socket = socket;
+    this.#owner = owner;
+    this.#writer = new SocketWriter(socket);
+    this.remoteAddress = addressOf(socket);
+    this.isSecure = 'encrypted' in socket;
+    this.certificateName = certifiedNameOf(socket) ?? '';
+    for (const [event, listener] of this.#listeners) socket.on(event, listener);
+    socket.setNoDelay(true).setTimeout(HEAD_TIMEOUT_MS).resume();
+  }
+
+  get isHalfClosed(): boolean {
+    return this.#socket.readableEnded;
+  }
+
+  #onData(chunk: Buffer): void {
+    this.inputArrivedAt = heldSince(this.#socket) ?? systemClock.now();
+    noteActivity(chunk.length);
+    this.#input = this.#input.length === 0 ? chunk : Buffer.concat([this.#input, chunk]);
+    this.#read();
+  }
+
+  #onEnd(): void {
+    const request = this.#request;
+    this.#input = NOTHING;
+    this.#socket.destroySoon();
+    if (request === undefined) return;
+    this.#finish();
+    request.onGone?.();
+  }
+
+  /** Serves one request at a time, so that the responses are in order. */
+  #read(): void {
+    if (this.#isReading) return;
+    const socket = this.#socket;
+    this.#isReading = true;
+    let isShort = true;
+    while (this.#request === undefined && this.#input.length > 0 && socket.writable && this.#writer.hasRoom) {
+      const headBytes = this.#input.indexOf(HEAD_END);
+      const head = headBytes < 0 || headBytes > SHORT_HEAD_BYTES_MAX ? undefined : this.#parse(headBytes);
+      isShort = head !== undefined;
+      if (head === undefined || !this.#begin(head, headBytes + HEAD_END.length)) break;
+    }
+    this.#isReading = false;
+    if (!isShort) this.#handOver();
+    else if (this.#input.length > SHORT_HEAD_BYTES_MAX + HEAD_END.length + SHORT_BODY_BYTES_MAX)
+      socket.pause();
+    else if (socket.isPaused()) socket.resume();
+  }
+
+  #parse(bytes: number): ShortHead | undefined {
+    const text = this.#input.toString('latin1', 0, bytes);
+    if (text === this.#last?.text) return this.#last.head;
+    const head = parseShortHead(text);
+    this.#last = head && { text, head };
+    return head;
+  }
+
+  /** Returns false if the body has not arrived yet. */
+  #begin(head: ShortHead, bodyAt: number): boolean {
+    const input = this.#input;
+    const end = bodyAt + head.bodyBytes;
+    if (input.length < end) return false;
+    this.#input = input.length === end ? NOTHING : input.subarray(end);
+    const request = new ShortRequest(this, head);
+    this.#request = request;
+    this.#owner.onBusy(true);
+    this.#owner.handle(request, (response) => this.#request === request && this.#respond(response));
+    request.reader?.onChunk(new Uint8Array(input.buffer, input.byteOffset + bodyAt, head.bodyBytes));
+    request.reader?.onEnd();
+    return true;
+  }
+
+  #respond(response: HttpResponse): void {
+    const { body } = response;
+    if (typeof body === 'function') return body(this.#beginChunks(response));
+    const bytes = typeof body === 'string' ? Buffer.from(body) : body;
+    const head = headOf(response, `Content-Length: ${bytes.length}`);
+    const whole = Buffer.allocUnsafe(head.length + bytes.length);
+    whole.set(bytes, whole.write(head, 'latin1'));
+    this.#writer.write(whole);
+    this.#finish();
+  }
+
+  #beginChunks(response: HttpResponse): BodyWriter {
+    const socket = this.#socket;
+    this.#writer.write(Buffer.from(headOf(response, 'Transfer-Encoding: chunked'), 'latin1'));
+    const body: BodyWriter = {
+      onDrain: undefined,
+      get bufferedBytes(): number {
+        return socket.writableLength;
+      },
+      write: (content) =>
+        content.length === 0 ||
+        this.#body !== body ||
+        writeChunk(this.#writer, [typeof content === 'string' ? Buffer.from(content) : content]),
+      end: () => {
+        if (this.#body !== body) return;
+        this.#writer.write(LAST_CHUNK);
+        this.#finish();
+      },
+      destroy: () => void socket.destroy(),
+    };
+    this.#body = body;
+    return body;
+  }
+
+  #finish(): void {
+    this.#request = undefined;
+    this.#body = undefined;
+    this.#owner.onBusy(false);
+    // The response may come from within the store, which must not be entered again.
+    if (this.#input.length > 0 && !this.#isReading) setImmediate(() => this.#read());
+  }
+
+  #handOver(): void {
+    const socket = this.#socket;
+    for (const [event, listener] of this.#listeners) socket.off(event, listener);
+    socket.pause().setTimeout(0).unshift(this.#input);
+    this.#input = NOTHING;
+    this.#isReading = true;
+    this.#owner.handOver();
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * etcd's log line: one JSON object with `level`, `ts`, `caller`, `msg` and then the fields in order (zap's production encoder).
+ * Identifiers are expected as lower-case hexadecimal text; a bigint is written that way.
+ */
+import type { LogLevel, LogSink, Progress } from '../../base/platform/index.js';
+import { type LogRotation, RotatingFile } from './fs/rotating-file.js';
+import { LogCallers, mayRepeat } from './log-caller.js';
+import { type LogDestination, openLogFile, openStandardStream } from './log-destination.js';
+import { LogWriter } from './log-writer.js';
+
+const SEVERITY: Record<LogLevel, number> = { debug: 0, info: 1, warn: 2, error: 3, fatal: 6 };
+
+/** About 4,000 lines for each destination, which outlast the restart of a log collector. */
+export const LOG_QUEUE_BYTES_MAX = 1024 * 1024;
+
+/** How long a process that is about to end tries to write its last lines. */
+const LAST_LINES_MS = 1000;
+
+export const LINES_DROPPED = 'dropped log lines because the output did not take them';
+
+/** A file that cannot be opened. `message` is for the operator. */
+export class LogOutputError extends Error {
+  override readonly name = 'LogOutputError';
+}
+
+export interface LogOptions {
+  readonly level: LogLevel;
+  readonly format: 'json' | 'console';
+  /** `stderr`, `stdout`, or file paths. */
+  readonly outputs: readonly string[];
+  /** Applies to files. If undefined, they grow without limit. */
+  readonly rotation?: LogRotation | undefined;
+  /** Also receives each line that is written, and formats it by itself. */
+  readonly terminal?: LogSink;
+  /** What `terminal` writes to. It is closed with the log. */
+  readonly terminalWriter?: LogWriter;
+}
+
+function destinationOf(name: string, rotation: LogRotation | undefined): LogDestination {
+  if (name === 'stdout') return openStandardStream(1);
+  if (name === 'stderr' || name === 'default' || name === 'systemd/journal') return openStandardStream(2);
+  try {
+    if (rotation !== undefined) return new RotatingFile(name, rotation);
+    return openLogFile(name);
+  } catch (error) {
+    throw new LogOutputError(`cannot write the log to ${name}: ${(error as Error).message}`);
+  }
+}
+
+function plain(_key: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return BigInt.asUintN(64, value).toString(16);
+  if (value instanceof Error) return value.message;
+  return value;
+}
+
+/** `2006-01-02T15:04:05.000000Z`: microseconds are what etcd prints; the clock gives milliseconds. */
+function timestamp(): string {
+  return new Date().toISOString().replace('Z', '000Z');
+}
+
+export class JsonLog implements LogSink {
+  readonly #threshold: number;
+  readonly #format: 'json' | 'console';
+  readonly #outputs: readonly LogWriter[];
+  /** The outputs and the terminal. */
+  readonly #writers: readonly LogWriter[];
+  readonly #callers = new LogCallers();
+  readonly #terminal: LogSink | undefined;
+  readonly progress: Progress | undefined;
+
+  /** Throws {@link LogOutputError}. */
+  constructor(options: LogOptions) {
+    this.#threshold = SEVERITY[options.level];
+    this.#format = options.format;
+    this.#terminal = options.terminal;
+    this.progress = options.terminal?.progress;
+    const writing = {
+      queueBytesMax: LOG_QUEUE_BYTES_MAX,
+      droppedLine: (count: number) =>
+        this.#lineOf('warn', this.#callers.of(LINES_DROPPED, this.#callers.of).caller, LINES_DROPPED, {
+          count,
+        }),
+    };
+    this.#outputs = options.outputs.map(
+      (name) => new LogWriter(destinationOf(name, options.rotation), writing),
+    );
+    this.#writers = this.#outputs.concat(options.terminalWriter ?? []);
+    process.once('exit', this.closeSync);
+  }
+
+  get droppedCount(): number {
+    return this.#writers.reduce((sum, { droppedCount }) => sum + droppedCount, 0);
+  }
+
+  log(
+    level: LogLevel,
+    message: string,
+    fields: Readonly<Record<string, unknown>> = {},
+    logger?: string,
+  ): void {
+    if (SEVERITY[level] < this.#threshold) return;
+    // A named logger's messages are built dynamically, so it is looked up by its name.
+    const known = this.#callers.of(logger ?? message, this.log);
+    if (logger === undefined && !mayRepeat(known, Date.now())) return;
+    this.#terminal?.log(level, message, fields);
+    const line = this.#lineOf(level, known.caller, message, fields, logger);
+    for (const output of this.#outputs) output.write(line);
+  }
+
+  /** See {@link LogWriter.mayBlock}. */
+  setMayBlock(mayBlock: boolean): void {
+    for (const output of this.#outputs) output.mayBlock = mayBlock;
+  }
+
+  /** Waits up to a second for the last lines to be written. */
+  async close(): Promise<void> {
+    const deadline = performance.now() + LAST_LINES_MS;
+    await Promise.all(this.#writers.map((writer) => writer.close(deadline)));
+    process.off('exit', this.closeSync);
+  }
+
+  /** Like {@link close}, but blocks. It runs by itself when the process exits. */
+  readonly closeSync = (): void => {
+    const deadline = performance.now() + LAST_LINES_MS;
+    for (const writer of this.#writers) writer.closeSync(deadline);
+  };
+
+  #lineOf(level: LogLevel, caller: string, message: string, fields: object, logger?: string): string {
+    const ts = timestamp();
+    if (this.#format === 'json')
+      return `${JSON.stringify({ level, ts, logger, caller, msg: message, ...fields }, plain)}\n`;
+    const names = logger === undefined ? [caller] : [logger, caller];
+    return `${[ts, level, ...names, message, JSON.stringify(fields, plain)].join('\t')}\n`;
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * Runs bcrypt in the thread pool, because a hash takes about 60 ms and must not block the main thread. Hashing
+ * uses its share of the pool, and at most one thread per CPU. Further hashes are queued.
+ */
+
+import { availableParallelism } from 'node:os';
+import type { PasswordHasher } from '../../base/platform/index.js';
+import { encodeLossless } from '../../base/stdx/index.js';
+import { loadPackage } from './runtime/load-package.js';
+import { threadPool } from './thread-pool.js';
+
+const { compare, hash } = loadPackage<typeof import('bcrypt')>('bcrypt');
+
+/** One turn in this many goes to the oldest task. */
+const OLDEST_EACH = 4;
+
+/** A password need not be UTF-8. */
+const bytesOf = (password: string): Buffer => Buffer.from(encodeLossless(password));
+
+export function bcryptHasher(cost: number): PasswordHasher {
+  const turns = new Turns(Math.min(availableParallelism(), threadPool.slotsOf('hash')));
+  const run = <T>(work: () => Promise<T>, hasLeft?: () => boolean): Promise<T | undefined> =>
+    turns.run(() => threadPool.run('hash', work), hasLeft);
+  return {
+    hash: async (password) => new TextEncoder().encode(await run(() => hash(bytesOf(password), cost))),
+    matches: async (password, stored, hasLeft) => {
+      const text = new TextDecoder('latin1').decode(stored);
+      return (await run(() => compare(bytesOf(password), text), hasLeft)) === true;
+    },
+  };
+}
+
+interface Waiting {
+  hasLeft(): boolean;
+  resolve(hasTurn: boolean): void;
+}
+
+/**
+ * Limits the number of concurrent tasks. In a queue that is longer than its callers wait, the oldest caller is always about
+ * to leave, so arrival order would waste every turn. Most turns therefore go to the newest. The others keep a patient
+ * caller from waiting for ever.
+ */
+export class Turns {
+  #free: number;
+  #givenCount = 0;
+  readonly #waiting: Waiting[] = [];
+
+  constructor(atOnce: number) {
+    this.#free = atOnce;
+  }
+
+  /** Resolves with undefined if the caller has left before its turn. */
+  async run<T>(work: () => Promise<T>, hasLeft = (): boolean => false): Promise<T | undefined> {
+    if (this.#free > 0) this.#free--;
+    else if (!(await new Promise((resolve) => void this.#waiting.push({ hasLeft, resolve }))))
+      return undefined;
+    try {
+      return await work();
+    } finally {
+      this.#passOn();
+    }
+  }
+
+  #passOn(): void {
+    const isOldest = this.#givenCount % OLDEST_EACH === 0;
+    while (this.#waiting.length > 0) {
+      const next = (isOldest ? this.#waiting.shift() : this.#waiting.pop())!;
+      const hasTurn = !next.hasLeft();
+      next.resolve(hasTurn);
+      if (hasTurn) return void this.#givenCount++;
+    }
+    this.#free++;
+  }
+}

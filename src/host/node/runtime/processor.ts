@@ -1,0 +1,22 @@
+import type { Processor } from '../../../base/platform/index.js';
+import { systemClock } from '../clock.js';
+import { realImmediate } from './deferred-work.js';
+
+function usedMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+export const systemProcessor: Processor = {
+  usedMs,
+  measureShare(ms, done) {
+    const [began, used] = [systemClock.now(), usedMs()];
+    // A pending immediate keeps the event loop from sleeping.
+    const spin = (): void => {
+      const tookMs = systemClock.now() - began;
+      if (tookMs < ms) realImmediate(spin);
+      else done(Math.min(1, (usedMs() - used) / tookMs));
+    };
+    spin();
+  },
+};

@@ -1,0 +1,84 @@
+/**
+ * Returns memory to the system after a period of load. V8 rarely collects while idle, and the C library keeps
+ * free space between live buffers (docs/decisions/0006-memory-of-a-member.md).
+ */
+import { Buffer } from 'node:buffer';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { dropFreeBlocks } from '../../../base/stdx/index.js';
+
+/** The interval between load checks. */
+const LOOK_MS = 5000;
+/** An idle member uses 0.01 to 0.03 CPUs. */
+const LOAD_PROCESSORS_MIN = 0.05;
+/** A short pause does not count as the end of the load. */
+const QUIET_LOOKS = 3;
+/** V8 begins to collect when 64 MiB have been allocated outside of its heap since the last time. */
+const PROMPTING_BYTES = 80 * 1024 * 1024;
+/** An empty member has 40 MiB in its heap and in buffers. With less than this, a collection would free little. */
+const COLLECTED_BYTES_MIN = 56 * 1024 * 1024;
+
+/** Decides from the process's cumulative CPU time when to return memory: once after each period of load. */
+export class LoadEnds {
+  #cpuMs = 0;
+  /** Idle checks left until memory is returned; undefined if there has been no load since the last time. */
+  #looksLeft: number | undefined;
+
+  look(cpuMs: number, elapsedMs = LOOK_MS): boolean {
+    const processors = (cpuMs - this.#cpuMs) / elapsedMs;
+    this.#cpuMs = cpuMs;
+    if (processors >= LOAD_PROCESSORS_MIN) {
+      this.#looksLeft = QUIET_LOOKS;
+      return false;
+    }
+    if (this.#looksLeft === undefined) return false;
+    this.#looksLeft--;
+    if (this.#looksLeft > 0) return false;
+    this.#looksLeft = undefined;
+    return true;
+  }
+}
+
+/**
+ * Triggers an incremental collection; `gc()` would pause the process for the whole of it. The buffer is never
+ * touched, so it uses no physical memory. It comes from a call because a bundler would remove an unused
+ * `new`.
+ */
+export function promptCollection(): void {
+  try {
+    Buffer.allocUnsafeSlow(PROMPTING_BYTES);
+  } catch {
+    // The address space may be limited (`ulimit -v`). V8 then collects when it has to.
+  }
+}
+
+/**
+ * Returns the C library's free heap pages to the system, in the thread pool. Resolves false without glibc's
+ * call.
+ */
+export async function trimHeaps(): Promise<boolean> {
+  if (process.platform !== 'linux') return false;
+  try {
+    const { default: koffi } = await import('koffi');
+    const trim = koffi.load(null).func('int malloc_trim(size_t)');
+    await new Promise((resolve) => trim.async(0, resolve));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Runs for the life of the process, without keeping it alive. */
+export function returnSpareMemory(): void {
+  // Node.js 20 would collect three times in a row when the load ends. The second and third time free nothing.
+  if (process.versions.v8.startsWith('11.')) setFlagsFromString('--memory-reducer-single-gc');
+  const ends = new LoadEnds();
+  const timer = setInterval(() => {
+    const { user, system } = process.cpuUsage();
+    if (!ends.look((user + system) / 1000)) return;
+    dropFreeBlocks();
+    const heap = getHeapStatistics();
+    if (heap.used_heap_size + heap.external_memory >= COLLECTED_BYTES_MIN) promptCollection();
+    setTimeout(trimHeaps, LOOK_MS).unref();
+  }, LOOK_MS);
+  timer.unref();
+}

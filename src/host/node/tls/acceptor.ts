@@ -1,0 +1,213 @@
+/**
+ * The server side of TLS. It secures a newly accepted socket, or closes it and reports why. The files are
+ * checked for changes before each handshake. Handshakes are limited in time and number; see `limits.ts`.
+ *
+ * OpenSSL supplies the peer's certificate, but we verify it ourselves; see `chain.ts`.
+ */
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import { must } from '../../../base/stdx/index.js';
+import { addressOf } from '../net/socket-address.js';
+import { memoryBytes } from '../runtime/memory-limit.js';
+import { type AlternativeNames, alternativeNames, commonNameOf } from './certificate-names.js';
+import { exclusionOf, foreignAddress, revocationOf } from './client-checks.js';
+import { canonicalAddress } from './general-names.js';
+import { handshakeErrorText } from './go-errors.js';
+import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS, handshakesMaxFor } from './limits.js';
+import { closeWith } from './rejection.js';
+import type { ReloadingFiles, TlsMaterial } from './reloading-files.js';
+import { asksForCertificate } from './settings.js';
+import { distrustOf, type ShownCertificates, shownCertificates } from './shown-certificates.js';
+
+/** A rejected connection. */
+export interface Rejection {
+  readonly remoteAddress: string;
+  readonly serverName: string;
+  /** The names in the peer's certificate, if it presented one. */
+  readonly names: AlternativeNames | undefined;
+  readonly error: string;
+}
+
+export interface TlsAcceptorOptions {
+  readonly files: ReloadingFiles;
+  /** Protocols that may be spoken (ALPN), best first. */
+  readonly protocols: readonly string[];
+  onRejected(rejection: Rejection): void;
+  /** Returns the bytes to send to an HTTP/2 client whose certificate is rejected. Default: none. */
+  readonly closingBytes?: (error: string, isHttp2: boolean) => Uint8Array;
+  /**
+   * Has Node.js read in pieces of 16 instead of 64 KiB. That saves an idle connection about 8 kB of resident memory, and
+   * costs up to 0.2 ms of CPU time per megabyte received.
+   */
+  readonly hasSmallBuffers?: boolean;
+  /** Default: {@link HANDSHAKE_TIMEOUT_MS} and {@link HANDSHAKES_MAX}. */
+  readonly handshakeTimeoutMs?: number;
+  readonly handshakesMax?: number;
+}
+
+/** `certifiedName` is the common name of the certificate that was asked for, if client certificates are. */
+export type OnSecure = (socket: TLSSocket, certifiedName: string | undefined) => void;
+
+/** A handshake that is in progress, or whose certificate is being verified. */
+interface Handshake {
+  /** The raw socket until TLS has taken it over. */
+  socket: Socket & Partial<Pick<TLSSocket, 'servername' | 'alpnProtocol'>>;
+  readonly material: TlsMaterial;
+  /** Saved here because a closed socket no longer reports it. */
+  readonly remoteAddress: string;
+  readonly host: string | undefined;
+  readonly late: NodeJS.Timeout;
+}
+
+const ignore = (): void => {};
+
+export class TlsAcceptor {
+  readonly #options: TlsAcceptorOptions;
+  readonly #onSecure: OnSecure;
+  readonly #asks: boolean;
+  readonly #handshakesMax: number;
+  /** Oldest first. */
+  readonly #handshakes = new Set<Handshake>();
+  /** Connections that wait for the check of the files. */
+  readonly #waiting = new Set<Socket>();
+  readonly #checks: NodeJS.Timeout;
+
+  constructor(options: TlsAcceptorOptions, onSecure: OnSecure) {
+    this.#options = options;
+    this.#onSecure = onSecure;
+    this.#asks = asksForCertificate(options.files.settings);
+    this.#handshakesMax = options.handshakesMax ?? handshakesMaxFor(memoryBytes());
+    this.#checks = setInterval(() => void options.files.refresh(), FILES_CHECK_INTERVAL_MS).unref();
+  }
+
+  /** Begins a handshake, once the files have been checked for changes. */
+  accept(raw: Socket): void {
+    const remoteAddress = addressOf(raw);
+    this.#waiting.add(raw.on('error', ignore));
+    void this.#options.files.refresh().then(() => {
+      if (!this.#waiting.delete(raw)) return;
+      if (!raw.destroyed) return this.#admit(raw.off('error', ignore), remoteAddress);
+      const error = raw.errored === null ? 'EOF' : handshakeErrorText(raw.errored);
+      this.#options.onRejected({ remoteAddress, serverName: '', names: undefined, error });
+    });
+  }
+
+  #admit(raw: Socket, remoteAddress: string): void {
+    const { files, handshakeTimeoutMs, hasSmallBuffers } = this.#options;
+    const material = files.current();
+    if (this.#handshakes.size >= this.#handshakesMax) this.#dropOldest();
+    const host = raw.remoteAddress;
+    const late = setTimeout(
+      () => this.#reject(handshake, 'i/o timeout'),
+      handshakeTimeoutMs ?? HANDSHAKE_TIMEOUT_MS,
+    );
+    const handshake: Handshake = { socket: raw, material, remoteAddress, host, late };
+    this.#handshakes.add(handshake);
+    if (hasSmallBuffers === true && raw.readableLength === 0) this.#beginAtFirstBytes(handshake);
+    else this.#begin(handshake);
+  }
+
+  /** Node.js allocates 64 KiB for a connection's input, unless it is handed bytes that were read already. */
+  #beginAtFirstBytes(handshake: Handshake): void {
+    const raw = handshake.socket;
+    const onError = (error: Error): void => this.#reject(handshake, handshakeErrorText(error));
+    const onClose = (): void => this.#reject(handshake, 'EOF');
+    raw.on('error', onError).on('close', onClose);
+    raw.once('data', (chunk) => {
+      raw.off('error', onError).off('close', onClose);
+      raw.pause().unshift(chunk);
+      this.#begin(handshake);
+    });
+    raw.resume();
+  }
+
+  #begin(handshake: Handshake): void {
+    const { protocols } = this.#options;
+    const { socket: raw, material } = handshake;
+    const socket = new TLSSocket(raw, {
+      isServer: true,
+      secureContext: must(material.server, 'a TLS listener has a certificate'),
+      requestCert: this.#asks,
+      // Has OpenSSL refuse clients without a certificate; it refuses no others.
+      rejectUnauthorized: this.#asks,
+      ALPNCallback: ({ protocols: offered }) => protocols.find((protocol) => offered.includes(protocol)),
+    });
+    handshake.socket = socket;
+    socket.on('error', (error) => this.#reject(handshake, handshakeErrorText(error)));
+    socket.once('close', () => this.#reject(handshake, 'EOF'));
+    socket.once('secure', () => void this.#check(handshake, socket));
+  }
+
+  /** Drops connections in their handshake. */
+  close(): void {
+    clearInterval(this.#checks);
+    for (const raw of this.#waiting) raw.destroy();
+    this.#waiting.clear();
+    for (const handshake of [...this.#handshakes]) {
+      this.#end(handshake);
+      handshake.socket.destroy();
+    }
+  }
+
+  #dropOldest(): void {
+    const [oldest] = this.#handshakes;
+    if (oldest !== undefined) this.#reject(oldest, 'too many handshakes in progress');
+  }
+
+  /** False if it has ended before. */
+  #end(handshake: Handshake): boolean {
+    clearTimeout(handshake.late);
+    return this.#handshakes.delete(handshake);
+  }
+
+  async #check(handshake: Handshake, socket: TLSSocket): Promise<void> {
+    let shown: ShownCertificates = [];
+    if (this.#asks) {
+      let problem: string | undefined;
+      try {
+        shown = shownCertificates(socket);
+        problem = await this.#problemOf(shown, handshake);
+      } catch (error) {
+        // A certificate that cannot be parsed is rejected.
+        problem = (error as Error).message;
+      }
+      if (problem !== undefined) {
+        this.#reject(handshake, problem, shown);
+        return;
+      }
+    }
+    if (!this.#end(handshake) || socket.destroyed) return;
+    const { clientCertAuth } = this.#options.files.settings;
+    this.#onSecure(socket, clientCertAuth ? commonNameOf(shown[0]!.source) : undefined);
+  }
+
+  async #problemOf(shown: ShownCertificates, { material, host }: Handshake): Promise<string | undefined> {
+    const { settings } = this.#options.files;
+    const [certificate] = shown;
+    if (certificate === undefined) return "tls: client didn't provide a certificate";
+    const problem =
+      distrustOf(shown, material.authorities(), { purpose: 'client' }) ??
+      exclusionOf(certificate, settings) ??
+      (material.revoked === undefined ? undefined : revocationOf(shown, material.revoked));
+    if (problem !== undefined || settings.skipClientSanVerification || host === undefined) return problem;
+    return foreignAddress(certificate, canonicalAddress(host));
+  }
+
+  #reject(handshake: Handshake, error: string, shown: ShownCertificates = []): void {
+    if (!this.#end(handshake)) return;
+    const { socket, remoteAddress } = handshake;
+    const [certificate] = shown;
+    this.#options.onRejected({
+      remoteAddress,
+      serverName: typeof socket.servername === 'string' ? socket.servername : '',
+      names: certificate && alternativeNames(certificate),
+      error,
+    });
+    const { closingBytes } = this.#options;
+    if (certificate === undefined || closingBytes === undefined) {
+      socket.destroy();
+      return;
+    }
+    closeWith(socket, closingBytes(error, socket.alpnProtocol === 'h2'));
+  }
+}

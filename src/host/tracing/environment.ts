@@ -1,0 +1,72 @@
+/** OpenTelemetry's variables, as the library for Go reads them in etcd. The one for JavaScript differs in TLS and in malformed lists. */
+import { readFileSync } from 'node:fs';
+import { type ChannelCredentials, credentials, Metadata } from '@grpc/grpc-js';
+import type { LogSink } from '../../base/platform/index.js';
+
+/** The variable for traces comes first, and takes precedence. */
+const namesOf = (setting: string): string[] => [
+  `OTEL_EXPORTER_OTLP_TRACES_${setting}`,
+  `OTEL_EXPORTER_OTLP_${setting}`,
+];
+const read = (name: string): string => process.env[name]?.trim() ?? '';
+const variableFor = (setting: string): string | undefined =>
+  namesOf(setting).find((name) => read(name) !== '');
+
+function fileOf(setting: string): Buffer | undefined {
+  const name = variableFor(setting);
+  if (name === undefined) return undefined;
+  try {
+    return readFileSync(read(name));
+  } catch (error) {
+    throw new Error(`${name}: ${(error as Error).message}`);
+  }
+}
+
+/** Any certificate turns TLS on. An unusable one throws, where etcd would send keys and tokens in plain text. */
+export function collectorCredentials(): ChannelCredentials {
+  const files = ['CERTIFICATE', 'CLIENT_KEY', 'CLIENT_CERTIFICATE'].map(fileOf);
+  if (files.every((file) => file === undefined)) return credentials.createInsecure();
+  const [authority, key, certificate] = files;
+  return key && certificate
+    ? credentials.createSsl(authority, key, certificate)
+    : credentials.createSsl(authority);
+}
+
+/** Reads `key=value,...`, and skips an entry that is malformed or that `take` rejects. The log omits its text, which may be a token. */
+function readList(variable: string, log: LogSink, take: (key: string, value: string) => void): void {
+  for (const [index, entry] of read(variable).split(',').entries()) {
+    if (entry.trim() === '') continue;
+    const at = entry.indexOf('=');
+    try {
+      if (at <= 0) throw new Error('no key');
+      take(entry.slice(0, at).trim(), decodeURIComponent(entry.slice(at + 1)).trim());
+    } catch {
+      log.log('warn', 'skipped a malformed entry of a tracing variable', { variable, position: index + 1 });
+    }
+  }
+}
+
+export function resourceAttributes(log: LogSink): Record<string, string> {
+  const attributes = new Map<string, string>();
+  readList('OTEL_RESOURCE_ATTRIBUTES', log, (key, value) => attributes.set(key, value));
+  return Object.fromEntries(attributes);
+}
+
+/** Calls `create` with the headers. Their variables are hidden meanwhile, because the exporter throws on one malformed entry. */
+export function withHeaders<T>(log: LogSink, create: (metadata: Metadata) => T): T {
+  const metadata = new Metadata();
+  const variable = variableFor('HEADERS');
+  if (variable !== undefined)
+    readList(variable, log, (key, value) =>
+      metadata.set(key, /-bin$/i.test(key) ? Buffer.from(value) : value),
+    );
+  const saved = namesOf('HEADERS')
+    .filter((name) => name in process.env)
+    .map((name) => [name, process.env[name]] as const);
+  for (const [name] of saved) delete process.env[name];
+  try {
+    return create(metadata);
+  } finally {
+    Object.assign(process.env, Object.fromEntries(saved));
+  }
+}

@@ -1,0 +1,38 @@
+/** Sends spans to an OTLP collector by gRPC. */
+import { ExportResultCode } from '@opentelemetry/core';
+import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
+import type { SpanExporter } from '@opentelemetry/sdk-trace';
+import type { LogSink } from '../../base/platform/index.js';
+import { collectorCredentials, withHeaders } from './environment.js';
+
+/** etcd takes a gRPC target, and the exporter takes a URL. With the scheme `http`, it would lose the port 80. */
+function urlOf(address: string): string {
+  if (address.startsWith('unix:')) return address.replace(/^unix:(\/\/)?/, 'unix://');
+  return `grpc://${address.replace(/^(dns:(\/\/\/)?|http:\/\/)/, '').replace(/^(?=:)/, 'localhost')}`;
+}
+
+/** Logs when exports begin to fail, and when they succeed again. Throws if the address is malformed, or a certificate is unusable. */
+export function openExporter(address: string, log: LogSink): SpanExporter {
+  const exporter = withHeaders(
+    log,
+    (metadata) =>
+      new OTLPTraceExporter({ url: urlOf(address), credentials: collectorCredentials(), metadata }),
+  );
+  let isFailing = false;
+  return {
+    export(spans, done) {
+      exporter.export(spans, (result) => {
+        const hasFailed = result.code !== ExportResultCode.SUCCESS;
+        if (hasFailed && !isFailing)
+          log.log('warn', 'failed to export traces; spans are dropped', {
+            address,
+            error: result.error?.message,
+          });
+        else if (!hasFailed && isFailing) log.log('info', 'traces are exported again', { address });
+        isFailing = hasFailed;
+        done(result);
+      });
+    },
+    shutdown: () => exporter.shutdown(),
+  };
+}

@@ -1,0 +1,199 @@
+/**
+ * Holds requests that must wait. Each client's stay in order, and the client that has used least goes first. Their bytes
+ * are withheld from the connection's flow control, which slows the sender down before anything is refused.
+ */
+import type { Clock } from '../../../base/platform/index.js';
+import type { ServerCall } from '../../../rpc/transport/index.js';
+import { Reason, type Refusal } from '../../../rpc/wire/index.js';
+import { EXPIRY_CHECK_MS, QUANTUM_COST, UNSWEPT_SHARE, WAITING_CALL_BYTES } from './limits.js';
+import { leadOf, type Share, type Shares } from './shares.js';
+
+export interface Waiting {
+  readonly call: ServerCall;
+  /** The size of its request. Undefined marks an open stream, which is never refused. */
+  readonly requestBytes: number | undefined;
+  run(): void;
+}
+
+export interface FairQueueOptions {
+  readonly clock: Clock;
+  readonly shares: Shares;
+  /** Above this, the newest request of the client with most bytes waiting is refused. */
+  readonly bytesMax: number;
+  /** Lowers that limit while memory is needed elsewhere. */
+  readonly bytesNow?: (() => number) | undefined;
+  /** A request is refused when its client has not been served for this long, or nobody for the second time. */
+  readonly waitMsMax: number;
+  readonly standstillMsMax?: number;
+  readonly lateRefusal?: () => Refusal;
+  /** Called regularly while requests wait. */
+  readonly onCheck?: () => void;
+}
+
+/** The requests of one client. Times are counted in checks, because reading the clock costs more than a small request. */
+interface Line<T> {
+  readonly share: Share;
+  items: (T | undefined)[];
+  arrivals: number[];
+  head: number;
+  bytes: number;
+  servedAt: number;
+}
+
+/** A request that the intake counts is bounded there. */
+const bytesOf = ({ call, requestBytes }: Waiting): number =>
+  requestBytes === undefined ? 0 : (call.isMetered === true ? 0 : requestBytes) + WAITING_CALL_BYTES;
+
+export class FairQueue<T extends Waiting = Waiting> {
+  readonly #options: FairQueueOptions;
+  readonly #lines = new Map<Share, Line<T>>();
+  #count = 0;
+  #bytes = 0;
+  #checks = 0;
+  #servedAt = 0;
+  /** The bytes of requests that the intake counts, and that were added since the last sweep. */
+  #unsweptBytes = 0;
+  #isChecking = false;
+  /** The line that was last found to have most bytes. */
+  #longest: Line<T> | undefined;
+
+  constructor(options: FairQueueOptions) {
+    this.#options = options;
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  has(share: Share): boolean {
+    return this.#lines.has(share);
+  }
+
+  add(share: Share, item: T): void {
+    if (item.call.isMetered === true) this.#sweep(item.requestBytes ?? 0);
+    const line = this.#lines.get(share) ?? this.#open(share);
+    item.call.enter?.('queue');
+    line.items.push(item);
+    line.arrivals.push(this.#checks);
+    this.#account(line, item, 1);
+    this.#options.shares.noteDelayed(share);
+    const { bytesMax, bytesNow } = this.#options;
+    // If the limit has shrunk, those that wait already may stay.
+    const limit = Math.min(bytesMax, Math.max(bytesNow?.() ?? bytesMax, this.#bytes - bytesOf(item)));
+    while (this.#bytes > limit) this.#shed(line);
+    if (!this.#isChecking) this.#armCheck();
+  }
+
+  /**
+   * Runs requests until `mayRun` rejects one, or with `mayPass` until it rejects the next one of every client. Those that
+   * are added meanwhile may have to wait for the next call.
+   */
+  serve(mayRun: (item: T) => boolean, mayPass = false): void {
+    for (let left = this.#count, leftBefore = left + 1; left < leftBefore && this.#count > 0; ) {
+      leftBefore = left;
+      const lines = [...this.#lines.values()].sort(
+        (a, b) => leadOf(a.share, b.share) || a.share.usage - b.share.usage,
+      );
+      for (const [at, line] of lines.entries()) {
+        const next = lines[at + 1]?.share;
+        for (let item = line.items[line.head]; item !== undefined; item = line.items[line.head]) {
+          if (!item.call.finished && !mayRun(item)) {
+            if (mayPass) break;
+            return;
+          }
+          this.#shift(line);
+          line.servedAt = this.#servedAt = this.#checks;
+          item.call.enter?.('handle');
+          if (!item.call.finished) item.run();
+          if (--left === 0) return;
+          if (next !== undefined && leadOf(line.share, next) >= QUANTUM_COST) break;
+        }
+      }
+    }
+  }
+
+  #open(share: Share): Line<T> {
+    const line = { share, items: [], arrivals: [], head: 0, bytes: 0, servedAt: this.#checks };
+    this.#lines.set(share, line);
+    return line;
+  }
+
+  #account(line: Line<T>, item: T, sign: 1 | -1): void {
+    this.#count += sign;
+    this.#bytes += sign * bytesOf(item);
+    line.bytes += sign * bytesOf(item);
+    if (line.head === line.items.length) this.#lines.delete(line.share);
+    if (item.requestBytes !== undefined)
+      item.call.source?.withhold?.(sign * (bytesOf(item) - WAITING_CALL_BYTES));
+  }
+
+  #shift(line: Line<T>): void {
+    const item = line.items[line.head]!;
+    line.items[line.head++] = undefined;
+    if (line.head * 2 > line.items.length) {
+      line.items = line.items.slice(line.head);
+      line.arrivals = line.arrivals.slice(line.head);
+      line.head = 0;
+    }
+    this.#account(line, item, -1);
+  }
+
+  /** The intake forgets a request when its call is cancelled, so the queue must not keep many of those. */
+  #sweep(addedBytes: number): void {
+    this.#unsweptBytes += addedBytes;
+    if (this.#unsweptBytes < this.#options.bytesMax * UNSWEPT_SHARE) return;
+    this.#unsweptBytes = 0;
+    for (const line of this.#lines.values()) {
+      const ended = line.items.filter((item) => item?.call.finished === true);
+      if (ended.length === 0) continue;
+      const isKept = (_: unknown, at: number): boolean => line.items[at]?.call.finished === false;
+      line.arrivals = line.arrivals.filter(isKept);
+      line.items = line.items.filter(isKept);
+      line.head = 0;
+      for (const item of ended) this.#account(line, item!, -1);
+    }
+  }
+
+  #shed(newest: Line<T>): void {
+    // A line of at least the average size is long enough, which saves a search for each refusal.
+    const isLong = (line: Line<T> | undefined): boolean =>
+      line !== undefined && line.bytes * this.#lines.size >= this.#bytes;
+    if (!isLong(this.#longest))
+      this.#longest = [...this.#lines.values()].reduce((a, b) => (b.bytes > a.bytes ? b : a));
+    const line = isLong(newest) ? newest : this.#longest!;
+    const at = line.items.findLastIndex((item) => item?.requestBytes !== undefined);
+    const [item] = line.items.splice(at, 1) as [T];
+    line.arrivals.splice(at, 1);
+    this.#account(line, item, -1);
+    this.#refuse(line, item, Reason.TOO_MANY_REQUESTS);
+  }
+
+  #refuse({ share }: Line<T>, { call }: T, { code, message }: Refusal): void {
+    if (call.finished) return;
+    this.#options.shares.noteRefused(share);
+    call.finish(code, message);
+  }
+
+  #armCheck(): void {
+    this.#isChecking = true;
+    this.#options.clock.setTimer(EXPIRY_CHECK_MS, () => {
+      this.#checks++;
+      this.#options.onCheck?.();
+      for (const line of [...this.#lines.values()]) this.#expire(line);
+      this.#isChecking = false;
+      if (this.#count > 0) this.#armCheck();
+    });
+  }
+
+  #expire(line: Line<T>): void {
+    const { waitMsMax, standstillMsMax = waitMsMax, lateRefusal } = this.#options;
+    const msSince = (check: number): number =>
+      (this.#checks - Math.max(check, line.arrivals[line.head]!)) * EXPIRY_CHECK_MS;
+    for (let item = line.items[line.head]; item !== undefined; item = line.items[line.head]) {
+      const isLate = msSince(line.servedAt) > waitMsMax || msSince(this.#servedAt) > standstillMsMax;
+      if (!item.call.finished && (!isLate || item.requestBytes === undefined)) return;
+      this.#shift(line);
+      this.#refuse(line, item, lateRefusal?.() ?? Reason.TOO_MANY_REQUESTS);
+    }
+  }
+}

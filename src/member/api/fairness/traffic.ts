@@ -1,0 +1,119 @@
+/**
+ * Shares a member fairly among its clients, and bounds the memory that they can make it hold
+ * (docs/decisions/0013-fair-shares.md). Raft's messages, lease renewals and health checks pass none of these gates.
+ */
+import type { Clock, TemporaryFiles } from '../../../base/platform/index.js';
+import type { PieceFile } from '../../../base/stdx/index.js';
+import { Intake, type ServerCall, UnsentBytes } from '../../../rpc/transport/index.js';
+import { Reason } from '../../../rpc/wire/index.js';
+import { RESPONSE_BYTES_MAX, TXN_ITEM_BYTES } from '../v3/limits.js';
+import { COMMON_ROOM_SHARE, FILE_BYTES_MIN } from './limits.js';
+import { ReadQueue } from './read-queue.js';
+import { ResponseBudget } from './response-budget.js';
+import { countingFile, ResponseFile, ResponseFiles } from './response-files.js';
+import { Shares } from './shares.js';
+import { type LeaderView, WriteGate } from './write-gate.js';
+
+/** By default memory is not limited. */
+export interface TrafficLimits {
+  /** The most bytes of requests that may wait in each queue. */
+  readonly requestBytesMax?: number;
+  /** The most bytes of all responses together in memory. */
+  readonly responseBytesMax?: number;
+  /** A lower limit that may change. It is asked for each response, so it must be cheap. */
+  readonly responseBytesNow?: () => number;
+  /** The same for the writes that wait, and for what clients have sent before their turn. */
+  readonly waitingBytesNow?: () => number;
+  /** Where responses go when memory is short, and the most bytes of all of them there. */
+  readonly files?: { readonly disk: TemporaryFiles; readonly bytesMax: number };
+}
+
+/** The response to a transaction may be held this many times while it is built. */
+export const TXN_COPIES = 3;
+
+export class Traffic {
+  readonly shares = new Shares();
+  /** The transports report to this. */
+  readonly unsent = new UnsentBytes();
+  readonly room: ResponseBudget;
+  readonly reads: ReadQueue;
+  readonly writes: WriteGate;
+  /** The transports ask this before they receive a large request. */
+  readonly intake: Intake;
+  /** Undefined without a disk. */
+  readonly files: ResponseFiles | undefined;
+  /** {@link txnBytesMax} at its highest. It limits a write that is being applied, which was admitted under an earlier limit. */
+  readonly appliedBytesMax: number;
+  /** The most compares and operations of a transaction, with those that are nested. */
+  readonly txnItemsMax: number;
+
+  constructor(member: LeaderView & { readonly clock: Clock }, limits: TrafficLimits = {}) {
+    const { requestBytesMax = Number.POSITIVE_INFINITY, responseBytesMax = Number.POSITIVE_INFINITY } =
+      limits;
+    const parts = { clock: member.clock, shares: this.shares, requestBytesMax };
+    const bytesMax = limits.responseBytesNow ?? (() => responseBytesMax);
+    this.room = new ResponseBudget({ ...parts, unsent: this.unsent, bytesMax });
+    this.files = limits.files && new ResponseFiles({ ...parts, ...limits.files });
+    // A large request counts until it is answered, so this has room for those that arrive and for those that wait.
+    const intakeBytes = requestBytesMax * 1.5;
+    this.intake = new Intake({
+      clock: member.clock,
+      bytesMax: intakeBytes,
+      overdraftBytesNow: limits.waitingBytesNow,
+      refusal: Reason.TOO_MANY_REQUESTS,
+      outage: () => (member.hasLeader ? undefined : Reason.TIMEOUT),
+    });
+    this.reads = new ReadQueue({ ...parts, room: this.room });
+    this.writes = new WriteGate({
+      ...parts,
+      waitingBytesNow: limits.waitingBytesNow,
+      room: this.room,
+      member,
+    });
+    this.appliedBytesMax = largestResponse(responseBytesMax, TXN_COPIES);
+    this.txnItemsMax = this.appliedBytesMax / TXN_ITEM_BYTES;
+  }
+
+  /** The most memory that the response to a range or a watch may hold. */
+  get rangeBytesMax(): number {
+    return largestResponse(this.room.bytesMax, 1);
+  }
+
+  /** The same for a transaction or a delete. */
+  get txnBytesMax(): number {
+    return largestResponse(this.room.bytesMax, TXN_COPIES);
+  }
+
+  /** The most bytes of one response in a file. Together with those in memory they must fit into a gRPC message. */
+  get fileBytesMax(): number {
+    return Math.min((this.files?.bytesMax ?? 0) / 2, RESPONSE_BYTES_MAX - this.rangeBytesMax);
+  }
+
+  /** The file for the response to a read, which needs `copies` times its size while it is in memory. */
+  fileForRead(call: ServerCall, copies = 1): ResponseFile | undefined {
+    if (this.files === undefined || call.joinsPieces === true) return undefined;
+    const isShort = (bytes: number): boolean =>
+      bytes >= Math.min(FILE_BYTES_MIN, this.rangeBytesMax / copies) &&
+      this.room.isShortFor(call, bytes * copies);
+    return new ResponseFile(this.files, { call, bytesMax: this.fileBytesMax, isShort });
+  }
+
+  /** The file for the response to a write that is being applied. */
+  fileForWrite(): PieceFile | undefined {
+    const terms = { call: undefined, bytesMax: this.fileBytesMax, isShort: this.#isShortForWrite };
+    return this.files && new ResponseFile(this.files, terms);
+  }
+
+  /** Behaves like {@link fileForWrite} on an empty disk, but keeps nothing. */
+  fileForTrial(call: ServerCall): PieceFile | undefined {
+    if (this.files === undefined || call.joinsPieces === true) return undefined;
+    return countingFile({ bytesMax: this.fileBytesMax, isShort: this.#isShortForWrite });
+  }
+
+  /** The other half is for the operation during which the response moves. */
+  readonly #isShortForWrite = (heldBytes: number): boolean => heldBytes > this.txnBytesMax / 2;
+}
+
+function largestResponse(roomBytes: number, copies: number): number {
+  return Math.min(RESPONSE_BYTES_MAX, Math.floor((roomBytes * (1 - COMMON_ROOM_SHARE)) / copies));
+}

@@ -1,0 +1,187 @@
+/**
+ * Limits the cost of the writes between their proposal and their response, because each new write waits for all of them.
+ * The limit is wide while the clients are alike, and narrow while a light client is active beside heavy ones.
+ */
+import type { Clock, Phase } from '../../../base/platform/index.js';
+import { discardPieces, heldBytesOfPieces, type Piece } from '../../../base/stdx/index.js';
+import type { ServerCall } from '../../../rpc/transport/index.js';
+import { Reason } from '../../../rpc/wire/index.js';
+import type { Waiter } from '../../server/index.js';
+import { FairQueue } from './fair-queue.js';
+import {
+  LIGHT_LOAD_FACTOR,
+  LIGHT_WRITE_LOAD_MAX,
+  PROTECTED_LATENCY_SHARE,
+  PROTECTED_WRITE_LOAD_MIN,
+  WAITING_WRITE_BYTES_MIN,
+  WRITE_LATENCY_MS_MAX,
+  WRITE_LOAD_MAX,
+  WRITE_STANDSTILL_MS_MAX,
+  WRITE_WAIT_MS_MAX,
+  WRITTEN_BYTES_PER_COST,
+} from './limits.js';
+import type { ResponseBudget } from './response-budget.js';
+import type { Share, Shares } from './shares.js';
+
+/** What the gate knows of Raft. A standby has no term. */
+export interface LeaderView {
+  readonly hasLeader: boolean;
+  readonly term?: number;
+}
+
+export interface WriteGateParts {
+  readonly clock: Clock;
+  readonly shares: Shares;
+  readonly room: ResponseBudget;
+  /** The most bytes of requests that may wait, if that is above the minimum. Half as many may be in progress. */
+  readonly requestBytesMax: number;
+  readonly waitingBytesNow?: (() => number) | undefined;
+  readonly member: LeaderView;
+}
+
+/** A write that has passed the gate. */
+class Passed implements Waiter {
+  readonly #gate: WriteGate;
+  readonly call: ServerCall;
+  readonly share: Share;
+  readonly cost: number;
+  readonly term: number | undefined;
+
+  constructor(gate: WriteGate, call: ServerCall, share: Share, cost: number, term: number | undefined) {
+    this.#gate = gate;
+    this.call = call;
+    this.share = share;
+    this.cost = cost;
+    this.term = term;
+  }
+
+  get finished(): boolean {
+    return this.call.finished;
+  }
+
+  enter(phase: Phase, detail?: unknown): void {
+    this.call.enter?.(phase, detail);
+  }
+
+  reply(message: Uint8Array, start: number, end: number): void {
+    if (this.#gate.leave(this, end - start)) this.call.reply(message, start, end);
+  }
+
+  replyPieces(pieces: readonly Piece[]): void {
+    if (this.#gate.leave(this, heldBytesOfPieces(pieces))) this.call.replyPieces(pieces);
+    else discardPieces(pieces);
+  }
+
+  finish(code: number, message: string): void {
+    this.#gate.leave(this, 0);
+    this.call.finish(code, message);
+  }
+}
+
+export class WriteGate {
+  readonly #parts: WriteGateParts;
+  readonly #queue: FairQueue;
+  readonly #loadMax: number;
+  /** The wide limit, which shrinks while writes are slow, and the narrow one. */
+  #wide: number;
+  #narrow = PROTECTED_WRITE_LOAD_MIN;
+  /** The load counts the writes that have passed since the leader of this term is known. */
+  #term: number | undefined;
+  #load = 0;
+  /** The one write whose latency is being measured, and when it passed. */
+  #timed: Passed | undefined;
+  #timedAt = 0;
+  #isScheduled = false;
+
+  constructor(parts: WriteGateParts) {
+    const { clock, shares, requestBytesMax: bytesMax } = parts;
+    this.#parts = parts;
+    this.#term = parts.member.term;
+    this.#loadMax = Math.min(WRITE_LOAD_MAX, bytesMax / 2 / WRITTEN_BYTES_PER_COST);
+    this.#wide = this.#loadMax;
+    // Without a leader another member may do better, and this error makes clients try one.
+    const lateRefusal = () => (parts.member.hasLeader ? Reason.TOO_MANY_REQUESTS : Reason.TIMEOUT);
+    const waiting = { waitMsMax: WRITE_WAIT_MS_MAX, standstillMsMax: WRITE_STANDSTILL_MS_MAX, lateRefusal };
+    this.#queue = new FairQueue({
+      clock,
+      shares,
+      bytesMax: Math.max(bytesMax, WAITING_WRITE_BYTES_MIN),
+      bytesNow: parts.waitingBytesNow,
+      onCheck: () => this.#noteTerm(),
+      ...waiting,
+    });
+  }
+
+  get waitingCount(): number {
+    return this.#queue.count;
+  }
+
+  /** Counts a write, and returns whether it may {@link pass} now. Otherwise it must {@link wait}. */
+  admits(share: Share, cost: number): boolean {
+    this.#noteTerm();
+    const isLight = this.#parts.shares.noteRequest(share);
+    if (this.#queue.count === 0 && this.#hasRoom()) return true;
+    if (this.#load >= this.#loadMax * LIGHT_LOAD_FACTOR) return false;
+    return isLight && share.writeLoad + cost <= LIGHT_WRITE_LOAD_MAX && !this.#queue.has(share);
+  }
+
+  /** `cost` must be a whole number. Returns the waiter for the proposal. */
+  pass(call: ServerCall, share: Share, cost: number): Waiter {
+    const passed = new Passed(this, call, share, cost, this.#term);
+    this.#load += cost;
+    share.writeLoad += cost;
+    this.#parts.shares.charge(share, cost);
+    if (this.#timed === undefined && this.#load >= PROTECTED_WRITE_LOAD_MIN) {
+      this.#timed = passed;
+      this.#timedAt = this.#parts.clock.now();
+    }
+    return passed;
+  }
+
+  /** Calls `run`, which must {@link pass}, when it is the write's turn. */
+  wait(call: ServerCall, share: Share, requestBytes: number, run: () => void): void {
+    this.#queue.add(share, { call, requestBytes, run });
+  }
+
+  /** Ends a write. Returns false if its response had to be dropped for lack of memory. */
+  leave(passed: Passed, responseBytes: number): boolean {
+    const { call, share, cost } = passed;
+    if (passed.term === this.#term) this.#load -= cost;
+    share.writeLoad -= cost;
+    if (passed === this.#timed) this.#noteLatency(this.#parts.clock.now() - this.#timedAt);
+    this.#schedule();
+    return this.#parts.room.endWrite(call, responseBytes);
+  }
+
+  /** Proposals that were lost with the old leader only end when they time out, and must not close the gate until then. */
+  #noteTerm(): void {
+    const { member } = this.#parts;
+    if (member.term === this.#term || !member.hasLeader) return;
+    this.#term = member.term;
+    this.#load = 0;
+    this.#timed = undefined;
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    if (this.#queue.count === 0 || this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#parts.clock.defer(this.#serve);
+  }
+
+  #noteLatency(ms: number): void {
+    this.#timed = undefined;
+    const wide = ms > WRITE_LATENCY_MS_MAX ? this.#wide / 2 : this.#wide * 1.25;
+    this.#wide = Math.min(this.#loadMax, Math.max(PROTECTED_WRITE_LOAD_MIN, wide));
+    const narrow = Math.min(ms * 1000 * PROTECTED_LATENCY_SHARE, 2 * this.#narrow, this.#wide);
+    this.#narrow = Math.max(PROTECTED_WRITE_LOAD_MIN, narrow);
+  }
+
+  readonly #hasRoom = (): boolean =>
+    this.#load < (this.#parts.shares.isProtecting ? this.#narrow : this.#wide);
+
+  readonly #serve = (): void => {
+    this.#isScheduled = false;
+    this.#queue.serve(this.#hasRoom);
+  };
+}

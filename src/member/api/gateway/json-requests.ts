@@ -1,0 +1,233 @@
+/**
+ * Reads a call's requests from an HTTP body: one JSON value for a method that takes one message, or a sequence of them
+ * for a bidirectional stream. They are delivered as they arrive, so that client and server can take turns. While the
+ * service is paused, or a large request waits for memory, the client is held back.
+ */
+import type { BodyFlow, BodyReader, HttpRequest } from '../../../base/platform/index.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.js';
+import {
+  type Claim,
+  type Intake,
+  Status,
+  UNGRANTED_MESSAGE_BYTES_MAX,
+} from '../../../rpc/transport/index.js';
+import { Reason, type RpcMethod } from '../../../rpc/wire/index.js';
+import type { GatewayCall } from './gateway-call.js';
+import { readJson, TooManyElements } from './json-reader.js';
+import { JsonSplitter, Split } from './json-splitter.js';
+import { JsonError } from './json-tokens.js';
+import { BASE64_BYTES_PER_BYTE, JSON_BYTES_PER_MESSAGE_BYTE } from './limits.js';
+
+export interface RequestLimits {
+  /** Largest request message, as over gRPC. */
+  readonly maxRecvMessageBytes: number;
+  /** Accounts for all incoming requests, including gRPC's. By default each request is limited separately. */
+  readonly intake?: Intake;
+  /** The most compares and operations of a transaction. */
+  readonly txnItemsMax?: number;
+}
+
+export class JsonRequests implements BodyReader {
+  readonly #call: GatewayCall;
+  readonly #method: RpcMethod;
+  readonly #messageBytesMax: number;
+  readonly #itemsMax: number | undefined;
+  readonly #splitter: JsonSplitter;
+  readonly #refuse: (code: number, message: string) => void;
+  readonly #intake: Intake | undefined;
+  #claim: Claim | undefined;
+  #sender: object = this;
+  /** The size that a large request is expected to have. */
+  #expectedBytes: number;
+  #pendingBytes = 0;
+  #flow: BodyFlow | undefined;
+  /** True once all requests have been delivered. */
+  #isDone = false;
+  #isPumping = false;
+
+  /** `refuse` is called if the method takes one message, and the body has none. */
+  constructor(
+    call: GatewayCall,
+    method: RpcMethod,
+    { maxRecvMessageBytes: messageBytesMax, intake, txnItemsMax }: RequestLimits,
+    refuse: (code: number, message: string) => void,
+  ) {
+    this.#itemsMax = txnItemsMax;
+    this.#intake = intake;
+    this.#call = call;
+    this.#method = method;
+    this.#messageBytesMax = messageBytesMax;
+    this.#splitter = new JsonSplitter(messageBytesMax * JSON_BYTES_PER_MESSAGE_BYTE);
+    this.#expectedBytes = Math.ceil(messageBytesMax * BASE64_BYTES_PER_BYTE);
+    this.#refuse = refuse;
+    call.onResume = () => this.#resume();
+    call.onOver = () => this.#drop(0);
+  }
+
+  begin(request: HttpRequest): void {
+    this.#sender = request.connection ?? this;
+    const bodyBytes = Number(request.header('content-length'));
+    const isKnownLarge = bodyBytes > UNGRANTED_MESSAGE_BYTES_MAX && this.#method.kind !== 'bidiStream';
+    if (isKnownLarge) {
+      this.#expectedBytes = Math.min(bodyBytes, this.#messageBytesMax * JSON_BYTES_PER_MESSAGE_BYTE);
+      this.#hold(0, 0, true);
+    }
+    this.#flow = request.readBody(this);
+    if (this.#mustWait) this.#flow.pause();
+  }
+
+  onChunk(bytes: Uint8Array): void {
+    if (this.#isOver) return;
+    this.#splitter.feed(bytes);
+    this.#pump();
+    this.#noteInput(0, bytes.length);
+  }
+
+  onPending(bytes: number): void {
+    this.#noteInput(bytes, Math.max(0, bytes - this.#pendingBytes));
+  }
+
+  onEnd(): void {
+    if (this.#isOver) return;
+    this.#splitter.end();
+    this.#pump();
+  }
+
+  #noteInput(pendingBytes: number, arrivedBytes: number): void {
+    if (this.#isOver) return;
+    this.#pendingBytes = pendingBytes;
+    const bytes = this.#splitter.heldBytes + pendingBytes;
+    // The backlog of a paused service may stay for long, so it gets no grant.
+    this.#hold(bytes, arrivedBytes, bytes > UNGRANTED_MESSAGE_BYTES_MAX && !this.#call.paused);
+    if (this.#mustWait) this.#flow?.pause();
+  }
+
+  /** Counts the buffered bytes against the limit that all connections share. */
+  #hold(bytes: number, arrivedBytes: number, needsGrant: boolean): void {
+    const intake = this.#intake;
+    if (intake === undefined || (bytes === 0 && !needsGrant && this.#claim === undefined)) return;
+    this.#claim ??= this.#openClaim(intake);
+    if (needsGrant) intake.ask(this.#claim, this.#expectedBytes);
+    intake.hold(this.#claim, bytes, arrivedBytes);
+  }
+
+  #openClaim(intake: Intake): Claim {
+    return intake.open(this.#sender, {
+      onGranted: () => this.#resumeFlow(),
+      onLapsed: () => this.#splitter.heldBytes + this.#pendingBytes,
+      onRefused: (code, message) => this.#call.fail(code, message),
+    });
+  }
+
+  /** Forgets the input. The HTTP request keeps this object for as long as its response is sent. */
+  #drop(keptBytes: number): void {
+    this.#splitter.clear();
+    this.#complete(keptBytes);
+  }
+
+  #complete(keptBytes: number): void {
+    const claim = this.#claim;
+    if (claim === undefined) return;
+    const hasWaited = claim.state === 'waiting';
+    if (keptBytes > 0) this.#call.isMetered = true;
+    this.#intake!.complete(claim, keptBytes);
+    if (hasWaited) this.#resumeFlow();
+  }
+
+  get #mustWait(): boolean {
+    return !this.#isOver && (this.#call.paused || this.#claim?.state === 'waiting');
+  }
+
+  #resumeFlow(): void {
+    if (!this.#mustWait) this.#flow?.resume();
+  }
+
+  get #isOver(): boolean {
+    return this.#isDone || this.#call.finished;
+  }
+
+  #resume(): void {
+    this.#pump();
+    this.#noteInput(this.#pendingBytes, 0);
+    this.#resumeFlow();
+  }
+
+  #pump(): void {
+    if (this.#isPumping) return;
+    this.#isPumping = true;
+    while (!this.#isOver && !this.#call.paused) if (!this.#next()) break;
+    this.#isPumping = false;
+  }
+
+  /** Returns whether there may be more. */
+  #next(): boolean {
+    switch (this.#splitter.next()) {
+      case Split.MORE:
+        return false;
+      case Split.VALUE:
+        this.#take(this.#splitter.value);
+        return true;
+      case Split.END:
+        this.#ended();
+        return false;
+      case Split.TOO_LARGE:
+        this.#isDone = true;
+        this.#tooLarge(this.#messageBytesMax * JSON_BYTES_PER_MESSAGE_BYTE + 1);
+        return false;
+      default:
+        this.#malformed(this.#splitter.error);
+        return false;
+    }
+  }
+
+  #take(json: Uint8Array): void {
+    let message: Uint8Array;
+    try {
+      message = this.#method.request.toBytes(readJson(this.#method.request, json, this.#itemsMax));
+    } catch (error) {
+      if (error instanceof TooManyElements)
+        return this.#call.fail(Reason.TOO_MANY_OPS.code, Reason.TOO_MANY_OPS.message);
+      if (!(error instanceof JsonError)) throw error;
+      return this.#malformed(error.message);
+    }
+    if (message.length > this.#messageBytesMax) {
+      this.#isDone = true;
+      return this.#tooLarge(message.length);
+    }
+    if (this.#method.kind !== 'bidiStream') this.#isDone = true;
+    // A unary request stays in memory until it is answered.
+    if (this.#isDone) this.#drop(this.#method.kind === 'unary' ? message.length : 0);
+    else this.#complete(0);
+    this.#deliver(message);
+  }
+
+  #deliver(message: Uint8Array): void {
+    this.#call.deliver(message);
+    if (this.#method.kind === 'serverStream') this.#call.halfClose();
+  }
+
+  /** A method that takes one message treats an empty body as an empty message. */
+  #ended(): void {
+    this.#isDone = true;
+    this.#complete(0);
+    if (this.#method.kind === 'bidiStream') this.#call.halfClose();
+    else this.#deliver(EMPTY_BYTES);
+  }
+
+  /**
+   * As in etcd, malformed input only closes the client's side of a stream. Earlier requests still get their responses.
+   */
+  #malformed(text: string): void {
+    this.#isDone = true;
+    this.#drop(0);
+    if (this.#method.kind === 'bidiStream') this.#call.halfClose();
+    else this.#refuse(Status.INVALID_ARGUMENT, text);
+  }
+
+  #tooLarge(bytes: number): void {
+    this.#call.fail(
+      Status.RESOURCE_EXHAUSTED,
+      `grpc: received message larger than max (${bytes} vs. ${this.#messageBytesMax})`,
+    );
+  }
+}

@@ -1,0 +1,161 @@
+/**
+ * Identifies the user of a call by its token, in the metadata `token` or else `authorization` (with or without `Bearer
+ * `). Without a token, the user is the one named by the connection's certificate. With neither there is no user, and
+ * the call is rejected while auth is enabled.
+ */
+
+import { type ServerCall, Status, type StreamCall } from '../../../../rpc/transport/index.js';
+import { Reason, type Refusal } from '../../../../rpc/wire/index.js';
+import type { AuthRefusal, Credentials } from '../../../../store/auth/index.js';
+import { authReason } from '../../../../store/state-machine/index.js';
+import { type ApiContext, type ReadContext, refuse } from '../context.js';
+
+const BEARER = 'Bearer ';
+
+export function tokenOf(call: ServerCall): string | undefined {
+  const token = call.metadata('token') ?? call.metadata('authorization');
+  return token?.startsWith(BEARER) === true ? token.slice(BEARER.length) : token;
+}
+
+/**
+ * Under etcd's protocol a promotion is forwarded with a token, because the leader does not see the caller's
+ * certificate.
+ */
+export function withTokenForLeader(
+  context: ApiContext,
+  call: ServerCall,
+  next: (token: string | undefined) => void,
+): void {
+  const { machine, member, logins } = context;
+  const token = tokenOf(call);
+  const isMissing =
+    token === undefined && machine.auth.enabled && machine.protocol.usesEtcdFormat && !member.isLeader;
+  const caller = isMissing ? certifiedCaller(context, call) : undefined;
+  if (caller === undefined) return next(token);
+  void logins
+    .vouchFor(caller)
+    .then((outcome) => (typeof outcome === 'string' ? next(outcome) : refuse(call, outcome)));
+}
+
+/** Authorizes a membership change that another member has forwarded with its caller's token. */
+export function judgeAdmin(
+  context: Pick<ApiContext, 'machine' | 'logins'>,
+  token: string | undefined,
+  done: (refusal: Refusal | undefined) => void,
+): void {
+  const { auth, permissions } = context.machine;
+  if (!auth.enabled) return done(undefined);
+  if (token === undefined) return done(authReason(permissions.admin(undefined)));
+  context.logins.identify(token, (caller) => {
+    done(caller === undefined ? Reason.INVALID_AUTH_TOKEN : authReason(permissions.admin(caller)));
+  });
+}
+
+/**
+ * Returns the user that the call's certificate names, with current permissions. As in etcd, this excludes calls marked
+ * as coming from a gateway, whose certificate is the gateway's.
+ */
+export function certifiedCaller(context: ReadContext, call: ServerCall): Credentials | undefined {
+  const user = call.certifiedName;
+  if (user === undefined || call.metadata('grpcgateway-accept') !== undefined) return undefined;
+  return { user, revision: context.machine.auth.revision };
+}
+
+/**
+ * Continues once the caller is identified. An invalid token ends the call. Tokens are ignored while auth is disabled.
+ */
+export function identify(
+  context: ReadContext,
+  call: ServerCall,
+  next: (caller: Credentials | undefined) => void,
+): void {
+  if (!context.machine.auth.enabled) return next(undefined);
+  const token = tokenOf(call);
+  if (token === undefined) return next(certifiedCaller(context, call));
+  const known = context.logins.known(token);
+  if (known !== undefined) return call.finished ? undefined : next(known);
+  call.enter?.('auth');
+  context.logins.identify(token, (caller) => {
+    call.enter?.('handle');
+    if (call.finished) return;
+    if (caller === undefined) refuse(call, Reason.INVALID_AUTH_TOKEN);
+    else next(caller);
+  });
+}
+
+/** Returns the caller if it is known without waiting. Undefined means that {@link identify} must decide. */
+export function knownCaller(context: ReadContext, call: ServerCall): Credentials | undefined {
+  const token = tokenOf(call);
+  return token === undefined ? certifiedCaller(context, call) : context.logins.known(token);
+}
+
+/** The caller that a method needs: any, one with a name, or root. */
+export type Needed = 'nothing' | 'user' | 'root';
+
+export function refusalOf(
+  context: ReadContext,
+  caller: Credentials | undefined,
+  needed: Needed,
+): Refusal | undefined {
+  const { permissions } = context.machine;
+  if (needed === 'nothing') return undefined;
+  return authReason(needed === 'user' ? permissions.anyUser(caller) : permissions.admin(caller));
+}
+
+const CODE_NAMES: Readonly<Record<number, string>> = {
+  [Status.INVALID_ARGUMENT]: 'InvalidArgument',
+  [Status.PERMISSION_DENIED]: 'PermissionDenied',
+  [Status.UNAUTHENTICATED]: 'Unauthenticated',
+};
+
+/** Authorizes a message of a stream whose token is already resolved. See {@link whenTokenKnown}. */
+export function refusalNow(
+  context: ApiContext,
+  call: ServerCall,
+  ask: (caller: Credentials | undefined) => AuthRefusal | undefined,
+): Refusal | undefined {
+  if (!context.machine.auth.enabled) return undefined;
+  const token = tokenOf(call);
+  const caller = token === undefined ? certifiedCaller(context, call) : context.logins.known(token);
+  if (token !== undefined && caller === undefined) return Reason.INVALID_AUTH_TOKEN;
+  return authReason(ask(caller));
+}
+
+/** Returns the Go error text that clients expect if the caller may not watch, or else undefined. */
+export function watchRefusal(
+  context: ApiContext,
+  call: ServerCall,
+  key: Uint8Array,
+  rangeEnd: Uint8Array,
+): string | undefined {
+  const { permissions } = context.machine;
+  const refusal = refusalNow(context, call, (caller) => permissions.range(caller, { key, rangeEnd }));
+  if (refusal === undefined) return undefined;
+  return `rpc error: code = ${CODE_NAMES[refusal.code] ?? 'Unknown'} desc = ${refusal.message}`;
+}
+
+/**
+ * Holds back a stream's messages until its token is resolved, which may take a moment on a member that has not seen it
+ * yet. `open` then takes over the stream and receives them. If the token is unknown, each request is rejected
+ * separately.
+ */
+export function whenTokenKnown(context: ApiContext, call: StreamCall, open: () => void): void {
+  const token = context.machine.auth.enabled ? tokenOf(call) : undefined;
+  if (token === undefined || context.logins.known(token) !== undefined) return open();
+  const held: Uint8Array[] = [];
+  let isCancelled = false;
+  let isHalfClosed = false;
+  call.onMessage = (message, start, end) => void held.push(message.slice(start, end));
+  call.onHalfClose = () => {
+    isHalfClosed = true;
+  };
+  call.onCancel = () => {
+    isCancelled = true;
+  };
+  context.logins.identify(token, () => {
+    if (isCancelled) return;
+    open();
+    for (const message of held) call.onMessage?.(message, 0, message.length);
+    if (isHalfClosed) call.onHalfClose?.();
+  });
+}

@@ -1,0 +1,129 @@
+/** A read that takes several event-loop iterations, and claims memory as its response grows or moves it to a file. */
+import { BLOCK_BYTES, type Piece } from '../../../../base/stdx/index.js';
+import type { ServerCall } from '../../../../rpc/transport/index.js';
+import { Reason, type Refusal } from '../../../../rpc/wire/index.js';
+import type { LongRead } from '../../fairness/read-queue.js';
+import type { ResponseFile } from '../../fairness/response-files.js';
+import type { Share } from '../../fairness/shares.js';
+import { authRevisionOf, type ReadContext, refuse, tooLongFor } from '../context.js';
+import { AT_ONCE_MS_MAX } from '../limits.js';
+
+export interface Reading {
+  readonly call: ServerCall;
+  readonly share: Share;
+  readonly requestBytes: number;
+}
+
+export abstract class SlicedRead implements LongRead {
+  readonly share: Share;
+  protected readonly context: ReadContext;
+  readonly call: ServerCall;
+  readonly #requestBytes: number;
+  readonly #authRevision: number;
+  readonly #restart: () => void;
+  protected file: ResponseFile | undefined;
+
+  /** The caller's permissions must have been checked. `restart` begins the read anew, and must not refer to this object. */
+  constructor(context: ReadContext, { call, share, requestBytes }: Reading, restart: () => void) {
+    this.#restart = restart;
+    this.context = context;
+    this.call = call;
+    this.share = share;
+    this.#requestBytes = requestBytes;
+    this.#authRevision = authRevisionOf(context);
+  }
+
+  /** The memory that it holds. */
+  protected abstract readonly heldBytes: number;
+
+  /** Runs a slice. Returns false if that was the last. */
+  protected abstract advance(): boolean;
+
+  step(): boolean {
+    const { call, context } = this;
+    const { room, reads, files } = context.traffic;
+    if (call.finished) return this.drop();
+    if (authRevisionOf(context) !== this.#authRevision) return this.onAuthChanged();
+    if (!this.advance()) return false;
+    const isInFile = this.fileBytes > 0;
+    if (isInFile) room.lower(call, BLOCK_BYTES + this.#requestBytes + this.heldBytes);
+    if (!room.claim(call, this.heldBytes, true)) return this.#waitForMemory();
+    if (!isInFile || !files!.isDiskBehind) return true;
+    files!.whenFlushed(() => reads.add(this));
+    return false;
+  }
+
+  #waitForMemory(): false {
+    const { call, share, heldBytes } = this;
+    const { room, reads, rangeBytesMax } = this.context.traffic;
+    const waiting = { call, requestBytes: this.#requestBytes, mayGrow: true };
+    if (room.isLargest(call)) {
+      room.wait(share, { ...waiting, bytes: heldBytes, run: () => reads.add(this) });
+      return false;
+    }
+    this.drop();
+    room.wait(share, { ...waiting, bytes: Math.min(2 * heldBytes, rangeBytesMax), run: this.#restart });
+    return false;
+  }
+
+  protected get fileBytes(): number {
+    return this.file?.sizeBytes ?? 0;
+  }
+
+  /**
+   * Runs all remaining slices now, so that continuous compactions cannot keep the read from finishing. Everything else
+   * waits meanwhile, so a response that has outgrown its memory gives up after a while, or at half the size of a file.
+   */
+  finishAtOnce(): false {
+    const { room, fileBytesMax } = this.context.traffic;
+    const { clock } = this.context.member;
+    const deadline = clock.now() + AT_ONCE_MS_MAX;
+    while (this.advance()) {
+      const bytesMax = clock.now() < deadline ? fileBytesMax / 2 : 0;
+      if (this.fileBytes > bytesMax || !room.claim(this.call, this.heldBytes))
+        return this.refuse(Reason.TOO_MANY_REQUESTS);
+    }
+    return false;
+  }
+
+  protected onAuthChanged(): false {
+    return this.refuse(Reason.AUTH_OLD_REVISION);
+  }
+
+  /** The response needs more than `bytesMax` of memory. It is read again later if other responses have the disk. */
+  protected onTooLong(bytesMax: number): false {
+    const { call, share, file } = this;
+    const bytes = bytesMax + this.fileBytes;
+    if (file?.isCrowdedOut !== true) return this.refuse(tooLongFor(bytes));
+    this.drop();
+    const waiting = { call, requestBytes: this.#requestBytes, bytes: 2 * bytes, run: this.#restart };
+    this.context.traffic.files!.wait(share, waiting);
+    return false;
+  }
+
+  protected reply(pieces: readonly Piece[]): false {
+    this.context.traffic.room.release(this.call);
+    this.file?.detach();
+    this.call.replyPieces(pieces);
+    return false;
+  }
+
+  protected restart(): false {
+    this.drop();
+    this.#restart();
+    return false;
+  }
+
+  protected refuse(refusal: Refusal): false {
+    this.drop();
+    refuse(this.call, refusal);
+    return false;
+  }
+
+  /** Frees what has been read. */
+  protected drop(): false {
+    this.context.traffic.room.release(this.call);
+    this.file?.close();
+    return false;
+  }
+}

@@ -1,0 +1,21 @@
+/** The check of the storage quota and the memory, which comes first for a request that adds to the store. */
+
+import type { ServerCall } from '../../../../rpc/transport/index.js';
+import { Reason } from '../../../../rpc/wire/index.js';
+import { type ApiContext, refuse } from '../context.js';
+
+/**
+ * Returns whether the request fits. If not, the call fails after the alarm is raised, so that the caller then sees the
+ * alarm.
+ */
+export function withinQuota(context: ApiContext, call: ServerCall, costBytes: number): boolean {
+  if (context.member.guard.hasRoomFor(costBytes)) return true;
+  refuseForSpace(context, call);
+  return false;
+}
+
+function refuseForSpace(context: ApiContext, call: ServerCall): void {
+  context.member.guard.raiseNoSpace(() => {
+    if (!call.finished) refuse(call, Reason.NO_SPACE);
+  });
+}

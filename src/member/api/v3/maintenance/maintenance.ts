@@ -1,0 +1,217 @@
+/** etcdserverpb.Maintenance: the state of this member. Needs no leader and no quorum. */
+
+import { databaseSizeFields, defragmentationFields, durationText } from '../../../../base/platform/index.js';
+import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.js';
+import {
+  AlarmAction,
+  AlarmRequest,
+  AlarmResponse,
+  DefragmentRequest,
+  DefragmentResponse,
+  HashKVRequest,
+  HashKVResponse,
+  HashRequest,
+  HashResponse,
+  MoveLeaderRequest,
+  MoveLeaderResponse,
+  Reason,
+  RequestKind,
+  type ResponseHeader,
+  StatusRequest,
+  StatusResponse,
+} from '../../../../rpc/wire/index.js';
+import type { Backend } from '../../../../store/mvcc/index.js';
+import { alarmName } from '../../../../store/state-machine/index.js';
+import { identify, type Needed, refusalOf } from '../auth/credentials.js';
+import { type ApiContext, refuse } from '../context.js';
+import { replyWith, unaryMethod } from '../unary.js';
+import { BackendHash } from './backend-hash.js';
+import { downgradeMethod } from './downgrade.js';
+
+/** The records hashed between two yields. They take a millisecond or two. */
+const HASH_RECORDS_PER_TURN = 2000;
+
+/** The backend of this member. */
+export interface MaintainedBackend extends Pick<Backend, 'size' | 'snapshot'> {
+  /** The file. */
+  readonly path: string;
+  /** Returns free space to the system while the member keeps serving. */
+  defragment(): Promise<unknown>;
+}
+
+export function headerOf({ member, machine }: ApiContext): ResponseHeader {
+  const { clusterId, memberId } = member.options;
+  return { clusterId, memberId, revision: machine.store.revision, raftTerm: machine.appliedTerm };
+}
+
+/** Formats alarms as etcd 3.5 and 3.6 do, without a member id of 0 and with a trailing space. */
+function errorsOf({ member, machine }: ApiContext): string[] {
+  const alarms = machine.alarms
+    .list()
+    .map(
+      ({ memberId, alarm }) => `${memberId === 0n ? '' : `memberID:${memberId} `}alarm:${alarmName(alarm)} `,
+    );
+  return member.hasLeader ? alarms : [Reason.NO_LEADER.message, ...alarms];
+}
+
+export function statusOf(context: ApiContext, backend: MaintainedBackend): StatusResponse {
+  const { member, machine } = context;
+  const { target } = machine.downgrade;
+  const { allocatedBytes, inUseBytes } = backend.size();
+  return {
+    header: headerOf(context),
+    version: context.options.version,
+    dbSize: allocatedBytes,
+    leader: member.leader,
+    raftIndex: member.commitIndex,
+    raftTerm: member.term,
+    raftAppliedIndex: machine.appliedIndex,
+    errors: errorsOf(context),
+    dbSizeInUse: inUseBytes,
+    isLearner: member.isLearner,
+    storageVersion: context.machine.version.orOf(context.options.version),
+    dbSizeQuota: member.guard.quota.bytes,
+    downgradeInfo: { enabled: target.enabled, targetVersion: target.version },
+  };
+}
+
+function statusMethod(context: ApiContext, backend: MaintainedBackend): MethodHandler {
+  const response = (call: ServerCall): void =>
+    replyWith(context, call, StatusResponse, statusOf(context, backend));
+  return unaryMethod(context, StatusRequest, response, { servesLearner: true, needs: 'user' });
+}
+
+/** The response has no header, as in etcd. */
+function moveLeaderMethod(context: ApiContext): MethodHandler {
+  const move = (call: ServerCall, request: MoveLeaderRequest): void =>
+    context.member.transferLeadership(request.targetId, (refusal) => {
+      if (call.finished) return;
+      if (refusal !== undefined) refuse(call, refusal);
+      else replyWith(context, call, MoveLeaderResponse, { header: undefined });
+    });
+  return unaryMethod(context, MoveLeaderRequest, move, { needs: 'root' });
+}
+
+/** Listing alarms is a linearizable read. Every other action goes through the log. */
+function alarmMethod(context: ApiContext): MethodHandler {
+  const { member, machine } = context;
+  const ask = (call: ServerCall, { alarm }: AlarmRequest): void =>
+    member.readBarrier((refusal) => {
+      if (call.finished) return;
+      if (refusal !== undefined) return refuse(call, refusal);
+      const alarms = machine.alarms.list(alarm);
+      replyWith(context, call, AlarmResponse, { header: headerOf(context), alarms });
+    }, call);
+  const change = (call: ServerCall, request: AlarmRequest): void => {
+    const body = AlarmRequest.toBytes(request);
+    member.propose(RequestKind.ALARM, body, 0, body.length, call);
+  };
+  const response = (call: ServerCall, request: AlarmRequest): void => {
+    const asks = request.action === AlarmAction.GET;
+    withRights(context, call, asks ? 'user' : 'root', () => (asks ? ask : change)(call, request));
+  };
+  return unaryMethod(context, AlarmRequest, response);
+}
+
+/** Continues if the caller has the permissions that the request needs. */
+function withRights(context: ApiContext, call: ServerCall, needs: Needed, next: () => void): void {
+  identify(context, call, (caller) => {
+    const refusal = context.machine.auth.enabled ? refusalOf(context, caller, needs) : undefined;
+    if (refusal !== undefined) refuse(call, refusal);
+    else next();
+  });
+}
+
+function hashKvMethod(context: ApiContext): MethodHandler {
+  const { member, machine } = context;
+  const hashAll = (call: ServerCall, request: HashKVRequest): void => {
+    const run = machine.store.hashKv(Math.max(request.revision, 0), true);
+    const began = member.clock.now();
+    const work = (): void => {
+      if (call.finished) return;
+      if (!run.step(HASH_RECORDS_PER_TURN)) return member.clock.defer(work);
+      if (run.status === 'future') return refuse(call, Reason.FUTURE_REVISION);
+      if (run.status === 'compacted') return refuse(call, Reason.COMPACTED);
+      member.counters.hashKvSeconds.observe((member.clock.now() - began) / 1000);
+      const { hash, hashRevision, compactRevision } = run;
+      const header = headerOf(context);
+      replyWith(context, call, HashKVResponse, { header, hash, hashRevision, compactRevision });
+    };
+    work();
+  };
+  return unaryMethod(context, HashKVRequest, hashAll, { needs: 'root' });
+}
+
+/** The response has no header, as in etcd. */
+function defragmentMethod(context: ApiContext, backend: MaintainedBackend): MethodHandler {
+  const { clock, counters } = context.member;
+  const { log } = context;
+  const { path } = backend;
+  const defragment = (call: ServerCall): void => {
+    const began = clock.now();
+    const before = backend.size();
+    log.log('info', 'starting defragment');
+    log.log('info', 'defragmenting', { path, ...databaseSizeFields(before) });
+    counters.defragmentsUnderWay++;
+    backend.defragment().then(
+      () => {
+        counters.defragmentsUnderWay--;
+        const tookMs = clock.now() - began;
+        counters.defragmentSeconds.observe(tookMs / 1000);
+        log.log('info', 'finished defragmenting directory', {
+          path,
+          ...defragmentationFields(before, backend.size()),
+          took: durationText(tookMs),
+        });
+        log.log('info', 'finished defragment');
+        if (!call.finished) replyWith(context, call, DefragmentResponse, { header: undefined });
+      },
+      (error: Error) => {
+        counters.defragmentsUnderWay--;
+        log.log('warn', 'failed to defragment', { path, error: error.message });
+        call.finish(Status.UNKNOWN, error.message);
+      },
+    );
+  };
+  // etcd's runbook defragments right after a compaction, whose records may not have been removed yet.
+  const afterCompaction = (call: ServerCall): void =>
+    context.member.maintenance.whenCompacted(context.machine.store.compactedRevision, (refusal) => {
+      if (refusal === undefined) defragment(call);
+      else if (!call.finished) refuse(call, refusal);
+    });
+  return unaryMethod(context, DefragmentRequest, afterCompaction, { needs: 'root' });
+}
+
+/** Hashes the backend as committed when the call arrived, in slices between other requests. */
+function hashMethod(context: ApiContext, backend: MaintainedBackend): MethodHandler {
+  const hashAll = (call: ServerCall): void => {
+    const view = backend.snapshot();
+    const run = new BackendHash(view);
+    const { clock, counters } = context.member;
+    const began = clock.now();
+    const work = (): void => {
+      if (call.finished) return view.close();
+      if (!run.step(HASH_RECORDS_PER_TURN)) return clock.defer(work);
+      view.close();
+      counters.hashSeconds.observe((clock.now() - began) / 1000);
+      replyWith(context, call, HashResponse, { header: headerOf(context), hash: run.hash });
+    };
+    work();
+  };
+  return unaryMethod(context, HashRequest, hashAll, { needs: 'root' });
+}
+
+export function maintenanceService(
+  context: ApiContext,
+  backend: MaintainedBackend,
+): [string, MethodHandler][] {
+  return [
+    ['/etcdserverpb.Maintenance/HashKV', hashKvMethod(context)],
+    ['/etcdserverpb.Maintenance/Status', statusMethod(context, backend)],
+    ['/etcdserverpb.Maintenance/Alarm', alarmMethod(context)],
+    ['/etcdserverpb.Maintenance/Defragment', defragmentMethod(context, backend)],
+    ['/etcdserverpb.Maintenance/Hash', hashMethod(context, backend)],
+    ['/etcdserverpb.Maintenance/Downgrade', downgradeMethod(context, () => headerOf(context))],
+    ['/etcdserverpb.Maintenance/MoveLeader', moveLeaderMethod(context)],
+  ];
+}

@@ -1,0 +1,179 @@
+/** The services of a standby: serializable reads, logins and its status. It has a copy of the state, but no log. */
+
+import type { Clock, LogSink } from '../../../base/platform/index.js';
+import { ByteWriter } from '../../../base/stdx/index.js';
+import {
+  type MethodHandler,
+  type ServerCall,
+  type ServiceTable,
+  Status,
+} from '../../../rpc/transport/index.js';
+import {
+  AuthenticateRequest,
+  AuthenticateResponse,
+  Reason,
+  type Refusal,
+  type ResponseHeader,
+  StatusRequest,
+  StatusResponse,
+  TokenIssue,
+} from '../../../rpc/wire/index.js';
+import type { Backend } from '../../../store/mvcc/index.js';
+import {
+  checkTxn,
+  type HeaderWriter,
+  isReadOnlyTxn,
+  type StateMachine,
+} from '../../../store/state-machine/index.js';
+import { type LoginOptions, Logins, type Member } from '../../server/index.js';
+import type { Traffic } from '../fairness/traffic.js';
+import { passwordMethod } from './auth/auth.js';
+import { type ApiOptions, type ReadContext, refuse, refuseMalformed } from './context.js';
+import { decodeTxn } from './kv/kv.js';
+import { RangeMethod } from './kv/range.js';
+import { readTxn } from './kv/read-txn.js';
+import { replyWith, unaryMethod } from './unary.js';
+
+const READ_ONLY: Refusal = {
+  code: Status.FAILED_PRECONDITION,
+  message: 'etcdserver: a standby serves only serializable reads',
+};
+const LOADING: Refusal = {
+  code: Status.UNAVAILABLE,
+  message: 'etcdserver: the standby has not loaded the backup yet',
+};
+
+const RANGE = '/etcdserverpb.KV/Range';
+const TXN = '/etcdserverpb.KV/Txn';
+const AUTHENTICATE = '/etcdserverpb.Auth/Authenticate';
+const STATUS = '/etcdserverpb.Maintenance/Status';
+/** The common writes get an explanation. Other methods are unimplemented. */
+const WRITES = ['KV/Put', 'KV/DeleteRange', 'KV/Compact', 'Lease/LeaseGrant'].map(
+  (name) => `/etcdserverpb.${name}`,
+);
+
+export interface StandbyCopy {
+  readonly clusterId: bigint;
+  readonly machine: StateMachine;
+  readonly header: HeaderWriter;
+  readonly backend: Pick<Backend, 'size'>;
+}
+
+export interface StandbyParts {
+  readonly clock: Clock;
+  readonly log: LogSink;
+  readonly options: ApiOptions;
+  readonly traffic: Traffic;
+  readonly loginOptions: LoginOptions;
+}
+
+type Handler = (call: ServerCall, buf: Uint8Array, start: number, end: number) => void;
+
+export class StandbyServices {
+  readonly table: ServiceTable;
+  readonly #parts: StandbyParts;
+  #context: ReadContext | undefined;
+  #handlers = new Map<string, Handler>();
+
+  constructor(parts: StandbyParts) {
+    this.#parts = parts;
+    const methodOf = (path: string): MethodHandler => ({
+      kind: 'unary',
+      handle: (call, ...request) => {
+        const handle = this.#handlers.get(path);
+        if (handle === undefined) return refuse(call, WRITES.includes(path) ? READ_ONLY : LOADING);
+        try {
+          handle(call, ...request);
+        } catch (error) {
+          refuseMalformed(call, error);
+        }
+      },
+    });
+    this.table = new Map([RANGE, TXN, AUTHENTICATE, STATUS, ...WRITES].map((path) => [path, methodOf(path)]));
+  }
+
+  /** Serves this copy from now on, or nothing. */
+  serve(copy: StandbyCopy | undefined): void {
+    this.#context?.logins.stop();
+    this.#context = copy && contextOf(this.#parts, copy);
+    this.#handlers = new Map(copy && handlersOf(this.#context!, copy));
+  }
+}
+
+function contextOf(
+  { clock, log, options, traffic, loginOptions }: StandbyParts,
+  { machine, header }: StandbyCopy,
+): ReadContext {
+  const readBarrier: Member['readBarrier'] = (read) => read(READ_ONLY);
+  // The only proposal is a login. Its token is valid on this standby alone.
+  const propose: Member['propose'] = (_kind, body, start, end, waiter) => {
+    const issue = TokenIssue.decode(body, start, end);
+    const token = `${issue.token}.${machine.appliedIndex}`;
+    logins.onLogin(token, issue.name);
+    const response = AuthenticateResponse.toBytes({ header: undefined, token });
+    waiter.reply(response, 0, response.length);
+  };
+  const logins: Logins = new Logins({ machine, clock, readBarrier, propose }, loginOptions);
+  // Without a leader, clients would get an error that tells them to retry.
+  const member = {
+    isLearner: false,
+    hasLeader: true,
+    expectsLeader: false,
+    hasFailed: false,
+    readsAreLocal: false,
+    readBarrier,
+    header,
+    clock,
+  };
+  return { member, machine, logins, options, traffic, log, scratch: new ByteWriter() };
+}
+
+function handlersOf(context: ReadContext, { clusterId, backend }: StandbyCopy): [string, Handler][] {
+  const { machine, options } = context;
+  const range = new RangeMethod(context);
+  const header = (): ResponseHeader => ({
+    clusterId,
+    memberId: 0n,
+    revision: machine.store.revision,
+    raftTerm: machine.appliedTerm,
+  });
+  const txn: Handler = (call, buf, start, end) => {
+    const request = decodeTxn(context, buf, start, end);
+    if (request === undefined) return refuse(call, Reason.TOO_MANY_OPS);
+    const refusal = checkTxn(request, options.maxTxnOps) ?? (isReadOnlyTxn(request) ? undefined : READ_ONLY);
+    if (refusal !== undefined) refuse(call, refusal);
+    else readTxn(context, call, request, end - start);
+  };
+  const authenticate = passwordMethod(context, AuthenticateRequest, (call, { name, password }) => {
+    void context.logins.logIn(
+      name,
+      password,
+      (outcome) => {
+        if (call.finished) return;
+        if (typeof outcome !== 'string') refuse(call, outcome);
+        else replyWith(context, call, AuthenticateResponse, { header: header(), token: outcome });
+      },
+      call,
+    );
+  });
+  const reportStatus = (call: ServerCall): void => {
+    const { allocatedBytes: dbSize, inUseBytes: dbSizeInUse } = backend.size();
+    const { appliedIndex, appliedTerm: raftTerm } = machine;
+    const position = { raftIndex: appliedIndex, raftAppliedIndex: appliedIndex, raftTerm };
+    const status = {
+      header: header(),
+      version: options.version,
+      dbSize,
+      dbSizeInUse,
+      isLearner: true,
+      ...position,
+    };
+    replyWith(context, call, StatusResponse, StatusResponse.create(status));
+  };
+  return [
+    [RANGE, (...request) => range.handle(...request)],
+    [TXN, txn],
+    [AUTHENTICATE, authenticate.handle as Handler],
+    [STATUS, unaryMethod(context, StatusRequest, reportStatus, { needs: 'user' }).handle as Handler],
+  ];
+}

@@ -1,0 +1,386 @@
+/**
+ * One Watch stream: a client's watchers, its control requests and its periodic progress responses. Deliveries come
+ * from the watchable store; when the client reads too slowly, the stream stops taking them (and requests) until the
+ * transport drains, and the store lets its watchers fall behind.
+ */
+
+import type { Clock, Random, Timer } from '../../../../base/platform/index.js';
+import {
+  compareBytes,
+  copyOf,
+  EMPTY_BYTES,
+  MalformedError,
+  type PieceFile,
+} from '../../../../base/stdx/index.js';
+import type { StreamCall } from '../../../../rpc/transport/index.js';
+import { Status } from '../../../../rpc/transport/index.js';
+import type { WatchCreateRequest } from '../../../../rpc/wire/index.js';
+import { FilterType, Reason } from '../../../../rpc/wire/index.js';
+import type {
+  EventPieces,
+  LongEvents,
+  WatchableStore,
+  Watcher,
+  WatchReader,
+  WatchSink,
+} from '../../../../store/mvcc/index.js';
+import { bytesOfWatcher, EVENT_DELETE, EVENT_PUT } from '../../../../store/mvcc/index.js';
+import type { ResponseFile } from '../../fairness/response-files.js';
+import type { Traffic } from '../../fairness/traffic.js';
+import { tooLongFor } from '../context.js';
+import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.js';
+import { WATCH_QUEUE_BYTES_HIGH } from '../limits.js';
+import { WatchMemory } from './watch-memory.js';
+import { decodeWatchRequest } from './watch-request.js';
+import type { WatchResponses } from './watch-response.js';
+import { encodeWatchIdField } from './watch-response.js';
+
+const PROGRESS_STEP_MS_MAX = 500;
+
+/** An empty key stands for the first of all keys. */
+const FIRST_KEY = new Uint8Array(1);
+
+const REASON_EMPTY_RANGE = 'mvcc: watcher range is empty';
+const REASON_DUPLICATE_ID = 'mvcc: duplicate watch ID provided on the WatchStream';
+const REASON_COMPACTED = 'etcdserver: mvcc: required revision has been compacted';
+const NO_LEADER = 'etcdserver: no leader';
+
+/** The common parts of a server's streams. */
+export interface WatchStreamParts {
+  readonly store: WatchableStore;
+  readonly responses: WatchResponses;
+  readonly clock: Clock;
+  readonly traffic: Traffic;
+  readonly userOf: (call: StreamCall) => string | undefined;
+  readonly random: Random;
+  readonly leaderMonitor: LeaderMonitor;
+  /** Between the progress responses of a stream; up to a tenth is added, so that streams do not all tick together. */
+  readonly progressNotifyMs: number;
+  /**
+   * Why a caller may not watch an interval, as the text of `cancel_reason`; undefined if it may. The range end is as
+   * in the request: empty, or a single zero byte for no upper bound.
+   */
+  readonly authorizeWatch: (call: StreamCall, key: Uint8Array, rangeEnd: Uint8Array) => string | undefined;
+  /** False if the member has no memory for another watcher of this size. By default it always has. */
+  readonly hasRoomForWatcher?: (bytes: number) => boolean;
+}
+
+/** A watcher as its client knows it. */
+class StreamWatcher implements WatchSink {
+  readonly reader: WatchStream;
+  readonly idField: Uint8Array;
+  readonly mayFragment: boolean;
+  readonly progressNotify: boolean;
+  /** Has had no events since the last progress tick. */
+  quiet = true;
+  /** Undefined once it has been dropped. Like a compacted one it stays registered, because proxies wait for a response to its cancel. */
+  watcher: Watcher | undefined;
+  /** The file of the long response that is being assembled. */
+  file: ResponseFile | undefined;
+  /** Set if the stream is traced. */
+  endSpan: (() => void) | undefined;
+
+  constructor(reader: WatchStream, id: bigint, request: WatchCreateRequest) {
+    this.reader = reader;
+    this.idField = encodeWatchIdField(id);
+    this.mayFragment = request.fragment;
+    this.progressNotify = request.progressNotify;
+  }
+
+  deliver(revision: number, events: EventPieces): void {
+    this.quiet = false;
+    this.reader.sendEvents(this, revision, events);
+  }
+
+  get partBytes(): number | undefined {
+    return this.mayFragment ? this.reader.partBytes : undefined;
+  }
+
+  shed(revision: number): void {
+    this.reader.drop(this, revision, Reason.TOO_MANY_REQUESTS.message);
+  }
+
+  newFile(): PieceFile | undefined {
+    this.file = this.reader.newFile();
+    return this.file;
+  }
+
+  admitsLong(heldBytes: number, revision: number): boolean {
+    return this.reader.admitsLong(this, heldBytes, revision);
+  }
+
+  deliverLong(revision: number, events: LongEvents): void {
+    this.file?.detach();
+    this.file = undefined;
+    this.quiet = false;
+    this.reader.sendLongEvents(this, revision, events);
+  }
+
+  caughtUp(revision: number): void {
+    if (this.progressNotify) this.reader.sendProgress(this, revision);
+  }
+
+  compacted(compactRevision: number): void {
+    this.reader.sendCompacted(this, compactRevision);
+  }
+}
+
+export class WatchStream implements WatchReader, LeaderDependent {
+  readonly #call: StreamCall;
+  readonly #parts: WatchStreamParts;
+  readonly #memory: WatchMemory;
+  readonly #watchers = new Map<bigint, StreamWatcher>();
+  #nextId = 0n;
+  #ready = true;
+  #ended = false;
+  /** The opening of the stream counts as a tick. */
+  #lastTickAt: number;
+  #nextTickAt = 0;
+  readonly #progressPeriodMs: number;
+  #progressTimer: Timer | undefined;
+
+  constructor(call: StreamCall, parts: WatchStreamParts) {
+    this.#call = call;
+    this.#parts = parts;
+    const share = parts.traffic.shares.of(call, parts.userOf(call));
+    this.#memory = new WatchMemory(call, share, parts, () => this.ready && parts.store.resume(this));
+    this.#lastTickAt = parts.clock.now();
+    this.#progressPeriodMs = parts.progressNotifyMs * (1 + parts.random.float() / 10);
+    call.queueBytesHigh = WATCH_QUEUE_BYTES_HIGH;
+    call.onMessage = (buf, start, end) => this.#onMessage(buf, start, end);
+    // A client that sends no more requests still wants its events: half-close is no reason to end.
+    call.onHalfClose = undefined;
+    call.onDrain = () => this.#onDrain();
+    call.onCancel = () => this.#end();
+    if (call.metadata('hasleader') === 'true') parts.leaderMonitor.add(this);
+  }
+
+  get ready(): boolean {
+    return this.#ready && !this.#memory.isWaiting;
+  }
+
+  get remoteAddress(): string {
+    return this.#call.remoteAddress;
+  }
+
+  get roomBytes(): number {
+    return this.#call.roomBytes ?? Number.POSITIVE_INFINITY;
+  }
+
+  get watcherCount(): number {
+    return this.#watchers.size;
+  }
+
+  onLeaderLost(): void {
+    this.#end();
+    this.#call.finish(Status.UNAVAILABLE, NO_LEADER);
+  }
+
+  sendEvents(watcher: StreamWatcher, revision: number, events: EventPieces): void {
+    const { responses } = this.#parts;
+    this.#sent(responses.events(this.#call, watcher.idField, revision, events, watcher.mayFragment));
+    this.#memory.noteSent();
+  }
+
+  admits(bytes: number): boolean {
+    return this.#memory.admits(bytes);
+  }
+
+  newFile(): ResponseFile | undefined {
+    return this.#parts.traffic.fileForRead(this.#call);
+  }
+
+  admitsLong(watcher: StreamWatcher, heldBytes: number, revision: number): boolean {
+    const { traffic } = this.#parts;
+    const { file } = watcher;
+    if (heldBytes <= traffic.rangeBytesMax || file?.isCrowdedOut === true)
+      return this.#memory.admitsLong(heldBytes, file);
+    this.#memory.release();
+    const bytesMax = traffic.rangeBytesMax + (file?.sizeBytes ?? 0);
+    this.drop(watcher, revision, tooLongFor(bytesMax, 'watch fewer keys, or do without prev_kv').message);
+    return false;
+  }
+
+  /** Clients know one way to learn that they have missed events and must list again: a compaction. */
+  drop(watcher: StreamWatcher, revision: number, reason: string): void {
+    const { store, responses } = this.#parts;
+    store.cancel(watcher.watcher!);
+    watcher.watcher = undefined;
+    this.#sent(responses.compacted(this.#call, watcher.idField, revision + 1, reason));
+  }
+
+  get partBytes(): number {
+    return this.#parts.responses.partBytes;
+  }
+
+  sendLongEvents(watcher: StreamWatcher, revision: number, events: LongEvents): void {
+    this.#sent(this.#parts.responses.longEvents(this.#call, watcher.idField, revision, events));
+    this.#memory.noteSent();
+  }
+
+  /** The watcher stays registered: until its client cancels it, it is one that has not caught up. */
+  sendCompacted(watcher: StreamWatcher, compactRevision: number): void {
+    this.#sent(this.#parts.responses.compacted(this.#call, watcher.idField, compactRevision));
+  }
+
+  sendProgress(watcher: StreamWatcher, revision: number): void {
+    if (this.#ready) this.#sent(this.#parts.responses.progress(this.#call, watcher.idField, revision));
+  }
+
+  #onMessage(buf: Uint8Array, start: number, end: number): void {
+    if (this.#ended) return;
+    try {
+      const { request, watchId } = decodeWatchRequest(buf, start, end);
+      if (request.createRequest !== undefined) this.#create(request.createRequest, watchId);
+      else if (request.cancelRequest !== undefined) this.#cancel(watchId);
+      else if (request.progressRequest !== undefined) this.#progress();
+    } catch (error) {
+      if (!(error instanceof MalformedError)) throw error;
+      this.#end();
+      // A stream's text; a unary call's differs (grpc-go).
+      this.#call.finish(Status.INTERNAL, `grpc: failed to unmarshal the received message: ${error.message}`);
+    }
+  }
+
+  #create(request: WatchCreateRequest, requestedId: bigint): void {
+    const { store, responses } = this.#parts;
+    // Copied: a view would keep the connection's whole input chunk alive.
+    const key = request.key.length === 0 ? FIRST_KEY : copyOf(request.key);
+    const rangeEnd = request.rangeEnd.length === 0 ? EMPTY_BYTES : copyOf(request.rangeEnd);
+    const refusal = this.#refusalOf(request, requestedId, key, rangeEnd);
+    if (refusal !== undefined) {
+      this.#sent(responses.refused(this.#call, store.revision, refusal));
+      return;
+    }
+    const id = requestedId === 0n ? this.#takeId() : requestedId;
+    const watcher = new StreamWatcher(this, id, request);
+    this.#watchers.set(id, watcher);
+    watcher.endSpan = this.#call.trace?.child('watch', {
+      key,
+      range_end: rangeEnd,
+      start_rev: request.startRevision,
+      progress_notify: request.progressNotify,
+      prev_kv: request.prevKv,
+      fragment: request.fragment,
+    });
+    // Its first event is delivered in a later event-loop iteration, after the response with the watch id.
+    watcher.watcher = store.watch(
+      {
+        key,
+        rangeEnd,
+        startRevision: request.startRevision,
+        eventMask: eventMaskOf(request.filters),
+        prevKv: request.prevKv,
+      },
+      watcher,
+    );
+    if (watcher.progressNotify && this.#progressTimer === undefined) this.#armProgress();
+    this.#sent(responses.created(this.#call, watcher.idField, store.revision));
+  }
+
+  /** In etcd's order of checks. */
+  #refusalOf(
+    request: WatchCreateRequest,
+    id: bigint,
+    key: Uint8Array,
+    rangeEnd: Uint8Array,
+  ): string | undefined {
+    const reason = this.#parts.authorizeWatch(this.#call, key, rangeEnd);
+    if (reason !== undefined) return reason;
+    if (request.startRevision < 0) return REASON_COMPACTED;
+    const isOpen = rangeEnd.length === 1 && rangeEnd[0] === 0;
+    if (rangeEnd.length > 0 && !isOpen && compareBytes(key, rangeEnd) >= 0) return REASON_EMPTY_RANGE;
+    if (id !== 0n && this.#watchers.has(id)) return REASON_DUPLICATE_ID;
+    const hasRoom = this.#parts.hasRoomForWatcher?.(bytesOfWatcher({ key, rangeEnd })) ?? true;
+    return hasRoom ? undefined : Reason.TOO_MANY_REQUESTS.message;
+  }
+
+  /** Ids ascend and are never reused, except for those that clients choose. */
+  #takeId(): bigint {
+    while (this.#watchers.has(this.#nextId)) this.#nextId++;
+    return this.#nextId++;
+  }
+
+  #cancel(id: bigint): void {
+    const watcher = this.#watchers.get(id);
+    if (watcher === undefined) return;
+    this.#watchers.delete(id);
+    watcher.endSpan?.();
+    if (watcher.watcher !== undefined) this.#parts.store.cancel(watcher.watcher);
+    this.#sent(this.#parts.responses.canceled(this.#call, watcher.idField, this.#parts.store.revision));
+  }
+
+  /** Responds only if every watcher of the stream is caught up. Otherwise the client must ask again. */
+  #progress(): void {
+    const { store, responses } = this.#parts;
+    if (this.#watchers.size === 0) return;
+    store.flush();
+    for (const watcher of this.#watchers.values())
+      if (watcher.watcher !== undefined && !store.isCaughtUp(watcher.watcher)) return;
+    this.#sent(responses.streamProgress(this.#call, store.revision));
+  }
+
+  /** Ticks are counted from the opening of the stream, whenever the first watcher came that wants them. */
+  #armProgress(): void {
+    const { clock } = this.#parts;
+    const now = clock.now();
+    // From the last tick, not from now: a timer that fires a little early must not tick twice.
+    const periods = Math.max(1, Math.floor((now - this.#lastTickAt) / this.#progressPeriodMs) + 1);
+    this.#nextTickAt = this.#lastTickAt + periods * this.#progressPeriodMs;
+    // Streams whose ticks are close share one wake-up. A Kubernetes API server has sixty of them.
+    const stepMs = Math.min(PROGRESS_STEP_MS_MAX, this.#parts.progressNotifyMs / 10);
+    const wakeAt = Math.ceil(this.#nextTickAt / stepMs) * stepMs;
+    this.#progressTimer = clock.setTimer(wakeAt - now, () => this.#tickProgress());
+  }
+
+  #tickProgress(): void {
+    const { store } = this.#parts;
+    this.#progressTimer = undefined;
+    this.#lastTickAt = this.#nextTickAt;
+    store.flush();
+    let wanted = false;
+    for (const watcher of this.#watchers.values()) {
+      if (!watcher.progressNotify) continue;
+      wanted = true;
+      if (watcher.quiet && watcher.watcher !== undefined && store.isCaughtUp(watcher.watcher))
+        this.sendProgress(watcher, store.revision);
+      watcher.quiet = true;
+    }
+    if (wanted && !this.#ended) this.#armProgress();
+  }
+
+  #sent(hasRoom: boolean): void {
+    if (hasRoom || !this.#ready || this.#ended) return;
+    this.#ready = false;
+    // Stop reading requests, or their responses would pile up.
+    this.#call.pause();
+  }
+
+  #onDrain(): void {
+    if (this.#ready || this.#ended) return;
+    this.#ready = true;
+    if (this.ready) this.#parts.store.resume(this);
+    this.#call.resume();
+  }
+
+  #end(): void {
+    if (this.#ended) return;
+    this.#ended = true;
+    this.#ready = false;
+    this.#progressTimer?.cancel();
+    this.#memory.release();
+    this.#parts.leaderMonitor.remove(this);
+    for (const { watcher } of this.#watchers.values())
+      if (watcher !== undefined) this.#parts.store.cancel(watcher);
+    this.#watchers.clear();
+  }
+}
+
+function eventMaskOf(filters: readonly number[]): number {
+  let mask = EVENT_PUT | EVENT_DELETE;
+  for (const filter of filters) {
+    if (filter === FilterType.NOPUT) mask &= ~EVENT_PUT;
+    else if (filter === FilterType.NODELETE) mask &= ~EVENT_DELETE;
+  }
+  return mask;
+}

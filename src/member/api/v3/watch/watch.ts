@@ -1,0 +1,60 @@
+/** etcdserverpb.Watch: change events as a stream of responses; one stream carries many watchers. */
+
+import type { Clock, Random } from '../../../../base/platform/index.js';
+import type { MethodHandler } from '../../../../rpc/transport/index.js';
+import type { WatchableStore } from '../../../../store/mvcc/index.js';
+import { knownCaller, watchRefusal, whenTokenKnown } from '../auth/credentials.js';
+import { type ApiContext, admit } from '../context.js';
+import { LeaderMonitor } from '../leader-monitor.js';
+import { WatchResponses } from './watch-response.js';
+import { WatchStream, type WatchStreamParts } from './watch-stream.js';
+import type { WatchTimes } from './watch-times.js';
+
+/** etcd splits responses at its largest request size plus this. */
+const FRAGMENT_OVERHEAD_BYTES = 512 * 1024;
+
+export interface WatchServiceOptions {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly config: {
+    readonly maxRequestBytes: number;
+    readonly electionMs: number;
+    readonly watchProgressNotifyMs: number;
+  };
+  readonly times?: WatchTimes;
+  /** Shared with other streams that may ask for a leader. */
+  readonly leaderMonitor?: LeaderMonitor;
+}
+
+export function watchService(
+  context: ApiContext,
+  store: WatchableStore,
+  options: WatchServiceOptions,
+): [string, MethodHandler][] {
+  const { member, machine } = context;
+  const { clock, random, config } = options;
+  const parts: WatchStreamParts = {
+    store,
+    responses: new WatchResponses(
+      (out, revision) => member.header.write(out, revision, machine.appliedTerm),
+      config.maxRequestBytes + FRAGMENT_OVERHEAD_BYTES,
+      options.times,
+    ),
+    clock,
+    traffic: context.traffic,
+    userOf: (call) => (machine.auth.enabled ? knownCaller(context, call)?.user : undefined),
+    random,
+    leaderMonitor:
+      options.leaderMonitor ?? new LeaderMonitor(clock, () => member.hasLeader, config.electionMs),
+    progressNotifyMs: config.watchProgressNotifyMs,
+    authorizeWatch: (call, key, rangeEnd) => watchRefusal(context, call, key, rangeEnd),
+    hasRoomForWatcher: (bytes) => member.guard.memory.hasRoomForWatcher(bytes),
+  };
+  const handle: MethodHandler = {
+    kind: 'stream',
+    handle(call) {
+      if (admit(context, call)) whenTokenKnown(context, call, () => new WatchStream(call, parts));
+    },
+  };
+  return [['/etcdserverpb.Watch/Watch', handle]];
+}

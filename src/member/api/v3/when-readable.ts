@@ -1,0 +1,21 @@
+/** Before a read the local state must be new enough, and the caller known. */
+
+import type { ServerCall } from '../../../rpc/transport/index.js';
+import type { Credentials } from '../../../store/auth/index.js';
+import { identify } from './auth/credentials.js';
+import { type ReadContext, refuse } from './context.js';
+
+/** Continues when the local state may be read and the caller is identified. */
+export function whenReadable(
+  context: ReadContext,
+  call: ServerCall,
+  serializable: boolean,
+  next: (caller: Credentials | undefined) => void,
+): void {
+  if (serializable) return identify(context, call, next);
+  context.member.readBarrier((refusal) => {
+    if (call.finished) return;
+    if (refusal !== undefined) refuse(call, refusal);
+    else identify(context, call, next);
+  }, call);
+}

@@ -1,0 +1,72 @@
+/** What backups need from the system. `node/backup` implements these ports. */
+import type { BoltSource } from '../../store/bolt/index.js';
+import type { Backend } from '../../store/mvcc/index.js';
+
+export interface StoredObject {
+  readonly name: string;
+  readonly bytes: number;
+}
+
+/** A folder or a bucket. Names are relative to the archive and use `/`. Failures are BackupErrors. */
+export interface ObjectStore {
+  /** The location, for messages. */
+  readonly url: string;
+  /** How far the local clock was ahead of the bucket's at the last response, if that is known. */
+  readonly clockOffsetMs?: number | undefined;
+  /** True once the bucket has shown that it keeps deleted and replaced objects. */
+  readonly isVersioned?: boolean;
+  /** Stores the object durably. It appears whole or not at all. */
+  put(name: string, bytes: Uint8Array): Promise<void>;
+  /** Resolves with undefined if there is no such object. */
+  get(name: string): Promise<Uint8Array | undefined>;
+  /**
+   * Yields the names below `folder`, which ends with `/`, in ascending order. It begins after the name `after`. A bucket
+   * is asked for `pageSize` names at a time.
+   */
+  list(folder: string, after?: string, pageSize?: number): AsyncIterable<string>;
+  /** Like {@link list}, with the stored size of each object. */
+  sizes(folder: string, after?: string): AsyncIterable<StoredObject>;
+  /** Succeeds if the object does not exist. */
+  delete(name: string): Promise<void>;
+  /** Ends the requests in progress. Later ones fail. */
+  close(): void;
+}
+
+/** Compresses, checksums and encrypts objects. */
+export interface Envelope {
+  seal(name: string, content: Uint8Array): Promise<Uint8Array>;
+  /** Rejects with a ArchiveDamageError, or with a BackupError if the key is wrong. */
+  open(name: string, stored: Uint8Array): Promise<Uint8Array>;
+}
+
+export interface Sha256 {
+  update(bytes: Uint8Array): void;
+  digest(): Uint8Array;
+}
+
+export interface ScratchFile {
+  append(bytes: Uint8Array): Promise<void>;
+  /** Reads what has been appended. */
+  read(): BoltSource;
+  remove(): Promise<void>;
+}
+
+export interface ScratchBackend {
+  /** Its name in the workspace. */
+  readonly name: string;
+  readonly backend: Backend;
+  /** Closes the backend and removes its files. */
+  remove(): Promise<void>;
+}
+
+/** The disk space and the functions that a replay needs. */
+export interface Workspace {
+  newFile(): Promise<ScratchFile>;
+  newBackend(): Promise<ScratchBackend>;
+  /** Lets the event loop run. */
+  pause(): Promise<void>;
+  /** A secret seed for the key index. */
+  readonly hashSeed: number;
+  /** For log entries of etcd 3.4, which contain plain passwords. */
+  readonly hashPassword: (password: string) => Uint8Array;
+}

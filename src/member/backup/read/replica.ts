@@ -1,0 +1,246 @@
+/** A copy of the cluster's state outside any cluster: a base, with archived entries applied by the real state machine. */
+
+import { equalBytes, MalformedError } from '../../../base/stdx/index.js';
+import { EntryKind } from '../../../raft/index.js';
+import { HeaderEncoder, ReplicatedRequestView } from '../../../rpc/wire/index.js';
+import { BoltFile, CorruptBoltError } from '../../../store/bolt/index.js';
+import {
+  EtcdDataError,
+  EtcdEntries,
+  importRecords,
+  raiseRevision,
+  readEtcdDatabase,
+  SnapshotError,
+  writeAgreement,
+} from '../../../store/formats/index.js';
+import { Cluster } from '../../../store/membership/index.js';
+import { type Backend, CorruptStoreError, Store } from '../../../store/mvcc/index.js';
+import { Persisted, StateMachine } from '../../../store/state-machine/index.js';
+import type { Archive } from '../archive.js';
+import { ArchiveDamageError } from '../errors.js';
+import { contradicts, linkAt } from '../format/link.js';
+import { type BaseName, type Point, partName, type SegmentName } from '../format/names.js';
+import type { BaseManifest, RecordedHash, Timeline } from '../format/records.js';
+import { type ApplyRules, type Block, BlockCursor } from '../format/segment.js';
+import { REPLAY_FLUSH_BYTES, REPLAY_FLUSH_RECORDS } from '../limits.js';
+import type { ScratchBackend, ScratchFile, Workspace } from '../ports.js';
+import { prefetched } from './prefetch.js';
+
+const SHA256_BYTES = 32;
+const RECORDS_PER_STEP = 8192;
+/** A replay reads few old records, so it keeps few in memory. */
+const RING_BYTES = 16 * 1024 * 1024;
+
+/** Returns true if the replay ends before this entry. */
+export type StopRule = (entry: BlockCursor, block: Block) => boolean;
+
+export class Replica {
+  readonly machine: StateMachine;
+  readonly backend: Backend;
+  readonly header: HeaderEncoder;
+  /** The request that is being applied. */
+  readonly request = new ReplicatedRequestView();
+  /** The time of the entry that is being applied, or was applied last. */
+  time: number;
+  /** The link of the last applied entry. It is empty if it is unknown. */
+  link = '';
+  readonly #scratch: ScratchBackend;
+  readonly #workspace: Workspace;
+  #format: { readonly rules: string; readonly entries: EtcdEntries } | undefined;
+  #flush: Promise<void> = Promise.resolve();
+
+  /** Opens the state that the backend holds, which was reached at `time`. */
+  constructor(scratch: ScratchBackend, workspace: Workspace, timeline: Timeline, time: number) {
+    this.#scratch = scratch;
+    this.#workspace = workspace;
+    this.time = time;
+    this.backend = scratch.backend;
+    const store = new Store(this.backend, { hashSeed: workspace.hashSeed, ringBytes: RING_BYTES });
+    store.restore();
+    this.header = new HeaderEncoder(BigInt(`0x0${timeline.clusterId}`), 0n);
+    this.machine = new StateMachine(store, new Cluster(), this.header);
+    this.machine.restore(this.backend);
+  }
+
+  /** Downloads a base. `onProgress` receives the share that has arrived. Rejects with a ArchiveDamageError. */
+  static async load(
+    archive: Archive,
+    workspace: Workspace,
+    timeline: Timeline,
+    base: BaseName,
+    onProgress: (share: number) => void = () => {},
+  ): Promise<Replica> {
+    const file = await workspace.newFile();
+    let scratch: ScratchBackend | undefined;
+    try {
+      await download(archive, base, file, onProgress);
+      scratch = await workspace.newBackend();
+      await importBase(new BoltFile(file.read()), scratch.backend, base);
+      const replica = new Replica(scratch, workspace, timeline, base.time);
+      replica.link = base.link;
+      if (replica.point.index === base.index && replica.point.revision === base.revision) return replica;
+      throw new MalformedError('it has another state than its name says');
+    } catch (error) {
+      await scratch?.remove();
+      const kinds = [CorruptBoltError, CorruptStoreError, SnapshotError, EtcdDataError, MalformedError];
+      if (!kinds.some((kind) => error instanceof kind)) throw error;
+      throw new ArchiveDamageError(base.name, `is damaged: ${(error as Error).message}`);
+    } finally {
+      await file.remove();
+    }
+  }
+
+  /** The name of its backend in the workspace. */
+  get name(): string {
+    return this.#scratch.name;
+  }
+
+  get point(): Point {
+    return { index: this.machine.appliedIndex, revision: this.machine.store.revision, time: this.time };
+  }
+
+  /** Returns the error if the segment belongs to another history than the current state. */
+  conflictWith(segment: SegmentName, blocks: readonly Block[]): ArchiveDamageError | undefined {
+    if (!contradicts(this.link, linkAt(blocks, this.machine.appliedIndex, segment.linkBefore)))
+      return undefined;
+    return new ArchiveDamageError(segment.name, 'was written by another cluster than the log before it');
+  }
+
+  /**
+   * Applies the entries of the segment that follow the current state. Resolves with true if `isBeyond` ended
+   * the replay. After a rejection the state is useless.
+   */
+  async apply(segment: SegmentName, blocks: readonly Block[], isBeyond: StopRule): Promise<boolean> {
+    const isStopped = await this.#applyBlocks(segment.name, blocks, isBeyond);
+    this.link = linkAt(blocks, this.machine.appliedIndex, this.link);
+    return isStopped;
+  }
+
+  async #applyBlocks(name: string, blocks: readonly Block[], isBeyond: StopRule): Promise<boolean> {
+    const { store } = this.machine;
+    for (const block of blocks) {
+      if (block.index <= this.machine.appliedIndex) continue;
+      if (this.#applyBlock(name, block, isBeyond)) return true;
+      if (store.pendingCount >= REPLAY_FLUSH_RECORDS || store.pendingBytes >= REPLAY_FLUSH_BYTES) {
+        await this.#flush;
+        await this.#compact();
+        this.#flush = store.flush((tx) => this.machine.persist(tx));
+        // The failure is reported where the flush is awaited.
+        this.#flush.catch(() => {});
+        if (store.isFlushingInParts) await this.#flush;
+        await this.#workspace.pause();
+      }
+    }
+    return false;
+  }
+
+  #applyBlock(name: string, block: Block, isBeyond: StopRule): boolean {
+    const { machine, request } = this;
+    const entries = this.#entriesFor(block);
+    try {
+      for (const entry = new BlockCursor(block); entry.next(); ) {
+        if (entry.index <= machine.appliedIndex) continue;
+        if (isBeyond(entry, block)) return true;
+        this.time = entry.time;
+        // A restored cluster has members of its own, so membership changes are skipped.
+        if (
+          entry.kind !== EntryKind.NORMAL ||
+          entry.data.length === 0 ||
+          !entries.decodeRequest(entry, request)
+        ) {
+          machine.applyEmpty(entry);
+        } else {
+          machine.apply(entry, request, undefined);
+          while (machine.isBusy) machine.resume(undefined);
+        }
+        const { revision } = machine.store;
+        if (entry.revision === undefined || entry.revision === revision) continue;
+        throw new MalformedError(`entry ${entry.index} leads to revision ${revision}, not ${entry.revision}`);
+      }
+      return false;
+    } catch (error) {
+      if (!(error instanceof MalformedError)) throw error;
+      throw new ArchiveDamageError(name, `does not continue the history before it: ${error.message}`);
+    }
+  }
+
+  #entriesFor({ rules }: Block): EtcdEntries {
+    if (this.#format?.rules !== rules) {
+      const { leaseTtlMin, etcdPeers } = JSON.parse(rules) as ApplyRules;
+      this.machine.etcdPeers.adopt(etcdPeers);
+      const { hashPassword } = this.#workspace;
+      const entries = new EtcdEntries({ memberId: 0n, leaseTtlMin, learnersMax: () => 0, hashPassword });
+      this.#format = { rules, entries };
+    }
+    return this.#format.entries;
+  }
+
+  async #compact(): Promise<void> {
+    const { store } = this.machine;
+    while (store.compactSome(RECORDS_PER_STEP)) {
+      await (store.needsFlush ? store.flush((tx) => this.machine.persist(tx)) : this.#workspace.pause());
+    }
+  }
+
+  /** Finishes compactions, and commits everything to the backend. */
+  async settle(): Promise<void> {
+    await this.#flush;
+    await this.#compact();
+    await this.machine.store.flush((tx) => this.machine.persist(tx));
+  }
+
+  /** Settles the backend and gives it a higher revision, marked as compacted. Only the backend is valid afterwards. */
+  async raiseTo(revision: number): Promise<void> {
+    await this.settle();
+    await this.backend.commit((tx) => raiseRevision(tx, revision));
+  }
+
+  /** Compares the current state with what the cluster recorded for it, and describes any difference. */
+  async compare(recorded: RecordedHash): Promise<string | undefined> {
+    const { store, lessor, auth } = this.machine;
+    const run = store.hashKv(0);
+    while (!run.step(RECORDS_PER_STEP)) await this.#workspace.pause();
+    const { hash, hashRevision: revision, compactRevision } = run;
+    const found = { revision, compactRevision, hash, leases: lessor.count, authRevision: auth.revision };
+    const field = (Object.keys(found) as (keyof typeof found)[]).find((key) => found[key] !== recorded[key]);
+    return field && `${field} is ${found[field]} after the replay, and was ${recorded[field]} in the cluster`;
+  }
+
+  /** Removes the state from the disk. */
+  async remove(): Promise<void> {
+    await this.#flush.catch(() => {});
+    await this.#scratch.remove();
+  }
+}
+
+async function download(
+  archive: Archive,
+  { name }: BaseName,
+  file: ScratchFile,
+  onProgress: (share: number) => void,
+): Promise<void> {
+  const { parts, bytes } = await archive.readRecord<BaseManifest>(name);
+  const names = Array.from({ length: parts }, (_, part) => partName(name, part));
+  const digest = archive.newSha256();
+  let received = 0;
+  for (const [, read] of prefetched(names, (part) => archive.read(part))) {
+    const content = await read;
+    digest.update(content.subarray(0, Math.max(bytes - SHA256_BYTES - received, 0)));
+    await file.append(content);
+    received += content.length;
+    onProgress(received / bytes);
+  }
+  const isWhole = received === bytes && bytes > SHA256_BYTES;
+  if (!isWhole || !equalBytes(digest.digest(), file.read().read(bytes - SHA256_BYTES, SHA256_BYTES))) {
+    throw new MalformedError('its parts do not match its SHA-256');
+  }
+}
+
+async function importBase(file: BoltFile, backend: Backend, { name }: BaseName): Promise<void> {
+  const database = readEtcdDatabase(file, name);
+  await importRecords(file, backend, 0);
+  await backend.commit((tx) => {
+    writeAgreement(tx, database);
+    new Persisted(database.cluster).write(tx, database.index, database.term);
+  });
+}

@@ -1,0 +1,128 @@
+/** Turns a time into a log index. */
+import { durationText, timeText } from '../../../base/platform/index.js';
+import type { Archive } from '../archive.js';
+import { BackupError } from '../errors.js';
+import { BlockCursor } from '../format/segment.js';
+import { END_TOLERANCE_MS, TIME_PRECISION_MS } from '../limits.js';
+import { readChain } from './chain.js';
+import { endOf, type Run, runsOf, type Summary } from './summary.js';
+import { type Period, periodsOf, placeOf, type Stamped, setBackMs, type TimePlace } from './time-map.js';
+
+export interface Located {
+  readonly time: number;
+  readonly runs: readonly Run[];
+  readonly periods: readonly Period[];
+  readonly place: TimePlace;
+}
+
+/** The choice of a timeline and the replay ask the same, and the listings can be long. */
+const lastLocated = new WeakMap<Summary, Located>();
+
+export async function locateTime(archive: Archive, summary: Summary, time: number): Promise<Located> {
+  const known = lastLocated.get(summary);
+  if (known?.time === time) return known;
+  const { bases, jumps, last, head } = summary;
+  // The log of release 0.3 is not merged. If nothing hints at a step, only the part around the time is listed.
+  const isInOrder = jumps.length === 0 && bases.every((base, i) => base.time <= (bases[i + 1] ?? last).time);
+  const at = bases.findLastIndex((base) => base.time <= time);
+  const from = bases[isInOrder ? Math.max(at - 1, 0) : 0]!;
+  const runs = await runsOf(archive, summary, from, isInOrder ? bases[at + 2]?.index : undefined);
+  const log = runs.flatMap(({ base, chain }): Stamped[] => [
+    { ...base, firstIndex: base.index, firstTime: base.time },
+    // The first segment can begin before the base.
+    ...chain.map((each, i) =>
+      i === 0 && each.firstIndex <= base.index
+        ? { ...each, firstTime: Math.max(base.time, each.firstTime) }
+        : each,
+    ),
+  ]);
+  const end = log.at(-1)!;
+  const isExtended = end.index === last.index && last.time !== end.time;
+  const periods = periodsOf(
+    log,
+    jumps,
+    isExtended ? { time: last.time, writer: head?.writer ?? end.writer } : end,
+  );
+  const located = { time, runs, periods, place: placeOf(periods, time) };
+  lastLocated.set(summary, located);
+  return located;
+}
+
+/** An idle cluster confirms its archive only once a minute, so a time shortly after the end stands for the end. */
+export function isJustAfter({ last }: Summary, { time, periods }: Located): boolean {
+  return time >= last.time + setBackMs(periods) && time <= last.time + END_TOLERANCE_MS;
+}
+
+/** Resolves with the last entry that was applied at the time, and with whether a hole in the log follows it. */
+export async function entryAtTime(
+  archive: Archive,
+  summary: Summary,
+  time: number,
+  warn: (message: string) => void,
+): Promise<{ readonly index: number; readonly isAtRunEnd: boolean }> {
+  const located = await locateTime(archive, summary, time);
+  const { runs, periods, place } = located;
+  if (place.kind !== 'found' && (place.kind === 'repeated' || !isJustAfter(summary, located)))
+    throw refusalOf(located);
+  const period = place.kind === 'found' ? place.period : periods.at(-1)!;
+  if (place.kind === 'found' && place.isDoubtful) {
+    warn(
+      `the clock of the uploading member was stepped, and may have been wrong when it showed ${timeText(time)}`,
+    );
+  }
+  // A step that is never taken back has most likely corrected the clock.
+  const next = periods.includes(period) ? periods[periods.indexOf(period) + 1] : undefined;
+  if (place.kind === 'found' && !place.isDoubtful && period.endsWithStep && next?.doubts === 0) {
+    const stepMs = Math.round(Math.abs(next.from - period.to));
+    warn(
+      `the clock was stepped by ${durationText(stepMs)} at ${timeText(next.from)}. If it was wrong until then, this state is off by as much`,
+    );
+  }
+  const isBefore = (point: { index: number; time: number }): boolean =>
+    point.index <= period.afterIndex || (point.index <= period.index && point.time <= time);
+  const run = runs.findLast(({ base }) => isBefore(base)) ?? runs[0]!;
+  const crossing = run.chain.find((segment) => !isBefore(segment));
+  if (crossing === undefined) return { index: endOf(run).index, isAtRunEnd: true };
+  const passed = (run.chain[run.chain.indexOf(crossing) - 1] ?? run.base).index;
+  let damage: Error | undefined;
+  let index = passed;
+  for await (const read of readChain(archive, [crossing])) {
+    damage ??= read.damage;
+    if (read.segment.firstIndex > index + 1) break;
+    for (const block of read.blocks ?? []) {
+      for (const entry = new BlockCursor(block); entry.next(); ) {
+        if (entry.index <= index) continue;
+        if (isBefore(entry)) {
+          index = entry.index;
+          continue;
+        }
+        if (block.since < time - TIME_PRECISION_MS && !(entry.index > period.index && period.endsWithStep)) {
+          warn(
+            `the uploading member was out of touch with its cluster until ${timeText(entry.time)}, ` +
+              'so the times of the changes before that are not exact, and some may be left out',
+          );
+        }
+        return { index, isAtRunEnd: false };
+      }
+    }
+  }
+  throw new BackupError(
+    `the time ${timeText(time)} cannot be restored: ${damage?.message ?? `entry ${index + 1} is missing`}`,
+  );
+}
+
+export function refusalOf({ time, runs, place }: Located): BackupError {
+  const wanted = `the time ${timeText(time)}`;
+  if (place.kind === 'found' || place.kind === 'outside')
+    return new BackupError(`${wanted} is outside the archive`);
+  const points = runs.flatMap(({ base, chain }) => [base, ...chain]);
+  const revisionAt = (index: number): number => points.findLast((point) => point.index <= index)!.revision;
+  const lines = place.periods.map(
+    ({ afterIndex, index, from, to }) =>
+      `\n  it showed ${timeText(from)} to ${timeText(to)} from revision ${revisionAt(afterIndex)} to ${revisionAt(index)}`,
+  );
+  const problem = place.kind === 'repeated' ? 'showed it more than once' : 'was wrong at that time';
+  return new BackupError(
+    `${wanted} cannot be restored, because the clock of the uploading member ${problem}. Use --to-revision, which \`quoinctl history\` helps to find:${lines.join('')}`,
+  );
+}

@@ -1,0 +1,142 @@
+/** Reads what a backup needs from a running member, in slices between its requests. */
+
+import type { Clock } from '../../../base/platform/index.js';
+import type { BackendSnapshot } from '../../../store/mvcc/index.js';
+import { readStatePoint } from '../../../store/state-machine/index.js';
+import { BackgroundWork, leaseTtlMin, type Member } from '../../server/index.js';
+import { BackupError } from '../errors.js';
+import type { Point, Position } from '../format/names.js';
+import type { RecordedHash } from '../format/records.js';
+import type { ApplyRules } from '../format/segment.js';
+import { BUFFER_BYTES_MAX, SLICE_RECORDS } from '../limits.js';
+import type { Progress } from './local-state.js';
+import { Recorder } from './recorder.js';
+
+const COMMIT_POLL_MS = 5;
+
+/** The backend's content at a point. The holder closes it. */
+export interface StateView {
+  readonly records: BackendSnapshot;
+  readonly point: Point & Position;
+}
+
+export class Source {
+  readonly member: Member;
+  readonly clock: Clock;
+  readonly recorder: Recorder;
+  /** The member's ID in hexadecimal. */
+  readonly writer: string;
+  readonly #background: BackgroundWork;
+  readonly #leaseTtlMin: number;
+  #rules = '';
+  #peerChanges = -1;
+  #isStopped = false;
+
+  /** The member must not have been started yet. */
+  constructor(member: Member, progress: Progress | undefined, bufferBytes = BUFFER_BYTES_MAX) {
+    const { machine, clock } = member;
+    this.member = member;
+    this.clock = clock;
+    this.writer = member.options.memberId.toString(16);
+    this.#leaseTtlMin = leaseTtlMin(member.options);
+    this.#background = new BackgroundWork(clock, member.maintenance.pacing.paceOf('backup'));
+    const parts = { clock, rules: () => this.#currentRules(), bytesMax: bufferBytes };
+    const recorder = new Recorder(parts, machine.appliedIndex, machine.store.revision);
+    this.recorder = recorder;
+    const { protocol } = machine;
+    const applied = member.observe({
+      applied(entry, revision) {
+        if (protocol.usesEtcdFormat && entry.index > protocol.changedAt) recorder.applied(entry, revision);
+      },
+    });
+    recorder.recall(progress?.marks ?? [], applied, progress?.jumps);
+  }
+
+  #currentRules(): string {
+    const { etcdPeers } = this.member.machine;
+    if (etcdPeers.changeCount !== this.#peerChanges) {
+      this.#peerChanges = etcdPeers.changeCount;
+      const rules: ApplyRules = { leaseTtlMin: this.#leaseTtlMin, etcdPeers: etcdPeers.describe() };
+      this.#rules = JSON.stringify(rules);
+    }
+    return this.#rules;
+  }
+
+  /** Brings the recorder's blocks up to the member's state. */
+  collect(): void {
+    const { appliedIndex, store } = this.member.machine;
+    this.recorder.clockWatch.read();
+    if (appliedIndex > this.recorder.index) this.recorder.skipTo(appliedIndex, store.revision);
+    else this.recorder.closeBlock();
+  }
+
+  /** Resolves with true once the member has applied everything that was committed before the call. */
+  confirm(): Promise<boolean> {
+    const askedAt = this.clock.now();
+    return new Promise((resolve) => {
+      this.member.readBarrier((refusal) => {
+        if (refusal === undefined) this.recorder.confirmedAt = Math.max(this.recorder.confirmedAt, askedAt);
+        resolve(refusal === undefined);
+      });
+    });
+  }
+
+  /** Waits for a turn to do a slice of work, and does it. Rejects once the source is stopped. */
+  slice<T>(work: () => T): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.#background.run(() => {
+        try {
+          this.#checkRunning();
+          resolve(work());
+        } catch (error) {
+          reject(error);
+        }
+      });
+    });
+  }
+
+  /** Opens a view that includes everything applied so far. */
+  async view(): Promise<StateView> {
+    const { machine, maintenance } = this.member;
+    const { appliedIndex } = machine;
+    maintenance.commitBackend();
+    for (;;) {
+      this.#checkRunning();
+      const records = machine.store.snapshot();
+      const index = readStatePoint(records)?.index ?? 0;
+      this.collect();
+      const point = index >= appliedIndex ? this.recorder.pointAt(index) : undefined;
+      if (point !== undefined) return { records, point: { ...point, link: this.recorder.linkAt(index) } };
+      records.close();
+      await this.sleep(COMMIT_POLL_MS);
+    }
+  }
+
+  /** Rejects if the source has been stopped in the meantime. */
+  async sleep(ms: number): Promise<void> {
+    await new Promise<void>((resolve) => void this.clock.setTimer(ms, resolve));
+    this.#checkRunning();
+  }
+
+  /** Resolves with undefined if a compaction interferes. */
+  async hash(): Promise<RecordedHash | undefined> {
+    const { store, appliedIndex: index, lessor, auth, isBusy } = this.member.machine;
+    if (isBusy) return undefined;
+    const { revision, compactedRevision: compactRevision } = store;
+    const state = { index, revision, compactRevision, leases: lessor.count, authRevision: auth.revision };
+    const run = store.hashKv(revision);
+    while (!(await this.slice(() => run.step(SLICE_RECORDS))));
+    return run.status === 'ok' && run.compactRevision === compactRevision
+      ? { ...state, hash: run.hash }
+      : undefined;
+  }
+
+  /** Nothing reads the store afterwards. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  #checkRunning(): void {
+    if (this.#isStopped) throw new BackupError('the member is stopping');
+  }
+}

@@ -1,0 +1,204 @@
+/** The uploader's work beside the log. One task of each kind runs at a time. */
+import { bytesText, durationText, type LogSink } from '../../../base/platform/index.js';
+import type { Archive } from '../archive.js';
+import { BackupError, RefusedError } from '../errors.js';
+import { baseName, hashName } from '../format/names.js';
+import { EARLY_BASE_PAUSE_MS, HASHES_PER_BASE, LOG_BYTES_PER_BASE } from '../limits.js';
+import { removeParts, writeParts } from './base-writer.js';
+import type { LogWriter } from './log-writer.js';
+import { Merger } from './merger.js';
+import { readBack } from './read-back.js';
+import { expire } from './retention.js';
+import type { BackupSettings, BackupStatus, Timings } from './settings.js';
+import type { Source, StateView } from './source.js';
+import type { Tail } from './tail.js';
+
+/** A hash reads the whole store, so the pause after it is this many times its duration. */
+const HASH_PAUSE_FACTOR = 100;
+
+export interface TaskParts {
+  readonly archive: Archive;
+  readonly source: Source;
+  readonly log: LogSink;
+  readonly settings: BackupSettings;
+  readonly timings: Timings;
+  readonly status: BackupStatus;
+  readonly writer: LogWriter;
+  /** Returns the member's tail, which may have been read again or given up since a task began. */
+  readonly currentTail: () => Tail | undefined;
+  /** Verifies a timeline outside the member's process, and resolves with the damage that it found. */
+  readonly verify: (timeline: string) => Promise<readonly string[]>;
+  /** Runs `work`, reports a failure, and resolves with whether it succeeded. */
+  readonly attempt: (task: string, work: () => Promise<void>) => Promise<boolean>;
+}
+
+export class Tasks {
+  readonly #parts: TaskParts;
+  /** When each task may start again. Infinity while it runs. */
+  readonly #notBefore = new Map<string, number>();
+  #view: StateView | undefined;
+  #merger: Merger | undefined;
+  #hashedIndex = 0;
+  #hashPauseMs = 0;
+  #baseBytes = 0;
+  #isBaseSuspect = false;
+
+  constructor(parts: TaskParts) {
+    this.#parts = parts;
+  }
+
+  /** Another member may have done the tasks since this one did. */
+  interrupt(): void {
+    this.#merger = undefined;
+  }
+
+  /** Starts the tasks that are due. `firstView` is the state for the first base of a timeline, and is closed here. */
+  start(tail: Tail, firstView?: StateView): void {
+    const { archive, source, settings, status, writer } = this.#parts;
+    const isStarted = this.wantsBase(tail) && this.run('base', () => this.#takeBase(tail, firstView));
+    if (!isStarted) firstView?.records.close();
+    if (!tail.isRestorable) return;
+    if (source.recorder.index > this.#hashedIndex) this.run('hash', () => this.#recordHash(tail));
+    this.#merger ??= new Merger(archive, tail);
+    const merger = this.#merger;
+    if (merger.isDue) this.run('merge', () => merger.merge().then(() => 0));
+    const { written } = writer;
+    if (written?.name.startsWith(tail.timeline.id)) {
+      this.run('check', () =>
+        readBack(archive, tail.timeline.id, tail.base!, written).then(() => Number.POSITIVE_INFINITY),
+      );
+    }
+    const verifiedAt = status.verification?.time ?? tail.timeline.createdAt;
+    if (
+      settings.verifyIntervalMs > 0 &&
+      Math.abs(source.clock.wallTime() - verifiedAt) >= settings.verifyIntervalMs
+    ) {
+      this.run('verification', () => this.#verify(tail));
+    }
+  }
+
+  /** It needs no upload, so it can make room in a full archive. */
+  startRetention(tail: Tail): void {
+    if (this.#parts.settings.retentionMs > 0) this.run('retention', () => this.#expire(tail));
+  }
+
+  /** Releases the backend at once, even if an upload hangs. The source must be stopped first. */
+  stop(): void {
+    this.#closeView();
+  }
+
+  /** `work` resolves with the pause before its next run. Returns false if the task may not start now. */
+  run(task: string, work: () => Promise<number>): boolean {
+    const { source, timings, attempt } = this.#parts;
+    if (!this.#mayStart(task)) return false;
+    this.#notBefore.set(task, Number.POSITIVE_INFINITY);
+    let pauseMs = timings.taskPauseMs;
+    void attempt(task, async () => {
+      pauseMs = await work();
+    }).then(() => this.#notBefore.set(task, source.clock.now() + pauseMs));
+    return true;
+  }
+
+  #mayStart(task: string): boolean {
+    return this.#parts.source.clock.now() >= (this.#notBefore.get(task) ?? 0);
+  }
+
+  wantsBase({ base, isRestorable, index }: Tail): boolean {
+    if (!this.#mayStart('base')) return false;
+    if (base === undefined || !isRestorable || this.#isBaseSuspect) return true;
+    if (index <= base.index) return false;
+    const { source, settings, writer } = this.#parts;
+    // A step of the clock in either direction costs one base.
+    const ageMs = Math.abs(source.clock.wallTime() - base.time);
+    const isLogLong = writer.logBytes > 2 * this.#baseBytes + LOG_BYTES_PER_BASE;
+    return ageMs >= settings.baseIntervalMs || (isLogLong && ageMs >= EARLY_BASE_PAUSE_MS);
+  }
+
+  async #takeBase(tail: Tail, firstView: StateView | undefined): Promise<number> {
+    const { archive, source, log, writer } = this.#parts;
+    const { id } = tail.timeline;
+    const began = source.clock.now();
+    this.#view = firstView ?? (await source.view());
+    const { records, point } = this.#view;
+    const fields = { ...point, writer: source.writer, ageMs: Math.floor(++tail.ageMs) };
+    const name = baseName(id, fields);
+    const manifest = await writeParts(archive, source, name, records).finally(() => this.#closeView());
+    const tookMs = source.clock.now() - began;
+    const current = await this.#tailWith(id, point.index);
+    if (current === undefined) return removeParts(archive, name, manifest.parts).then(() => 0);
+    await archive.writeRecord(name, manifest);
+    if (point.index >= (current.base?.index ?? 0)) current.base = { ...fields, name };
+    this.#baseBytes = manifest.bytes;
+    this.#isBaseSuspect = false;
+    writer.logBytes = 0;
+    log.log('info', 'uploaded a base snapshot', {
+      timeline: id,
+      revision: point.revision,
+      size: bytesText(manifest.bytes),
+      took: durationText(tookMs),
+    });
+    // A bucket that is slower than the writes causes gap after gap. Bases then take half of the time at most.
+    return tookMs;
+  }
+
+  /**
+   * Waits until the log has reached a base, because the next uploader would continue after the base and leave a hole.
+   * Resolves with undefined if the base is of no use, or the member has left the timeline.
+   */
+  async #tailWith(timeline: string, index: number): Promise<Tail | undefined> {
+    const { source, timings, currentTail } = this.#parts;
+    for (; ; await source.sleep(timings.tickMs)) {
+      const tail = currentTail();
+      if (tail === undefined) continue;
+      if (tail.timeline.id !== timeline) return undefined;
+      // The log of a new timeline begins later if its first upload has failed, and no gap is recorded for that.
+      if (tail.base === undefined && tail.runStart > index) return undefined;
+      if (tail.index >= index) return tail;
+    }
+  }
+
+  #closeView(): void {
+    this.#view?.records.close();
+    this.#view = undefined;
+  }
+
+  async #recordHash({ timeline }: Tail): Promise<number> {
+    const { archive, source, settings, timings } = this.#parts;
+    const began = source.clock.now();
+    const hash = await source.hash();
+    const tookMs = source.clock.now() - began;
+    if (hash !== undefined) {
+      await archive.writeRecord(hashName(timeline.id, hash.index), hash);
+      this.#hashedIndex = hash.index;
+    }
+    // The first hashes come early, so that a new backup can be verified.
+    const pauseMs = Math.min(2 * this.#hashPauseMs, settings.baseIntervalMs / HASHES_PER_BASE);
+    this.#hashPauseMs = Math.max(pauseMs, timings.taskPauseMs);
+    return Math.max(this.#hashPauseMs, HASH_PAUSE_FACTOR * tookMs);
+  }
+
+  async #expire({ timeline, ageMs, head }: Tail): Promise<number> {
+    const { archive, source, settings, timings, log } = this.#parts;
+    const now = { time: source.clock.wallTime(), ageMs };
+    const { objects, nextMs } = await expire(archive, timeline.id, now, head?.ageMs ?? 0, settings).catch(
+      (error: unknown) => {
+        if (!(error instanceof RefusedError)) throw error;
+        throw new BackupError(
+          `${error.message}. If the bucket locks its objects, set --backup-retention to more than its period and the base interval together, or to 0`,
+        );
+      },
+    );
+    if (objects > 0) log.log('info', 'deleted backups older than the retention period', { objects });
+    return Math.min(Math.max(nextMs, timings.taskPauseMs), settings.baseIntervalMs, settings.retentionMs);
+  }
+
+  async #verify({ timeline }: Tail): Promise<number> {
+    const { source, status, log, verify } = this.#parts;
+    const damage = await verify(timeline.id);
+    status.verification = { time: Math.floor(source.clock.wallTime()), isIntact: damage.length === 0 };
+    if (damage.length === 0) log.log('info', 'verified the backup', { timeline: timeline.id });
+    else log.log('error', 'the backup is damaged; taking a new base snapshot', { damage });
+    this.#isBaseSuspect ||= damage.length > 0;
+    return 0;
+  }
+}

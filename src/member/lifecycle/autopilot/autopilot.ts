@@ -1,0 +1,328 @@
+/**
+ * Brings the membership in line with the settings while the member runs. A member changes its own entry: it promotes
+ * itself, updates its address, or leaves. It removes another member only if that one is gone and nobody wants it.
+ */
+
+import type { LogSink } from '../../../base/platform/index.js';
+import { AlarmType, type Refusal } from '../../../rpc/wire/index.js';
+import type { Member as ClusterMember, Sha1 } from '../../../store/membership/index.js';
+import type { AutomaticActions, Member, MemberHistory } from '../../server/index.js';
+import { Brake } from '../brake.js';
+import { RECOVERY_PAUSE_MS_MAX, WAIT_LOG_MS } from '../limits.js';
+import type { CancellableWait } from '../start/cancellable-wait.js';
+import type { OwnReport } from '../start/member-report.js';
+import { runningIn } from '../start/never-ran.js';
+import {
+  isRunning,
+  type PeerPoller,
+  type PeerResponses,
+  responseAt,
+  responseOf,
+  withoutForeign,
+} from '../start/peer-poller.js';
+import { lackOfConsent } from './consent.js';
+import { Durations } from './durations.js';
+import { isSilent } from './evidence.js';
+import type { Intention } from './intention.js';
+import {
+  CHANGE_PAUSE_ELECTIONS_MAX,
+  GONE_ELECTIONS,
+  LEADERLESS_ELECTIONS,
+  MISSING_ELECTIONS,
+  ROOM_SHARE,
+} from './limits.js';
+import { isMarked } from './member-id.js';
+import { type AutopilotSettings, hasUrlIn, isWanted, labelOf, type MemberList, urlsOf } from './settings.js';
+
+export interface AutopilotParts {
+  readonly member: Member;
+  readonly history: MemberHistory;
+  readonly poller: PeerPoller;
+  readonly waits: CancellableWait;
+  readonly report: OwnReport;
+  readonly actions: AutomaticActions;
+  readonly sink: LogSink;
+  readonly sha1: Sha1;
+  /** Called if the cluster is proved to have removed this member without its knowledge. */
+  onRemoved(): void;
+}
+
+/** What the autopilot cannot do in this round, if anything. */
+type Obstacle = string | undefined;
+
+export class Autopilot {
+  readonly #intention: Intention;
+  readonly #settings: AutopilotSettings;
+  readonly #parts: AutopilotParts;
+  readonly #gone: Durations;
+  readonly #brakes = new Map<string, Brake>();
+  #leaderSeenAt: number;
+  #missingAskedAt = Number.NEGATIVE_INFINITY;
+  #loggedAt = Number.NEGATIVE_INFINITY;
+  #isSaidRemoved = false;
+  #isLeaving = false;
+
+  constructor(intention: Intention, parts: AutopilotParts) {
+    const { clock } = parts.member;
+    this.#intention = intention;
+    this.#settings = intention.settings;
+    this.#parts = parts;
+    this.#gone = new Durations(clock);
+    this.#leaderSeenAt = clock.now();
+  }
+
+  /** Runs until the member is closed. */
+  async run(): Promise<void> {
+    const { member, waits, report, sink } = this.#parts;
+    for (;;) {
+      await waits.within(this.#settings.electionMs / 2);
+      const reason = (await this.#round()) ?? '';
+      report.obstacle = reason;
+      if (reason === '' || member.clock.now() - this.#loggedAt < WAIT_LOG_MS) continue;
+      this.#loggedAt = member.clock.now();
+      sink.log('warn', 'the autopilot is waiting', { reason: report.condition().reason });
+    }
+  }
+
+  /** A peer says that this member was removed. The next round looks for proof. */
+  noteSaidRemoved(): void {
+    this.#isSaidRemoved = true;
+  }
+
+  async #round(): Promise<Obstacle> {
+    const { member, sha1 } = this.#parts;
+    const { cluster, protocol } = member.machine;
+    const { wanted } = this.#intention;
+    if (!protocol.usesEtcdFormat) return;
+    if (member.hasLeader) this.#leaderSeenAt = member.clock.now();
+    if (!member.hasLeader || this.#isSaidRemoved) return this.#checkMembership(wanted);
+    const self = cluster.get(member.options.memberId);
+    if (!member.isReady || self === undefined || (self.isLearner && !isMarked(sha1, self.id))) return;
+    // A typo in the name or in the URL does not take a member off the list.
+    const isSurplus = !isWanted(wanted, { ...self, ...this.#settings });
+    if (self.isLearner) {
+      if (!isSurplus) return this.#promote(self);
+      if (this.#intention.confirms(wanted)) await this.#leave(self);
+      return;
+    }
+    // A list of one is the default, and says nothing about a larger cluster or about this member's address in it.
+    const isDefault = this.#settings.candidates.size === 1 && cluster.voters().length > 1;
+    if (!isDefault && self.peerUrls.join() !== this.#settings.peerUrls.join()) return this.#move(self);
+    await this.#askMissing(wanted);
+    return this.#shrink(wanted, self, isSurplus);
+  }
+
+  /** A learner that was removed before it had received the member list has no peer that could tell it, so every member asks. */
+  async #checkMembership(wanted: MemberList): Promise<Obstacle> {
+    const { member, history, poller, report, onRemoved } = this.#parts;
+    const { cluster, appliedIndex: index, appliedTerm: term } = member.machine;
+    const isSaidRemoved = this.#isSaidRemoved;
+    this.#isSaidRemoved = false;
+    const isLeaderless =
+      member.clock.now() - this.#leaderSeenAt >= LEADERLESS_ELECTIONS * this.#settings.electionMs;
+    if (!isSaidRemoved && !isLeaderless) return;
+    const isJoining = !cluster.knows(member.options.memberId);
+    const standing = {
+      identity: member.options,
+      history,
+      members: cluster.list(),
+      isJoining,
+      committed: { index, term },
+    };
+    const lack = await lackOfConsent(standing, {
+      poller,
+      wanted,
+      token: report.settings.token,
+      needsRemoval: true,
+    });
+    if (lack === undefined) return void onRemoved();
+    if (member.hasLeader) return;
+    if (isSaidRemoved) return `a peer says that this member was removed, but ${lack}. ${report.choice}`;
+    const silent = cluster
+      .voters()
+      .filter(({ id }) => id !== member.options.memberId && member.connectedSince(id) === undefined);
+    if (silent.length === 0) return;
+    return (
+      `there is no leader, and these voters are not connected: ${silent.map(labelOf).join(', ')}. Start them again, or scale up ` +
+      'again if they were taken away. If they do run, this data may belong to an earlier cluster. Only if their data is lost for good, start one member once with --force-new-cluster'
+    );
+  }
+
+  /** A learner has caught up if it completes a linearizable read within an election timeout. */
+  async #promote(self: ClusterMember): Promise<Obstacle> {
+    const { member } = this.#parts;
+    // A voter must be reachable at its own address, too.
+    if (member.connectedSince(member.leader) === undefined || !(await this.#isCurrent())) return;
+    const { memory } = member.guard;
+    // As a voter it would raise NOSPACE. That costs nothing if the alarm is raised, and this member is about as full as the others.
+    const isAlarmed = member.machine.alarms.list(AlarmType.NOSPACE).length > 0;
+    if (memory.isFull && !(isAlarmed && memory.dataBytes < memory.limitBytes / ROOM_SHARE))
+      return `this learner is not promoted, because it has too little memory for the data: give it ${memory.fields['memory-needed']}`;
+    await this.#change(
+      'promote-learner',
+      self,
+      `promoted ${labelOf(self)}, because it has caught up`,
+      (done) => member.reconfiguration.promoteSelf(done),
+    );
+    return undefined;
+  }
+
+  /** Connections to the old address outlive a wrong new one, which would show only when all members have restarted. */
+  async #move(self: ClusterMember): Promise<Obstacle> {
+    const { member, poller, report } = this.#parts;
+    const { peerUrls } = this.#settings;
+    const change = `from ${self.peerUrls.join()} to ${peerUrls.join()}`;
+    const running = runningIn(await this.#askMembers(), member.options.clusterId);
+    const peers = running.filter((response) => response.report?.instance !== report.instance);
+    if (peers.some((response) => response.report?.memberId === self.id.toString(16))) {
+      const text = `another process uses this member's ID at ${self.peerUrls.join()}`;
+      report.settings.conflicts.note('twin', text);
+      return text;
+    }
+    const isAlone = member.machine.cluster.list().length === 1;
+    const isReached = isAlone || (await poller.isReached(peers, peerUrls, report.instance));
+    if (isReached === false) {
+      return `the peer URLs are not changed ${change}, because the peers do not reach this member there: correct its flags`;
+    }
+    if (isReached === undefined) {
+      return `no peer can check the change of the peer URLs ${change}; if it is right, run "quoinctl member update ${self.id.toString(16)} --peer-urls=${peerUrls.join()}"`;
+    }
+    await this.#change('update-member', self, `changed the peer URLs of ${labelOf(self)} ${change}`, (done) =>
+      member.reconfiguration.update(self.id, peerUrls, done),
+    );
+    return undefined;
+  }
+
+  /** Members that each began alone share a list, but never connect to each other. */
+  async #askMissing(wanted: MemberList): Promise<void> {
+    const { member, history, poller, report } = this.#parts;
+    const members = member.machine.cluster.list();
+    const missing = urlsOf(wanted).filter((url) => !members.some((each) => hasUrlIn(each, [url])));
+    const now = member.clock.now();
+    if (missing.length === 0 || now - this.#missingAskedAt < MISSING_ELECTIONS * this.#settings.electionMs)
+      return;
+    this.#missingAskedAt = now;
+    for (const { cluster, report: theirs } of [...(await poller.ask(missing)).values()].filter(isRunning)) {
+      if (cluster.clusterId === member.options.clusterId && !history.differsFrom(theirs?.history?.id))
+        continue;
+      report.settings.conflicts.note(
+        'cluster',
+        `the wanted member at ${cluster.peerUrl} runs in another cluster`,
+      );
+    }
+  }
+
+  /** Asks the members at their stored URLs, and at those in the list. */
+  async #askMembers(): Promise<PeerResponses> {
+    const { member, history, poller } = this.#parts;
+    const { candidates } = this.#settings;
+    const urls = member.machine.cluster
+      .list()
+      .flatMap(({ name, peerUrls }) => [...peerUrls, ...(candidates.get(name) ?? [])]);
+    return withoutForeign(await poller.ask(urls), history);
+  }
+
+  async #shrink(wanted: MemberList, self: ClusterMember, isSurplus: boolean): Promise<Obstacle> {
+    const { member, sha1 } = this.#parts;
+    const { cluster } = member.machine;
+    // An operator has added the other learners and the voters without a name, and may still start them.
+    const isOurs = ({ id, name, isLearner }: ClusterMember): boolean =>
+      isMarked(sha1, id) || (!isLearner && name !== '');
+    const absent = cluster
+      .list()
+      .filter((each) => each.id !== self.id && isOurs(each) && !isWanted(wanted, each))
+      .filter(({ id }) => member.connectedSince(id) === undefined);
+    if (absent.length === 0 && !isSurplus) return void this.#gone.observe([]);
+    const responses = await this.#askMembers();
+    const { clusterId } = member.options;
+    const own = {
+      cluster: { peerUrl: '', clusterId, members: cluster.list() },
+      report: this.#parts.report.current(),
+    };
+    const seen = new Map([...responses, ...self.peerUrls.map((url) => [url, own] as const)]);
+    this.#gone.observe(
+      this.#isUnanimous(wanted, seen) ? absent.filter((each) => isSilent(seen, own, each)) : [],
+    );
+    if (!this.#intention.isSteady || !(await this.#isCurrent())) return;
+    if (!this.#areAllPresent(wanted, seen)) {
+      return 'members are no longer wanted, but none is removed until every wanted member is a running voter';
+    }
+    // The size may have changed while the peers were asked.
+    if (!this.#intention.confirms(wanted)) return;
+    const gone = absent.find(({ id }) => this.#gone.msOf(id) >= GONE_ELECTIONS * this.#settings.electionMs);
+    if (gone !== undefined) {
+      const text = `removed member ${labelOf(gone)}, because it is silent and no member's settings list it`;
+      await this.#change('remove-member', gone, text, (done) => member.reconfiguration.remove(gone.id, done));
+    } else if (isSurplus && cluster.voters().every((voter) => this.#responds(seen, voter))) {
+      // If all voters are running, any number of them can leave at the same time.
+      await this.#leave(self);
+    }
+    return undefined;
+  }
+
+  #responds(responses: PeerResponses, voter: ClusterMember): boolean {
+    const { clusterId, memberId } = this.#parts.member.options;
+    return voter.id === memberId || responseOf(responses, clusterId, voter) !== undefined;
+  }
+
+  /** Nobody is removed until every wanted member is a running voter, so a successor always comes first. */
+  #areAllPresent(wanted: MemberList, responses: PeerResponses): boolean {
+    const live = this.#parts.member.machine.cluster
+      .voters()
+      .filter((voter) => this.#responds(responses, voter));
+    return [...wanted].every(([name, urls]) =>
+      live.some((voter) => voter.name === name || hasUrlIn(voter, urls)),
+    );
+  }
+
+  /** During a rolling update the members disagree, and the longer list may be the newer one. */
+  #isUnanimous(wanted: MemberList, responses: PeerResponses): boolean {
+    const own = urlsOf(wanted).join();
+    return this.#parts.member.machine.cluster.voters().every((voter) => {
+      const response = responseAt(responses, voter.peerUrls);
+      if (response?.cluster === undefined) return true;
+      // A member without an autopilot has no list. If it is not wanted either, the settings are incomplete.
+      return response.report?.wanted === undefined
+        ? isWanted(wanted, voter)
+        : response.report.wanted.join() === own;
+    });
+  }
+
+  /** The action is recorded first, because a member may never apply its own removal. */
+  async #leave(self: ClusterMember): Promise<void> {
+    const { member, actions } = this.#parts;
+    if (!this.#isLeaving)
+      actions.record('leave-cluster', `${labelOf(self)} is leaving, because its settings do not list it`);
+    this.#isLeaving = true;
+    await this.#attempt('leave-cluster', self, (done) => member.reconfiguration.remove(self.id, done));
+  }
+
+  #isCurrent(): Promise<boolean> {
+    const { member, waits } = this.#parts;
+    return waits.succeeds(this.#settings.electionMs, (done) => member.readBarrier(done));
+  }
+
+  async #change(action: string, subject: ClusterMember, text: string, begin: Request): Promise<void> {
+    if (await this.#attempt(action, subject, begin)) this.#parts.actions.record(action, text);
+  }
+
+  /** Resolves with whether the request succeeded in time. A later round tries again if it did not. */
+  async #attempt(action: string, { id }: ClusterMember, begin: Request): Promise<boolean> {
+    const { member, waits } = this.#parts;
+    const { electionMs } = this.#settings;
+    const key = `${action} ${id}`;
+    const brake =
+      this.#brakes.get(key) ??
+      new Brake(
+        member.clock,
+        electionMs / 2,
+        Math.min(CHANGE_PAUSE_ELECTIONS_MAX * electionMs, RECOVERY_PAUSE_MS_MAX),
+      );
+    this.#brakes.set(key, brake);
+    if (!brake.isDue) return false;
+    brake.note();
+    return waits.succeeds(2 * member.requestTimeoutMs, begin);
+  }
+}
+
+type Request = (done: (refusal: Refusal | undefined) => void) => void;

@@ -1,0 +1,118 @@
+/**
+ * The proof that a member needs before it gives up its ID and its data: the word of a member of its own history that has just
+ * completed a linearizable read, and so speaks for a leader with a quorum.
+ */
+import type { Member as ClusterMember } from '../../../store/membership/index.js';
+import type { Identity } from '../../../store/state-machine/index.js';
+import { compareWithOutline, type LogPoint, type MemberHistory } from '../../server/index.js';
+import { hasHistory, lists, quorumOf, runningIn } from '../start/never-ran.js';
+import {
+  type PeerPoller,
+  type PeerResponses,
+  type RunningResponse,
+  responseOf,
+  withoutForeign,
+} from '../start/peer-poller.js';
+import { listedAmong } from './evidence.js';
+import { type MemberList, urlsOf } from './settings.js';
+
+/** What the member's data says about its cluster. */
+export interface Standing {
+  /** Undefined if all files that have it are damaged. */
+  readonly identity: Identity | undefined;
+  readonly history: Pick<MemberHistory, 'id' | 'differsFrom'>;
+  /** The members that it last knew. Undefined if its database cannot tell. */
+  readonly members: readonly ClusterMember[] | undefined;
+  /** True if it has not yet reached the entry that added it, and so holds only what the others have sent. */
+  readonly isJoining: boolean;
+  /** The last entry that it knows to be committed. */
+  readonly committed: LogPoint | undefined;
+}
+
+export interface ConsentRequest {
+  readonly poller: PeerPoller;
+  readonly wanted: MemberList;
+  /** The hash of this member's token. */
+  readonly token: string;
+  /** True if the cluster must confirm that it has removed the member, and not merely that it works without it. */
+  readonly needsRemoval: boolean;
+  /** Called if neither the member's own log nor a majority of the voters that it last knew confirms the leader's word. */
+  onUnconfirmed?(): void;
+}
+
+/** Resolves with undefined if the member may give up its data, and otherwise with the reason why not. */
+export async function lackOfConsent(
+  standing: Standing,
+  request: ConsentRequest,
+): Promise<string | undefined> {
+  const { identity, history, members = [], committed } = standing;
+  const { poller, wanted, token, needsRemoval } = request;
+  const urls = [...urlsOf(wanted), ...members.flatMap(({ peerUrls }) => peerUrls)];
+  const responses = withoutForeign(await poller.explore(urls), history);
+  const agrees = (response: RunningResponse): boolean =>
+    !history.differsFrom(response.report?.history?.id) &&
+    !(needsRemoval && identity && lists(response, identity.memberId));
+  const running =
+    identity === undefined
+      ? listedAmong(responses, wanted, token).known
+      : runningIn(responses, identity.clusterId);
+  const view = await poller.current(running.filter(hasHistory).filter(agrees));
+  if (view === undefined || !agrees(view)) return 'no leader of its own history confirms that with a quorum';
+  if (needsRemoval && isKeptByMajority(standing, responses)) {
+    return 'a majority of the voters that this member last knew still has it as a member';
+  }
+  if (identity !== undefined && view.report?.history?.splitOff.includes(identity.memberId.toString(16))) {
+    return 'the others follow a member that was started with --force-new-cluster, and may lack writes of this one';
+  }
+  const isOwn = history.id !== undefined && view.report?.history?.id === history.id;
+  const majority = standing.isJoining ? 'original' : agreeingMajority(standing, wanted, responses, view);
+  // A successor has none of its predecessor's data, so it lets the member join, but proves nothing about the copy.
+  if (majority !== 'original' && members.some(({ id }) => id === identity?.memberId))
+    request.onUnconfirmed?.();
+  if (!isOwn && majority === 'none') {
+    return 'the history of the cluster is unknown, and no majority of the voters that this member last knew confirms that';
+  }
+  const outline = view.report?.outline;
+  if (outline === undefined || committed === undefined || compareWithOutline(outline, committed) === 'holds')
+    return undefined;
+  return `the cluster lacks the entry ${committed.index} of term ${committed.term}, which this member has committed`;
+}
+
+/** An older release does not begin a new history when it is forced, so a member of the own history may still have split off. */
+function isKeptByMajority({ identity, members = [] }: Standing, responses: PeerResponses): boolean {
+  if (identity === undefined) return false;
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const keeping = voters.filter((voter) => {
+    const response = responseOf(responses, identity.clusterId, voter);
+    return voter.id === identity.memberId || (response !== undefined && lists(response, identity.memberId));
+  });
+  return keeping.length >= quorumOf(voters.length);
+}
+
+function agreeingMajority(
+  { members }: Standing,
+  wanted: MemberList,
+  responses: PeerResponses,
+  view: RunningResponse,
+): 'original' | 'with-successors' | 'none' {
+  const { clusterId } = view.cluster;
+  const idsOf = ({ cluster }: RunningResponse): string => cluster.members.map(({ id }) => id).join();
+  const voters = members?.filter(({ isLearner }) => !isLearner);
+  const asked =
+    voters ?? view.cluster.members.filter(({ name, isLearner }) => !isLearner && wanted.has(name));
+  const agrees = (current: ClusterMember | undefined): boolean => {
+    const response = current && responseOf(responses, clusterId, current);
+    return response !== undefined && idsOf(response) === idsOf(view);
+  };
+  const originals = asked.filter(({ id }) => agrees(view.cluster.members.find((member) => member.id === id)));
+  // A voter that has been replaced speaks through its successor. Successors alone could be a restored cluster.
+  const replaced = asked.filter(({ id, name }) =>
+    agrees(
+      view.cluster.members.find((member) => member.id !== id && member.name === name && !member.isLearner),
+    ),
+  );
+  const count = originals.length === 0 ? 0 : new Set([...originals, ...replaced]).size;
+  const quorum = quorumOf(voters?.length ?? wanted.size);
+  if (originals.length >= quorum) return 'original';
+  return count >= quorum ? 'with-successors' : 'none';
+}

@@ -1,0 +1,374 @@
+/**
+ * The first start under the autopilot. A member without data creates the cluster if every wanted member confirms that
+ * it is new. Otherwise it has its former id removed, and adds itself as a learner.
+ *
+ * It sends these changes to a voter's peer port, as the proposals that a follower would forward. They are the entries
+ * of etcd's MemberRemove and MemberAdd, so they need neither a user nor a Quoin member on the other side. Each round
+ * starts from what the peers say and stores nothing, so the process may be killed at any step.
+ */
+
+import type { Random } from '../../../base/platform/index.js';
+import { type ConfChangeStep, EntryKind, type ProposedEntry } from '../../../raft/index.js';
+import { MemberChange } from '../../../rpc/wire/index.js';
+import { EtcdEntries } from '../../../store/formats/index.js';
+import type { Member as ClusterMember } from '../../../store/membership/index.js';
+import type { AutomaticActions } from '../../server/index.js';
+import type { Room } from '../room.js';
+import { BootstrapError } from '../start/bootstrap-error.js';
+import { type FirstStart, joiningOf, unlistedName } from '../start/first-start.js';
+import { hasHistory, type Identity, judgeId, quorumOf, type Verdict, votersOf } from '../start/never-ran.js';
+import {
+  isRunning,
+  type PeerResponses,
+  type RunningResponse,
+  responseAt,
+  responseOf,
+} from '../start/peer-poller.js';
+import { chooseCluster } from './choose-cluster.js';
+import { Durations } from './durations.js';
+import { isSilent, mayBeHeard } from './evidence.js';
+import { Founding, type FoundingParts } from './founding.js';
+import type { Intention } from './intention.js';
+import {
+  CHANGE_PAUSE_ELECTIONS_MAX,
+  DEFAULT_TOKEN,
+  EVIDENCE_MS,
+  GONE_ELECTIONS,
+  LEARNER_ATTEMPTS_MAX,
+  LEARNER_TURN_MS,
+  PROPOSAL_RETRY_MS,
+} from './limits.js';
+import { isMarked, newMemberId } from './member-id.js';
+import { type AutopilotSettings, hasUrlIn, labelOf, type MemberList, urlsOf } from './settings.js';
+
+export interface ProposalTarget extends Identity {
+  readonly url: string;
+}
+
+/** Resolves with the reason if the target did not accept the message. Acceptance does not mean that it has an effect. */
+export type SendProposal = (
+  target: ProposalTarget,
+  from: bigint,
+  entry: ProposedEntry,
+) => Promise<string | undefined>;
+
+export interface EnrolmentParts extends FoundingParts {
+  readonly random: Random;
+  readonly actions: AutomaticActions;
+  readonly sendProposal: SendProposal;
+  readonly room?: Room | undefined;
+}
+
+/** Either the member can start, or it waits for this reason. */
+type Outcome = FirstStart | string;
+
+/** The state of a cluster with a leader. */
+interface Situation {
+  readonly wanted: MemberList;
+  readonly answers: PeerResponses;
+  readonly view: RunningResponse;
+  /** The voters that have responded. */
+  readonly live: readonly ClusterMember[];
+}
+
+const NO_MAJORITY =
+  'the cluster has no working majority; start the members that have data, or if a majority is lost for good, start one that has it once with --force-new-cluster, or restore a snapshot';
+
+export class Enrolment {
+  readonly #intention: Intention;
+  readonly #settings: AutopilotSettings;
+  readonly #founding: Founding;
+  readonly #parts: EnrolmentParts;
+  readonly #silent: Durations;
+  readonly #learning: Durations;
+  /** The proposed removals, each with its text for the record. */
+  readonly #removals = new Map<bigint, string>();
+  readonly #proposedIds = new Set<bigint>();
+  #proposed = { what: '', at: 0, attempts: 0 };
+  /** The member that last had this member's peer URL. */
+  #former: ClusterMember | undefined;
+  #reached: { readonly at: number; readonly isReached: boolean | undefined } | undefined;
+
+  constructor(intention: Intention, parts: EnrolmentParts) {
+    this.#intention = intention;
+    this.#settings = intention.settings;
+    this.#founding = new Founding(intention.settings, parts);
+    this.#parts = parts;
+    this.#silent = new Durations(parts.clock);
+    this.#learning = new Durations(parts.clock);
+  }
+
+  /** `emptyLog` has the ids of a log that was created but never written, which proves that they are safe to use. */
+  async run(emptyLog?: Identity): Promise<FirstStart> {
+    for (;;) {
+      const outcome = await this.#round(emptyLog);
+      if (typeof outcome !== 'string') return outcome;
+      await this.#parts.waiting.waits.waitBecause(outcome);
+    }
+  }
+
+  async #round(emptyLog: Identity | undefined): Promise<Outcome> {
+    const { name, peerUrls } = this.#settings;
+    const { poller, report } = this.#parts.waiting;
+    const { wanted } = this.#intention;
+    if (!this.#settings.candidates.has(name)) throw unlistedName(name);
+    if (!wanted.has(name)) {
+      report.founds = undefined;
+      return `${name} is not among the wanted members ${[...wanted.keys()].join(', ')}`;
+    }
+    const founding = this.#founding.offer(wanted);
+    const all = await poller.explore(urlsOf(wanted));
+    const own = responseAt(all, peerUrls);
+    if ((own?.report ?? own?.cluster) !== undefined && own?.report?.instance !== report.instance) {
+      return this.#twin(`another process responds at this member's peer URL ${peerUrls.join()}`);
+    }
+    if (![...all.values()].filter(isRunning).some(hasHistory)) return this.#founding.attempt(founding, all);
+    // The others may have elected a leader in the moment since this process confirmed that the cluster is new.
+    const isCofounder = ({ cluster, report: theirs }: RunningResponse): boolean =>
+      cluster.clusterId === founding.metadata.clusterId &&
+      theirs?.foundedWith?.includes(report.instance) === true;
+    if (emptyLog === undefined && [...all.values()].filter(isRunning).some(isCofounder)) return founding;
+    const token = this.#settings.token === DEFAULT_TOKEN ? undefined : report.settings.token;
+    const responses = chooseCluster(all, wanted, token, report.settings.conflicts);
+    if (typeof responses === 'string') return responses;
+    const running = [...responses.values()].filter(isRunning).filter(hasHistory);
+    if (running.length === 0) return NO_MAJORITY;
+    if (emptyLog !== undefined) return this.#take(emptyLog.memberId, running[0]!, responses);
+    const view = await poller.current(running);
+    return view === undefined
+      ? this.#withoutLeader(running, responses)
+      : this.#enter(wanted, responses, view);
+  }
+
+  #twin(text: string): string {
+    this.#parts.waiting.report.settings.conflicts.note('twin', text);
+    return text;
+  }
+
+  /**
+   * An id that this process has proposed is unused. One that an operator has added is kept if the peers confirm that it
+   * has never run. Any other is replaced, which is cheap and needs no such proof.
+   */
+  async #judge(
+    ownEntry: ClusterMember,
+    { cluster }: RunningResponse,
+    responses: PeerResponses,
+  ): Promise<Verdict> {
+    if (this.#proposedIds.has(ownEntry.id)) return 'never-ran';
+    if (ownEntry.name !== '' || isMarked(this.#parts.sha1, ownEntry.id)) return 'ran';
+    return judgeId(this.#parts.waiting.poller, responses, {
+      clusterId: cluster.clusterId,
+      memberId: ownEntry.id,
+    });
+  }
+
+  /** The cluster may be waiting for this very member, if it was added as a voter. */
+  async #withoutLeader(running: readonly RunningResponse[], responses: PeerResponses): Promise<Outcome> {
+    for (const view of running) {
+      const ownEntry = view.cluster.members.find((member) => hasUrlIn(member, this.#settings.peerUrls));
+      if (ownEntry === undefined) continue;
+      const verdict = await this.#judge(ownEntry, view, responses);
+      return verdict === 'never-ran' ? this.#take(ownEntry.id, view, responses) : NO_MAJORITY;
+    }
+    return NO_MAJORITY;
+  }
+
+  async #enter(wanted: MemberList, answers: PeerResponses, view: RunningResponse): Promise<Outcome> {
+    const { name, peerUrls } = this.#settings;
+    const { clusterId, members } = view.cluster;
+    this.#observe(answers, view);
+    const live = votersOf(view).filter((voter) => responseOf(answers, clusterId, voter) !== undefined);
+    const situation = { wanted, answers, view, live };
+    const ownEntry = members.find((member) => hasUrlIn(member, peerUrls));
+    this.#former = ownEntry ?? this.#former;
+    const namesake = members.find((member) => member.name === name && member !== ownEntry);
+    if (namesake !== undefined) {
+      if (!this.#isGone(namesake)) {
+        const text = `another member is named ${name}, and is replaced only if it stays silent at ${namesake.peerUrls.join()}`;
+        if (isSilent(answers, view, namesake)) return text;
+        // The peer that reaches this process learns of the conflict.
+        this.#twin(text);
+        await this.#isReached(situation);
+        return text;
+      }
+      return this.#remove(
+        situation,
+        namesake,
+        'it is silent, and its name has started without data at a new address',
+      );
+    }
+    if (ownEntry === undefined) return this.#add(situation);
+    if (ownEntry.name !== name && wanted.has(ownEntry.name)) {
+      return `member ${labelOf(ownEntry)} still has this member's peer URL`;
+    }
+    const verdict = await this.#judge(ownEntry, view, answers);
+    if (verdict === 'never-ran') return this.#take(ownEntry.id, view, answers);
+    if (verdict !== 'ran') return verdict.waitsFor;
+    if (mayBeHeard(answers, view, ownEntry))
+      return `the cluster is still in touch with member ${labelOf(ownEntry)}, which has this member's peer URL`;
+    return this.#remove(situation, ownEntry, 'it has started without data');
+  }
+
+  #observe(responses: PeerResponses, view: RunningResponse): void {
+    const { members } = view.cluster;
+    this.#silent.observe(members.filter((member) => isSilent(responses, view, member)));
+    this.#learning.observe(members.filter(({ isLearner }) => isLearner));
+    for (const [removed, text] of this.#removals) {
+      if (members.some(({ id }) => id === removed)) continue;
+      this.#removals.delete(removed);
+      this.#parts.actions.record('remove-member', text);
+    }
+  }
+
+  #isGone({ id }: ClusterMember): boolean {
+    return this.#silent.msOf(id) >= GONE_ELECTIONS * this.#settings.electionMs;
+  }
+
+  async #isReached({ answers }: Situation): Promise<boolean | undefined> {
+    const { clock, waiting } = this.#parts;
+    if (
+      this.#reached === undefined ||
+      clock.now() - this.#reached.at >= (this.#reached.isReached === false ? PROPOSAL_RETRY_MS : EVIDENCE_MS)
+    ) {
+      const peers = [...answers.values()].filter(isRunning);
+      const isReached = await waiting.poller.isReached(
+        peers,
+        this.#settings.peerUrls,
+        waiting.report.instance,
+      );
+      this.#reached = { at: clock.now(), isReached };
+    }
+    return this.#reached.isReached;
+  }
+
+  /** Resolves with why this member may change nothing, if so. */
+  async #obstacle(situation: Situation): Promise<string | undefined> {
+    const { view, live } = situation;
+    if (live.length < quorumOf(votersOf(view).length)) return NO_MAJORITY;
+    if (!this.#isMeant(situation)) {
+      const text = `the member at ${view.cluster.peerUrl} belongs to a cluster of which the list names too few voters`;
+      this.#parts.waiting.report.settings.conflicts.note('cluster', text);
+      return `${text}: list them all, or correct the address`;
+    }
+    if (!this.#isAdmitted(situation)) {
+      return 'authentication is on and peers need no certificate, so the settings of a running member must list this member';
+    }
+    // Where no peer can check the address, this member still cannot be promoted before the leader has reached it.
+    if ((await this.#isReached(situation)) === false) {
+      return `the cluster does not reach this member at ${this.#settings.peerUrls.join()}`;
+    }
+    return this.#parts.room?.prepareFor({ ...view.report, history: view.report?.history?.id });
+  }
+
+  /** Names and tokens are often left at the same defaults, so one address in the list does not show that this cluster is meant. */
+  #isMeant({ wanted, answers, view }: Situation): boolean {
+    const voters = votersOf(view);
+    const listed = voters.filter((voter) => hasUrlIn(voter, urlsOf(wanted)));
+    const wantsThis = ({ report }: RunningResponse): boolean =>
+      report?.wanted?.includes(this.#settings.peerUrls[0]!) === true;
+    const isWanted = [...answers.values()].filter(isRunning).some(wantsThis);
+    return listed.length >= quorumOf(voters.length) || this.#former !== undefined || isWanted;
+  }
+
+  #isAdmitted({ answers, live }: Situation): boolean {
+    const limits = live.flatMap((voter) => {
+      const admits = responseAt(answers, voter.peerUrls)?.report?.admits;
+      return admits === undefined ? [] : [admits];
+    });
+    const isAdmitted = limits.some((urls) => this.#settings.peerUrls.every((url) => urls.includes(url)));
+    return limits.length === 0 || isAdmitted || this.#former !== undefined;
+  }
+
+  async #remove(situation: Situation, member: ClusterMember, reason: string): Promise<string> {
+    const obstacle = await this.#obstacle(situation);
+    if (obstacle !== undefined) return obstacle;
+    this.#removals.set(member.id, `removed member ${labelOf(member)}, because ${reason}`);
+    return this.#propose(situation, `removing member ${labelOf(member)}`, () => ({
+      type: 'remove',
+      nodeId: member.id,
+    }));
+  }
+
+  async #add(situation: Situation): Promise<string> {
+    const { view, live } = situation;
+    const { sha1, random } = this.#parts;
+    const learners = view.cluster.members.filter(({ isLearner }) => isLearner);
+    const ahead = learners.find(({ id }) => isMarked(sha1, id));
+    if (ahead !== undefined) {
+      const isStuck = this.#isGone(ahead) || this.#learning.msOf(ahead.id) >= LEARNER_TURN_MS;
+      if (isStuck) return this.#remove(situation, ahead, 'it is a stuck learner and blocks the next member');
+      this.#proposed.attempts = 0;
+      return `learner ${labelOf(ahead)} joins first`;
+    }
+    const obstacle = await this.#obstacle(situation);
+    if (obstacle !== undefined) return obstacle;
+    const staysLearner = this.#former?.isLearner === true && !isMarked(sha1, this.#former.id);
+    const isRefused = learners.length > 0 && this.#proposed.attempts >= LEARNER_ATTEMPTS_MAX;
+    const isFull = learners.length >= this.#settings.maxLearners || isRefused;
+    // An operator's learner may hold the only place for good. A new voter is as safe if the others need not count on it.
+    if (isFull && (staysLearner || live.length < quorumOf(votersOf(view).length + 1))) {
+      return `the cluster allows no learner beside ${learners.map(labelOf).join(', ')}; see --max-learners`;
+    }
+    return this.#propose(situation, 'adding this member', () => {
+      const nodeId = newMemberId(sha1, random, !staysLearner);
+      this.#proposedIds.add(nodeId);
+      return { type: isFull ? 'add-voter' : 'add-learner', nodeId };
+    });
+  }
+
+  /** Repeating a change is safe: an id is removed once, and a peer URL is added once. */
+  async #propose({ view, live }: Situation, what: string, stepOf: () => ConfChangeStep): Promise<string> {
+    const { clock, sha1, random, sendProposal, waiting } = this.#parts;
+    const last = this.#proposed;
+    const pauseMs = Math.min(
+      PROPOSAL_RETRY_MS * 1.5 ** (last.attempts - 1),
+      CHANGE_PAUSE_ELECTIONS_MAX * this.#settings.electionMs,
+    );
+    if (what === last.what && clock.now() - last.at < pauseMs) return what;
+    const attempts = what === last.what ? last.attempts + 1 : 1;
+    this.#proposed = { what, at: clock.now(), attempts };
+    const step = stepOf();
+    const from = newMemberId(sha1, random, false);
+    const context = MemberChange.create({
+      id: step.nodeId,
+      peerUrls: this.#settings.peerUrls,
+      isLearner: step.type === 'add-learner',
+    });
+    const format = new EtcdEntries({ memberId: from, leaseTtlMin: 0, learnersMax: () => 0 });
+    const entry = { kind: EntryKind.CONF_CHANGE, data: format.encodeChange(step, context) };
+    const { id, peerUrls } = live[attempts % live.length]!;
+    const target = {
+      url: peerUrls[attempts % peerUrls.length]!,
+      clusterId: view.cluster.clusterId,
+      memberId: id,
+    };
+    const problem = await waiting.waits.within(PROPOSAL_RETRY_MS, sendProposal(target, from, entry));
+    if (problem === undefined) return what;
+    return `${what} failed at ${target.url}: ${problem}; a cluster of release 0.1 needs --peer-protocol=etcd first`;
+  }
+
+  async #take(
+    memberId: bigint,
+    { cluster, report }: RunningResponse,
+    responses: PeerResponses,
+  ): Promise<Outcome> {
+    const asked = cluster.members.filter(
+      (member) => responseOf(responses, cluster.clusterId, member) !== undefined,
+    );
+    const joining = joiningOf(cluster, memberId, this.#parts, asked).catch((error: unknown) => {
+      if (error instanceof BootstrapError) return error.message;
+      throw error;
+    });
+    const outcome = await this.#parts.waiting.waits.within(LEARNER_TURN_MS, joining);
+    if (typeof outcome === 'object' && this.#proposedIds.has(memberId)) {
+      const ownEntry = cluster.members.find(({ id }) => id === memberId)!;
+      const role = ownEntry.isLearner ? 'a learner' : 'a voter, since the cluster allows no further learner';
+      this.#parts.actions.record(
+        'add-member',
+        `added ${this.#settings.name} (${memberId.toString(16)}) as ${role}`,
+      );
+    }
+    if (typeof outcome === 'object') return { ...outcome, history: report?.history };
+    return outcome ?? 'the peers do not report their versions';
+  }
+}

@@ -1,0 +1,38 @@
+/** The members that the autopilot is told to have. */
+import type { Member as ClusterMember } from '../../../store/membership/index.js';
+
+/** Sorted peer URLs by member name. */
+export type MemberList = ReadonlyMap<string, readonly string[]>;
+
+export interface AutopilotSettings {
+  readonly name: string;
+  /** This member's own peer URLs, sorted. */
+  readonly peerUrls: readonly string[];
+  /** The possible members in order. */
+  readonly candidates: MemberList;
+  /** How many of the candidates are wanted, which may change at any time. Without it, all of them are. */
+  readonly size?: (() => number) | undefined;
+  readonly token: string;
+  /** False if the settings say that the cluster exists already. */
+  readonly mayFound: boolean;
+  readonly maxLearners: number;
+  readonly electionMs: number;
+}
+
+export function urlsOf(list: MemberList): string[] {
+  return [...list.values()].flat().sort();
+}
+
+export function hasUrlIn({ peerUrls }: ClusterMember, urls: readonly string[]): boolean {
+  return peerUrls.some((url) => urls.includes(url));
+}
+
+/** A member has no name until it has started, and it may have moved since. */
+export function isWanted(wanted: MemberList, member: ClusterMember): boolean {
+  return wanted.has(member.name) || hasUrlIn(member, urlsOf(wanted));
+}
+
+/** Names a member in the log. */
+export function labelOf({ id, name, peerUrls }: ClusterMember): string {
+  return `${name || peerUrls.join()} (${id.toString(16)})`;
+}

@@ -1,0 +1,40 @@
+/** The processes with which this member must not work, as far as it has met them lately. */
+import type { Clock, LogSink } from '../../../base/platform/index.js';
+import type { Conflict } from '../condition.js';
+import { CONFLICT_CHARACTERS_MAX, CONFLICT_MS, CONFLICTS_MAX } from '../limits.js';
+
+const MESSAGES: Readonly<Record<Conflict['kind'], string>> = {
+  history: 'a peer has another history',
+  cluster: 'a wanted address belongs to another cluster',
+  twin: 'two processes use one name or ID',
+};
+
+export class Conflicts {
+  readonly #clock: Pick<Clock, 'now'>;
+  readonly #sink: LogSink;
+  readonly #seen = new Map<string, { readonly kind: Conflict['kind']; seenAt: number; loggedAt: number }>();
+
+  constructor(clock: Pick<Clock, 'now'>, sink: LogSink) {
+    this.#clock = clock;
+    this.#sink = sink;
+  }
+
+  /** `remedy` is logged with it. */
+  note(kind: Conflict['kind'], given: string, remedy?: string): void {
+    const now = this.#clock.now();
+    const text = given.slice(0, CONFLICT_CHARACTERS_MAX);
+    if (!this.#seen.has(text) && this.recent().length >= CONFLICTS_MAX) return;
+    const seen = this.#seen.get(text) ?? { kind, seenAt: now, loggedAt: Number.NEGATIVE_INFINITY };
+    seen.seenAt = now;
+    this.#seen.set(text, seen);
+    if (now - seen.loggedAt < CONFLICT_MS) return;
+    seen.loggedAt = now;
+    this.#sink.log('error', MESSAGES[kind], { conflict: text, ...(remedy !== undefined && { remedy }) });
+  }
+
+  recent(): Conflict[] {
+    const now = this.#clock.now();
+    for (const [text, { seenAt }] of this.#seen) if (now - seenAt >= CONFLICT_MS) this.#seen.delete(text);
+    return [...this.#seen].map(([text, { kind }]) => ({ kind, text }));
+  }
+}

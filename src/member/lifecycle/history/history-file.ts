@@ -1,0 +1,35 @@
+/**
+ * The file `member/history`. It is outside the log and the database, so that it outlasts the repair of either and no older
+ * release has to understand it. Its first line is JSON, and the second a checksum of the first.
+ */
+import type { Disk } from '../../../base/platform/index.js';
+import { crc32c, encodeUtf8 } from '../../../base/stdx/index.js';
+import { readSmallFile, writeSmallFile } from '../small-file.js';
+import type { Restore } from './restored-state.js';
+
+export const HISTORY_NAME = 'history';
+
+/** IDs are in hexadecimal. */
+export interface HistoryRecord {
+  readonly clusterId: string;
+  readonly memberId: string;
+  readonly id?: string | undefined;
+  /** The members that forced starts have removed. */
+  readonly splitOff: readonly string[];
+  /** The history of a leader that has contradicted this member's log, or '' if that leader had none. */
+  readonly contradictedBy?: string | undefined;
+  readonly restore?: Restore | undefined;
+}
+
+const checksumOf = (line: string): string => crc32c(encodeUtf8(line)).toString(16);
+
+export function writeHistory(disk: Disk, memberDir: string, record: HistoryRecord): Promise<void> {
+  const line = JSON.stringify(record);
+  return writeSmallFile(disk, memberDir, HISTORY_NAME, `${line}\n${checksumOf(line)}\n`);
+}
+
+/** A damaged file counts as none, so that it cannot split the member from its cluster. The peers supply the history again. */
+export async function readHistory(disk: Disk, memberDir: string): Promise<HistoryRecord | undefined> {
+  const [line = '', checksum] = (await readSmallFile(disk, memberDir, HISTORY_NAME))?.split('\n') ?? [];
+  return checksum === checksumOf(line) ? (JSON.parse(line) as HistoryRecord) : undefined;
+}

@@ -1,0 +1,229 @@
+/**
+ * The identity of a member's history. It is the fingerprint of a committed entry that has a random request ID: the first
+ * publication after a founding or a restore, or the first entry of a forced start. Decision 14 explains the design.
+ */
+
+import type { Disk, LogSink } from '../../../base/platform/index.js';
+import { assert, concatBytes, encodeUtf8, must, toHex } from '../../../base/stdx/index.js';
+import type { Entry } from '../../../raft/index.js';
+import type { Sha1 } from '../../../store/membership/index.js';
+import type { Identity } from '../../../store/state-machine/index.js';
+import type { MemberHistory } from '../../server/index.js';
+import { RESTORE_TOKENS_MAX, SPLIT_OFF_MAX } from '../limits.js';
+import { removeSmallFile } from '../small-file.js';
+import { HISTORY_NAME, type HistoryRecord, readHistory, writeHistory } from './history-file.js';
+import type { Restore, RestoredState } from './restored-state.js';
+
+/** What a member passes on to those that join it. */
+export interface SharedHistory {
+  readonly id: string;
+  readonly splitOff: readonly string[];
+}
+
+export interface HistoryPorts {
+  readonly disk: Disk;
+  readonly memberDir: string;
+  readonly instance: string;
+  readonly sha1: Sha1;
+  readonly sink: LogSink;
+  onConflict(kind: 'history' | 'twin', text: string): void;
+}
+
+const ID_BYTES = 8;
+
+export class History implements MemberHistory {
+  vetted: MemberHistory['vetted'];
+  readonly unconfirmed = new Set<bigint>();
+  /** See `old-members.ts`. */
+  readonly keptOut = new Set<bigint>();
+  readonly listed = new Set<bigint>();
+  admitsSnapshot: MemberHistory['admitsSnapshot'] = () => true;
+  readonly #ports: HistoryPorts;
+  #record: HistoryRecord | undefined;
+  /** The entries up to this index were committed before this opening. */
+  #replayedIndex = Number.POSITIVE_INFINITY;
+  /** The histories that this member, while it has none, knows not to be its own. */
+  readonly #foreign = new Set<string>();
+  readonly #vettingListeners: (() => void)[] = [];
+  #lastPublication: string | undefined;
+  #writing: Promise<void> = Promise.resolve();
+
+  static async load(ports: HistoryPorts): Promise<History> {
+    return new History(ports, await readHistory(ports.disk, ports.memberDir));
+  }
+
+  private constructor(ports: HistoryPorts, record: HistoryRecord | undefined) {
+    this.#ports = ports;
+    this.#record = record;
+  }
+
+  get id(): string | undefined {
+    return this.#record?.id;
+  }
+
+  get instance(): string {
+    return this.#ports.instance;
+  }
+
+  get shared(): SharedHistory | undefined {
+    const { id, splitOff = [] } = this.#record ?? {};
+    return id === undefined ? undefined : { id, splitOff };
+  }
+
+  /** The member to which the file belongs, for when neither the log nor the database can tell. */
+  get identity(): Identity | undefined {
+    const record = this.#record;
+    return record && { clusterId: BigInt(`0x${record.clusterId}`), memberId: BigInt(`0x${record.memberId}`) };
+  }
+
+  /** True if the member may hold writes that its cluster lacks. */
+  get wasContradicted(): boolean {
+    return this.#record?.contradictedBy !== undefined;
+  }
+
+  admits(peer: bigint): boolean {
+    return this.vetted?.has(peer) ?? !this.keptOut.has(peer);
+  }
+
+  isStranger(peer: bigint): boolean {
+    return this.keptOut.size > 0 && this.vetted === undefined && !this.listed.has(peer);
+  }
+
+  differsFrom(other: string | undefined): boolean {
+    if (other === undefined) return false;
+    if (this.id !== undefined) return other !== this.id;
+    return other === this.#record?.contradictedBy || this.#foreign.has(other);
+  }
+
+  noteForeign(other: string): void {
+    this.#foreign.add(other);
+  }
+
+  /** Undefined unless this member began with a restored state. */
+  get restore(): Restore | undefined {
+    return this.#record?.restore;
+  }
+
+  noteRestored(state: RestoredState, members: readonly string[]): void {
+    this.#saveSoon({ restore: { state, members, tokens: this.restore?.tokens ?? [this.instance] } });
+  }
+
+  noteAdmitted(token: string): void {
+    const { tokens, ...rest } = must(this.restore, 'only a restored member vets its peers');
+    if (tokens.includes(token)) return;
+    const admitted = [...tokens.slice(1), token].slice(-RESTORE_TOKENS_MAX);
+    this.#saveSoon({ restore: { ...rest, tokens: [tokens[0]!, ...admitted] } });
+  }
+
+  onVetting(listener: () => void): void {
+    this.#vettingListeners.push(listener);
+  }
+
+  noteConfirmed(): void {
+    this.unconfirmed.clear();
+    for (const listener of this.#vettingListeners) listener();
+  }
+
+  /** The member serves, so its history tells it whom to refuse. */
+  endVetting(): void {
+    for (const id of this.vetted?.keys() ?? []) {
+      this.keptOut.delete(id);
+      this.listed.add(id);
+    }
+    this.vetted = undefined;
+    for (const listener of this.#vettingListeners.splice(0)) listener();
+  }
+
+  hasSplitOff(member: bigint): boolean {
+    return this.#record?.splitOff.includes(member.toString(16)) === true;
+  }
+
+  isContradictedBy(other: string | undefined): boolean {
+    return this.#record?.contradictedBy === (other ?? '');
+  }
+
+  noteConflict(kind: 'history' | 'twin', text: string): void {
+    this.#ports.onConflict(kind, text);
+  }
+
+  /** The member has no data, so the file is left over. A new cluster would have the same IDs. */
+  async forget(): Promise<void> {
+    this.#record = undefined;
+    await removeSmallFile(this.#ports.disk, this.#ports.memberDir, HISTORY_NAME);
+  }
+
+  /** Called once the member's IDs are known, with the last entry that it knows to be committed. */
+  bind({ clusterId, memberId }: Identity, committedIndex = Number.POSITIVE_INFINITY): void {
+    const own = this.identity;
+    this.#replayedIndex = committedIndex;
+    if (own?.clusterId === clusterId && own.memberId === memberId) return;
+    this.#record = { clusterId: clusterId.toString(16), memberId: memberId.toString(16), splitOff: [] };
+  }
+
+  /**
+   * A replayed entry founds nothing, because a forced start or an upgrade may have given the cluster another identity since. The
+   * revision tells a founder from a restored member, whose logs begin alike.
+   */
+  notePublication(entry: Entry, isFirst: boolean, revision: number): void {
+    this.#lastPublication = this.#fingerprintOf(entry, revision);
+    if (isFirst && this.id === undefined && entry.index > this.#replayedIndex) this.begin();
+  }
+
+  /** Takes the last publication for the identity. The caller has made sure that no member has or takes another. */
+  begin(): void {
+    const id = this.#lastPublication;
+    if (id !== undefined) this.adopt({ id, splitOff: [] });
+  }
+
+  adopt({ id, splitOff }: SharedHistory): void {
+    assert(this.id === undefined, 'only a forced start changes the history of a member');
+    this.#ports.sink.log('info', 'this member belongs to a history', { history: id });
+    this.#saveSoon({ id, splitOff, contradictedBy: undefined });
+  }
+
+  /** `write` appends the entries of a forced start. A crash in between leaves the history unknown, and never a wrong one. */
+  async force(first: Entry, removed: readonly bigint[], write: () => Promise<void>): Promise<void> {
+    const earlier = this.#record?.splitOff ?? [];
+    await this.#save({ id: undefined, contradictedBy: undefined, restore: undefined });
+    await write();
+    const id = this.#fingerprintOf(first);
+    const splitOff = [...earlier, ...removed.map((member) => member.toString(16))].slice(-SPLIT_OFF_MAX);
+    await this.#save({ id, splitOff });
+    this.#ports.sink.log('warn', 'the forced start begins a new history', { history: id });
+  }
+
+  noteContradiction(leaderHistory: string | undefined): void {
+    this.#saveSoon({ contradictedBy: leaderHistory ?? '' });
+  }
+
+  /** The member has applied a new entry of its leader, or has taken a peer's state in place of its log, so the logs match. */
+  noteCaughtUp(): void {
+    const by = this.#record?.contradictedBy;
+    if (by !== undefined && !this.differsFrom(by || undefined)) this.#saveSoon({ contradictedBy: undefined });
+  }
+
+  /** Resolves when all changes have been written. */
+  settled(): Promise<void> {
+    return this.#writing;
+  }
+
+  #fingerprintOf({ index, term, data }: Entry, revision = 0): string {
+    const digest = this.#ports.sha1(concatBytes([encodeUtf8(`${index} ${term} ${revision} `), data]));
+    return toHex(digest.subarray(0, ID_BYTES));
+  }
+
+  #save(change: Partial<HistoryRecord>): Promise<void> {
+    const record = { ...must(this.#record, "the member's IDs are known"), ...change };
+    this.#record = record;
+    const saving = this.#writing.then(() => writeHistory(this.#ports.disk, this.#ports.memberDir, record));
+    this.#writing = saving.catch(() => {});
+    return saving;
+  }
+
+  /** If the write fails, the next start learns the same from the peers. */
+  #saveSoon(change: Partial<HistoryRecord>): void {
+    this.#save(change).catch((error: Error) =>
+      this.#ports.sink.log('warn', 'failed to save the history', { error: error.message }),
+    );
+  }
+}

@@ -1,0 +1,218 @@
+/** One opening of a member: the ports for its start, and the loops that run beside it until it is closed. */
+
+import { DiskError } from '../../base/platform/index.js';
+import { must } from '../../base/stdx/index.js';
+import type { Member as ClusterMember } from '../../store/membership/index.js';
+import { ASK_BEFORE_NEW_MS, ContradictionError, type Member, type MemberEvents } from '../server/index.js';
+import { Autopilot } from './autopilot/autopilot.js';
+import { Enrolment } from './autopilot/enrolment.js';
+import type { FoundingParts } from './autopilot/founding.js';
+import { hasUrlIn, labelOf } from './autopilot/settings.js';
+import { SpaceKeeper, type SpaceKeeperParts } from './autopilot/space-keeper.js';
+import type { Closing } from './closing.js';
+import { seekHistory } from './history/history-seeker.js';
+import { admitOwnMembers, keepOutUnpublished } from './history/old-members.js';
+import { needsRestoreGuard, RestoreGuard } from './history/restore-guard.js';
+import { SnapshotGuard } from './history/snapshot-guard.js';
+import type { PeerClient, Shared } from './ports.js';
+import type { BootstrapPorts } from './start/bootstrap.js';
+import { AbandonedError, CancellableWait } from './start/cancellable-wait.js';
+import { type OwnReport, parseReport, REPORT_HEADER } from './start/member-report.js';
+import { PeerPoller, REACH_PATH, responseAt, withoutForeign } from './start/peer-poller.js';
+import { setAsideText } from './ways-out.js';
+
+/** The member's files are another member's. It takes no part, and the message says what a person can do. */
+export class TwinError extends Error {
+  override readonly name = 'TwinError';
+}
+
+export type StartPorts = Pick<BootstrapPorts, 'events' | 'history' | 'waiting' | 'enrol' | 'listedUrls'>;
+
+function isAloneIn({ machine, options }: Member): boolean {
+  const { voters } = machine.confState;
+  return voters.length === 1 && voters[0] === options.memberId;
+}
+
+export class Opening {
+  readonly closing: Closing;
+  readonly report: OwnReport;
+  /** True if the member is to be started with `--force-new-cluster`. */
+  readonly isForced: boolean;
+  readonly events: MemberEvents;
+  readonly #shared: Shared;
+  readonly #waits: CancellableWait;
+  #client: PeerClient | undefined;
+  #autopilot: Autopilot | undefined;
+  #hasWaited = false;
+
+  constructor(shared: Shared, events: Pick<MemberEvents, 'onFatal' | 'onRemoved'>) {
+    const { clock, sink, closing, report } = shared;
+    this.#shared = shared;
+    this.closing = closing;
+    this.report = report;
+    this.isForced = shared.isForced;
+    this.events = { ...events, doubtsRemoval: () => this.#doubtsRemoval() };
+    this.#waits = new CancellableWait(clock, sink, (reason) => this.noteWaiting(reason));
+    this.#stopAtClosing();
+  }
+
+  /** Says why the member has no data yet. */
+  noteWaiting(reason: string): void {
+    this.#hasWaited = true;
+    this.report.note('waiting', reason);
+  }
+
+  /** Returns the ports for a start that may have no data. The caller closes `client`. */
+  startPorts(client: PeerClient, archive: Pick<FoundingParts, 'findToken' | 'findBackup'> = {}): StartPorts {
+    const { history, intention, files } = this.#shared;
+    this.#client = client;
+    this.#stopAtClosing();
+    const waiting = { waits: this.#waits, poller: this.#newCursor(), report: this.report };
+    const ports = { events: this.events, history, waiting };
+    if (intention === undefined) return ports;
+    const enrolment = new Enrolment(intention, {
+      ...this.#shared,
+      ...archive,
+      waiting,
+      http: client,
+      sendProposal: client.sendProposal,
+      folderFlags: files.folderFlags,
+    });
+    return {
+      ...ports,
+      enrol: (emptyLog) => enrolment.run(emptyLog),
+      listedUrls: intention.settings.candidates,
+    };
+  }
+
+  /** Called when the member is open, before it starts. Rejects if it must not start. */
+  async attach(member: Member, backend: SpaceKeeperParts['backend']): Promise<void> {
+    const { report } = this;
+    const { intention, room, history } = this.#shared;
+    this.#stopAtClosing();
+    // A sole voter would elect itself, and serve again before the other leader could contradict it.
+    if (history.wasContradicted && !this.isForced && isAloneIn(member)) {
+      throw new ContradictionError(
+        'this member is its only voter, but a leader with other data has called on it',
+        undefined,
+      );
+    }
+    await this.#refuseTwin(member.machine.cluster.get(member.options.memberId));
+    const snapshots = new SnapshotGuard(member, this.#shared);
+    history.admitsSnapshot = (leader, theirs) => snapshots.admits(leader, theirs);
+    const parts = { ...this.#shared, member, waits: this.#waits };
+    const guard = needsRestoreGuard(member, history)
+      ? new RestoreGuard({ ...parts, poller: this.#newCursor() })
+      : undefined;
+    await guard?.begin();
+    if (history.restore !== undefined) {
+      keepOutUnpublished(parts);
+      const guarded = guard?.run() ?? Promise.resolve();
+      this.#follow(guarded.then(() => admitOwnMembers({ ...parts, poller: this.#newCursor() })));
+    }
+    report.member = member;
+    report.databaseBytes = () => backend.size().inUseBytes;
+    if (this.#hasWaited) report.note('starting');
+    if (intention === undefined) return;
+    this.#autopilot = new Autopilot(intention, {
+      ...parts,
+      poller: this.#newCursor(),
+      onRemoved: this.events.onRemoved,
+    });
+    const freeBytes = async (): Promise<number> => (await room?.freeBytes()) ?? Number.POSITIVE_INFINITY;
+    this.#follow(this.#autopilot.run());
+    this.#follow(new SpaceKeeper({ ...parts, backend, freeBytes, poller: this.#newCursor() }).run());
+  }
+
+  /** Called by the supervisor once the member serves. */
+  noteServing(): void {
+    const { history, room, sink } = this.#shared;
+    const { report } = this;
+    const member = must(report.member, 'a member is attached before it serves');
+    const waits = this.#waits;
+    history.endVetting();
+    history.noteCaughtUp();
+    this.#follow(seekHistory({ member, history, report, waits, poller: this.#newCursor() }));
+    const holdings = () => ({ ...report.current(), history: history.id });
+    const keeping = room?.keepFree(member, holdings, waits).catch((error: unknown) => {
+      if (error instanceof AbandonedError) return;
+      const isOfDisk = error instanceof DiskError || (error instanceof Error && 'code' in error);
+      if (!isOfDisk) throw error;
+      sink.log('warn', 'failed to look after the copies', { error: error.message });
+    });
+    if (keeping !== undefined) this.#follow(keeping);
+  }
+
+  /**
+   * Serves a request on the peer port for which this member connects to another process. Resolves with the body of the response,
+   * which is empty if that fails. Returns undefined for any other path.
+   */
+  reach(path: string): Promise<string> | undefined {
+    if (!path.startsWith(REACH_PATH) || this.#client === undefined) return undefined;
+    return this.#reach(this.#client, path.slice(REACH_PATH.length)).catch(() => '');
+  }
+
+  async #reach(client: PeerClient, encodedUrl: string): Promise<string> {
+    const url = decodeURIComponent(encodedUrl);
+    if (/[?#]/.test(url)) return '';
+    const header = (await client.get(`${url}/members`, ASK_BEFORE_NEW_MS)).header(REPORT_HEADER) ?? '';
+    const { condition, memberId } = parseReport(header) ?? {};
+    if (condition === undefined) return '';
+    const members = this.report.member?.machine.cluster.list() ?? [];
+    const namesake = members.find((each) => each.name === condition.name && !hasUrlIn(each, [url]));
+    if (
+      memberId === undefined &&
+      namesake !== undefined &&
+      condition.conflicts.some(({ kind }) => kind === 'twin')
+    ) {
+      this.report.settings.conflicts.note(
+        'twin',
+        `a second process, at ${url}, has the name of member ${labelOf(namesake)}`,
+      );
+    }
+    return header;
+  }
+
+  /** Without the autopilot the member believes its peer and stops, as etcd does. Its files stay where they are. */
+  #doubtsRemoval(): boolean {
+    if (this.#shared.intention?.wantsRejoining !== true || this.#autopilot === undefined) return false;
+    if (this.report.member?.machine.protocol.usesEtcdFormat !== true) return false;
+    this.#autopilot.noteSaidRemoved();
+    return true;
+  }
+
+  /** A clone of a directory would vote under the ID of its original, and then take over its entry. */
+  async #refuseTwin(stored: ClusterMember | undefined): Promise<void> {
+    const { intention, history, files } = this.#shared;
+    if (intention === undefined || stored === undefined || hasUrlIn(stored, intention.settings.peerUrls))
+      return;
+    const responses = withoutForeign(await this.#newCursor().ask(stored.peerUrls), history);
+    const theirs = responseAt(responses, stored.peerUrls)?.report;
+    const id = stored.id.toString(16);
+    const isRunning =
+      theirs?.instance !== this.report.instance && (theirs?.memberId ?? theirs?.condition?.memberId) === id;
+    const isListed = stored.name !== intention.settings.name && intention.wanted.has(stored.name);
+    if (this.isForced || !(isRunning || isListed)) return;
+    const text = `this data directory belongs to member ${labelOf(stored)}, which ${isRunning ? 'runs' : 'is wanted'} at ${stored.peerUrls.join()}`;
+    this.report.settings.conflicts.note('twin', text);
+    throw new TwinError(
+      `${text}. Give this member its own volume. To let it join as a new one, ${setAsideText(files.folderFlags)}`,
+    );
+  }
+
+  #newCursor(): PeerPoller {
+    return new PeerPoller(must(this.#client, 'the start ports come first'), this.#waits);
+  }
+
+  /** The loops end before whatever has been opened so far is closed. */
+  #stopAtClosing(): void {
+    this.closing.add(() => this.#waits.stop());
+    if (this.closing.hasBegun) this.#waits.stop();
+  }
+
+  #follow(loop: Promise<void>): void {
+    loop.catch((error: unknown) => {
+      if (!(error instanceof AbandonedError)) this.events.onFatal(error as Error);
+    });
+  }
+}

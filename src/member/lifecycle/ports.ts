@@ -1,0 +1,68 @@
+/** What the supervisor needs from the server or the simulator that runs it. */
+
+import type { Clock, Disk, HttpClient, LogSink, Random } from '../../base/platform/index.js';
+import type { Sha1 } from '../../store/membership/index.js';
+import type { ReplaceableBackend } from '../../store/mvcc/index.js';
+import type { Identity } from '../../store/state-machine/index.js';
+import type { Checksum, DataDir, WalOptions } from '../../store/storage/index.js';
+import type {
+  AutomaticActions,
+  LegacyProtocol,
+  MemberHistory,
+  OpenSpool,
+  RepairNetwork,
+} from '../server/index.js';
+import type { SendProposal } from './autopilot/enrolment.js';
+import type { Intention } from './autopilot/intention.js';
+import type { Closing } from './closing.js';
+import type { CopyStore } from './copies.js';
+import type { History } from './history/history.js';
+import type { Room } from './room.js';
+import type { OwnReport } from './start/member-report.js';
+
+/** The member's directories, open and locked. */
+export interface MemberFiles {
+  readonly disk: Disk;
+  readonly folders: Pick<DataDir, 'path' | 'memberDir' | 'walDir'>;
+  /** The flags that name the directories in a command. */
+  readonly folderFlags: string;
+  /** Undefined if the data does not outlast the member, which then cannot be repaired. */
+  readonly copies?: CopyStore | undefined;
+  readonly segments?: Omit<WalOptions, 'checksum' | 'log'> | undefined;
+  readonly openSpool: OpenSpool;
+  openBackend(): Promise<ReplaceableBackend>;
+}
+
+/** Requests to peer ports that need no running member. */
+export interface PeerClient extends HttpClient {
+  readonly sendProposal: SendProposal;
+}
+
+/** The ports of a process whose member is closed. They say why, and turn clients away. */
+export interface IdlePorts {
+  readonly client: PeerClient;
+  openRepairNetwork(self: Identity, history: MemberHistory): RepairNetwork;
+}
+
+export interface Environment {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly sink: LogSink;
+  readonly sha1: Sha1;
+  readonly checksum: Checksum;
+  readonly legacyProtocol?: LegacyProtocol | undefined;
+}
+
+/** What one opening of the files shares with the supervisor. */
+export interface Shared extends Environment {
+  readonly files: MemberFiles;
+  readonly closing: Closing;
+  readonly history: History;
+  readonly report: OwnReport;
+  readonly actions: AutomaticActions;
+  /** Undefined without the autopilot. */
+  readonly intention: Intention | undefined;
+  readonly room: Room | undefined;
+  /** True if `--force-new-cluster` applies to this opening. */
+  readonly isForced: boolean;
+}

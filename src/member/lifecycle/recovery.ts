@@ -1,0 +1,245 @@
+/**
+ * What a process does between two openings of its member: it repairs the files, sets them aside, or waits. It gives data up only
+ * with proof, and keeps it as a copy even then. Without proof it says what a person must decide.
+ */
+import { DiskError, durationText } from '../../base/platform/index.js';
+import { assert, DamageError, must } from '../../base/stdx/index.js';
+import { DataDirError } from '../../store/storage/index.js';
+import { DivergedError } from '../server/index.js';
+import { lackOfConsent } from './autopilot/consent.js';
+import { Brake } from './brake.js';
+import type { CopyNote } from './copies.js';
+import { REPAIR_TIMEOUT_MS, RETRY_PAUSE_MS_MAX, WAIT_LOG_MS } from './limits.js';
+import type { IdlePorts, Shared } from './ports.js';
+import { DAMAGE_MARK_NAME } from './repair/damage-mark.js';
+import { assessDamage, type DamageReport } from './repair/damage-report.js';
+import { RepairImpossibleError } from './repair/remedy.js';
+import { Repair } from './repair/repair.js';
+import { CancellableWait } from './start/cancellable-wait.js';
+import { PeerPoller } from './start/peer-poller.js';
+import { salvageText, setAsideText } from './ways-out.js';
+
+export interface RecoveryParts extends Shared, IdlePorts {
+  readonly electionMs: number;
+  /** The peer URLs of the other members according to the settings. */
+  readonly listedUrls: readonly string[];
+  /** Counts the repairs and new IDs of this process. */
+  readonly recoveries: Brake;
+}
+
+const isDiskFull = (error: unknown): error is DiskError =>
+  error instanceof DiskError && error.code === 'ENOSPC';
+
+/** Each method rejects with AbandonedError when the process is closed. */
+export class Recovery {
+  readonly #parts: RecoveryParts;
+  readonly #waits: CancellableWait;
+  readonly #poller: PeerPoller;
+  readonly #retries: Brake;
+  #loggedAt = Number.NEGATIVE_INFINITY;
+  #stopRepair: (() => Promise<void>) | undefined;
+
+  constructor(parts: RecoveryParts) {
+    const { clock, sink, closing, electionMs } = parts;
+    this.#parts = parts;
+    this.#waits = new CancellableWait(clock, sink);
+    this.#poller = new PeerPoller(parts.client, this.#waits);
+    this.#retries = new Brake(clock, electionMs / 2, RETRY_PAUSE_MS_MAX);
+    closing.add(() => this.#stopRepair?.());
+    closing.add(() => this.#waits.stop());
+    if (closing.hasBegun) this.#waits.stop();
+  }
+
+  /** Keeps the files as they are for a while. */
+  async wait(reason: string, ms: number): Promise<void> {
+    this.#parts.report.note('waiting', reason);
+    this.#log('the member keeps its files and waits', { reason });
+    await this.#waits.within(ms);
+  }
+
+  /** Rejects with {@link DataDirError}, whose message has the remedy, if the member can neither repair itself nor get a new ID. */
+  async repair(damage: DamageError): Promise<void> {
+    const { report, actions, intention, isForced, files } = this.#parts;
+    await this.#brake(damage.message);
+    for (;;) {
+      report.note('repairing', damage.message);
+      try {
+        const outcome = await this.#runRepair(damage);
+        if (outcome !== undefined) actions.record(`repair-${damage.part}`, `${damage.message}; ${outcome}`);
+        return;
+      } catch (error) {
+        // More damage has appeared meanwhile. The next opening finds it, and another repair follows.
+        if (error instanceof DamageError) return;
+        if (isDiskFull(error)) {
+          await this.#retry(`${damage.message}; ${error.message}: enlarge the volume`);
+          continue;
+        }
+        if (!(error instanceof RepairImpossibleError)) throw error;
+        if (!error.mayHavePeers || isForced || intention?.wantsRejoining !== true)
+          throw this.#refusalOf(damage, error);
+        const lack = await this.#setAside(await this.#assessFiles(damage), error.message, damage);
+        if (lack === undefined) return;
+        await this.#retry(
+          `${error.message}. The member would join as a new one, but ${lack}. ${damagedText(files.folderFlags)}`,
+        );
+      }
+    }
+  }
+
+  /** The cluster has removed the member. Resolves with true once it can join as a new one, and with false if it is not wanted. */
+  async rejoin(): Promise<boolean> {
+    const { intention, files } = this.#parts;
+    const reason = 'the cluster has removed its id';
+    await this.#brake(reason);
+    const assessment = await this.#assessFiles(undefined);
+    while (intention?.wantsRejoining === true) {
+      const lack = await this.#setAside(assessment, reason);
+      if (lack === undefined) return true;
+      await this.#retry(
+        `this member was removed from its cluster, but ${lack}. Start the other members. If they are lost, save this data with ` +
+          `"quoinutl export snapshot.db ${files.folderFlags}" and restore it. To join another history, ${setAsideText(files.folderFlags)}`,
+      );
+    }
+    return false;
+  }
+
+  async #brake(cause: string): Promise<void> {
+    const { recoveries } = this.#parts;
+    const { count, pauseMs } = recoveries;
+    if (pauseMs > 0) {
+      const reason = `${cause}; after ${count} such recoveries in short succession, the member pauses for ${durationText(pauseMs)}`;
+      await this.wait(
+        count > 1 ? `${reason}. If its files keep getting damaged, replace the disk` : reason,
+        pauseMs,
+      );
+    }
+    recoveries.note();
+  }
+
+  #retry(reason: string): Promise<void> {
+    this.#retries.note();
+    return this.wait(reason, this.#retries.pauseMs);
+  }
+
+  #runRepair(damage: DamageError): Promise<string | undefined> {
+    const { files, history, report, closing, intention, isForced } = this.#parts;
+    const waitLimitMs = intention?.wantsRejoining === true ? REPAIR_TIMEOUT_MS : undefined;
+    const options = {
+      ...this.#parts,
+      ...files,
+      isAlone: isForced,
+      waitLimitMs,
+      ownUrls: intention?.settings.peerUrls,
+    };
+    const repair = new Repair(damage, options, {
+      ...this.#parts,
+      ...files,
+      copies: must(files.copies, 'only a member with files is repaired'),
+      room: must(this.#parts.room, 'a member with files has room'),
+      openBackend: () => files.openBackend(),
+      openNetwork: (self) => {
+        history.bind(self);
+        return this.#parts.openRepairNetwork(self, history);
+      },
+      noteOf: (assessment) => this.#noteOf(assessment, damage.message, damage instanceof DivergedError),
+      onTwin: (text) => report.settings.conflicts.note('twin', text),
+      onContradiction: () => {
+        if (!history.wasContradicted) history.noteContradiction(history.id);
+      },
+      onLogReplaced: () => history.noteCaughtUp(),
+      onWait: (reason) => {
+        const remedy = damagedText(files.folderFlags);
+        report.note('repairing', `${damage.message}; ${reason}. ${remedy}`);
+        this.#log('the repair is waiting for other members', { error: damage.message, reason, remedy });
+      },
+    });
+    const running = repair.run();
+    this.#stopRepair = async () => {
+      repair.stop();
+      await running.catch(() => {});
+    };
+    if (closing.hasBegun) repair.stop();
+    return running;
+  }
+
+  async #assessFiles(damage: DamageError | undefined): Promise<DamageReport> {
+    const { files, checksum, history } = this.#parts;
+    const ports = { disk: files.disk, checksum, openBackend: () => files.openBackend() };
+    const assessment = await assessDamage(damage, files.folders.walDir, ports);
+    if (assessment.identity !== undefined) history.bind(assessment.identity);
+    return { ...assessment, identity: assessment.identity ?? history.identity };
+  }
+
+  /** Resolves with undefined if the data has been set aside, and otherwise with what is lacking. */
+  async #setAside(
+    assessment: DamageReport,
+    reason: string,
+    damage?: DamageError,
+  ): Promise<string | undefined> {
+    const { files, history, report, actions, intention, closing } = this.#parts;
+    assert(intention !== undefined && files.copies !== undefined, 'only the autopilot gives up an ID');
+    let isKept = damage instanceof DivergedError;
+    const request = {
+      onUnconfirmed: () => {
+        isKept = true;
+      },
+      poller: this.#poller,
+      wanted: intention.wanted,
+      token: report.settings.token,
+      needsRemoval: damage === undefined,
+    };
+    const lack = await lackOfConsent({ ...assessment, history }, request);
+    if (lack !== undefined) return lack;
+    const moving = files.copies.setAside(this.#noteOf(assessment, reason, isKept));
+    closing.add(() => moving.then(() => {}).catch(() => {}));
+    try {
+      actions.record(
+        'set-data-aside',
+        `set the data aside as copy ${await moving} to join as a new member, because ${reason}`,
+      );
+      return undefined;
+    } catch (error) {
+      if (!isDiskFull(error)) throw error;
+      return `the volume is full: ${error.message}`;
+    }
+  }
+
+  #noteOf({ identity, committed }: DamageReport, reason: string, isKept: boolean): CopyNote {
+    const { clock, history } = this.#parts;
+    return {
+      reason,
+      wallTime: clock.wallTime(),
+      clusterId: identity?.clusterId.toString(16),
+      memberId: identity?.memberId.toString(16),
+      history: history.id,
+      ...committed,
+      isKept: isKept || history.wasContradicted,
+    };
+  }
+
+  #refusalOf(damage: DamageError, error: RepairImpossibleError): DataDirError {
+    const { folders, folderFlags } = this.#parts.files;
+    const refusal = `${error.message}. To repair it, ${error.remedy(folderFlags)}`;
+    // Only the mark keeps keys that differ from being served. Any other damage would be found again.
+    const isMarkAlone = damage instanceof DivergedError && !error.hasLostLog;
+    return new DataDirError(
+      isMarkAlone
+        ? `${refusal}. To use this data anyway, delete ${folders.memberDir}/${DAMAGE_MARK_NAME}`
+        : refusal,
+    );
+  }
+
+  #log(message: string, fields: Readonly<Record<string, unknown>>): void {
+    const { clock, sink } = this.#parts;
+    if (clock.now() < this.#loggedAt + WAIT_LOG_MS) return;
+    this.#loggedAt = clock.now();
+    sink.log('warn', message, fields);
+  }
+}
+
+function damagedText(flags: string): string {
+  return (
+    'Start the other members. If a majority is lost for good, start a member with intact data once with --force-new-cluster; ' +
+    `to join it, ${setAsideText(flags)}. If no member has intact data, ${salvageText(flags)}`
+  );
+}

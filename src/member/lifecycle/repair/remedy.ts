@@ -1,0 +1,36 @@
+import type { DamageError } from '../../../base/stdx/index.js';
+import { salvageText } from '../ways-out.js';
+import type { DamageReport } from './damage-report.js';
+
+/** The member cannot repair itself. */
+export class RepairImpossibleError extends Error {
+  override readonly name = 'RepairImpossibleError';
+  /** False if the member is known to be alone, so that no new member can take its place. */
+  readonly mayHavePeers: boolean;
+  readonly #hasMetPeers: boolean;
+  readonly hasLostLog: boolean;
+  readonly #assessment: DamageReport;
+
+  /** `reason` says why the peers cannot help. It is undefined if there are none. */
+  constructor(damage: DamageError, assessment: DamageReport, reason?: string) {
+    super(reason === undefined ? damage.message : `${damage.message}; ${reason}`);
+    this.mayHavePeers = assessment.peerUrls?.length !== 0;
+    this.#hasMetPeers = reason !== undefined;
+    this.hasLostLog = assessment.log === undefined;
+    this.#assessment = assessment;
+  }
+
+  /** Says what the operator can do. `folderFlags` are the flags that name the member's directories. */
+  remedy(folderFlags: string): string {
+    const { identity, isDatabaseUsable } = this.#assessment;
+    const member = identity === undefined ? 'this member' : `member ${identity.memberId.toString(16)}`;
+    const replace = `remove ${member} from the cluster, and add it again with an empty data directory, which "quoinutl copies set-aside ${folderFlags}" makes`;
+    if (this.#hasMetPeers) return replace;
+    const restore = 'restore the newest snapshot or backup';
+    const alone =
+      this.hasLostLog && isDatabaseUsable
+        ? `${restore}, or accept the loss of the log from the damage on, which may include acknowledged writes: quoinutl truncate-log ${folderFlags}`
+        : `${restore}, or ${salvageText(folderFlags)}`;
+    return this.mayHavePeers ? `in a cluster, ${replace}; for a single member, ${alone}` : alone;
+  }
+}

@@ -1,0 +1,293 @@
+/**
+ * Determines a member's identity at its first start. In a new cluster it follows from the settings, which are the same
+ * on all members and so yield the same ids and initial log. A member that joins a running cluster got its id when it
+ * was added, and asks its peers for it.
+ */
+
+import type { Clock, HttpClient, LogSink } from '../../../base/platform/index.js';
+import { assert } from '../../../base/stdx/index.js';
+import {
+  type Member as ClusterMember,
+  computeClusterId,
+  computeMemberId,
+  type Sha1,
+} from '../../../store/membership/index.js';
+import type { WalMetadata } from '../../../store/storage/index.js';
+import type { LegacyProtocol, MemberVersions } from '../../server/index.js';
+import {
+  ASK_BEFORE_NEW_MS,
+  ASK_TO_JOIN_MS,
+  differenceOfUrls,
+  fetchRemoteCluster,
+  fetchVersions,
+  type HostLookup,
+  type HostResolver,
+  type RemoteCluster,
+} from '../../server/index.js';
+import type { SharedHistory } from '../history/history.js';
+import { RESOLVE_HOSTS_MS } from '../limits.js';
+import { BootstrapError } from './bootstrap-error.js';
+import type { CancellableWait } from './cancellable-wait.js';
+import type { OwnReport } from './member-report.js';
+import { alreadyBootstrapped, confirmNeverRan, runningIn } from './never-ran.js';
+import type { PeerPoller } from './peer-poller.js';
+
+export interface FirstStartOptions {
+  readonly name: string;
+  /** The name and peer URLs of each initial member. */
+  readonly initialCluster: ReadonlyMap<string, readonly string[]>;
+  /** `existing` joins a running cluster, to which the member was added before. */
+  readonly initialClusterState: 'new' | 'existing';
+  readonly initialClusterToken: string;
+  /** The advertised peer URLs, if any. The settings of a new cluster must agree with them. */
+  readonly advertisePeerUrls?: readonly string[];
+}
+
+/** What a member without data needs to wait for its peers. */
+export interface Waiting {
+  readonly poller: PeerPoller;
+  readonly waits: CancellableWait;
+  readonly report: OwnReport;
+}
+
+export interface FirstStartPorts {
+  readonly sha1: Sha1;
+  readonly clock: Clock;
+  readonly sink: LogSink;
+  /** Undefined if there is no member to ask. */
+  readonly http?: HttpClient | undefined;
+  /**
+   * Without it the peers are asked once and their silence is accepted. That is safe only where no disk is lost, as in
+   * the simulated runs behind released Raft Lab links, which must replay event by event.
+   */
+  readonly waiting?: Waiting | undefined;
+  /** Undefined if URLs are compared as text only. */
+  readonly resolveHost?: HostResolver | undefined;
+  /** Without it, every cluster is assumed to use etcd's protocol. */
+  readonly legacyProtocol?: LegacyProtocol | undefined;
+}
+
+export interface FirstStart {
+  readonly metadata: WalMetadata;
+  /** The members whose conf changes begin the log, by ascending id. Empty for a joiner, which receives the log. */
+  readonly founders: readonly ClusterMember[];
+  /** The other members, as far as a joiner knows them. */
+  readonly remotes: readonly ClusterMember[];
+  /** In a cluster that uses etcd's protocol, the lowest member version and the cluster version, if it is decided. */
+  readonly versions?: MemberVersions;
+  /** The history that a joiner has learned of. */
+  readonly history?: SharedHistory | undefined;
+}
+
+/**
+ * `hasLog` is true if an earlier start created a log but wrote nothing to it.
+ *
+ * Rejects with {@link BootstrapError} if the settings are invalid.
+ */
+export async function firstStart(
+  options: FirstStartOptions,
+  ports: FirstStartPorts,
+  hasLog = false,
+): Promise<FirstStart> {
+  const own = options.initialCluster.get(options.name);
+  if (own === undefined) throw unlistedName(options.name);
+  if (options.initialClusterState === 'existing') {
+    refuseDuplicateUrls(options.initialCluster);
+    return join(options, ports, hasLog);
+  }
+  await checkAdvertised(options, own, ports);
+  refuseDuplicateUrls(options.initialCluster);
+  return found(options, ports);
+}
+
+export function unlistedName(name: string): BootstrapError {
+  return new BootstrapError(
+    `couldn't find local name ${JSON.stringify(name)} in the initial cluster configuration`,
+  );
+}
+
+/** Formats the initial cluster in the syntax of its flag. */
+function textOf(cluster: ReadonlyMap<string, readonly string[]>): string {
+  return [...cluster]
+    .flatMap(([name, urls]) => urls.map((url) => `${name}=${url}`))
+    .sort()
+    .join(',');
+}
+
+function refuseDuplicateUrls(cluster: ReadonlyMap<string, readonly string[]>): void {
+  const urls = [...cluster.values()].flat();
+  if (new Set(urls).size < urls.length) {
+    throw new BootstrapError(`initial cluster ${textOf(cluster)} has duplicate url`);
+  }
+}
+
+async function checkAdvertised(
+  options: FirstStartOptions,
+  own: readonly string[],
+  ports: FirstStartPorts,
+): Promise<void> {
+  const { name, advertisePeerUrls: advertised } = options;
+  if (advertised === undefined) return;
+  const difference = await differenceOfUrls(advertised, own, hostLookup(ports));
+  if (difference === undefined) return;
+  const notAdvertised = own.filter((url) => !advertised.includes(url));
+  if (notAdvertised.length > 0) {
+    throw new BootstrapError(
+      `--initial-cluster has ${notAdvertised.map((url) => `${name}=${url}`).join(',')} but missing from --initial-advertise-peer-urls=${advertised.join(',')} (${difference})`,
+    );
+  }
+  const missing = advertised.filter((url) => !own.includes(url));
+  throw new BootstrapError(
+    `--initial-advertise-peer-urls has ${missing.join(',')} but missing from --initial-cluster=${textOf(new Map([[name, advertised]]))}`,
+  );
+}
+
+function hostLookup(ports: FirstStartPorts): HostLookup | undefined {
+  const { resolveHost: resolve, clock } = ports;
+  return resolve && { resolve, clock, deadline: clock.now() + RESOLVE_HOSTS_MS };
+}
+
+/** Returns the peer URLs of all other members. */
+function urlsOfOthers(options: FirstStartOptions): string[] {
+  return [...options.initialCluster].filter(([name]) => name !== options.name).flatMap(([, urls]) => urls);
+}
+
+/** A member announces its client URLs when it runs for the first time. */
+function refuseIfStarted(self: ClusterMember | undefined): void {
+  if (self !== undefined && self.clientUrls.length > 0) throw alreadyBootstrapped(self.id);
+}
+
+/** Computes the first start of a new cluster from the settings alone. */
+export function foundingOf(
+  options: Pick<FirstStartOptions, 'name' | 'initialCluster' | 'initialClusterToken'>,
+  sha1: Sha1,
+): FirstStart {
+  const founders = [...options.initialCluster].map(([name, peerUrls]): ClusterMember => {
+    const sorted = [...peerUrls].sort();
+    const id = computeMemberId(sha1, sorted, options.initialClusterToken);
+    return { id, name, peerUrls: sorted, clientUrls: [], isLearner: false };
+  });
+  founders.sort((a, b) => (a.id < b.id ? -1 : 1));
+  const memberId = founders.find(({ name }) => name === options.name)!.id;
+  const ids = founders.map(({ id }) => id);
+  return { metadata: { clusterId: computeClusterId(sha1, ids), memberId }, founders, remotes: [] };
+}
+
+async function found(options: FirstStartOptions, ports: FirstStartPorts): Promise<FirstStart> {
+  const founding = foundingOf(options, ports.sha1);
+  const { metadata, founders } = founding;
+  if (ports.waiting === undefined) {
+    const remote = await fetchRemoteCluster(urlsOfOthers(options), ports.http, ASK_BEFORE_NEW_MS, undefined);
+    refuseIfStarted(remote?.members.find(({ id }) => id === metadata.memberId));
+    return founding;
+  }
+  const { poller, waits, report } = ports.waiting;
+  report.founds = metadata.clusterId;
+  const responses = await confirmNeverRan(metadata, founders, true, poller, waits);
+  // A restored cluster has the same first entries, but not an empty state after them. Only a snapshot brings that.
+  const restored = runningIn(responses, metadata.clusterId).find(
+    (response) => response.report?.isRestored === true,
+  );
+  return restored === undefined ? founding : joiningOf(restored.cluster, metadata.memberId, ports);
+}
+
+async function join(
+  options: FirstStartOptions,
+  ports: FirstStartPorts,
+  hasLog: boolean,
+): Promise<FirstStart> {
+  const remote = await fetchRemoteCluster(urlsOfOthers(options), ports.http, ASK_TO_JOIN_MS, ports.sink);
+  if (remote === undefined) {
+    throw new BootstrapError(
+      'cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs',
+    );
+  }
+  const memberId = await identify(options, remote, ports);
+  // The peers rely on the member's earlier votes and acknowledgements. An empty log proves that there were none, even
+  // if the member has already published its URLs.
+  if (!hasLog) refuseIfStarted(remote.members.find(({ id }) => id === memberId));
+  if (!hasLog && ports.waiting !== undefined) {
+    const { poller, waits } = ports.waiting;
+    await confirmNeverRan({ clusterId: remote.clusterId, memberId }, remote.members, false, poller, waits);
+  }
+  return joiningOf(remote, memberId, ports);
+}
+
+/** Returns the first start of a member that the cluster lists. `asked` are the members to ask for their versions. */
+export async function joiningOf(
+  remote: RemoteCluster,
+  memberId: bigint,
+  ports: FirstStartPorts,
+  asked?: readonly ClusterMember[],
+): Promise<FirstStart> {
+  const remotes = remote.members.filter(({ id }) => id !== memberId);
+  const metadata = { clusterId: remote.clusterId, memberId };
+  const versions = await etcdClusterVersions(remote, asked ?? remotes, ports);
+  if (versions === undefined) return { metadata, founders: [], remotes };
+  return { metadata: { ...metadata, protocol: 'etcd' }, founders: [], remotes, versions };
+}
+
+/** Undefined if the cluster uses the legacy protocol. */
+async function etcdClusterVersions(
+  { peerUrl }: RemoteCluster,
+  remotes: readonly ClusterMember[],
+  { http, legacyProtocol, sink }: FirstStartPorts,
+): Promise<MemberVersions | undefined> {
+  assert(http !== undefined, 'the members were fetched over HTTP');
+  try {
+    if (await legacyProtocol?.isUsedAt(peerUrl, http)) return undefined;
+  } catch (error) {
+    throw new BootstrapError(`cannot fetch cluster info from peer urls: ${(error as Error).message}`);
+  }
+  try {
+    return await fetchVersions(remotes, http, sink);
+  } catch (error) {
+    throw new BootstrapError(`incompatible with current running cluster: ${(error as Error).message}`);
+  }
+}
+
+/** Finds this member in the cluster. The settings must list all members by the URLs that the cluster knows. */
+async function identify(
+  options: FirstStartOptions,
+  remote: RemoteCluster,
+  ports: FirstStartPorts,
+): Promise<bigint> {
+  const unmatched = new Map(options.initialCluster);
+  if (unmatched.size !== remote.members.length) throw mismatch(remote, 'member count is unequal');
+  const names = new Map<bigint, string>();
+  // Match URLs as text first, and resolve host names only for those that remain.
+  let lastProblem = '';
+  for (const hosts of [undefined, hostLookup(ports)]) {
+    if (unmatched.size === 0) break;
+    for (const { id, peerUrls } of remote.members) {
+      if (names.has(id)) continue;
+      for (const [name, urls] of unmatched) {
+        const difference = await differenceOfUrls(peerUrls, urls, hosts);
+        if (difference === undefined) {
+          names.set(id, name);
+          unmatched.delete(name);
+          break;
+        }
+        lastProblem = difference;
+      }
+    }
+  }
+  if (unmatched.size > 0) {
+    const { id, peerUrls } = remote.members.find((member) => !names.has(member.id))!;
+    throw mismatch(
+      remote,
+      `PeerURLs: no match found for existing member (${id.toString(16)}, [${peerUrls.join(' ')}]), last resolver error (${lastProblem})`,
+    );
+  }
+  return remote.members.find(({ id }) => names.get(id) === options.name)!.id;
+}
+
+function mismatch({ clusterId, members }: RemoteCluster, problem: string): BootstrapError {
+  const listed = members.map(({ id, name, peerUrls, clientUrls, isLearner }) => {
+    const raft = `RaftAttributes:{PeerURLs:[${peerUrls.join(' ')}] IsLearner:${isLearner}}`;
+    return `{ID:${id.toString(16)} ${raft} Attributes:{Name:${name} ClientURLs:[${clientUrls.join(' ')}]}}`;
+  });
+  return new BootstrapError(
+    `error validating peerURLs {ClusterID:${clusterId.toString(16)} Members:[${listed.join(' ')}]}: ${problem}`,
+  );
+}

@@ -1,0 +1,94 @@
+/**
+ * Implements `--force-new-cluster`: a member that has lost its quorum for good becomes the only member of its cluster
+ * and keeps every entry it knows to be committed. Later entries are dropped. The removal of all other members is then
+ * appended as committed entries, which are replayed like any membership change (etcd's restart as a standalone node).
+ * The ids do not change, but a new history begins. For a member that is already alone this does nothing.
+ */
+
+import type { LogSink, Random } from '../../../base/platform/index.js';
+import { type ConfChangeStep, type Entry, EntryKind, type HardState, NOBODY } from '../../../raft/index.js';
+import { MemberChange } from '../../../rpc/wire/index.js';
+import { Cluster, type Member } from '../../../store/membership/index.js';
+import { changeMembers, type StateMachine } from '../../../store/state-machine/index.js';
+import type { RecoveredWal, Wal } from '../../../store/storage/index.js';
+import type { EntryFormat } from '../../server/index.js';
+import type { History } from '../history/history.js';
+import { BootstrapError } from './bootstrap-error.js';
+
+/** Returns the membership at the last committed entry, including changes that the state machine has not applied. */
+function membersAt(machine: StateMachine, entries: readonly Entry[], format: EntryFormat): Cluster {
+  const cluster = new Cluster();
+  for (const member of machine.cluster.list()) cluster.add(member);
+  for (const id of machine.cluster.removedIds()) cluster.remove(id);
+  for (const entry of entries) {
+    if (entry.kind === EntryKind.NORMAL || entry.index <= machine.appliedIndex) continue;
+    changeMembers(cluster, format.decodeChange(entry));
+  }
+  return cluster;
+}
+
+interface Step {
+  readonly step: ConfChangeStep;
+  readonly context: Partial<MemberChange>;
+}
+
+/** Returns the changes that make `self` the only member. Its promotion comes first, so there is always a voter. */
+function stepsTo(self: Member, members: readonly Member[]): Step[] {
+  const promotion: Step = {
+    step: { type: 'add-voter', nodeId: self.id },
+    context: { ...self, isPromotion: true },
+  };
+  const removals = members
+    .filter(({ id }) => id !== self.id)
+    .map(({ id: nodeId }): Step => ({ step: { type: 'remove', nodeId }, context: {} }));
+  return self.isLearner ? [promotion, ...removals] : removals;
+}
+
+/** Writes the changes to the log and returns the log's new content. */
+export async function forceNewCluster(
+  wal: Wal,
+  recovered: RecoveredWal,
+  machine: StateMachine,
+  formatOf: (committed: readonly Entry[]) => EntryFormat,
+  { sink, random, history }: { sink: LogSink; random: Random; history?: History | undefined },
+): Promise<RecoveredWal> {
+  const { memberId, clusterId } = recovered.metadata;
+  const commit = Math.max(recovered.hardState.commit, machine.appliedIndex);
+  const kept = recovered.entries.filter(({ index }) => index <= commit);
+  const dropped = recovered.entries.length - kept.length;
+  const format = formatOf(kept);
+  const cluster = membersAt(machine, kept, format);
+  const self = cluster.get(memberId);
+  if (self === undefined) {
+    throw new BootstrapError(
+      'the member has been permanently removed from the cluster: to use its data, save it with quoinutl export, and restore that snapshot',
+    );
+  }
+  // A new term ensures that no other member ever has different entries with the same index and term.
+  const term = recovered.hardState.term + 1;
+  // The request ID makes the first entry differ from that of any other forced start.
+  const requestId = 1 + Math.floor((random.float() * format.requestIds) / 2);
+  const added = stepsTo(self, cluster.list()).map(
+    ({ step, context }, i): Entry => ({
+      index: commit + 1 + i,
+      term,
+      kind: EntryKind.CONF_CHANGE,
+      data: format.encodeChange(step, MemberChange.create({ ...context, requestId: requestId + i })),
+    }),
+  );
+  if (added.length === 0) return recovered;
+  if (dropped > 0) sink.log('info', 'discarding uncommitted WAL entries', { 'number-of-entries': dropped });
+  sink.log('warn', 'forcing restart member', {
+    'cluster-id': clusterId,
+    'local-member-id': memberId,
+    'commit-index': commit,
+  });
+  const hardState: HardState = { term, vote: NOBODY, commit: commit + added.length };
+  const write = (): Promise<void> =>
+    new Promise((resolve, reject) => {
+      wal.append(hardState, added, (error) => (error === undefined ? resolve() : reject(error)));
+    });
+  const removed = cluster.list().flatMap(({ id }) => (id === memberId ? [] : [id]));
+  await (history === undefined ? write() : history.force(added[0]!, removed, write));
+  return { ...recovered, hardState, entries: [...kept, ...added] };
+}

@@ -1,0 +1,31 @@
+/** The dependencies that all parts of the network share. */
+import type { Clock, HttpCaller, Random } from '../../../base/platform/index.js';
+import type { FlushQueue } from '../../../rpc/transport/index.js';
+import type { MemberHistory } from '../../server/index.js';
+import type { PeerCounterTable } from '../peer-counters.js';
+import type { PeerLog } from '../peer-log.js';
+import type { Requests } from './requests.js';
+
+export interface EtcdSelf {
+  readonly clusterId: bigint;
+  readonly memberId: bigint;
+  /** This member's URLs, as advertised. */
+  readonly peerUrls: readonly string[];
+}
+
+export interface EtcdPeerEnvironment {
+  readonly self: EtcdSelf;
+  readonly history?: MemberHistory | undefined;
+  /** The etcd version that this member reports, as `major.minor.patch`. */
+  readonly version: () => string;
+  readonly http: HttpCaller;
+  /** See `EtcdPeerNetworkOptions`. */
+  readonly forwardingPool?: HttpCaller | undefined;
+  readonly requests: Requests;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: PeerLog;
+  readonly counters: PeerCounterTable;
+  readonly flushQueue: FlushQueue;
+  readonly electionMs: number;
+}

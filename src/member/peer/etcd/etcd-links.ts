@@ -1,0 +1,190 @@
+/** The links to all members and guests. */
+
+import { assert } from '../../../base/stdx/index.js';
+import type { Message } from '../../../raft/index.js';
+import { parseRelease } from '../../../store/membership/index.js';
+import type {
+  FailoverNetwork,
+  FailoverReceiver,
+  PeerNotice,
+  PeerReceiver,
+  ProposalRoute,
+} from '../../server/index.js';
+import type { AddressBook } from '../address-book.js';
+import { LostPeers } from '../lost-peers.js';
+import type { Members } from './admission.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import { EtcdLink, type LinkOwner } from './etcd-link.js';
+
+export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
+  readonly #env: EtcdPeerEnvironment;
+  readonly #book: AddressBook;
+  readonly #links = new Map<bigint, EtcdLink>();
+  readonly #lost: LostPeers;
+  #receiver: PeerReceiver | undefined;
+  #isStopped = false;
+
+  constructor(env: EtcdPeerEnvironment, book: AddressBook) {
+    this.#env = env;
+    this.#book = book;
+    this.#lost = new LostPeers(env.clock, (peer) => {
+      if (!this.#isStopped) this.#receiver?.unreachable(peer);
+    });
+  }
+
+  start(receiver: PeerReceiver): void {
+    this.#receiver = receiver;
+    this.connectMembers();
+    this.#reopenAfterVetting();
+  }
+
+  /** Histories are compared when a stream opens, and a restored member opens its first streams before it has one. */
+  #reopenAfterVetting(): void {
+    const { history } = this.#env;
+    const vetted = history?.vetted;
+    if (history === undefined || vetted === undefined) return;
+    history.onVetting(() => {
+      if (history.vetted !== undefined) return;
+      for (const id of [...this.#links.keys()]) if (!vetted.has(id)) this.disconnect(id);
+      this.connectMembers();
+    });
+  }
+
+  /** Opens the streams of all members that have none yet. */
+  connectMembers(): void {
+    if (this.#receiver === undefined || this.#isStopped) return;
+    for (const id of this.#book.members()) this.linkTo(id)?.listen();
+  }
+
+  send(message: Message): void {
+    if (this.#isStopped) return;
+    assert(message.kind !== 'snapshot', 'snapshots are sent with sendSnapshot');
+    // etcd's protocol cannot reject a read. The requester will retry.
+    if (message.kind === 'read-index-response' && message.reject) return;
+    if (this.#env.history?.admits(message.to) === false) return;
+    if (this.linkTo(message.to)?.send(message) === true) return;
+    this.#env.counters.of(message.to).failedSends++;
+    this.onUnreachable(message.to);
+  }
+
+  get failover(): FailoverReceiver | undefined {
+    return this.#isStopped ? undefined : this.#receiver?.failover;
+  }
+
+  routeTo(peer: bigint): ProposalRoute {
+    return this.#links.get(peer)?.route ?? 'unbound';
+  }
+
+  notify(notice: PeerNotice): void {
+    this.#links.get(notice.to)?.notify(notice);
+  }
+
+  /** Returns the link to a member or guest, creating it if necessary. */
+  linkTo(id: bigint): EtcdLink | undefined {
+    const known = this.#links.get(id);
+    if (known !== undefined) return known;
+    if (this.#isStopped || this.#book.isRemoved(id) || this.#book.urlsOf(id).length === 0) return undefined;
+    const link = new EtcdLink(id, this.#env, this);
+    this.#links.set(id, link);
+    return link;
+  }
+
+  programOf(id: bigint): 'quoin' | 'etcd' | undefined {
+    return this.#links.get(id)?.program;
+  }
+
+  historyOf(id: bigint): string | undefined {
+    return this.#links.get(id)?.history;
+  }
+
+  connectedSince(id: bigint): number | undefined {
+    return this.#links.get(id)?.connectedSince;
+  }
+
+  disconnect(id: bigint): void {
+    const link = this.#links.get(id);
+    if (link === undefined) return;
+    this.#links.delete(id);
+    link.stop();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const link of this.#links.values()) link.stop();
+    this.#links.clear();
+  }
+
+  isRemoved(id: bigint): boolean {
+    return this.#book.isRemoved(id);
+  }
+
+  isMember(id: bigint): boolean {
+    return this.#book.isMember(id);
+  }
+
+  isVouchedFor(id: bigint, url: string): boolean {
+    return this.#book.isVouchedFor(id, url);
+  }
+
+  urlsOf(peer: bigint): readonly string[] {
+    return this.#book.urlsOf(peer);
+  }
+
+  isTwin(id: bigint, peerUrls: readonly string[]): boolean {
+    const link = this.#links.get(id);
+    if (link?.connectedSince === undefined || peerUrls.length === 0) return false;
+    const isRegistered = (url: string): boolean => this.#book.isVouchedFor(id, url);
+    return link.streamUrls.some(isRegistered) && !peerUrls.some(isRegistered);
+  }
+
+  onHeardOf(id: bigint, peerUrls: readonly string[], history: string | undefined): void {
+    const forgotten = this.#book.announce(id, peerUrls);
+    if (forgotten !== undefined && this.#book.urlsOf(forgotten).length === 0) this.disconnect(forgotten);
+    const link = this.#links.get(id);
+    if (link === undefined) return;
+    link.history = history;
+    link.wake();
+  }
+
+  /** Drops messages for another member or from a removed one, and snapshot messages, which need their data. */
+  onMessage(message: Message, instance: string | undefined): void {
+    if (this.#isStopped || message.to !== this.#env.self.memberId || message.kind === 'snapshot') return;
+    if (this.#book.isRemoved(message.from)) return;
+    if (instance !== undefined && this.#receiver?.admitsInstance?.(message, instance) === false) return;
+    this.#receiver?.receive(message);
+  }
+
+  /** `header` reads the peer's request for a stream, or its response to ours. */
+  onConnected(peer: bigint, header: (name: string) => string | undefined, isRequest: boolean): void {
+    const etcdPeers = this.#receiver?.etcdPeers;
+    const version = header('x-server-version') ?? '';
+    const former = header('x-etcd-release') ?? '';
+    if (header('x-server-program') === 'quoin') {
+      etcdPeers?.noteConnected(peer, undefined);
+      if (parseRelease(former) !== undefined) etcdPeers?.noteFormer(former);
+    } else if (isRequest || !version.endsWith('.0')) {
+      // Quoin 0.2 identifies itself only in requests. In responses it reports patch release 0.
+      etcdPeers?.noteConnected(peer, version);
+    }
+  }
+
+  /** Returns the headers that distinguish a Quoin member from an etcd member. */
+  programHeaders(): Record<string, string> {
+    const release = this.#receiver?.etcdPeers?.lastRelease ?? '';
+    return { 'X-Server-Program': 'quoin', ...(release !== '' && { 'X-Etcd-Release': release }) };
+  }
+
+  onUnreachable(peer: bigint): void {
+    this.#lost.add(peer);
+  }
+
+  /** The new streams are refused by one side or the other. */
+  onForeign(peer: bigint): void {
+    this.disconnect(peer);
+    this.connectMembers();
+  }
+
+  onRemoved(): void {
+    if (!this.#isStopped) this.#receiver?.removed();
+  }
+}

@@ -1,0 +1,157 @@
+/**
+ * The peer network for Quoin and etcd members alike: etcd's protocol over HTTP/1.1.
+ *
+ * Each member opens two streams to every other member. A stream is an endless HTTP response that carries messages.
+ * Without a stream, each message is sent as a separate request, and snapshots always are. The guarantees are those of
+ * `grpc-peer-network.ts`, except that proposals and responses share a stream with heartbeats.
+ */
+import type { Clock, HttpCaller, LogSink, Random } from '../../../base/platform/index.js';
+import { assert } from '../../../base/stdx/index.js';
+import type { Message, SnapshotMessage } from '../../../raft/index.js';
+import { FlushQueue, type ServiceTable } from '../../../rpc/transport/index.js';
+import type {
+  FailoverNetwork,
+  LeaseForwarder,
+  MemberHistory,
+  MemberRequests,
+  Peer,
+  PeerReceiver,
+  SnapshotReader,
+} from '../../server/index.js';
+import { AddressBook } from '../address-book.js';
+import { PeerCounterTable } from '../peer-counters.js';
+import { PeerLog } from '../peer-log.js';
+import { refusal } from './admission.js';
+import type { EtcdPeerEnvironment, EtcdSelf } from './environment.js';
+import { EtcdLinks } from './etcd-links.js';
+import type { IncomingRequest, Respond } from './incoming-request.js';
+import { LeaseForwarding } from './lease-forwarding.js';
+import { PeerRequests } from './peer-requests.js';
+import { serveMessage, serveProbe, serveStream } from './raft-endpoints.js';
+import { type ClusterView, RequestHandlers } from './request-handlers.js';
+import { Requests } from './requests.js';
+import { SnapshotTransfers } from './snapshot-transfers.js';
+
+export interface EtcdPeerNetworkOptions {
+  readonly self: EtcdSelf;
+  readonly history?: MemberHistory | undefined;
+  /** The etcd version that this member reports. A version above the cluster's would cause a cluster upgrade. */
+  readonly version: () => string;
+  /** The peers that a joining member knows before it has a configuration. */
+  readonly remotes: readonly Peer[];
+  readonly http: HttpCaller;
+  /**
+   * Carries the lease requests of clients. Only the simulator omits it, for members of releases up to 0.4, which also
+   * announce no batches.
+   */
+  readonly forwardingPool?: HttpCaller | undefined;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: LogSink;
+  readonly electionMs: number;
+}
+
+export class EtcdPeerNetwork {
+  /** This network has no gRPC services. */
+  readonly services: ServiceTable = new Map();
+  readonly messageBytesMax = 0;
+  readonly counters = new PeerCounterTable();
+  /** Lease requests go to the leader. The other requests may go to any member. */
+  readonly leases: LeaseForwarder;
+  readonly questions: MemberRequests;
+  readonly failover: FailoverNetwork;
+  /** This member's own version. */
+  readonly version: () => string;
+  readonly #env: EtcdPeerEnvironment;
+  readonly #book = new AddressBook();
+  readonly #links: EtcdLinks;
+  readonly #snapshots: SnapshotTransfers;
+  readonly #handlers: RequestHandlers;
+  readonly #forwarding: LeaseForwarding | undefined;
+  #receiver: PeerReceiver | undefined;
+  #isStopped = false;
+
+  constructor(options: EtcdPeerNetworkOptions) {
+    const { clock, log, remotes, forwardingPool } = options;
+    this.version = options.version;
+    this.#env = {
+      ...options,
+      requests: new Requests(options),
+      log: new PeerLog(clock, log),
+      counters: this.counters,
+      flushQueue: new FlushQueue(clock),
+    };
+    this.#book.setRemotes(remotes);
+    this.#links = new EtcdLinks(this.#env, this.#book);
+    this.failover = this.#links;
+    this.#snapshots = new SnapshotTransfers(this.#env, this.#links);
+    this.#handlers = new RequestHandlers(this.#env, () => (this.#isStopped ? undefined : this.#receiver));
+    const questions = new PeerRequests(this.#env, (peer) => this.#links.linkTo(peer)?.url);
+    this.#forwarding = forwardingPool && new LeaseForwarding(this.#env, this.#links, forwardingPool);
+    this.leases = this.#forwarding ?? questions.unpooledLeases();
+    this.questions = questions;
+  }
+
+  start(receiver: PeerReceiver): void {
+    assert(this.#receiver === undefined, 'a network is started once');
+    this.#receiver = receiver;
+    this.#snapshots.start(receiver);
+    this.#links.start(receiver);
+  }
+
+  setPeers(peers: readonly Peer[]): void {
+    const before = this.#book.members();
+    this.#book.setPeers(peers);
+    for (const id of before) if (!this.#book.isMember(id)) this.#links.disconnect(id);
+    this.#links.connectMembers();
+  }
+
+  setRemoved(ids: ReadonlySet<bigint>): void {
+    this.#book.setRemoved(ids);
+    for (const id of ids) this.#links.disconnect(id);
+    this.#snapshots.endRemoved();
+  }
+
+  send(message: Message): void {
+    this.#links.send(message);
+  }
+
+  sendSnapshot(message: SnapshotMessage, body: SnapshotReader, done: (ok: boolean) => void): void {
+    this.#snapshots.send(message, body, this.#links.linkTo(message.to)?.url, done);
+  }
+
+  programOf(peer: bigint): 'quoin' | 'etcd' | undefined {
+    return this.#links.programOf(peer);
+  }
+
+  historyOf(peer: bigint): string | undefined {
+    return this.#links.historyOf(peer);
+  }
+
+  connectedSince(peer: bigint): number | undefined {
+    return this.#links.connectedSince(peer);
+  }
+
+  /** Serves a request on the peer port. Returns false if the path does not belong to the network. */
+  serve(request: IncomingRequest, respond: Respond, view: ClusterView): boolean {
+    const { path } = request;
+    // A message accepted now would be lost silently.
+    if (this.#isStopped) respond(refusal(this.#env, 503, 'the member has stopped'));
+    else if (path === '/raft/probing') serveProbe(this.#env, respond);
+    else if (path === '/raft') serveMessage(this.#env, this.#links, request, respond);
+    else if (path === '/raft/snapshot') this.#snapshots.serve(request, respond);
+    else if (path.startsWith('/raft/stream/')) serveStream(this.#env, this.#links, request, respond);
+    else return this.#handlers.serve(request, respond, view);
+    return true;
+  }
+
+  stop(): void {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    this.#snapshots.stop();
+    this.#links.stop();
+    this.#forwarding?.stop();
+    this.#env.requests.stop();
+    this.#env.http.close();
+  }
+}

@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { concatBytes, PieceWriter } from '../../../base/stdx/index.js';
+import { EntryKind, type Message } from '../../../raft/index.js';
+import type { PeerNotice } from '../../server/index.js';
+import { MessageStreamReader } from './message-stream.js';
+import { writeMessage, writeNotice } from './write-message.js';
+
+const ENVELOPE = { from: 2n ** 64n - 1n, to: 2n };
+const ENTRIES = [{ kind: EntryKind.NORMAL, data: Uint8Array.of(1, 2, 3) }];
+const MESSAGES: Message[] = [
+  { kind: 'propose', ...ENVELOPE, entries: ENTRIES, boundTerm: 7 },
+  { kind: 'propose', ...ENVELOPE, entries: ENTRIES },
+];
+const NOTICES: PeerNotice[] = [
+  { kind: 'leader-lost', ...ENVELOPE, term: 7, lastIndex: 2 ** 40, lastTerm: 6 },
+  { kind: 'cpu-request', ...ENVELOPE, term: 7 },
+  { kind: 'cpu-response', ...ENVELOPE, term: 7, percent: 0 },
+  { kind: 'cpu-response', ...ENVELOPE, term: 7, percent: 97 },
+];
+
+test('a stream carries notices between its messages, and the term of a bound proposal', () => {
+  const pieces = new PieceWriter();
+  writeMessage(pieces, MESSAGES[0]!, true);
+  for (const notice of NOTICES) writeNotice(pieces, notice);
+  writeMessage(pieces, MESSAGES[1]!, true);
+  const read: unknown[] = [];
+  const note = (each: unknown): void => void read.push(each);
+  new MessageStreamReader(note, note).push(concatBytes(pieces.take()));
+  assert.deepEqual(read, [MESSAGES[0], ...NOTICES, MESSAGES[1]]);
+});

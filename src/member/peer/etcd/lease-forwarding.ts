@@ -1,0 +1,96 @@
+/**
+ * Forwards clients' lease requests to the leader, on connections that Raft does not use. Renewals go in batches if the
+ * leader has announced that it takes them.
+ */
+import type { HttpCaller } from '../../../base/platform/index.js';
+import { LeaseRenewals, LeaseRenewalTtls } from '../../../rpc/wire/index.js';
+import type { LeaseForwarder, LeaseTimeToLive } from '../../server/index.js';
+import { CALL_TIMEOUT_FACTOR } from '../limits.js';
+import { RenewalBatches } from '../renewal-batches.js';
+import { historyHeaders } from './admission.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import type { EtcdLinks } from './etcd-links.js';
+import { decoded, LeaseRequests, NOT_FOUND, type Post } from './lease-requests.js';
+import { RENEWALS_PATH } from './renew-batch.js';
+import { Requests, type ResponseDone } from './requests.js';
+
+type Renewed = (ttls: readonly number[] | undefined) => void;
+
+export class LeaseForwarding implements LeaseForwarder {
+  readonly #env: EtcdPeerEnvironment;
+  readonly #links: EtcdLinks;
+  readonly #pool: HttpCaller;
+  readonly #requests: Requests;
+  readonly #singles: LeaseRequests;
+  readonly #batches: RenewalBatches;
+  #leader = 0n;
+
+  constructor(env: EtcdPeerEnvironment, links: EtcdLinks, pool: HttpCaller) {
+    this.#env = env;
+    this.#links = links;
+    this.#pool = pool;
+    this.#requests = new Requests({ http: pool, clock: env.clock });
+    this.#singles = new LeaseRequests(this.#post);
+    this.#batches = new RenewalBatches(env.clock, (leader, ids, done) => this.#sendBatch(leader, ids, done));
+  }
+
+  renew(leader: bigint, ids: readonly bigint[], done: Renewed): void {
+    this.#follow(leader);
+    if (this.#links.linkTo(leader)?.takesBatches === true) this.#batches.add(leader, ids, done);
+    else this.#singles.renew(leader, ids, done);
+  }
+
+  timeToLive(
+    leader: bigint,
+    id: bigint,
+    keys: boolean,
+    done: (response: LeaseTimeToLive | undefined) => void,
+  ): void {
+    this.#follow(leader);
+    this.#singles.timeToLive(leader, id, keys, done);
+  }
+
+  stop(): void {
+    this.#batches.stop();
+    this.#requests.stop();
+    this.#pool.close();
+  }
+
+  /** Requests that hang on a former leader must not keep the descriptors that the new one needs. */
+  #follow(leader: bigint): void {
+    if (leader === this.#leader) return;
+    this.#leader = leader;
+    this.#requests.failAll('the leader has changed');
+    this.#pool.close();
+  }
+
+  #sendBatch(leader: bigint, ids: readonly bigint[], done: Renewed): void {
+    this.#post(leader, RENEWALS_PATH, LeaseRenewals.toBytes({ ids }), (response) => {
+      // The leader was rolled back, or a proxy passes only etcd's paths. This says nothing about the leases.
+      const link = response?.status === NOT_FOUND ? this.#links.linkTo(leader) : undefined;
+      if (link !== undefined) link.takesBatches = false;
+      done(decoded(response, LeaseRenewalTtls)?.ttls);
+    });
+  }
+
+  readonly #post: Post = (leader, path, body, done) => {
+    const { clock, log, self, electionMs } = this.#env;
+    const server = leader === this.#leader ? this.#links.linkTo(leader)?.url : undefined;
+    if (server === undefined) return clock.defer(() => done(undefined));
+    const headers = {
+      'Content-Type': 'application/protobuf',
+      'X-Etcd-Cluster-ID': self.clusterId.toString(16),
+      ...historyHeaders(this.#env),
+    };
+    const request = { method: 'POST', server, path, headers, body, sharesConnection: true } as const;
+    const onResponse: ResponseDone = (response) => {
+      if (typeof response !== 'string') return done(response);
+      const fields = { 'remote-peer-id': leader, path, error: response };
+      if (leader === this.#leader) log.warn(`ask ${leader} ${path}`, 'a peer does not answer', fields);
+      done(undefined);
+    };
+    // A timeout closes the connection, and a brief stall of the leader must not cost hundreds of them.
+    const isPatient = path !== RENEWALS_PATH;
+    this.#requests.send(request, CALL_TIMEOUT_FACTOR * electionMs, onResponse, isPatient);
+  };
+}

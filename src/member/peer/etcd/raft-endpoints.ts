@@ -1,0 +1,90 @@
+/** Serves the peer endpoints under `/raft`, which open streams and accept messages. */
+import { ByteReader, MalformedError } from '../../../base/stdx/index.js';
+import {
+  announcedUrls,
+  clusterRefusal,
+  FAILOVER_FEATURE,
+  FEATURES_HEADER,
+  INSTANCE_HEADER,
+  idOf,
+  messageRefusal,
+  refusal,
+  responseHeaders,
+  streamRefusal,
+  wrongMethod,
+} from './admission.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import type { EtcdLinks } from './etcd-links.js';
+import { type IncomingRequest, type Respond, readWhole } from './incoming-request.js';
+import { POSTED_BYTES_MAX } from './limits.js';
+import { readMessage } from './read-message.js';
+import { RENEWALS_FEATURE } from './renew-batch.js';
+import { StreamSender } from './stream-sender.js';
+import { utcTime } from './utc-time.js';
+
+const STREAM_PATH = /^\/raft\/stream\/(msgapp|message)\/([^/]*)$/;
+
+/** GET `/raft/stream/KIND/ID` */
+export function serveStream(
+  env: EtcdPeerEnvironment,
+  links: EtcdLinks,
+  request: IncomingRequest,
+  respond: Respond,
+): void {
+  if (request.method !== 'GET') return respond(wrongMethod(env, 'GET'));
+  const mismatch = clusterRefusal(env, request);
+  if (mismatch !== undefined) return respond(mismatch);
+  const [, kind, id] = STREAM_PATH.exec(request.path) ?? [];
+  if (kind === undefined) return respond(refusal(env, 404, 'invalid path'));
+  const from = idOf(id);
+  const denial = streamRefusal(env, links, request, from);
+  const link = denial === undefined && from !== undefined ? links.linkTo(from) : undefined;
+  if (link === undefined) return respond(denial ?? refusal(env, 404, 'error sender not found'));
+  link.program = request.header('x-server-program') === 'quoin' ? 'quoin' : 'etcd';
+  link.streamUrls = announcedUrls(request);
+  links.onConnected(link.peer, (name) => request.header(name), true);
+  respond({
+    status: 200,
+    headers: {
+      ...responseHeaders(env),
+      ...links.programHeaders(),
+      ...(env.forwardingPool && { [FEATURES_HEADER]: RENEWALS_FEATURE }),
+    },
+    body: (writer) => {
+      const sender = new StreamSender(kind === 'msgapp' ? 'msgapp' : 'message', link.peer, writer, env, () =>
+        link.detach(sender, 'the peer has stopped reading'),
+      );
+      request.onGone = () => link.detach(sender, 'the peer closed the stream');
+      link.attach(sender, (request.header(FEATURES_HEADER) ?? '').split(',').includes(FAILOVER_FEATURE));
+    },
+  });
+}
+
+/** POST `/raft` */
+export function serveMessage(
+  env: EtcdPeerEnvironment,
+  links: EtcdLinks,
+  request: IncomingRequest,
+  respond: Respond,
+): void {
+  if (request.method !== 'POST') return respond(wrongMethod(env, 'POST'));
+  const denial = messageRefusal(env, links, request);
+  if (denial !== undefined) return respond(denial);
+  readWhole(request, POSTED_BYTES_MAX, (body) => {
+    if (body === undefined) return respond(refusal(env, 413, 'the message is too large'));
+    try {
+      const message = readMessage(new ByteReader(body));
+      if (message !== undefined) links.onMessage(message, request.header(INSTANCE_HEADER));
+    } catch (error) {
+      if (!(error instanceof MalformedError)) throw error;
+      return respond(refusal(env, 400, 'error unmarshalling raft message'));
+    }
+    respond({ status: 204, headers: responseHeaders(env), body: '' });
+  });
+}
+
+/** GET `/raft/probing` */
+export function serveProbe(env: EtcdPeerEnvironment, respond: Respond): void {
+  const headers = { ...responseHeaders(env), 'Content-Type': 'text/plain; charset=utf-8' };
+  respond({ status: 200, headers, body: `{"OK":true,"Now":"${utcTime(env.clock.wallTime())}"}\n` });
+}

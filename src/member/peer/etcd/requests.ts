@@ -1,0 +1,86 @@
+/** Short requests to peers whose responses are read in one piece. */
+import type { Clock, HttpCall, HttpCaller, OutgoingRequest, Timer } from '../../../base/platform/index.js';
+import { concatBytes } from '../../../base/stdx/index.js';
+import { CALL_RESPONSE_BYTES_MAX } from '../limits.js';
+import { RESPONSE_MS } from './limits.js';
+
+export interface WholeResponse {
+  readonly status: number;
+  readonly body: Uint8Array;
+  header(name: string): string | undefined;
+}
+
+/** A string is the reason why there is no response. */
+export type ResponseDone = (response: WholeResponse | string) => void;
+
+export interface RequestPorts {
+  readonly http: HttpCaller;
+  readonly clock: Clock;
+}
+
+export class Requests {
+  readonly #ports: RequestPorts;
+  /** The calls in progress, each with a function that cancels its timeout, and its continuation. */
+  readonly #calls = new Map<HttpCall, { readonly cancel: () => void; readonly done: ResponseDone }>();
+
+  constructor(ports: RequestPorts) {
+    this.#ports = ports;
+  }
+
+  /**
+   * `done` is called once and asynchronously, but not after {@link stop}. The first response on a new connection gets
+   * at least {@link RESPONSE_MS}, because a timeout would close the connection and the next request would be just as
+   * slow. With `isPatient` every response gets that long once the request has a connection.
+   */
+  send(request: OutgoingRequest, timeoutMs: number, done: ResponseDone, isPatient = false): void {
+    const { clock } = this.#ports;
+    const chunks: Uint8Array[] = [];
+    let bytes = 0;
+    let status = 0;
+    let header: WholeResponse['header'] = () => undefined;
+    let timer: Timer | undefined;
+    const end = (response: WholeResponse | string): void => {
+      timer?.cancel();
+      if (!this.#calls.delete(call)) return;
+      if (typeof response === 'string') call.destroy();
+      done(response);
+    };
+    const wait = (ms: number): void => {
+      timer?.cancel();
+      timer = clock.setTimer(ms, () => end('no response in time'));
+    };
+    const call: HttpCall = this.#ports.http.call(request, {
+      onConnect: (isNew) => {
+        // The wait for a connection does not count, or a long queue would time out on every connection and close it.
+        wait(isNew || isPatient ? Math.max(timeoutMs, RESPONSE_MS) : timeoutMs);
+      },
+      onHead: (code, read) => {
+        status = code;
+        header = read;
+      },
+      onData: (chunk) => {
+        chunks.push(chunk);
+        bytes += chunk.length;
+        if (bytes > CALL_RESPONSE_BYTES_MAX) end('the response is too large');
+      },
+      onEnd: (problem) => end(problem ?? { status, header, body: concatBytes(chunks) }),
+    });
+    this.#calls.set(call, { cancel: () => timer?.cancel(), done });
+    wait(timeoutMs);
+  }
+
+  /** Ends the calls in progress without a response. */
+  failAll(reason: string): void {
+    const calls = [...this.#calls.values()];
+    this.stop();
+    for (const { done } of calls) done(reason);
+  }
+
+  stop(): void {
+    for (const [call, { cancel }] of this.#calls) {
+      cancel();
+      call.destroy();
+    }
+    this.#calls.clear();
+  }
+}

@@ -1,0 +1,98 @@
+/** Tracks incoming and outgoing snapshots. */
+import type { SnapshotMessage } from '../../../raft/index.js';
+import type { PeerReceiver, SnapshotReader, SnapshotWriter } from '../../server/index.js';
+import { noteEnd } from '../peer-counters.js';
+import { idOf, type Members, messageRefusal, refusal, wrongMethod } from './admission.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import type { IncomingRequest, Respond } from './incoming-request.js';
+import { IncomingSnapshot, type IncomingSnapshotOwner } from './incoming-snapshot.js';
+import { OutgoingSnapshot } from './outgoing-snapshot.js';
+
+export class SnapshotTransfers implements IncomingSnapshotOwner {
+  readonly #env: EtcdPeerEnvironment;
+  readonly #members: Members;
+  readonly #outgoing = new Set<OutgoingSnapshot>();
+  readonly #incoming = new Set<IncomingSnapshot>();
+  #receiver: PeerReceiver | undefined;
+
+  constructor(env: EtcdPeerEnvironment, members: Members) {
+    this.#env = env;
+    this.#members = members;
+  }
+
+  start(receiver: PeerReceiver): void {
+    this.#receiver = receiver;
+  }
+
+  /** Sends a snapshot. `url` is undefined if the peer's address is unknown. */
+  send(
+    message: SnapshotMessage,
+    body: SnapshotReader,
+    url: string | undefined,
+    done: (ok: boolean) => void,
+  ): void {
+    const { clock, log } = this.#env;
+    const counters = this.#env.counters.of(message.to).sentSnapshots;
+    if (url === undefined) {
+      counters.failed++;
+      body.close();
+      clock.defer(() => done(false));
+      return;
+    }
+    const began = clock.now();
+    counters.underWay++;
+    const snapshot = new OutgoingSnapshot(message, body, url, this.#env, (ok, reason) => {
+      this.#outgoing.delete(snapshot);
+      noteEnd(counters, ok, clock.now() - began);
+      if (!ok) {
+        log.warn(`snapshot to ${message.to}: ${reason}`, 'failed to send a snapshot', {
+          'remote-peer-id': message.to,
+          'snapshot-index': message.snapshot.index,
+          error: reason,
+        });
+      }
+      done(ok);
+    });
+    this.#outgoing.add(snapshot);
+  }
+
+  /** POST `/raft/snapshot` */
+  serve(request: IncomingRequest, respond: Respond): void {
+    if (request.method !== 'POST') return respond(wrongMethod(this.#env, 'POST'));
+    const denial = messageRefusal(this.#env, this.#members, request);
+    const from = idOf(request.header('x-server-from'));
+    if (denial !== undefined || from === undefined) {
+      return respond(denial ?? refusal(this.#env, 400, 'invalid from'));
+    }
+    this.#env.counters.of(from).receivedSnapshots.underWay++;
+    this.#incoming.add(new IncomingSnapshot(from, request, respond, this.#env, this));
+  }
+
+  beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined {
+    return this.#receiver?.beginSnapshot(message);
+  }
+
+  onEnd(snapshot: IncomingSnapshot, ok: boolean): void {
+    this.#incoming.delete(snapshot);
+    noteEnd(
+      this.#env.counters.of(snapshot.from).receivedSnapshots,
+      ok,
+      this.#env.clock.now() - snapshot.began,
+    );
+  }
+
+  endRemoved(): void {
+    for (const snapshot of [...this.#outgoing]) {
+      if (this.#members.isRemoved(snapshot.peer)) snapshot.cancel('the peer was removed');
+    }
+    for (const snapshot of [...this.#incoming]) {
+      if (this.#members.isRemoved(snapshot.from)) snapshot.end(403, 'the peer was removed');
+    }
+  }
+
+  stop(): void {
+    this.#receiver = undefined;
+    for (const snapshot of [...this.#outgoing]) snapshot.cancel('the member is stopped');
+    for (const snapshot of [...this.#incoming]) snapshot.end(503, 'the member is stopped');
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * Encodes Raft messages as etcd does: `Message {1 type, 2 to, 3 from, 4 term, 5 log term, 6 index, 7 entries, 8 commit,
+ * 9 snapshot, 10 reject, 11 reject hint, 12 context}`. Like etcd 3.7, this writes fields in order and omits zeros. The
+ * decoder accepts the encoding of any version.
+ */
+
+import {
+  assert,
+  ByteWriter,
+  type PieceWriter,
+  putUint32BE,
+  unreachable,
+  varintLength,
+} from '../../../base/stdx/index.js';
+import {
+  type Entry,
+  EntryKind,
+  type HeartbeatMessage,
+  type HeartbeatResponseMessage,
+  type Message,
+  type ProposedEntry,
+} from '../../../raft/index.js';
+import type { PeerNotice } from '../../server/index.js';
+import { entryLength, writeEntry } from './entry-codec.js';
+import { CAMPAIGN_TRANSFER, contextBytes, ENTRIES, NOTICE_TYPES, Type } from './message-format.js';
+import { writeSnapshot } from './snapshot-codec.js';
+
+const NO_ENTRIES: readonly Entry[] = [];
+const UNPLACED = { term: 0, index: 0 };
+
+/** The size of a frame's length prefix. */
+export const LENGTH_BYTES = 8;
+
+/** Room for the tag and length of an entry. */
+const ENTRY_KEY_BYTES = 11;
+
+/** Messages without entries are a few dozen bytes, but snapshot messages carry the members in JSON. */
+const HEAD_BYTES_KEPT = 4096;
+
+/** The parts of a message before and after its entries. */
+const head = new ByteWriter(HEAD_BYTES_KEPT);
+const tail = new ByteWriter(64);
+
+function readEntryOf(context: bigint): ProposedEntry {
+  return { kind: EntryKind.NORMAL, data: contextBytes(context) };
+}
+
+function writeEnvelope(type: number, to: bigint, from: bigint, term: number): void {
+  head.intField(1, type);
+  head.int64Field(2, to);
+  head.int64Field(3, from);
+  head.intField(4, term);
+}
+
+function writeLogPosition(term: number, index: number): void {
+  head.intField(5, term);
+  head.intField(6, index);
+}
+
+/**
+ * Writes the context that a heartbeat carries and its response echoes: another leader's, or this member's read round.
+ */
+function writeRound({ echo, readRound }: HeartbeatMessage | HeartbeatResponseMessage): void {
+  const context = echo ?? BigInt(readRound);
+  if (echo !== undefined || readRound !== 0) tail.bytesField(12, contextBytes(context));
+}
+
+/** Fills {@link head} and {@link tail}; returns the entries between them. */
+function writeFields(message: Message): readonly ProposedEntry[] {
+  const { kind, to, from } = message;
+  switch (kind) {
+    case 'append':
+      writeEnvelope(Type.APP, to, from, message.term);
+      writeLogPosition(message.prevTerm, message.prevIndex);
+      tail.intField(8, message.commit);
+      return message.entries;
+    case 'append-response':
+      writeEnvelope(Type.APP_RESP, to, from, message.term);
+      writeLogPosition(message.hintTerm, message.index);
+      tail.boolField(10, message.reject);
+      tail.intField(11, message.hintIndex);
+      return NO_ENTRIES;
+    case 'vote':
+    case 'pre-vote':
+      writeEnvelope(kind === 'vote' ? Type.VOTE : Type.PRE_VOTE, to, from, message.term);
+      writeLogPosition(message.lastTerm, message.lastIndex);
+      if (message.transfer) tail.bytesField(12, CAMPAIGN_TRANSFER);
+      return NO_ENTRIES;
+    case 'vote-response':
+    case 'pre-vote-response':
+      writeEnvelope(kind === 'vote-response' ? Type.VOTE_RESP : Type.PRE_VOTE_RESP, to, from, message.term);
+      tail.boolField(10, message.reject);
+      return NO_ENTRIES;
+    case 'heartbeat':
+      writeEnvelope(Type.HEARTBEAT, to, from, message.term);
+      tail.intField(8, message.commit);
+      writeRound(message);
+      return NO_ENTRIES;
+    case 'heartbeat-response':
+      writeEnvelope(Type.HEARTBEAT_RESP, to, from, message.term);
+      writeRound(message);
+      return NO_ENTRIES;
+    case 'snapshot': {
+      writeEnvelope(Type.SNAP, to, from, message.term);
+      const snapshot = new ByteWriter(message.snapshot.data.length + 256);
+      writeSnapshot(snapshot, message.snapshot);
+      head.bytesField(9, snapshot.view());
+      return NO_ENTRIES;
+    }
+    case 'timeout-now':
+      writeEnvelope(Type.TIMEOUT_NOW, to, from, message.term);
+      return NO_ENTRIES;
+    case 'propose':
+      writeEnvelope(Type.PROP, to, from, message.boundTerm ?? 0);
+      return message.entries;
+    case 'read-index':
+      writeEnvelope(Type.READ_INDEX, to, from, 0);
+      return [readEntryOf(message.context)];
+    case 'read-index-response':
+      assert(!message.reject, 'a rejected read is not sent, because etcd would take it for index 0');
+      writeEnvelope(Type.READ_INDEX_RESP, to, from, 0);
+      writeLogPosition(0, message.index);
+      return [readEntryOf(message.context)];
+    case 'transfer-leader':
+      writeEnvelope(Type.TRANSFER_LEADER, to, message.transferee, 0);
+      return NO_ENTRIES;
+    default:
+      return unreachable(kind);
+  }
+}
+
+function entryLengthIn(message: Message, entry: ProposedEntry): number {
+  // Proposals have no index or term yet.
+  if (message.kind !== 'append') return entryLength(entry, 0, 0);
+  const { term, index } = entry as Entry;
+  return entryLength(entry, term, index);
+}
+
+/** Writes the message and returns its length. With `isFramed`, that length precedes it in 8 bytes. */
+export function writeMessage(pieces: PieceWriter, message: Message, isFramed: boolean): number {
+  head.resetWithin(HEAD_BYTES_KEPT);
+  tail.reset();
+  const entries = writeFields(message);
+  let length = head.len + tail.len;
+  for (const entry of entries) {
+    const bytes = entryLengthIn(message, entry);
+    length += 1 + varintLength(bytes) + bytes;
+  }
+  pieces.makeRoom(LENGTH_BYTES + head.len);
+  if (isFramed) writeLength(pieces.out, length);
+  pieces.out.raw(head.buf, 0, head.len);
+  for (const entry of entries) {
+    pieces.makeRoom(ENTRY_KEY_BYTES);
+    pieces.out.byte(ENTRIES);
+    pieces.out.varint(entryLengthIn(message, entry));
+    const { term, index } = message.kind === 'append' ? (entry as Entry) : UNPLACED;
+    writeEntry(pieces, entry, term, index);
+  }
+  pieces.makeRoom(tail.len);
+  pieces.out.raw(tail.buf, 0, tail.len);
+  return length;
+}
+
+/** Writes a notice for a stream. It has the fields of a message, and its percentage takes the place of the index. */
+export function writeNotice(pieces: PieceWriter, notice: PeerNotice): void {
+  head.resetWithin(HEAD_BYTES_KEPT);
+  writeEnvelope(NOTICE_TYPES[notice.kind], notice.to, notice.from, notice.term);
+  if (notice.kind === 'leader-lost') writeLogPosition(notice.lastTerm, notice.lastIndex);
+  else if (notice.kind === 'cpu-response') writeLogPosition(0, notice.percent);
+  pieces.makeRoom(LENGTH_BYTES + head.len);
+  writeLength(pieces.out, head.len);
+  pieces.out.raw(head.buf, 0, head.len);
+}
+
+/** Writes a length as 8 big-endian bytes. */
+export function writeLength(out: ByteWriter, length: number): void {
+  out.reserve(LENGTH_BYTES);
+  putUint32BE(out.buf, out.len, Math.floor(length / 2 ** 32));
+  out.len = putUint32BE(out.buf, out.len + 4, length % 2 ** 32);
+}

@@ -1,0 +1,60 @@
+/** Traffic with each other member, counted for metrics. */
+
+import { BucketHistogram, exponentialBounds } from '../../base/stdx/index.js';
+import { NOBODY } from '../../raft/index.js';
+import { PEERS_COUNTED_MAX } from './limits.js';
+
+/** Snapshots in one direction. */
+export class SnapshotCounters {
+  underWay = 0;
+  succeeded = 0;
+  failed = 0;
+  readonly seconds = new BucketHistogram(exponentialBounds(0.1, 2, 10));
+}
+
+/** Counts the end of a snapshot transfer. */
+export function noteEnd(counters: SnapshotCounters, ok: boolean, tookMs: number): void {
+  counters.underWay--;
+  if (!ok) {
+    counters.failed++;
+    return;
+  }
+  counters.succeeded++;
+  counters.seconds.observe(tookMs / 1000);
+}
+
+export class PeerCounters {
+  /** Bytes of messages, without the frames around them. */
+  sentBytes = 0;
+  /** Messages that could not be sent: no connection, or one that is too slow. */
+  failedSends = 0;
+  receivedBytes = 0;
+  /** Streams from the peer that were closed because of invalid data. */
+  failedReceives = 0;
+  /** Established connections to the peer that were lost. */
+  disconnections = 0;
+  readonly roundTripSeconds = new BucketHistogram(exponentialBounds(0.0001, 2, 16));
+  readonly sentSnapshots = new SnapshotCounters();
+  readonly receivedSnapshots = new SnapshotCounters();
+}
+
+/**
+ * Counters by member. Former members stay, because counters must not decrease. Members beyond the limit share the id
+ * {@link NOBODY}.
+ */
+export class PeerCounterTable {
+  readonly #byPeer = new Map<bigint, PeerCounters>();
+
+  of(peer: bigint): PeerCounters {
+    const known = this.#byPeer.get(peer);
+    if (known !== undefined) return known;
+    if (peer !== NOBODY && this.#byPeer.size >= PEERS_COUNTED_MAX) return this.of(NOBODY);
+    const counters = new PeerCounters();
+    this.#byPeer.set(peer, counters);
+    return counters;
+  }
+
+  all(): IterableIterator<[bigint, PeerCounters]> {
+    return this.#byPeer.entries();
+  }
+}

@@ -1,0 +1,70 @@
+/** Keeps a failing leader from reaching the clients. This connects the three parts (docs/decisions/0017-failover.md). */
+import type { Message } from '../../../raft/index.js';
+import type { MemberOptions, MemberParts } from '../member-parts.js';
+import { EarlyElection, type EarlyElectionParts } from './early-election.js';
+import type { FailoverReceiver, PeerNotice } from './failover-network.js';
+import { ProposalRetries, type ProposalRetriesParts } from './proposal-retries.js';
+import { StarvedLeader } from './starved-leader.js';
+
+export type FailoverParts = EarlyElectionParts &
+  ProposalRetriesParts &
+  Pick<MemberParts, 'processor' | 'machine'>;
+
+export class Failover implements FailoverReceiver {
+  readonly retries: ProposalRetries;
+  readonly #parts: FailoverParts;
+  readonly #election: EarlyElection | undefined;
+  readonly #starved: StarvedLeader | undefined;
+
+  constructor(options: MemberOptions, parts: FailoverParts) {
+    const { processor } = parts;
+    this.#parts = parts;
+    this.retries = new ProposalRetries(options.electionMs, parts);
+    // Without pre-vote, a needless campaign would depose the leader.
+    this.#election = options.preVote === true ? new EarlyElection(options, parts) : undefined;
+    this.#starved = processor && new StarvedLeader({ ...parts, processor });
+  }
+
+  /** See {@link EarlyElection.expectsLeader}. */
+  get expectsLeader(): boolean {
+    return this.#election?.expectsLeader === true;
+  }
+
+  /** Called before Raft sees the message. */
+  noteMessage(message: Message): void {
+    this.retries.noteMessage(message);
+    this.#election?.noteMessage(message);
+    if (message.kind === 'timeout-now') this.#starved?.noteChosen(message.from, message.term);
+  }
+
+  /** Called after Raft has taken `count` ticks, `lateMs` after they were due. */
+  tick(now: number, count: number, lateMs: number): void {
+    this.retries.tick(now);
+    this.#election?.tick(count);
+    if (this.#parts.machine.confState.voters.length > 1) this.#starved?.tick(lateMs);
+  }
+
+  stop(): void {
+    this.#election?.stop();
+    this.#starved?.stop();
+  }
+
+  notice(notice: PeerNotice): void {
+    this.#parts.advance(() => {
+      if (notice.kind === 'leader-lost') this.#election?.noteReport(notice);
+      else if (notice.kind === 'cpu-request') this.#starved?.respond(notice);
+      else this.#starved?.noteResponse(notice);
+    });
+  }
+
+  refused(peer: bigint, closedAt: number): void {
+    this.#parts.advance(() => {
+      if (peer === this.#parts.node.leader) this.retries.noteLeaderRefused();
+      this.#election?.noteRefused(peer, closedAt);
+    });
+  }
+
+  rerouted(): void {
+    if (this.#parts.proposals.queuedCount > 0) this.#parts.schedule();
+  }
+}

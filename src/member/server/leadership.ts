@@ -1,0 +1,243 @@
+/**
+ * Tracks which member leads and since when, and runs leadership transfers (thesis 3.10).
+ *
+ * It also chooses the error for a request that timed out, as etcd does: the leader changed in the meantime, or the
+ * leader is unreachable.
+ */
+import { durationText, type LogSink } from '../../base/platform/index.js';
+import { NOBODY, type NodeId, type RaftNode } from '../../raft/index.js';
+import { Reason, type Refusal } from '../../rpc/wire/index.js';
+import type { MemberCounters } from './member-counters.js';
+import { isWithinReach, type PeerNetwork } from './peer-network.js';
+
+export type TransferContinuation = (refusal: Refusal | undefined) => void;
+
+interface Transfer {
+  readonly to: NodeId;
+  readonly since: number;
+  readonly done: TransferContinuation;
+}
+
+export interface LeadershipOptions {
+  readonly heartbeatMs: number;
+  readonly electionMs: number;
+}
+
+export interface LeadershipParts {
+  readonly node: RaftNode;
+  readonly network: PeerNetwork;
+  readonly counters: MemberCounters;
+  readonly sink: LogSink;
+}
+
+/** A timeout without a leader is reported as an expiry of the client's own deadline. */
+export class Leadership {
+  readonly #node: RaftNode;
+  readonly #network: PeerNetwork;
+  readonly #options: LeadershipOptions;
+  readonly #counters: MemberCounters;
+  readonly #sink: LogSink;
+  #leader: NodeId = NOBODY;
+  /** When this member learned of the current leader, or −Infinity before the first one. */
+  #electedAt = Number.NEGATIVE_INFINITY;
+  /** When this member last lost its leader. */
+  #lostAt = Number.NEGATIVE_INFINITY;
+  #transfers: Transfer[] = [];
+  /** When this member last tried to give up leadership because its disk had stalled. */
+  #gaveWayAt = Number.NEGATIVE_INFINITY;
+  /** When this member last ticked as the leader. */
+  #ledAt = Number.POSITIVE_INFINITY;
+
+  constructor(options: LeadershipOptions, { node, network, counters, sink }: LeadershipParts) {
+    this.#node = node;
+    this.#network = network;
+    this.#options = options;
+    this.#counters = counters;
+    this.#sink = sink;
+  }
+
+  /** Records the current leader. Returns whether there is a new leader. */
+  note(leader: NodeId, now: number): boolean {
+    if (leader === this.#leader) return false;
+    this.#log(this.#leader, leader);
+    this.#leader = leader;
+    if (leader === NOBODY) {
+      this.#lostAt = now;
+      return false;
+    }
+    this.#counters.leaderChanges++;
+    this.#electedAt = now;
+    this.#settle(leader);
+    return true;
+  }
+
+  /** Logs a leader change with the lines that etcd's operators and tests look for. */
+  #log(before: NodeId, leader: NodeId): void {
+    const { id, term } = this.#node;
+    const [self, from, to] = [id, before, leader].map((each) => each.toString(16));
+    const change =
+      leader === NOBODY
+        ? `lost leader ${from}`
+        : before === NOBODY
+          ? `elected leader ${to}`
+          : `changed leader from ${from} to ${to}`;
+    this.#sink.log('info', `raft.node: ${self} ${change} at term ${term}`, {}, 'raft');
+  }
+
+  /** Returns the error for a request that was made at `since` and has timed out (etcd's parseProposeCtxErr). */
+  timeoutReason(since: number): Refusal {
+    const { leader } = this.#node;
+    const lostAt = this.#electedAt - 2 * this.#options.electionMs;
+    if (since > lostAt && since < this.#electedAt) return Reason.TIMEOUT_LEADER_FAILED;
+    // A request made without a leader has waited for one, and was never proposed.
+    if (leader === NOBODY) return since < this.#lostAt ? Reason.TIMEOUT : Reason.DEADLINE_EXCEEDED;
+    const isConnected =
+      leader === this.#node.id ? this.#hasQuorumSince(since) : this.#isConnectedSince(leader, since);
+    return isConnected ? Reason.TIMEOUT : Reason.TIMEOUT_CONNECTION_LOST;
+  }
+
+  #isConnectedSince(peer: NodeId, time: number): boolean {
+    const since = this.#network.connectedSince(peer);
+    return since !== undefined && since <= time;
+  }
+
+  #hasQuorumSince(time: number): boolean {
+    const { voters } = this.#node.status().confState;
+    const connected = voters.filter((id) => id === this.#node.id || this.#isConnectedSince(id, time));
+    return connected.length > voters.length / 2;
+  }
+
+  /** Asks Raft to transfer leadership, and calls back when this member sees `to` lead. Fails on a non-leader. */
+  transfer(to: NodeId, now: number, done: TransferContinuation): void {
+    const { confState } = this.#node.status();
+    if (this.#node.role !== 'leader') return done(Reason.NOT_LEADER);
+    if (to === this.#node.id) return done(undefined);
+    if (!confState.voters.includes(to)) return done(Reason.BAD_TRANSFEREE);
+    this.#transfers.push({ to, since: now, done });
+    this.#sink.log('info', 'leadership transfer starting', this.#transferFields(to));
+    this.#node.step({ kind: 'transfer-leader', to });
+  }
+
+  #transferFields(to: NodeId): Readonly<Record<string, unknown>> {
+    return {
+      'local-member-id': this.#node.id,
+      'current-leader-member-id': this.#node.leader,
+      'transferee-member-id': to,
+    };
+  }
+
+  /**
+   * Returns the member that should lead when this one stops, or NOBODY if this one does not lead or has no successor.
+   */
+  successorAtStop(): NodeId {
+    const successor = this.#node.role === 'leader' ? this.bestSuccessor() : NOBODY;
+    if (successor !== NOBODY) return successor;
+    const why =
+      this.#node.role !== 'leader'
+        ? '; local server is not leader'
+        : this.#node.status().confState.voters.length > 1
+          ? '; no other voter is reachable'
+          : ' for single voting member cluster';
+    this.#sink.log('info', `skipped leadership transfer${why}`, {
+      'local-member-id': this.#node.id,
+      'current-leader-member-id': this.#node.leader,
+    });
+    return NOBODY;
+  }
+
+  /** A leader that must stop at once tells its best follower to campaign, so that nobody waits for a timeout. */
+  abdicate(): void {
+    const { role, id, term } = this.#node;
+    const to = role === 'leader' ? this.bestSuccessor() : NOBODY;
+    if (to !== NOBODY) this.#network.send({ kind: 'timeout-now', from: id, to, term });
+  }
+
+  /** Returns the reachable voter with the longest log, or NOBODY if there is none. */
+  bestSuccessor(): NodeId {
+    let best: NodeId = NOBODY;
+    let match = -1;
+    for (const progress of this.#node.status().progress) {
+      if (progress.id === this.#node.id || progress.learner || !isWithinReach(this.#network, progress))
+        continue;
+      if (progress.match <= match) continue;
+      best = progress.id;
+      match = progress.match;
+    }
+    return best;
+  }
+
+  /**
+   * Called at each tick. Fails the transfers that were requested more than `ageMs` before `now`. `stalledMs` is how
+   * long the current log write has been in progress.
+   */
+  tick(now: number, ageMs: number, stalledMs: number): void {
+    this.#countLateHeartbeats(now);
+    this.#giveWay(now, stalledMs);
+    if (this.#transfers.length === 0) return;
+    const late = this.#transfers.filter(({ since }) => since <= now - ageMs);
+    this.#transfers = this.#transfers.filter(({ since }) => since > now - ageMs);
+    for (const { to, done } of late) {
+      const { message } = Reason.TIMEOUT_TRANSFER;
+      this.#sink.log('warn', 'leadership transfer failed', { ...this.#transferFields(to), error: message });
+      done(Reason.TIMEOUT_TRANSFER);
+    }
+  }
+
+  /** Fails all pending transfers when the member stops. */
+  failAll(refusal: Refusal): void {
+    const transfers = this.#transfers;
+    this.#transfers = [];
+    for (const { done } of transfers) done(refusal);
+  }
+
+  /**
+   * A leader whose log write hangs, or whose disk has no room for a segment, keeps sending heartbeats while its clients
+   * wait. In etcd such a leader falls silent and another member takes over. Here it must transfer leadership
+   * explicitly.
+   */
+  #giveWay(now: number, stalledMs: number): void {
+    const { electionMs } = this.#options;
+    if (stalledMs < electionMs || this.#node.role !== 'leader' || now - this.#gaveWayAt < electionMs) return;
+    const to = this.bestSuccessor();
+    if (to === NOBODY) return;
+    this.#gaveWayAt = now;
+    this.#sink.log('warn', 'the log of this leader does not get on; handing over', {
+      'stalled-for': `${Math.round(stalledMs)}ms`,
+      to,
+    });
+    this.#node.step({ kind: 'transfer-leader', to });
+  }
+
+  /** A late tick on the leader means late heartbeats. Like etcd, this tolerates twice the heartbeat interval. */
+  #countLateHeartbeats(now: number): void {
+    const leads = this.#node.role === 'leader';
+    if (leads && now - this.#ledAt > 2 * this.#options.heartbeatMs) {
+      const others = this.#node.status().progress.length - 1;
+      this.#counters.lateHeartbeats += others;
+      if (others > 0) this.#warnOfLateHeartbeat(now - this.#ledAt);
+    }
+    this.#ledAt = leads ? now : Number.POSITIVE_INFINITY;
+  }
+
+  #warnOfLateHeartbeat(intervalMs: number): void {
+    const { heartbeatMs } = this.#options;
+    const text =
+      'leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk';
+    this.#sink.log('warn', text, {
+      'heartbeat-interval': durationText(heartbeatMs),
+      'expected-duration': durationText(2 * heartbeatMs),
+      'exceeded-duration': durationText(intervalMs - 2 * heartbeatMs),
+    });
+  }
+
+  #settle(leader: NodeId): void {
+    if (this.#transfers.length === 0) return;
+    const arrived = this.#transfers.filter(({ to }) => to === leader);
+    this.#transfers = this.#transfers.filter(({ to }) => to !== leader);
+    for (const { to, since, done } of arrived) {
+      const took = durationText(this.#electedAt - since);
+      this.#sink.log('info', 'leadership transfer finished', { ...this.#transferFields(to), took });
+      done(undefined);
+    }
+  }
+}

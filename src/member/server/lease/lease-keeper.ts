@@ -1,0 +1,311 @@
+/**
+ * Manages leases on one member. On the leader it expires them, and on a follower it forwards lease requests.
+ *
+ * A renewal is acknowledged only after a heartbeat round has confirmed that this member still leads (as for a read,
+ * thesis 6.4). The next leader gives every lease its full TTL again, so it never breaks an acknowledged renewal.
+ * Clients wait for a new leader for up to the request timeout.
+ */
+
+import type { Clock } from '../../../base/platform/index.js';
+import { assert, encodeUtf8 } from '../../../base/stdx/index.js';
+import type { Credentials, LeaseGrantRequest } from '../../../rpc/wire/index.js';
+import { Reason, type Refusal } from '../../../rpc/wire/index.js';
+import { LeaseClock, LeaseDeadlines, LeaseIds } from '../../../store/lease/index.js';
+import type { StateMachine } from '../../../store/state-machine/index.js';
+import { REQUEST_TIMEOUT_BASE_MS } from '../limits.js';
+import type { PeerNetwork } from '../peer-network.js';
+import type { Proposals } from '../proposals.js';
+import type { EntryFormat } from '../protocol.js';
+import type { ReadContinuation } from '../read-barrier.js';
+import type { LeaseResponder, LeaseTimeToLive } from './lease-forwarder.js';
+import { LeaseNotices, type Proposer } from './lease-notices.js';
+import {
+  type LeaderLeases,
+  type LeaseQuery,
+  type RenewalContinuation,
+  RenewalQuery,
+  type TimeToLiveContinuation,
+  TimeToLiveQuery,
+} from './lease-query.js';
+
+export interface LeaseKeeperOptions {
+  readonly memberId: bigint;
+  readonly heartbeatMs: number;
+  readonly electionMs: number;
+  /** See MemberOptions. */
+  readonly waitsForTimeouts?: boolean;
+}
+
+export interface LeaseKeeperParts {
+  readonly machine: StateMachine;
+  readonly clock: Clock;
+  readonly proposals: Pick<Proposals, 'add'>;
+  /** The entry format of the log. */
+  readonly entries: Pick<EntryFormat, 'name'>;
+  /** Schedules the proposal of the requests that were added. */
+  readonly schedule: () => void;
+  readonly readBarrier: (read: ReadContinuation) => void;
+  readonly network: Pick<PeerNetwork, 'leases' | 'programOf'>;
+}
+
+/** The leader id while there is no leader. */
+const NOBODY = 0n;
+
+/** Matches no change count, so waiting requests are retried after the next entry. */
+const ANY_CHANGE = -1;
+
+export class LeaseKeeper implements LeaseResponder, LeaderLeases {
+  readonly machine: StateMachine;
+  readonly deadlines: LeaseDeadlines;
+  readonly #options: LeaseKeeperOptions;
+  readonly #parts: LeaseKeeperParts;
+  readonly #leaseClock: LeaseClock;
+  readonly #ids: LeaseIds;
+  readonly #notices: LeaseNotices;
+  readonly #ttlMin: number;
+  readonly #timeoutMs: number;
+  #primaryTerm = 0;
+  #leader = NOBODY;
+  #changesSeen = 0;
+  #isFlushScheduled = false;
+  #isStopped = false;
+  /** All unsettled requests. */
+  readonly #requests = new Set<LeaseQuery>();
+  /** The unsettled requests that wait for a leader. */
+  #parked: LeaseQuery[] = [];
+  /** The requests that wait for the response of the current leader. */
+  readonly #forwarded = new Set<LeaseQuery>();
+  /** The unsettled requests that wait for an entry to be applied. */
+  #waiting: LeaseQuery[] = [];
+
+  constructor(options: LeaseKeeperOptions, parts: LeaseKeeperParts) {
+    const { machine, clock, proposals, schedule } = parts;
+    this.#options = options;
+    this.#parts = parts;
+    this.machine = machine;
+    this.#leaseClock = new LeaseClock(clock.now(), options.electionMs);
+    this.deadlines = new LeaseDeadlines(machine.lessor, options.electionMs, () =>
+      this.#leaseClock.read(clock.now()),
+    );
+    this.#ids = new LeaseIds(options.memberId, clock.wallTime());
+    const usesEtcdFormat = (): boolean => parts.entries.name === 'etcd';
+    const propose: Proposer = (kind, body, waiter) => {
+      // An entry in etcd's format does not name the term it is valid in, so it must not reach another leader.
+      if (usesEtcdFormat())
+        proposals.add(kind, body, 0, body.length, waiter, rootOf(machine), this.#primaryTerm);
+      else proposals.add(kind, body, 0, body.length, waiter);
+      schedule();
+    };
+    this.#notices = new LeaseNotices(this.deadlines, propose, usesEtcdFormat);
+    this.#timeoutMs = REQUEST_TIMEOUT_BASE_MS + 2 * options.electionMs;
+    this.#ttlMin = leaseTtlMin(options);
+  }
+
+  /** Fills in the values that the server chooses for a grant before it is replicated, so that all members agree. */
+  prepareGrant(request: LeaseGrantRequest): LeaseGrantRequest {
+    return {
+      id: request.id === 0n ? this.#ids.next() : request.id,
+      ttl: Math.max(request.ttl, this.#ttlMin),
+    };
+  }
+
+  /** Restarts the TTL of the leases. */
+  renew(ids: readonly bigint[], done: RenewalContinuation): void {
+    this.#ask(new RenewalQuery(ids, this.#parts.clock.now(), false, done));
+  }
+
+  /** Looks up the remaining TTL of a lease and, with `withKeys`, its attached keys. */
+  timeToLive(id: bigint, withKeys: boolean, done: TimeToLiveContinuation): void {
+    this.#ask(new TimeToLiveQuery(id, withKeys, this.#parts.clock.now(), false, done));
+  }
+
+  renewForPeer(ids: readonly bigint[], done: (ttls: readonly number[] | undefined) => void): void {
+    const settle: RenewalContinuation = (response) => done('message' in response ? undefined : response);
+    this.#ask(new RenewalQuery(ids, this.#parts.clock.now(), true, settle));
+  }
+
+  timeToLiveForPeer(id: bigint, keys: boolean, done: (response: LeaseTimeToLive | undefined) => void): void {
+    const settle: TimeToLiveContinuation = (response) => done('message' in response ? undefined : response);
+    this.#ask(new TimeToLiveQuery(id, keys, this.#parts.clock.now(), true, settle));
+  }
+
+  /** Returns the lease ids ordered by remaining TTL, as far as this member knows it. */
+  leases(): bigint[] {
+    return this.deadlines.byDeadline().map(({ id }) => id);
+  }
+
+  /**
+   * Called after entries were applied or the leader changed. `primaryTerm` is the current term if this member leads and
+   * has applied an entry of that term, and 0 otherwise.
+   */
+  update(primaryTerm: number, leader: bigint): void {
+    if (leader !== this.#leader) {
+      this.#leader = leader;
+      this.#leaseClock.hold(leader === NOBODY, this.#parts.clock.now());
+      // A frozen leader would keep them until their timeout, and it is harmless to repeat them.
+      for (const question of this.#forwarded) this.#parked.push(question);
+      this.#forwarded.clear();
+      this.#routeParked();
+    }
+    if (primaryTerm !== this.#primaryTerm) this.#changeRole(primaryTerm);
+    if (this.#waiting.length > 0 && this.deadlines.changes !== this.#changesSeen) this.#respondToWaiting();
+  }
+
+  /** Called at each tick of the member. */
+  tick(): void {
+    const now = this.#parts.clock.now();
+    // The lease clock ignores long gaps between readings, so it must be read even when nothing needs the time.
+    this.#leaseClock.read(now);
+    this.#checkForEtcdMembers();
+    this.#notices.scan();
+    for (const question of this.#forwarded) if (question.isSettled) this.#forwarded.delete(question);
+    if (this.#requests.size === 0) return;
+    const oldest = now - this.#timeoutMs;
+    for (const question of this.#requests) {
+      if (question.isSettled) this.#requests.delete(question);
+      else if (question.since <= oldest && !question.isUnderWay) this.#give(question, this.#timeoutReason());
+    }
+    this.#routeParked();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#notices.begin(0);
+    this.#parked = [];
+    this.#waiting = [];
+    for (const question of this.#requests) question.fail(Reason.STOPPED);
+    this.#requests.clear();
+  }
+
+  checkpointRenewal(id: bigint): void {
+    this.#notices.checkpointRenewal(id);
+    this.#flushSoon();
+  }
+
+  revokeSoon(): void {
+    this.#flushSoon();
+  }
+
+  defer(next: () => void): void {
+    this.#parts.clock.defer(next);
+  }
+
+  askAgain(question: LeaseQuery): void {
+    this.#route(question);
+  }
+
+  /** Flushes at the end of the event-loop iteration, so that renewals from many streams share one entry. */
+  #flushSoon(): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    this.#parts.clock.defer(() => {
+      this.#isFlushScheduled = false;
+      if (this.#isStopped || this.#primaryTerm === 0) return;
+      this.#notices.flush();
+      this.#notices.scan();
+    });
+  }
+
+  /** Any voter may lead without this member knowing, and a voter that has not been heard from may be an etcd member. */
+  #checkForEtcdMembers(): void {
+    const { entries, network } = this.#parts;
+    if (entries.name !== 'etcd' || network.programOf === undefined) return;
+    let hasEtcdMembers = false;
+    for (const { id, isLearner } of this.machine.cluster.list()) {
+      const program = id === this.#options.memberId ? 'quoin' : network.programOf(id);
+      if (program === 'etcd') hasEtcdMembers = true;
+      if (program !== 'quoin' && !isLearner) this.deadlines.noteUnreportedRenewals();
+    }
+    this.deadlines.makesCheckpoints = !hasEtcdMembers;
+  }
+
+  #changeRole(primaryTerm: number): void {
+    assert(primaryTerm === 0 || this.#leader === this.#options.memberId, 'only the leader expires leases');
+    this.#checkForEtcdMembers();
+    this.deadlines.demote();
+    this.#primaryTerm = primaryTerm;
+    this.#notices.begin(primaryTerm);
+    if (primaryTerm > 0) this.deadlines.promote();
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const question of waiting) this.#route(question);
+  }
+
+  #timeoutReason(): Refusal {
+    return this.#leader === NOBODY ? Reason.NO_LEADER : Reason.TIMEOUT;
+  }
+
+  #ask(question: LeaseQuery): void {
+    if (this.#isStopped) return question.fail(Reason.STOPPED);
+    this.#requests.add(question);
+    this.#route(question);
+  }
+
+  #give(question: LeaseQuery, refusal: Refusal): void {
+    this.#requests.delete(question);
+    question.fail(refusal);
+  }
+
+  #route(question: LeaseQuery): void {
+    if (question.isSettled) return;
+    const forwarder = this.#parts.network.leases;
+    if (this.#leader === this.#options.memberId) {
+      this.#parts.readBarrier((refusal) => {
+        if (refusal === undefined) this.#respond(question);
+        // The timeout may mean that leadership could not be confirmed.
+        else this.#give(question, refusal === Reason.TIMEOUT ? this.#timeoutReason() : refusal);
+      });
+    } else if (question.isForwarded) {
+      this.#give(question, Reason.NOT_LEADER);
+    } else if (this.#leader === NOBODY || forwarder === undefined) {
+      this.#parked.push(question);
+    } else {
+      if (this.#options.waitsForTimeouts !== true) this.#forwarded.add(question);
+      question.forward(forwarder, this.#leader, () => {
+        this.#forwarded.delete(question);
+        if (!question.isSettled) this.#parked.push(question);
+      });
+    }
+  }
+
+  /** Responds after leadership was confirmed, unless it has been lost since. */
+  #respond(question: LeaseQuery): void {
+    if (question.isSettled) return;
+    if (this.#primaryTerm === 0) {
+      if (question.isForwarded) this.#give(question, Reason.NOT_LEADER);
+      else this.#parked.push(question);
+      return;
+    }
+    const state = question.answer(this);
+    if (state === 'settled') this.#requests.delete(question);
+    if (state !== 'waits') return;
+    this.#waiting.push(question);
+    // The request waits for an entry to finish, which does not count as a deadline change.
+    if (this.#parts.machine.isBusy) this.#changesSeen = ANY_CHANGE;
+  }
+
+  #respondToWaiting(): void {
+    this.#changesSeen = this.deadlines.changes;
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const question of waiting) this.#respond(question);
+  }
+
+  #routeParked(): void {
+    if (this.#parked.length === 0) return;
+    const parked = this.#parked;
+    this.#parked = [];
+    for (const question of parked) this.#route(question);
+  }
+}
+
+/** Returns etcd's minimum TTL: one and a half election timeouts, rounded up to seconds. */
+export function leaseTtlMin(options: Pick<LeaseKeeperOptions, 'electionMs' | 'heartbeatMs'>): number {
+  const electionTicks = Math.floor(options.electionMs / options.heartbeatMs);
+  return Math.ceil((Math.floor((3 * electionTicks) / 2) * options.heartbeatMs) / 1000);
+}
+
+/** Returns the credentials with which an etcd leader revokes expired leases while auth is enabled. */
+function rootOf({ auth }: StateMachine): Credentials | undefined {
+  return auth.enabled ? { username: encodeUtf8('root'), authRevision: auth.revision } : undefined;
+}

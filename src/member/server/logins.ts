@@ -1,0 +1,202 @@
+/**
+ * Maps tokens to users. Simple tokens are replicated through the log, and every member keeps them while they are in
+ * use. Signed tokens (JWT) are self-contained.
+ *
+ * A login checks the password locally at a known auth revision and then creates the token through the log. If the auth
+ * revision has changed in between, the login is retried (etcd's `Authenticate`).
+ */
+
+import type { Clock, PasswordHasher, Random, Timer, TokenSigner } from '../../base/platform/index.js';
+import { encodeBase64, encodeLossless } from '../../base/stdx/index.js';
+import { AuthenticateResponse, Reason, type Refusal, RequestKind, TokenIssue } from '../../rpc/wire/index.js';
+import type { AuthStore, Credentials } from '../../store/auth/index.js';
+import { randomTokenPart, SimpleTokens, tokenIndex } from '../../store/auth/index.js';
+import type { LoginListener } from '../../store/state-machine/index.js';
+import { LOGIN_TRIES_MAX, SIGNED_LOGINS_MAX, TOKEN_SWEEP_MS } from './limits.js';
+import type { Member } from './member.js';
+import type { Requester } from './waiter.js';
+
+/** bcrypt reads only this many bytes of a password. Longer passwords are rejected, as in etcd. */
+const PASSWORD_BYTES_MAX = 72;
+
+export interface LoginOptions {
+  readonly hasher: PasswordHasher;
+  /** Undefined if simple tokens are used. */
+  readonly signer: TokenSigner | undefined;
+  readonly simpleTokenTtlMs: number;
+  readonly random: Random;
+}
+
+type LoginMember = Pick<Member, 'machine' | 'clock' | 'propose' | 'readBarrier'>;
+
+export type IdentifyContinuation = (caller: Credentials | undefined) => void;
+
+/** A signed token that was verified before. */
+interface KnownLogin extends Credentials {
+  readonly expiresAt: number;
+  /** True if the token was used since the last eviction. */
+  isUsed: boolean;
+}
+
+export class Logins implements LoginListener {
+  readonly #member: LoginMember;
+  readonly #options: LoginOptions;
+  readonly #auth: AuthStore;
+  readonly #clock: Clock;
+  readonly #tokens: SimpleTokens;
+  readonly #signed = new Map<string, KnownLogin>();
+  #sweep: Timer | undefined;
+
+  constructor(member: LoginMember, options: LoginOptions) {
+    this.#member = member;
+    this.#options = options;
+    this.#auth = member.machine.auth;
+    this.#clock = member.clock;
+    this.#tokens = new SimpleTokens(options.simpleTokenTtlMs);
+    member.machine.listenToLogins(this);
+  }
+
+  onLogin(token: string, user: string): void {
+    this.#tokens.assign(token, user, this.#clock.now());
+    this.#armSweep();
+  }
+
+  onUserChanged(user: string): void {
+    this.#tokens.invalidateUser(user);
+  }
+
+  onAllEnded(): void {
+    this.#tokens.clear();
+  }
+
+  stop(): void {
+    this.#sweep?.cancel();
+  }
+
+  /** The credentials of a token, if they are known without waiting. */
+  known(token: string): Credentials | undefined {
+    if (this.#options.signer === undefined) {
+      const user = this.#tokens.use(token, this.#clock.now());
+      // A simple token has its user's current permissions.
+      return user === undefined ? undefined : { user, revision: this.#auth.revision };
+    }
+    const login = this.#signed.get(token);
+    if (login === undefined) return undefined;
+    if (login.expiresAt > this.#clock.wallTime()) {
+      login.isUsed = true;
+      return login;
+    }
+    this.#signed.delete(token);
+    return undefined;
+  }
+
+  /** Like {@link known}, but waits if necessary. Yields undefined if the token belongs to no user. */
+  identify(token: string, done: IdentifyContinuation): void {
+    const known = this.known(token);
+    if (known !== undefined) return done(known);
+    if (this.#options.signer !== undefined) return void this.#verify(this.#options.signer, token, done);
+    const index = tokenIndex(token);
+    if (index === undefined || index < this.#member.machine.appliedIndex) return done(undefined);
+    // Another member may have issued the token in an entry that is not applied here yet, so catch up first.
+    this.#member.readBarrier((refusal) => done(refusal === undefined ? this.known(token) : undefined));
+  }
+
+  async #verify(signer: TokenSigner, token: string, done: IdentifyContinuation): Promise<void> {
+    const login = await signer.verify(token);
+    if (login === undefined) return done(undefined);
+    const { user, authRevision, expiresAt } = login;
+    if (this.#signed.size >= SIGNED_LOGINS_MAX) this.#makeRoom();
+    const known = { user, revision: authRevision, expiresAt, isUsed: false };
+    this.#signed.set(token, known);
+    done(known);
+  }
+
+  /**
+   * Evicts at least one token, preferring expired and unused ones. Streams look up their token for each message and
+   * cannot wait for it to be verified again.
+   */
+  #makeRoom(): void {
+    const now = this.#clock.wallTime();
+    for (const [token, login] of this.#signed) {
+      if (login.isUsed && login.expiresAt > now) login.isUsed = false;
+      else this.#signed.delete(token);
+    }
+    const [oldest] = this.#signed.keys();
+    if (oldest !== undefined && this.#signed.size >= SIGNED_LOGINS_MAX) this.#signed.delete(oldest);
+  }
+
+  /** Checks the password and issues a token. */
+  async logIn(
+    user: string,
+    password: string,
+    done: (outcome: Refusal | string) => void,
+    call?: Requester,
+  ): Promise<void> {
+    for (let tries = 0; tries < LOGIN_TRIES_MAX; tries++) {
+      const { revision } = this.#auth;
+      const refusal = await this.checkPassword(user, password, call);
+      if (refusal !== undefined) return done(refusal);
+      const outcome = await this.#issue(user, revision, call);
+      if (typeof outcome === 'string' || outcome.message !== Reason.AUTH_OLD_REVISION.message)
+        return done(outcome);
+    }
+    done(Reason.AUTH_OLD_REVISION);
+  }
+
+  /** Issues a token for a caller identified by its certificate, to be presented to another member. */
+  async vouchFor({ user, revision }: Credentials): Promise<Refusal | string> {
+    return this.#issue(user, revision);
+  }
+
+  /** Checks against this member's own copy of the users. */
+  async checkPassword(name: string, password: string, call?: Requester): Promise<Refusal | undefined> {
+    if (!this.#auth.enabled) return Reason.AUTH_NOT_ENABLED;
+    const user = this.#auth.user(name);
+    if (user === undefined) return Reason.AUTH_FAILED;
+    if (user.noPassword) return Reason.NO_PASSWORD_USER;
+    const deadline = (call?.arrivedAt ?? this.#clock.now()) + (call?.timeoutMs ?? Number.POSITIVE_INFINITY);
+    const hasLeft = (): boolean => call?.finished === true || this.#clock.now() >= deadline;
+    let isDropped = false;
+    if (await this.#options.hasher.matches(password, user.passwordHash, () => (isDropped = hasLeft())))
+      return undefined;
+    return isDropped ? Reason.DEADLINE_EXCEEDED : Reason.AUTH_FAILED;
+  }
+
+  async #issue(user: string, authRevision: number, call?: Requester): Promise<Refusal | string> {
+    const { signer, random } = this.#options;
+    if (signer !== undefined) {
+      if (authRevision !== this.#auth.revision) return Reason.AUTH_OLD_REVISION;
+      return signer.canSign ? signer.sign(user, authRevision) : Reason.VERIFY_ONLY_KEY;
+    }
+    const token = randomTokenPart((length) => random.bytes(length));
+    const body = TokenIssue.toBytes({ name: user, token, authRevision });
+    return new Promise((resolve) => {
+      this.#member.propose(RequestKind.AUTHENTICATE, body, 0, body.length, {
+        // A late token harms nobody, and a timeout would waste the hashing when many clients log in at once.
+        get finished() {
+          return call?.finished === true;
+        },
+        reply: (message, start, end) => {
+          const isOld = authRevision !== this.#auth.revision;
+          resolve(isOld ? Reason.AUTH_OLD_REVISION : AuthenticateResponse.decode(message, start, end).token);
+        },
+        finish: (code, message) => resolve({ code, message }),
+      });
+    });
+  }
+
+  /** Returns the hash of a new password in base64, as it is replicated, or an error if it is too long for bcrypt. */
+  async hashPassword(password: string): Promise<string | Refusal> {
+    if (encodeLossless(password).length > PASSWORD_BYTES_MAX) return Reason.PASSWORD_TOO_LONG;
+    return encodeBase64(await this.#options.hasher.hash(password));
+  }
+
+  #armSweep(): void {
+    if (this.#sweep !== undefined) return;
+    this.#sweep = this.#clock.setTimer(TOKEN_SWEEP_MS, () => {
+      this.#sweep = undefined;
+      this.#tokens.sweep(this.#clock.now());
+      if (this.#tokens.size > 0) this.#armSweep();
+    });
+  }
+}

@@ -1,0 +1,201 @@
+/**
+ * Decides when the backend commits: after a number of changes or bytes, when a compaction waits, or a fixed time after
+ * the first change. The write-ahead log makes requests durable. A backend commit only limits how much of the log a
+ * restart replays, and releases segments. It costs as much CPU time as two requests, so a lasting trickle of changes is
+ * committed less often.
+ */
+
+import type { Clock, Timer } from '../../../base/platform/index.js';
+import { assert } from '../../../base/stdx/index.js';
+import type { StateMachine } from '../../../store/state-machine/index.js';
+import type { SnapshotMarker } from '../../../store/storage/index.js';
+import {
+  BACKEND_BACKLOG_BYTES_MAX,
+  BACKEND_COMMITS_MAX,
+  BACKEND_PENDING_BYTES,
+  SMALL_COMMIT_BYTES,
+  SMALL_COMMIT_CHANGES,
+  SMALL_COMMITS_IN_A_ROW,
+} from '../limits.js';
+import { MemberCounters } from '../member-counters.js';
+
+export interface FlushOptions {
+  readonly batchLimit: number;
+  readonly batchMs: number;
+  /** The average time between small commits, if that may be longer than `batchMs`. */
+  readonly trickleMs?: number | undefined;
+  /** Lowers {@link BACKEND_BACKLOG_BYTES_MAX}. */
+  readonly backlogBytesMax?: number | undefined;
+}
+
+export class BackendFlusher {
+  readonly #machine: StateMachine;
+  readonly #clock: Clock;
+  readonly #options: FlushOptions;
+  readonly #onDurable: (marker: SnapshotMarker) => void;
+  readonly #onFailure: (error: Error) => void;
+  #timer: Timer | undefined;
+  /** True if the timer waits for longer than `batchMs`. */
+  #isTrickle = false;
+  /** Each small commit moves this on by `trickleMs`. The next one waits while it is far ahead of the clock. */
+  #paidUntil = Number.NEGATIVE_INFINITY;
+  #outstanding = 0;
+  #outstandingBytes = 0;
+  /** The applied index in the latest transaction. */
+  #handedIndex: number;
+  #stopped = false;
+  #failed = false;
+  readonly #counters: MemberCounters;
+  /** Incremented whenever the backend's content is replaced. */
+  #epoch = 0;
+  #onSettled: (() => void) | undefined;
+
+  constructor(
+    machine: StateMachine,
+    clock: Clock,
+    options: FlushOptions,
+    onDurable: (marker: SnapshotMarker) => void,
+    onFailure: (error: Error) => void,
+    counters: MemberCounters = new MemberCounters(),
+  ) {
+    this.#counters = counters;
+    this.#machine = machine;
+    this.#clock = clock;
+    this.#options = options;
+    this.#onDurable = onDurable;
+    this.#onFailure = onFailure;
+    this.#handedIndex = machine.appliedIndex;
+  }
+
+  /** True if the backend lags so far that proposals should wait. */
+  get isBehind(): boolean {
+    const bytes = this.#outstandingBytes + this.#machine.store.pendingBytes;
+    return bytes > BACKEND_BACKLOG_BYTES_MAX || bytes > (this.#options.backlogBytesMax ?? bytes);
+  }
+
+  get isTrickle(): boolean {
+    return this.#isTrickle;
+  }
+
+  /** Called after entries were applied or a compaction slice has run. */
+  noteChanges(): void {
+    const store = this.#machine.store;
+    const isFull =
+      store.pendingCount >= this.#options.batchLimit || store.pendingBytes >= BACKEND_PENDING_BYTES;
+    if (isFull || store.needsFlush || (this.#isTrickle && !this.#isSmall)) this.flush();
+    else if (this.#timer === undefined && !this.#stopped && this.#isDirty()) this.#arm();
+  }
+
+  /** Commits now if the changes would otherwise wait for longer than the batch interval. */
+  hurry(): void {
+    if (this.#isTrickle) this.flush();
+  }
+
+  get #isSmall(): boolean {
+    const { pendingCount, pendingBytes } = this.#machine.store;
+    return pendingCount < SMALL_COMMIT_CHANGES && pendingBytes < SMALL_COMMIT_BYTES;
+  }
+
+  #arm(): void {
+    const { batchMs, trickleMs = 0 } = this.#options;
+    const waitMs = this.#paidUntil - SMALL_COMMITS_IN_A_ROW * trickleMs - this.#clock.now();
+    this.#isTrickle = waitMs > batchMs && this.#isSmall;
+    this.#timer = this.#clock.setTimer(this.#isTrickle ? waitMs : batchMs, () => {
+      this.#timer = undefined;
+      if (this.#isSmall) this.#paidUntil = Math.max(this.#paidUntil, this.#clock.now()) + trickleMs;
+      this.flush();
+    });
+  }
+
+  /**
+   * A snapshot has replaced the backend's content and needs no commit. Commits in progress belong to the old content.
+   */
+  noteReplaced(): void {
+    this.#epoch++;
+    this.#handedIndex = this.#machine.appliedIndex;
+    this.noteChanges();
+  }
+
+  /** Commits the remaining changes and waits for all commits. Nothing is committed or reported afterwards. */
+  async stop(): Promise<void> {
+    this.#halt();
+    if (this.#machine.store.isFlushingInParts) await this.#settled();
+    if (this.#failed) return;
+    // An entry that was abandoned for a snapshot stays partly applied. It is still in the log.
+    if (this.#isDirty() && !this.#machine.isBusy) void this.#commit();
+    await this.#settled();
+  }
+
+  /** Resolves when no commit is in progress. */
+  #settled(): Promise<void> {
+    if (this.#outstanding === 0 || this.#failed) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#onSettled = resolve;
+    });
+  }
+
+  /** Stops all commits, because the state may be inconsistent. */
+  abandon(): void {
+    this.#halt();
+    this.#failed = true;
+    this.#onSettled?.();
+  }
+
+  #halt(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#stopped = true;
+  }
+
+  #isDirty(): boolean {
+    return this.#machine.store.pendingCount > 0 || this.#machine.appliedIndex > this.#handedIndex;
+  }
+
+  /** Commits the applied changes. If it cannot yet, a later call of {@link noteChanges} retries. */
+  flush(): void {
+    // A partly applied entry must not be committed. The flusher is called again when the entry completes.
+    if (this.#stopped || this.#machine.isBusy || this.#machine.store.isFlushingInParts) return;
+    if (this.#outstanding >= BACKEND_COMMITS_MAX || !this.#isDirty()) return;
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#isTrickle = false;
+    void this.#commit();
+  }
+
+  async #commit(): Promise<void> {
+    const { appliedIndex, appliedTerm, confState, store } = this.#machine;
+    assert(!this.#machine.isBusy, 'the backend commits whole entries');
+    assert(!this.#failed, 'nothing is committed after a failure');
+    assert(appliedIndex >= this.#handedIndex, 'the applied index in the backend never moves back');
+    const bytes = store.pendingBytes;
+    const epoch = this.#epoch;
+    const began = this.#clock.now();
+    this.#handedIndex = appliedIndex;
+    this.#outstanding++;
+    this.#outstandingBytes += bytes;
+    try {
+      await store.flush((tx) => this.#machine.persist(tx));
+      this.#counters.commitSeconds.observe((this.#clock.now() - began) / 1000);
+      this.#outstanding--;
+      this.#outstandingBytes -= bytes;
+      assert(this.#outstanding >= 0 && this.#outstandingBytes >= 0, 'a commit completes once');
+      if (this.#failed) return;
+      this.#onDurable({ index: appliedIndex, term: appliedTerm, confState });
+    } catch (error) {
+      if (this.#failed) return;
+      // The failed transaction was for a content that has been replaced.
+      if (epoch !== this.#epoch) return this.#noteSettled(bytes);
+      this.abandon();
+      this.#onFailure(error as Error);
+      return;
+    }
+    this.noteChanges();
+    if (this.#stopped && this.#outstanding === 0) this.#onSettled?.();
+  }
+
+  #noteSettled(bytes: number): void {
+    this.#outstanding--;
+    this.#outstandingBytes -= bytes;
+    if (this.#stopped && this.#outstanding === 0) this.#onSettled?.();
+  }
+}

@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
+import { dataBytesMax, MemoryBudget, memoryNeededFor } from './memory-budget.js';
+
+const MIB = 2 ** 20;
+
+/** A member of 256 MiB, whose data may take 100 MiB. */
+function smallMember() {
+  const clock = new ManualClock();
+  const store = { neededBytes: 0, lingeringBytes: 0, compactedRevision: 1, finishedCompactRevision: 1 };
+  const lessor = { count: 0, attachedCount: 0 };
+  const machine = { memory: 256 * MIB };
+  const warnings: unknown[] = [];
+  const sink = { log: (_level: string, _message: string, fields: unknown) => void warnings.push(fields) };
+  const budget = new MemoryBudget({ store, lessor, clock, sink, memoryBytes: () => machine.memory });
+  const isFullAt = (mebibytes: number): boolean => {
+    store.neededBytes = mebibytes * MIB;
+    budget.update();
+    return budget.isFull;
+  };
+  return { budget, clock, store, lessor, machine, warnings, isFullAt };
+}
+
+test('the advised memory is the least step that holds the data without a warning', () => {
+  for (let data = 60 * MIB; data < 100_000 * MIB; data *= 1.07) {
+    const memory = memoryNeededFor(data);
+    assert.ok(data <= dataBytesMax(memory) * 0.75 + 1, `${data}`);
+    assert.ok(memory === 256 * MIB || data > dataBytesMax(memory - 64 * MIB) * 0.75, `${data}`);
+  }
+  assert.equal(dataBytesMax(128 * MIB), 32 * MIB);
+});
+
+test('a member warns well before it is full, and seldom', () => {
+  const { isFullAt, warnings, clock } = smallMember();
+  assert.deepEqual([isFullAt(70), warnings.length], [false, 0]);
+  assert.deepEqual([isFullAt(80), isFullAt(99), isFullAt(101)], [false, false, true]);
+  assert.deepEqual(warnings, [
+    { 'data-memory': '84 MB', 'data-memory-limit': '105 MB', memory: '256 MiB', 'memory-needed': '320 MiB' },
+  ]);
+  clock.advance(600_000);
+  isFullAt(90);
+  assert.equal(warnings.length, 2);
+});
+
+test('a compaction that is running excuses a little more', () => {
+  const { isFullAt, store, budget } = smallMember();
+  store.compactedRevision = 2;
+  assert.deepEqual([isFullAt(109), budget.isBelow(0.9), isFullAt(111)], [false, false, true]);
+  store.finishedCompactRevision = 2;
+  assert.equal(isFullAt(109), true);
+});
+
+test('after all keys were deleted and compacted, some writes are possible, however far the keys exceed the limit', () => {
+  const { isFullAt, store, budget } = smallMember();
+  assert.equal(isFullAt(140), true);
+  Object.assign(store, { compactedRevision: 2, finishedCompactRevision: 2, lingeringBytes: 120 * MIB });
+  assert.deepEqual([isFullAt(130), isFullAt(139), budget.isBelow(0.9)], [false, false, true]);
+  assert.deepEqual([isFullAt(141), budget.isBelow(0.9)], [true, false]);
+});
+
+test('a container that is enlarged has room at once', () => {
+  const { isFullAt, machine } = smallMember();
+  assert.equal(isFullAt(101), true);
+  machine.memory *= 2;
+  assert.equal(isFullAt(101), false);
+});
+
+test('leases count', () => {
+  const { isFullAt, lessor } = smallMember();
+  lessor.count = 300_000;
+  assert.equal(isFullAt(0), true);
+});
+
+test('watchers raise no alarm: new ones are refused, and then old ones cancelled, as the data grows', () => {
+  const { isFullAt, budget } = smallMember();
+  const watchers = {
+    watcherBytes: 100 * MIB,
+    shed: (bytes: number) => void (watchers.watcherBytes -= bytes),
+  };
+  budget.watchers = watchers;
+  const stateAt = (mebibytes: number) => [
+    isFullAt(mebibytes),
+    budget.hasRoomForWatcher(1000),
+    Math.round(watchers.watcherBytes / MIB),
+  ];
+  assert.deepEqual(stateAt(20), [false, true, 100]);
+  assert.deepEqual(stateAt(30), [false, false, 100]);
+  assert.deepEqual(stateAt(99), [false, false, 32]);
+  watchers.watcherBytes = MIB;
+  assert.deepEqual(stateAt(140), [true, true, 1]);
+});
+
+test('data that was found at the start may grow a little, up to a fixed ceiling', () => {
+  for (const [found, limit] of [
+    [99, 100],
+    [107, 117],
+    [200, 131],
+  ] as const) {
+    const { isFullAt, budget } = smallMember();
+    isFullAt(found);
+    budget.tolerate();
+    assert.deepEqual([isFullAt(limit), isFullAt(limit + 1)], [false, true], `${found}`);
+  }
+});

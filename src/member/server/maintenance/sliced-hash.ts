@@ -1,0 +1,25 @@
+import type { Clock, Timer } from '../../../base/platform/index.js';
+import type { StateHash } from '../../../rpc/wire/index.js';
+import type { HashKvRun } from '../../../store/mvcc/index.js';
+import { COMPARISON_PAUSE_MS, COMPARISON_RECORDS } from '../limits.js';
+import { workForSlice } from './time-slice.js';
+
+/** Computes a HashKV in slices. `done` receives the hash, or an error if the revision cannot be read. */
+export function hashInSlices(
+  { clock, isStopped }: { readonly clock: Clock; readonly isStopped?: () => boolean },
+  run: HashKvRun,
+  done: (result: StateHash | Exclude<HashKvRun['status'], 'ok'> | 'stopped') => void,
+  pauseMs = COMPARISON_PAUSE_MS,
+): Timer {
+  const work = (): void => {
+    if (isStopped?.() === true) return done('stopped');
+    if (workForSlice(clock, COMPARISON_RECORDS, (records) => !run.step(records))) {
+      timer = clock.setTimer(pauseMs, work);
+      return;
+    }
+    const { status, hashRevision: revision, compactRevision, hash } = run;
+    done(status === 'ok' ? { revision, compactRevision, hash } : status);
+  };
+  let timer = clock.setTimer(0, work);
+  return { cancel: () => timer.cancel() };
+}

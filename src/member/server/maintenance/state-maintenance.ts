@@ -1,0 +1,197 @@
+/**
+ * Maintains the state after entries are applied. It commits the backend, releases the log entries that the backend
+ * covers, and removes compacted revisions.
+ */
+
+import type { Clock } from '../../../base/platform/index.js';
+import { assert } from '../../../base/stdx/index.js';
+import type { Entry, MemoryStorage } from '../../../raft/index.js';
+import type { StateMachine } from '../../../store/state-machine/index.js';
+import type { SnapshotMarker, Wal } from '../../../store/storage/index.js';
+import type { MemberHistory } from '../history/member-history.js';
+import { LogRetention, type RetentionOptions } from '../log/log-retention.js';
+import type { MemberCounters } from '../member-counters.js';
+import { BackendFlusher } from './backend-flusher.js';
+import { type CompactionContinuation, Compactor, type CompactorOptions } from './compactor.js';
+import { MaintenanceLog, type MaintenanceLogParts } from './maintenance-log.js';
+import { Pacing } from './pacing.js';
+
+export interface StateMaintenanceOptions extends RetentionOptions, CompactorOptions {
+  readonly backendBatchMs: number;
+  readonly backendTrickleMs?: number | undefined;
+  readonly backendBatchLimit: number;
+  readonly bufferBytesMax?: number | undefined;
+  readonly retention?: RetentionOptions;
+  readonly newPacing?: (clock: Clock, counters: MemberCounters) => Pacing;
+}
+
+export interface MaintenanceParts extends MaintenanceLogParts {
+  readonly machine: StateMachine;
+  readonly log: MemoryStorage;
+  readonly wal: MarkedLog & Pick<Wal, 'changeProtocol'>;
+  readonly counters: MemberCounters;
+  readonly history?: MemberHistory | undefined;
+}
+
+export interface MaintenanceOwner {
+  /** See {@link LogRetention}. */
+  followersHave(): number;
+  /** The backend is durable up to this index. */
+  onDurable(index: number): void;
+  /** The backend is broken. */
+  onFailure(error: Error): void;
+}
+
+type MarkedLog = Pick<Wal, 'saveSnapshotMarker' | 'releaseTo'>;
+
+function timedMarkers(wal: MarkedLog, clock: Clock, { markerSeconds }: MemberCounters): MarkedLog {
+  return {
+    saveSnapshotMarker(marker, done) {
+      const began = clock.now();
+      wal.saveSnapshotMarker(marker, (error) => {
+        markerSeconds.observe((clock.now() - began) / 1000);
+        done?.(error);
+      });
+    },
+    releaseTo: (index) => wal.releaseTo(index),
+  };
+}
+
+export class StateMaintenance {
+  readonly pacing: Pacing;
+  readonly #flusher: BackendFlusher;
+  readonly #retention: LogRetention;
+  readonly #compactor: Compactor;
+
+  constructor(options: StateMaintenanceOptions, parts: MaintenanceParts, owner: MaintenanceOwner) {
+    const { machine, clock, log, wal, counters } = parts;
+    this.pacing = options.newPacing?.(clock, counters) ?? new Pacing(clock);
+    const maintenanceLog = new MaintenanceLog(parts);
+    this.#retention = new LogRetention(
+      log,
+      timedMarkers(wal, clock, counters),
+      options.retention ?? options,
+      () => owner.followersHave(),
+      (index, compactIndex) => maintenanceLog.logCut(index, compactIndex),
+      () => machine.store.sizeBytes,
+      options.bufferBytesMax,
+    );
+    const flush = {
+      batchLimit: options.backendBatchLimit,
+      batchMs: options.backendBatchMs,
+      trickleMs: options.backendTrickleMs,
+      backlogBytesMax: options.bufferBytesMax,
+    };
+    this.#flusher = new BackendFlusher(
+      machine,
+      clock,
+      flush,
+      (marker) => {
+        assert(marker.index <= machine.appliedIndex, 'the backend is never ahead of the state');
+        // Peers take a log that begins within term 1 for a restored one, and would not go on founding the cluster.
+        if (marker.term > 1 || parts.history === undefined) this.#retention.noteDurable(marker);
+        this.#dropLegacyEntries(parts, marker.index, owner);
+        this.#compactor.noteCommitted();
+        owner.onDurable(marker.index);
+      },
+      (error) => owner.onFailure(error),
+      counters,
+    );
+    this.#compactor = new Compactor(
+      machine.store,
+      clock,
+      options,
+      this.pacing.paceOf('compaction'),
+      () => this.#flusher.noteChanges(),
+      counters,
+      {
+        onBegan: (revision) => maintenanceLog.compactionBegan(revision),
+        onFinished: (revision, tookMs) =>
+          maintenanceLog.compactionFinished(revision, tookMs, machine.store.compactionHash(revision)),
+      },
+    );
+  }
+
+  /**
+   * Drops the legacy entries once the log has switched to etcd's format and the backend covers them, because etcd
+   * members cannot read them. They are kept while a follower is still receiving them. Other followers get a snapshot.
+   */
+  #dropLegacyEntries(
+    { machine, log, wal }: MaintenanceParts,
+    durableIndex: number,
+    owner: MaintenanceOwner,
+  ): void {
+    const { changedAt } = machine.protocol;
+    if (changedAt === 0 || durableIndex < changedAt) return;
+    wal.changeProtocol('etcd');
+    if (changedAt >= log.firstIndex() && owner.followersHave() >= changedAt) log.compact(changedAt);
+  }
+
+  /** True if the backend lags so far that proposals should wait. */
+  get isBehind(): boolean {
+    return this.#flusher.isBehind;
+  }
+
+  /** True while few changes arrive, but steadily. */
+  get isTrickle(): boolean {
+    return this.#flusher.isTrickle;
+  }
+
+  /** Bytes of applied entries in memory. */
+  get keptLogBytes(): number {
+    return this.#retention.keptBytes;
+  }
+
+  noteApplied(entries: readonly Entry[]): void {
+    this.#retention.noteApplied(entries);
+    this.#flusher.noteChanges();
+    this.#compactor.noteChanges();
+  }
+
+  /** A snapshot at this index is about to replace the log. Its marker is being written. */
+  noteReplacing(index: number): void {
+    this.#retention.noteReplacing(index);
+  }
+
+  /** Log, backend and state have been replaced by the snapshot. */
+  noteReplaced(index: number): void {
+    this.#retention.noteReplaced(index);
+    this.#flusher.noteReplaced();
+    this.#compactor.noteReplaced();
+  }
+
+  /** Calls back once the removal of what was compacted below `revision` is finished and committed. */
+  whenCompacted(revision: number, done: CompactionContinuation): void {
+    this.#compactor.whenFinished(revision, done);
+  }
+
+  /** Releases the log up to `marker`, which the backend has reached, without waiting until enough has gathered. */
+  releaseLog(marker: SnapshotMarker): void {
+    this.#retention.releaseNow(marker);
+  }
+
+  /** Commits the backend without waiting for the batch interval. */
+  commitBackend(): void {
+    this.#flusher.flush();
+  }
+
+  /** A snapshot waits for the next commit of the backend. */
+  noteSnapshotWanted(): void {
+    this.#flusher.hurry();
+  }
+
+  /** Stops starting new work. */
+  quiesce(): void {
+    this.#compactor.stop();
+  }
+
+  /** Brings the backend up to date. Nothing is committed, or reported, afterwards. */
+  stop(): Promise<void> {
+    return this.#flusher.stop();
+  }
+
+  /** Stops all commits, because the state may be inconsistent. */
+  abandon(): void {
+    this.#flusher.abandon();
+  }
+}

@@ -1,0 +1,109 @@
+/** A member's options, events and parts. */
+
+import type { Clock, LogSink, Processor, Random } from '../../base/platform/index.js';
+import type { Entry, MemoryStorage, RaftNode } from '../../raft/index.js';
+import type { Sha1 } from '../../store/membership/index.js';
+import type { ReplaceableBackend } from '../../store/mvcc/index.js';
+import type { HeaderWriter, StateMachine } from '../../store/state-machine/index.js';
+import type { Wal } from '../../store/storage/index.js';
+import type { MemberHistory } from './history/member-history.js';
+import type { RetentionOptions } from './log/log-retention.js';
+import type { Pacing } from './maintenance/pacing.js';
+import type { MemberCounters } from './member-counters.js';
+import type { ReconfigurationOptions } from './membership/reconfiguration.js';
+import type { PeerNetwork } from './peer-network.js';
+import type { ClusterProtocol } from './protocol.js';
+
+export interface MemberOptions extends ReconfigurationOptions {
+  readonly name: string;
+  readonly clientUrls: readonly string[];
+  readonly heartbeatMs: number;
+  readonly electionMs: number;
+  /** Without pre-vote, elections begin only after Raft's randomized timeout. */
+  readonly preVote?: boolean;
+  readonly maxRequestBytes: number;
+  readonly snapshotCount: number;
+  readonly snapshotCatchupEntries: number;
+  /**
+   * How much of the log is kept. It is read on each use, so its owner may change it. The default is the options above.
+   */
+  readonly retention?: RetentionOptions;
+  readonly backendBatchMs: number;
+  /** The time between backend commits while few changes arrive. The default is `backendBatchMs`. */
+  readonly backendTrickleMs?: number | undefined;
+  readonly backendBatchLimit: number;
+  readonly compactionBatchLimit: number;
+  /** The pause after each batch of a compaction. Without one, a compaction is paced like other background work. */
+  readonly compactionSleepMs: number | undefined;
+  /** The most bytes the backend may use. 0 or undefined selects etcd's default, and a negative value means no limit. */
+  readonly quotaBackendBytes?: number;
+  /** Returns the memory of the machine or the container. By default the data may use any amount. */
+  readonly memoryBytes?: (() => number) | undefined;
+  /** The most bytes of requests that may wait for the log. The default is {@link PROPOSAL_BYTES_MAX}. */
+  readonly proposalBytesMax?: number;
+  /**
+   * Lowers the limits on the log in memory and on the backend's backlog, if memory is short. The log for a follower that
+   * catches up may take four times as much.
+   */
+  readonly bufferBytesMax?: number | undefined;
+  /** A batch of entries that takes longer to apply is logged and counted. The default is etcd's. */
+  readonly warningApplyMs?: number;
+  /** An additional pause between the slices of a long entry. By default the applier only yields to the event loop. */
+  readonly applyPauseMs?: number | undefined;
+  /** The interval of the leader's hash comparison, which runs only if there were changes. */
+  readonly stateComparisonMs?: number | undefined;
+  /**
+   * Makes every acknowledgement wait for a log write, even for a commit index alone. This is correct but slower.
+   * Release 0.1 behaved this way, and its Raft Lab links must replay event by event.
+   */
+  readonly writesEachAcknowledgement?: boolean;
+  /** A follower takes every tick, and heartbeats wait for the end of the iteration. Links of the Raft Lab replay that. */
+  readonly savesNoWakeUps?: boolean;
+  /** The pauses after failed snapshots do not grow. Links of the Raft Lab replay that. */
+  readonly retriesSnapshotsSteadily?: boolean;
+  /** Leaves failures to the timeouts, as release 0.3 did. Links of the Raft Lab and simulated rollbacks need that. */
+  readonly waitsForTimeouts?: boolean;
+  /** Leaves out what was added after release 0.4, so that older links of the Raft Lab replay. */
+  readonly behavesAsRelease04?: boolean;
+  /** Replaces the pacing of background work, for the same purpose. */
+  readonly newPacing?: (clock: Clock, counters: MemberCounters) => Pacing;
+}
+
+/** Reports why a member has to stop. */
+export interface MemberEvents {
+  /** The member hit a fatal error, such as a disk failure or a bug. */
+  onFatal(error: Error): void;
+  /** The member was removed from the cluster and should be stopped. */
+  onRemoved(): void;
+  /** A peer says that the member was removed. Returns true if the member keeps running until that is proved. */
+  doubtsRemoval?(): boolean;
+}
+
+/** Lets a simulator or a backup observe a member without changing it. */
+export interface MemberObserver {
+  /** The state machine has applied an entry, and the store is now at `revision`. */
+  applied(entry: Entry, revision: number): void;
+}
+
+/** A member's parts, as restored by `bootstrap.ts`. */
+export interface MemberParts {
+  readonly node: RaftNode;
+  readonly log: MemoryStorage;
+  readonly wal: Wal;
+  readonly machine: StateMachine;
+  readonly backend: ReplaceableBackend;
+  readonly header: HeaderWriter;
+  readonly clock: Clock;
+  /** Without it a leader stays however little CPU time it gets. */
+  readonly processor?: Processor | undefined;
+  readonly random: Random;
+  readonly sha1: Sha1;
+  readonly sink: LogSink;
+  /** Undefined if the member has no peers. */
+  readonly network: PeerNetwork | undefined;
+  readonly events: MemberEvents;
+  readonly protocol: ClusterProtocol;
+  readonly observer?: MemberObserver | undefined;
+  /** Without it the member follows any leader, as releases up to 0.3 did. */
+  readonly history?: MemberHistory | undefined;
+}

@@ -1,0 +1,179 @@
+/** Receives messages from peers and reports from the peer network. */
+import type { Clock } from '../../base/platform/index.js';
+import type { Message, ProposeMessage, RaftNode, SnapshotMessage } from '../../raft/index.js';
+import type { EtcdPeers, StateMachine } from '../../store/state-machine/index.js';
+import type { Failover } from './failover/failover.js';
+import { EntryComparison } from './history/entry-comparison.js';
+import { LeaderCheck } from './history/leader-check.js';
+import type { LeaseResponder } from './lease/lease-forwarder.js';
+import type { PeerComparison } from './maintenance/peer-comparison.js';
+import type { MemberOptions, MemberParts } from './member-parts.js';
+import { PeerResponder } from './membership/peer-responder.js';
+import type { Reconfiguration } from './membership/reconfiguration.js';
+import type { Roster } from './membership/roster.js';
+import type { MemberResponder, PeerNetwork, PeerReceiver, SnapshotWriter } from './peer-network.js';
+import type { Proposals } from './proposals.js';
+import type { ReadContinuation } from './read-barrier.js';
+import { RepairDonor } from './repair/repair-donor.js';
+import type { RepairResponder } from './repair/repair-responder.js';
+import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
+import type { Ticker } from './ticker.js';
+
+export interface PeerIntakeParts extends Pick<MemberParts, 'backend' | 'events' | 'history'> {
+  readonly network: PeerNetwork;
+  readonly node: RaftNode;
+  readonly clock: Clock;
+  readonly machine: StateMachine;
+  readonly proposals: Proposals;
+  readonly reconfiguration: Reconfiguration;
+  readonly snapshots: SnapshotExchange;
+  readonly roster: Roster;
+  readonly ticker: Ticker;
+  readonly failover: Failover | undefined;
+  readonly leases: LeaseResponder;
+  readonly comparison: PeerComparison;
+  isStopped(): boolean;
+  readBarrier(read: ReadContinuation): void;
+  /** Runs the work, and fails the member if it throws. */
+  guard(work: () => void): void;
+  /** Processes the resulting updates after the pending input. */
+  schedule(): void;
+  /** Processes the resulting updates now, unless that is scheduled already. */
+  flushIfIdle(): void;
+  /** Processes the resulting updates now. */
+  process(): void;
+}
+
+export class PeerIntake implements PeerReceiver {
+  readonly leases: LeaseResponder;
+  readonly answers: MemberResponder;
+  readonly repairs: RepairResponder;
+  readonly etcdPeers: EtcdPeers;
+  readonly failover: Failover | undefined;
+  /** The members that have sent this process a vote, an entry or an acknowledgement, and so have a log. */
+  readonly heardFrom = new Set<bigint>();
+  /** Undefined if the member follows any leader. */
+  readonly #entries: EntryComparison | undefined;
+  readonly #parts: PeerIntakeParts;
+  readonly #check: LeaderCheck;
+  /** How long a forwarded proposal is kept for relaying, which is about as long as a leader change takes. */
+  readonly #adoptedMs: number;
+  readonly #savesWakeUps: boolean;
+
+  constructor(options: Pick<MemberOptions, 'electionMs' | 'savesNoWakeUps'>, parts: PeerIntakeParts) {
+    this.leases = parts.leases;
+    this.answers = new PeerResponder(parts);
+    this.repairs = new RepairDonor({
+      ...parts,
+      isInDoubt: () => parts.comparison.isInDoubt,
+      send: (message) => parts.guard(() => parts.snapshots.send(message)),
+    });
+    this.etcdPeers = parts.machine.etcdPeers;
+    this.failover = parts.failover;
+    this.#parts = parts;
+    this.#check = new LeaderCheck(parts);
+    this.#entries = parts.history && new EntryComparison({ ...parts, receive: (held) => this.receive(held) });
+    this.#adoptedMs = 2 * options.electionMs;
+    this.#savesWakeUps = options.savesNoWakeUps !== true;
+  }
+
+  /** Steps all messages of an event-loop iteration first, and then processes their updates once. */
+  receive(message: Message, usesEtcdFormat = false): void {
+    const { isStopped, guard, reconfiguration, node, schedule, flushIfIdle, process } = this.#parts;
+    if (isStopped() || this.#isUnvetted(message)) return;
+    this.#noteSender(message);
+    guard(() => {
+      this.failover?.noteMessage(message);
+      if (node.role === 'leader') this.#check.rival(message);
+      if (message.kind === 'append') this.#check.append(message);
+      else if (message.kind === 'heartbeat' && !this.#check.heartbeat(message)) return;
+      const isOfLeader = message.kind === 'append' || message.kind === 'heartbeat';
+      if (isOfLeader && this.#entries?.holds(message) === true) return;
+      if (message.kind === 'propose' && message.boundTerm !== undefined)
+        return this.#receiveBound(message, message.boundTerm);
+      const taken = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
+      const result = node.step({ kind: 'receive', message: taken });
+      if (this.#savesWakeUps) this.#tellTicker(message);
+      if (message.kind !== 'propose') return;
+      if (result !== 'ok') this.#adopt(message, usesEtcdFormat);
+      // A relayed proposal is encoded in the current entry format, which the next applied entry may change.
+      else if (node.role !== 'leader') process();
+    });
+    if (!this.#savesWakeUps) return schedule();
+    // Heartbeats are all that an idle member handles, so they do without the deferred call.
+    if (message.kind === 'heartbeat') flushIfIdle();
+    else if (message.kind !== 'heartbeat-response' || node.hasUpdate()) schedule();
+  }
+
+  admitsInstance(message: Message, instance: string): boolean {
+    const { history, isStopped, guard } = this.#parts;
+    if (isStopped() || this.#isUnvetted(message)) return false;
+    if ((history?.vetted?.get(message.from) ?? instance) !== instance) return false;
+    if (message.kind !== 'append' && message.kind !== 'heartbeat') return true;
+    const finding = this.#check.secondProcess(message, instance);
+    if (finding === undefined) return true;
+    guard(() => {
+      throw finding;
+    });
+    return false;
+  }
+
+  #isUnvetted({ kind, from }: Message): boolean {
+    const { history, network } = this.#parts;
+    if (history === undefined) return false;
+    if (!history.admits(from)) return true;
+    // A proposal replaces no log, and the autopilot of a member without data sends its own under a random ID.
+    return kind !== 'propose' && history.isStranger(from) && network.historyOf?.(from) === undefined;
+  }
+
+  #tellTicker({ kind, from }: Message): void {
+    const { node, ticker } = this.#parts;
+    if (kind === 'heartbeat' && from === node.leader) ticker.noteHeartbeat();
+    else if (kind === 'append' && from === node.leader) ticker.endRest();
+  }
+
+  #noteSender({ kind, from }: Message): void {
+    if (kind !== 'append' && kind !== 'append-response' && kind !== 'vote' && kind !== 'vote-response')
+      return;
+    if (!this.heardFrom.has(from) && this.#parts.machine.cluster.knows(from)) this.heardFrom.add(from);
+  }
+
+  /** A transfer of the leadership may fail. No new term would then tell the sender to propose again, so the leader holds on. */
+  #receiveBound(message: ProposeMessage, term: number): void {
+    const { node, proposals, clock } = this.#parts;
+    const result = proposals.isHolding ? 'transferring' : node.step({ kind: 'receive', message });
+    if (result !== 'ok' && result !== 'other-term')
+      proposals.hold(message.entries, clock.now() + this.#adoptedMs, term);
+  }
+
+  /**
+   * Peers keep forwarding proposals to a member that is transferring leadership or has lost it. They never resend unbound
+   * ones, so this member relays them to the next leader. Otherwise their callers would time out.
+   */
+  #adopt({ entries }: ProposeMessage, usesEtcdFormat: boolean): void {
+    const { proposals, clock } = this.#parts;
+    proposals.adopt(entries, clock.now() + this.#adoptedMs, usesEtcdFormat);
+  }
+
+  beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined {
+    const { isStopped, guard, snapshots } = this.#parts;
+    if (this.#isUnvetted(message)) return undefined;
+    if (!isStopped()) guard(() => this.#check.snapshot(message));
+    const { history, network, node } = this.#parts;
+    const replaces = !isStopped() && message.term >= node.term && message.snapshot.index > node.commitIndex;
+    if (replaces && history?.admitsSnapshot(message.from, network.historyOf?.(message.from)) === false)
+      return undefined;
+    return snapshots.begin(message);
+  }
+
+  unreachable(peer: bigint): void {
+    const { isStopped, guard, node } = this.#parts;
+    if (!isStopped()) guard(() => void node.step({ kind: 'report-unreachable', peer }));
+  }
+
+  removed(): void {
+    const { machine, node, events, roster, history } = this.#parts;
+    if (history?.vetted !== undefined) return;
+    if (machine.cluster.isRemoved(node.id) || events.doubtsRemoval?.() !== true) roster.noteRemoved();
+  }
+}

@@ -1,0 +1,211 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { etcdEntries } from '../../../tests/support/fixtures/server/entry-format.js';
+import { encodeUtf8 } from '../../base/stdx/index.js';
+import { EntryKind } from '../../raft/index.js';
+import { PutRequest, Reason, ReplicatedRequestView, RequestKind } from '../../rpc/wire/index.js';
+import { BATCH_ENTRIES_MAX } from './limits.js';
+import { Proposals } from './proposals.js';
+import type { Waiter } from './waiter.js';
+
+class RecordingWaiter implements Waiter {
+  readonly outcomes: string[] = [];
+
+  reply(): void {
+    this.outcomes.push('reply');
+  }
+
+  finish(_code: number, message: string): void {
+    this.outcomes.push(message);
+  }
+}
+
+const putOf = (key: string, valueBytes = 0): Uint8Array =>
+  PutRequest.toBytes(PutRequest.create({ key: encodeUtf8(key), value: new Uint8Array(valueBytes) }));
+
+function add(proposals: Proposals, key: string, waiter: Waiter | undefined): void {
+  const body = Uint8Array.of(0xff, ...putOf(key), 0xff);
+  proposals.add(RequestKind.PUT, body, 1, body.length - 1, waiter);
+}
+
+const FORMAT = etcdEntries();
+
+/** `body` is the key of the put. */
+function decoded(data: Uint8Array): { id: number; kind: RequestKind; body: string } {
+  const view = new ReplicatedRequestView();
+  FORMAT.decodeRequest({ index: 1, term: 1, kind: EntryKind.NORMAL, data }, view);
+  const { key } = PutRequest.decode(view.buf, view.requestStart, view.requestEnd);
+  return { id: view.requestId, kind: view.kind, body: String.fromCharCode(...key) };
+}
+
+test('a batch holds the requests in order, with ascending ids and their own bytes', () => {
+  const proposals = new Proposals(1000, etcdEntries());
+  for (const text of ['a', 'b', 'c']) add(proposals, text, undefined);
+  assert.equal(proposals.queuedCount, 3);
+  assert.deepEqual(
+    proposals.takeBatch().map((entry) => decoded(entry.data)),
+    ['a', 'b', 'c'].map((body, i) => ({ id: 1001 + i, kind: RequestKind.PUT, body })),
+  );
+  assert.equal(proposals.queuedCount, 0);
+  assert.deepEqual(proposals.takeBatch(), []);
+});
+
+test('the bytes are copied: the caller may reuse its buffer', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  const body = putOf('first');
+  proposals.add(RequestKind.PUT, body, 0, body.length, undefined);
+  body.set(putOf('other'));
+  assert.equal(decoded(proposals.takeBatch()[0]!.data).body, 'first');
+});
+
+test('a waiter is given out once, and only to its own request', () => {
+  const proposals = new Proposals(10, etcdEntries());
+  const waiter = new RecordingWaiter();
+  add(proposals, 'x', waiter);
+  assert.equal(proposals.take(10), undefined);
+  assert.equal(proposals.take(11), waiter);
+  assert.equal(proposals.take(11), undefined);
+  assert.equal(proposals.waitingCount, 0);
+});
+
+test('a long queue leaves in batches of bounded length, none lost, none twice', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  const count = 2 * BATCH_ENTRIES_MAX + 5;
+  for (let i = 0; i < count; i++) add(proposals, 'x', undefined);
+  const ids: number[] = [];
+  const sizes: number[] = [];
+  while (proposals.queuedCount > 0) {
+    const batch = proposals.takeBatch();
+    sizes.push(batch.length);
+    ids.push(...batch.map((entry) => decoded(entry.data).id));
+    // Proposals that arrive in the meantime are queued last.
+    if (sizes.length === 1) add(proposals, 'late', undefined);
+  }
+  assert.deepEqual(sizes, [BATCH_ENTRIES_MAX, BATCH_ENTRIES_MAX, 6]);
+  assert.deepEqual(
+    ids,
+    Array.from({ length: count + 1 }, (_, i) => i + 1),
+  );
+});
+
+test('a batch ends once it is large, but always takes one', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  const body = putOf('k', 5 * 1024 * 1024);
+  for (let i = 0; i < 3; i++) proposals.add(RequestKind.PUT, body, 0, body.length, undefined);
+  assert.deepEqual([proposals.takeBatch().length, proposals.takeBatch().length], [2, 1]);
+});
+
+test('requests beyond the bound are refused, and taken again once a batch has left', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  const body = putOf('k', 90 * 1024 * 1024);
+  for (let i = 0; i < 3; i++) proposals.add(RequestKind.PUT, body, 0, body.length, undefined);
+  const refused = new RecordingWaiter();
+  add(proposals, 'x', refused);
+  assert.deepEqual(refused.outcomes, [Reason.TOO_MANY_REQUESTS.message]);
+  assert.deepEqual([proposals.queuedCount, proposals.waitingCount], [3, 0]);
+  proposals.takeBatch();
+  const taken = new RecordingWaiter();
+  add(proposals, 'x', taken);
+  assert.deepEqual([taken.outcomes, proposals.waitingCount], [[], 1]);
+});
+
+test('requests expire by age; those not proposed yet are not proposed any more', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  const old = new RecordingWaiter();
+  const young = new RecordingWaiter();
+  add(proposals, 'old', old);
+  proposals.expire(0, 1000, () => Reason.TIMEOUT);
+  add(proposals, 'young', young);
+  proposals.expire(500, 1000, () => Reason.TIMEOUT);
+  proposals.expire(999, 1000, () => Reason.TIMEOUT);
+  assert.deepEqual([old.outcomes, young.outcomes], [[], []]);
+  proposals.expire(1000, 1000, () => Reason.TIMEOUT);
+  assert.deepEqual([old.outcomes, young.outcomes], [[Reason.TIMEOUT.message], []]);
+  const [left, ...others] = proposals.takeBatch();
+  assert.deepEqual([decoded(left!.data).body, others], ['young', []]);
+  // Raft rejected it.
+  proposals.putBack([left!]);
+  proposals.expire(1500, 1000, () => Reason.TIMEOUT);
+  assert.deepEqual(young.outcomes, [Reason.TIMEOUT.message]);
+  assert.deepEqual([proposals.queuedCount, proposals.takeBatch()], [0, []]);
+  assert.equal(proposals.take(1), undefined);
+});
+
+test('a proposed request is not forgotten with its waiter', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  const waiter = new RecordingWaiter();
+  add(proposals, 'under way', waiter);
+  proposals.expire(0, 1000, () => Reason.TIMEOUT);
+  assert.equal(proposals.takeBatch().length, 1);
+  add(proposals, 'behind', undefined);
+  proposals.expire(1000, 1000, () => Reason.TIMEOUT);
+  assert.deepEqual([waiter.outcomes, proposals.queuedCount], [[Reason.TIMEOUT.message], 1]);
+});
+
+test('a request without a waiter is not proposed, and frees its space', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  const body = putOf('k', 90 * 1024 * 1024);
+  let ended = 0;
+  const calls = Array.from({ length: 3 }, () => ({
+    reply() {},
+    finish: () => void ended++,
+    finished: false,
+  }));
+  for (const call of calls) proposals.add(RequestKind.PUT, body, 0, body.length, call);
+  calls[1]!.finished = true;
+  proposals.expire(100, 1000, () => Reason.TIMEOUT);
+  assert.deepEqual([proposals.queuedCount, proposals.waitingCount, ended], [2, 2, 1]);
+  const taken = new RecordingWaiter();
+  add(proposals, 'x', taken);
+  assert.deepEqual(taken.outcomes, []);
+});
+
+test('a forwarded proposal keeps its position, or is dropped when it has expired', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  add(proposals, 'own', undefined);
+  const data = encodeUtf8('of another member');
+  proposals.adopt([{ kind: EntryKind.NORMAL, data }], 300);
+  assert.deepEqual([proposals.queuedCount, proposals.waitingCount], [2, 0]);
+  proposals.expire(200, 1000, () => Reason.TIMEOUT);
+  const batch = proposals.takeBatch();
+  assert.equal(batch[1]!.data, data);
+  proposals.putBack(batch);
+  proposals.expire(300, 1000, () => Reason.TIMEOUT);
+  assert.deepEqual(
+    proposals.takeBatch().map((entry) => decoded(entry.data).body),
+    ['own'],
+  );
+});
+
+test('the number of forwarded proposals is limited', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  const data = new Uint8Array(90 * 1024 * 1024);
+  const entries = Array.from({ length: 5 }, () => ({ kind: EntryKind.NORMAL, data }));
+  proposals.adopt(entries, 1000);
+  assert.equal(proposals.queuedCount, 3);
+});
+
+test('a waiter that retries when it expires does not expire again in the same pass', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  let asked = 0;
+  const again: Waiter = {
+    reply() {},
+    finish() {
+      asked++;
+      add(proposals, 'again', again);
+    },
+  };
+  add(proposals, 'first', again);
+  proposals.expire(0, 100, () => Reason.TIMEOUT);
+  proposals.expire(100, 100, () => Reason.TIMEOUT);
+  assert.deepEqual([asked, proposals.waitingCount], [1, 1]);
+});
+
+test('failing everything empties queue and waiters', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  const waiter = new RecordingWaiter();
+  add(proposals, 'x', waiter);
+  proposals.failAll(Reason.STOPPED);
+  assert.deepEqual(waiter.outcomes, [Reason.STOPPED.message]);
+  assert.deepEqual([proposals.queuedCount, proposals.waitingCount, proposals.takeBatch()], [0, 0, []]);
+});

@@ -1,0 +1,342 @@
+/**
+ * Tracks proposals. They are batched for Raft and then remembered by request id until they are applied locally, fail or
+ * time out.
+ */
+
+import { assert, RecentMap } from '../../base/stdx/index.js';
+import { EntryKind, type ProposedEntry } from '../../raft/index.js';
+import type { Credentials, RequestKind } from '../../rpc/wire/index.js';
+import { Reason, type Refusal } from '../../rpc/wire/index.js';
+import type { Departures } from './departures.js';
+import { BATCH_BYTES_MAX, BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.js';
+import { MemberCounters } from './member-counters.js';
+import type { EntryFormat } from './protocol.js';
+import type { Waiter } from './waiter.js';
+
+/** A request that has not been passed to Raft yet. */
+export interface QueuedProposal extends ProposedEntry {
+  /** The id of a local request. An adopted proposal has `expiresAt` instead. */
+  readonly requestId: number;
+  /** When an adopted proposal is dropped. */
+  readonly expiresAt?: number;
+  /** True if an adopted proposal arrived over etcd's protocol and must not be re-encoded. */
+  readonly usesEtcdFormat?: boolean;
+  /** Set if only the leader of this term may propose the entry. */
+  readonly term?: number;
+}
+
+/** Ids up to `requestId` were assigned before `time`. */
+interface AgeMark {
+  readonly time: number;
+  readonly requestId: number;
+}
+
+export class Proposals {
+  readonly #entries: EntryFormat;
+  #queue: QueuedProposal[] = [];
+  #queueHead = 0;
+  #queuedBytes = 0;
+  /** The waiters by request id. Ids ascend, so the oldest comes first. */
+  readonly #waiting = new RecentMap<Waiter>();
+  readonly #counters: MemberCounters;
+  readonly #bytesMax: number;
+  readonly #baseId: number;
+  #lastId: number;
+  /** The highest id among this run's requests that were applied. */
+  appliedId = 0;
+  #marks: AgeMark[] = [];
+  /** True if the queue may hold a proposal that is restricted to one term. */
+  #hasTerms = false;
+  /** True if it may hold a bound proposal of another member, or a repeated one. Both last until the queue is empty. */
+  #hasHeld = false;
+  #hasRepeated = false;
+  /** True if it may hold a proposal that is relayed, or can become stale. */
+  #hasImpatient = false;
+
+  /**
+   * Ids ascend from `baseId`, which is chosen at random at each start. The log also holds ids from other members and
+   * earlier runs, and those must not match a request that waits here.
+   */
+  constructor(
+    baseId: number,
+    entries: EntryFormat,
+    counters: MemberCounters = new MemberCounters(),
+    bytesMax: number = PROPOSAL_BYTES_MAX,
+  ) {
+    this.#entries = entries;
+    this.#counters = counters;
+    this.#bytesMax = bytesMax;
+    counters.pendingProposals = () => this.#waiting.size;
+    this.#baseId = baseId;
+    this.#lastId = baseId;
+    assert(baseId >= 0 && baseId <= entries.requestIds / 2, 'half of the request ids are left for this run');
+  }
+
+  get queuedCount(): number {
+    return this.#queue.length - this.#queueHead;
+  }
+
+  get isIdle(): boolean {
+    return this.#waiting.size === 0 && this.queuedCount === 0;
+  }
+
+  get waitingCount(): number {
+    return this.#waiting.size;
+  }
+
+  /**
+   * Queues a request for the next batch, or fails its waiter if the queue is full. With `term`, the request is dropped
+   * unless this member leads in that term when the batch is taken.
+   */
+  add(
+    kind: RequestKind,
+    body: Uint8Array,
+    start: number,
+    end: number,
+    waiter: Waiter | undefined,
+    credentials?: Credentials,
+    term?: number,
+  ): void {
+    if (this.#queuedBytes > this.#bytesMax) {
+      waiter?.finish(Reason.TOO_MANY_REQUESTS.code, Reason.TOO_MANY_REQUESTS.message);
+      return;
+    }
+    const requestId = ++this.#lastId;
+    const data = this.#entries.encodeRequest(kind, requestId, credentials, body, start, end);
+    this.#queuedBytes += data.length;
+    if (term === undefined) {
+      this.#queue.push({ kind: EntryKind.NORMAL, data, requestId });
+    } else {
+      this.#queue.push({ kind: EntryKind.NORMAL, data, requestId, term });
+      this.#hasTerms = true;
+    }
+    if (waiter === undefined) return;
+    this.#waiting.add(requestId, waiter);
+    waiter.enter?.('propose', requestId);
+    if (waiter.staleAt !== undefined) this.#hasImpatient = true;
+  }
+
+  /** Queues the conf change that `encode` builds from its request id. The caller limits how many are queued. */
+  addConfChange(encode: (requestId: number) => Uint8Array, waiter: Waiter): void {
+    const requestId = ++this.#lastId;
+    const data = encode(requestId);
+    this.#queuedBytes += data.length;
+    this.#queue.push({ kind: EntryKind.CONF_CHANGE, data, requestId });
+    this.#hasImpatient = true;
+    this.#waiting.add(requestId, waiter);
+  }
+
+  /**
+   * Queues forwarded entries that Raft did not accept, so that they can be relayed. No caller waits for them here, and
+   * no other member will propose them again. They are dropped at `expiresAt`, or at once if the queue is full.
+   */
+  adopt(entries: readonly ProposedEntry[], expiresAt: number, usesEtcdFormat = false): void {
+    for (const { kind, data } of entries) {
+      if (this.#queuedBytes > this.#bytesMax) return;
+      this.#queuedBytes += data.length;
+      this.#queue.push({ kind, data, requestId: ++this.#lastId, expiresAt, usesEtcdFormat });
+      this.#hasImpatient = true;
+    }
+  }
+
+  /** Keeps a follower's bound proposals, which this leader cannot append yet, for as long as its `term` lasts. */
+  hold(entries: readonly ProposedEntry[], expiresAt: number, term: number): void {
+    for (const { kind, data } of entries) {
+      if (this.#queuedBytes > this.#bytesMax) return;
+      this.#queuedBytes += data.length;
+      this.#queue.push({ kind, data, requestId: ++this.#lastId, expiresAt, term });
+      this.#hasTerms = this.#hasHeld = true;
+    }
+  }
+
+  /** True if later bound proposals must be held too, so that they do not overtake earlier ones. */
+  get isHolding(): boolean {
+    return this.#hasHeld && this.queuedCount > 0;
+  }
+
+  /** Returns proposals that were lost for good to the front of the queue. */
+  repeat(batch: readonly QueuedProposal[]): void {
+    this.#counters.repeatedProposals += batch.length;
+    this.#hasRepeated = true;
+    this.putBack(batch);
+  }
+
+  /** Returns the next batch in order, which may be empty. `leadingTerm` is 0 while this member does not lead. */
+  takeBatch(leadingTerm = 0): QueuedProposal[] {
+    // `dropAbandoned` covers this, except in the Raft Lab's links of release 0.4.
+    if (this.#hasRepeated) this.#forgetQueued(0, Number.NEGATIVE_INFINITY);
+    const batch = this.#takeAny();
+    if (this.queuedCount === 0) this.#hasHeld = this.#hasRepeated = this.#hasImpatient = false;
+    if (!this.#hasTerms) return batch;
+    this.#hasTerms = this.queuedCount > 0;
+    return batch.filter(({ term }) => term === undefined || term === leadingTerm);
+  }
+
+  /** Removes from a batch, and fails, the requests that must not be proposed any more. */
+  dropAbandoned(batch: QueuedProposal[], departures: Departures, now: number): void {
+    let kept = 0;
+    for (let at = 0; at < batch.length; at++) {
+      const entry = batch[at]!;
+      const waiter = this.#waiting.get(entry.requestId);
+      const refusal = waiter && departures.refusalOf(waiter.call ?? waiter, now);
+      if (refusal === undefined) batch[kept++] = entry;
+      else this.fail(entry.requestId, refusal);
+    }
+    if (kept < batch.length) batch.length = kept;
+  }
+
+  /**
+   * Called while this member's own writes must wait. Returns the proposals that it only relays, which have no place in their
+   * order.
+   */
+  takeRelayed(): QueuedProposal[] {
+    let bytes = 0;
+    return this.#takeOut(({ data, expiresAt, term }) => {
+      if (expiresAt === undefined || term !== undefined || bytes >= BATCH_BYTES_MAX) return false;
+      bytes += data.length;
+      return true;
+    });
+  }
+
+  /** Fails the queued requests that are stale at `time`. */
+  dropStale(time: number): void {
+    const stale = this.#takeOut(
+      ({ requestId }) => (this.staleAt(requestId) ?? Number.POSITIVE_INFINITY) <= time,
+    );
+    for (const { requestId } of stale) this.fail(requestId, Reason.TIMEOUT_LEADER_FAILED);
+  }
+
+  #takeOut(isTaken: (entry: QueuedProposal) => boolean): QueuedProposal[] {
+    if (!this.#hasImpatient) return [];
+    const [taken, kept]: [QueuedProposal[], QueuedProposal[]] = [[], []];
+    for (const entry of this.#queue.slice(this.#queueHead)) (isTaken(entry) ? taken : kept).push(entry);
+    for (const { data } of taken) this.#queuedBytes -= data.length;
+    this.#queue = kept;
+    this.#queueHead = 0;
+    return taken;
+  }
+
+  #takeAny(): QueuedProposal[] {
+    const queue = this.#queue;
+    let cut = this.#queueHead;
+    let bytes = 0;
+    while (cut < queue.length && cut - this.#queueHead < BATCH_ENTRIES_MAX && bytes < BATCH_BYTES_MAX) {
+      bytes += queue[cut]!.data.length;
+      cut++;
+    }
+    this.#queuedBytes -= bytes;
+    assert(this.#queuedBytes >= 0, 'the queue has counted every entry that leaves it');
+    if (cut === queue.length) {
+      assert(this.#queuedBytes === 0, 'an empty queue holds no bytes');
+      const batch = this.#queueHead === 0 ? queue : queue.slice(this.#queueHead);
+      this.#queue = [];
+      this.#queueHead = 0;
+      return batch;
+    }
+    const batch = queue.slice(this.#queueHead, cut);
+    this.#queueHead = cut;
+    return batch;
+  }
+
+  /** Returns a batch that Raft rejected to the front of the queue. */
+  putBack(batch: readonly QueuedProposal[]): void {
+    this.#hasImpatient = true;
+    for (const entry of batch) {
+      this.#queuedBytes += entry.data.length;
+      if (entry.term === undefined) continue;
+      this.#hasTerms = true;
+      this.#hasHeld ||= entry.expiresAt !== undefined;
+    }
+    this.#queue = [...batch, ...this.#queue.slice(this.#queueHead)];
+    this.#queueHead = 0;
+  }
+
+  /** Removes and returns the waiter of the request that was just applied. */
+  take(requestId: number): Waiter | undefined {
+    if (requestId > this.appliedId && requestId > this.#baseId && requestId <= this.#lastId)
+      this.appliedId = requestId;
+    const waiter = this.#waiting.get(requestId);
+    if (waiter !== undefined) this.#waiting.delete(requestId);
+    return waiter;
+  }
+
+  isAwaited(requestId: number): boolean {
+    return this.#waiting.get(requestId) !== undefined;
+  }
+
+  /** See {@link Waiter.staleAt}. */
+  staleAt(requestId: number): number | undefined {
+    return this.#waiting.get(requestId)?.staleAt;
+  }
+
+  /** Fails a request that has left the queue, if it still waits. */
+  fail(requestId: number, refusal: Refusal): void {
+    const waiter = this.#waiting.get(requestId);
+    if (waiter === undefined) return;
+    this.#waiting.delete(requestId);
+    this.#counters.failedProposals++;
+    waiter.finish(refusal.code, refusal.message);
+  }
+
+  /**
+   * Re-registers a waiter that was taken. It is placed after newer ones, so it may time out slightly later than they
+   * do.
+   */
+  wait(requestId: number, waiter: Waiter): void {
+    assert(this.#waiting.get(requestId) === undefined, 'a request has one waiter');
+    this.#waiting.add(requestId, waiter);
+  }
+
+  /**
+   * Called at each tick. Fails requests that were added more than `ageMs` before `now`, with the error that `reasonFor`
+   * returns for their start time. A request that Raft has not accepted yet is also dropped from the queue, because
+   * applying it later could overwrite newer changes.
+   */
+  expire(now: number, ageMs: number, reasonFor: (since: number) => Refusal): void {
+    let old = 0;
+    let since = now;
+    while (this.#marks.length > 0 && this.#marks[0]!.time <= now - ageMs) {
+      const mark = this.#marks.shift()!;
+      old = mark.requestId;
+      since = mark.time;
+    }
+    if (this.#waiting.size > 0 || this.queuedCount > 0) {
+      this.#marks.push({ time: now, requestId: this.#lastId });
+    }
+    if (old > 0) this.#refuseUpTo(old, reasonFor(since));
+    if (this.queuedCount > 0) this.#forgetQueued(old, now);
+  }
+
+  #refuseUpTo(old: number, refusal: Refusal): void {
+    for (const [requestId] of this.#waiting.entries()) {
+      if (requestId > old) return;
+      this.fail(requestId, refusal);
+    }
+  }
+
+  /** Drops proposals from the queue that are too old, or whose callers have given up. */
+  #forgetQueued(old: number, now: number): void {
+    const kept: QueuedProposal[] = [];
+    for (let at = this.#queueHead; at < this.#queue.length; at++) {
+      const entry = this.#queue[at]!;
+      const hasGone = this.#waiting.get(entry.requestId)?.finished === true;
+      if (hasGone) this.fail(entry.requestId, Reason.DEADLINE_EXCEEDED);
+      const isExpired = entry.expiresAt !== undefined && entry.expiresAt <= now;
+      if (hasGone || isExpired || entry.requestId <= old) this.#queuedBytes -= entry.data.length;
+      else kept.push(entry);
+    }
+    this.#queue = kept;
+    this.#queueHead = 0;
+  }
+
+  /** Fails all proposals when the member stops. */
+  failAll(refusal: Refusal): void {
+    this.#queue = [];
+    this.#queueHead = 0;
+    this.#queuedBytes = 0;
+    const waiting = this.#waiting.entries();
+    this.#waiting.clear();
+    this.#counters.failedProposals += waiting.length;
+    for (const [, waiter] of waiting) waiter.finish(refusal.code, refusal.message);
+  }
+}

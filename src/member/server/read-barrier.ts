@@ -1,0 +1,166 @@
+/**
+ * Holds linearizable reads until they have a read index (thesis 6.4). One heartbeat round serves all reads that arrived
+ * before it began, and later reads wait for the next round. A read is served from the local state once the index is
+ * applied.
+ *
+ * Contexts ascend and are never reused, so a response serves exactly the reads that arrived before its request. After a
+ * retry, whichever response arrives first serves them, however slow the link to the leader is.
+ */
+
+import { durationText, type LogSink, type PhaseRecorder } from '../../base/platform/index.js';
+import { assert } from '../../base/stdx/index.js';
+import { Reason, type Refusal } from '../../rpc/wire/index.js';
+import { MemberCounters } from './member-counters.js';
+
+/** Called with undefined when the read may be served from the local state, or else with an error. */
+export type ReadContinuation = (refusal: Refusal | undefined) => void;
+
+interface WaitingRead {
+  readonly read: ReadContinuation;
+  readonly since: number;
+  readonly phases: PhaseRecorder | undefined;
+}
+
+interface Round {
+  /** The context of the first read index request for these reads. */
+  readonly context: bigint;
+  /** Oldest first, like all lists in this file. */
+  reads: WaitingRead[];
+  /** Known once the leader has responded. */
+  index: number | undefined;
+}
+
+export class ReadBarrier {
+  #waiting: WaitingRead[] = [];
+  /** Rounds that are requested but not yet confirmed. */
+  #asked: Round[] = [];
+  /** The latest read index request, until it is answered. */
+  #request: { readonly context: bigint; readonly askedAt: number } | undefined;
+  /** Rounds that are confirmed but whose index is not applied yet. */
+  #confirmed: Round[] = [];
+  #context: bigint;
+  #appliedIndex = 0;
+  readonly #counters: MemberCounters;
+  readonly #sink: LogSink | undefined;
+
+  constructor(firstContext: bigint, counters: MemberCounters = new MemberCounters(), sink?: LogSink) {
+    this.#sink = sink;
+    this.#counters = counters;
+    this.#context = firstContext;
+  }
+
+  /** Adds a read whose timeout starts at `now`. */
+  add(read: ReadContinuation, now: number, phases?: PhaseRecorder): void {
+    phases?.enter?.('read-index');
+    this.#waiting.push({ read, since: now, phases });
+  }
+
+  get isIdle(): boolean {
+    return this.#waiting.length === 0 && this.#asked.length === 0 && this.#confirmed.length === 0;
+  }
+
+  /** Returns the context for a new read index request, if reads are waiting and no request is outstanding. */
+  nextContext(now: number): bigint | undefined {
+    if (this.#request !== undefined || (this.#waiting.length === 0 && this.#asked.length === 0)) {
+      return undefined;
+    }
+    assert(
+      (this.#asked.at(-1)?.context ?? 0n) <= this.#context,
+      'rounds are queued in the order of their contexts',
+    );
+    const context = ++this.#context;
+    this.#request = { context, askedAt: now };
+    if (this.#waiting.length > 0) {
+      this.#asked.push({ context, reads: this.#waiting, index: undefined });
+      this.#waiting = [];
+    }
+    return context;
+  }
+
+  /** Handles the leader's response, even to a request that has been retried since. */
+  confirm(context: bigint, index: number): void {
+    // This request was made before a restart. Each run starts from a random context.
+    if (context > this.#context) return;
+    while (this.#asked.length > 0 && this.#asked[0]!.context <= context) {
+      const round = this.#asked.shift()!;
+      assert(round.index === undefined, 'a round is confirmed once');
+      round.index = index;
+      this.#confirmed.push(round);
+      if (index > this.#appliedIndex) for (const { phases } of round.reads) phases?.enter?.('catch-up');
+    }
+    this.#forgetRequest(context);
+  }
+
+  /** Handles a dropped request, which is retried with a new context. */
+  drop(context: bigint): void {
+    if (this.#request?.context !== context) return;
+    this.#counters.failedReadIndexes++;
+    this.#request = undefined;
+  }
+
+  /** Retries a request made before `time`. The request or its response may be lost, or the leader may be gone. */
+  reask(time: number): void {
+    if (this.#request === undefined || this.#request.askedAt > time) return;
+    this.#counters.slowReadIndexes++;
+    this.#sink?.log('warn', 'waiting for ReadIndex response took too long, retrying', {
+      'sent-request-id': this.#request.context,
+    });
+    this.#request = undefined;
+  }
+
+  /** Forgets the outstanding request if it is answered or no read waits for it. */
+  #forgetRequest(answered?: bigint): void {
+    if (this.#request?.context === answered || this.#asked.length === 0) this.#request = undefined;
+  }
+
+  /** Releases the reads whose index has been applied. */
+  release(appliedIndex: number): void {
+    this.#appliedIndex = appliedIndex;
+    while (this.#confirmed.length > 0 && this.#confirmed[0]!.index! <= appliedIndex) {
+      for (const { read, phases } of this.#confirmed.shift()!.reads) {
+        phases?.enter?.('handle');
+        read(undefined);
+      }
+    }
+  }
+
+  /**
+   * Called at each tick. Fails reads that have waited `ageMs`, regardless of retries. It also forgets a request that no
+   * read waits for, so that the next one can be sent.
+   */
+  expire(now: number, ageMs: number): void {
+    if (this.isIdle) return this.#forgetRequest();
+    const expired: WaitingRead[] = [];
+    const young = (reads: WaitingRead[]): WaitingRead[] => {
+      let cut = 0;
+      while (cut < reads.length && reads[cut]!.since <= now - ageMs) expired.push(reads[cut++]!);
+      return cut === 0 ? reads : reads.slice(cut);
+    };
+    for (const round of this.#confirmed) round.reads = young(round.reads);
+    for (const round of this.#asked) round.reads = young(round.reads);
+    this.#asked = this.#asked.filter(({ reads }) => reads.length > 0);
+    this.#forgetRequest();
+    this.#waiting = young(this.#waiting);
+    if (expired.length === 0) return;
+    this.#counters.slowReadIndexes += expired.length;
+    this.#sink?.log(
+      'warn',
+      'timed out waiting for read index response (local node might have slow network)',
+      { timeout: durationText(ageMs), reads: expired.length },
+    );
+    for (const { read } of expired) read(Reason.TIMEOUT);
+  }
+
+  failAll(refusal: Refusal): void {
+    const reads = [
+      ...this.#confirmed.flatMap((round) => round.reads),
+      ...this.#asked.flatMap((round) => round.reads),
+      ...this.#waiting,
+    ];
+    this.#confirmed = [];
+    this.#asked = [];
+    this.#request = undefined;
+    this.#waiting = [];
+    for (const { read } of reads) read(refusal);
+  }
+}

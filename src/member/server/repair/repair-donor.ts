@@ -1,0 +1,76 @@
+/** Sends a snapshot to a damaged member that asks for one. It goes to the member's registered URL and nowhere else. */
+
+import { EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { NOBODY, type RaftNode } from '../../../raft/index.js';
+import type { StateMachine } from '../../../store/state-machine/index.js';
+import { outlineOf } from '../history/log-outline.js';
+import type { MemberParts } from '../member-parts.js';
+import type { ReadContinuation } from '../read-barrier.js';
+import type { RepairSnapshotMessage } from './repair-network.js';
+import type { RepairRequest, RepairResponder, ServingStatus } from './repair-responder.js';
+
+export interface RepairDonorParts extends Pick<MemberParts, 'backend' | 'history'> {
+  readonly node: RaftNode;
+  readonly machine: StateMachine;
+  /** True while this member has reason to doubt its own keys. */
+  isInDoubt(): boolean;
+  readBarrier(read: ReadContinuation): void;
+  /** Sends a view of the backend once the backend has reached the message's index. */
+  send(message: RepairSnapshotMessage): void;
+}
+
+export class RepairDonor implements RepairResponder {
+  readonly #parts: RepairDonorParts;
+
+  constructor(parts: RepairDonorParts) {
+    this.#parts = parts;
+  }
+
+  status(): ServingStatus {
+    const { node, machine, backend, history } = this.#parts;
+    return {
+      kind: 'serving',
+      id: node.id,
+      term: node.term,
+      leader: node.leader,
+      voters: machine.confState.voters,
+      members: machine.cluster.list().map(({ id, peerUrls }) => ({ id, peerUrls })),
+      removed: [...machine.cluster.removedIds()],
+      history: history?.id,
+      outline: outlineOf(node),
+      databaseBytes: backend.size().inUseBytes,
+    };
+  }
+
+  help(request: RepairRequest, done: (refusal: string | undefined) => void): void {
+    const { node, machine } = this.#parts;
+    if (request.member === node.id || request.member === NOBODY) return done('that is not another member');
+    if (machine.cluster.get(request.member) === undefined) return done('it does not know this member');
+    if (this.#parts.isInDoubt()) return done('it is comparing its keys with those of its peers');
+    if (request.leaderTerm !== undefined) return this.#helpAsLeader(request, done);
+    if (machine.appliedIndex < Math.max(1, request.indexMin)) return done('it is behind this member');
+    this.#send(request, machine.appliedIndex);
+    done(undefined);
+  }
+
+  /**
+   * The member may have acknowledged any entry of the leader's log, so the snapshot must cover all of them. The read
+   * barrier proves that a majority without that member still follows this leader.
+   */
+  #helpAsLeader(request: RepairRequest, done: (refusal: string | undefined) => void): void {
+    const { node } = this.#parts;
+    const leads = (): boolean => node.role === 'leader' && node.term === request.leaderTerm;
+    if (!leads()) return done('it is not the leader');
+    this.#parts.readBarrier((refusal) => {
+      if (refusal !== undefined || !leads()) return done('no majority confirms it as the leader');
+      this.#send(request, node.lastIndex);
+      done(undefined);
+    });
+  }
+
+  #send({ member, ticket }: RepairRequest, index: number): void {
+    const { node, machine } = this.#parts;
+    const snapshot = { index, term: machine.appliedTerm, confState: machine.confState, data: EMPTY_BYTES };
+    this.#parts.send({ kind: 'snapshot', from: node.id, to: member, term: node.term, snapshot, ticket });
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * Hands requests to Raft once per event-loop iteration: all proposals as one batch, and all linearizable reads as one read index
+ * request. A thousand clients therefore cost Raft and the disk little more than one.
+ */
+import type { Clock } from '../../base/platform/index.js';
+import { NOBODY, type RaftNode } from '../../raft/index.js';
+import type { Departures } from './departures.js';
+import type { ProposalRetries } from './failover/proposal-retries.js';
+import type { LogWriter } from './log/log-writer.js';
+import type { StateMaintenance } from './maintenance/state-maintenance.js';
+import type { Reconfiguration } from './membership/reconfiguration.js';
+import type { Proposals } from './proposals.js';
+import type { ReadBarrier } from './read-barrier.js';
+import type { Periods, Timeline } from './timeline.js';
+
+export interface RequestBatcherParts {
+  readonly node: RaftNode;
+  readonly clock: Clock;
+  readonly proposals: Proposals;
+  readonly departures: Departures | undefined;
+  readonly retries: ProposalRetries | undefined;
+  readonly reads: ReadBarrier;
+  readonly reconfiguration: Reconfiguration;
+  readonly writer: LogWriter;
+  readonly maintenance: StateMaintenance;
+  readonly timeline: Timeline;
+  /** Runs the work unless the member has stopped, and fails the member if it throws. */
+  guard(work: () => void): void;
+  /** Carries out Raft's updates. */
+  process(): void;
+}
+
+export class RequestBatcher {
+  readonly #parts: RequestBatcherParts;
+  #isScheduled = false;
+  /** Why the leader holds proposals back, unless it is for its log. */
+  #hold: Periods | undefined;
+
+  constructor(parts: RequestBatcherParts) {
+    this.#parts = parts;
+  }
+
+  /** Flushes after the input of the current event-loop iteration has been read. */
+  schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#parts.clock.defer(this.#run);
+  }
+
+  /** Flushes now, unless a flush is scheduled already. */
+  flushIfIdle(): void {
+    if (!this.#isScheduled) this.#parts.guard(this.#flush);
+  }
+
+  readonly #run = (): void => {
+    this.#isScheduled = false;
+    this.#parts.guard(this.#flush);
+  };
+
+  readonly #retry = (): void => this.#parts.guard(this.#flush);
+
+  readonly #flush = (): void => this.flush();
+
+  /** Hands the queued reads and proposals to Raft now. */
+  flush(): void {
+    this.#askForReads();
+    if (this.#mayPropose()) this.#propose();
+    else this.#noteHold(this.#waitsForBackend() ? this.#parts.timeline.backendWaits : undefined);
+    if (this.#parts.node.hasUpdate()) this.#parts.process();
+  }
+
+  #propose(): void {
+    const { node, clock, proposals, departures, retries, reconfiguration, timeline } = this.#parts;
+    const route = retries?.route() ?? 'unbound';
+    if (route === 'wait') return this.#relay();
+    const now = clock.now();
+    if (departures?.isCaughtUp(now, this.#retry) === false) return;
+    const isBound = route === 'bound';
+    const batch = proposals.takeBatch(node.role === 'leader' ? node.term : 0);
+    if (departures !== undefined) {
+      proposals.dropAbandoned(batch, departures, now);
+      // No log write or response follows an empty batch, so nothing else would flush the rest.
+      if (batch.length === 0 && proposals.queuedCount > 0) this.schedule();
+    }
+    const entries = reconfiguration.judge(batch);
+    // A rejected batch had no effect, so it waits here for a leader or for room.
+    const result = node.step({ kind: 'propose', entries, isBound });
+    if (result === 'ok') retries?.noteSent(batch, isBound);
+    else proposals.putBack(batch);
+    if (result === 'transferring') this.#noteHold(timeline.transfers);
+    else this.#noteHold(result === 'ok' ? undefined : timeline.quorumWaits);
+  }
+
+  #noteHold(hold: Periods | undefined): void {
+    if (hold === this.#hold) return;
+    this.#hold?.set(false, this.#parts.clock);
+    this.#hold = hold;
+    hold?.set(true, this.#parts.clock);
+  }
+
+  #waitsForBackend(): boolean {
+    const { node, proposals, writer, maintenance } = this.#parts;
+    return proposals.queuedCount > 0 && node.role === 'leader' && !writer.busy && maintenance.isBehind;
+  }
+
+  #relay(): void {
+    const { node, clock, proposals, reconfiguration } = this.#parts;
+    proposals.dropStale(clock.now());
+    const batch = proposals.takeRelayed();
+    if (batch.length > 0 && node.step({ kind: 'propose', entries: reconfiguration.judge(batch) }) !== 'ok')
+      proposals.putBack(batch);
+  }
+
+  /** A leader collects the proposals that arrive during a log write for the next write. A follower need not wait. */
+  #mayPropose(): boolean {
+    const { node, proposals, writer, maintenance } = this.#parts;
+    if (proposals.queuedCount === 0 || node.leader === NOBODY) return false;
+    return node.role !== 'leader' || (!writer.busy && !maintenance.isBehind);
+  }
+
+  #askForReads(): void {
+    const { node, reads, clock } = this.#parts;
+    if (reads.isIdle || node.leader === NOBODY) return;
+    const context = reads.nextContext(clock.now());
+    if (context === undefined) return;
+    if (node.step({ kind: 'read-index', context }) !== 'ok') reads.drop(context);
+  }
+}

@@ -1,0 +1,78 @@
+/** Sends a view of the backend as an etcd database file. */
+
+import type { Clock } from '../../../base/platform/index.js';
+import { ByteWriter } from '../../../base/stdx/index.js';
+import { SnapshotFileWriter } from '../../../store/formats/index.js';
+import type { BackendSnapshot } from '../../../store/mvcc/index.js';
+import type { Pace } from '../maintenance/pacing.js';
+import type { SnapshotSource } from '../protocol.js';
+import {
+  MEASURE_BYTES,
+  MEASURE_RECORDS,
+  PAGES_BYTES_KEPT,
+  SLICE_BYTES,
+  SLICE_RECORDS,
+} from './database-limits.js';
+import { PacedChunks } from './paced-chunks.js';
+
+export class DatabaseSource implements SnapshotSource {
+  readonly #view: BackendSnapshot;
+  readonly #clock: Clock;
+  readonly #writer: SnapshotFileWriter;
+  readonly #chunks: PacedChunks;
+  /** The current pages. The next ones overwrite them. */
+  readonly #pages = new ByteWriter(PAGES_BYTES_KEPT);
+  #bytes = 0;
+  #isWritten = false;
+  #isClosed = false;
+
+  /** Takes ownership of `view`. */
+  constructor(view: BackendSnapshot, clock: Clock, pace: Pace) {
+    this.#view = view;
+    this.#clock = clock;
+    this.#writer = new SnapshotFileWriter(view, true);
+    this.#chunks = new PacedChunks(clock, pace, () => this.#nextPages());
+  }
+
+  get recordCount(): number {
+    return this.#writer.recordCount;
+  }
+
+  get byteCount(): number {
+    return this.#bytes;
+  }
+
+  /**
+   * Measures all records first, because page positions depend on their sizes and etcd waits at most 5 s for a chunk.
+   */
+  async prepare(): Promise<void> {
+    do {
+      await new Promise<void>((resolve) => this.#clock.defer(resolve));
+      this.#assertOpen();
+    } while (!this.#writer.measure(MEASURE_RECORDS, MEASURE_BYTES));
+  }
+
+  next(): Promise<Uint8Array | undefined> {
+    return this.#chunks.next();
+  }
+
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#view.close();
+  }
+
+  #nextPages(): Uint8Array | undefined {
+    if (this.#isWritten) return undefined;
+    this.#assertOpen();
+    const pages = this.#pages;
+    pages.resetWithin(PAGES_BYTES_KEPT);
+    this.#isWritten = this.#writer.write(SLICE_RECORDS, SLICE_BYTES, (page) => pages.raw(page));
+    this.#bytes += pages.len;
+    return pages.view();
+  }
+
+  #assertOpen(): void {
+    if (this.#isClosed) throw new Error('the snapshot was closed before its end');
+  }
+}

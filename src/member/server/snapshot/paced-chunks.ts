@@ -1,0 +1,63 @@
+/** Splits a snapshot into chunks for the network, one per event-loop iteration, paced to leave room for clients. */
+import type { Clock } from '../../../base/platform/index.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { SNAPSHOT_CHUNK_BYTES } from '../limits.js';
+import type { Pace } from '../maintenance/pacing.js';
+
+export class PacedChunks {
+  readonly #clock: Clock;
+  readonly #pace: Pace;
+  readonly #read: () => Uint8Array | undefined;
+  /** The current piece, and how much of it has been returned. */
+  #piece: Uint8Array = EMPTY_BYTES;
+  #at = 0;
+  /** The size of the last chunk returned. */
+  #chunkBytes = 0;
+  /** When the last slice began. The wait for the network and the receiver counts as work, because clients share them too. */
+  #beganAt: number | undefined;
+
+  /**
+   * `read` returns the next piece, which may have any size and is valid until the next call. It returns an empty piece
+   * if it needs more time, and undefined at the end.
+   */
+  constructor(clock: Clock, pace: Pace, read: () => Uint8Array | undefined) {
+    this.#clock = clock;
+    this.#pace = pace;
+    this.#read = read;
+  }
+
+  next(): Promise<Uint8Array | undefined> {
+    return new Promise((resolve, reject) => {
+      const read = (): void => {
+        try {
+          this.#beganAt ??= this.#clock.now();
+          const chunk = this.#next();
+          if (chunk?.length === 0) this.#clock.defer(read);
+          else resolve(chunk);
+        } catch (error) {
+          reject(error as Error);
+        }
+      };
+      const now = this.#clock.now();
+      const pauseMs = this.#pace(now - (this.#beganAt ?? now), this.#chunkBytes);
+      this.#beganAt = undefined;
+      // Each slice gets its own event-loop iteration, however fast chunks are requested.
+      if (pauseMs < 1) this.#clock.defer(read);
+      else this.#clock.setTimer(pauseMs, read);
+    });
+  }
+
+  #next(): Uint8Array | undefined {
+    if (this.#at === this.#piece.length) {
+      const piece = this.#read();
+      if (piece === undefined) return undefined;
+      this.#piece = piece;
+      this.#at = 0;
+    }
+    const end = Math.min(this.#at + SNAPSHOT_CHUNK_BYTES, this.#piece.length);
+    const chunk = this.#piece.subarray(this.#at, end);
+    this.#at = end;
+    this.#chunkBytes = chunk.length;
+    return chunk;
+  }
+}

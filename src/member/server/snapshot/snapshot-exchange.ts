@@ -1,0 +1,106 @@
+/** Sends and receives a member's snapshots. */
+import type { RaftEvent, Snapshot, SnapshotMessage } from '../../../raft/index.js';
+import type { MemoryBudget } from '../maintenance/memory-budget.js';
+import type { StateMaintenance } from '../maintenance/state-maintenance.js';
+import type { MemberCounters } from '../member-counters.js';
+import type { MemberOptions, MemberParts } from '../member-parts.js';
+import { isWithinReach, type PeerNetwork, type SnapshotWriter } from '../peer-network.js';
+import type { SnapshotFormat } from '../protocol.js';
+import { SnapshotReceiver } from './snapshot-receiver.js';
+import { SnapshotSender } from './snapshot-sender.js';
+
+export interface ExchangeParts
+  extends Pick<MemberParts, 'node' | 'log' | 'machine' | 'backend' | 'clock' | 'sink'> {
+  readonly network: PeerNetwork;
+  readonly snapshots: SnapshotFormat;
+  readonly counters: Pick<MemberCounters, 'receivedStateSeconds' | 'receivedStateSyncSeconds'>;
+  readonly memory: MemoryBudget;
+  readonly maintenance: Pick<StateMaintenance, 'keptLogBytes' | 'pacing'>;
+}
+
+export class SnapshotExchange {
+  readonly #parts: ExchangeParts;
+  readonly #memberId: bigint;
+  readonly #sender: SnapshotSender;
+  readonly #receiver: SnapshotReceiver;
+
+  /** `step` passes an event to Raft and processes the resulting updates immediately. */
+  constructor(
+    options: Pick<
+      MemberOptions,
+      'clusterId' | 'memberId' | 'bufferBytesMax' | 'retriesSnapshotsSteadily' | 'behavesAsRelease04'
+    >,
+    parts: ExchangeParts,
+    step: (event: RaftEvent) => void,
+  ) {
+    const { clusterId, memberId, bufferBytesMax, retriesSnapshotsSteadily: retriesSteadily } = options;
+    this.#parts = parts;
+    this.#memberId = memberId;
+    this.#sender = new SnapshotSender({
+      ...parts,
+      clusterId,
+      bufferBytesMax,
+      retriesSteadily,
+      pace: parts.maintenance.pacing.paceOf('snapshot'),
+      keptLogBytes: () => parts.maintenance.keptLogBytes,
+      // The report is deferred because Raft may still be emitting this very message.
+      report: (peer, ok) => parts.clock.defer(() => step({ kind: 'report-snapshot', peer, ok })),
+    });
+    this.#receiver = new SnapshotReceiver({
+      ...parts,
+      identity: { clusterId, memberId },
+      retriesSteadily,
+      behavesAsRelease04: options.behavesAsRelease04,
+      commitIndex: () => parts.node.commitIndex,
+      receive: (message) => step({ kind: 'receive', message }),
+    });
+    parts.log.setSnapshotSource(() => this.#sender.offer());
+  }
+
+  /** Why the last incoming snapshot could not be stored, until one is. */
+  get problem(): string | undefined {
+    return this.#receiver.problem;
+  }
+
+  /** Returns the index up to which all reachable followers have the log, counting snapshots in transit. */
+  followersHave(): number {
+    const { node, network } = this.#parts;
+    if (node.role !== 'leader') return Number.POSITIVE_INFINITY;
+    let lowest = Number.POSITIVE_INFINITY;
+    for (const progress of node.status().progress) {
+      const { id, match, next, state, pendingSnapshot } = progress;
+      if (id === this.#memberId || !isWithinReach(network, progress)) continue;
+      // Pipelined entries may be lost, so only `match` counts. A probe needs the entry at `next`.
+      const has = state === 'snapshot' ? pendingSnapshot : state === 'probe' ? next - 1 : match;
+      lowest = Math.min(lowest, Math.max(match, has));
+    }
+    return lowest;
+  }
+
+  noteDurable(index: number): void {
+    this.#sender.noteDurable(index);
+  }
+
+  send(message: SnapshotMessage): void {
+    this.#sender.send(message);
+  }
+
+  begin(message: SnapshotMessage): SnapshotWriter | undefined {
+    return this.#receiver.begin(message);
+  }
+
+  accept(snapshot: Snapshot): void {
+    this.#receiver.accept(snapshot);
+  }
+
+  install(): void {
+    this.#receiver.install();
+    this.#sender.noteDurable(this.#parts.machine.appliedIndex);
+  }
+
+  /** Aborts all transfers in both directions. */
+  async stop(): Promise<void> {
+    this.#sender.stop();
+    await this.#receiver.stop();
+  }
+}

@@ -1,0 +1,204 @@
+/**
+ * Receives a snapshot from the leader and installs it. Safety depends on the order: the staged snapshot is complete and
+ * durable before Raft sees it, its marker is durable in the log before it is installed, and the installation is atomic.
+ * After a crash, `recoverStaged` finds either no marker and discards the staged snapshot, or a marker ahead of the
+ * backend and installs it.
+ */
+
+import { type Clock, durationText, type LogSink } from '../../../base/platform/index.js';
+import { assert } from '../../../base/stdx/index.js';
+import type { Snapshot, SnapshotMessage } from '../../../raft/index.js';
+import type { ReplaceableBackend, StoreBuilder } from '../../../store/mvcc/index.js';
+import { type Identity, readStatePoint, type StateMachine } from '../../../store/state-machine/index.js';
+import type { SnapshotMarker } from '../../../store/storage/index.js';
+import { SNAPSHOT_REST_MS, SNAPSHOT_REST_MS_MAX } from '../limits.js';
+import type { MemoryBudget } from '../maintenance/memory-budget.js';
+import type { MemberCounters } from '../member-counters.js';
+import type { SnapshotWriter } from '../peer-network.js';
+import type { SnapshotFormat, SnapshotSink } from '../protocol.js';
+import type { StagedState } from './state-staging.js';
+
+export interface SnapshotReceiverParts {
+  readonly identity: Identity;
+  readonly machine: StateMachine;
+  readonly backend: ReplaceableBackend;
+  readonly snapshots: SnapshotFormat;
+  readonly clock: Clock;
+  readonly sink: LogSink;
+  readonly counters: Pick<MemberCounters, 'receivedStateSeconds' | 'receivedStateSyncSeconds'>;
+  readonly memory?: Pick<MemoryBudget, 'freeBytes'> | undefined;
+  /** See `MemberOptions.retriesSnapshotsSteadily`. */
+  readonly retriesSteadily?: boolean | undefined;
+  /** See `MemberOptions`. */
+  readonly behavesAsRelease04?: boolean | undefined;
+  /** Raft's commit index. */
+  commitIndex(): number;
+  /** Steps the message and processes the updates immediately, which may call {@link SnapshotReceiver.accept}. */
+  receive(message: SnapshotMessage): void;
+}
+
+export class SnapshotReceiver {
+  readonly #parts: SnapshotReceiverParts;
+  #intake: SnapshotSink | undefined;
+  /** The term of the leader that sends the current snapshot. */
+  #intakeTerm = 0;
+  /** After a local failure, snapshots are rejected until this time. */
+  #restUntil = Number.NEGATIVE_INFINITY;
+  #restMs = SNAPSHOT_REST_MS;
+  /** The complete snapshot that was offered to Raft, until it is installed or discarded. */
+  #state: StagedState | undefined;
+  #isAccepted = false;
+  #stopped = false;
+  /** Resolves when the current intake has ended. */
+  #ending: Promise<void> = Promise.resolve();
+  installedCount = 0;
+  problem: string | undefined;
+
+  constructor(parts: SnapshotReceiverParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns undefined while another snapshot is being received, or if Raft does not need this one. */
+  begin(message: SnapshotMessage): SnapshotWriter | undefined {
+    if (this.#stopped || this.#state !== undefined) return undefined;
+    if (this.#intake !== undefined) {
+      // A new leader should not wait for a transfer from an old one, which may never finish. It will retry.
+      if (message.term > this.#intakeTerm) this.#intake.abort();
+      return undefined;
+    }
+    const { snapshot } = message;
+    const { identity, backend, snapshots, clock, sink, counters } = this.#parts;
+    if (clock.now() < this.#restUntil) return undefined;
+    if (snapshot.index <= this.#parts.commitIndex()) {
+      this.#parts.receive(message);
+      return undefined;
+    }
+    const began = clock.now();
+    const fields = {
+      'remote-snapshot-sender-id': message.from,
+      'incoming-snapshot-index': snapshot.index,
+      'incoming-snapshot-term': snapshot.term,
+    };
+    sink.log('info', 'receiving database snapshot', fields);
+    let ended = (): void => {};
+    this.#ending = new Promise((resolve) => {
+      ended = resolve;
+    });
+    const intake = snapshots.sink({
+      snapshot,
+      identity,
+      clock,
+      behavesAsRelease04: this.#parts.behavesAsRelease04,
+      builder: this.#newBuilder(),
+      stage: () => backend.stage(),
+      onComplete: (state) => {
+        const { recordCount: records, byteCount: bytes } = intake;
+        const tookMs = clock.now() - began;
+        counters.receivedStateSeconds.observe(tookMs / 1000);
+        counters.receivedStateSyncSeconds.observe(tookMs / 1000);
+        const took = durationText(tookMs);
+        sink.log('info', 'received and saved database snapshot', { ...fields, records, bytes, took });
+        this.#intake = undefined;
+        this.#restMs = SNAPSHOT_REST_MS;
+        this.problem = undefined;
+        void this.#handOver(message, state).finally(ended);
+      },
+      onDropped: (error) => {
+        const reason = error?.message ?? 'the sender aborted it';
+        sink.log('warn', 'a snapshot was dropped', { ...fields, records: intake.recordCount, reason });
+        this.#intake = undefined;
+        if (error !== undefined) this.#rest(error);
+        ended();
+      },
+    });
+    this.#intake = intake;
+    this.#intakeTerm = message.term;
+    return intake;
+  }
+
+  /** Without memory for two indexes, the new one is built during the installation, and the member pauses for that time. */
+  #newBuilder(): StoreBuilder {
+    const { machine, memory, sink } = this.#parts;
+    const builder = machine.store.builder();
+    builder.onGrowth = (neededBytes) => {
+      if (memory === undefined || neededBytes <= memory.freeBytes) return;
+      builder.postpone();
+      sink.log(
+        'info',
+        'memory is short, so the index of the snapshot will be built when it is installed',
+        {},
+      );
+    };
+    return builder;
+  }
+
+  #rest(error: Error): void {
+    const { clock, retriesSteadily } = this.#parts;
+    this.problem = error.message;
+    this.#restUntil = clock.now() + this.#restMs;
+    if (retriesSteadily !== true) this.#restMs = Math.min(2 * this.#restMs, SNAPSHOT_REST_MS_MAX);
+  }
+
+  /** Records that Raft has accepted the announced snapshot. */
+  accept(snapshot: Snapshot): void {
+    assert(this.#state !== undefined && !this.#isAccepted, 'Raft accepts a staged snapshot once');
+    assert(this.#state.snapshot.index === snapshot.index, 'Raft accepts the announced snapshot');
+    this.#isAccepted = true;
+  }
+
+  /** Installs the accepted snapshot. Its marker must be durable in the log. */
+  install(): void {
+    const state = this.#state;
+    assert(state !== undefined && this.#isAccepted, 'only an accepted snapshot is installed');
+    const { machine, backend, sink } = this.#parts;
+    state.staged.promote();
+    machine.store.replace(state.builder);
+    machine.restore(backend);
+    assert(machine.appliedIndex === state.snapshot.index, 'the announced snapshot was installed');
+    this.#state = undefined;
+    this.#isAccepted = false;
+    this.installedCount++;
+    const { index, term } = state.snapshot;
+    const revision = machine.store.revision;
+    sink.log('info', 'applied snapshot', { 'snapshot-index': index, term, 'current-rev': revision });
+  }
+
+  /** Aborts the current transfer. A snapshot that Raft has accepted stays staged for the next start. */
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    this.#intake?.abort();
+    await this.#ending;
+  }
+
+  /** Offers a staged snapshot to Raft. If Raft rejects it, it is removed before another can be staged. */
+  async #handOver(message: SnapshotMessage, state: StagedState): Promise<void> {
+    assert(this.#state === undefined && !this.#isAccepted, 'one snapshot is staged at a time');
+    this.#state = state;
+    if (!this.#stopped) this.#parts.receive({ ...message, snapshot: state.snapshot });
+    if (this.#isAccepted) return;
+    this.#parts.sink.log('info', 'a snapshot has come too late', { index: state.snapshot.index });
+    try {
+      await state.staged.discard();
+      this.#state = undefined;
+    } catch (error) {
+      // The next start removes it. Until then no other snapshot can be staged, and this member relies on the log.
+      this.#parts.sink.log('warn', 'a snapshot could not be removed', { error: (error as Error).message });
+    }
+  }
+}
+
+/**
+ * Installs or discards a snapshot that an earlier run staged, and returns whether the backend's content was replaced.
+ * It must be called at startup, before anything but the backend is in use.
+ */
+export async function recoverStaged(backend: ReplaceableBackend, marker: SnapshotMarker): Promise<boolean> {
+  const staged = await backend.leftover();
+  if (staged === undefined) return false;
+  const own = readStatePoint(backend);
+  const point = readStatePoint(staged);
+  const isWanted =
+    marker.index > (own?.index ?? 0) && point?.index === marker.index && point.term === marker.term;
+  if (isWanted) staged.promote();
+  else await staged.discard();
+  return isWanted;
+}

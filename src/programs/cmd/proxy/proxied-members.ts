@@ -1,0 +1,87 @@
+/** The members behind a gRPC proxy, and the connections to them. */
+
+import type { LogSink } from '../../../base/platform/index.js';
+import { Client, Engine, type EngineOptions } from '../../../clients/client/index.js';
+import { nodePorts } from '../../../host/node/client/node-ports.js';
+import { ReloadingFiles } from '../../../host/node/tls/reloading-files.js';
+import { settingsToConnect } from '../../../host/node/tls/settings.js';
+import { CommandLineError, type Settings } from './command-line.js';
+import { discoveredMembers, urlOf } from './discovered-members.js';
+import { tlsToMembers } from './proxy-tls.js';
+
+/** The same interval as the client's. etcd allows one ping every five seconds. */
+const PING_INTERVAL_MS = 5000;
+
+export class ProxiedMembers {
+  /** Carries the callers' requests. */
+  readonly engine: Engine;
+  /** Makes the proxy's own requests. */
+  readonly client: Client;
+  readonly #files: () => ReloadingFiles;
+  readonly #log: LogSink;
+  #syncing: NodeJS.Timeout | undefined;
+
+  private constructor(options: EngineOptions, files: () => ReloadingFiles, log: LogSink) {
+    const ports = nodePorts({ files });
+    this.engine = new Engine(options, ports);
+    this.client = new Client(options, ports);
+    this.#files = files;
+    this.#log = log;
+  }
+
+  static async find(settings: Settings, log: LogSink): Promise<ProxiedMembers> {
+    const given = tlsToMembers(settings, log);
+    const discovered = await discoveredMembers(settings, settings.text('cacert'), log);
+    const endpoints = discovered.length > 0 ? discovered.map(urlOf) : settings.list('endpoints');
+    if (endpoints.length === 0) throw new CommandLineError('no endpoints found');
+    const options = {
+      endpoints: given === undefined ? endpoints : endpoints.map(byTls),
+      pingIntervalMs: settings.number('dial-keepalive-time') || PING_INTERVAL_MS,
+      pingTimeoutMs: settings.number('dial-keepalive-timeout') || PING_INTERVAL_MS,
+      pingsWhenIdle: settings.isOn('permit-without-stream'),
+      maxRecvMessageBytes: settings.number('max-recv-bytes'),
+      userAgent: 'quoin-grpc-proxy',
+    };
+    let files = given;
+    const plain = { caFile: '', certFile: '', keyFile: '', skipVerify: false };
+    // An endpoint may use `https:` without any TLS flag. The system's authorities are then trusted.
+    const members = new ProxiedMembers(
+      options,
+      () => (files ??= new ReloadingFiles(settingsToConnect(plain), log)),
+      log,
+    );
+    members.#sync(settings.number('endpoints-auto-sync-interval'));
+    return members;
+  }
+
+  /** For requests by HTTP. */
+  get files(): ReloadingFiles {
+    return this.#files();
+  }
+
+  /** Asks the members for their list, now and then. */
+  #sync(everyMs: number): void {
+    if (everyMs === 0) return;
+    this.#syncing = setInterval(async () => {
+      try {
+        const members = await this.client.members.list();
+        const urls = members.filter(({ isLearner }) => !isLearner).flatMap(({ clientUrls }) => clientUrls);
+        if (urls.length === 0) return;
+        this.engine.setEndpoints(urls);
+        this.client.setEndpoints(urls);
+      } catch (error) {
+        this.#log.log('warn', 'failed to sync endpoints', { error: (error as Error).message });
+      }
+    }, everyMs);
+  }
+
+  close(): void {
+    clearInterval(this.#syncing);
+    this.engine.close();
+    this.client.close();
+  }
+}
+
+function byTls(endpoint: string): string {
+  return /^\w+:\/\//.test(endpoint) ? endpoint : `https://${endpoint}`;
+}

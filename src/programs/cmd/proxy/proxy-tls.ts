@@ -1,0 +1,95 @@
+/** TLS on both sides of a proxy, by its flags. */
+
+import { X509Certificate } from 'node:crypto';
+import { join } from 'node:path';
+import type { LogSink } from '../../../base/platform/index.js';
+import { commonNameOf } from '../../../host/node/tls/certificate-names.js';
+import { CipherSuiteError, cipherList } from '../../../host/node/tls/cipher-suites.js';
+import { ReloadingFiles, readTlsFile } from '../../../host/node/tls/reloading-files.js';
+import { selfSignedPair } from '../../../host/node/tls/self-signed.js';
+import { settingsToConnect, type TlsVersion, type TlsVersions } from '../../../host/node/tls/settings.js';
+import { CommandLineError, type Settings } from './command-line.js';
+
+/** Undefined if the members are asked in plain text. */
+export function tlsToMembers(settings: Settings, log: LogSink): ReloadingFiles | undefined {
+  const [caFile, certFile, keyFile] = ['cacert', 'cert', 'key'].map((name) => settings.text(name)) as [
+    string,
+    string,
+    string,
+  ];
+  const skipVerify = settings.isOn('insecure-skip-tls-verify');
+  if (caFile === '' && certFile === '' && keyFile === '' && !skipVerify) return undefined;
+  checkPair(certFile, keyFile);
+  if (skipVerify) log.log('warn', '--insecure-skip-tls-verify was given: nobody checks who the members are');
+  const files = new ReloadingFiles(settingsToConnect({ caFile, certFile, keyFile, skipVerify }), log);
+  if (certFile !== '') checkNobody(certFile);
+  return files;
+}
+
+/** Members treat the common name as the user, so all callers would act as that user. */
+function checkNobody(certFile: string): void {
+  const name = commonNameOf(new X509Certificate(readTlsFile(certFile)));
+  if (name !== '') throw new CommandLineError(`cert has non empty Common Name (${name}): ${certFile}`);
+}
+
+function checkPair(certFile: string, keyFile: string): void {
+  if ((certFile === '') === (keyFile === '')) return;
+  throw new CommandLineError(`KeyFile and CertFile must both be present[key: ${keyFile}, cert: ${certFile}]`);
+}
+
+/** Undefined if callers are served in plain text. */
+export async function tlsToCallers(
+  settings: Settings,
+  host: string,
+  log: LogSink,
+): Promise<ReloadingFiles | undefined> {
+  const versions = readVersions(settings);
+  const files = {
+    certFile: settings.text('cert-file'),
+    keyFile: settings.text('key-file'),
+    trustedCaFile: settings.text('trusted-ca-file'),
+  };
+  checkPair(files.certFile, files.keyFile);
+  const isAuto = settings.isOn('auto-tls');
+  const validityYears = settings.number('self-signed-cert-validity');
+  if (isAuto && validityYears === 0) {
+    throw new CommandLineError('selfSignedCertValidity is invalid,it should be greater than 0');
+  }
+  const own = settingsToConnect({ caFile: '', certFile: '', keyFile: '', skipVerify: false });
+  const common = { ...own, versions, crlFile: settings.text('client-crl-file') };
+  if (files.certFile !== '') return new ReloadingFiles({ ...common, ...files }, log);
+  if (files.trustedCaFile !== '') {
+    throw new CommandLineError('--trusted-ca-file needs --cert-file and --key-file');
+  }
+  if (!isAuto) return undefined;
+  const folder = join(settings.text('data-dir'), 'fixtures', 'proxy');
+  const pair = await selfSignedPair({ folder, hosts: [host], validityYears, log });
+  return new ReloadingFiles({ ...common, ...pair, isSelfSigned: true }, log);
+}
+
+const VERSIONS: Readonly<Record<string, TlsVersion>> = { 'TLS1.2': 'TLSv1.2', 'TLS1.3': 'TLSv1.3' };
+
+function readVersions(settings: Settings): TlsVersions {
+  const read = (name: string, fallback: TlsVersion): TlsVersion => {
+    const text = settings.text(name);
+    const version = text === '' ? fallback : VERSIONS[text];
+    if (version !== undefined) return version;
+    const wanted = '(must be one of: TLS1.2, TLS1.3)';
+    throw new CommandLineError(
+      `${name} is invalid: unexpected TLS version ${JSON.stringify(text)} ${wanted}`,
+    );
+  };
+  const min = read('tls-min-version', 'TLSv1.2');
+  const max = read('tls-max-version', 'TLSv1.3');
+  if (min > max) throw new CommandLineError(`min version (${min}) is greater than max version (${max})`);
+  const suites = settings.list('listen-cipher-suites');
+  if (min === 'TLSv1.3' && suites.length > 0) {
+    throw new CommandLineError('cipher suites cannot be configured when only TLS1.3 is enabled');
+  }
+  try {
+    return { min, max, ciphers: cipherList(suites) };
+  } catch (error) {
+    if (error instanceof CipherSuiteError) throw new CommandLineError(error.message);
+    throw error;
+  }
+}

@@ -1,0 +1,83 @@
+/** `quoin gateway start`. */
+import { createServer } from 'node:net';
+import type { LogSink } from '../../../base/platform/index.js';
+import { addressOf, Gateway, type Target } from '../../../clients/proxy/index.js';
+import { systemClock } from '../../../host/node/clock.js';
+import { bind } from '../../../host/node/net/bind-address.js';
+import { dial } from '../../../host/node/net/dial.js';
+import { addressesOf } from '../../../host/node/net/host-resolver.js';
+import { OpenConnections } from '../../../host/node/net/open-connections.js';
+import { SocketStream } from '../../../host/node/net/socket-stream.js';
+import { systemRandom } from '../../../host/node/random.js';
+import { fileDescriptorLimit } from '../../../host/node/runtime/runtime-metrics.js';
+import { CommandLineError, type Settings } from './command-line.js';
+import { discoveredMembers } from './discovered-members.js';
+import { type HostPort, parseHostPort, withoutScheme } from './host-port.js';
+
+/** As on etcd's listeners, TCP keepalive detects clients that vanish without closing. */
+const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 30_000 };
+
+/**
+ * Resolves with a stop function once it listens. Rejects with {@link CommandLineError} for invalid settings.
+ */
+export async function runGateway(settings: Settings, log: LogSink): Promise<() => Promise<void>> {
+  const discovered = await discoveredMembers(settings, settings.text('trusted-ca-file'), log);
+  const targets = discovered.length > 0 ? discovered : settings.list('endpoints').map(targetOf);
+  if (targets.length === 0) throw new CommandLineError('no endpoints found');
+  const address = settings.text('listen-addr');
+  const listen = parseHostPort(address);
+  if (listen === undefined) throw new CommandLineError(`failed to validate listen address: ${address}`);
+  await checkNotItself(listen, targets, address);
+  const gateway = new Gateway(
+    { targets, retryMs: settings.number('retry-delay') },
+    {
+      clock: systemClock,
+      random: systemRandom,
+      log,
+      connect: async (target, signal) => new SocketStream(await dial(target, signal)),
+    },
+  );
+  const connections = new OpenConnections(fileDescriptorLimit() / 2, log);
+  const server = createServer({ noDelay: true, pauseOnConnect: true, ...KEEP_ALIVE }, (socket) => {
+    if (connections.admit(socket, 'client')) void gateway.serve(new SocketStream(socket));
+  });
+  await bind(server, { host: listen.host === '' ? '0.0.0.0' : listen.host, port: listen.port });
+  server.on('error', () => {});
+  log.log('info', 'ready to proxy client requests', { endpoints: targets.map(addressOf) });
+  return async () => {
+    server.close();
+    gateway.close();
+  };
+}
+
+function targetOf(endpoint: string): Target {
+  const address = parseHostPort(withoutScheme(endpoint));
+  if (address === undefined) throw new CommandLineError(`error parsing endpoint ${JSON.stringify(endpoint)}`);
+  return { ...address, priority: 0, weight: 0 };
+}
+
+/** A gateway that forwards to itself would loop until it runs out of resources. */
+async function checkNotItself(
+  listen: HostPort,
+  targets: readonly Target[],
+  listenText: string,
+): Promise<void> {
+  const resolve = async (host: string, what: string): Promise<readonly string[]> => {
+    try {
+      return await addressesOf(host);
+    } catch {
+      throw new CommandLineError(`failed to resolve ${what} host: ${host}`);
+    }
+  };
+  const own = listen.host === '' ? [] : await resolve(listen.host, 'listen');
+  for (const target of targets) {
+    const found = await resolve(target.host, 'endpoint');
+    if (target.port !== listen.port) continue;
+    const same = found.find((address) => own.includes(address));
+    if (same === undefined) continue;
+    const way = `${addressOf(target)}->${same}:${target.port}`;
+    throw new CommandLineError(
+      `SRV or endpoint (${way}) should not resolve to the gateway listen addr (${listenText})`,
+    );
+  }
+}

@@ -1,0 +1,144 @@
+/** `quoin grpc-proxy start`: the proxy, its listeners and its connections to the members. */
+import { hostname } from 'node:os';
+import type { LogSink } from '../../../base/platform/index.js';
+import { encodeUtf8 } from '../../../base/stdx/index.js';
+import type { Client } from '../../../clients/client/index.js';
+import {
+  GrpcProxy,
+  ListedProxies,
+  ProxyCounters,
+  Registration,
+  Upstream,
+} from '../../../clients/proxy/index.js';
+import type { Serving } from '../../../host/embed/listeners/held-listeners.js';
+import { answerHttp2 } from '../../../host/embed/listeners/http2-exchange.js';
+import { systemClock } from '../../../host/node/clock.js';
+import { gunzip } from '../../../host/node/gunzip.js';
+import { createHttpServer } from '../../../host/node/http/http-server.js';
+import { requestBytesMax } from '../../../host/node/runtime/memory-limit.js';
+import { HttpRouter, OpenEndedCalls } from '../../../member/api/index.js';
+import { CallCounters, Intake, type ServiceTable } from '../../../rpc/transport/index.js';
+import { Reason } from '../../../rpc/wire/index.js';
+import { CommandLineError, type Settings } from './command-line.js';
+import { parseHostPort } from './host-port.js';
+import { loggedServices } from './logged-calls.js';
+import { ProxiedMembers } from './proxied-members.js';
+import { proxyEndpoints } from './proxy-endpoints.js';
+import { ProxyListeners } from './proxy-listeners.js';
+import { tlsToCallers } from './proxy-tls.js';
+
+/** grpc-go's limit of what a server takes, which etcd's proxy leaves as it is. */
+const RECEIVE_BYTES = 4 * 1024 * 1024;
+const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
+
+function checkRegistration(settings: Settings): void {
+  const [prefix, ttl] = [settings.text('resolver-prefix'), settings.number('resolver-ttl')];
+  if (prefix !== '' && ttl < 1) throw new CommandLineError(`invalid resolver-ttl ${ttl}`);
+  if (prefix === '' && ttl > 0)
+    throw new CommandLineError(`invalid resolver-prefix ${JSON.stringify(prefix)}`);
+  if (prefix !== '' && settings.text('advertise-client-url') === '') {
+    throw new CommandLineError('invalid advertise-client-url ""');
+  }
+}
+
+function noteIdleFlags(settings: Settings, log: LogSink): void {
+  const idle = {
+    'experimental-leasing-prefix': settings.text('experimental-leasing-prefix') !== '',
+    'enable-pprof': settings.isOn('enable-pprof'),
+  };
+  for (const [name, isGiven] of Object.entries(idle)) {
+    if (isGiven) log.log('warn', 'the flag has no effect', { flag: `--${name}` });
+  }
+}
+
+/** Where proxies are registered, which is a part of the namespace; empty if they are not. */
+function registryOf(settings: Settings): string {
+  const prefix = settings.text('resolver-prefix');
+  return prefix === '' ? '' : settings.text('namespace') + prefix;
+}
+
+/** Lists the proxies instead of the members, if callers must not bypass them. */
+function withMemberList(
+  services: ServiceTable,
+  settings: Settings,
+  client: Client,
+  log: LogSink,
+): ServiceTable {
+  const address = settings.text('advertise-client-url');
+  if (address === '') return services;
+  const options = { address, hostName: hostname(), prefix: registryOf(settings) };
+  const { memberList } = new ListedProxies(client, options, systemClock, log);
+  return new Map([...services, ['/etcdserverpb.Cluster/MemberList', memberList]]);
+}
+
+function register(settings: Settings, client: Client, log: LogSink): Registration | undefined {
+  const prefix = registryOf(settings);
+  if (prefix === '') return undefined;
+  const address = settings.text('advertise-client-url');
+  const options = { prefix, address, hostName: hostname(), ttlSeconds: settings.number('resolver-ttl') };
+  return new Registration(client, options, systemClock, log);
+}
+
+function servingOf(
+  services: ServiceTable,
+  settings: Settings,
+  members: ProxiedMembers,
+  counters: ProxyCounters,
+  log: LogSink,
+): Serving {
+  const calls = new CallCounters();
+  const router = new HttpRouter(undefined, proxyEndpoints({ members, counters, calls, services }));
+  const sendBytesMax = settings.number('max-send-bytes');
+  return {
+    options: {
+      services,
+      counters: calls,
+      maxRecvMessageBytes: Math.max(RECEIVE_BYTES, sendBytesMax + RECEIVE_OVERHEAD_BYTES),
+      intake: new Intake({
+        clock: systemClock,
+        bytesMax: requestBytesMax(),
+        refusal: Reason.TOO_MANY_REQUESTS,
+      }),
+      gunzip,
+      // An error in a handler is a bug. Exit rather than continue in an unknown state.
+      onHandlerError: (error: unknown) => {
+        log.log('fatal', 'the proxy cannot go on', { error: String((error as Error).stack) });
+        process.exit(1);
+      },
+    },
+    http: createHttpServer((request, respond) => router.handle(request, respond)),
+    onHttpCall: answerHttp2((request, respond) => router.handle(request, respond)),
+  };
+}
+
+/**
+ * Resolves with a stop function once it serves. Rejects with {@link CommandLineError} for invalid settings.
+ */
+export async function runGrpcProxy(settings: Settings, log: LogSink): Promise<() => Promise<void>> {
+  checkRegistration(settings);
+  noteIdleFlags(settings, log);
+  const host = parseHostPort(settings.text('listen-addr'))?.host ?? '';
+  const listeners = new ProxyListeners(settings, await tlsToCallers(settings, host, log), log);
+  const members = await ProxiedMembers.find(settings, log);
+  await listeners.bind();
+  const { client } = members;
+  const counters = new ProxyCounters();
+  const options = {
+    namespace: encodeUtf8(settings.text('namespace')),
+    sendBytesMax: settings.number('max-send-bytes'),
+    ordersReads: settings.isOn('experimental-serializable-ordering'),
+  };
+  const proxy = new GrpcProxy(new Upstream(members.engine, log), options, counters);
+  const openEnded = new OpenEndedCalls();
+  const served = withMemberList(proxy.services, settings, client, log);
+  const isLogged = settings.isOn('experimental-enable-grpc-logging');
+  const services = openEnded.follow(isLogged ? loggedServices(served, log) : served);
+  listeners.serve(servingOf(services, settings, members, counters, log));
+  const registration = register(settings, client, log);
+  log.log('info', 'started gRPC proxy', { address: settings.text('listen-addr') });
+  return async () => {
+    await registration?.close();
+    await listeners.close(() => openEnded.end());
+    members.close();
+  };
+}

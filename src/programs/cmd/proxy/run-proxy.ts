@@ -1,0 +1,56 @@
+/**
+ * `quoin gateway` and `quoin grpc-proxy` as programs: their log, the signals that stop them, and their exit
+ * codes.
+ */
+
+import type { LogSink } from '../../../base/platform/index.js';
+import { boundYoungGeneration } from '../../../host/node/runtime/young-generation.js';
+import { notifyServiceManager } from '../../../host/node/service-manager.js';
+import { openReadableLog } from '../../tool/terminal-log.js';
+import { onShutdownSignal } from '../signals.js';
+import { CommandLineError, type ProxyCommand, readCommandLine, type Settings } from './command-line.js';
+import { GATEWAY } from './gateway-command.js';
+import { GRPC_PROXY } from './grpc-proxy-command.js';
+import { runGateway } from './run-gateway.js';
+import { runGrpcProxy } from './run-grpc-proxy.js';
+
+interface Program {
+  readonly command: ProxyCommand;
+  /** Resolves with a stop function once it serves. */
+  run(settings: Settings, log: LogSink): Promise<() => Promise<void>>;
+}
+
+const PROGRAMS: readonly Program[] = [
+  { command: GATEWAY, run: runGateway },
+  { command: GRPC_PROXY, run: runGrpcProxy },
+];
+
+/** Resolves once the proxy serves, or there was nothing to serve. */
+export async function runProxy([name, ...argv]: readonly string[]): Promise<void> {
+  const { command, run } = PROGRAMS.find((program) => program.command.name === name)!;
+  try {
+    const settings = readCommandLine(command, argv);
+    if (typeof settings === 'string') {
+      console.log(settings);
+      return;
+    }
+    await start(settings, run);
+  } catch (error) {
+    console.error(`Error: ${(error as Error).message}`);
+    if (error instanceof CommandLineError) console.error(`Run "quoin ${name} start --help" for the flags.`);
+    process.exit(1);
+  }
+}
+
+async function start(settings: Settings, run: Program['run']): Promise<void> {
+  boundYoungGeneration();
+  const level = settings.isOn('debug') ? 'debug' : 'info';
+  const { log } = openReadableLog({ level, format: 'json', outputs: ['stderr'] }, true);
+  const close = await run(settings, log);
+  onShutdownSignal(log, async () => {
+    await notifyServiceManager('STOPPING=1', log);
+    await close();
+    await log.close();
+  });
+  await notifyServiceManager('READY=1', log);
+}

@@ -1,0 +1,41 @@
+/** A member's command line: reads the configuration, then prints what was asked for or runs the server. */
+import { isatty } from 'node:tty';
+import { printable } from '../../base/stdx/index.js';
+import { ConfigError } from '../../host/config/config-error.js';
+import { readServerConfig, type ServerCommand } from '../../host/config/server-config.js';
+import { JsonLog } from '../../host/node/json-log.js';
+import { printVersion } from './print-version.js';
+import { runServer } from './run-server.js';
+import { serverHelp } from './server-help.js';
+
+/** The configuration could not be read, so this looks at the words themselves. */
+function namesLogFormat(): boolean {
+  const { ETCD_LOG_FORMAT, QUOIN_LOG_FORMAT } = process.env;
+  return (
+    Boolean(ETCD_LOG_FORMAT || QUOIN_LOG_FORMAT) || process.argv.some((word) => /^--?log-format\b/.test(word))
+  );
+}
+
+function readCommand(): ServerCommand {
+  try {
+    return readServerConfig(process.argv.slice(2), process.env);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    const isReadable = isatty(2) && !namesLogFormat();
+    if (isReadable || error.isPlain) {
+      console.error(isReadable ? error.message.split('\n').map(printable).join('\n') : error.message);
+      if (error.exitCode === 2 || !error.isPlain) console.error('Run "quoin --help" for the flags.');
+    } else {
+      const log = new JsonLog({ level: 'info', format: 'json', outputs: ['stderr'] });
+      log.log('warn', 'failed to verify flags', { error: error.message });
+    }
+    process.exit(error.exitCode);
+  }
+}
+
+export async function runMember(): Promise<void> {
+  const command = readCommand();
+  if (command.kind === 'version') printVersion();
+  else if (command.kind === 'help') console.log(serverHelp());
+  else await runServer(command.config, command.flags);
+}

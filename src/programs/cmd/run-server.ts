@@ -1,0 +1,94 @@
+/** The server as a program: its log, its shutdown signals and its exit code. */
+import { resolve } from 'node:path';
+import { must } from '../../base/stdx/index.js';
+import type { ResolvedFlags } from '../../host/config/resolved-flags.js';
+import type { ServerConfig } from '../../host/config/server-config.js';
+import { restartOnDatabaseFault } from '../../host/embed/database-fault.js';
+import { Server } from '../../host/embed/server.js';
+import { JsonLog, LogOutputError } from '../../host/node/json-log.js';
+import { guardMemory } from '../../host/node/runtime/memory-guard.js';
+import { widenOldGeneration } from '../../host/node/runtime/old-generation.js';
+import { postponeOptimizer } from '../../host/node/runtime/optimizer.js';
+import { returnSpareMemory } from '../../host/node/runtime/spare-memory.js';
+import { boundYoungGeneration } from '../../host/node/runtime/young-generation.js';
+import { notifyServiceManager } from '../../host/node/service-manager.js';
+import { openReadableLog } from '../tool/terminal-log.js';
+import { printNextSteps } from './next-steps.js';
+import { onShutdownSignal } from './signals.js';
+import { welcomeLines } from './welcome.js';
+
+/** Opens the log, or prints the reason and exits. */
+function openLog(config: ServerConfig, flags: ResolvedFlags): ReturnType<typeof openReadableLog> {
+  const open = (outputs: readonly string[]): ReturnType<typeof openReadableLog> => {
+    const options = {
+      level: config.logLevel,
+      format: config.logFormat,
+      rotation: config.logRotation,
+      outputs,
+    };
+    if (flags.isSet('log-format')) return { log: new JsonLog(options), terminal: undefined };
+    return openReadableLog(options, flags.isSet('log-level') && ['debug', 'info'].includes(config.logLevel));
+  };
+  try {
+    return open(config.logOutputs);
+  } catch (error) {
+    if (!(error instanceof LogOutputError)) throw error;
+    open(['stderr']).log.log('fatal', 'failed to start', { error: error.message });
+    process.exit(1);
+  }
+}
+
+/** Resolves once the member serves. The process exits on a signal or a fatal error. */
+export async function runServer(config: ServerConfig, flags: ResolvedFlags): Promise<void> {
+  const { log, terminal } = openLog(config, flags);
+  // The start has long steps without the event loop, and its log must tell how far it came if it is killed.
+  log.setMayBlock(true);
+  for (const note of [...flags.notes, ...config.notes]) log.log(note.level, note.message, note.fields);
+  boundYoungGeneration();
+  widenOldGeneration();
+  returnSpareMemory();
+  const guarding = guardMemory();
+  const server = new Server({
+    config,
+    log,
+    onStandby: () => void notifyServiceManager('READY=1', log),
+    onFailure: ({ name, message, stack }) => {
+      log.log('fatal', 'the member cannot go on', {
+        error: message,
+        ...(name !== 'DataDirError' && { stacktrace: stack }),
+      });
+      process.exit(1);
+    },
+  });
+  let isStopping = false;
+  onShutdownSignal(log, async () => {
+    isStopping = true;
+    if (server.isServing) await notifyServiceManager('STOPPING=1', log);
+    await server.close();
+    await log.close();
+  });
+  try {
+    await guarding;
+    await server.start();
+  } catch (error) {
+    log.log('fatal', 'failed to start', { error: (error as Error).message });
+    process.exit(1);
+  }
+  log.setMayBlock(false);
+  void server.ended.then((end) => {
+    // After a failure the process has already exited, and after a signal the signal handler exits.
+    if (end.kind === 'removed') process.exit(0);
+  });
+  if (!server.isServing) return;
+  postponeOptimizer(() => server.operationCount);
+  await notifyServiceManager('READY=1', log);
+  // Until now the check of the file at startup has protected lmdb.
+  restartOnDatabaseFault(
+    must(server.folders, 'a member that serves has opened its files'),
+    log,
+    () => isStopping,
+  );
+  if (terminal !== undefined) terminal.started(welcomeLines(config, server.clientUrls, terminal.consoleLink));
+  else if (process.env['QUOIN_NEXT_STEPS'] === '1')
+    printNextSteps(config, resolve(config.dataDir), server.consoleLink);
+}

@@ -1,0 +1,98 @@
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { resolve } from 'node:path';
+import { Console, consoleHandler, offeredLine, type Source } from '../../../admin/console/index.js';
+import { respondingAt } from '../../../admin/doctor/index.js';
+import type { LogSink } from '../../../base/platform/index.js';
+import { printable } from '../../../base/stdx/index.js';
+import { readPage } from '../../../host/node/http/asset-folder.js';
+import { createHttpServer } from '../../../host/node/http/http-server.js';
+import { CommandError } from '../../tool/command-error.js';
+import { badArguments, type Call, type Command, option } from '../command.js';
+import { certificateUserOf, checkAtStart, standingOf } from '../console/login.js';
+import { Observer } from '../console/observer.js';
+import { openProbe } from '../doctor/open-probe.js';
+import { userOf } from '../inspection.js';
+
+const PORT_MAX = 65_535;
+/** A member that takes longer to report its status is shown as silent. */
+const PROBE_TIMEOUT_MS = 1000;
+
+export const consoleCommand: Command = {
+  operands: '',
+  example: 'console --endpoints=127.0.0.1:2379',
+  flags: [
+    option('port', 'uint', 0, 'Port to listen on at 127.0.0.1; 0 picks a free one'),
+    option('write', 'bool', false, 'Allow changes to keys and members'),
+    option(
+      'mask',
+      'strings',
+      [],
+      'Prefixes whose values are hidden until they are revealed; * matches anything',
+    ),
+  ],
+  async run(call) {
+    if (call.args.length > 0) throw badArguments('console takes no arguments');
+    if (call.number('port') > PORT_MAX) throw badArguments(`--port must be at most ${PORT_MAX}`);
+    const source = await sourceOf(call);
+    const log: LogSink = {
+      log: (_level, message, fields) =>
+        call.terminal.note(printable(`${new Date().toISOString()} ${message} ${JSON.stringify(fields)}`)),
+    };
+    const link = (): string =>
+      `http://127.0.0.1:${(server.address() as AddressInfo).port}/#code=${console.sessions.code}`;
+    const onNewCode = (): void => call.say(`The next link: ${link()}`);
+    const console = new Console({
+      mayWrite: call.is('write'),
+      masks: call.list('mask'),
+      log,
+      isLoopback: true,
+      onNewCode,
+    });
+    const server = createHttpServer(consoleHandler({ console, source, readPage, hosts: [] }));
+    try {
+      await once(server.listen(call.number('port'), '127.0.0.1'), 'listening');
+    } catch (error) {
+      throw new CommandError((error as Error).message);
+    }
+    const stopFollowing = console.follow(source);
+    const stop = call.terminal.stopSignal();
+    call.say(`Console: ${link()}`);
+    call.terminal.note(
+      `The link works once. ${call.is('write') ? 'Changes are allowed' : 'Add --write to allow changes'}. Press Ctrl-C to stop.`,
+    );
+    if (!stop.aborted) await once(stop, 'abort');
+    stopFollowing();
+    server.close();
+    server.closeAllConnections();
+  },
+};
+
+async function sourceOf(call: Call): Promise<Source> {
+  const { rpc } = await call.connect();
+  await checkAtStart(call, rpc);
+  const observer = new Observer(await openProbe(call, PROBE_TIMEOUT_MS), await call.endpoints(false), () =>
+    standingOf(rpc),
+  );
+  const settings = await connectionSettings(call);
+  return {
+    user: userOf(call),
+    certificateUser: certificateUserOf(call),
+    observe: () => observer.observe(),
+    rpcsOf: () => rpc,
+    optionsFor: (member) => member.status && call.only(respondingAt(member)),
+    lineOf: (command) => offeredLine(settings, command),
+  };
+}
+
+/** What another shell, in another folder and with other variables, needs to reach this cluster. It has no password. */
+async function connectionSettings(call: Call): Promise<Record<string, string | undefined>> {
+  const files = ['cacert', 'cert', 'key'].filter((flag) => call.text(flag) !== '');
+  const switches = ['insecure-transport', 'insecure-skip-tls-verify'].filter((flag) => call.isGiven(flag));
+  return {
+    endpoints: (await call.endpoints(false)).join(','),
+    ...Object.fromEntries(files.map((flag) => [flag, resolve(call.text(flag))])),
+    ...Object.fromEntries(switches.map((flag) => [flag, String(call.is(flag))])),
+    user: userOf(call),
+  };
+}

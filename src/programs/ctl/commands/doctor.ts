@@ -1,0 +1,31 @@
+import { diagnose } from '../../../admin/doctor/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import { type Command, option } from '../command.js';
+import { gather } from '../doctor/gather.js';
+import { openProbe } from '../doctor/open-probe.js';
+import { gapsOf, reportView } from '../doctor/report.js';
+
+const FOUND_WARNINGS = 1;
+const FOUND_ERRORS = 2;
+
+export const doctor: Command = {
+  operands: '',
+  example: 'doctor --endpoints=127.0.0.1:2379',
+  flags: [
+    option('json', 'bool', false, 'Same as --write-out=json'),
+    option('hashes', 'bool', true, "Compare hashes of the members' data; each member reads all its keys"),
+  ],
+  async run(call) {
+    const hashes = call.is('hashes');
+    const endpoints = await call.endpoints(false);
+    const facts = await gather(await openProbe(call), { endpoints, hashes, disks: true });
+    const findings = diagnose(facts);
+    const gaps = gapsOf(facts, hashes);
+    const view = reportView({ facts, findings, gaps, lineOf: (command) => call.lineOf(command) });
+    if (call.is('json')) call.say(view.json!(false));
+    else call.print(view);
+    if (findings.length === 0) return;
+    const hasErrors = findings.some(({ severity }) => severity === 'error');
+    throw new CommandError('', hasErrors ? FOUND_ERRORS : FOUND_WARNINGS);
+  },
+};

@@ -1,0 +1,94 @@
+import { StatusResponse } from '../../../rpc/wire/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import { goQuoted } from '../../tool/go-text.js';
+import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.js';
+import type { Output } from '../../tool/output.js';
+import { humanBytes } from '../../tool/size.js';
+import { type Command, option } from '../command.js';
+import { isEtcdError, messageOf } from '../failures.js';
+import { field, headerFields } from '../print/fields.js';
+
+const HEADERS = [
+  'ENDPOINT',
+  'ID',
+  'VERSION',
+  'DB SIZE',
+  'IS LEADER',
+  'IS LEARNER',
+  'RAFT TERM',
+  'RAFT INDEX',
+  'RAFT APPLIED INDEX',
+  'ERRORS',
+];
+
+interface EndpointResult {
+  readonly endpoint: string;
+  readonly status: StatusResponse;
+}
+
+export const endpointStatus: Command = {
+  operands: '',
+  example: 'endpoint status --cluster --write-out=table',
+  flags: [option('cluster', 'bool', false, 'Use all endpoints from the member list')],
+  async run(call) {
+    const endpoints = await call.endpoints(call.is('cluster'));
+    const client = await call.connect();
+    const responses: EndpointResult[] = [];
+    for (const endpoint of endpoints) {
+      try {
+        responses.push({ endpoint, status: await client.rpc.maintenance.status({}, call.only(endpoint)) });
+      } catch (error) {
+        if (!isEtcdError(error)) throw error;
+        call.terminal.note(`Failed to get the status of endpoint ${endpoint} (${messageOf(error)})`);
+      }
+    }
+    const rows = responses.map(rowOf);
+    call.print({
+      simple(out) {
+        for (const row of rows) out.line(row.join(', '));
+      },
+      json: () =>
+        arrayJson(
+          responses.map(({ endpoint, status }) =>
+            objectJson({ Endpoint: jsonText(endpoint), Status: messageJson(StatusResponse, status) }),
+          ),
+        ),
+      fields(out) {
+        for (const response of responses) fieldsOf(out, response);
+      },
+      table: () => ({ headers: HEADERS, rows }),
+    });
+    if (responses.length < endpoints.length) throw new CommandError('');
+  },
+};
+
+function rowOf({ endpoint, status }: EndpointResult): string[] {
+  const { header, version, dbSize, leader, isLearner, raftTerm, raftIndex, raftAppliedIndex, errors } =
+    status;
+  return [
+    endpoint,
+    (header?.memberId ?? 0n).toString(16),
+    version,
+    humanBytes(dbSize),
+    String(leader === header?.memberId),
+    String(isLearner),
+    String(raftTerm),
+    String(raftIndex),
+    String(raftAppliedIndex),
+    errors.join(', '),
+  ];
+}
+
+function fieldsOf(out: Output, { endpoint, status }: EndpointResult): void {
+  headerFields(out, status.header);
+  field(out, 'Version', goQuoted(status.version));
+  field(out, 'DBSize', status.dbSize);
+  field(out, 'Leader', status.leader);
+  field(out, 'IsLearner', status.isLearner);
+  field(out, 'RaftIndex', status.raftIndex);
+  field(out, 'RaftTerm', status.raftTerm);
+  field(out, 'RaftAppliedIndex', status.raftAppliedIndex);
+  field(out, 'Errors', `[${status.errors.map((error) => goQuoted(error)).join(' ')}]`);
+  field(out, 'Endpoint', goQuoted(endpoint));
+  out.line();
+}

@@ -1,0 +1,56 @@
+import { SearchHit } from '../../../rpc/wire/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import { messageJson } from '../../tool/json.js';
+import { rawBytes } from '../../tool/raw-text.js';
+import { badArguments, type Command, option } from '../command.js';
+import { CONSISTENCY_FLAG, noteIfRestricted, openInspector, readOptions, shown } from '../inspection.js';
+
+const PATTERN_BYTES_MAX = 256;
+
+export const find: Command = {
+  operands: '<pattern> [prefix]',
+  example: "find 'nginx*latest' /registry/pods/ --values",
+  flags: [
+    option('values', 'bool', false, 'Search the values as well as the keys'),
+    option('match-case', 'bool', false, 'Distinguish upper and lower case'),
+    option('limit', 'int', 0, 'Maximum number of keys; 0 means no limit'),
+    CONSISTENCY_FLAG,
+  ],
+  async run(call) {
+    const pattern = rawBytes(call.args[0] ?? '');
+    if (pattern.length === 0 || call.args.length > 2)
+      throw badArguments('find needs a pattern, and takes a prefix after it');
+    if (pattern.length > PATTERN_BYTES_MAX)
+      throw badArguments(`the pattern must have at most ${PATTERN_BYTES_MAX} bytes`);
+    const prefix = rawBytes(call.args[1] ?? '');
+    const request = {
+      ...readOptions(call),
+      pattern,
+      prefix,
+      inValues: call.is('values'),
+      matchCase: call.is('match-case'),
+    };
+    const inspector = await openInspector(call);
+    const lineOf = (hit: SearchHit): string => {
+      if (call.format === 'json') return messageJson(SearchHit, hit);
+      return hit.inKey ? shown(call, hit.key) : `${shown(call, hit.key)}\t${shown(call, hit.excerpt)}`;
+    };
+    const limit = call.number('limit');
+    let found = 0;
+    for (let page = await inspector.search({ ...request, limit }); ; ) {
+      for (const hit of page.hits) call.output.line(lineOf(hit));
+      call.output.flush();
+      found += page.hits.length;
+      const { next, revision, restricted } = page;
+      if (next.length > 0 && (limit === 0 || found < limit)) {
+        page = await inspector.search({ ...request, start: next, revision, limit: limit && limit - found });
+        continue;
+      }
+      if (next.length > 0) call.terminal.note('The search stopped at --limit.');
+      noteIfRestricted(call, restricted);
+      break;
+    }
+    // As with grep, the exit code tells whether anything was found.
+    if (found === 0) throw new CommandError('');
+  },
+};

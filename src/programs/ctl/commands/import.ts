@@ -1,0 +1,167 @@
+/** `import`: writes the keys of a file, after showing what would change. */
+import { readFile } from 'node:fs/promises';
+import { batchesOf, type KeyFile, KeyFileError, readKeyFile } from '../../../admin/key-file/index.js';
+import {
+  compareEntries,
+  entryOf,
+  type KeyEntry,
+  putEntries,
+  type WriteClient,
+} from '../../../admin/transfer/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import { fileProblem } from '../../tool/file-problem.js';
+import { badArguments, type Call, type Command, option } from '../command.js';
+import { isEtcdError, messageOf } from '../failures.js';
+import { shownBytes, shownChange } from '../print/shown-bytes.js';
+
+/** Without `--dry-run`, the preview lists only this many keys. */
+const PREVIEW_KEYS = 50;
+const PREVIEW_VALUE_BYTES = 40;
+
+interface Planned extends KeyEntry {
+  readonly kind: 'create' | 'change' | 'skip';
+  readonly modRevision: number;
+  readonly line: string;
+}
+
+export const importCommand: Command = {
+  operands: '<file>  (- is standard input, and needs --yes or --dry-run)',
+  example: 'import --dry-run keys.json',
+  flags: [
+    option('dry-run', 'bool', false, 'List every change, and make none'),
+    option('yes', 'bool', false, 'Make the changes without asking', 'y'),
+    option(
+      'gone-leases',
+      'string',
+      'skip',
+      'For keys whose lease has ended: skip them, or detach them from the lease',
+    ),
+    option('base64', 'bool', false, 'Decode the list "kvs" as base64 even where it looks like plain text'),
+    option('max-txn-ops', 'uint', 128, "Most keys per transaction; at most the server's --max-txn-ops"),
+  ],
+  async run(call) {
+    checkArguments(call);
+    const file = await fileOf(call);
+    const { rpc } = await call.connect();
+    const planned = await plan(call, rpc, file);
+    const batches = batchesFor(
+      call,
+      planned.filter(({ kind }) => kind !== 'skip'),
+    );
+    preview(call, file, planned, batches.length);
+    if (batches.length === 0 || call.is('dry-run')) return;
+    if (!call.is('yes')) {
+      call.terminal.note('Make these changes? [y/N]');
+      if (!/^\s*y(es)?\s*$/i.test((await call.terminal.readLine()) ?? ''))
+        throw new CommandError('nothing was changed: answer y, or use --yes');
+    }
+    await write(call, rpc, batches);
+  },
+};
+
+function checkArguments(call: Call): void {
+  if (call.args.length !== 1) throw badArguments('import needs one argument, the file');
+  if (call.args[0] === '-' && !call.is('yes') && !call.is('dry-run'))
+    throw badArguments('an import from standard input needs --yes or --dry-run');
+  if (!['skip', 'detach'].includes(call.text('gone-leases')))
+    throw badArguments('--gone-leases must be skip or detach');
+  if (call.number('max-txn-ops') === 0) throw badArguments('--max-txn-ops must be at least 1');
+  if (call.format !== 'simple') throw new CommandError(`${call.format} not supported as output format`, 4);
+}
+
+async function fileOf(call: Call): Promise<KeyFile> {
+  const path = call.args[0]!;
+  const bytes = await (path === '-' ? call.terminal.readAll() : readFile(path)).catch((error) => {
+    throw new CommandError(`${path}: ${fileProblem(error)}`);
+  });
+  try {
+    return readKeyFile(bytes, TextDecoder, call.is('base64'));
+  } catch (error) {
+    if (!(error instanceof KeyFileError)) throw error;
+    const hint = error.problem === 'maybe-text' ? ' If it is base64, use --base64.' : '';
+    throw new CommandError(`${path}: ${error.message}${hint}`);
+  }
+}
+
+function batchesFor<T extends KeyEntry>(call: Call, entries: readonly T[]): T[][] {
+  return batchesOf(entries, call.number('max-txn-ops'), ({ key, value }) => 2 * key.length + value.length);
+}
+
+async function plan(call: Call, rpc: WriteClient, file: KeyFile): Promise<Planned[]> {
+  const progress = call.terminal.openProgress();
+  const planned: Planned[] = [];
+  const batches = batchesFor(call, file.entries.map(entryOf));
+  try {
+    for (const [done, batch] of batches.entries()) {
+      progress?.show('comparing', done / batches.length);
+      for (const [at, { kind, current, isLeaseGone }] of (await compareEntries(rpc, batch)).entries()) {
+        if (kind === 'equal') continue;
+        const entry = { ...batch[at]!, modRevision: current?.modRevision ?? 0 };
+        if (isLeaseGone && call.text('gone-leases') === 'skip') {
+          planned.push({ ...entry, kind: 'skip', line: 'its lease has ended' });
+          continue;
+        }
+        const values = current
+          ? shownChange(current.value, entry.value, PREVIEW_VALUE_BYTES)
+          : shownBytes(entry.value, PREVIEW_VALUE_BYTES);
+        const lease = isLeaseGone
+          ? ' (without its lease, which has ended)'
+          : entry.lease
+            ? ' (with its lease)'
+            : '';
+        planned.push({ ...entry, kind, line: values + lease });
+      }
+    }
+  } finally {
+    progress?.clear();
+  }
+  return planned;
+}
+
+function preview(call: Call, file: KeyFile, planned: readonly Planned[], transactions: number): void {
+  const shown = call.is('dry-run') ? planned : planned.slice(0, PREVIEW_KEYS);
+  for (const { kind, key, line } of shown) call.output.line(`${kind} ${shownBytes(key)}: ${line}`);
+  if (shown.length < planned.length)
+    call.say(`... and ${planned.length - shown.length} more, which --dry-run lists`);
+  const countOf = (wanted: Planned['kind']): number => planned.filter(({ kind }) => kind === wanted).length;
+  call.say(
+    `${countOf('create')} to create, ${countOf('change')} to change, ${file.entries.length - planned.length} equal.`,
+  );
+  if (countOf('skip') > 0)
+    call.say(`Skipped: ${countOf('skip')}. --gone-leases=detach imports such keys without a lease.`);
+  if (file.omitsLeases && countOf('create') > 0)
+    call.say('This file does not record leases. The new keys will never expire, even if they were locks.');
+  if (file.isPartial)
+    call.say('This file has only the first keys of its range, because it was read with a limit.');
+  if (transactions > 1) call.say(`This needs ${transactions} transactions, so clients can see it half done.`);
+}
+
+/** An interruption waits for the transaction in flight, so that the report is exact. */
+async function write(call: Call, rpc: WriteClient, batches: readonly Planned[][]): Promise<void> {
+  const [progress, stop] = [call.terminal.openProgress(), call.terminal.stopSignal()];
+  const total = batches.reduce((sum, batch) => sum + batch.length, 0);
+  let written = 0;
+  const stopped = (why: string, doubt = ''): CommandError =>
+    new CommandError(
+      `${why}. ${written} of ${total} keys were written${doubt}; run the command again to see the rest`,
+    );
+  try {
+    for (const batch of batches) {
+      if (stop.aborted) throw stopped('the import was interrupted');
+      progress?.show('importing', written / total);
+      const { outcome } = await putEntries(rpc, batch, call.text('gone-leases') === 'detach');
+      if (outcome !== 'done')
+        throw stopped(`a ${outcome === 'conflict' ? 'key changed' : 'lease ended'} after the preview`);
+      written += batch.length;
+    }
+  } catch (error) {
+    if (!isEtcdError(error)) throw error;
+    throw stopped(
+      messageOf(error),
+      error.mayHaveBeenDone ? ', and perhaps those of the next transaction' : '',
+    );
+  } finally {
+    progress?.clear();
+  }
+  call.say(`Imported ${written} ${written === 1 ? 'key' : 'keys'}.`);
+}

@@ -1,0 +1,79 @@
+import { connectRpc } from '../../../host/node/client/rpc-client.js';
+import { badArguments, type Call, type Command, option } from '../command.js';
+import { checkUsable, listedEndpoints, tlsOf, userOf } from '../connection.js';
+import { Mirror } from '../mirror.js';
+
+export const makeMirror: Command = {
+  operands: '<destination>',
+  example: 'make-mirror --prefix config/ 10.0.0.9:2379',
+  flags: [
+    option('prefix', 'string', '', 'Mirror only the keys with this prefix'),
+    option('dest-prefix', 'string', '', 'Prefix that replaces --prefix at the destination'),
+    option('no-dest-prefix', 'bool', false, 'Remove --prefix from the keys at the destination'),
+    option('rev', 'int', 0, 'Skip the initial copy, and mirror the changes from this revision on'),
+    option('max-txn-ops', 'uint', 128, 'Maximum number of operations in a transaction'),
+    option('dest-user', 'string', '', 'User for the destination, as NAME or NAME:PASSWORD'),
+    option(
+      'dest-password',
+      'string',
+      '',
+      'Password for the destination; --dest-user must then be only a name',
+    ),
+    option('dest-cacert', 'string', '', 'CA bundle (PEM) used to verify the destination'),
+    option('dest-cert', 'string', '', 'Client certificate (PEM) for the destination'),
+    option('dest-key', 'string', '', 'Private key (PEM) for --dest-cert'),
+    option(
+      'dest-insecure-transport',
+      'bool',
+      true,
+      'Connect without TLS unless an endpoint or a flag requires it',
+    ),
+  ],
+  async run(call) {
+    const [destination] = call.args;
+    if (destination === undefined || call.args.length > 1) {
+      throw badArguments('make-mirror takes one destination argument');
+    }
+    if (call.text('dest-prefix') !== '' && call.is('no-dest-prefix')) {
+      throw badArguments('`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one');
+    }
+    const source = await call.connect();
+    const target = await connectTo(call, destination);
+    try {
+      const mirror = new Mirror(source, target, {
+        prefix: call.text('prefix'),
+        targetPrefix: targetPrefix(call),
+        operationsMax: Math.max(1, call.number('max-txn-ops')),
+        note: (line) => call.terminal.note(line),
+        report: (keys) => call.say(String(keys)),
+      });
+      await mirror.run(call.number('rev'));
+    } finally {
+      target.close();
+    }
+  },
+};
+
+function targetPrefix(call: Call): string {
+  if (call.is('no-dest-prefix')) return '';
+  return call.isGiven('dest-prefix') ? call.text('dest-prefix') : call.text('prefix');
+}
+
+async function connectTo(call: Call, destination: string) {
+  const files = {
+    cert: call.text('dest-cert'),
+    key: call.text('dest-key'),
+    cacert: call.text('dest-cacert'),
+  };
+  const needsTls = Object.values(files).some((file) => file !== '') || !call.is('dest-insecure-transport');
+  const ask = (): Promise<string> => call.terminal.readPassword('Destination Password: ');
+  const user = await userOf(call.text('dest-user'), call.text('dest-password'), ask);
+  const tls = needsTls ? tlsOf(files, false) : undefined;
+  if (tls !== undefined) await checkUsable(tls);
+  return connectRpc({
+    endpoints: listedEndpoints(destination.split(',')),
+    openTelemetry: false,
+    ...(user === undefined ? {} : { user }),
+    ...(tls === undefined ? {} : { tls }),
+  });
+}

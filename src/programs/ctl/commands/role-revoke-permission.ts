@@ -1,0 +1,29 @@
+import { AuthRoleRevokePermissionResponse } from '../../../rpc/wire/index.js';
+import { badArguments, type Command } from '../command.js';
+import { permissionRange, RANGE_FLAGS } from '../permission-range.js';
+import { doneView } from '../print/done-view.js';
+import { isOpen } from '../print/role-view.js';
+
+export const roleRevokePermission: Command = {
+  operands: '<role> <key> [range_end]',
+  example: 'role revoke-permission readers --prefix config/',
+  flags: RANGE_FLAGS,
+  async run(call) {
+    const [role, ...words] = call.args;
+    if (role === undefined || words.length === 0) {
+      throw badArguments(
+        'role revoke-permission command requires role name and key [endkey] as its argument',
+      );
+    }
+    const range = permissionRange(call, words);
+    const client = await call.connect();
+    const response = await client.rpc.auth.roleRevokePermission({ role, ...range });
+    const [key] = words;
+    const end = Buffer.from(range.rangeEnd).toString();
+    let keys = `range [${key}, ${end})`;
+    if (range.rangeEnd.length === 0) keys = `key ${key}`;
+    else if (isOpen(range.rangeEnd)) keys = `range [${key}, <open ended>`;
+    const sentence = `Permission of ${keys} is revoked from role ${role}`;
+    call.print(doneView(AuthRoleRevokePermissionResponse, response, sentence));
+  },
+};

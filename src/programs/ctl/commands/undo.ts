@@ -1,0 +1,86 @@
+/** `undo`: brings keys back to an earlier state in the running cluster, after showing what it would change. */
+
+import { applyUndo, planRevert, planUndo, UndoError } from '../../../admin/undo/index.js';
+import { systemClock } from '../../../host/node/clock.js';
+import { ARCHIVE_FLAGS, TARGET_FLAGS } from '../../tool/archive-flags.js';
+import { CommandError } from '../../tool/command-error.js';
+import { StepProgress } from '../../tool/step-progress.js';
+import { type Command, option } from '../command.js';
+import { type Sources, withPast } from '../undo/pasts.js';
+import { type DatedPlan, preview, report } from '../undo/report.js';
+import { requestOf, type UndoRequest } from '../undo/request.js';
+
+export const undo: Command = {
+  operands: '<key> [range_end]',
+  example: 'undo --prefix config/ --to-time "10m ago" --from s3://backups/prod',
+  flags: [
+    option('prefix', 'bool', false, 'Undo the changes of all keys with this prefix'),
+    option('from-key', 'bool', false, 'Undo the changes of all keys greater than or equal to this key'),
+    ...TARGET_FLAGS,
+    option(
+      'revision',
+      'strings',
+      [],
+      'Take back only this revision, or a span such as 42-45; the key is then optional',
+    ),
+    option('only-deleted', 'bool', false, 'Only recreate deleted keys, and leave every existing key alone'),
+    option(
+      'skip-changed',
+      'bool',
+      false,
+      'Skip keys that changed after the preview or after --revision, instead of stopping',
+    ),
+    ...ARCHIVE_FLAGS,
+    option('dry-run', 'bool', false, 'List every change, and make none'),
+    option('yes', 'bool', false, 'Make the changes without asking', 'y'),
+    option(
+      'gone-leases',
+      'string',
+      'skip',
+      'For keys whose lease has ended: skip them, or detach them from the lease',
+    ),
+    option('max-txn-ops', 'uint', 128, "Most keys per transaction; at most the server's --max-txn-ops"),
+  ],
+  async run(call) {
+    const request = requestOf(call);
+    const { rpc } = await call.connect();
+    const progress = new StepProgress();
+    const plan = await planFor({ call, rpc, range: request.range, progress }, request)
+      .catch((error: unknown) =>
+        Promise.reject(error instanceof UndoError ? new CommandError(error.message) : error),
+      )
+      .finally(() => progress.clear());
+    preview(call, request, plan);
+    if (plan.changes.length === 0 || call.is('dry-run')) return;
+    if (!call.is('yes')) {
+      call.terminal.note('Make these changes? [y/N]');
+      if (!/^\s*y(es)?\s*$/i.test((await call.terminal.readLine()) ?? '')) {
+        throw new CommandError('nothing was changed: answer y, or use --yes');
+      }
+    }
+    const onProgress = (applied: number): void => progress.show('undoing', applied / plan.changes.length);
+    const result = await applyUndo(rpc, plan, { ...request, onProgress });
+    progress.clear();
+    report(call, request, plan, result);
+  },
+};
+
+/** The plan holds every value that it writes, so a compaction at the prompt does not harm it. */
+function planFor(sources: Sources, request: UndoRequest): Promise<DatedPlan> {
+  const { rpc } = sources;
+  const { range, goal } = request;
+  if (goal.kind !== 'span') {
+    return withPast(sources, goal, async (past) => ({
+      time: await past.time(),
+      ...(await planUndo(rpc, range, past, request)),
+    }));
+  }
+  // Revision 1 is the empty store, and revision 0 would select the present.
+  const revision = Math.max(goal.first - 1, 1);
+  return withPast(sources, { kind: 'revision', revision: goal.last }, (after) =>
+    withPast(sources, { kind: 'revision', revision }, async (before) => ({
+      time: await before.time(),
+      ...(await planRevert(rpc, systemClock, range, { before, after }, request)),
+    })),
+  );
+}

@@ -1,0 +1,182 @@
+/** The doctor's output. */
+
+import {
+  type Facts,
+  type Finding,
+  idlePhaseOf,
+  leaderOf,
+  type MemberFacts,
+  nameOf,
+  quotaOf,
+  type RecentSlowRequest,
+  recentActions,
+  recentSlowRequests,
+  voicesOf,
+} from '../../../admin/doctor/index.js';
+import { printable } from '../../../base/stdx/index.js';
+import type { Output } from '../../tool/output.js';
+import { humanBytes } from '../../tool/size.js';
+import { renderTable } from '../../tool/table.js';
+import type { View } from '../print/view.js';
+
+const HEADERS = ['MEMBER', 'ID', 'ROLE', 'VERSION', 'BEHIND', 'CLOCK', 'DB SIZE', 'IN USE', 'QUOTA'];
+const UNKNOWN = '-';
+
+export interface Report {
+  readonly facts: Facts;
+  readonly findings: readonly Finding[];
+  /** Checks that were not possible: without findings the cluster may still have faults there. */
+  readonly gaps: readonly string[];
+  /** A command of this program as it is to be typed. */
+  readonly lineOf: (command: string) => string;
+}
+
+export function reportView(report: Report): View {
+  return { simple: (out) => writeReport(out, report), json: () => reportJson(report) };
+}
+
+function writeReport(out: Output, { facts, findings, gaps, lineOf }: Report): void {
+  if (facts.members.length > 0) {
+    out.line(
+      renderTable(
+        HEADERS,
+        facts.members.map((member) => rowOf(facts, member).map(printable)),
+      ),
+    );
+  }
+  for (const { severity, subjects, problem, reason, remedy, commands } of findings) {
+    const subject = subjects.length === 0 ? '' : `${subjects.join(', ')}: `;
+    out.line(`\n${severity.toUpperCase()}  ${printable(subject + problem)}`);
+    out.line(`  ${reason}`);
+    out.line(`  ${printable(remedy)}`);
+    for (const command of commands) out.line(`    ${lineOf(command)}`);
+  }
+  const actions = recentActions(facts).map(
+    ({ atMs, member, action, message }) =>
+      `${new Date(atMs).toISOString().slice(0, 19)}Z  ${member}: ${action}${message === '' ? '' : ` (${message})`}`,
+  );
+  writeSection(out, 'Recent automatic actions', actions);
+  writeSection(out, 'Recent slow requests', recentSlowRequests(facts.members).map(slowRequestLine));
+  const copies = copiesOf(facts).map(
+    ({ member, count, bytes }) => `${member}: ${count} (${humanBytes(bytes)})`,
+  );
+  writeSection(out, 'Copies of data that was set aside (see "quoinutl copies list")', copies);
+  writeSection(out, 'Not checked', gaps);
+  out.line(`\n${summaryOf(findings)}`);
+}
+
+function slowRequestLine({
+  atMs,
+  member,
+  method,
+  key,
+  address,
+  user,
+  status,
+  ms,
+  steps,
+}: RecentSlowRequest): string {
+  const request = `${method}${key === '' ? '' : ` ${key}`} from ${user === '' ? '' : `${user} at `}${address}`;
+  const outcome = status === 'OK' ? 'took' : `ended with ${status} after`;
+  const parts = steps.map((each) => `${each.step} ${Math.round(each.ms)} ms`).join(', ');
+  return `${new Date(atMs).toISOString().slice(0, 19)}Z  ${member}: ${request} ${outcome} ${Math.round(ms)} ms (${parts})`;
+}
+
+function copiesOf(facts: Facts): { member: string; count: number; bytes: number }[] {
+  return voicesOf(facts)
+    .map(({ label, condition }) => ({ member: label, count: condition.copies, bytes: condition.copyBytes }))
+    .filter(({ count }) => count > 0);
+}
+
+function writeSection(out: Output, title: string, lines: readonly string[]): void {
+  if (lines.length > 0) out.line(`\n${title}:\n${lines.map((line) => `  ${printable(line)}`).join('\n')}`);
+}
+
+function summaryOf(findings: readonly Finding[]): string {
+  const count = (severity: Finding['severity']): number =>
+    findings.filter((each) => each.severity === severity).length;
+  const parts = [
+    [count('error'), 'error'],
+    [count('warning'), 'warning'],
+  ] as const;
+  const shown = parts
+    .filter(([number]) => number > 0)
+    .map(([number, word]) => `${number} ${word}${number === 1 ? '' : 's'}`);
+  return shown.length === 0 ? 'Nothing found.' : `${shown.join(', ')}.`;
+}
+
+function rowOf(facts: Facts, member: MemberFacts): string[] {
+  const { id, status, lag, clockAheadMs } = member;
+  const seconds = Math.round((clockAheadMs ?? 0) / 1000);
+  return [
+    nameOf(member),
+    id.toString(16),
+    roleOf(facts, member),
+    status?.version ?? UNKNOWN,
+    lag === undefined ? UNKNOWN : String(lag),
+    clockAheadMs === undefined ? UNKNOWN : `${seconds > 0 ? '+' : ''}${seconds} s`,
+    status === undefined ? UNKNOWN : humanBytes(status.dbSize),
+    status === undefined ? UNKNOWN : humanBytes(status.dbSizeInUse),
+    quotaOf(member) === 0 ? UNKNOWN : humanBytes(quotaOf(member)),
+  ];
+}
+
+function roleOf(facts: Facts, member: MemberFacts): string {
+  if (member.status === undefined)
+    return idlePhaseOf(member) ?? (member.name === '' ? 'unstarted' : 'no answer');
+  if (member.isLearner) return 'learner';
+  return leaderOf(facts) === member ? 'leader' : 'follower';
+}
+
+function reportJson({ facts, findings, gaps, lineOf }: Report): string {
+  const members = facts.members.map((member) => ({
+    name: member.name,
+    id: member.id.toString(16),
+    role: roleOf(facts, member),
+    version: member.status?.version,
+    behind: member.lag,
+    clockAheadSeconds: member.clockAheadMs === undefined ? undefined : Math.round(member.clockAheadMs / 1000),
+    dbSize: member.status?.dbSize,
+    dbSizeInUse: member.status?.dbSizeInUse,
+    dbSizeQuota: quotaOf(member) || undefined,
+    clientURLs: member.clientUrls,
+    peerURLs: member.peerUrls,
+  }));
+  const shown = findings.map((finding) => ({ ...finding, commands: finding.commands.map(lineOf) }));
+  const actions = recentActions(facts).map(({ atMs, ...rest }) => ({
+    time: new Date(atMs).toISOString(),
+    ...rest,
+  }));
+  const slowRequests = recentSlowRequests(facts.members);
+  return JSON.stringify({ members, findings: shown, gaps, actions, slowRequests, copies: copiesOf(facts) });
+}
+
+/** The facts that the checks lacked. */
+export function gapsOf(facts: Facts, hashes: boolean): string[] {
+  const answering = facts.members.filter(({ status }) => status !== undefined);
+  const without = (isKnown: (member: MemberFacts) => boolean): string =>
+    answering
+      .filter((member) => !isKnown(member))
+      .map(nameOf)
+      .join(', ');
+  const lacks = [
+    [
+      without(({ metrics }) => metrics !== undefined),
+      'disks, leader changes and quota: /metrics cannot be read',
+    ],
+    [without(({ clockAheadMs }) => clockAheadMs !== undefined), 'the clock: /version cannot be read'],
+    [without(({ flags }) => flags !== undefined), 'settings: /debug/vars cannot be read'],
+    [
+      hashes ? without(({ hash, isLearner }) => hash !== undefined || isLearner) : '',
+      'the data: no hash was returned in time',
+    ],
+    [
+      hashes ? without(({ hash, isLearner }) => hash !== undefined || !isLearner) : '',
+      'the data: a learner does not report its hash',
+    ],
+  ] as const;
+  const gaps = lacks.filter(([names]) => names !== '').map(([names, what]) => `${names}: ${what}`);
+  if (answering.length > 0 && facts.isAuthEnabled === undefined)
+    gaps.push('whether authentication is enabled');
+  return gaps;
+}

@@ -1,0 +1,241 @@
+/** Decides from the facts about a running cluster whether Quoin can replace a member or join it. */
+
+import {
+  checkHashes,
+  type Facts,
+  leaderOf,
+  type MemberFacts,
+  nameOf,
+  quotaOf,
+  votersOf,
+} from '../../../admin/doctor/index.js';
+import { refusalOf } from '../../../base/flags/retired-flags.js';
+import { hasQuirk, QUIRKS, releaseProblem } from '../../../store/membership/index.js';
+import { type PreflightReport, type Remark, takeoverSeconds } from '../../tool/preflight-report.js';
+import { humanBytes } from '../../tool/size.js';
+
+/** Quoin's database can be this much larger than the part of etcd's that is in use. */
+const DATABASE_GROWTH = 1.5;
+const LOG_BYTES = 64e6;
+
+/** A new member must share these with the others. */
+const SHARED_FLAGS = [
+  'heartbeat-interval',
+  'election-timeout',
+  'max-learners',
+  'experimental-max-learners',
+  'max-request-bytes',
+  'max-txn-ops',
+];
+
+/** `v2KeyCount` is undefined if no member serves the v2 API. */
+export function assess(facts: Facts, v2KeyCount: number | undefined): PreflightReport {
+  const blockers = [
+    ...releases(facts),
+    ...availability(facts),
+    ...alarms(facts),
+    ...differences(facts),
+    ...refusedFlags(facts),
+  ];
+  return {
+    facts: facts.members.map((member) => describe(facts, member)),
+    blockers,
+    warnings: [...redundancy(facts), ...v2Keys(v2KeyCount), ...gaps(facts)],
+    needs: needs(facts),
+  };
+}
+
+function isQuoin({ metrics }: MemberFacts): boolean {
+  return metrics?.sum('nodejs_version_info') !== undefined;
+}
+
+/** The members that respond and run etcd, with their releases. */
+function etcdsOf({ members }: Facts): { readonly name: string; readonly version: string }[] {
+  return members.flatMap((member) =>
+    member.status === undefined || isQuoin(member)
+      ? []
+      : [{ name: nameOf(member), version: member.status.version }],
+  );
+}
+
+function describe(facts: Facts, member: MemberFacts): string {
+  const { status, isLearner } = member;
+  const role = isLearner ? 'learner' : leaderOf(facts) === member ? 'leader' : 'follower';
+  if (status === undefined) return `${nameOf(member)}: ${isLearner ? 'learner' : 'voter'}, no response`;
+  const program = isQuoin(member) ? 'Quoin' : `etcd ${status.version}`;
+  return `${nameOf(member)}: ${role}, ${program}, ${humanBytes(status.dbSizeInUse)} in use`;
+}
+
+function releases(facts: Facts): Remark[] {
+  const etcds = etcdsOf(facts);
+  const problems = etcds.flatMap(({ name, version }) => {
+    const problem = releaseProblem(version);
+    return problem === undefined ? [] : [{ code: problem.code, message: `${name} ${problem.text}.` }];
+  });
+  const differ = QUIRKS.some(
+    (quirk) => new Set(etcds.map(({ version }) => hasQuirk(version, quirk))).size > 1,
+  );
+  if (problems.length > 0 || !differ) return problems;
+  const versions = [...new Set(etcds.map(({ version }) => version))].join(' and ');
+  return [
+    {
+      code: 'releases-differ',
+      message: `The members run etcd ${versions}, which apply some requests differently. Finish the upgrade first.`,
+    },
+  ];
+}
+
+function availability(facts: Facts): Remark[] {
+  if (facts.members.length === 0) {
+    return facts.endpoints.map(({ endpoint, state, problem }) =>
+      state === 'denied'
+        ? {
+            code: 'login-needed',
+            message: `${endpoint} denies access (${problem}). Run the check as the root user, with --user.`,
+          }
+        : { code: 'unreachable', message: `${endpoint} does not respond: ${problem}` },
+    );
+  }
+  const silent = votersOf(facts)
+    .filter(({ status }) => status === undefined)
+    .map((member) => ({
+      code: 'member-down',
+      message: `${nameOf(member)} does not respond, so its release and its data are unknown. Start it, remove it, or add an address that reaches it to --endpoints.`,
+    }));
+  return leaderOf(facts) === undefined
+    ? [{ code: 'no-leader', message: 'The cluster has no leader.' }, ...silent]
+    : silent;
+}
+
+function alarms(facts: Facts): Remark[] {
+  const isRaised = (kind: string): boolean =>
+    facts.members.some(({ status }) => status?.errors.some((text) => text.includes(`alarm:${kind}`)));
+  if (isRaised('CORRUPT')) {
+    return [
+      {
+        code: 'alarm-corrupt',
+        message: 'The CORRUPT alarm is raised. Replace the member whose data differs, and disarm the alarm.',
+      },
+    ];
+  }
+  const losesAuth = etcdsOf(facts).some(({ version }) => hasQuirk(version, 'alarm-disables-auth'));
+  if (!isRaised('NOSPACE') || !losesAuth || facts.isAuthEnabled === false) return [];
+  return [
+    {
+      code: 'alarm-with-auth',
+      message:
+        'The NOSPACE alarm is raised, and during an alarm etcd 3.5 members can check permissions differently from each other. Free some space, and disarm the alarm.',
+    },
+  ];
+}
+
+function differences(facts: Facts): Remark[] {
+  return checkHashes(facts).map(({ subjects, problem }) => ({
+    code: 'hashes-differ',
+    message: `${subjects.join(', ')}: ${problem}. First replace the member whose data is wrong.`,
+  }));
+}
+
+function refusedFlags({ members }: Facts): Remark[] {
+  return members.flatMap((member) =>
+    [...(member.flags ?? [])].flatMap(([name, value]) => {
+      const refusal = refusalOf(name, value);
+      return refusal === undefined
+        ? []
+        : [
+            {
+              code: 'flag-refused',
+              message: `${nameOf(member)} runs with --${name}, which Quoin refuses (${refusal}).`,
+            },
+          ];
+    }),
+  );
+}
+
+function redundancy(facts: Facts): Remark[] {
+  const warnings: Remark[] = [];
+  const voters = votersOf(facts).length;
+  if (voters === 1 || voters === 2) {
+    warnings.push({
+      code: 'downtime',
+      message: `With ${voters === 1 ? 'one voter' : 'two voters'} the cluster is unavailable during a swap. A join has no downtime.`,
+    });
+  }
+  for (const member of facts.members.filter(({ isLearner }) => isLearner)) {
+    warnings.push({
+      code: 'learner-present',
+      message: `${nameOf(member)} is a learner. etcd allows only one by default, so promote or remove it before a join.`,
+    });
+  }
+  return warnings;
+}
+
+function v2Keys(count: number | undefined): Remark[] {
+  if (count === undefined) return [];
+  return [
+    {
+      code: 'v2-api',
+      message: `The cluster serves the v2 API, which Quoin does not have. It holds ${count} v2 keys, which a Quoin member does not keep.`,
+    },
+  ];
+}
+
+function gaps({ members }: Facts): Remark[] {
+  const lacking = (isKnown: (member: MemberFacts) => boolean): string =>
+    members
+      .filter((member) => member.status !== undefined && !member.isLearner && !isKnown(member))
+      .map(nameOf)
+      .join(', ');
+  const unhashed = lacking(({ hash }) => hash !== undefined);
+  const withoutFlags = lacking(
+    ({ flags }) => flags !== undefined && flags.size > 0 && !flags.has('config-file'),
+  );
+  return [
+    ...(unhashed === ''
+      ? []
+      : [
+          {
+            code: 'not-compared',
+            message: `The keys of ${unhashed} were not compared. That needs the root user, and enough --command-timeout.`,
+          },
+        ]),
+    ...(withoutFlags === ''
+      ? []
+      : [
+          {
+            code: 'flags-unknown',
+            message: `The settings of ${withoutFlags} were not checked: only command-line flags can be read remotely.`,
+          },
+        ]),
+  ];
+}
+
+function needs(facts: Facts): Remark[] {
+  const [largest] = facts.members
+    .filter(({ status }) => status !== undefined)
+    .sort((a, b) => b.status!.dbSizeInUse - a.status!.dbSizeInUse);
+  if (largest === undefined) return [];
+  const bytes = largest.status!.dbSizeInUse;
+  const converted = DATABASE_GROWTH * bytes + LOG_BYTES;
+  const shared = SHARED_FLAGS.flatMap((name) =>
+    largest.flags?.has(name) ? [`--${name}=${largest.flags.get(name)}`] : [],
+  );
+  if (quotaOf(largest) > 0) shared.push(`--quota-backend-bytes=${quotaOf(largest)}`);
+  const walDir = facts.members.some(({ flags }) => flags?.has('wal-dir')) ? ', including --wal-dir' : '';
+  return [
+    {
+      code: 'disk',
+      message: `Free disk space: ${humanBytes(converted)} for a swap, ${humanBytes(converted + largest.status!.dbSize)} for a join.`,
+    },
+    { code: 'time', message: `Time: a swapped member is down for about ${takeoverSeconds(bytes)} s.` },
+    {
+      code: 'flags',
+      message: `Flags: a swapped member keeps etcd's${walDir}. A member that joins needs ${['--initial-cluster-state=existing', ...shared].join(' ')}.`,
+    },
+    {
+      code: 'removal-hook',
+      message:
+        "If a hook removes a member as it stops, as in Bitnami's charts before 11, Quoin needs --autopilot. It then keeps the data as a copy, and joins as a new member.",
+    },
+  ];
+}

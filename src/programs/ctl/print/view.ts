@@ -1,0 +1,46 @@
+/** A result in the formats of `--write-out`. What a view lacks is refused, as etcdctl does. */
+
+import type { MessageType } from '../../../rpc/wire/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import { messageJson } from '../../tool/json.js';
+import type { Output } from '../../tool/output.js';
+import { renderTable } from '../../tool/table.js';
+
+export const FORMATS = ['fields', 'json', 'protobuf', 'simple', 'table'] as const;
+export type Format = (typeof FORMATS)[number];
+
+export interface View {
+  /** `isHex`: byte strings as `\x66\x6f`. */
+  simple(out: Output, isHex: boolean): void;
+  readonly json?: (isHex: boolean) => string;
+  readonly fields?: (out: Output) => void;
+  readonly table?: () => { headers: readonly string[]; rows: readonly (readonly string[])[] };
+  readonly protobuf?: () => Uint8Array;
+}
+
+/** The formats that follow from the message itself. */
+export function messageFormats<T>(type: MessageType<T>, value: T): Required<Pick<View, 'json' | 'protobuf'>> {
+  return { json: () => messageJson(type, value), protobuf: () => type.toBytes(value) };
+}
+
+export function checkFormat(format: string): asserts format is Format {
+  if (!(FORMATS as readonly string[]).includes(format))
+    throw new CommandError('unsupported output format', 4);
+}
+
+export function printView(format: Format, isHex: boolean, view: View, out: Output): void {
+  if (format === 'simple') {
+    view.simple(out, isHex);
+  } else if (format === 'json' && view.json !== undefined) {
+    out.line(view.json(isHex));
+  } else if (format === 'fields' && view.fields !== undefined) {
+    view.fields(out);
+  } else if (format === 'table' && view.table !== undefined) {
+    const { headers, rows } = view.table();
+    out.line(renderTable(headers, rows));
+  } else if (format === 'protobuf' && view.protobuf !== undefined) {
+    out.write(view.protobuf());
+  } else {
+    throw new CommandError(`${format} not supported as output format`, 4);
+  }
+}

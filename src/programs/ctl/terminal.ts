@@ -1,0 +1,182 @@
+/**
+ * Where a command reads and writes: the process's own streams, or a test's. What only some commands need of Node.js is
+ * loaded when they do.
+ */
+import type { ReadStream } from 'node:tty';
+import type { Progress } from '../../base/platform/index.js';
+import { fileProblem } from '../tool/file-problem.js';
+import { rawText } from '../tool/raw-text.js';
+import { StepProgress } from '../tool/step-progress.js';
+
+const END_OF_TEXT = '\u0003';
+const END_OF_INPUT = '\u0004';
+const PROGRESS_WIDTH = 50;
+const DELETE = '\u007f';
+
+export interface Streams {
+  readonly input: NodeJS.ReadableStream;
+  readonly output: NodeJS.WritableStream;
+  readonly errors: NodeJS.WritableStream;
+}
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+export class Terminal {
+  readonly environment: Environment;
+  readonly output: NodeJS.WritableStream;
+  readonly #streams: Streams;
+  #input: NodeJS.ReadableStream | undefined;
+  #lines: AsyncIterator<string> | undefined;
+
+  constructor(streams: Streams, environment: Environment) {
+    this.#streams = streams;
+    this.output = streams.output;
+    this.environment = environment;
+  }
+
+  get input(): NodeJS.ReadableStream {
+    return (this.#input ??= this.#streams.input);
+  }
+
+  get #errors(): NodeJS.WritableStream {
+    return this.#streams.errors;
+  }
+
+  /** Writes one diagnostic line to standard error. */
+  note(line: string): void {
+    this.#errors.write(`${line}\n`);
+  }
+
+  /** Returns a line for the progress of long steps, if errors go to a terminal. */
+  openProgress(): Progress | undefined {
+    return (this.#errors as { isTTY?: boolean }).isTTY === true ? new StepProgress(this.#errors) : undefined;
+  }
+
+  /** A progress bar, from 0 to 1, if errors go to a terminal. */
+  showProgress(part: number): void {
+    if ((this.#errors as { isTTY?: boolean }).isTTY !== true) return;
+    const done = Math.round(part * PROGRESS_WIDTH);
+    const bar = '='.repeat(done).padEnd(PROGRESS_WIDTH, '-');
+    this.#errors.write(`\r[${bar}] ${(part * 100).toFixed(0).padStart(3)}%${part === 1 ? '\n' : ''}`);
+  }
+
+  /** Returns the next line of input, or undefined after the last. */
+  async readLine(): Promise<string | undefined> {
+    // Byte by byte: a line need not be UTF-8.
+    this.#lines ??= linesOf(this.input.setEncoding('latin1'));
+    const { done, value } = await this.#lines.next();
+    return done === true ? undefined : rawText(Buffer.from(value, 'latin1'));
+  }
+
+  async readAll(): Promise<Uint8Array> {
+    const { buffer } = await import('node:stream/consumers');
+    return buffer(this.input);
+  }
+
+  /** Asks for a password, which a terminal does not show. */
+  async readPassword(prompt: string): Promise<string> {
+    this.output.write(prompt);
+    const input = this.input as ReadStream;
+    if (input.isTTY !== true) {
+      const line = (await this.readLine()) ?? '';
+      this.output.write('\n');
+      return line;
+    }
+    input.setRawMode(true);
+    input.setEncoding('utf8');
+    try {
+      return await typed(input);
+    } finally {
+      input.setRawMode(false);
+      this.output.write('\n');
+    }
+  }
+
+  /** Runs a program with the same output; '' if all was well, else how it ended. */
+  async run(program: readonly string[], environment: Environment): Promise<ProgramEnd> {
+    const { spawn } = await import('node:child_process');
+    const [name, ...args] = program;
+    const outputs = [this.output, this.#errors];
+    const fds = outputs.map((stream) => (stream as { fd?: number }).fd ?? ('pipe' as const));
+    const child = spawn(name!, args, {
+      env: { ...this.environment, ...environment },
+      stdio: ['ignore', ...fds],
+    });
+    child.stdout?.on('data', (piece) => this.output.write(piece));
+    child.stderr?.on('data', (piece) => this.#errors.write(piece));
+    return new Promise((resolve) => {
+      child.on('error', (error) => resolve({ code: 1, problem: startProblem(name!, error) }));
+      child.on('close', (code, signal) => {
+        if (code === 0) resolve({ code, problem: '' });
+        else
+          resolve({ code: code ?? 1, problem: code === null ? `signal: ${signal}` : `exit status ${code}` });
+      });
+    });
+  }
+
+  /** Aborted by the first SIGINT or SIGTERM; a second one kills the process. */
+  stopSignal(): AbortSignal {
+    const stopping = new AbortController();
+    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopping.abort());
+    return stopping.signal;
+  }
+
+  /** Unread input must not keep the process alive. */
+  close(): void {
+    (this.#input as { destroy?: () => void } | undefined)?.destroy?.();
+  }
+}
+
+export interface ProgramEnd {
+  readonly code: number;
+  /** '' if all was well. */
+  readonly problem: string;
+}
+
+/** A line ends at LF or CR LF. A lone CR is data, whereas `readline` would split a value there. */
+async function* linesOf(input: NodeJS.ReadableStream): AsyncGenerator<string> {
+  let begun = '';
+  for await (const piece of input) {
+    const parts = (piece as string).split('\n');
+    for (const part of parts.slice(0, -1)) {
+      yield (begun + part).replace(/\r$/, '');
+      begun = '';
+    }
+    begun += parts.at(-1)!;
+  }
+  if (begun !== '') yield begun;
+}
+
+/** Explains why a program could not start, in the terms that a shell user knows. */
+function startProblem(name: string, error: Error): string {
+  if (name.includes('/')) return `fork/exec ${name}: ${fileProblem(error)}`;
+  return `exec: ${JSON.stringify(name)}: executable file not found in $PATH`;
+}
+
+function typed(input: ReadStream): Promise<string> {
+  return new Promise((resolve, reject) => {
+    let text = '';
+    const onData = (piece: string): void => {
+      for (const character of piece) {
+        if (character === END_OF_TEXT) {
+          input.off('data', onData);
+          reject(new InterruptedError('interrupted'));
+          return;
+        }
+        if (character === '\r' || character === '\n' || character === END_OF_INPUT) {
+          input.off('data', onData);
+          resolve(text);
+          return;
+        }
+        text = character === DELETE || character === '\b' ? text.slice(0, -1) : text + character;
+      }
+    };
+    input.on('data', onData);
+    input.resume();
+  });
+}
+
+/** Ctrl-C while a password was typed, or a check ran. */
+export class InterruptedError extends Error {
+  override readonly name = 'InterruptedError';
+}

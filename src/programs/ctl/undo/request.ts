@@ -1,0 +1,72 @@
+/** What the arguments of `undo` ask for. */
+
+import type { KeyRange, UndoOptions } from '../../../admin/undo/index.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { rangeOfPrefix } from '../../../clients/client/index.js';
+import { targetOf } from '../../tool/archive-flags.js';
+import { CommandError } from '../../tool/command-error.js';
+import { badArguments, type Call } from '../command.js';
+import { checkOneRange, keyRange } from '../key-range.js';
+import type { PastTarget } from './pasts.js';
+
+/** The revisions of a mistake, with both ends. */
+export interface RevisionSpan {
+  readonly kind: 'span';
+  readonly first: number;
+  readonly last: number;
+}
+
+export interface UndoRequest extends UndoOptions {
+  readonly range: KeyRange;
+  readonly goal: PastTarget | RevisionSpan;
+  readonly skipChanged: boolean;
+}
+
+/** Throws CommandError. */
+export function requestOf(call: Call): UndoRequest {
+  // A span limits the undo by itself, whereas a rewind of all keys must be asked for in so many words.
+  const isAllKeys =
+    call.args.length === 0 && call.isGiven('revision') && !call.is('prefix') && !call.is('from-key');
+  if ((call.args.length === 0 && !isAllKeys) || call.args.length > 2)
+    throw badArguments('undo needs a key, and optionally a range_end');
+  if (call.format !== 'simple') throw new CommandError(`${call.format} not supported as output format`, 4);
+  checkOneRange(call);
+  const range = isAllKeys ? rangeOfPrefix(EMPTY_BYTES) : keyRange(call);
+  const goal = goalOf(call);
+  const goneLeases = call.text('gone-leases');
+  if (goneLeases !== 'skip' && goneLeases !== 'detach')
+    throw badArguments('--gone-leases must be skip or detach');
+  const operationsMax = call.number('max-txn-ops');
+  if (operationsMax === 0) throw badArguments('--max-txn-ops must be at least 1');
+  const onlyDeleted = call.is('only-deleted');
+  // A key that exists again is no longer deleted, whether it came back before the preview or after it.
+  const skipChanged = call.is('skip-changed') || onlyDeleted;
+  return { range, goal, goneLeases, operationsMax, onlyDeleted, skipChanged };
+}
+
+function goalOf(call: Call): PastTarget | RevisionSpan {
+  if (!call.isGiven('revision')) {
+    const target = targetOf(call);
+    if (target.kind === 'latest') throw badArguments('undo needs --to-time or --to-revision, or --revision');
+    return target;
+  }
+  const rewind = ['to-time', 'to-revision'].find((flag) => call.isGiven(flag));
+  if (rewind !== undefined) {
+    throw badArguments(
+      `--revision and --${rewind} cannot be set at the same time: --revision takes back only those revisions, and --${rewind} everything since`,
+    );
+  }
+  // The flag is a list only so that a second one is refused, instead of replacing the first.
+  const match = /^(\d+)(?:-(\d+))?$/.exec(call.list('revision').join());
+  const [first, last] = [Number(match?.[1]), Number(match?.[2] ?? match?.[1])];
+  if (!(first >= 1 && first <= last && Number.isSafeInteger(last))) {
+    throw badArguments(
+      '--revision must be one revision such as 42, or one span from first to last such as 42-45',
+    );
+  }
+  return { kind: 'span', first, last };
+}
+
+export function spanText({ first, last }: Pick<RevisionSpan, 'first' | 'last'>): string {
+  return first === last ? `${first}` : `${first}-${last}`;
+}

@@ -1,0 +1,45 @@
+/** Which keys a watch is for, and what is run for each change: from the arguments, or from the environment. */
+import type { Arguments } from '../../base/flags/arguments.js';
+import { badArguments } from './command.js';
+import { variable } from './global-flags.js';
+import { type KeyRange, keyRange } from './key-range.js';
+import type { Environment } from './terminal.js';
+
+export interface Watched extends KeyRange {
+  /** A program and its arguments; empty for none. */
+  readonly program: readonly string[];
+}
+
+export interface WatchVariables {
+  readonly key: string;
+  readonly rangeEnd: string;
+}
+
+export function watchVariables(environment: Environment): WatchVariables {
+  const [key, rangeEnd] = [variable('WATCH_KEY', environment), variable('WATCH_RANGE_END', environment)];
+  if (key === '' && rangeEnd !== '') {
+    throw badArguments(
+      `ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=${JSON.stringify(rangeEnd)}`,
+    );
+  }
+  return { key, rangeEnd };
+}
+
+export function watchedBy(given: Arguments, variables: WatchVariables): Watched {
+  const { args, separatorAt } = given;
+  const words = args.slice(0, separatorAt);
+  const program = separatorAt === undefined ? [] : args.slice(separatorAt);
+  if (separatorAt !== undefined && program.length === 0) {
+    throw badArguments('bad number of arguments (found separator --, but no commands)');
+  }
+  if (variables.key !== '' && words.length > 0) {
+    throw badArguments('bad number of arguments (found conflicting environment key)');
+  }
+  if (variables.key === '' && words.length === 0) throw badArguments('bad number of arguments');
+  const range =
+    variables.key === '' ? words : [variables.key, variables.rangeEnd].filter((word) => word !== '');
+  if (range.length > 1 && given.is('prefix')) {
+    throw badArguments('`range_end` and `--prefix` are mutually exclusive');
+  }
+  return { ...keyRange(given, range), program };
+}

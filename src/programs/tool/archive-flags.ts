@@ -1,0 +1,90 @@
+/** The flags by which both tools name an archive and a point in it. */
+
+import type { Arguments } from '../../base/flags/arguments.js';
+import type { ToolFlag } from '../../base/flags/pflag.js';
+import { parseTime, TimeTextError } from '../../base/platform/index.js';
+import { type Environment, LocationError, parseLocation } from '../../host/node/backup/location.js';
+import { openArchive } from '../../host/node/backup/open-archive.js';
+import { type Archive, BackupError, type Target } from '../../member/backup/index.js';
+import { CommandError } from './command-error.js';
+
+const BAD_ARGUMENTS = 128;
+
+const text = (name: string, usage: string): ToolFlag => ({
+  name,
+  kind: 'string',
+  short: '',
+  default: '',
+  usage,
+});
+
+export const ARCHIVE_FLAGS: readonly ToolFlag[] = [
+  text('from', 'Folder or s3://BUCKET/PREFIX of the archive (default $ETCD_BACKUP_URL)'),
+  text('backup-key-file', "File with the archive's key (default $ETCD_BACKUP_KEY_FILE)"),
+  text('timeline', 'Timeline to use, as `quoinutl backup list` shows it'),
+];
+
+export const TARGET_FLAGS: readonly ToolFlag[] = [
+  text('to-time', 'Time to go back to, such as 2026-12-26T14:02:00+08:00 or "10m ago"'),
+  { name: 'to-revision', kind: 'uint', short: '', default: 0, usage: 'Revision to go back to' },
+];
+
+/** Returns the time that a flag gives. Throws CommandError. */
+export function timeOf(given: Arguments, flag: string): number {
+  try {
+    return parseTime(given.text(flag), Date.now());
+  } catch (error) {
+    throw error instanceof TimeTextError
+      ? new CommandError(`--${flag}: ${error.message}`, BAD_ARGUMENTS)
+      : error;
+  }
+}
+
+/** Throws CommandError. An empty flag, as from an unset variable in a script, is an error and not the latest state. */
+export function targetOf(given: Arguments): Target {
+  if (given.isGiven('to-time') && given.isGiven('to-revision')) {
+    throw new CommandError('--to-time and --to-revision cannot be set at the same time', BAD_ARGUMENTS);
+  }
+  if (given.isGiven('to-time')) return { kind: 'time', time: timeOf(given, 'to-time') };
+  if (!given.isGiven('to-revision')) return { kind: 'latest' };
+  if (given.number('to-revision') === 0)
+    throw new CommandError('--to-revision must be at least 1', BAD_ARGUMENTS);
+  return { kind: 'revision', revision: given.number('to-revision') };
+}
+
+/** Returns the URL of the archive, or an empty string. The server's variables are the defaults. */
+export function archiveUrlOf(given: Arguments, environment: Environment): string {
+  return given.isGiven('from') ? given.text('from') : (environment['ETCD_BACKUP_URL'] ?? '');
+}
+
+/** Runs `work` with the archive that the flags name. Its expected failures become CommandErrors. */
+export async function withArchive<T>(
+  given: Arguments,
+  environment: Environment,
+  work: (archive: Archive) => Promise<T>,
+): Promise<T> {
+  const url = archiveUrlOf(given, environment);
+  if (url === '')
+    throw new CommandError('--from is required: the folder or s3:// URL of the archive', BAD_ARGUMENTS);
+  const keyFile = given.isGiven('backup-key-file')
+    ? given.text('backup-key-file')
+    : environment['ETCD_BACKUP_KEY_FILE'];
+  let archive: Archive | undefined;
+  let hasWarned = false;
+  const onRetry = (message: string): void => {
+    // A terminal may show a line of progress, which has to be erased first.
+    if (!hasWarned) process.stderr.write(`${process.stderr.isTTY ? '\r\x1b[K' : ''}warning: ${message}\n`);
+    hasWarned = true;
+  };
+  try {
+    archive = await openArchive(parseLocation(url, environment), keyFile ?? '', { onRetry });
+    return await work(archive);
+  } catch (error) {
+    if (error instanceof LocationError) throw new CommandError(`--from ${error.message}`, BAD_ARGUMENTS);
+    const isExpected =
+      error instanceof BackupError || (error as Error).name === 'DiskError' || 'syscall' in Object(error);
+    throw isExpected ? new CommandError((error as Error).message) : error;
+  } finally {
+    archive?.store.close();
+  }
+}

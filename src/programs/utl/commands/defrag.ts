@@ -1,0 +1,52 @@
+/** `defrag`: returns the free space in a stopped member's database to the file system. */
+import { existsSync } from 'node:fs';
+import {
+  DiskError,
+  databaseSizeFields,
+  defragmentationFields,
+  durationText,
+} from '../../../base/platform/index.js';
+import { LmdbBackend } from '../../../host/node/lmdb/backend.js';
+import { CorruptBackendError } from '../../../host/node/lmdb/check.js';
+import { CommandError } from '../../tool/command-error.js';
+import type { Call, Command } from '../command.js';
+import { DATA_DIR_FLAG, lockFolders, memberFolders, WAL_DIR_FLAG } from '../data-dir/folders.js';
+
+export const defrag: Command = {
+  operands: '',
+  example: 'defrag --data-dir /var/lib/quoin',
+  flags: [DATA_DIR_FLAG, WAL_DIR_FLAG],
+  required: ['data-dir'],
+  async run(call) {
+    const dataDir = call.text('data-dir');
+    try {
+      await defragment(dataDir, call);
+    } catch (error) {
+      const isExpected = [CommandError, CorruptBackendError, DiskError].some((type) => error instanceof type);
+      if (!isExpected) throw error;
+      throw new CommandError(`Failed to defragment etcd data[${dataDir}] (${(error as Error).message})`);
+    }
+  },
+};
+
+async function defragment(dataDir: string, call: Call): Promise<void> {
+  const folders = memberFolders(dataDir, call.text('wal-dir'));
+  const { backendPath: path } = folders;
+  if (!existsSync(path)) throw new CommandError(`open ${path}: no such file or directory`);
+  const lock = await lockFolders(folders, call);
+  try {
+    call.log.progress?.show('opening the database');
+    const backend = await LmdbBackend.open(path);
+    const began = performance.now();
+    const before = backend.size();
+    call.log.log('info', 'defragmenting', { path, ...databaseSizeFields(before) });
+    const after = await backend.defragmentAndClose(call.log.progress);
+    call.log.log('info', 'finished defragmenting directory', {
+      path,
+      ...defragmentationFields(before, after),
+      took: durationText(performance.now() - began),
+    });
+  } finally {
+    await lock.release();
+  }
+}

@@ -1,0 +1,192 @@
+/**
+ * `export-data-dir`: converts a Quoin data directory to etcd's format, with its ids, members and history. In
+ * a cluster that uses etcd's protocol, the member keeps its Raft state and rejoins the others. In one that
+ * uses Quoin's own protocol, all directories are made from the newest one, so that the logs are identical.
+ */
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { isFileProblem } from '../../../host/data-dir/takeover/inspect.js';
+import { layoutOf } from '../../../host/data-dir/takeover/layout.js';
+import { NodeDisk } from '../../../host/node/fs/disk.js';
+import { syncDirOf } from '../../../host/node/lmdb/environment.js';
+import { DAMAGE_MARK_NAME, readDamageMark } from '../../../member/lifecycle/index.js';
+import {
+  clusterVersionOf,
+  FIRST_LOG_FILE,
+  newEtcdLog,
+  newEtcdSnapshot,
+  type Promises,
+} from '../../../store/formats/index.js';
+import type { Cluster, Member } from '../../../store/membership/index.js';
+import { syncAncestors } from '../../../store/storage/ancestors.js';
+import { CommandError } from '../../tool/command-error.js';
+import { badArguments, type Call, type Command, flag } from '../command.js';
+import { FOLDER_FLAGS, memberFolders } from '../data-dir/folders.js';
+import { handBack } from '../data-dir/hand-back.js';
+import { type EntryChoice, StoppedMember } from '../data-dir/stopped-member.js';
+import { writeSnapshotFile } from '../data-dir/write-snapshot.js';
+import { NEWEST_LOG_FLAG } from './export.js';
+
+export const exportDataDir: Command = {
+  operands: '<new data dir | --in-place> --data-dir {data dir}',
+  example: 'export-data-dir /var/lib/etcd --data-dir /var/lib/quoin',
+  flags: [
+    ...FOLDER_FLAGS,
+    flag('in-place', 'bool', false, "Replace Quoin's files with etcd's in --data-dir and --wal-dir"),
+    flag(
+      'member',
+      'string',
+      '',
+      'Name or ID of the member that will use the new directory; by default, this member',
+    ),
+    NEWEST_LOG_FLAG,
+  ],
+  required: ['data-dir'],
+  async run(call) {
+    const isInPlace = call.is('in-place');
+    if (call.args.length !== (isInPlace ? 0 : 1)) {
+      throw badArguments(
+        isInPlace
+          ? 'export-data-dir --in-place takes no argument'
+          : 'export-data-dir requires exactly one argument',
+      );
+    }
+    const entries = call.is('newest-log') ? 'all' : 'committed';
+    await refuseMarked(join(call.text('data-dir'), 'member'));
+    if (!isInPlace) return exportToNewDirectory(call.args[0]!, call, entries);
+    await handBack(
+      layoutOf(call.text('data-dir'), call.text('wal-dir')),
+      call,
+      async (from, snapDir, walDir) => {
+        const member = await StoppedMember.read(from, entries);
+        try {
+          writeEtcdFiles(member, exportOf(member, call), snapDir, walDir);
+        } finally {
+          await member.close();
+        }
+      },
+    );
+  },
+};
+
+/** The member that will use the directory. */
+interface Export {
+  readonly user: Member;
+  readonly promises: Promises | undefined;
+}
+
+async function exportToNewDirectory(target: string, call: Call, entries: EntryChoice): Promise<void> {
+  if (existsSync(target) && readdirSync(target).length > 0) {
+    const isSame = resolve(target) === resolve(call.text('data-dir'));
+    const advice = isSame ? '; to convert it in place, use --in-place instead' : '';
+    throw new CommandError(`data-dir ${JSON.stringify(target)} not empty or could not be read${advice}`);
+  }
+  const member = await StoppedMember.open(
+    memberFolders(call.text('data-dir'), call.text('wal-dir')),
+    call,
+    entries,
+  );
+  try {
+    const { machine } = member;
+    const wanted = exportOf(member, call);
+    await writeDirectory(resolve(target), member, wanted);
+    call.log.log('info', 'exported', {
+      path: target,
+      'cluster-id': machine.identity!.clusterId,
+      'member-id': wanted.user.id,
+      name: wanted.user.name,
+      revision: machine.store.revision,
+      'applied-index': machine.appliedIndex,
+    });
+  } finally {
+    await member.close();
+  }
+}
+
+function exportOf(member: StoppedMember, call: Call): Export {
+  const { machine } = member;
+  const { voters } = machine.confState;
+  const isNewestLog = call.is('newest-log');
+  const promises = isNewestLog ? undefined : promisesOf(member);
+  if (voters.length > 1 && !isNewestLog && promises === undefined) {
+    throw new CommandError(
+      `the cluster has ${voters.length} voting members: stop all of them, choose the one with the newest log ` +
+        "(quoinutl verify), and create every member's directory from it with --newest-log and --member",
+    );
+  }
+  const ownId = machine.identity!.memberId;
+  const user = userOf(machine.cluster, call.text('member'), ownId);
+  if (promises !== undefined && user.id !== ownId) {
+    throw new CommandError('to create a directory for another member, stop all members and use --newest-log');
+  }
+  return { user, promises };
+}
+
+/** Returns undefined if etcd could not read the entries, in which case it cannot rejoin the others. */
+function promisesOf({ log, machine, entriesLeftOut }: StoppedMember): Promises | undefined {
+  if (log?.metadata?.protocol !== 'etcd') return undefined;
+  const { hardState } = log;
+  const commit = Math.max(hardState.commit, machine.appliedIndex);
+  return { hardState: { ...hardState, commit }, entries: entriesLeftOut };
+}
+
+function userOf(cluster: Cluster, wanted: string, ownId: bigint): Member {
+  const isWanted = ({ id, name }: Member): boolean =>
+    wanted === '' ? id === ownId : name === wanted || id.toString(16) === wanted;
+  const found = cluster.list().filter(isWanted);
+  if (found.length === 1) return found[0]!;
+  const names = cluster.list().map(({ id, name }) => `${id.toString(16)} (${name})`);
+  throw new CommandError(
+    `${JSON.stringify(wanted)} does not identify exactly one member; the members are ${names.join(', ')}`,
+  );
+}
+
+/**
+ * The directory is renamed to `member` only when complete, because etcd would start an empty cluster on
+ * partial files.
+ */
+async function writeDirectory(target: string, member: StoppedMember, wanted: Export): Promise<void> {
+  const existed = existsSync(target);
+  const staged = join(target, 'member.tmp');
+  const [snapDir, walDir] = [join(staged, 'snap'), join(staged, 'wal')];
+  try {
+    for (const dir of [snapDir, walDir]) mkdirSync(dir, { recursive: true, mode: 0o700 });
+    writeEtcdFiles(member, wanted, snapDir, walDir);
+    syncDirOf(snapDir);
+    renameSync(staged, join(target, 'member'));
+    await syncAncestors(new NodeDisk(), join(target, 'member'));
+  } catch (error) {
+    for (const path of existed ? [staged, join(target, 'member')] : [target]) {
+      rmSync(path, { recursive: true, force: true });
+    }
+    throw isFileProblem(error) ? new CommandError(error.message) : error;
+  }
+}
+
+function writeEtcdFiles(
+  { machine, backend }: StoppedMember,
+  { user, promises }: Export,
+  snapDir: string,
+  walDir: string,
+): void {
+  const { appliedIndex: index, appliedTerm: term, confState } = machine;
+  const point = { index, term, confState };
+  writeSnapshotFile(backend, join(snapDir, 'db'), false);
+  const { name, content } = newEtcdSnapshot(point, machine.cluster, clusterVersionOf(backend));
+  writeDurably(join(snapDir, name), content);
+  const identity = { clusterId: machine.identity!.clusterId, memberId: user.id };
+  writeDurably(join(walDir, FIRST_LOG_FILE), newEtcdLog(identity, point, promises));
+}
+
+function writeDurably(path: string, content: Uint8Array): void {
+  writeFileSync(path, content, { mode: 0o600, flush: true });
+  syncDirOf(path);
+}
+
+/** etcd would serve keys that differ from those of its peers. */
+async function refuseMarked(memberDir: string): Promise<void> {
+  const path = join(memberDir, DAMAGE_MARK_NAME);
+  const damage = existsSync(path) ? await readDamageMark(new NodeDisk(), memberDir) : undefined;
+  if (damage !== undefined)
+    throw new CommandError(`${damage.message}. To use this data anyway, delete ${path}`);
+}

@@ -1,0 +1,67 @@
+/** `hashkv`: the hash of the keys in a snapshot file or a stopped member's data, as a running member would compute it. */
+import { statSync } from 'node:fs';
+import { ToolFlagError } from '../../../base/flags/pflag.js';
+import { importSnapshot } from '../../../store/formats/index.js';
+import { Store } from '../../../store/mvcc/index.js';
+import { MemoryBackend } from '../../../store/storage/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import { type Call, type Command, flag } from '../command.js';
+import { memberFolders, WAL_DIR_FLAG } from '../data-dir/folders.js';
+import { StoppedMember } from '../data-dir/stopped-member.js';
+import { checkFormat, numberField, printFields } from '../output.js';
+import { checkedBoltFile, integrityError, openSnapshot } from '../snapshot-input.js';
+
+const RECORDS_PER_STEP = 10_000;
+
+export const hashKv: Command = {
+  operands: '<filename or data directory>',
+  example: 'hashkv backup.db',
+  flags: [flag('rev', 'uint', 0, 'Highest revision to hash; 0 means the latest'), WAL_DIR_FLAG],
+  async run(call) {
+    checkFormat(call.format);
+    const [path] = call.args;
+    if (path === undefined || call.args.length !== 1) {
+      throw new ToolFlagError(`accepts 1 arg(s), received ${call.args.length}`);
+    }
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) await hashMember(path, call);
+    else await hashFile(path, call);
+  },
+};
+
+async function hashMember(path: string, call: Call): Promise<void> {
+  const member = await StoppedMember.open(memberFolders(path, call.text('wal-dir')), call);
+  try {
+    printHash(member.machine.store, call);
+  } finally {
+    await member.close();
+  }
+}
+
+async function hashFile(path: string, call: Call): Promise<void> {
+  const source = openSnapshot(path, 'stat');
+  const backend = new MemoryBackend();
+  try {
+    const file = checkedBoltFile(source, 'if-present');
+    const identity = { clusterId: 0n, memberId: 0n };
+    await importSnapshot(file, backend, { identity, members: [], bumpRevision: 0 });
+    const store = new Store(backend, { hashSeed: 1 });
+    store.restore();
+    printHash(store, call);
+  } catch (error) {
+    throw integrityError(error);
+  } finally {
+    source.close();
+  }
+}
+
+function printHash(store: Store, call: Call): void {
+  const run = store.hashKv(call.number('rev'));
+  while (!run.step(RECORDS_PER_STEP));
+  if (run.status === 'future') throw new CommandError('mvcc: required revision is a future revision');
+  if (run.status === 'compacted') throw new CommandError('mvcc: required revision has been compacted');
+  printFields(call.format, [
+    numberField('hash', 'Hash', 'HASH', run.hash),
+    numberField('hashRevision', 'Hash revision', 'HASH REVISION', run.hashRevision),
+    numberField('compactRevision', 'Compact revision', 'COMPACT REVISION', run.compactRevision),
+  ]);
+}

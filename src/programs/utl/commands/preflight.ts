@@ -1,0 +1,102 @@
+/** `preflight`: whether Quoin can take over the data directory of a stopped etcd member. It changes nothing. */
+import { type Inspection, inspectTakeover } from '../../../host/data-dir/takeover/inspect.js';
+import {
+  checkPreflightFormat,
+  concludePreflight,
+  type PreflightReport,
+  type Remark,
+  takeoverSeconds,
+} from '../../tool/preflight-report.js';
+import { humanBytes } from '../../tool/size.js';
+import { badArguments, type Command, flag } from '../command.js';
+import { FOLDER_FLAGS } from '../data-dir/folders.js';
+
+export const preflight: Command = {
+  operands: '--data-dir {data dir}',
+  example: 'preflight --data-dir /var/lib/etcd',
+  flags: [flag('autopilot', 'bool', false, 'Quoin will run with --autopilot'), ...FOLDER_FLAGS],
+  required: ['data-dir'],
+  async run(call) {
+    if (call.args.length > 0) throw badArguments('preflight takes no argument: use --data-dir');
+    checkPreflightFormat(call.format);
+    const inspection = await inspectTakeover(
+      call.text('data-dir'),
+      call.text('wal-dir'),
+      call.is('autopilot'),
+    );
+    concludePreflight(reportOf(inspection, call.text('wal-dir')), call.format, (line) => console.log(line));
+  },
+};
+
+function reportOf(inspection: Inspection, walDir: string): PreflightReport {
+  const { layout, etcd } = inspection;
+  if (etcd === undefined)
+    return { facts: [layout.dataDir], blockers: blockersOf(inspection), warnings: [], needs: [] };
+  const { identity, membership } = etcd.taken;
+  const { cluster, confState, clusterVersion } = membership;
+  const namesOf = (ids: readonly bigint[]): string =>
+    ids
+      .map((id) => cluster.get(id)?.name || id.toString(16))
+      .sort()
+      .join(', ');
+  const peers = {
+    code: 'peers-unchecked',
+    message:
+      'The other members were not checked. Run `quoinctl preflight --endpoints=...` while the cluster is up.',
+  };
+  const removed = {
+    code: 'member-removed',
+    message:
+      'The member was removed from its cluster. The autopilot keeps its data as a copy, and joins as a new member.',
+  };
+  return {
+    facts: [
+      `${layout.dataDir}: member ${namesOf([identity.memberId])} of cluster ${identity.clusterId.toString(16)}, cluster version ${clusterVersion || 'not set'}`,
+      `Voters: ${namesOf(confState.voters)}. Learners: ${namesOf(confState.learners) || 'none'}.`,
+    ],
+    blockers: etcd.space
+      .filter(({ neededBytes, freeBytes }) => neededBytes > freeBytes)
+      .map(({ dirs, neededBytes, freeBytes }) => ({
+        code: 'no-space',
+        message: `${dirs[0]} has ${humanBytes(freeBytes)} free, and the takeover may need ${humanBytes(neededBytes)}.`,
+      })),
+    warnings: [
+      ...etcd.warnings.map((message) => ({ code: 'v2-keys', message: `${message}.` })),
+      ...(cluster.isRemoved(identity.memberId) ? [removed] : []),
+      ...(cluster.list().length > 1 ? [peers] : []),
+    ],
+    needs: [
+      ...etcd.space.map(({ dirs, neededBytes, freeBytes }) => ({
+        code: 'disk',
+        message: `Free disk space: up to ${humanBytes(neededBytes)} in ${dirs[0]}, which has ${humanBytes(freeBytes)}.`,
+      })),
+      { code: 'time', message: `Time: about ${takeoverSeconds(etcd.databaseBytes)} s.` },
+      {
+        code: 'flags',
+        message: `Flags: the same as etcd's${walDir === '' ? '' : `, including --wal-dir=${walDir}`}.`,
+      },
+    ],
+  };
+}
+
+function blockersOf({ layout, contents, blockers, isEtcdRunning }: Inspection): Remark[] {
+  if (isEtcdRunning) {
+    return [
+      {
+        code: 'etcd-running',
+        message: `etcd is running on ${layout.dataDir}. Stop it, or check the running cluster with \`quoinctl preflight --endpoints=...\`.`,
+      },
+    ];
+  }
+  if (blockers.length > 0) return blockers.map((message) => ({ code: 'data-refused', message }));
+  const found = {
+    quoin: 'It already holds a Quoin member.',
+    switching: 'A switch between etcd and Quoin was interrupted. Start Quoin to finish it.',
+  }[String(contents)];
+  return [
+    {
+      code: 'no-etcd-data',
+      message: `${layout.dataDir} does not hold an etcd member. ${found ?? 'Check --data-dir and --wal-dir.'}`,
+    },
+  ];
+}

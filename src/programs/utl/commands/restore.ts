@@ -1,0 +1,215 @@
+/** `restore`: a state from an archive, as the data directory of a new member or as a snapshot file. It only reads the archive. */
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { timeText } from '../../../base/platform/index.js';
+import { restoreFolder } from '../../../host/data-dir/backup/folders.js';
+import { installState, type Origin, tokenFor } from '../../../host/data-dir/backup/install.js';
+import { NodeWorkspace, withCleanUp, withWorkspace } from '../../../host/node/backup/workspace.js';
+import { DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
+import { NodeDisk } from '../../../host/node/fs/disk.js';
+import {
+  choose,
+  isRecent,
+  pointText,
+  type Replica,
+  replayTo,
+  restoredRevision,
+  type Summary,
+  summarizeAll,
+  type Workspace,
+} from '../../../member/backup/index.js';
+import { openDataDir, Wal } from '../../../store/storage/index.js';
+import { ageText } from '../../tool/age-text.js';
+import { ARCHIVE_FLAGS, TARGET_FLAGS, targetOf, withArchive } from '../../tool/archive-flags.js';
+import { CommandError } from '../../tool/command-error.js';
+import { StepProgress } from '../../tool/step-progress.js';
+import { badArguments, type Call, type Command, flag } from '../command.js';
+import { writeSnapshotFile } from '../data-dir/write-snapshot.js';
+import { checkListFormat } from '../output.js';
+import {
+  checkTarget,
+  commandErrorOf,
+  flagsOf,
+  newCluster,
+  type RestoreFlags,
+  snapshotRestore,
+} from './snapshot-restore.js';
+
+const MEMBER_FLAGS = snapshotRestore.flags.filter(
+  ({ name }) => !['bump-revision', 'mark-compacted'].includes(name),
+);
+
+/** The highest revision that a store can hold is 2^48 - 1, and the cluster needs room to grow. */
+const BUMP_MAX = 2 ** 47;
+
+interface Replayed {
+  readonly replica: Replica;
+  readonly origin: Origin;
+}
+
+type Replay = (workspace: Workspace) => Promise<Replayed>;
+
+export const restore: Command = {
+  operands:
+    '--from {archive} [--to-time {time} | --to-revision {revision}] [--data-dir {dir} | --output {file}]',
+  example: 'restore --from s3://backups/prod --to-time "10m ago" --data-dir restored.etcd',
+  flags: [
+    ...ARCHIVE_FLAGS,
+    ...TARGET_FLAGS,
+    flag(
+      'output',
+      'string',
+      '',
+      'Write a snapshot file, which etcd can restore, instead of a data directory',
+    ),
+    flag(
+      'bump-revision',
+      'uint',
+      0,
+      'How much to raise the revision; if not set, it rises above all in the archive',
+    ),
+    flag(
+      'mark-compacted',
+      'bool',
+      true,
+      'Mark the raised revision as compacted; false keeps the revision and the history',
+    ),
+    ...MEMBER_FLAGS,
+  ],
+  async run(call) {
+    checkListFormat(call.format);
+    if (call.args.length > 0) throw badArguments('restore takes no arguments: name the archive with --from');
+    const target = targetOf(call);
+    const bump = bumpOf(call);
+    const flags = flagsOf(call);
+    const path = call.isGiven('output') ? call.text('output') : flags.dataDir || `${flags.name}.etcd`;
+    await checkDestination(call, flags, path);
+    const progress = new StepProgress();
+    const { replica, origin, summary } = await withArchive(call, process.env, async (archive) => {
+      const summaries = await summarizeAll(archive);
+      const summary = await choose(
+        archive,
+        summaries,
+        target,
+        call.text('timeline'),
+        Date.now(),
+        progress.warn,
+      );
+      if (target.kind === 'latest' && !isRecent(summary, Date.now())) progress.warn(endText(summary));
+      const replay: Replay = async (workspace) => {
+        const parts = { archive, workspace, onProgress: progress.show, warn: progress.warn };
+        const replica = await replayTo(parts, summary, target);
+        const { index, revision } = replica.point;
+        const newRevision = bump === undefined ? restoredRevision(summaries) : revision + bump;
+        return { replica, origin: { timeline: summary.timeline.id, index, revision, newRevision } };
+      };
+      const replayed = await (call.isGiven('output')
+        ? toFile(path, replay)
+        : toDataDir(path, flags, replay, call));
+      return { ...replayed, summary };
+    }).finally(() => progress.clear());
+    report(call, path, origin, replica, summary);
+  },
+};
+
+function endText(summary: Summary): string {
+  const { time } = summary.last;
+  const ageMs = Date.now() - time;
+  const age = ageMs > 0 ? `${ageText(ageMs)} ago` : 'which is in the future';
+  return `timeline ${summary.id} ends at ${timeText(time)}, ${age}; any later changes are not included`;
+}
+
+/** Returns undefined for the default, which depends on the archive. */
+function bumpOf(call: Call): number | undefined {
+  const bump = call.number('bump-revision');
+  if (bump > BUMP_MAX) throw badArguments(`--bump-revision must be at most ${BUMP_MAX}`);
+  if (call.is('mark-compacted')) return call.isGiven('bump-revision') ? bump : undefined;
+  if (bump > 0) throw badArguments('--mark-compacted required if --revision-bump > 0');
+  return 0;
+}
+
+async function checkDestination(call: Call, flags: RestoreFlags, path: string): Promise<void> {
+  if (!call.isGiven('output')) {
+    await newCluster(flags, call.log);
+    return checkTarget(path, flags.walDir);
+  }
+  const other = MEMBER_FLAGS.find(({ name }) => call.isGiven(name));
+  if (other !== undefined) throw badArguments(`--output and --${other.name} cannot be set at the same time`);
+  if (path === '') throw badArguments('--output needs the name of a file');
+  if (existsSync(path)) throw new CommandError(`output ${JSON.stringify(path)} exists`);
+  if (!existsSync(dirname(path)))
+    throw new CommandError(`the directory of ${JSON.stringify(path)} does not exist`);
+}
+
+function toFile(path: string, replay: Replay): Promise<Replayed> {
+  return withWorkspace(async (workspace) => {
+    const { replica, origin } = await replay(workspace);
+    try {
+      await (origin.newRevision > origin.revision ? replica.raiseTo(origin.newRevision) : replica.settle());
+      writeSnapshotFile(replica.backend, path);
+      return { replica, origin };
+    } finally {
+      await replica.remove();
+    }
+  }, dirname(path));
+}
+
+async function toDataDir(path: string, flags: RestoreFlags, replay: Replay, call: Call): Promise<Replayed> {
+  const disk = new NodeDisk();
+  const existed = existsSync(path);
+  const folders = await openDataDir(
+    disk,
+    resolve(path),
+    flags.walDir === '' ? {} : { walDir: resolve(flags.walDir) },
+  );
+  const lock = await DataDirLock.acquire(folders.path, { walDir: folders.walDir }).catch((error: unknown) => {
+    throw commandErrorOf(error);
+  });
+  try {
+    if (existsSync(folders.backendPath) || (await Wal.exists(disk, folders.walDir))) {
+      throw new CommandError(
+        `data-dir ${JSON.stringify(path)} was filled by another process during the restore`,
+      );
+    }
+    const workspace = new NodeWorkspace(restoreFolder(folders));
+    let unwanted = [existed ? folders.memberDir : folders.path, folders.walDir];
+    const cleanUp = (): void => {
+      for (const each of unwanted) rmSync(each, { recursive: true, force: true });
+    };
+    return await withCleanUp(cleanUp, async () => {
+      mkdirSync(workspace.path, 0o700);
+      const { replica, origin } = await replay(workspace);
+      await replica.settle();
+      await replica.backend.close();
+      const initialClusterToken = tokenFor(flags.initialClusterToken, origin);
+      const start = await newCluster({ ...flags, initialClusterToken }, call.log);
+      await installState(disk, folders, join(workspace.path, replica.name, 'db'), origin, start);
+      unwanted = [workspace.path];
+      return { replica, origin };
+    });
+  } finally {
+    await lock.release();
+  }
+}
+
+function report(
+  call: Call,
+  path: string,
+  origin: Origin,
+  { point, machine }: Replica,
+  summary: Summary,
+): void {
+  const keys = machine.store.keyCount;
+  if (call.format === 'json') return console.log(JSON.stringify({ path, ...origin, time: point.time, keys }));
+  console.log(
+    `Restored ${pointText(point)} of timeline ${summary.id} to ${path}: ${keys} ${keys === 1 ? 'key' : 'keys'}.`,
+  );
+  if (origin.newRevision > origin.revision) {
+    console.log(`The revision was raised to ${origin.newRevision} and marked as compacted.`);
+  }
+  const { clusterId, createdAt, parent } = summary.timeline;
+  if (parent !== undefined)
+    console.log(
+      `Cluster ${clusterId} began this timeline at ${timeText(createdAt)}, from timeline ${parent.timeline}.`,
+    );
+}

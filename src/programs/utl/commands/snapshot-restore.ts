@@ -1,0 +1,263 @@
+/**
+ * `snapshot restore`: makes the data directory of a member of a new cluster from a file. Every member of that cluster is
+ * restored from the same file, each under its own name; they then start without a leader and elect one.
+ *
+ * The log is made last: until then a server refuses the directory.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { LogSink } from '../../../base/platform/index.js';
+import { ConfigError } from '../../../host/config/config-error.js';
+import { parseInitialCluster } from '../../../host/config/endpoints.js';
+import { parseMemberUrls, UrlError } from '../../../host/config/urls.js';
+import { type Database, openDatabase } from '../../../host/data-dir/database.js';
+import { createRestoredLog } from '../../../host/data-dir/restored-log.js';
+import { systemClock } from '../../../host/node/clock.js';
+import { DataDirInUseError, DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
+import { NodeDisk } from '../../../host/node/fs/disk.js';
+import { resolveHost } from '../../../host/node/net/host-resolver.js';
+import { systemRandom } from '../../../host/node/random.js';
+import { BootstrapError, type FirstStart, firstStart } from '../../../member/lifecycle/index.js';
+import type { BoltFile } from '../../../store/bolt/index.js';
+import { type Imported, importSnapshot, SnapshotError } from '../../../store/formats/index.js';
+import type { Member } from '../../../store/membership/index.js';
+import { CorruptStoreError, Store } from '../../../store/mvcc/index.js';
+import { openDataDir, Wal } from '../../../store/storage/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import { badArguments, type Call, type Command, flag } from '../command.js';
+import { withSnapshotOfDatabase } from '../data-dir/database-copy.js';
+import { checkedBoltFile, integrityError, isQuoinDatabase, openSnapshot } from '../snapshot-input.js';
+
+export interface RestoreFlags {
+  readonly name: string;
+  readonly dataDir: string;
+  readonly walDir: string;
+  readonly initialCluster: string;
+  readonly initialClusterToken: string;
+  readonly initialAdvertisePeerUrls: string;
+  readonly skipHashCheck: boolean;
+  readonly bumpRevision: number;
+  readonly markCompacted: boolean;
+}
+
+const MAP_BYTES_DEFAULT = 10_737_418_240;
+
+export const snapshotRestore: Command = {
+  operands: '<filename> --data-dir {output dir} [options]',
+  example: 'snapshot restore backup.db --data-dir restored.etcd',
+  flags: [
+    flag('bump-revision', 'uint', 0, 'How much to increase the latest revision after restore'),
+    flag('data-dir', 'string', '', "Path of the data directory to create ('${name}.etcd' if none given)"),
+    flag(
+      'initial-advertise-peer-urls',
+      'string',
+      'http://localhost:2380',
+      "This member's peer URLs, comma-separated",
+    ),
+    flag(
+      'initial-cluster',
+      'string',
+      'default=http://localhost:2380',
+      'Members of the new cluster, as NAME=URL,NAME=URL',
+    ),
+    flag(
+      'initial-cluster-token',
+      'string',
+      'etcd-cluster',
+      'Token that distinguishes the new cluster from others',
+    ),
+    flag(
+      'initial-memory-map-size',
+      'uint',
+      MAP_BYTES_DEFAULT,
+      'Accepted for compatibility with etcdutl; has no effect',
+    ),
+    flag(
+      'mark-compacted',
+      'bool',
+      false,
+      'Mark the bumped revision as compacted (required with --bump-revision)',
+    ),
+    flag('name', 'string', 'default', 'Human-readable name of this member'),
+    flag(
+      'skip-hash-check',
+      'bool',
+      false,
+      'Do not require the integrity hash (for a file copied from a data directory)',
+    ),
+    flag('wal-dir', 'string', '', 'Path to a dedicated directory for the write-ahead log'),
+  ],
+  async run(call) {
+    const [path] = call.args;
+    if (path === undefined || call.args.length !== 1) {
+      throw badArguments('snapshot restore requires exactly one argument');
+    }
+    const flags = flagsOf(call);
+    if (flags.bumpRevision > 0 !== flags.markCompacted) {
+      throw badArguments('--mark-compacted required if --revision-bump > 0');
+    }
+    await restore(path, flags, call.log);
+  },
+};
+
+export function flagsOf(call: Call): RestoreFlags {
+  return {
+    name: call.text('name'),
+    dataDir: call.text('data-dir'),
+    walDir: call.text('wal-dir'),
+    initialCluster: call.text('initial-cluster'),
+    initialClusterToken: call.text('initial-cluster-token'),
+    initialAdvertisePeerUrls: call.text('initial-advertise-peer-urls'),
+    skipHashCheck: call.is('skip-hash-check'),
+    bumpRevision: call.number('bump-revision'),
+    markCompacted: call.is('mark-compacted'),
+  };
+}
+
+async function restore(path: string, flags: RestoreFlags, log: LogSink): Promise<void> {
+  const dataDir = flags.dataDir === '' ? `${flags.name}.etcd` : flags.dataDir;
+  const start = await newCluster(flags, log);
+  checkTarget(dataDir, flags.walDir);
+  const walDir = flags.walDir === '' ? `${dataDir}/member/wal` : flags.walDir;
+  const fields = { path, 'wal-dir': walDir, 'data-dir': dataDir };
+  log.log('info', 'restoring snapshot', fields);
+  const fill = async (file: BoltFile, backend: Database): Promise<void> => {
+    const { metadata: identity, founders: members } = start;
+    const { bumpRevision } = flags;
+    noteImported(await importSnapshot(file, backend, { identity, members, bumpRevision }), flags, log);
+    log.progress?.show('checking the restored data');
+  };
+  const source = openSnapshot(path, 'open');
+  try {
+    if (flags.skipHashCheck && isQuoinDatabase(source)) {
+      await fillDataDir(dataDir, flags, start, (backend) =>
+        withSnapshotOfDatabase(path, `${backend.path}.snapshot`, log, (file) => fill(file, backend)),
+      );
+    } else {
+      const file = checkedBoltFile(source, flags.skipHashCheck ? 'skip' : 'required', log.progress);
+      source.showReads(log.progress, 'restoring the records');
+      await fillDataDir(dataDir, flags, start, (backend) => fill(file, backend));
+    }
+  } catch (error) {
+    throw commandErrorOf(error);
+  } finally {
+    source.close();
+  }
+  for (const member of start.founders) noteMember(member, start, log);
+  log.log('info', 'restored snapshot', fields);
+}
+
+/** Ids and members of the cluster that the restored members will be. */
+export async function newCluster(flags: RestoreFlags, log: LogSink): Promise<FirstStart> {
+  try {
+    const advertised = flags.initialAdvertisePeerUrls.split(',');
+    return await firstStart(
+      {
+        name: flags.name,
+        initialCluster: parseInitialCluster(flags.initialCluster),
+        initialClusterState: 'new',
+        initialClusterToken: flags.initialClusterToken,
+        advertisePeerUrls: parseMemberUrls(advertised).map((url) => url.text),
+      },
+      {
+        sha1: (bytes) => createHash('sha1').update(bytes).digest(),
+        clock: systemClock,
+        sink: log,
+        resolveHost,
+      },
+    );
+  } catch (error) {
+    throw commandErrorOf(error);
+  }
+}
+
+/** Errors that the operator can fix become command errors. Anything else is a bug. */
+export function commandErrorOf(error: unknown): unknown {
+  const isExpected =
+    error instanceof BootstrapError ||
+    error instanceof ConfigError ||
+    error instanceof UrlError ||
+    error instanceof SnapshotError ||
+    error instanceof DataDirInUseError ||
+    error instanceof CorruptStoreError;
+  return isExpected ? new CommandError(error.message) : integrityError(error);
+}
+
+export function checkTarget(dataDir: string, walDir: string): void {
+  if (existsSync(dataDir) && !isEmptyDir(dataDir)) {
+    throw new CommandError(`data-dir ${JSON.stringify(dataDir)} not empty or could not be read`);
+  }
+  if (walDir !== '' && existsSync(walDir)) {
+    throw new CommandError(`wal-dir ${JSON.stringify(walDir)} exists`);
+  }
+}
+
+/** The file `lock` is what Quoin 0.2 leaves when `member` is removed. */
+function isEmptyDir(path: string): boolean {
+  try {
+    return readdirSync(path).every((name) => name === 'lock');
+  } catch {
+    return false;
+  }
+}
+
+/** Creates the directory, fills its backend, and creates a log that starts where that state ends. */
+async function fillDataDir(
+  dataDir: string,
+  flags: RestoreFlags,
+  start: FirstStart,
+  fill: (backend: Database) => Promise<void>,
+): Promise<void> {
+  const disk = new NodeDisk();
+  const walDir = flags.walDir === '' ? {} : { walDir: resolve(flags.walDir) };
+  const existed = existsSync(dataDir);
+  const folders = await openDataDir(disk, resolve(dataDir), walDir);
+  const lock = await DataDirLock.acquire(folders.path, { walDir: folders.walDir });
+  if (existsSync(folders.backendPath) || (await Wal.exists(disk, folders.walDir))) {
+    await lock.release();
+    throw new CommandError(
+      `data-dir ${JSON.stringify(dataDir)} was filled by another process during the restore`,
+    );
+  }
+  try {
+    const backend = await openDatabase(folders.backendPath);
+    try {
+      await fill(backend);
+      // Load the data as the server will, so that a failure shows now rather than at startup.
+      new Store(backend, { hashSeed: Math.floor(systemRandom.float() * 2 ** 32) }).restore();
+    } finally {
+      await backend.close();
+    }
+    await createRestoredLog(disk, folders.walDir, start);
+  } catch (error) {
+    // This command created all of these files.
+    const made = existed ? folders.memberDir : folders.path;
+    for (const path of [made, folders.walDir]) rmSync(path, { recursive: true, force: true });
+    throw error;
+  } finally {
+    await lock.release();
+  }
+}
+
+function noteImported(imported: Imported, { bumpRevision }: RestoreFlags, log: LogSink): void {
+  for (const bucket of imported.unknownBuckets) {
+    log.log('warn', 'a bucket that is not of etcd was left out', { bucket });
+  }
+  if (bumpRevision === 0) return;
+  log.log('info', 'bumping latest revision', {
+    'latest-revision': imported.revisionBefore,
+    'bump-amount': bumpRevision,
+    'new-latest-revision': imported.revision,
+  });
+  log.log('info', 'marking revision compacted', { revision: imported.compactRevision });
+}
+
+function noteMember(member: Member, { metadata }: FirstStart, log: LogSink): void {
+  log.log('info', 'added member', {
+    'cluster-id': metadata.clusterId,
+    'added-peer-id': member.id,
+    'added-peer-peer-urls': member.peerUrls,
+    'added-peer-is-learner': member.isLearner,
+  });
+}

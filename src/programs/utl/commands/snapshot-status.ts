@@ -1,0 +1,48 @@
+/** `snapshot status`: what is in a file. */
+
+import { readSnapshotStatus, type SnapshotStatus } from '../../../store/formats/index.js';
+import { humanBytes } from '../../tool/size.js';
+import { badArguments, type Command } from '../command.js';
+import { checkFormat, type Field, numberField, printFields } from '../output.js';
+import { checkedBoltFile, integrityError, openSnapshot } from '../snapshot-input.js';
+
+export const snapshotStatus: Command = {
+  operands: '<filename>',
+  example: 'snapshot status backup.db --write-out=table',
+  flags: [],
+  async run(call) {
+    checkFormat(call.format);
+    if (call.args.length !== 1) throw badArguments('snapshot status requires exactly one argument');
+    const source = openSnapshot(call.args[0]!, 'stat');
+    try {
+      const steps = readSnapshotStatus(checkedBoltFile(source, 'if-present', call.log.progress));
+      let step = steps.next();
+      while (step.done !== true) step = steps.next();
+      call.log.progress?.clear();
+      printFields(call.format, fieldsOf(step.value));
+    } catch (error) {
+      throw integrityError(error);
+    } finally {
+      source.close();
+    }
+  },
+};
+
+function fieldsOf({ hash, revision, totalKeys, totalBytes, version }: SnapshotStatus): Field[] {
+  const row = [
+    numberField('hash', 'Hash', 'HASH', hash, hash.toString(16)),
+    numberField('revision', 'Revision', 'REVISION', revision),
+    numberField('totalKey', 'Keys', 'TOTAL KEYS', totalKeys),
+    numberField('totalSize', 'Size', 'TOTAL SIZE', totalBytes, humanBytes(totalBytes)),
+  ];
+  // Files from before etcd 3.6 have no version, and etcdutl then omits the field.
+  if (version !== '') {
+    row.push({
+      simple: version,
+      json: ['version', version],
+      fields: ['Version', version],
+      table: ['VERSION', version],
+    });
+  }
+  return row;
+}

@@ -1,0 +1,80 @@
+/** What the files of a stopped member, or of one of its copies, tell about themselves. */
+import { join } from 'node:path';
+import { adopt, makeFolder } from '../../../host/data-dir/copies/files.js';
+import { isPresent } from '../../../host/data-dir/takeover/layout.js';
+import { NodeDisk } from '../../../host/node/fs/disk.js';
+import { type CopyNote, HISTORY_NAME, readHistory, writeHistory } from '../../../member/lifecycle/index.js';
+import type { Identity } from '../../../store/state-machine/index.js';
+import type { MemberFolders } from './folders.js';
+import { type IntactLog, readIntactLog, StoppedMember } from './stopped-member.js';
+
+export type Position = Pick<CopyNote, 'clusterId' | 'memberId' | 'history' | 'index' | 'term'>;
+
+export interface DataFacts extends Position {
+  readonly log: IntactLog['state'];
+  /** `sound` if the state can be read, which a complete log makes possible without a database. */
+  readonly database: 'sound' | 'damaged' | 'missing';
+  readonly revision: number | undefined;
+}
+
+/** Reads all the data. */
+export async function factsOf(folders: MemberFolders): Promise<DataFacts> {
+  const { intact, state: log } = await readIntactLog(folders);
+  const hasDatabase = isPresent(folders.backendPath);
+  // Damaged files may trip any assertion.
+  const member = await StoppedMember.read(folders, log === 'sound' ? 'committed' : 'none').catch(
+    () => undefined,
+  );
+  await member?.close();
+  const machine = hasDatabase || log === 'sound' ? member?.machine : undefined;
+  const identity = intact?.metadata ?? machine?.identity;
+  return {
+    log,
+    database: machine !== undefined ? 'sound' : hasDatabase ? 'damaged' : 'missing',
+    clusterId: identity?.clusterId.toString(16),
+    memberId: identity?.memberId.toString(16),
+    history: identity && (await historyIn(folders, identity)),
+    index: machine?.appliedIndex ?? intact?.hardState.commit,
+    term: machine?.appliedTerm,
+    revision: machine?.store.revision,
+  };
+}
+
+export async function historyIn(folders: MemberFolders, identity: Identity): Promise<string | undefined> {
+  const { history, memberId } = await historyFileOf(folders);
+  return memberId === identity.memberId.toString(16) ? history : undefined;
+}
+
+/** The file is replaced as a whole, so it can be read beside a running member. */
+export async function historyFileOf({ memberDir, segmentSuffix }: MemberFolders): Promise<Position> {
+  // Release 0.3 knew no histories, and left its damaged files beside the data in use.
+  const record =
+    segmentSuffix || !isPresent(memberDir) ? undefined : await readHistory(new NodeDisk(), memberDir);
+  return { history: record?.id, clusterId: record?.clusterId, memberId: record?.memberId };
+}
+
+/** A repair leaves the history file in use. Without one, the restored member would follow any history. */
+export async function addHistoryFile(
+  place: MemberFolders,
+  note: CopyNote,
+  inUse: MemberFolders,
+): Promise<void> {
+  const { history: id, clusterId, memberId } = note;
+  const path = join(place.memberDir, HISTORY_NAME);
+  if (id === undefined || clusterId === undefined || memberId === undefined || isPresent(path)) return;
+  const disk = new NodeDisk();
+  const present = await readHistory(disk, inUse.memberDir);
+  makeFolder(place.memberDir);
+  await writeHistory(disk, place.memberDir, {
+    clusterId,
+    memberId,
+    id,
+    splitOff: present?.id === id ? present.splitOff : [],
+  });
+  adopt(path);
+}
+
+/** The note of a copy that a person has made, and that only a person may delete. */
+export function keptNote(reason: string, { clusterId, memberId, history, index, term }: Position): CopyNote {
+  return { reason, wallTime: Date.now(), clusterId, memberId, history, index, term, isKept: true };
+}

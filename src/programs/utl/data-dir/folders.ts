@@ -1,0 +1,89 @@
+/** The directories of a stopped member, as given by the flags. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { ToolFlag } from '../../../base/flags/pflag.js';
+import { restoreFolder, standbyFolder } from '../../../host/data-dir/backup/folders.js';
+import { type Contents, contentsOf } from '../../../host/data-dir/takeover/contents.js';
+import { databaseDirOf, layoutOf } from '../../../host/data-dir/takeover/layout.js';
+import {
+  DataDirInUseError,
+  DataDirLock,
+  type DataDirLockOptions,
+} from '../../../host/node/fs/data-dir-lock.js';
+import { CommandError } from '../../tool/command-error.js';
+import { fileProblem } from '../../tool/file-problem.js';
+import { type Call, flag } from '../command.js';
+
+export interface MemberFolders {
+  readonly path: string;
+  readonly memberDir: string;
+  readonly walDir: string;
+  readonly backendPath: string;
+  /** Ends the names of the log's segments in a copy that release 0.3 has made. */
+  readonly segmentSuffix?: string;
+}
+
+export const DATA_DIR_FLAG = flag(
+  'data-dir',
+  'string',
+  '',
+  'Required. The data directory of a stopped member',
+);
+export const WAL_DIR_FLAG = flag('wal-dir', 'string', '', "The member's --wal-dir, if it has one");
+export const FOLDER_FLAGS: readonly ToolFlag[] = [DATA_DIR_FLAG, WAL_DIR_FLAG];
+
+/** A time-out of 0 means waiting for the lock indefinitely. */
+const FOREVER_MS = Number.POSITIVE_INFINITY;
+
+/** The directories of Quoin's data below `path`. Throws CommandError if there are none. */
+export function memberFolders(path: string, walDir = ''): MemberFolders {
+  const memberDir = join(resolve(path), 'member');
+  const layout = layoutOf(path, walDir);
+  let contents: Contents;
+  try {
+    readdirSync(memberDir);
+    contents = contentsOf(layout);
+  } catch (error) {
+    const failed = (error as NodeJS.ErrnoException).path ?? memberDir;
+    throw new CommandError(`${path} is not a data directory: open ${failed}: ${fileProblem(error)}`);
+  }
+  if (contents === 'etcd') {
+    throw new CommandError(`${path} was written by etcd: start quoin on it to take it over`);
+  }
+  if (contents === 'switching') {
+    throw new CommandError(
+      `a switch of ${path} between etcd and Quoin was interrupted: start quoin on it, or run export-data-dir --in-place`,
+    );
+  }
+  const folders = {
+    path: layout.dataDir,
+    memberDir,
+    walDir: layout.walDir,
+    backendPath: join(databaseDirOf(layout), 'db'),
+  };
+  // These have no log yet, which would look like damage.
+  if (contents === 'none' && existsSync(standbyFolder(folders))) {
+    throw new CommandError(`${path} belongs to a standby, which has no member's data until it is promoted`);
+  }
+  if (contents === 'none' && existsSync(restoreFolder(folders))) {
+    throw new CommandError(`a restore into ${path} has not finished`);
+  }
+  return folders;
+}
+
+/** Locks the directories against members. Throws CommandError if a member is running there. */
+export async function lockFolders(
+  { path, walDir }: Pick<MemberFolders, 'path' | 'walDir'>,
+  call: Pick<Call, 'number'>,
+  options: Pick<DataDirLockOptions, 'isReader'> = {},
+): Promise<DataDirLock> {
+  const timeoutMs = call.number('timeout');
+  const waitLimitMs = timeoutMs === 0 ? FOREVER_MS : timeoutMs;
+  try {
+    const walFolder = existsSync(walDir) ? { walDir } : {};
+    return await DataDirLock.acquire(path, { ...walFolder, ...options, waitLimitMs });
+  } catch (error) {
+    if (error instanceof DataDirInUseError) throw new CommandError(error.message);
+    throw error;
+  }
+}

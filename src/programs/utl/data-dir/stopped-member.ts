@@ -1,0 +1,213 @@
+/**
+ * The state of a stopped member as startup would build it: the database, with the later log entries applied.
+ * Nothing is written to the data directory.
+ */
+import { existsSync } from 'node:fs';
+import { DiskError } from '../../../base/platform/index.js';
+import { DamageError } from '../../../base/stdx/index.js';
+import { NODE_CRC32 } from '../../../host/node/checksum.js';
+import type { DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
+import { NodeDisk } from '../../../host/node/fs/disk.js';
+import { LmdbFileReader } from '../../../host/node/lmdb/reader.js';
+import type { EntryFormat } from '../../../member/server/index.js';
+import { type ConfState, type Entry, EntryKind } from '../../../raft/index.js';
+import { HeaderEncoder, ReplicatedRequestView } from '../../../rpc/wire/index.js';
+import { changedConfState } from '../../../store/formats/index.js';
+import { Cluster } from '../../../store/membership/index.js';
+import { type BackendReader, Store } from '../../../store/mvcc/index.js';
+import { readIdentity, readStatePoint, StateMachine } from '../../../store/state-machine/index.js';
+import {
+  CorruptWalError,
+  MemoryBackend,
+  OverlayBackend,
+  type Replay,
+  recoverWal,
+  Wal,
+} from '../../../store/storage/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import type { Call } from '../command.js';
+import { entryFormatOf } from '../log/entry-format.js';
+import { lockFolders, type MemberFolders } from './folders.js';
+import { ReadOnlyDisk } from './read-only-disk.js';
+import { recordsOf } from './verified-records.js';
+
+/**
+ * Which entries of the log count: those that are known to be committed, all (as if the member had been elected), or none,
+ * and then the log is not read at all.
+ */
+export type EntryChoice = 'committed' | 'all' | 'none';
+
+export class StoppedMember {
+  readonly machine: StateMachine;
+  /** All of the state, as a server's backend would hold it. */
+  readonly backend: OverlayBackend;
+  /** Entries at the end of the log that are not known to be committed, and are not part of the state. */
+  readonly entriesLeftOut: readonly Entry[];
+  /** Undefined if the log was not read. */
+  readonly log: Pick<Replay, 'hardState' | 'metadata'> | undefined;
+  readonly #file: LmdbFileReader | undefined;
+  readonly #lock: DataDirLock | undefined;
+
+  private constructor(
+    state: Pick<StoppedMember, 'machine' | 'backend' | 'entriesLeftOut'>,
+    log: Replay | undefined,
+    file: LmdbFileReader | undefined,
+    lock: DataDirLock | undefined,
+  ) {
+    this.machine = state.machine;
+    this.backend = state.backend;
+    this.entriesLeftOut = state.entriesLeftOut;
+    this.log = log;
+    this.#file = file;
+    this.#lock = lock;
+  }
+
+  /** Throws CommandError for problems that the operator can fix. */
+  static async open(
+    folders: MemberFolders,
+    call: Call,
+    entries: EntryChoice = 'committed',
+  ): Promise<StoppedMember> {
+    return StoppedMember.read(folders, entries, await lockFolders(folders, call, { isReader: true }));
+  }
+
+  /**
+   * As `open`, for a caller that has locked the directories. A `lock` that is given is released with the
+   * member.
+   */
+  static async read(
+    folders: MemberFolders,
+    entries: EntryChoice,
+    lock?: DataDirLock,
+  ): Promise<StoppedMember> {
+    let file: LmdbFileReader | undefined;
+    try {
+      const log = entries === 'none' ? undefined : await readLog(folders);
+      file = openDatabase(folders.backendPath, log?.marker.index ?? 0);
+      const state = await restoreState(
+        file === undefined ? new MemoryBackend() : recordsOf(file),
+        log,
+        entries,
+      );
+      return new StoppedMember(state, log, file, lock);
+    } catch (error) {
+      file?.close();
+      await lock?.release();
+      throw error instanceof DamageError || error instanceof DiskError
+        ? new CommandError(error.message)
+        : error;
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#file?.close();
+    await this.#lock?.release();
+  }
+}
+
+async function readLog({ walDir, segmentSuffix }: MemberFolders): Promise<Replay> {
+  return (await recoverWal(new ReadOnlyDisk(new NodeDisk(), segmentSuffix), walDir, NODE_CRC32)).replay;
+}
+
+export interface IntactLog {
+  /** The log up to any damage. Undefined if there is none. */
+  readonly intact: Replay | undefined;
+  readonly state: 'sound' | 'damaged' | 'missing';
+}
+
+export async function readIntactLog(folders: MemberFolders): Promise<IntactLog> {
+  const disk = new ReadOnlyDisk(new NodeDisk(), folders.segmentSuffix);
+  if (!(await Wal.exists(disk, folders.walDir))) return { intact: undefined, state: 'missing' };
+  try {
+    return { intact: await readLog(folders), state: 'sound' };
+  } catch (error) {
+    if (!(error instanceof CorruptWalError)) throw error;
+    return { intact: error.intactPart, state: 'damaged' };
+  }
+}
+
+/** A snapshot from the leader may have arrived completely, with the crash coming before it was installed. */
+function openDatabase(path: string, markerIndex: number): LmdbFileReader | undefined {
+  const file = existsSync(path) ? new LmdbFileReader(path) : undefined;
+  const staged = `${path}.staged`;
+  const isBehind = (file === undefined ? 0 : appliedIndexOf(file)) < markerIndex;
+  if (!isBehind || !existsSync(staged)) return file;
+  const arrived = new LmdbFileReader(staged);
+  if (appliedIndexOf(arrived) !== markerIndex) {
+    arrived.close();
+    return file;
+  }
+  file?.close();
+  return arrived;
+}
+
+function appliedIndexOf(file: LmdbFileReader): number {
+  return readStatePoint(recordsOf(file))?.index ?? 0;
+}
+
+/** Throws CommandError if the log begins after the end of `base`. */
+export async function restoreState(
+  base: BackendReader,
+  log: Replay | undefined,
+  choice: EntryChoice,
+): Promise<Pick<StoppedMember, 'machine' | 'backend' | 'entriesLeftOut'>> {
+  const backend = new OverlayBackend(base);
+  const store = new Store(backend, { hashSeed: 1 });
+  store.restore();
+  const identity = log?.metadata ?? readIdentity(base) ?? { clusterId: 0n, memberId: 0n };
+  const header = new HeaderEncoder(identity.clusterId, identity.memberId);
+  const machine = new StateMachine(store, new Cluster(), header, log?.metadata?.protocol ?? 'quoin');
+  machine.restore(backend);
+  if (log === undefined) return { machine, backend, entriesLeftOut: [] };
+  if (machine.identity === undefined) machine.claim(identity);
+  if (machine.appliedIndex < log.marker.index) {
+    throw new CommandError(
+      `database file (index ${machine.appliedIndex}) does not match with snapshot (index ${log.marker.index}) of the log`,
+    );
+  }
+  const entries = log.entries.filter(({ index }) => index > machine.appliedIndex);
+  const applier = new Applier(
+    machine,
+    entryFormatOf(log.metadata!, () => machine.version.minor, machine.protocol),
+  );
+  let applied = 0;
+  for (const entry of entries) {
+    const isCommitted =
+      entry.index <= log.hardState.commit || isOnlyVoter(machine.confState, identity.memberId);
+    if (choice !== 'all' && !isCommitted) break;
+    applier.apply(entry);
+    applied++;
+  }
+  await store.flush((tx) => machine.persist(tx));
+  return { machine, backend, entriesLeftOut: entries.slice(applied) };
+}
+
+/** A sole voter is its own majority, so every durable entry is committed. */
+function isOnlyVoter({ voters, votersOutgoing }: ConfState, memberId: bigint): boolean {
+  return voters.length === 1 && voters[0] === memberId && votersOutgoing.length === 0;
+}
+
+class Applier {
+  readonly #machine: StateMachine;
+  readonly #format: EntryFormat;
+  readonly #request = new ReplicatedRequestView();
+
+  constructor(machine: StateMachine, format: EntryFormat) {
+    this.#machine = machine;
+    this.#format = format;
+  }
+
+  apply(entry: Entry): void {
+    const machine = this.#machine;
+    if (entry.kind !== EntryKind.NORMAL) {
+      machine.applyConfChange(entry, this.#format.decodeChange(entry), ({ changes }) =>
+        changes.reduce(changedConfState, machine.confState),
+      );
+    } else if (entry.data.length === 0 || !this.#format.decodeRequest(entry, this.#request)) {
+      machine.applyEmpty(entry);
+    } else {
+      machine.apply(entry, this.#request, undefined);
+      while (machine.isBusy) machine.resume(undefined);
+    }
+  }
+}

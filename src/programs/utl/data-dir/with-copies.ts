@@ -1,0 +1,47 @@
+/** The copies in the data directory that a command's flags name. */
+import { FileCopies } from '../../../host/data-dir/copies/file-copies.js';
+import { makeFolder } from '../../../host/data-dir/copies/files.js';
+import { folderFlagsOf } from '../../../host/data-dir/folder-flags.js';
+import { isFileProblem } from '../../../host/data-dir/takeover/inspect.js';
+import { isPresent } from '../../../host/data-dir/takeover/layout.js';
+import type { Copy } from '../../../member/lifecycle/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import type { Call } from '../command.js';
+import { lockFolders, type MemberFolders, memberFolders } from './folders.js';
+
+/** Locks the directories, and completes what a kill has interrupted before `change` runs. Throws CommandError. */
+export async function withCopies(
+  call: Call,
+  change: (copies: FileCopies, folders: MemberFolders) => Promise<void>,
+): Promise<void> {
+  const folders = memberFolders(call.text('data-dir'), call.text('wal-dir'));
+  const lock = await lockFolders(folders, call);
+  try {
+    if (!isPresent(folders.walDir)) {
+      // A command that sees only the database would separate it from its log.
+      if (call.text('wal-dir') !== '') throw new CommandError(`${folders.walDir} does not exist`);
+      makeFolder(folders.walDir);
+    }
+    const copies = new FileCopies(folders);
+    await copies.finish();
+    await change(copies, folders);
+  } catch (error) {
+    throw isFileProblem(error) ? new CommandError(error.message) : error;
+  } finally {
+    await lock.release();
+  }
+}
+
+/** Throws CommandError if there is none of that name. */
+export async function findCopy(folders: MemberFolders, name: string): Promise<Copy> {
+  const copy = (await new FileCopies(folders).list()).find((each) => each.name === name);
+  if (copy !== undefined) return copy;
+  throw new CommandError(
+    `there is no copy named ${JSON.stringify(name)}; to see the names, run: quoinutl copies list ${folderFlagsOf(folders)}`,
+  );
+}
+
+/** The copy's files, for reading them as a member's. */
+export function foldersOfCopy(folders: MemberFolders, name: string): MemberFolders {
+  return { path: folders.path, ...new FileCopies(folders).placeOf(name) };
+}

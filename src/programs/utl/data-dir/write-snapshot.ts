@@ -1,0 +1,50 @@
+/** Writes the state to an etcd snapshot file. The file appears complete or not at all. */
+import { createHash } from 'node:crypto';
+import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeSync } from 'node:fs';
+import { syncDirOf } from '../../../host/node/lmdb/environment.js';
+import { SnapshotFileWriter } from '../../../store/formats/index.js';
+import type { BackendReader } from '../../../store/mvcc/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import { fileProblem } from '../../tool/file-problem.js';
+
+const RECORDS_PER_STEP = 10_000;
+const BYTES_PER_STEP = 4 * 1024 * 1024;
+
+/**
+ * With `isHashed` the file ends with the hash that distinguishes a snapshot from a database. Returns its
+ * size.
+ */
+export function writeSnapshotFile(view: BackendReader, path: string, isHashed = true): number {
+  const part = `${path}.part`;
+  let fd: number;
+  try {
+    fd = openSync(part, 'w', 0o600);
+  } catch (error) {
+    throw new CommandError(`open ${part}: ${fileProblem(error)}`);
+  }
+  try {
+    const writer = new SnapshotFileWriter(view);
+    while (!writer.measure(RECORDS_PER_STEP));
+    const hash = createHash('sha256');
+    const sink = (page: Uint8Array): void => {
+      hash.update(page);
+      writeWhole(fd, page);
+    };
+    while (!writer.write(RECORDS_PER_STEP, BYTES_PER_STEP, sink));
+    if (isHashed) writeWhole(fd, hash.digest());
+    fsyncSync(fd);
+    renameSync(part, path);
+    syncDirOf(path);
+    return writer.fileBytes;
+  } catch (error) {
+    rmSync(part, { force: true });
+    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
+    throw new CommandError(`write ${path}: ${fileProblem(error)}`);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function writeWhole(fd: number, bytes: Uint8Array): void {
+  for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at);
+}

@@ -1,0 +1,19 @@
+import type { ToolFlag } from '../../base/flags/pflag.js';
+import { flag } from './command.js';
+
+/** The flags that every command takes. */
+export const GLOBAL_FLAGS: readonly ToolFlag[] = [
+  flag(
+    'timeout',
+    'duration',
+    10_000,
+    'Time to wait for a member that is still shutting down; 0 waits forever',
+  ),
+  {
+    name: 'write-out',
+    kind: 'string',
+    short: 'w',
+    default: 'simple',
+    usage: 'set the output format (fields, json, protobuf, simple, table)',
+  },
+];

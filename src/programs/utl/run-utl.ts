@@ -1,0 +1,64 @@
+/** The offline tool's main function: finds the command, reads its flags, runs it, and says how it ended. */
+
+import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../../base/flags/pflag.js';
+import { CommandError } from '../tool/command-error.js';
+import { openReadableLog } from '../tool/terminal-log.js';
+import { CATALOG } from './catalog.js';
+import { Call, type Command, type Listed, type ProgramName } from './command.js';
+import { findCommand } from './find-command.js';
+import { GLOBAL_FLAGS } from './global-flags.js';
+import { overview, usageOf } from './help.js';
+
+/** Runs a command line and returns the exit code. */
+export async function runUtl(argv: readonly string[], program: ProgramName = 'quoinutl'): Promise<number> {
+  const isHelp = argv[0] === 'help';
+  if (isHelp && argv[1] === 'help') return runUtl(argv.slice(1), program);
+  const { command, group, rest, unknown, suggestion } = findCommand(CATALOG, isHelp ? argv.slice(1) : argv);
+  if (unknown !== undefined) {
+    const message = `Error: unknown command ${JSON.stringify(unknown)} for "${[program, ...group].join(' ')}"`;
+    console.error(`${message}${suggestion}\nRun '${program} --help' for usage.\n${message}`);
+    return 1;
+  }
+  if (command === undefined) {
+    try {
+      parseToolFlags(GLOBAL_FLAGS, rest);
+    } catch (error) {
+      if (!(error instanceof ToolFlagError)) throw error;
+      console.error(`Error: ${error.message}\nRun '${program} --help' for usage.\nError: ${error.message}`);
+      return 1;
+    }
+    console.log(overview(CATALOG, group, program));
+    return 0;
+  }
+  return runCommand(command, isHelp ? ['--help'] : rest, program);
+}
+
+async function runCommand(listed: Listed, argv: readonly string[], program: ProgramName): Promise<number> {
+  const command = await listed.load();
+  try {
+    const parsed = parseToolFlags([...GLOBAL_FLAGS, ...command.flags], argv);
+    if (parsed.help) {
+      console.log(usageOf(listed, command, program));
+      return 0;
+    }
+    checkRequired(command, parsed);
+    const { log } = openReadableLog({ level: 'info', format: 'console', outputs: ['stderr'] }, true);
+    await command.run(new Call(parsed, program, log)).finally(() => log.progress?.clear());
+    return 0;
+  } catch (error) {
+    if (error instanceof ToolFlagError) {
+      console.error(`Error: ${error.message}\n${usageOf(listed, command, program)}\nError: ${error.message}`);
+      return 1;
+    }
+    if (!(error instanceof CommandError)) throw error;
+    if (error.message !== '') console.error(`Error: ${error.message}`);
+    return error.exitCode;
+  }
+}
+
+function checkRequired({ required = [] }: Command, { given }: ParsedCommand): void {
+  const missing = required.filter((name) => !given.has(name));
+  if (missing.length === 0) return;
+  const names = missing.map((name) => JSON.stringify(name)).join(', ');
+  throw new ToolFlagError(`required flag(s) ${names} not set`);
+}

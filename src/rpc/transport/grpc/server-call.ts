@@ -1,0 +1,185 @@
+/** One RPC on the server: the stream and its call in one object, as nearly every stream is a short call. */
+import type { Phase, PhaseMark } from '../../../base/platform/index.js';
+import { discardPieces, type Piece } from '../../../base/stdx/index.js';
+import { Http2Stream } from '../http2/stream.js';
+import type { Claim } from '../intake.js';
+import type { Outlet } from '../unsent-bytes.js';
+import type { CallSource, CallTrace, StreamCall } from './call.js';
+import type { MessageAssembler } from './message-assembler.js';
+import { findMetadata } from './metadata.js';
+import type { RequestHead } from './request-head.js';
+import type { SlowCalls } from './slow-calls.js';
+
+/** The connection as its calls need it. */
+export interface ServerCallOwner {
+  readonly remoteAddress: string;
+  readonly certifiedName: string | undefined;
+  readonly slowCalls: SlowCalls | undefined;
+  readonly source: CallSource & Outlet & { reset(call: GrpcServerCall): void };
+  reply(call: GrpcServerCall, message: Uint8Array, start: number, end: number): void;
+  readonly hasRoom: boolean;
+  replyPieces(call: GrpcServerCall, pieces: readonly Piece[]): void;
+  whenRoom(call: GrpcServerCall, next: () => void): void;
+  send(call: GrpcServerCall, message: Uint8Array, start: number, end: number): boolean;
+  sendPieces(call: GrpcServerCall, pieces: readonly Piece[]): boolean;
+  finish(call: GrpcServerCall, code: number, message: string): void;
+  /** Ends the call from outside, and tells its handler. */
+  abort(call: GrpcServerCall, code: number, message: string): void;
+  /** Sends the trailers that were waiting for the queue. */
+  writeTrailers(call: GrpcServerCall): void;
+  callDrained(call: GrpcServerCall): void;
+  resumeCall(call: GrpcServerCall): void;
+  onReset(call: GrpcServerCall): void;
+}
+
+export class GrpcServerCall extends Http2Stream implements StreamCall {
+  readonly head: RequestHead;
+  readonly owner: ServerCallOwner;
+  finished = false;
+  /** The response headers have been sent. */
+  headersSent = false;
+  /** The handler of a unary call has its message. */
+  dispatched = false;
+  paused = false;
+  deadlineAt = Number.POSITIVE_INFINITY;
+  /** When it came, if calls of its method are timed. */
+  startedAt = 0;
+  /**
+   * When the handler received the message, by the per-iteration clock; 0 before that, or if calls are not
+   * timed.
+   */
+  dispatchedAt = 0;
+  /** When its head arrived, if the connection was held then. */
+  heldSince: number | undefined = undefined;
+  requestBytes = 0;
+  /** How long the request took to arrive, in whole milliseconds. */
+  receiveMs = 0;
+  mark: PhaseMark | undefined = undefined;
+  firstPhase: Phase | undefined = undefined;
+  firstDetail: unknown = undefined;
+  trace: CallTrace | undefined = undefined;
+  /** Received while paused and not credited to the caller yet. */
+  uncreditedBytes = 0;
+  /** Bytes of unhandled input that the connection holds for this call without a grant. */
+  heldBytes = 0;
+  claim: Claim | undefined = undefined;
+  isMetered = false;
+  assembler: MessageAssembler | undefined = undefined;
+  endCode = 0;
+  endMessage = '';
+  onCancel: (() => void) | undefined = undefined;
+  onMessage: ((message: Uint8Array, start: number, end: number) => void) | undefined = undefined;
+  onHalfClose: (() => void) | undefined = undefined;
+  onDrain: (() => void) | undefined = undefined;
+
+  constructor(id: number, sendWindow: number, recvWindow: number, head: RequestHead, owner: ServerCallOwner) {
+    super(id, sendWindow, recvWindow);
+    this.head = head;
+    this.owner = owner;
+  }
+
+  get path(): string {
+    return this.head.path;
+  }
+
+  get timeoutMs(): number {
+    return this.head.timeoutMs;
+  }
+
+  get arrivedAt(): number | undefined {
+    return this.heldSince ?? (this.dispatchedAt === 0 ? undefined : this.dispatchedAt);
+  }
+
+  get remoteAddress(): string {
+    return this.owner.remoteAddress;
+  }
+
+  get certifiedName(): string | undefined {
+    return this.owner.certifiedName;
+  }
+
+  get source(): CallSource & Outlet {
+    return this.owner.source;
+  }
+
+  /** True for a plain HTTP request of which more than one frame has arrived. */
+  get hasLargeBody(): boolean {
+    return false;
+  }
+
+  get bufferedBytes(): number {
+    return this.queuedBytes;
+  }
+
+  get roomBytes(): number {
+    return Math.max(0, this.sendWindow - this.queuedBytes);
+  }
+
+  metadata(name: string): string | undefined {
+    const { head } = this;
+    if (head.askedName !== name) {
+      head.askedValue = findMetadata(head.fields, name);
+      head.askedName = name;
+    }
+    return head.askedValue;
+  }
+
+  enter(phase: Phase, detail?: unknown): void {
+    if (this.dispatchedAt !== 0 && !this.finished) this.owner.slowCalls!.enter(this, phase, detail);
+  }
+
+  reply(message: Uint8Array, start: number, end: number): void {
+    if (!this.finished) this.owner.reply(this, message, start, end);
+  }
+
+  replyPieces(pieces: readonly Piece[]): void {
+    if (this.finished) discardPieces(pieces);
+    else this.owner.replyPieces(this, pieces);
+  }
+
+  get hasRoom(): boolean {
+    return this.owner.hasRoom;
+  }
+
+  whenRoom(next: () => void): void {
+    if (!this.finished) this.owner.whenRoom(this, next);
+  }
+
+  send(message: Uint8Array, start: number, end: number): boolean {
+    return this.finished ? true : this.owner.send(this, message, start, end);
+  }
+
+  sendPieces(pieces: readonly Piece[]): boolean {
+    if (!this.finished) return this.owner.sendPieces(this, pieces);
+    discardPieces(pieces);
+    return true;
+  }
+
+  finish(code: number, message: string): void {
+    if (!this.finished) this.owner.finish(this, code, message);
+  }
+
+  pause(): void {
+    this.paused = true;
+  }
+
+  resume(): void {
+    if (!this.paused) return;
+    this.paused = false;
+    this.owner.resumeCall(this);
+  }
+
+  override writeEnd(): void {
+    this.endPending = false;
+    this.owner.writeTrailers(this);
+  }
+
+  override abort(): void {
+    this.owner.source.reset(this);
+    this.owner.onReset(this);
+  }
+
+  override drained(): void {
+    this.owner.callDrained(this);
+  }
+}

@@ -1,0 +1,76 @@
+/** Options of a server connection. */
+import type { Clock, LogSink } from '../../../base/platform/index.js';
+import type { FlushQueue } from '../http2/flush-queue.js';
+import { ASSEMBLY_BYTES_MAX, FAR_STREAM_WINDOW_BYTES, STREAM_WINDOW_BYTES } from '../http2/limits.js';
+import type { Intake } from '../intake.js';
+import type { UnsentBytes } from '../unsent-bytes.js';
+import type { ServiceTable } from './call.js';
+import type { CallCounters } from './call-counters.js';
+import type { HttpCallHandler } from './http-call.js';
+import type { SlowCalls } from './slow-calls.js';
+
+export interface ServerKeepaliveOptions {
+  /** A client that pings more often is disconnected. */
+  readonly minTimeMs: number;
+  /** Lets a client ping without a call. */
+  readonly permitWithoutStream: boolean;
+  /** Silence after which we ping, and then wait `timeoutMs`; 0 for never. */
+  readonly intervalMs: number;
+  readonly timeoutMs: number;
+}
+
+export interface ServerOptions {
+  /** Returns when the input that is being read arrived, if the connection was held then. */
+  readonly heldSince?: (() => number | undefined) | undefined;
+  readonly services: ServiceTable;
+  readonly clock: Clock;
+  readonly maxRecvMessageBytes: number;
+  readonly maxConcurrentStreams: number;
+  readonly keepalive: ServerKeepaliveOptions;
+  /** True if other members connect here. They may have more data in flight. */
+  readonly servesMembers?: boolean;
+  /** Decompresses gzip. Returns undefined if it is invalid, and 'too large' if it would exceed `maxBytes`. */
+  readonly gunzip: (bytes: Uint8Array, maxBytes: number) => Uint8Array | undefined | 'too large';
+  /** One for all connections of a server; without it the connection has its own. */
+  readonly flushQueue?: FlushQueue;
+  /** See `ByteStream`. */
+  readonly certifiedName?: string | undefined;
+  /** One for all connections of a server; without it each is bounded by itself. */
+  readonly intake?: Intake;
+  /** One for all connections of a server. It is told about the responses that the peer has yet to read. */
+  readonly unsent?: UnsentBytes;
+  /** One for all connections of a server; without it nothing is counted. */
+  readonly counters?: CallCounters;
+  /** Takes unary calls; without it they are not timed. */
+  readonly slowCalls?: SlowCalls;
+  /** Serves plain HTTP requests. Without it they are refused (415). */
+  readonly onHttpCall?: HttpCallHandler | undefined;
+  readonly log?: LogSink;
+  /** Called with the reason when the peer rejects our certificate. */
+  readonly onDistrusted?: (reason: string) => void;
+  readonly onConnectionClose?: () => void;
+  /**
+   * Called when a handler or callback throws anything but `MalformedError`, which is a bug. The call has
+   * already failed with INTERNAL.
+   */
+  readonly onHandlerError?: (error: unknown, path: string) => void;
+}
+
+export function streamWindowBytesOf({
+  servesMembers,
+  intake,
+}: Pick<ServerOptions, 'servesMembers' | 'intake'>): number {
+  if (servesMembers === true) return FAR_STREAM_WINDOW_BYTES;
+  return intake?.windows.streamBytes ?? STREAM_WINDOW_BYTES;
+}
+
+/**
+ * Bytes of messages begun or waiting that one connection may have: {@link ASSEMBLY_BYTES_MAX}, but never less
+ * than one message of the largest size plus one stream window, so that any message within the size limit can
+ * be received.
+ */
+export function assemblyBytesMaxOf(
+  options: Pick<ServerOptions, 'maxRecvMessageBytes' | 'servesMembers'>,
+): number {
+  return Math.max(ASSEMBLY_BYTES_MAX, options.maxRecvMessageBytes + streamWindowBytesOf(options));
+}

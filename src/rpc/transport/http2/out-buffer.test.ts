@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
+import type { ByteStream } from '../../../base/platform/index.js';
+import { FlushQueue } from './flush-queue.js';
+import { TURN_BYTES_MAX } from './limits.js';
+import { OutBuffer } from './out-buffer.js';
+import { QueueContent } from './send-queue.js';
+import { Sender } from './sender.js';
+import { Http2Stream } from './stream.js';
+
+class OpenStream extends Http2Stream {
+  writeEnd(): void {}
+  drained(): void {}
+}
+
+test('a long response takes several iterations even if the peer reads everything at once', () => {
+  const clock = new ManualClock();
+  let written = 0;
+  const write = (bytes: Uint8Array): void => void (written += bytes.length);
+  const peer = { bufferedBytes: 0, write, writeAll: (pieces: Uint8Array[]) => pieces.forEach(write) };
+  const out = new OutBuffer(peer as unknown as ByteStream, new FlushQueue(clock), () => sender.pump());
+  const sender: Sender = new Sender(out);
+  sender.window = 2 ** 30;
+  const bytes = new Uint8Array(10 * TURN_BYTES_MAX);
+  sender.pieces(new OpenStream(1, 2 ** 30, 0), [{ bytes, block: undefined }], QueueContent.LONG_RESPONSE);
+  assert.ok(written < 2 * TURN_BYTES_MAX, `${written} bytes in the first turn`);
+  while (clock.runDeferred());
+  assert.ok(written > bytes.length, `${written} bytes in all`);
+});
+
+test('a buffer is used again only after the stream has sent it', () => {
+  const clock = new ManualClock();
+  const written: Uint8Array[] = [];
+  const peer = {
+    bufferedBytes: 0,
+    write(bytes: Uint8Array) {
+      written.push(bytes);
+      peer.bufferedBytes += bytes.length;
+    },
+  };
+  const out = new OutBuffer(peer as unknown as ByteStream, new FlushQueue(clock), () => {});
+  const send = (byte: number): void => {
+    out.reserve(1);
+    out.buf[out.len++] = byte;
+    clock.runDeferred();
+  };
+  for (let i = 0; i < 5; i++) send(i);
+  assert.deepEqual(
+    written.splice(0).map(([byte]) => byte),
+    [0, 1, 2, 3, 4],
+  );
+  for (let i = 0; i < 6; i++) {
+    peer.bufferedBytes = 0;
+    send(i);
+  }
+  assert.equal(new Set(written.map(({ buffer }) => buffer)).size, 2);
+});
+
+test('a connection has small buffers until it needs more, and then keeps the larger ones', () => {
+  const clock = new ManualClock();
+  const buffers = new Set<ArrayBufferLike>();
+  // As with TLS, no write finishes at once.
+  const peer = {
+    bufferedBytes: 0,
+    write(bytes: Uint8Array) {
+      buffers.add(bytes.buffer);
+      peer.bufferedBytes = bytes.length;
+    },
+  };
+  const out = new OutBuffer(peer as unknown as ByteStream, new FlushQueue(clock), () => {});
+  for (const bytes of [100, 100, 100, 3000, 3000, 100, 3000, 3000]) {
+    peer.bufferedBytes = 0;
+    out.reserve(bytes);
+    out.len += bytes;
+    clock.runDeferred();
+  }
+  assert.deepEqual(
+    [...buffers].map(({ byteLength }) => byteLength),
+    [512, 512, 4096, 4096],
+  );
+});

@@ -1,0 +1,43 @@
+/** The open streams of a connection by id. The one opened last is kept apart: most reads are answered before the next. */
+import { RecentMap } from '../../../base/stdx/index.js';
+import type { Http2Stream } from './stream.js';
+
+/** Ids of the streams that one side opens are two apart. */
+const placeOf = (id: number): number => id >>> 1;
+
+export class StreamTable<S extends Http2Stream> {
+  readonly #streams = new RecentMap<S>();
+  #newest: S | undefined;
+
+  get count(): number {
+    return this.#streams.size + (this.#newest === undefined ? 0 : 1);
+  }
+
+  add(stream: S): void {
+    if (this.#newest !== undefined) this.#streams.add(placeOf(this.#newest.id), this.#newest);
+    this.#newest = stream;
+  }
+
+  find(id: number): S | undefined {
+    if (this.#newest?.id === id) return this.#newest;
+    const stream = this.#streams.size === 0 ? undefined : this.#streams.get(placeOf(id));
+    return stream?.id === id ? stream : undefined;
+  }
+
+  remove(stream: S): void {
+    if (this.#newest === stream) this.#newest = undefined;
+    else this.#streams.delete(placeOf(stream.id));
+  }
+
+  /** In order of opening. */
+  all(): S[] {
+    const all = this.#streams.entries().map(([, stream]) => stream);
+    if (this.#newest !== undefined) all.push(this.#newest);
+    return all;
+  }
+
+  clear(): void {
+    this.#streams.clear();
+    this.#newest = undefined;
+  }
+}

@@ -1,0 +1,30 @@
+export { Status } from '../../base/stdx/index.js';
+export type {
+  CallSource,
+  CallTrace,
+  MethodHandler,
+  ServerCall,
+  ServiceTable,
+  SpanAttributes,
+  StreamCall,
+  StreamHandler,
+  UnaryHandler,
+} from './grpc/call.js';
+export { CallCounters, type ClientCounter, type MethodCounters } from './grpc/call-counters.js';
+export type { OutcomeTimes } from './grpc/call-times.js';
+export type { ClientCall, ClientStream, UnaryDone } from './grpc/client-call.js';
+export { ClientConnection } from './grpc/client-connection.js';
+export type { ClientOptions } from './grpc/client-options.js';
+export type { HttpCall, HttpCallHandler } from './grpc/http-call.js';
+export { RECV_MESSAGE_BYTES_DEFAULT } from './grpc/limits.js';
+export type { Metadata } from './grpc/metadata.js';
+export { ServerConnection } from './grpc/server-connection.js';
+export type { ServerKeepaliveOptions, ServerOptions } from './grpc/server-options.js';
+export { type SlowCallObserver, SlowCalls, type TimedCall } from './grpc/slow-calls.js';
+export { TIMEOUT_UNIT_MS } from './grpc/timeout.js';
+export { type ResponseHandlers, ResponseReader } from './http1/response-reader.js';
+export { refusalFrames } from './http2/control-frames.js';
+export { type Flushable, FlushQueue } from './http2/flush-queue.js';
+export type { KeepaliveOptions } from './http2/keepalive.js';
+export { type Claim, Intake, UNGRANTED_MESSAGE_BYTES_MAX } from './intake.js';
+export { type Outlet, UnsentBytes } from './unsent-bytes.js';

@@ -1,0 +1,347 @@
+/**
+ * The memory for requests on all connections of a server. A large message is granted its whole size before its sender may
+ * go on, so a granted message can always finish. What senders deliver without a grant, within the windows that they have,
+ * is counted too, and only an excess of that is refused (docs/decisions/0013-fair-shares.md).
+ */
+import type { Clock } from '../../base/platform/index.js';
+import { WindowShares } from './window-shares.js';
+
+/** A message up to this size, which is one frame of HTTP/2, needs no grant. */
+export const UNGRANTED_MESSAGE_BYTES_MAX = 16_384;
+
+/** A sender that holds no more than this may use a reserve, so that a flood of large requests does not delay it. */
+const MODEST_BYTES_MAX = 128 * 1024;
+const RESERVE_SHARE = 1 / 2;
+/** One sender cannot take more than this share, except with a single message. */
+const SENDER_SHARE_MAX = 3 / 4;
+/** The least room for bytes without a grant: several hundred new connections may each send 64 KiB unasked. */
+const OVERDRAFT_BYTES_MIN = 36 * 1024 * 1024;
+/** While others wait, a sender loses its grants if it delivers less than this between two checks. */
+const MOVED_BYTES_MIN = 8192;
+const CHECK_MS = 500;
+/** A message is slow if it is still arriving so long after its grant. */
+const SLOW_MS = 500;
+/** The room for slow messages, as a share of the overdraft. Their senders get further grants within this share of the limit. */
+const SLOW_SHARE = 1 / 2;
+/** After so many checks without a grant, requests that are being handled make way. A campaign may last for days. */
+const BLOCKED_CHECKS_MAX = 10;
+/** A message fails after it has waited so long during an outage, like a request that etcd has received. */
+const OUTAGE_WAIT_MS_MAX = 7000;
+
+interface Refusal {
+  readonly code: number;
+  readonly message: string;
+}
+
+export interface IntakeOptions {
+  readonly clock: Clock;
+  /** The most bytes of large requests that are granted or being handled. */
+  readonly bytesMax: number;
+  /** The most bytes beyond that. */
+  readonly overdraftBytes?: number;
+  /** Lowers the overdraft while memory is needed elsewhere. */
+  readonly overdraftBytesNow?: (() => number) | undefined;
+  /** The status of a call that would exceed both. */
+  readonly refusal: Refusal;
+  /** While the server cannot get its requests done, returns the status for those that have waited too long. */
+  readonly outage?: () => Refusal | undefined;
+}
+
+/** The receiver of a call's messages. */
+export interface Claimant {
+  /** The message that had to wait may come now. */
+  onGranted(): void;
+  /** The sender has stalled and lost its grant. The message must ask again when more of it arrives. Returns the bytes still held. */
+  onLapsed(): number;
+  /** The call must end, and release its claim. */
+  onRefused(code: number, message: string): void;
+}
+
+/** The claims of one connection. */
+interface Account {
+  reservedBytes: number;
+  looseBytes: number;
+  /** The bytes of granted messages that have arrived since the last check. */
+  movedBytes: number;
+  slowCount: number;
+  readonly waiting: Set<Claim>;
+}
+
+/** What one call has of the intake. Only the intake changes it. */
+export interface Claim {
+  readonly account: Account;
+  readonly claimant: Claimant;
+  state: 'none' | 'waiting' | 'granted' | 'lapsed' | 'handled';
+  /** When it began to wait, or was granted. */
+  since: number;
+  /** What a slow message has of the room for those, instead of `reservedBytes`, until it is answered or lapses. */
+  asideBytes: number;
+  /** The size of the message, and how much of the call's input is in memory. */
+  messageBytes: number;
+  heldBytes: number;
+  /** What the claim counts for, with a grant and without. */
+  reservedBytes: number;
+  looseBytes: number;
+}
+
+export class Intake {
+  readonly windows: WindowShares;
+  readonly #bytesMax: number;
+  readonly #overdraftBytes: number;
+  readonly #options: IntakeOptions;
+  readonly #accounts = new WeakMap<object, Account>();
+  /** The accounts with waiting messages, in the order of their turns. */
+  readonly #turns = new Set<Account>();
+  readonly #claims = { granted: new Set<Claim>(), lapsed: new Set<Claim>(), handled: new Set<Claim>() };
+  /** The granted messages that were found to be slow. */
+  readonly #slow = new Set<Claim>();
+  #whenCalm: (() => void)[] = [];
+  #reservedBytes = 0;
+  #looseBytes = 0;
+  #asideBytes = 0;
+  #waitingCount = 0;
+  #blockedChecks = 0;
+  /** The time of the last check that saw no outage. */
+  #servingAt = 0;
+  #hasWaited = false;
+  #isChecking = false;
+  #isGranting = false;
+
+  constructor(options: IntakeOptions) {
+    this.#options = options;
+    this.#bytesMax = options.bytesMax;
+    this.#overdraftBytes = options.overdraftBytes ?? Math.max(OVERDRAFT_BYTES_MIN, options.bytesMax);
+    this.windows = new WindowShares(options.clock, this.#overdraftBytes);
+  }
+
+  get heldBytes(): number {
+    return this.#reservedBytes + this.#looseBytes + this.#asideBytes;
+  }
+
+  /** The messages that wait for a grant. */
+  get waitingCount(): number {
+    return this.#waitingCount;
+  }
+
+  /** `sender` is the same object for all calls of a connection. */
+  open(sender: object, claimant: Claimant): Claim {
+    const account = this.#accountOf(sender);
+    return {
+      account,
+      claimant,
+      state: 'none',
+      since: 0,
+      asideBytes: 0,
+      messageBytes: 0,
+      heldBytes: 0,
+      reservedBytes: 0,
+      looseBytes: 0,
+    };
+  }
+
+  /** Asks for room for a message, unless the claim has asked before. Without a grant it is `waiting` afterwards. */
+  ask(claim: Claim, messageBytes: number): void {
+    if (claim.state !== 'none' && claim.state !== 'lapsed') return;
+    claim.messageBytes = messageBytes;
+    const { account } = claim;
+    const mayUseReserve =
+      this.#isModest(account.reservedBytes + messageBytes) &&
+      this.#reservedBytes + messageBytes <= this.#bytesMax * (1 + RESERVE_SHARE);
+    if (mayUseReserve && account.waiting.size === 0) return this.#grant(claim);
+    if (this.#turns.size === 0 && this.#fitsShare(claim) && this.#fits(claim)) return this.#grant(claim);
+    this.#move(claim, 'waiting');
+    this.#armCheck();
+    if (account.waiting.size === 1) this.#setSlowAside();
+    // Those who wait may only have used up their own shares.
+    this.#grantWaiting();
+  }
+
+  /** Notes how much of the call's input is in memory, and refuses the call if there is no room for that. */
+  hold(claim: Claim, bytes: number, arrivedBytes: number): void {
+    const { account } = claim;
+    const looseBefore = claim.looseBytes;
+    if (claim.state === 'granted') account.movedBytes += arrivedBytes;
+    claim.heldBytes = bytes;
+    this.#recount(claim);
+    if (claim.looseBytes <= looseBefore) return;
+    const reserve = this.#isModest(account.looseBytes) && claim.state !== 'waiting' ? RESERVE_SHARE : 0;
+    const bytesMax = this.#bytesMax * (1 + reserve) + this.#overdraftBytesNow();
+    const isOver = (): boolean => this.#reservedBytes + this.#looseBytes > bytesMax;
+    const isOverShare = (): boolean => account.looseBytes > this.#overdraftBytes * SENDER_SHARE_MAX;
+    for (const stalled of this.#claims.lapsed) {
+      if (!isOver() && !isOverShare()) return;
+      if (stalled !== claim && (isOver() || stalled.account === account)) this.#refuse(stalled);
+    }
+    if (isOver() || isOverShare()) this.#refuse(claim);
+  }
+
+  /** The message is complete, with or without a grant. `keptBytes` stay in memory until the claim is released. */
+  complete(claim: Claim, keptBytes: number): void {
+    claim.messageBytes = keptBytes;
+    claim.heldBytes = 0;
+    this.#move(claim, keptBytes > 0 ? 'handled' : 'none');
+    this.#grantWaiting();
+  }
+
+  release(claim: Claim): void {
+    this.complete(claim, 0);
+  }
+
+  /** Calls `next` once no message has had to wait for a while. */
+  whenCalm(next: () => void): void {
+    this.#whenCalm.push(next);
+    this.#armCheck();
+  }
+
+  #accountOf(sender: object): Account {
+    let account = this.#accounts.get(sender);
+    if (account === undefined) {
+      account = { reservedBytes: 0, looseBytes: 0, movedBytes: 0, slowCount: 0, waiting: new Set() };
+      this.#accounts.set(sender, account);
+    }
+    return account;
+  }
+
+  #overdraftBytesNow(): number {
+    return Math.min(this.#overdraftBytes, this.#options.overdraftBytesNow?.() ?? Number.POSITIVE_INFINITY);
+  }
+
+  #isModest(bytes: number): boolean {
+    return bytes <= Math.min(MODEST_BYTES_MAX, this.#bytesMax / 16);
+  }
+
+  #fitsShare({ account: { reservedBytes, slowCount }, messageBytes }: Claim): boolean {
+    if (slowCount > 0 && this.#reservedBytes + messageBytes > this.#bytesMax * SLOW_SHARE) return false;
+    return reservedBytes === 0 || reservedBytes + messageBytes <= this.#bytesMax * SENDER_SHARE_MAX;
+  }
+
+  /** A message above a sender's share counts as that share, or it might never fit. */
+  #fits({ messageBytes }: Claim): boolean {
+    const bytesMax = this.#bytesMax;
+    return this.#reservedBytes + Math.min(messageBytes, bytesMax * SENDER_SHARE_MAX) <= bytesMax;
+  }
+
+  #move(claim: Claim, state: Claim['state']): void {
+    const { account, state: before } = claim;
+    if (before === 'waiting') {
+      this.#waitingCount--;
+      account.waiting.delete(claim);
+      if (account.waiting.size === 0) this.#turns.delete(account);
+    } else if (before !== 'none') this.#claims[before].delete(claim);
+    if (this.#slow.delete(claim)) account.slowCount--;
+    claim.state = state;
+    if (state !== 'handled') {
+      this.#asideBytes -= claim.asideBytes;
+      claim.asideBytes = 0;
+    }
+    if (state === 'waiting' || state === 'granted') claim.since = this.#options.clock.now();
+    if (state === 'waiting') {
+      this.#waitingCount++;
+      this.#hasWaited = true;
+      account.waiting.add(claim);
+      this.#turns.add(account);
+    } else if (state !== 'none') this.#claims[state].add(claim);
+    this.#recount(claim);
+  }
+
+  #recount(claim: Claim): void {
+    const { account, state, messageBytes, heldBytes } = claim;
+    const isReserved = state === 'granted' || this.#claims.handled.has(claim);
+    const reserved = isReserved && claim.asideBytes === 0 ? messageBytes : 0;
+    let loose = heldBytes;
+    if (state === 'granted') loose = Math.max(0, heldBytes - messageBytes);
+    else if (state === 'handled' && !isReserved && claim.asideBytes === 0) loose += messageBytes;
+    account.reservedBytes += reserved - claim.reservedBytes;
+    this.#reservedBytes += reserved - claim.reservedBytes;
+    account.looseBytes += loose - claim.looseBytes;
+    this.#looseBytes += loose - claim.looseBytes;
+    claim.reservedBytes = reserved;
+    claim.looseBytes = loose;
+  }
+
+  #grant(claim: Claim): void {
+    // A new grant is not judged by the rest of this interval, because its sender has yet to hear of it.
+    if (claim.account.reservedBytes === 0) claim.account.movedBytes = MOVED_BYTES_MIN;
+    this.#move(claim, 'granted');
+  }
+
+  /** The connections take turns, and the messages of each stay in order. */
+  #grantWaiting(): void {
+    if (this.#isGranting || this.#turns.size === 0) return;
+    this.#isGranting = true;
+    for (const account of this.#turns) {
+      const claim = account.waiting.values().next().value!;
+      if (!this.#fitsShare(claim)) continue;
+      if (!this.#fits(claim)) break;
+      this.#blockedChecks = 0;
+      this.#grant(claim);
+      if (this.#turns.delete(account)) this.#turns.add(account);
+      claim.claimant.onGranted();
+    }
+    this.#isGranting = false;
+  }
+
+  #refuse(claim: Claim, { code, message } = this.#options.refusal): void {
+    claim.claimant.onRefused(code, message);
+  }
+
+  #armCheck(): void {
+    if (this.#isChecking) return;
+    this.#isChecking = true;
+    this.#options.clock.setTimer(CHECK_MS, () => {
+      this.#expire();
+      if (this.#turns.size > 0 || this.#slow.size > 0) this.#unblock();
+      if (!this.#hasWaited) for (const next of this.#whenCalm.splice(0)) next();
+      this.#hasWaited = this.#turns.size > 0;
+      this.#isChecking = false;
+      if (this.#turns.size > 0 || this.#slow.size > 0 || this.#whenCalm.length > 0) this.#armCheck();
+    });
+  }
+
+  /** Without this, a backlog would fail one roomful at a time. */
+  #expire(): void {
+    const now = this.#options.clock.now();
+    const refusal = this.#options.outage?.();
+    if (refusal === undefined) this.#servingAt = now;
+    const isLate = ({ since }: Claim): boolean =>
+      now - Math.max(since, this.#servingAt) >= OUTAGE_WAIT_MS_MAX;
+    if (now - this.#servingAt < OUTAGE_WAIT_MS_MAX) return;
+    for (const claim of [...this.#turns].flatMap(({ waiting }) => [...waiting].filter(isLate)))
+      if (claim.state === 'waiting') this.#refuse(claim, refusal);
+  }
+
+  /** Takes the room back from those who do not use it. What they hold counts towards the overdraft from then on. */
+  #unblock(): void {
+    const { granted, handled } = this.#claims;
+    for (const claim of granted) {
+      if (claim.account.movedBytes >= MOVED_BYTES_MIN) continue;
+      claim.heldBytes = claim.claimant.onLapsed();
+      this.#move(claim, 'lapsed');
+    }
+    if (this.#turns.size > 0) this.#setSlowAside();
+    if (this.#turns.size > 0 && ++this.#blockedChecks > BLOCKED_CHECKS_MAX) {
+      for (const claim of handled) {
+        handled.delete(claim);
+        this.#recount(claim);
+      }
+    }
+    this.#grantWaiting();
+    for (const { account } of granted) account.movedBytes = 0;
+  }
+
+  /** Keeps slow links from holding up fast ones. Their grants do not lapse, because then they might never finish. */
+  #setSlowAside(): void {
+    const grantedBy = this.#options.clock.now() - SLOW_MS;
+    // The two rooms are rarely full together, because none is set aside while the overdraft is in demand.
+    const asideMax = this.#overdraftBytesNow() * SLOW_SHARE - this.#looseBytes;
+    for (const claim of this.#claims.granted) {
+      if (claim.since > grantedBy) return;
+      if (!this.#slow.has(claim)) claim.account.slowCount++;
+      this.#slow.add(claim);
+      if (claim.asideBytes > 0 || this.#asideBytes + claim.messageBytes > asideMax) continue;
+      claim.asideBytes = claim.messageBytes;
+      this.#asideBytes += claim.asideBytes;
+      this.#recount(claim);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+/** What a simulated machine is given by its run. */
+
+import type { Prng } from '../../base/stdx/index.js';
+import type { RaftChoices } from '../../member/lifecycle/index.js';
+import type { Sha1 } from '../../store/membership/index.js';
+import type { AppliedLog } from './check/applied-log.js';
+import type { RaftTraffic } from './check/raft-traffic.js';
+import type { EventQueue } from './event-queue.js';
+import type { FaultCounts } from './fault-counts.js';
+import type { Responder } from './network/sim-http.js';
+import type { SimNetwork } from './network/sim-network.js';
+import type { OldBehaviour } from './old-behaviour.js';
+import type { SimulationOptions } from './options.js';
+import type { PortWrappers } from './port-wrappers.js';
+import type { SimProtocol } from './protocol.js';
+import type { SimWeb } from './web/sim-web.js';
+
+/** Parts that all hosts of a run share. */
+export interface SharedParts {
+  readonly queue: EventQueue;
+  readonly network: SimNetwork;
+  /** Carries etcd's peer protocol byte by byte. Without it, members exchange whole Raft messages over `network`. */
+  readonly web?: SimWeb | undefined;
+  readonly hostAt: (address: number) => Responder | undefined;
+  /** Without them, several histories may exist at once, and any member may meet bad settings or damaged files. */
+  readonly checks?: { readonly traffic: RaftTraffic; readonly applied: AppliedLog };
+  readonly prng: Prng;
+  readonly options: Pick<SimulationOptions, 'member' | 'writeMsMax'>;
+  readonly counts: FaultCounts;
+  readonly sha1: Sha1;
+  readonly protocol: SimProtocol;
+  readonly wrappers: PortWrappers;
+  readonly oldBehaviour: OldBehaviour | undefined;
+  /** The interval of the scrub. Default: a server's. */
+  readonly scrubMs?: number | undefined;
+  /** Default: yes. */
+  readonly preVote?: boolean;
+  readonly raft?: Omit<RaftChoices, 'trace'>;
+  /** Returns the duration of a write, up to `msMax`. Default: a random one. */
+  readonly writeMs?: (msMax: number) => number;
+  /** Receives errors from callbacks whose exceptions the member would otherwise treat as its own. */
+  readonly fail: (error: Error) => void;
+}
+
+/** How a process dies: with or without losing the page cache. */
+export type Death = 'power-failure' | 'kill';
+
+/** An operator's settings. Most of them matter only at a member's first start. */
+export interface FirstStart {
+  readonly initialCluster: ReadonlyMap<string, readonly string[]>;
+  readonly initialClusterState: 'new' | 'existing';
+  /** Default: the machine's. */
+  readonly name?: string;
+  /** Default: those that `initialCluster` gives to the name. */
+  readonly peerUrls?: readonly string[];
+  readonly token?: string;
+  readonly forceNewCluster?: boolean;
+  /** Turns the autopilot on. `size` reads the size file. */
+  readonly autopilot?: { readonly size?: () => number };
+}
+
+export interface HostSettings {
+  readonly name: string;
+  readonly address: number;
+}

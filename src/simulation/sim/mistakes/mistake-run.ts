@@ -1,0 +1,286 @@
+/**
+ * One simulation of operators' mistakes. Several histories may then exist at once, so the checks of `Simulation` do not apply.
+ * This run checks instead that no acknowledged write loses its last copy, that members change only for a cause, and that every
+ * history with a majority of intact copies serves again.
+ */
+import { Prng } from '../../../base/stdx/index.js';
+import { EventHash } from '../event-hash.js';
+import { EventQueue } from '../event-queue.js';
+import { noFaults } from '../fault-counts.js';
+import { lastLogOf } from '../last-log.js';
+import { SimNetwork } from '../network/sim-network.js';
+import { settle } from '../settle.js';
+import { type HostParts, SimHost } from '../sim-host.js';
+import type { SimulationInput, SimulationResult } from '../simulation-types.js';
+import { Violation } from '../violation.js';
+import { SimWeb } from '../web/sim-web.js';
+import { BrakeCheck } from './brake-check.js';
+import { HeldWrites } from './held-writes.js';
+import { Histories, type History } from './histories.js';
+import type { Mistake, Scene } from './mistakes.js';
+import { drawPlan, type Plan } from './plan.js';
+import { type Flags, Machine, Site, urlOf } from './site.js';
+import { Writer } from './writer.js';
+
+const SCRUB_MS = 4000;
+const LOOK_MS = 250;
+const WRITER_PAUSE_MS_MAX = 1200;
+/** The mistakes begin within this time, so that most of them overlap. */
+const SPREAD_MS = 5000;
+/** Healing may include a name that must stay silent, and the pauses between several repairs. */
+const HEALING_MS_MAX = 180_000;
+/** Members without a majority get this long to do harm. */
+const LINGER_MS = 5000;
+/** A run that waits in vain for healing has a fifth as many events. This many means an endless exchange. */
+const EVENTS_MAX = 150_000;
+
+export class MistakeRun {
+  readonly #input: SimulationInput;
+  readonly #hash = new EventHash();
+  readonly #queue = new EventQueue(this.#hash);
+  readonly #counts = noFaults();
+  readonly #plan: Plan;
+  readonly #site: Site;
+  readonly #histories: Histories;
+  readonly #held: HeldWrites;
+  readonly #writer: Writer;
+  /** What the operator did, in the form of the members' log lines. */
+  readonly #story: string[] = [];
+  #violation: Error | undefined;
+  #recoveryMs = 0;
+
+  constructor(input: SimulationInput) {
+    const prng = new Prng(input.seed);
+    const [queue, counts, fail] = [this.#queue, this.#counts, this.#fail];
+    this.#input = input;
+    this.#plan = drawPlan(prng);
+    const network = new SimNetwork({ queue, prng, counts, options: this.#plan.network, fail });
+    this.#site = new Site(network, this.#makeMachines(network));
+    this.#histories = new Histories(this.#site);
+    this.#held = new HeldWrites(this.#site);
+    this.#writer = new Writer(this.#site, this.#histories, this.#held);
+  }
+
+  readonly #fail = (error: Error): void => {
+    this.#violation ??= error;
+  };
+
+  #guard(check: () => void): void {
+    try {
+      check();
+    } catch (error) {
+      this.#fail(error as Error);
+    }
+  }
+
+  #makeMachines(network: SimNetwork): Machine[] {
+    const { size, hasAutopilot, member, roomBytes } = this.#plan;
+    const machineOf = (host: SimHost): Machine => this.#site.machines[host.address]!;
+    const parts: HostParts = {
+      queue: this.#queue,
+      network,
+      web: new SimWeb(network),
+      hostAt: (address) => this.#site.machines[address]!.host,
+      prng: network.prng,
+      options: { member, writeMsMax: 2 },
+      counts: this.#counts,
+      sha1: this.#input.sha1,
+      protocol: 'etcd',
+      scrubMs: SCRUB_MS,
+      wrappers: {},
+      oldBehaviour: undefined,
+      observer: {
+        opened: (host, { member }) => this.#guard(() => this.#histories.opened(machineOf(host), member)),
+      },
+      fail: this.#fail,
+    };
+    const names = Array.from({ length: size }, (_, i) => `m${i + 1}`);
+    return [...names, 'twin', 'stranger'].map((name) => {
+      const host = new SimHost(parts, { name, address: network.addAddress() });
+      host.copies.roomBytes = roomBytes;
+      host.copies.onRemoved = (copy) =>
+        this.#guard(() => this.#held.check(`after ${name} has deleted its copy ${copy.name}`));
+      const flags = (own: Machine): Flags => ({
+        name,
+        peerUrls: [urlOf(name)],
+        initialCluster: new Map(names.map((each) => [each, [urlOf(each)]])),
+        initialClusterState: 'new',
+        token: 'production',
+        forceNewCluster: false,
+        ...(hasAutopilot && { autopilot: { size: () => own.size } }),
+      });
+      const machine = new Machine(host, flags, size);
+      const brakes = new BrakeCheck(machine, this.#queue);
+      host.onAction = (action) => this.#guard(() => brakes.note(action));
+      return machine;
+    });
+  }
+
+  async run(): Promise<SimulationResult> {
+    const queue = this.#queue;
+    let isOver = false;
+    const look = (): void => {
+      this.#histories.look();
+      queue.after(LOOK_MS, 'turn', look);
+    };
+    look();
+    this.#play().then(() => {
+      isOver = true;
+    }, this.#fail);
+    while (!isOver && this.#violation === undefined) {
+      this.#guard(() => queue.step());
+      if (queue.executed > EVENTS_MAX) this.#fail(new Violation('the members never come to rest'));
+      await (this.#input.settle ?? settle)(queue.label);
+    }
+    return this.#result();
+  }
+
+  async #play(): Promise<void> {
+    const site = this.#site;
+    for (const machine of site.members) site.switchOn(machine);
+    await this.#until('the cluster has not started', () =>
+      site.members.every(({ host }) => host.state === 'up'),
+    );
+    this.#keepWriting().catch(this.#fail);
+    await site.sleep(1000);
+    await Promise.all(this.#plan.mistakes.map((mistake) => this.#make(mistake)));
+    const rightAt = this.#queue.now;
+    this.#tell('all settings are right again');
+    await this.#awaitService();
+    this.#recoveryMs = this.#queue.now - rightAt;
+    // Histories that have met get time to harm each other before the operator chooses one.
+    if (this.#histories.all.size > 1) await site.sleep(LINGER_MS);
+    await this.#awaitHealing();
+    this.#held.check('at the end');
+  }
+
+  async #keepWriting(): Promise<void> {
+    const { machines, prng } = this.#site;
+    for (;;) {
+      await this.#site.sleep(0, WRITER_PAUSE_MS_MAX);
+      const serving = machines.filter(({ host }) => host.state === 'up');
+      if (serving.length === 0) continue;
+      const machine = prng.pick(serving);
+      (prng.chance(0.6) ? this.#writer.write(machine) : this.#writer.read(machine)).catch(this.#fail);
+    }
+  }
+
+  async #make({ name, make }: Mistake): Promise<void> {
+    const [site, histories, held, counts] = [this.#site, this.#histories, this.#held, this.#counts];
+    const scene: Scene = { site, histories, held, counts, sha1: this.#input.sha1 };
+    await site.sleep(0, SPREAD_MS);
+    histories.look();
+    counts.mistakes++;
+    this.#tell(`begins: ${name}`);
+    await make(scene);
+    this.#tell(`ends: ${name}`);
+  }
+
+  #tell(text: string): void {
+    this.#story.push(`${this.#queue.now.toFixed(1)} operator ${text}`);
+  }
+
+  /** The histories that must serve. */
+  #viable(): History[] {
+    const histories = this.#histories;
+    return [...histories.all.values()].filter((each) => histories.majorityOf(each).length > 0);
+  }
+
+  async #awaitService(): Promise<void> {
+    const served = new Set<History>();
+    const serves = async (history: History): Promise<boolean> => {
+      const machines = this.#histories.majorityOf(history);
+      if (served.has(history) || machines.length === 0) return true;
+      const machine = this.#site.prng.pick(machines);
+      const isServed = (await this.#writer.write(machine)) && (await this.#writer.read(machine));
+      if (isServed) served.add(history);
+      return isServed;
+    };
+    await this.#until('a majority of intact copies does not serve', async () =>
+      (await Promise.all(this.#viable().map(serves))).every(Boolean),
+    );
+  }
+
+  /** The operator chooses the largest history, and sets aside the data that belongs to another or contradicts it.
+   * Then all machines must become its voters. */
+  async #awaitHealing(): Promise<void> {
+    const site = this.#site;
+    const histories = this.#histories;
+    const [chosen] = this.#viable().sort(
+      (a, b) => histories.majorityOf(b).length - histories.majorityOf(a).length,
+    );
+    if (chosen === undefined) this.#counts.majoritiesLost++;
+    if (chosen === undefined || !this.#plan.hasAutopilot)
+      return site.sleep(chosen === undefined ? LINGER_MS : 0);
+    const isWhole = ({ host, data }: Machine): boolean =>
+      host.state === 'up' && chosen.members.some(({ id, isLearner }) => id === data?.memberId && !isLearner);
+    await this.#until('the cluster has not got all its members back', async () => {
+      if (!this.#viable().includes(chosen)) return true;
+      const others = site.members.filter(({ data }) => data !== undefined && data.history !== chosen.id);
+      const undecided = site.members.filter((each) =>
+        others.includes(each)
+          ? histories.beginnings > 0 && isOfAHistory(each)
+          : chosen.forgetful.size > 0 && each.data?.isContradicted === true,
+      );
+      // A member that was killed while founding with wrong settings refuses to start until its empty log is removed.
+      const refused = site.members.filter(({ host }) => host.startError?.message.endsWith('remove the log'));
+      await Promise.all([...new Set([...undecided, ...refused])].map((each) => this.#setAside(each)));
+      return (
+        others.length === 0 && chosen.members.length === site.members.length && site.members.every(isWhole)
+      );
+    });
+  }
+
+  #setAside(machine: Machine): Promise<void> {
+    const { host } = machine;
+    this.#tell(`sets the data of ${host.name} aside`);
+    this.#histories.replaceable.add(host.name);
+    return this.#site.restart(machine, 'kill', async () => {
+      await host.copies.setAside({ reason: 'an operator has set it aside', wallTime: 0, isKept: true });
+      this.#site.forgetData(machine);
+      await this.#site.sleep(500);
+    });
+  }
+
+  async #until(problem: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
+    for (const end = this.#queue.now + HEALING_MS_MAX; !(await isDone()); await this.#site.sleep(LOOK_MS)) {
+      if (this.#queue.now < end) continue;
+      const states = this.#site.members.map(
+        ({ host }) => `${host.name} is ${host.state} ${host.report?.condition().reason ?? ''}`,
+      );
+      throw new Violation(`${problem} after ${HEALING_MS_MAX} ms: ${states.join('; ')}`);
+    }
+  }
+
+  #result(): SimulationResult {
+    const hosts = this.#site.machines.map(({ host }) => host);
+    const { answered, unknown, acknowledged } = this.#writer;
+    return {
+      seed: this.#input.seed,
+      members: this.#plan.size,
+      hash: this.#hash.hex,
+      violation: this.#violation,
+      log: [...this.#story, ...lastLogOf(hosts)],
+      events: this.#queue.executed,
+      lives: hosts.reduce((sum, host) => sum + host.lives, 0),
+      simulatedMs: this.#queue.now,
+      recoveryMs: this.#recoveryMs,
+      faults: this.#counts,
+      answered,
+      unknown,
+      revisions: acknowledged,
+      elections: 0,
+      membershipChanges: this.#histories.changes,
+      watchEvents: 0,
+      compactions: 0,
+      leases: { granted: 0, renewed: 0, ended: 0 },
+      revocations: 0,
+      denials: 0,
+    };
+  }
+}
+
+/** A member that is joining has no history yet, and needs no decision. */
+function isOfAHistory({ data }: Machine): boolean {
+  return data !== undefined && (data.history !== undefined || data.origin !== 'joined');
+}

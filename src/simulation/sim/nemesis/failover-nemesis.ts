@@ -1,0 +1,131 @@
+/** The faults that aim at failover. They have their own random numbers, so that released links of the Raft Lab replay. */
+
+import { Prng } from '../../../base/stdx/index.js';
+import type { RaftEvent } from '../../../raft/index.js';
+import { ProposalCheck } from '../check/proposal-check.js';
+import type { EventQueue } from '../event-queue.js';
+import type { FaultCounts } from '../fault-counts.js';
+import type { MemberProcess } from '../member-process.js';
+import type { SimHost } from '../sim-host.js';
+import type { SimWeb } from '../web/sim-web.js';
+import { starve } from './starve.js';
+
+const STARVATION_MS_MAX = 8000;
+/** A crash follows its step within this time, which is about a round trip and a write. */
+const STEP_CRASH_MS_MAX = 10;
+/** Bound proposals are far more frequent than the other steps. */
+const PROPOSAL_CRASH_SHARE = 1 / 50;
+
+export interface FailoverNemesisParts {
+  readonly seed: number;
+  readonly queue: EventQueue;
+  readonly counts: FaultCounts;
+  readonly web: SimWeb;
+  readonly hosts: readonly SimHost[];
+  readonly fail: (error: Error) => void;
+}
+
+export class FailoverNemesis {
+  readonly #parts: FailoverNemesisParts;
+  readonly #prng: Prng;
+  readonly #rollbackChance: number;
+  readonly #crashChance: number;
+  #active = true;
+
+  constructor(parts: FailoverNemesisParts) {
+    this.#parts = parts;
+    this.#prng = new Prng(parts.seed ^ 0x5bd1e995);
+    this.#rollbackChance = this.#prng.pick([0, 0, 0, 0.3]);
+    this.#crashChance = this.#prng.pick([0, 0, 0.1, 0.3]);
+    for (const host of parts.hosts) {
+      this.#drawRelease(host);
+      host.onOpened = (opened) => this.#noteOpened(host, opened);
+    }
+  }
+
+  start(): void {
+    if (this.#parts.hosts.length === 1) return;
+    const prng = this.#prng;
+    this.#repeat(prng.pick([0, 1000, 5000]), (leader) => this.#reportFalsely(leader));
+    this.#repeat(prng.pick([0, 0, 1000, 5000]), () => this.#reset());
+    this.#repeat(prng.pick([0, 0, 0, 10_000]), (leader) => this.#starve(leader));
+  }
+
+  stop(): void {
+    this.#active = false;
+  }
+
+  #repeat(meanMs: number, fault: (leader: SimHost) => void): void {
+    if (meanMs === 0) return;
+    const { queue, hosts } = this.#parts;
+    queue.after(-Math.log(1 - this.#prng.float()) * meanMs, 'fault', () => {
+      if (!this.#active) return;
+      const leader = hosts.find((host) => host.isLeader);
+      if (leader !== undefined) fault(leader);
+      this.#repeat(meanMs, fault);
+    });
+  }
+
+  #drawRelease(host: SimHost): void {
+    host.overrides = { waitsForTimeouts: this.#prng.chance(this.#rollbackChance) };
+  }
+
+  #noteOpened(host: SimHost, opened: MemberProcess): void {
+    const { counts, fail } = this.#parts;
+    if (host.overrides.waitsForTimeouts === true) counts.rollbacks++;
+    this.#drawRelease(host);
+    new ProposalCheck(host.name, opened, fail, () => {
+      counts.repeatedProposals++;
+      this.#maybeCrash(host, 1 / 4);
+    });
+    if (this.#crashChance > 0) opened.node.wrap({ after: (event) => this.#noteStep(host, event) });
+  }
+
+  #noteStep(host: SimHost, event: RaftEvent): void {
+    if (event.kind === 'campaign' || event.kind === 'forget-leader' || event.kind === 'transfer-leader')
+      this.#maybeCrash(host, 1);
+    else if (event.kind === 'receive' && event.message.kind === 'propose')
+      this.#maybeCrash(host, PROPOSAL_CRASH_SHARE);
+  }
+
+  /** The member itself crashes, or the one that leads by then. */
+  #maybeCrash(host: SimHost, share: number): void {
+    const { queue, hosts, counts } = this.#parts;
+    const prng = this.#prng;
+    if (!this.#active || hosts.length === 1 || !prng.chance(share * this.#crashChance)) return;
+    queue.after(prng.float() * STEP_CRASH_MS_MAX, 'fault', () => {
+      if (!this.#active) return;
+      counts.stepCrashes++;
+      const victim = prng.chance(0.5) ? host : (hosts.find((each) => each.isLeader) ?? host);
+      victim.die(prng.chance(0.7) ? 'kill' : 'power-failure');
+    });
+  }
+
+  /** Some followers, or all, are told that the leader refuses connections while it keeps running. */
+  #reportFalsely(leader: SimHost): void {
+    const { hosts, web, counts } = this.#parts;
+    const { memberId } = leader;
+    const chance = this.#prng.pick([0.5, 1]);
+    if (memberId === undefined) return;
+    counts.falseReports++;
+    for (const host of hosts) {
+      if (host === leader || !this.#prng.chance(chance)) continue;
+      host.later(0, 'refused', () =>
+        web.processAt(host.address)?.failover?.refused(memberId, host.clock.now()),
+      );
+    }
+  }
+
+  #reset(): void {
+    const { hosts, web, counts } = this.#parts;
+    counts.resets++;
+    web.reset(this.#prng.pick(hosts).address);
+  }
+
+  #starve(leader: SimHost): void {
+    const { queue, counts } = this.#parts;
+    const end = queue.now + this.#prng.float() * STARVATION_MS_MAX;
+    counts.starvations++;
+    starve(queue, leader, this.#prng.pick([100, 400]), () => this.#active && queue.now < end);
+  }
+}

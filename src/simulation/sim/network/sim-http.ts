@@ -1,0 +1,100 @@
+/** A joining member's requests to other machines, before it has streams to them. */
+
+import type { HttpClientResponse } from '../../../base/platform/index.js';
+import type { PeerClient } from '../../../member/lifecycle/index.js';
+import type { Member as RunningMember } from '../../../member/server/index.js';
+import type { Member } from '../../../store/membership/index.js';
+import type { Machine } from './machine.js';
+import type { SimNetwork } from './sim-network.js';
+
+/** A machine that is asked. */
+export interface Responder {
+  readonly process: { readonly member: RunningMember } | undefined;
+  /** Undefined unless a supervised process runs, which responds even before its member does. */
+  readonly reportHeaders: Readonly<Record<string, string>> | undefined;
+}
+
+const URL = /^(https?:\/\/[^/]+)(\/.*)$/;
+const ETCD_VERSIONS = '{"etcdserver":"3.5.0","etcdcluster":"3.5.0"}';
+
+/** Ids are numbers in this JSON, beyond what a double holds. */
+export function toJson(members: readonly Member[]): string {
+  const records = members.map(({ id, name, peerUrls, clientUrls, isLearner }) => {
+    const rest = JSON.stringify({ name, peerURLs: peerUrls, clientURLs: clientUrls, isLearner });
+    return `{"id":${id},${rest.slice(1)}`;
+  });
+  return `[${records.join(',')}]`;
+}
+
+/** Undefined if nothing listens. */
+function responseOf(
+  path: string,
+  { process, reportHeaders }: Responder,
+  usesEtcdFormat: boolean,
+): HttpClientResponse | undefined {
+  if (process === undefined)
+    return reportHeaders && { status: 503, body: '', header: (name) => reportHeaders[name] };
+  const { options, machine } = process.member;
+  const bodies: Readonly<Record<string, string>> = {
+    '/members': toJson(machine.cluster.list()),
+    ...(usesEtcdFormat && {
+      '/raft/probing': '{"OK":true}',
+      '/version': ETCD_VERSIONS,
+      '/downgrade/enabled': 'false',
+    }),
+  };
+  const headers: Readonly<Record<string, string>> = {
+    ...reportHeaders,
+    'x-etcd-cluster-id': options.clusterId.toString(16),
+    // A joiner takes a member without this header for a real etcd, and refuses release 3.5.0 of that.
+    ...(usesEtcdFormat && path === '/raft/probing' && { 'x-server-version': '3.5.0' }),
+  };
+  return {
+    status: bodies[path] === undefined ? 404 : 200,
+    body: bodies[path] ?? '',
+    header: (name) => headers[name],
+  };
+}
+
+export class SimHttp implements PeerClient {
+  readonly #network: SimNetwork;
+  readonly #machine: Machine;
+  readonly #hostAt: (address: number) => Responder | undefined;
+
+  readonly #usesEtcdFormat: boolean;
+
+  constructor(
+    network: SimNetwork,
+    machine: Machine,
+    hostAt: (address: number) => Responder | undefined,
+    usesEtcdFormat = false,
+  ) {
+    this.#usesEtcdFormat = usesEtcdFormat;
+    this.#network = network;
+    this.#machine = machine;
+    this.#hostAt = hostAt;
+  }
+
+  /** Only the autopilot sends them, and it runs on the web. */
+  readonly sendProposal = async (): Promise<string> => 'this network carries no proposals from outside';
+
+  get(url: string, timeoutMs: number): Promise<HttpClientResponse> {
+    const network = this.#network;
+    const from = this.#machine.address;
+    const [, host, path] = URL.exec(url) ?? [];
+    const to = host === undefined ? undefined : network.addressOf(host);
+    return new Promise((resolve, reject) => {
+      const fail = (ms: number, message: string): void =>
+        this.#machine.later(ms, 'http-failed', () => reject(new Error(message)));
+      if (to === undefined) return fail(1, 'no such host');
+      if (network.isCut(from, to) || network.isCut(to, from)) return fail(timeoutMs, 'timed out');
+      const ms = network.transitMs(from, to, 100) + network.transitMs(to, from, 1000);
+      if (ms >= timeoutMs) return fail(timeoutMs, 'timed out');
+      this.#machine.later(ms, 'http-answer', () => {
+        const response = responseOf(path!, this.#hostAt(to)!, this.#usesEtcdFormat);
+        if (response === undefined) reject(new Error('connection refused'));
+        else resolve(response);
+      });
+    });
+  }
+}

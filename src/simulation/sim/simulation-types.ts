@@ -1,0 +1,92 @@
+/** What goes into a simulation, what can be observed during it, and what comes out. */
+import type { Sha1 } from '../../store/membership/index.js';
+import type { AppliedLog } from './check/applied-log.js';
+import type { RaftTraffic } from './check/raft-traffic.js';
+import type { EventHash } from './event-hash.js';
+import type { EventQueue } from './event-queue.js';
+import type { FaultCounts } from './fault-counts.js';
+import type { SimNetwork } from './network/sim-network.js';
+import type { LinkVersion } from './old-behaviour.js';
+import type { PortWrappers } from './port-wrappers.js';
+import type { SimProtocol } from './protocol.js';
+import type { HostObserver, SimHost } from './sim-host.js';
+import type { LeaseCounts } from './workload/lease-client.js';
+
+export interface SimulationInput {
+  readonly seed: number;
+  /** Simulated time under faults. */
+  readonly minutes: number;
+  readonly sha1: Sha1;
+  /** Default: etcd's. */
+  readonly protocol?: SimProtocol;
+  /** Awaited between two events, with the label of the one that just ran. Default: `settle`. */
+  readonly settle?: (label: string) => Promise<void>;
+  readonly wrappers?: PortWrappers;
+  /** Clients that hold leases, beside the others; default: none. */
+  readonly leaseClients?: number;
+  /** Adds clients that give up and retry locks, elections and writes. Default: in every fourth seed, except for released links. */
+  readonly impatient?: boolean | undefined;
+  /** Users whose rights come and go, beside the others; default: none, and no auth. */
+  readonly guests?: number;
+  /**
+   * Requests on more keys than these are applied in slices, between which time passes: clients read, faults happen. Default: as
+   * on a server.
+   */
+  readonly sliceKeys?: number;
+  /** Members run with the autopilot, while disks are lost and the size changes. It needs etcd's protocol. */
+  readonly autopilot?: boolean;
+  /** Operators make mistakes. This is a run of its own kind, which uses only `seed`, `sha1` and `settle`. */
+  readonly mistakes?: boolean;
+  /** Runs few clients with small values, so that more seeds fit into the same time. */
+  readonly light?: boolean;
+  /** The version of the Raft Lab link that is replayed. Default: the current one. */
+  readonly linkVersion?: LinkVersion;
+  readonly observer?: SimulationObserver;
+}
+
+/** The observable parts of a run. */
+export interface ObservedWorld {
+  readonly queue: EventQueue;
+  readonly hash: EventHash;
+  readonly network: SimNetwork;
+  readonly applied: AppliedLog;
+  readonly traffic: RaftTraffic;
+  readonly hosts: readonly SimHost[];
+  /** Hosts on which something has happened since the last time between two events. */
+  readonly touched: Set<SimHost>;
+}
+
+/** Observes a run without changing it. */
+export interface SimulationObserver extends HostObserver {
+  /** Before anything happens. */
+  begins(world: ObservedWorld): void;
+  failed(error: Error): void;
+}
+
+export interface SimulationResult {
+  readonly seed: number;
+  readonly members: number;
+  readonly hash: string;
+  readonly violation: Error | undefined;
+  /** The members' last log lines. */
+  readonly log: readonly string[];
+  readonly events: number;
+  readonly lives: number;
+  readonly simulatedMs: number;
+  /** From the last fault until a put succeeded. */
+  readonly recoveryMs: number;
+  readonly faults: FaultCounts;
+  readonly elections: number;
+  readonly membershipChanges: number;
+  readonly answered: number;
+  readonly unknown: number;
+  readonly revisions: number;
+  readonly watchEvents: number;
+  readonly compactions: number;
+  readonly leases: LeaseCounts;
+  /** Locks and leaderships that impatient clients were granted. */
+  readonly grants?: number;
+  /** Revocations of the guests' permissions, and requests denied for lack of them. */
+  readonly revocations: number;
+  readonly denials: number;
+}

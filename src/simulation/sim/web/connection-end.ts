@@ -1,0 +1,26 @@
+/** One end of a connection, and the process that holds it. */
+import type { IncomingRequest, Respond } from '../../../member/peer/index.js';
+import type { FailoverReceiver } from '../../../member/server/index.js';
+import type { Machine } from '../network/machine.js';
+
+/** One member process and its connection ends. */
+export interface WebProcess {
+  readonly machine: Machine;
+  readonly ends: Set<ConnectionEnd>;
+  /** Lets a fault deceive the member. */
+  failover?: FailoverReceiver | undefined;
+  serve(request: IncomingRequest, respond: Respond): void;
+}
+
+export interface ConnectionEnd {
+  readonly address: number;
+  /** Undefined until a server has accepted the connection. */
+  process: WebProcess | undefined;
+  /** True if the process closed it, or knows that the connection is lost. */
+  isClosed: boolean;
+  onLost: ((problem: string) => void) | undefined;
+  /** Resets the whole connection. */
+  reset(): void;
+  /** Called when the process dies. Its kernel closes this end, unless the power has failed. */
+  abandon(hasPower: boolean): void;
+}

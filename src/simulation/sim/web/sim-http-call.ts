@@ -1,0 +1,100 @@
+/** The client's end of a request. */
+import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../../base/platform/index.js';
+import type { Connection } from './connection.js';
+import { headerOf, type ResponseReader, ServedRequest } from './served-request.js';
+
+const HEAD_BYTES = 400;
+/** A body that breaks off does so within so many pieces. */
+const BREAK_PIECES_MAX = 8;
+
+export class SimHttpCall implements HttpCall, ResponseReader {
+  readonly request: OutgoingRequest;
+  readonly #handlers: HttpCallHandlers;
+  /** `isWhole` means that the response is complete and the connection may be reused. */
+  readonly #onOver: (connection: Connection | undefined, isWhole: boolean) => void;
+  #connection: Connection | undefined;
+  #server: ServedRequest | undefined;
+  #isSent: boolean;
+  #isOver = false;
+  /** Pieces of the body until it breaks off. */
+  #piecesLeft = Number.POSITIVE_INFINITY;
+
+  constructor(
+    request: OutgoingRequest,
+    handlers: HttpCallHandlers,
+    onOver: (connection: Connection | undefined, isWhole: boolean) => void,
+  ) {
+    this.request = request;
+    this.#handlers = handlers;
+    this.#onOver = onOver;
+    this.#isSent = request.body !== undefined;
+  }
+
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
+  begin(connection: Connection): void {
+    this.#connection = connection;
+    connection.client.onLost = (problem) => this.end(problem);
+    const server = new ServedRequest(this.request, connection, this);
+    this.#server = server;
+    const { prng, options, isHealthy } = connection.network;
+    const { body } = this.request;
+    if (body === undefined && !isHealthy && prng.chance(options.snapshotBreakChance)) {
+      this.#piecesLeft = prng.below(BREAK_PIECES_MAX);
+    }
+    connection.send(connection.client, HEAD_BYTES + (body?.length ?? 0), () => server.arrive());
+  }
+
+  head(status: number, headers: Readonly<Record<string, string>>): void {
+    if (!this.#isOver) this.#handlers.onHead(status, (name) => headerOf(headers, name));
+  }
+
+  data(chunk: Uint8Array): void {
+    if (!this.#isOver) this.#handlers.onData(chunk);
+  }
+
+  /** `problem` is undefined after a complete response. */
+  end(problem: string | undefined): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#onOver(this.#connection, problem === undefined && this.#isSent);
+    this.#handlers.onEnd(problem);
+  }
+
+  get bufferedBytes(): number {
+    return this.#connection?.up.bufferedBytes ?? 0;
+  }
+
+  write(bytes: Uint8Array): boolean {
+    const connection = this.#connection;
+    if (this.#isOver || connection === undefined) return true;
+    if (this.#piecesLeft-- <= 0) connection.cut();
+    const copy = bytes.slice();
+    const { prng, options, isHealthy } = connection.network;
+    const isStalled = !isHealthy && prng.chance(options.snapshotStallChance);
+    const stallMs = isStalled ? prng.float() * options.snapshotStallMsMax : 0;
+    connection.send(connection.client, copy.length, () => this.#server!.chunk(copy), stallMs);
+    const { up } = connection;
+    if (up.hasRoom) return true;
+    up.onDrain = () => {
+      if (!this.#isOver) this.#handlers.onDrain?.();
+    };
+    return false;
+  }
+
+  endBody(): void {
+    const connection = this.#connection;
+    if (this.#isOver || connection === undefined) return;
+    this.#isSent = true;
+    connection.send(connection.client, 0, () => this.#server!.endOfBody());
+  }
+
+  destroy(): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#connection?.close(this.#connection.client);
+    this.#onOver(this.#connection, false);
+  }
+}

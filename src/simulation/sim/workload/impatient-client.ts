@@ -1,0 +1,185 @@
+/**
+ * A client of the lock and election services that gives up at any step, and retries with the same lease on the same or another
+ * member. It also writes like that. `check-locks.ts` checks its grants.
+ */
+import { encodeUtf8 } from '../../../base/stdx/index.js';
+import { Status } from '../../../rpc/transport/index.js';
+import {
+  CampaignRequest,
+  CampaignResponse,
+  LeaseGrantRequest,
+  LockRequest,
+  LockResponse,
+  PutRequest,
+  ResignRequest,
+  UnlockRequest,
+} from '../../../rpc/wire/index.js';
+import { LOCK_KEYS, type LockGrant } from '../check/check-locks.js';
+import { LEASE_KEYS } from '../check/lease-keys.js';
+import type { SimHost } from '../sim-host.js';
+import { type ClientParts, pickServing, send } from './client.js';
+
+/** The leases are not renewed, so some end under a holder or a waiter. */
+const TTLS_SECONDS = [2, 4, 8] as const;
+const RETRY_MS = 200;
+const THINK_MS_MAX = 600;
+
+interface Request {
+  readonly path: string;
+  readonly body: Uint8Array;
+  /** True if the member may learn of the cancellation only after the retry. */
+  readonly isCancelledLate?: boolean;
+}
+
+export class ImpatientClient {
+  readonly #parts: ClientParts;
+  readonly #name: string;
+  #lease: bigint;
+  #host: SimHost | undefined;
+  #writes = 0;
+  #isStopped = false;
+
+  constructor(parts: ClientParts, queueName: string, firstLease: bigint) {
+    this.#parts = parts;
+    this.#name = `${LOCK_KEYS}${queueName}`;
+    this.#lease = firstLease;
+  }
+
+  /** Begins with a new lease. */
+  start(): void {
+    const body = LeaseGrantRequest.toBytes({ id: ++this.#lease, ttl: this.#parts.prng.pick(TTLS_SECONDS) });
+    this.#call({ path: '/etcdserverpb.Lease/LeaseGrant', body }, (response) => {
+      if (response === undefined) this.start();
+      else this.#write(() => this.#acquire());
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  #write(then: () => void): void {
+    const lease = this.#lease;
+    const value = encodeUtf8(`i${lease}-${this.#writes++}`);
+    const put = PutRequest.create({ key: encodeUtf8(`${LEASE_KEYS}${lease}`), value, lease });
+    this.#withHost((host) =>
+      send(this.#parts, { host, request: { kind: 'put', put }, timeoutMs: this.#drawMs() }, ({ outcome }) => {
+        if (outcome?.kind === 'answered') this.#after(0, then);
+        else if (outcome?.kind !== 'refused') this.#after(0, () => this.#write(then));
+        else
+          this.#after(RETRY_MS, () => (outcome.code === Status.NOT_FOUND ? this.start() : this.#write(then)));
+      }),
+    );
+  }
+
+  #acquire(): void {
+    const { prng, session } = this.#parts;
+    const isElection = prng.chance(0.5);
+    const request = this.#acquisition(isElection);
+    this.#call(request, (response, error) => {
+      if (error.endsWith('lease not found')) return this.start();
+      if (response === undefined)
+        return prng.chance(0.8) ? this.#acquire() : this.#think(() => this.#acquire());
+      const grant = {
+        name: this.#name,
+        lease: this.#lease,
+        from: this.#revision(),
+        until: Number.POSITIVE_INFINITY,
+      };
+      session.grants.push(grant);
+      const release = (): void => this.#think(() => this.#release(grant, releaseOf(isElection, response)));
+      // A holder may ask again, and giving that call up releases nothing.
+      if (prng.chance(0.2)) this.#call(request, release);
+      else if (prng.chance(0.3)) this.#write(release);
+      else release();
+    });
+  }
+
+  #acquisition(isElection: boolean): Request {
+    const { prng } = this.#parts;
+    const fields = { name: encodeUtf8(this.#name), lease: this.#lease };
+    const isCancelledLate = prng.chance(0.4);
+    if (!isElection)
+      return { path: '/v3lockpb.Lock/Lock', body: LockRequest.toBytes(fields), isCancelledLate };
+    const body = CampaignRequest.toBytes({ ...fields, value: encodeUtf8(prng.pick(['', 'a'])) });
+    return { path: '/v3electionpb.Election/Campaign', body, isCancelledLate };
+  }
+
+  /** Retries until the release is confirmed, because an unconfirmed one may still end the next grant. */
+  #release(grant: LockGrant, request: Request): void {
+    grant.until = Math.min(grant.until, this.#revision());
+    this.#call(request, (response) => {
+      if (response === undefined) this.#release(grant, request);
+      else if (this.#parts.prng.chance(0.5)) this.#acquire();
+      else this.#think(() => this.#acquire());
+    });
+  }
+
+  /** The newest revision that any member is known to have applied. */
+  #revision(): number {
+    const { hosts, session } = this.#parts;
+    const applied = hosts.map((host) => host.process?.store.revision ?? 0);
+    return Math.max(session.seenRevision, session.grants.at(-1)?.from ?? 0, ...applied);
+  }
+
+  #call(request: Request, done: (response: Uint8Array | undefined, error: string) => void): void {
+    const { queue, hash, session } = this.#parts;
+    this.#withHost((host) => {
+      let response: Uint8Array | undefined;
+      let isSettled = false;
+      const settle = (error = ''): void => {
+        if (isSettled) return;
+        isSettled = true;
+        const received = response;
+        if (received !== undefined) session.see(host.process?.store.revision ?? 0);
+        this.#after(error === '' ? 0 : RETRY_MS, () => done(received, error));
+      };
+      const call = host.call(request.path, request.body, {
+        message: (bytes) => {
+          hash.bytes(bytes);
+          response = bytes;
+          return true;
+        },
+        end: (_code, message) => settle(message),
+        lost: () => settle(),
+      });
+      queue.after(this.#drawMs(), 'client-timeout', () => {
+        if (isSettled) return;
+        settle();
+        if (request.isCancelledLate) queue.after(this.#drawMs(), 'late-cancel', () => call.cancel());
+        else call.cancel();
+      });
+    });
+  }
+
+  #withHost(then: (host: SimHost) => void): void {
+    if (this.#host?.state !== 'up' || this.#parts.prng.chance(0.6)) this.#host = pickServing(this.#parts);
+    if (this.#host === undefined) this.#after(RETRY_MS, () => this.#withHost(then));
+    else then(this.#host);
+  }
+
+  /** From 0.2 ms to 2 s, evenly over the orders of magnitude, so that a deadline can fall into each step of a call. */
+  #drawMs(): number {
+    const { prng } = this.#parts;
+    return prng.pick([2, 20, 200, 2000]) * (0.1 + 0.9 * prng.float());
+  }
+
+  #think(then: () => void): void {
+    this.#after(this.#parts.prng.float() * THINK_MS_MAX, then);
+  }
+
+  #after(ms: number, then: () => void): void {
+    this.#parts.queue.after(ms, 'impatient-client', () => {
+      if (!this.#isStopped) then();
+    });
+  }
+}
+
+function releaseOf(isElection: boolean, grant: Uint8Array): Request {
+  return isElection
+    ? {
+        path: '/v3electionpb.Election/Resign',
+        body: ResignRequest.toBytes({ leader: CampaignResponse.decode(grant).leader }),
+      }
+    : { path: '/v3lockpb.Lock/Unlock', body: UnlockRequest.toBytes({ key: LockResponse.decode(grant).key }) };
+}

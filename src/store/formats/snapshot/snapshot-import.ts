@@ -1,0 +1,205 @@
+/**
+ * Fills an empty backend from an etcd or Quoin snapshot file. Keys, leases, users, roles and alarms are copied, and the
+ * membership is the new cluster's. The record that marks the state as complete is written last, so an interrupted
+ * import leaves no valid state.
+ */
+
+import { copyOf, decodeUtf8, EMPTY_BYTES, encodeUtf8, equalBytes } from '../../../base/stdx/index.js';
+import { EMPTY_CONF_STATE } from '../../../raft/index.js';
+import { type BoltCursor, type BoltFile, isBucket } from '../../bolt/index.js';
+import { Cluster, type Member } from '../../membership/index.js';
+import type { Backend, BackendTransaction, Table } from '../../mvcc/index.js';
+import { type Identity, KEY_NAME_BYTES_MAX, Persisted, packRecords } from '../../state-machine/index.js';
+import {
+  COPIED_BUCKETS,
+  type CopiedBucket,
+  FINISHED_COMPACTION,
+  FIRST_AUTH_REVISION,
+  OTHER_BUCKETS,
+  SCHEDULED_COMPACTION,
+} from './buckets.js';
+import { compactionMark, KeyRecords, mainRevisionOf } from './key-records.js';
+import { IMPORT_BYTES, IMPORT_RECORDS } from './limits.js';
+import { SnapshotError } from './snapshot-error.js';
+
+export interface ImportOptions {
+  readonly identity: Identity;
+  /** The members of the new cluster, all voters. */
+  readonly members: readonly Member[];
+  /**
+   * Unless it is 0, this is added to the newest revision and the history up to the sum is compacted, so that no client
+   * sees a revision twice.
+   */
+  readonly bumpRevision: number;
+}
+
+export interface Imported {
+  readonly revision: number;
+  /** −1 if the store was never compacted. */
+  readonly compactRevision: number;
+  /** The file's newest revision. */
+  readonly revisionBefore: number;
+  /** Buckets that Quoin knows nothing of. */
+  readonly unknownBuckets: readonly string[];
+}
+
+type TableRecord = readonly [table: Table, key: Uint8Array, value: Uint8Array];
+
+/** Throws CorruptBoltError or {@link SnapshotError}. Everything is durable when it resolves. */
+export async function importSnapshot(
+  file: BoltFile,
+  backend: Backend,
+  options: ImportOptions,
+): Promise<Imported> {
+  const imported = await importRecords(file, backend, options.bumpRevision);
+  await writeMembership(backend, options);
+  return imported;
+}
+
+/** Receives the records of a file in order. They must not be modified afterwards. */
+export interface RecordTarget {
+  add(table: Table, key: Uint8Array, value: Uint8Array): void;
+  /** True if the next record has to wait for {@link flush}. */
+  readonly isFull: boolean;
+  /** Writes the records added so far. It is also called at the end. */
+  flush(): Promise<void>;
+}
+
+/** Imports everything but the membership, without which the state is incomplete. */
+export function importRecords(file: BoltFile, backend: Backend, bumpRevision: number): Promise<Imported> {
+  return copyRecords(file, new Batch(backend), bumpRevision);
+}
+
+/** As {@link importRecords}. `keys` has checked the keys that were copied before, if any were. */
+export async function copyRecords(
+  file: BoltFile,
+  batch: RecordTarget,
+  bumpRevision: number,
+  keys = new KeyRecords(),
+): Promise<Imported> {
+  const marks = new Map<string, number>();
+  const unknownBuckets: string[] = [];
+  for (const buckets = file.buckets(); buckets.next(); ) {
+    const name = decodeUtf8(buckets.buf, buckets.keyStart, buckets.keyEnd);
+    if (!isBucket(buckets)) throw new SnapshotError(`${JSON.stringify(name)} is not a bucket`);
+    const copied = COPIED_BUCKETS.find((bucket) => bucket.name === name);
+    if (copied !== undefined) {
+      await copyBucket(file.bucketAt(buckets), copied, name === 'key' ? keys : undefined, batch);
+    } else if (name === 'meta') {
+      readMarks(file.bucketAt(buckets), marks);
+    } else if (!OTHER_BUCKETS.includes(name)) {
+      unknownBuckets.push(name);
+    }
+  }
+  const revisionBefore = Math.max(keys.revision, marks.get(SCHEDULED_COMPACTION) ?? 0);
+  if (bumpRevision > 0) {
+    batch.add('key', ...keys.bump(bumpRevision, revisionBefore));
+    marks.set(SCHEDULED_COMPACTION, keys.revision);
+  }
+  const compactRevision = marks.get(SCHEDULED_COMPACTION) ?? -1;
+  const standIn = keys.standIn(compactRevision);
+  if (standIn !== undefined) batch.add('key', ...standIn);
+  for (const [name, main] of marks) batch.add('meta', encodeUtf8(name), compactionMark(main));
+  await batch.flush();
+  return { revision: keys.revision, compactRevision, revisionBefore, unknownBuckets };
+}
+
+async function copyBucket(
+  cursor: BoltCursor,
+  { name, table, prefix, longKey }: CopiedBucket,
+  keys: KeyRecords | undefined,
+  batch: RecordTarget,
+): Promise<void> {
+  const long: Uint8Array[] = [];
+  while (cursor.next()) {
+    const { buf, keyStart, keyEnd, valueEnd } = cursor;
+    const key = copyOf(buf, keyStart, keyEnd);
+    const value = buf.subarray(keyEnd, valueEnd);
+    if (isBucket(cursor)) cursor.page.fail('it contains an unexpected nested bucket');
+    if (key.length > KEY_NAME_BYTES_MAX) {
+      if (longKey === undefined) throw new SnapshotError(`a key of bucket ${table} is too long`);
+      long.push(value);
+      continue;
+    }
+    keys?.check(key, value);
+    if (name === 'auth' && isFirstAuthRevision(key, value)) continue;
+    batch.add(table, prefix === '' ? key : encodePrefixed(prefix, key), value);
+    if (batch.isFull) await batch.flush();
+  }
+  if (longKey !== undefined && long.length > 0) batch.add(table, longKey, packRecords(long));
+}
+
+/** This record is omitted so that a member that received a snapshot has the same Hash as one that applied the log. */
+function isFirstAuthRevision(key: Uint8Array, value: Uint8Array): boolean {
+  return equalBytes(key, encodeUtf8(FIRST_AUTH_REVISION.key)) && equalBytes(value, FIRST_AUTH_REVISION.value);
+}
+
+function encodePrefixed(prefix: string, key: Uint8Array): Uint8Array {
+  const out = new Uint8Array(1 + key.length);
+  out[0] = prefix.charCodeAt(0);
+  out.set(key, 1);
+  return out;
+}
+
+function readMarks(cursor: BoltCursor, marks: Map<string, number>): void {
+  while (cursor.next()) {
+    const name = decodeUtf8(cursor.buf, cursor.keyStart, cursor.keyEnd);
+    if (name !== SCHEDULED_COMPACTION && name !== FINISHED_COMPACTION) continue;
+    const main = mainRevisionOf(copyOf(cursor.buf, cursor.keyEnd, cursor.valueEnd));
+    if (main === undefined) throw new SnapshotError(`bucket meta: ${name} is not a revision`);
+    marks.set(name, main);
+  }
+}
+
+/** Writes the state as if one entry per new member had been applied, so that all members start from the same index. */
+export async function writeMembership(
+  backend: Backend,
+  { identity, members }: Pick<ImportOptions, 'identity' | 'members'>,
+): Promise<void> {
+  const former: Uint8Array[] = [];
+  backend.scan('members', EMPTY_BYTES, undefined, (key) => former.push(copyOf(key)) > 0);
+  const cluster = new Cluster();
+  for (const member of members) cluster.add(member);
+  const persisted = new Persisted(cluster);
+  persisted.identity = identity;
+  persisted.confState = { ...EMPTY_CONF_STATE, voters: cluster.list().map(({ id }) => id) };
+  await backend.commit((tx) => {
+    for (const key of former) tx.delete('members', key);
+    persisted.write(tx, members.length, 1);
+  });
+}
+
+/** Gives a complete state a higher revision and marks it as compacted, as `bumpRevision` does during an import. */
+export function raiseRevision(tx: BackendTransaction, revision: number): void {
+  tx.put('key', compactionMark(revision), EMPTY_BYTES);
+  tx.put('meta', encodeUtf8(SCHEDULED_COMPACTION), compactionMark(revision));
+}
+
+/** Gathers records and commits them many at a time. */
+class Batch implements RecordTarget {
+  readonly #backend: Backend;
+  #records: TableRecord[] = [];
+  #bytes = 0;
+
+  constructor(backend: Backend) {
+    this.#backend = backend;
+  }
+
+  get isFull(): boolean {
+    return this.#records.length >= IMPORT_RECORDS || this.#bytes >= IMPORT_BYTES;
+  }
+
+  add(table: Table, key: Uint8Array, value: Uint8Array): void {
+    this.#records.push([table, key, value]);
+    this.#bytes += key.length + value.length;
+  }
+
+  async flush(): Promise<void> {
+    const records = this.#records;
+    this.#records = [];
+    this.#bytes = 0;
+    await this.#backend.commit((tx) => {
+      for (const [table, key, value] of records) tx.put(table, key, value);
+    });
+  }
+}

@@ -1,0 +1,85 @@
+import { crc32c } from '../../base/stdx/index.js';
+import { HASHED_AT_ONCE_BYTES, SCANS_PER_DELETE } from './limits.js';
+import { keyFieldBytes } from './records/key-value.js';
+import { LogRecord } from './records/log-record.js';
+import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
+import type { StoreState } from './state.js';
+
+/** The table's name, which is the first input to every hash. */
+const TABLE_NAME = new Uint8Array([0x6b, 0x65, 0x79]);
+
+/**
+ * Computes etcd's HashKV in slices: CRC-32C over the name `key` and then, in revision order, the key and value of each
+ * record up to the hashed revision. Records up to the compacted revision count only if they hold a key that is live at
+ * the hashed revision, so the result does not depend on the progress of their removal. If no key is live there, etcd
+ * does not filter, and every record that the compaction keeps counts. A tombstone exactly at the compacted revision
+ * never counts, because old etcd versions remove it, newer ones keep it, and their hashes must agree.
+ *
+ * The hashed revisions must stay in the log until the pass ends.
+ */
+export class HashPass {
+  readonly revision: number;
+  /** The compaction that the hash accounts for, or −1 if there is none. */
+  readonly compactRevision: number;
+  readonly #state: StoreState;
+  readonly #record: LogRecord;
+  readonly #key = new Uint8Array(TOMBSTONE_KEY_BYTES);
+  /** The revision at which a key must be live for its records up to the compaction to count. */
+  #liveAt: number;
+  /** Keys up to this id are not live at the hashed revision. Infinity once the search is over. */
+  #searchedId = Number.POSITIVE_INFINITY;
+  #seq = 0;
+  /** Valid once {@link step} has returned true. */
+  hash = crc32c(TABLE_NAME);
+
+  constructor(state: StoreState, revision: number, compactRevision: number) {
+    this.#state = state;
+    this.#record = new LogRecord(state);
+    this.revision = revision;
+    this.compactRevision = compactRevision;
+    this.#liveAt = revision;
+    if (compactRevision < 0) return;
+    if (revision < state.revision) this.#searchedId = 0;
+    else if (state.keyCount === 0) this.#liveAt = compactRevision;
+  }
+
+  /** Searches for a key that is live at the hashed revision. Returns true once the search is over. */
+  #search(idsMax: number): boolean {
+    const { idBound } = this.#state.index.table;
+    const from = this.#searchedId;
+    if (from === Number.POSITIVE_INFINITY) return true;
+    const to = Math.min(from + idsMax, idBound);
+    const isFound = this.#state.hasLiveAmong(from, to, this.revision);
+    if (!isFound && to === idBound) this.#liveAt = this.compactRevision;
+    const isOver = isFound || to === idBound;
+    this.#searchedId = isOver ? Number.POSITIVE_INFINITY : to;
+    return isOver;
+  }
+
+  /** Processes at most `recordsMax` records, or fewer if they are large. Returns true when the hash is complete. */
+  step(recordsMax: number): boolean {
+    const { log } = this.#state;
+    if (!this.#search(recordsMax * SCANS_PER_DELETE)) return false;
+    let bytes = 0;
+    for (let work = 0; work < recordsMax && bytes < HASHED_AT_ONCE_BYTES; work++) {
+      const seq = log.seekFrom(this.#seq);
+      if (seq >= log.end || log.main > this.revision) return true;
+      this.#seq = seq + 1;
+      if (log.main <= this.compactRevision && this.#state.seqAt(log.id, this.#liveAt) !== seq) continue;
+      log.seek(seq);
+      bytes += log.kvLength;
+      this.#add(seq);
+    }
+    return false;
+  }
+
+  /** Adds the log's current entry. */
+  #add(seq: number): void {
+    const log = this.#state.log;
+    const keyEnd = putRevisionKey(this.#key, 0, log.main, log.sub, log.isDelete);
+    const record = this.#record.load(seq);
+    const end = record.isDelete ? record.start + keyFieldBytes(record.keyEnd - record.keyStart) : record.end;
+    this.hash = crc32c(this.#key, this.hash, 0, keyEnd);
+    this.hash = crc32c(record.buf, this.hash, record.start, end);
+  }
+}

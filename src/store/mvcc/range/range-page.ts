@@ -1,0 +1,31 @@
+import { ByteWriter } from '../../../base/stdx/index.js';
+
+/**
+ * The limits and the result of one step of a range read. The next step begins at {@link nextKey}, at the same revision.
+ */
+export class RangePage {
+  /** The most KeyValues to append. Further keys are only counted. */
+  keysMax = Number.POSITIVE_INFINITY;
+  /** No KeyValue is started after this many bytes. */
+  readonly bytesMax: number;
+  /** The most keys to visit, including deleted ones. */
+  readonly visitsMax: number;
+  /** True if a step also ends when the disk makes it slow. The caller should then use the run's `prefetch`. */
+  readonly endsByTime: boolean;
+
+  /** The keys visited so far. The caller resets it. */
+  visits = 0;
+  /** KeyValues appended. */
+  appended = 0;
+  /** The keys of this step that are live at the revision. */
+  count = 0;
+  /** True if the interval ends with this step. */
+  isLast = false;
+  readonly nextKey = new ByteWriter(64);
+
+  constructor(bytesMax: number, visitsMax: number, { endsByTime = false } = {}) {
+    this.endsByTime = endsByTime;
+    this.bytesMax = bytesMax;
+    this.visitsMax = visitsMax;
+  }
+}

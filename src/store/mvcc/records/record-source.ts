@@ -1,0 +1,56 @@
+import { ByteReader } from '../../../base/stdx/index.js';
+import type { Backend } from '../backend.js';
+import { committedRecord } from '../corrupt-store.js';
+import { LONG_RECORD_BYTES } from '../limits.js';
+import { putRevisionKey, REVISION_KEY_BYTES } from './revision-key.js';
+import type { SlabRing } from './slab-ring.js';
+
+/** Fetches the encoded KeyValue of a put from where it is: the ring, or the backend. The result fields are reused. */
+export class RecordSource {
+  readonly ring: SlabRing;
+  readonly #backend: Backend;
+  readonly #key = new Uint8Array(REVISION_KEY_BYTES);
+  readonly reader = new ByteReader();
+
+  /** The KeyValue is `buf[start, end)`, valid until the next fetch or write. */
+  buf: Uint8Array;
+  start = 0;
+  end = 0;
+  /** True if frame bytes precede `start`. */
+  isFramed = false;
+  /** The number of records fetched from the backend so far. */
+  fetches = 0;
+  #diskWaits = 0;
+
+  constructor(ring: SlabRing, backend: Backend) {
+    this.ring = ring;
+    this.#backend = backend;
+    this.buf = this.#key;
+  }
+
+  fetch(slab: number, kvOffset: number, kvLength: number, main: number, sub: number): void {
+    if (this.ring.has(slab)) {
+      this.buf = this.ring.bufOf(slab);
+      this.start = kvOffset;
+      this.end = kvOffset + kvLength;
+      this.isFramed = true;
+      return;
+    }
+    this.fetches++;
+    putRevisionKey(this.#key, 0, main, sub, false);
+    if (kvLength >= LONG_RECORD_BYTES) this.#loadIfCold(kvLength);
+    this.buf = committedRecord(this.#backend, this.#key);
+    this.start = 0;
+    this.end = this.buf.length;
+    this.isFramed = false;
+  }
+
+  /** Loads the record with one read, if anything has waited for the disk since the last long one. */
+  #loadIfCold(bytes: number): void {
+    const { disk } = this.#backend;
+    const waits = disk?.waitCount() ?? 0;
+    if (waits === this.#diskWaits) return;
+    this.#diskWaits = waits;
+    disk!.readAhead(this.#key, bytes);
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * Holds the recent encoded records. Each record is written once into a 1 MiB slab, and the same bytes serve the backend
+ * (by reference, until its transaction has committed), the watchers and the readers.
+ *
+ * Slabs are numbered from 1. The oldest are released once the ring exceeds its size, but never before all their records
+ * are committed. A reader that finds a slab number below {@link firstSlab} reads the backend instead. A released slab
+ * is reused, so views of the ring must not outlive the call that returned them, unless the slab was lent. A lent slab
+ * is left to the garbage collector. Bytes never change while their slab is in the ring.
+ */
+import { allocateBytes, assert, giveBlockBack, takeLargeBlock } from '../../../base/stdx/index.js';
+import { SLAB_BYTES, SPARE_SLABS_MAX } from '../limits.js';
+
+export class SlabRing {
+  /** The size limit of the ring. Only uncommitted records may exceed it. */
+  bytesMax: number;
+  #slabs: Uint8Array[] = [];
+  /** For each slab, the sequence number after its last record. */
+  #ends: number[] = [];
+  readonly #lent = new Set<Uint8Array>();
+  readonly #spares: Uint8Array[] = [];
+  #bytes = 0;
+  #first = 1;
+
+  /** The slab that is being filled, its number, and how far it is filled. */
+  buf: Uint8Array = new Uint8Array(0);
+  slab = 0;
+  len = 0;
+
+  constructor(bytesMax: number) {
+    this.bytesMax = bytesMax;
+  }
+
+  /** Slabs below this number are gone. */
+  get firstSlab(): number {
+    return this.#first;
+  }
+
+  /** Bytes of all slabs held. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** True if records from the backend may be added just to cache them. */
+  get hasRoom(): boolean {
+    return this.#bytes <= this.bytesMax && this.bytesMax >= SLAB_BYTES;
+  }
+
+  /** Makes `buf` hold `bytes` more bytes at `len`. `seq` is the number of the record that will be written. */
+  reserve(bytes: number, seq: number): void {
+    if (this.slab !== 0 && this.len + bytes <= this.buf.length) return;
+    if (this.#slabs.length > 0) this.#ends[this.#ends.length - 1] = seq;
+    const spare = bytes <= SLAB_BYTES ? this.#spares.pop() : undefined;
+    this.buf = spare ?? (bytes <= SLAB_BYTES ? takeLargeBlock(SLAB_BYTES) : allocateBytes(bytes));
+    this.len = 0;
+    this.#slabs.push(this.buf);
+    this.#ends.push(Number.POSITIVE_INFINITY);
+    this.#bytes += this.buf.length;
+    this.slab = this.#first + this.#slabs.length - 1;
+  }
+
+  has(slab: number): boolean {
+    return slab >= this.#first;
+  }
+
+  bufOf(slab: number): Uint8Array {
+    assert(slab >= this.#first && slab <= this.slab, 'the slab is in the ring');
+    return this.#slabs[slab - this.#first]!;
+  }
+
+  /** Marks the slab as lent, so that views of it may be kept indefinitely. */
+  lend(buf: Uint8Array): void {
+    this.#lent.add(buf);
+  }
+
+  /**
+   * Releases old slabs while the ring is too large. Only records below `committedSeq` are in the backend and may go.
+   */
+  release(committedSeq: number): void {
+    let gone = 0;
+    while (this.#bytes > this.bytesMax && gone < this.#slabs.length && this.#ends[gone]! <= committedSeq) {
+      const slab = this.#slabs[gone]!;
+      this.#bytes -= slab.length;
+      const isFree = !this.#lent.delete(slab);
+      if (isFree && slab.length === SLAB_BYTES) {
+        if (this.#spares.length < SPARE_SLABS_MAX) this.#spares.push(slab);
+        else giveBlockBack(slab);
+      }
+      gone++;
+    }
+    if (gone === 0) return;
+    this.#slabs.splice(0, gone);
+    this.#ends.splice(0, gone);
+    this.#first += gone;
+  }
+}

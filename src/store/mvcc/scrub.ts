@@ -1,0 +1,79 @@
+/**
+ * Reads every record of the backend once, in slices, so that a backend with checksums finds damage in cold data. The
+ * records of the `key` table are looked up as a read would do it, which also tests the path to each of them.
+ */
+import { copyOf, EMPTY_BYTES, successorOf } from '../../base/stdx/index.js';
+import { type BackendSnapshot, TABLES, type Table } from './backend.js';
+import { committedRecord } from './corrupt-store.js';
+import { putRevisionKey, REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
+import type { StoreState } from './state.js';
+
+/** What a record costs besides its bytes, expressed in bytes. */
+const RECORD_COST_BYTES = 512;
+
+export class Scrub {
+  readonly #currentState: () => StoreState;
+  readonly #state: StoreState;
+  /** Later records were written too recently to be cold. */
+  readonly #end: number;
+  readonly #tombstoneKey = new Uint8Array(TOMBSTONE_KEY_BYTES);
+  readonly #putKey = this.#tombstoneKey.subarray(0, REVISION_KEY_BYTES);
+  #seq = 0;
+  readonly #tables: Table[] = TABLES.filter((table) => table !== 'key');
+  /** The other tables are small, and are complete only as of one moment, so one view is kept for all of them. */
+  #view: BackendSnapshot | undefined;
+  #from = EMPTY_BYTES;
+
+  constructor(currentState: () => StoreState) {
+    this.#currentState = currentState;
+    this.#state = currentState();
+    this.#end = this.#state.committedSeq;
+  }
+
+  /** Reads about `bytesMax` bytes. Returns true when the pass is over. Throws DamageError. */
+  step(bytesMax: number): boolean {
+    // A snapshot that has replaced the content was verified when it arrived.
+    if (this.#currentState() !== this.#state) return true;
+    const table = this.#tables[0];
+    if (table === undefined) return this.#readRevisions(bytesMax);
+    this.#readTable(table, bytesMax);
+    return false;
+  }
+
+  close(): void {
+    this.#view?.close();
+    this.#view = undefined;
+  }
+
+  #readTable(table: Table, bytesMax: number): void {
+    this.#view ??= this.#state.backend.snapshot();
+    let left = bytesMax;
+    let last: Uint8Array | undefined;
+    this.#view.scan(table, this.#from, undefined, (key, value) => {
+      left -= value.length + RECORD_COST_BYTES;
+      if (left <= 0) last = copyOf(key);
+      return left > 0;
+    });
+    this.#from = last === undefined ? EMPTY_BYTES : successorOf(last);
+    if (last === undefined) this.#tables.shift();
+    if (this.#tables.length === 0) this.close();
+  }
+
+  #readRevisions(bytesMax: number): boolean {
+    const { log, backend } = this.#state;
+    const view = backend.snapshot();
+    try {
+      for (let left = bytesMax; left > 0; ) {
+        const seq = log.seekFrom(this.#seq);
+        if (seq >= this.#end) return true;
+        this.#seq = seq + 1;
+        putRevisionKey(this.#tombstoneKey, 0, log.main, log.sub, log.isDelete);
+        left -= committedRecord(view, log.isDelete ? this.#tombstoneKey : this.#putKey).length;
+        left -= RECORD_COST_BYTES;
+      }
+      return false;
+    } finally {
+      view.close();
+    }
+  }
+}

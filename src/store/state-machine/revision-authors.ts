@@ -1,0 +1,55 @@
+/**
+ * Remembers which user's request made each recent revision. The table is local and in memory, and is no part of the
+ * state. Consecutive revisions of one user share a row, so applying an entry usually costs one comparison of names.
+ */
+import { compareSlices, copyOf, decodeLossless, EMPTY_BYTES, partitionPoint } from '../../base/stdx/index.js';
+import type { ReplicatedRequestView } from '../../rpc/wire/index.js';
+
+/** At this many rows the older half is dropped. A row takes 16 bytes, and its name if that is not shared. */
+const ROWS_MAX = 65_536;
+const SHARED_NAMES_MAX = 1024;
+/** A longer name counts as unknown. */
+const NAME_BYTES_MAX = 128;
+
+type Author = Pick<ReplicatedRequestView, 'buf' | 'usernameStart' | 'usernameEnd'>;
+
+const NOBODY: Author = { buf: EMPTY_BYTES, usernameStart: 0, usernameEnd: 0 };
+
+export class RevisionAuthors {
+  /** The first revision of each row, and its user. */
+  #firsts: number[] = [];
+  #users: string[] = [];
+  readonly #shared = new Map<string, string>();
+  #lastName = EMPTY_BYTES;
+  #revision = 0;
+
+  /** Notes that the store is at this revision for a reason other than an entry, such as a snapshot. */
+  restart(revision: number): void {
+    [this.#firsts, this.#users, this.#lastName, this.#revision] = [[], [], EMPTY_BYTES, revision];
+  }
+
+  /** Notes the store's revision after a request. Without an author, its user is unknown. */
+  note(revision: number, author: Author = NOBODY): void {
+    if (revision === this.#revision) return;
+    const first = this.#revision + 1;
+    this.#revision = revision;
+    if (author === NOBODY && this.#lastName.length === 0) return;
+    const isKnown = author.usernameEnd - author.usernameStart <= NAME_BYTES_MAX;
+    const { buf, usernameStart: start, usernameEnd: end } = isKnown ? author : NOBODY;
+    if (compareSlices(this.#lastName, 0, this.#lastName.length, buf, start, end) === 0) return;
+    this.#lastName = copyOf(buf, start, end);
+    const name = decodeLossless(this.#lastName);
+    if (this.#shared.size === SHARED_NAMES_MAX) this.#shared.clear();
+    if (!this.#shared.has(name)) this.#shared.set(name, name);
+    if (this.#firsts.length === ROWS_MAX)
+      for (const rows of [this.#firsts, this.#users]) rows.splice(0, ROWS_MAX / 2);
+    this.#firsts.push(first);
+    this.#users.push(this.#shared.get(name)!);
+  }
+
+  /** Empty if it is not known. */
+  userOf(revision: number): string {
+    if (revision > this.#revision) return '';
+    return this.#users[partitionPoint(this.#firsts, (first) => first <= revision) - 1] ?? '';
+  }
+}

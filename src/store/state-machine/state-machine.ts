@@ -1,0 +1,378 @@
+/**
+ * The only place that interprets committed entries. Applying an entry is deterministic: equal logs yield equal stores
+ * on every member, regardless of time. A request results in a response or a {@link Refusal}. Any other failure (a
+ * malformed entry, a broken store) is a bug and must stop the member.
+ */
+
+import { assert, type ByteWriter, type PieceFile } from '../../base/stdx/index.js';
+import type { ConfChange, ConfState, Entry } from '../../raft/index.js';
+import {
+  AlarmRequest,
+  AlarmResponse,
+  ClusterVersion,
+  CompactionRequest,
+  DowngradeTarget,
+  decodeTxnRequest,
+  LeaseExpiry,
+  LeaseGrantRequest,
+  LeaseRevokeRequest,
+  LeaseTimes,
+  MemberAttributes,
+  type Refusal,
+  type ReplicatedRequestView,
+  RequestKind,
+  type RequestOp,
+  StateHash,
+  TokenIssue,
+  type TxnRequest,
+} from '../../rpc/wire/index.js';
+import { AuthStore } from '../auth/index.js';
+import { Lessor } from '../lease/index.js';
+import type { Cluster } from '../membership/index.js';
+import type { BackendReader, BackendTransaction, Store } from '../mvcc/index.js';
+import { Alarms } from './alarms.js';
+import { applyAuth, isAuthKind, type LoginListener, loginToken, NO_LOGINS } from './apply-auth.js';
+import { type ConfChangeOutcome, changeMembers, NO_CHANGE } from './apply-conf-change.js';
+import { ApplyContext } from './apply-context.js';
+import { GuardedPuts } from './apply-guarded-put.js';
+import { atOnce, type Slices } from './apply-kv.js';
+import {
+  applyLeaseGrant,
+  applyLeaseRevoke,
+  checkpointLeases,
+  eachKeyOfLease,
+  expireLeases,
+  persistLeases,
+  restoreLeases,
+} from './apply-lease.js';
+import { applyTxn, readByTxn } from './apply-txn.js';
+import { KeyWrites } from './apply-writes.js';
+import { authReason } from './auth-reason.js';
+import { AgreedVersion } from './cluster-version.js';
+import { isCarriedOutByEtcd } from './contested-requests.js';
+import { Downgrade } from './downgrade.js';
+import { credentialsOf, EntryPermissions } from './entry-permissions.js';
+import { EtcdPeers } from './etcd-peers.js';
+import { LogProtocol } from './log-protocol.js';
+import { Permissions } from './permissions.js';
+import { type Identity, Persisted } from './persisted.js';
+import { PersistedAuth } from './persisted-auth.js';
+import type { HeaderWriter } from './response.js';
+import type { LongOutcome, ResponseBuilder } from './response-builder.js';
+import { RevisionAuthors } from './revision-authors.js';
+import { checkTxnPath } from './txn/check-path.js';
+import { choosePlainPath, chooseTxnPath } from './txn/choose-path.js';
+
+/**
+ * Before 3.7, only the member that received a transaction evaluates its outermost ranges. The others change the keys
+ * even if a range asks for a revision that does not exist.
+ */
+const ETCD_CHECKS_ALL_RANGES = 7;
+
+/** The entry format with which the log began. See {@link LogProtocol}. */
+export type ApplyRules = 'quoin' | 'etcd';
+
+export class StateMachine {
+  readonly store: Store;
+  readonly cluster: Cluster;
+  readonly lessor = new Lessor();
+  readonly auth = new AuthStore();
+  readonly authors = new RevisionAuthors();
+  readonly alarms = new Alarms();
+  readonly etcdPeers = new EtcdPeers();
+  readonly downgrade = new Downgrade();
+  readonly version = new AgreedVersion(() => this.protocol.usesEtcdFormat);
+  /** Entries in etcd's format are applied the way most etcd members apply them. */
+  readonly protocol: LogProtocol;
+  /** The users' current permissions. */
+  readonly permissions: Permissions;
+  /** Receives the leader's state hashes, for comparison with this member's. */
+  onStateHash: ((hash: StateHash) => void) | undefined;
+  #logins: LoginListener = NO_LOGINS;
+  readonly #persisted: Persisted;
+  readonly #persistedAuth = new PersistedAuth(this.auth);
+  readonly #entryPermissions: EntryPermissions;
+  readonly #context: ApplyContext;
+  readonly #writes: KeyWrites;
+  readonly #guardedPuts: GuardedPuts;
+  /** The index of the last entry that was started. */
+  #index = 0;
+  /** The term of the entry before that one. */
+  #termBefore = 0;
+
+  constructor(store: Store, cluster: Cluster, header: HeaderWriter, rules: ApplyRules = 'etcd') {
+    this.protocol = new LogProtocol(rules === 'etcd');
+    this.store = store;
+    this.#context = new ApplyContext(store, this.lessor, header);
+    this.#writes = new KeyWrites(this.#context);
+    this.#guardedPuts = new GuardedPuts(store, this.lessor, header);
+    this.cluster = cluster;
+    this.#persisted = new Persisted(cluster);
+    const { lessor } = this;
+    this.permissions = new Permissions(this.auth, {
+      keysOf: (id) => {
+        const lease = lessor.get(id);
+        return lease === undefined ? undefined : eachKeyOfLease(store, lease);
+      },
+    });
+    this.#entryPermissions = new EntryPermissions(this.permissions);
+    store.listenToLeases({ onLeaseChange: (keyId, from, to) => lessor.move(keyId, from, to) });
+  }
+
+  /** Limits the responses to entries. It may differ between members, because it does not affect the state. */
+  limitResponses(bytesMax: number, newFile?: () => PieceFile | undefined): void {
+    if (newFile !== undefined) this.#context.newFile = newFile;
+    this.#context.body.bytesMax = bytesMax;
+  }
+
+  /** Registers the single listener for committed logins. */
+  listenToLogins(listener: LoginListener): void {
+    assert(this.#logins === NO_LOGINS, 'there is only one login listener');
+    this.#logins = listener;
+  }
+
+  /**
+   * Reads the applied index and the members from the backend, at startup and after a snapshot has replaced its content.
+   */
+  restore(backend: BackendReader): void {
+    // An entry that was partly applied to the old state is never finished.
+    this.#context.abandon();
+    this.#persisted.restore(backend);
+    this.#persistedAuth.restore(backend);
+    // Users and passwords may have changed, so all tokens are invalidated, as after a restart.
+    this.#logins.onAllEnded();
+    this.alarms.restore(backend);
+    this.downgrade.restore(backend);
+    this.version.restore(backend);
+    this.protocol.restore(backend);
+    this.etcdPeers.restore(backend);
+    this.etcdPeers.forgetRemoved(this.cluster);
+    restoreLeases(backend, this.store, this.lessor);
+    this.authors.restart(this.store.revision);
+    this.#index = this.#persisted.appliedIndex;
+    this.#context.term = this.#persisted.appliedTerm;
+  }
+
+  /** The cluster and member whose state the backend holds; undefined in an empty one. */
+  get identity(): Identity | undefined {
+    return this.#persisted.identity;
+  }
+
+  /** Assigns an empty backend to this member. */
+  claim(identity: Identity): void {
+    this.#persisted.identity = identity;
+  }
+
+  /** Index and term of the last entry that was applied. */
+  get appliedIndex(): number {
+    return this.#context.isBusy ? this.#index - 1 : this.#index;
+  }
+
+  get appliedTerm(): number {
+    return this.#context.isBusy ? this.#termBefore : this.#context.term;
+  }
+
+  /** The voting configuration as of the applied index. */
+  get confState(): ConfState {
+    return this.#persisted.confState;
+  }
+
+  /** Adds the state that belongs to the current applied index to a backend transaction. */
+  persist(tx: BackendTransaction): void {
+    this.#persisted.write(tx, this.appliedIndex, this.appliedTerm);
+    this.#persistedAuth.write(tx);
+    this.alarms.write(tx);
+    this.downgrade.write(tx);
+    this.version.write(tx);
+    this.protocol.write(tx);
+    this.etcdPeers.write(tx);
+    persistLeases(tx, this.lessor);
+  }
+
+  /** Advances to the entry. Entries arrive in order, each exactly once. */
+  #advance(entry: Entry): void {
+    const context = this.#context;
+    assert(entry.index === this.#index + 1, 'entries are applied in order');
+    assert(!context.isBusy, 'an entry is applied as a whole before the next one');
+    this.#index = entry.index;
+    this.#termBefore = context.term;
+    context.term = entry.term;
+  }
+
+  /**
+   * True if the last entry needs more slices. Until {@link resume} completes it, it does not count as applied and
+   * readers see the state before it.
+   */
+  get isBusy(): boolean {
+    return this.#context.isBusy;
+  }
+
+  /**
+   * Runs the next slice of the current entry and returns the outcome if it was the last. `out` is as in {@link apply}.
+   */
+  resume(out: ByteWriter | undefined): LongOutcome | undefined {
+    return this.#context.resume(out);
+  }
+
+  /** Applies the no-op with which a leader begins its term. */
+  applyEmpty(entry: Entry): void {
+    this.#advance(entry);
+  }
+
+  /**
+   * Applies a conf change. `switchTo` passes the change to Raft, or a no-op if the change is rejected, and returns the
+   * resulting configuration.
+   */
+  applyConfChange(
+    entry: Entry,
+    change: ConfChange,
+    switchTo: (allowed: ConfChange) => ConfState,
+  ): ConfChangeOutcome {
+    this.#advance(entry);
+    const updateClearsLearner = this.etcdPeers.follows('update-clears-learner', true);
+    const outcome = changeMembers(this.cluster, change, {
+      voters: this.confState.voters,
+      updateClearsLearner,
+    });
+    this.etcdPeers.forgetRemoved(this.cluster);
+    this.#persisted.confState = switchTo(outcome.refusal === undefined ? change : NO_CHANGE);
+    return outcome;
+  }
+
+  /**
+   * Applies a request, which is the decoded entry. If a local caller waits, the whole response is appended to `out`. On
+   * an error nothing is appended.
+   */
+  apply(entry: Entry, request: ReplicatedRequestView, out: ByteWriter | undefined): Refusal | undefined {
+    this.#advance(entry);
+    if (request.kind === RequestKind.PROTOCOL_CHANGE) {
+      // Neither alarms nor permissions may block the switch, because later entries use the new format regardless.
+      this.protocol.apply(entry.index);
+      return undefined;
+    }
+    if (isAuthKind(request.kind)) return this.#applyAuth(entry, request, out);
+    if (this.alarms.isAnyRaised) {
+      const refusal = this.alarms.refusalOf(request);
+      if (refusal !== undefined && !isCarriedOutByEtcd(this, request)) return refusal;
+    }
+    if (this.auth.enabled) {
+      const refusal = this.#entryPermissions.check(request, this.protocol.usesEtcdFormat);
+      if (refusal !== undefined && !isCarriedOutByEtcd(this, request)) return authReason(refusal);
+    }
+    const context = this.#context;
+    const { buf, requestStart: start, requestEnd: end } = request;
+    switch (request.kind) {
+      case RequestKind.PUT:
+        return this.#writes.put(buf, start, end, out);
+      case RequestKind.DELETE_RANGE:
+        this.#writes.deleteRange(buf, start, end, out);
+        return undefined;
+      case RequestKind.TXN: {
+        if (this.#guardedPuts.apply(request, entry.term, out)) return undefined;
+        const txn = decodeTxnRequest(buf, start, end);
+        return applyTxn(context, txn, this.outlivesRanges(txn), out);
+      }
+      case RequestKind.COMPACTION:
+        return this.#writes.compact(CompactionRequest.decode(buf, start, end).revision, out);
+      case RequestKind.LEASE_GRANT:
+        return applyLeaseGrant(context, LeaseGrantRequest.decode(buf, start, end), out);
+      case RequestKind.LEASE_REVOKE:
+        return context.run(
+          applyLeaseRevoke(context, LeaseRevokeRequest.decode(buf, start, end).id, out),
+          out,
+        );
+      case RequestKind.LEASE_CHECKPOINT:
+        checkpointLeases(this.lessor, entry.term, LeaseTimes.decode(buf, start, end));
+        return undefined;
+      case RequestKind.LEASE_EXPIRE:
+        return context.run(
+          expireLeases(this.store, this.lessor, entry.term, LeaseExpiry.decode(buf, start, end)),
+          out,
+        );
+      case RequestKind.ALARM:
+        return this.#applyAlarm(AlarmRequest.decode(buf, start, end), out);
+      case RequestKind.CLUSTER_VERSION:
+        this.version.apply(ClusterVersion.decode(buf, start, end).version);
+        return undefined;
+      case RequestKind.DOWNGRADE_TARGET:
+        this.downgrade.apply(DowngradeTarget.decode(buf, start, end));
+        return undefined;
+      case RequestKind.STATE_HASH:
+        this.onStateHash?.(StateHash.decode(buf, start, end));
+        return undefined;
+      case RequestKind.MEMBER_ATTRIBUTES:
+        this.#applyMemberAttributes(MemberAttributes.decode(buf, start, end));
+        return undefined;
+      default:
+        assert(false, 'the log holds a kind of request that this version does not know');
+    }
+  }
+
+  /** True if most members would change the keys of the transaction even if an outermost range cannot be answered. */
+  outlivesRanges({ success, failure }: TxnRequest): boolean {
+    if (!this.protocol.usesEtcdFormat || this.version.minor >= ETCD_CHECKS_ALL_RANGES) return false;
+    // The cluster version stays below that of the etcd members for as long as a Quoin member holds it back.
+    if (this.etcdPeers.count > 0 && !this.etcdPeers.follows('txn-range-unchecked', true)) return false;
+    const isAtRevision = ({ requestRange }: RequestOp): boolean => (requestRange?.revision ?? 0) !== 0;
+    return success.some(isAtRevision) || failure.some(isAtRevision);
+  }
+
+  /** Returns the error that the transaction would get in the current state, if any. */
+  checkTxn(request: TxnRequest): Refusal | undefined {
+    return checkTxnPath(this.store, this.lessor, atOnce(chooseTxnPath(this.#context.newest, request)));
+  }
+
+  /** Serves a read-only transaction from the current revision, whatever changes between slices. */
+  readTxn(request: TxnRequest, response: ResponseBuilder): Slices<Refusal | undefined> {
+    const { revision } = this.store;
+    const term = this.appliedTerm;
+    return readByTxn({ store: this.store, revision }, this.lessor, request, response, (out) =>
+      this.#context.header.write(out, revision, term),
+    );
+  }
+
+  /** True if the transaction would now be applied in one step, with its response in memory. */
+  isPlainTxn(request: TxnRequest): boolean {
+    return choosePlainPath(this.#context.newest, request) !== undefined;
+  }
+
+  #applyAuth(entry: Entry, request: ReplicatedRequestView, out: ByteWriter | undefined): Refusal | undefined {
+    const { kind, buf, requestStart: start, requestEnd: end } = request;
+    // etcd's tokens carry the index of the entry before the login.
+    const index = this.protocol.usesEtcdFormat ? entry.index - 1 : entry.index;
+    const refusal = applyAuth(this.auth, this.#logins, {
+      kind,
+      buf,
+      start,
+      end,
+      index,
+      caller: credentialsOf(request),
+      isCarriedOut: () => isCarriedOutByEtcd(this, request),
+      nameBytesMax: this.protocol.nameBytesMax,
+    });
+    if (refusal !== undefined || out === undefined) return refusal;
+    this.#context.writeHeader(out);
+    if (kind !== RequestKind.AUTHENTICATE) return undefined;
+    out.stringField(2, loginToken(TokenIssue.decode(buf, start, end).token, index));
+    return undefined;
+  }
+
+  #applyAlarm(request: AlarmRequest, out: ByteWriter | undefined): Refusal | undefined {
+    const wasRaised = this.alarms.isAnyRaised;
+    const alarms = this.alarms.apply(request);
+    if (!wasRaised && this.alarms.isAnyRaised) this.etcdPeers.noteAlarmRaised();
+    if ('message' in alarms) return alarms;
+    if (out === undefined) return undefined;
+    this.#context.writeHeader(out);
+    AlarmResponse.encode(out, { header: undefined, alarms });
+    return undefined;
+  }
+
+  /** Records a member's published name and client URLs, unless the member has been removed in the meantime. */
+  #applyMemberAttributes(attributes: MemberAttributes): void {
+    const member = this.cluster.get(attributes.memberId);
+    if (member === undefined) return;
+    const { name, clientUrls } = attributes;
+    this.cluster.amend(member.id, { name, clientUrls });
+  }
+}

@@ -1,0 +1,34 @@
+/** Prepares a recovered log for appending. */
+import type { Disk } from '../../../base/platform/index.js';
+import type { Recovery } from './recovery.js';
+import { fillSlice } from './segment-file.js';
+import { PATTERN_BYTES, UnwrittenPattern } from './unwritten.js';
+
+/**
+ * Restores the pattern wherever the next frames will go. Otherwise the remains of an interrupted write, or what an older
+ * release left, would make the next interrupted write look like damage.
+ */
+export async function markUnwritten(disk: Disk, dir: string, recovery: Recovery): Promise<Recovery> {
+  const { used, spares, unmarked, replay } = recovery;
+  const active = used[used.length - 1]!;
+  const isMarked = spares.every(({ number }) => !unmarked.has(number));
+  for (const { path } of isMarked ? [] : spares.toReversed()) {
+    await disk.remove(path);
+    await disk.syncDir(dir);
+  }
+  const lastWord = active.bytes - (active.bytes % PATTERN_BYTES) - PATTERN_BYTES;
+  if (unmarked.has(active.number) && active.endOffset <= lastWord) {
+    const slice = new UnwrittenPattern(replay.salt, active.number).slice(active.bytes);
+    const file = await disk.open(active.path, 'buffered');
+    try {
+      for (let at = active.endOffset; at < lastWord; ) at = await fillSlice(file, at, lastWord, slice);
+      // The last word vouches for the others.
+      await file.sync();
+      await fillSlice(file, lastWord, lastWord + PATTERN_BYTES, slice);
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+  }
+  return { ...recovery, spares: isMarked ? spares : [] };
+}

@@ -1,0 +1,7 @@
+import type { DiskFile } from '../../base/platform/index.js';
+
+export function writeAll(file: DiskFile, bytes: Uint8Array, offset = 0): Promise<void> {
+  return new Promise((resolve, reject) => {
+    file.write(bytes, offset, (error) => (error === undefined ? resolve() : reject(error)));
+  });
+}

@@ -1,0 +1,226 @@
+/** Data directories of earlier releases open without loss. testdata/README.md describes them. */
+import assert from 'node:assert/strict';
+import { rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { summarizeAll } from '../../../src/member/backup/index.js';
+import { archiveAt, archived, bytes, clientOf, succeeds } from '../../features/backup/support.js';
+import {
+  decode,
+  encode,
+  eventually,
+  MemberProcess,
+  type Message,
+  RawClient,
+  removeDir,
+  tempDir,
+} from '../../support/harness/index.js';
+import { unpackReleased } from './released-data.js';
+
+const COMPACTED = 300;
+
+interface Release {
+  readonly title: string;
+  readonly commit: string;
+  /** Names, with the peer port if other members must find it there. */
+  readonly members: readonly (readonly [name: string, peerPort?: number])[];
+  /** True if the data has the current format already. */
+  readonly isCurrent?: boolean;
+  readonly revision: number;
+  readonly hash: number;
+  readonly lease: bigint;
+  readonly values: Readonly<Record<string, string>>;
+  /** The keys in the backup's latest state, and what a restore to an earlier time prints. */
+  readonly archive?: { readonly keys: number; readonly time: string; readonly atTime: RegExp };
+}
+
+const VALUES = { ключ: 'значение', '/small/1999': 's1999', '/tail/24': 't24' };
+
+const RELEASES: readonly Release[] = [
+  {
+    title: 'one member of release 0.1',
+    commit: '773cf6a',
+    members: [['one']],
+    revision: 736,
+    hash: 2575761833,
+    lease: 7587848943329873001n,
+    values: {},
+  },
+  {
+    title: 'one member of release 0.2',
+    commit: '06c63e9',
+    members: [['one']],
+    revision: 6378,
+    hash: 1212795414,
+    lease: 1001n,
+    values: { ...VALUES, '/a/0': 'after the index' },
+  },
+  {
+    title: 'three members of release 0.2',
+    commit: '06c63e9',
+    members: [
+      ['a', 23182],
+      ['b', 23184],
+      ['c', 23186],
+    ],
+    revision: 2447,
+    hash: 1649541743,
+    lease: 1001n,
+    values: { ...VALUES, '/a/0': 'v360' },
+  },
+  {
+    title: 'three members of release 0.3',
+    commit: 'f4694fa',
+    members: [
+      ['a', 23182],
+      ['b', 23184],
+      ['c', 23186],
+    ],
+    isCurrent: true,
+    revision: 2447,
+    hash: 608488427,
+    lease: 1001n,
+    values: { ключ: 'значение', '/tail/24': 't24', marker: 'before the mistake' },
+    archive: {
+      keys: 1083,
+      time: '2026-12-27T09:27:29.526Z',
+      atTime: /^Restored revision 2421 .*: 2058 keys/,
+    },
+  },
+  {
+    title: 'three members of release 0.4',
+    commit: '29843ae',
+    members: [
+      ['a', 24182],
+      ['b', 24184],
+      ['c', 24186],
+    ],
+    isCurrent: true,
+    revision: 2443,
+    hash: 95072325,
+    lease: 1001n,
+    values: { '/tail/24': 't24', marker: 'before the mistake' },
+    archive: { keys: 1081, time: '2026-12-30T16:03:36Z', atTime: /^Restored revision 2417 .*: 2056 keys/ },
+  },
+];
+
+async function check(client: RawClient, release: Release): Promise<void> {
+  const ask = async (path: string, request: Message, token = ''): Promise<Message | string> => {
+    const type = path.split('/')[1]!;
+    const metadata = token === '' ? {} : { token };
+    const response = await client.unary(`/etcdserverpb.${path}`, encode(`${type}Request`, request), metadata);
+    return response.code === 0
+      ? decode(`${type}Response`, response.body!)
+      : `${response.code} ${response.message}`;
+  };
+  const login = async (name: string, password: string): Promise<string> =>
+    String(((await ask('Auth/Authenticate', { name, password })) as Message)['token']);
+  const range = (token: string, key: string, revision = 0): Promise<Message | string> =>
+    ask('KV/Range', { key: Buffer.from(key), revision }, token);
+  // The login goes through the log, so the member has caught up afterwards.
+  const root = await login('root', 'secret');
+  const read = async (key: string): Promise<string> =>
+    String((((await range(root, key)) as Message)['kvs'] as Message[])[0]!['value']);
+  assert.equal(await range('', 'big'), '3 etcdserver: user name is empty');
+  const hash = (await ask('Maintenance/HashKV', { revision: release.revision }, root)) as Message;
+  assert.equal(Number(hash['hash']), release.hash);
+  assert.equal(Number((hash['header'] as Message)['revision']), release.revision);
+  const big = (await range(root, 'big')) as Message;
+  assert.equal(((big['kvs'] as Message[])[0]!['value'] as Buffer).length, 700_000);
+  for (const [key, value] of Object.entries(release.values)) assert.equal(await read(key), value);
+  assert.match(String(await range(root, 'big', COMPACTED - 1)), /^11 .*has been compacted/);
+  const lease = (await ask('Lease/LeaseTimeToLive', { ID: release.lease, keys: true }, root)) as Message;
+  assert.ok(Number(lease['TTL']) > 0 && (lease['keys'] as Buffer[]).length > 0);
+  const reader = await login('reader', 'pw');
+  assert.notEqual(typeof (await range(reader, '/a/1')), 'string');
+  assert.equal(await range(reader, 'big'), '7 etcdserver: permission denied');
+}
+
+/** Waits for a converting member's next write to its database. */
+function nextWriteOf(member: MemberProcess): Promise<boolean> {
+  const changedAt = (): bigint => statSync(join(member.dataDir, 'member', 'db'), { bigint: true }).mtimeNs;
+  const before = changedAt();
+  return eventually(
+    () => changedAt() !== before || member.log.includes('the database has the current format'),
+  );
+}
+
+for (const release of RELEASES) {
+  test(`the data of ${release.title} opens with its keys, history, lease, users and permissions`, async (t) => {
+    const members: MemberProcess[] = [];
+    t.after(async () => {
+      for (const member of members) {
+        if (member.isRunning) await member.kill9();
+        removeDir(member.dataDir);
+      }
+    });
+    for (const [name, peerPort] of release.members) {
+      const dataDir = unpackReleased(release.commit, name);
+      members.push(await MemberProcess.prepare('quoin', { name, dataDir, ...(peerPort && { peerPort }) }));
+    }
+    const logged = (text: string): Promise<boolean> =>
+      eventually(() => members.every(({ log }) => log.includes(text)));
+    if (release.isCurrent !== true) {
+      for (const member of members) member.spawn();
+      await logged('converting the database');
+      // A member begins only while its peers run, so none may be killed before all have written.
+      await Promise.all(members.map(nextWriteOf));
+      await Promise.all(members.map((member) => member.kill9()));
+    }
+    // The last start reads what the others wrote, and does without the index image.
+    for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
+      await Promise.all(members.map((member) => member.start()));
+      for (const member of members) {
+        const client = new RawClient(member.endpoint);
+        await check(client, release).finally(() => client.close());
+      }
+      if (release.isCurrent !== true) assert.ok(await logged('the database has the current format'));
+      await Promise.all(members.map((member) => member.stop(signal)));
+      for (const { dataDir } of members) rmSync(join(dataDir, 'member', 'index'), { force: true });
+    }
+  });
+}
+
+// These are in this file because the members have fixed ports.
+for (const { title, commit, revision, members: ports, archive: expected } of RELEASES) {
+  if (expected === undefined) continue;
+  test(`the archive of ${title} is restored, and they continue it`, async (t) => {
+    const root = unpackReleased(commit, 'backup');
+    const [folder, key] = [join(root, 'archive'), join(root, 'made-up.key')];
+    const from = [`--from=${folder}`, `--backup-key-file=${key}`];
+    const restore = (...flags: string[]): Promise<string> =>
+      succeeds('quoinutl', ['restore', ...from, `--output=${join(tempDir('restored'), 'db')}`, ...flags]);
+    assert.match(await restore(), new RegExp(`^Restored revision ${revision} .*: ${expected.keys} keys`));
+    const members: MemberProcess[] = [];
+    for (const [name, peerPort] of ports) {
+      const flags = [`--backup-url=${folder}`, `--backup-key-file=${key}`, '--backup-interval=200ms'];
+      const options = { name, peerPort: peerPort!, flags, dataDir: unpackReleased(commit, name) };
+      members.push(await MemberProcess.prepare('quoin', options));
+    }
+    const client = clientOf(members, 'secret');
+    t.after(async () => {
+      client.close();
+      await Promise.all(members.map((member) => member.kill9()));
+    });
+    await Promise.all(members.map((member) => member.start()));
+    const archive = await archiveAt(folder, key);
+    await archived(archive, (await client.rpc.kv.put({ key: bytes('later') })).header!.revision);
+    await Promise.all(members.map((member) => member.stop()));
+    assert.equal((await summarizeAll(archive)).length, 1);
+    assert.match(
+      await restore(),
+      new RegExp(`^Restored revision ${revision + 1} .*: ${expected.keys + 1} keys`),
+    );
+    assert.match(await restore(`--to-time=${expected.time}`), expected.atTime);
+    assert.match(await succeeds('quoinutl', ['backup', 'verify', ...from]), /intact[\s\S]*recorded gaps: 0/);
+  });
+}
+
+test('the copy that a member of release 0.4 kept is listed', async () => {
+  const listed = await succeeds('quoinutl', [
+    'copies',
+    'list',
+    `--data-dir=${unpackReleased('29843ae', 'c')}`,
+  ]);
+  assert.match(listed, /1-1c85f8c1.*2416/s);
+});

@@ -1,0 +1,33 @@
+/** A version that was released, built from the history of this repository. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { REPOSITORY_ROOT } from '../../support/harness/index.js';
+
+/** The commit of each release. */
+export const RELEASES: ReadonlyMap<string, string> = new Map([
+  ['0.1', '773cf6a'],
+  ['0.2', '06c63e9'],
+  ['0.3', 'f4694fa'],
+  ['0.4', '29843ae'],
+]);
+
+/** Its server's executable; made once for a machine. Throws if the history or npm's packages are not at hand. */
+export function releasedProgram(commit: string): string {
+  const folder = join(tmpdir(), `quoin-released-${commit}`);
+  const program = join(folder, 'bin', 'quoin');
+  if (existsSync(program)) return program;
+  const making = `${folder}.${process.pid}`;
+  mkdirSync(making, { recursive: true });
+  try {
+    const git = ['-c', 'safe.directory=*', '-C', REPOSITORY_ROOT];
+    const archive = execFileSync('git', [...git, 'archive', commit], { maxBuffer: 1 << 30 });
+    execFileSync('tar', ['-x', '-C', making], { input: archive });
+    execFileSync(process.execPath, [join(making, 'scripts', 'build.mjs')], { cwd: making, stdio: 'ignore' });
+    renameSync(making, folder);
+  } finally {
+    rmSync(making, { recursive: true, force: true });
+  }
+  return program;
+}

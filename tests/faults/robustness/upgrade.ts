@@ -1,0 +1,40 @@
+/**
+ * Command line of the rolling upgrade. Exit code 0: all promises held; 1: faults.
+ *
+ *   npm run upgrade -- [--rounds 3] [--seed N] [--from RELEASE|PROGRAM] [--to PROGRAM] [--writers 12]
+ *
+ * `--from` is a release (0.1, the default, to 0.4), which is built from the repository's history, or the path of a server.
+ */
+import { parseArgs } from 'node:util';
+import { findServer } from '../../support/harness/index.js';
+import { RELEASES, releasedProgram } from './released-program.js';
+import { upgradeRounds } from './upgrade-rounds.js';
+
+const { values } = parseArgs({
+  options: {
+    rounds: { type: 'string', default: '3' },
+    seed: { type: 'string' },
+    from: { type: 'string', default: '0.1' },
+    to: { type: 'string' },
+    writers: { type: 'string', default: '12' },
+  },
+});
+
+const seed = values.seed === undefined ? Math.floor(Math.random() * 1e6) : Number(values.seed);
+console.log(`seed ${seed}`);
+const commit = RELEASES.get(values.from);
+const result = await upgradeRounds({
+  from: commit === undefined ? values.from : releasedProgram(commit),
+  to: values.to ?? findServer('quoin')!,
+  isSameFormat: ['0.3', '0.4'].includes(values.from),
+  rounds: Number(values.rounds),
+  seed,
+  writers: Number(values.writers),
+  onStep: (text) => console.log(text),
+});
+for (const fault of result.faults) console.log(`FAULT ${fault}`);
+console.log(
+  `${result.steps} members changed their version, ${result.acknowledged} writes acknowledged, ${result.faults.length} faults`,
+);
+if (result.acknowledged === 0) console.log('FAULT no write was acknowledged: the run proved nothing');
+process.exit(result.faults.length === 0 && result.acknowledged > 0 ? 0 : 1);

@@ -1,0 +1,63 @@
+/** A member whose bucket forbids overwriting, is full, or could not serve a restore. */
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { type TestContext, test } from 'node:test';
+import { summarizeAll } from '../../../src/member/backup/index.js';
+import { eventually } from '../../support/harness/index.js';
+import { FakeBucket, refusal, TEST_CREDENTIALS } from './fake-bucket.js';
+import { archiveAt, archived, backedUp, logs, metricOf } from './support.js';
+
+Object.assign(process.env, TEST_CREDENTIALS, { AWS_SESSION_TOKEN: '' });
+
+async function open(t: TestContext) {
+  const bucket = await FakeBucket.open();
+  const archive = await archiveAt(bucket.url);
+  t.after(() => [archive.store, bucket].map((each) => each.close()));
+  return { bucket, archive };
+}
+
+test('the archive of an idle cluster advances in a bucket that forbids overwriting', async (t) => {
+  const { bucket, archive } = await open(t);
+  bucket.rule = ({ kind, key }) =>
+    kind !== 'GET' && bucket.objects.has(key) ? refusal(409, 'ObjectLockedByBucketPolicy') : undefined;
+  const { member, put } = await backedUp(t, bucket.url);
+  await archived(archive, await put('key'));
+  const time = Date.now();
+  await eventually(async () => assert.ok((await summarizeAll(archive))[0]!.last.time > time + 1000));
+  assert.doesNotMatch(member.log, /"level":"error"/);
+});
+
+test('a member says at once that it cannot read what it has written', async (t) => {
+  const { bucket } = await open(t);
+  bucket.rule = ({ kind, key }) =>
+    kind === 'GET' && key.includes('/bases/') ? refusal(403, 'AccessDenied') : undefined;
+  const { member } = await backedUp(t, bucket.url);
+  await logs(member, /a restore from \S+ would fail: .*AccessDenied/);
+  bucket.rule = () => undefined;
+  await eventually(async () => assert.equal(await metricOf(member, 'quoin_backup_failing'), 0));
+});
+
+test('a shorter retention waits, but makes room at once in a full bucket', async (t) => {
+  const { bucket, archive } = await open(t);
+  const { member, put } = await backedUp(t, bucket.url, ['--backup-base-interval=10ms']);
+  await put('large', randomBytes(50_000).toString('hex'));
+  await eventually(async () => {
+    await put('key');
+    assert.ok((await summarizeAll(archive))[0]!.bases.length > 5);
+  });
+  await member.stop();
+  member.addFlags('--backup-retention=500ms');
+  await member.start();
+  await logs(member, /retention period of the backup is shorter than before/);
+  const time = Date.now();
+  await eventually(async () => assert.ok((await summarizeAll(archive))[0]!.last.time > time + 2000));
+  assert.equal(bucket.counts.DELETE, 0);
+  await member.stop();
+  const used = (): number => [...bucket.objects.values()].reduce((sum, { length }) => sum + length, 0);
+  const quota = used();
+  bucket.rule = ({ kind, body }) =>
+    kind === 'PUT' && used() + body.length > quota ? refusal(403, 'QuotaExceeded') : undefined;
+  await member.start();
+  await logs(member, /QuotaExceeded/);
+  await archived(archive, await eventually(() => put('last')));
+});

@@ -1,0 +1,56 @@
+/** Each blocker of the preflight, on a healthy cluster in which one thing is changed. `tests/etcd/aged` runs it against real etcd. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Facts, MemberFacts } from '../../../src/admin/doctor/facts.js';
+import { assess } from '../../../src/programs/ctl/preflight/assess.js';
+import type { StatusResponse } from '../../../src/rpc/wire/index.js';
+import { factsOf, memberWith, metricsWith, silentMember, statusWith } from './doctor/healthy.js';
+
+const blockersOf = (facts: Facts): string[] => [
+  ...new Set(assess(facts, undefined).blockers.map(({ code }) => code)),
+];
+
+const withThird = (third: MemberFacts): Facts => factsOf([memberWith(1), memberWith(2), third]);
+
+const running = (version: string, changes: Partial<MemberFacts> = {}): MemberFacts =>
+  memberWith(3, { status: statusWith(3n, { version }), ...changes });
+
+function withStatus(changes: Partial<StatusResponse>, isAuthEnabled = false): Facts {
+  const members = [1, 2, 3].map((id) => memberWith(id, { status: statusWith(BigInt(id), changes) }));
+  return factsOf(members, { isAuthEnabled });
+}
+
+test('nothing blocks a healthy cluster, also if Quoin is already part of it', () => {
+  assert.deepEqual(blockersOf(withThird(memberWith(3))), []);
+  assert.deepEqual(
+    blockersOf(withThird(running('3.6.0', { metrics: metricsWith({ nodejs_version_info: 1 }) }))),
+    [],
+  );
+});
+
+test('releases that Quoin cannot match block', () => {
+  assert.deepEqual(blockersOf(withStatus({ version: '3.5.10' })), []);
+  assert.deepEqual(blockersOf(withThird(running('3.5.9'))), ['release-too-old']);
+  assert.deepEqual(blockersOf(withThird(running('3.8.0'))), ['release-too-new']);
+  assert.deepEqual(blockersOf(withThird(running('3.5.16'))), ['releases-differ']);
+});
+
+test('a missing member, a missing leader and a refused flag block', () => {
+  assert.deepEqual(blockersOf(withThird(silentMember(3))), ['member-down']);
+  assert.deepEqual(blockersOf(withStatus({ leader: 0n })), ['no-leader']);
+  const flags = new Map([['discovery', 'http://discovery/token']]);
+  assert.deepEqual(blockersOf(withThird(memberWith(3, { flags }))), ['flag-refused']);
+});
+
+test('CORRUPT always blocks, and NOSPACE only on 3.5 with auth', () => {
+  const errors = ['memberID:1 alarm:NOSPACE '];
+  assert.deepEqual(blockersOf(withStatus({ errors: ['memberID:1 alarm:CORRUPT '] })), ['alarm-corrupt']);
+  assert.deepEqual(blockersOf(withStatus({ errors })), []);
+  assert.deepEqual(blockersOf(withStatus({ errors }, true)), ['alarm-with-auth']);
+  assert.deepEqual(blockersOf(withStatus({ errors, version: '3.6.4' }, true)), []);
+});
+
+test('an endpoint that demands a login is not reported as unreachable', () => {
+  const endpoints = silentMember(1).endpoints.map((each) => ({ ...each, state: 'denied' as const }));
+  assert.deepEqual(blockersOf(factsOf([], { endpoints })), ['login-needed']);
+});

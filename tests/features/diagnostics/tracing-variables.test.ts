@@ -1,0 +1,51 @@
+/** OpenTelemetry's variables for TLS, headers and attributes. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import { ServerCredentials } from '@grpc/grpc-js';
+import { connect } from '../../../src/programs/exports/client.js';
+import { eventually, MemberProcess, TestAuthority } from '../../support/harness/index.js';
+import { Collector } from './collector.js';
+
+async function tracePut(t: TestContext, env: Record<string, string>, credentials?: ServerCredentials) {
+  const collector = await Collector.start(credentials);
+  t.after(() => collector.close());
+  const flags = [...collector.flags, '--distributed-tracing-sampling-rate=1000000'];
+  const member = await MemberProcess.launch('quoin', { flags, env });
+  t.after(() => member.kill9());
+  await using client = connect(member.endpoint);
+  await client.put('a', 'b');
+  return { collector, member };
+}
+
+test('spans go by mutual TLS, and malformed headers and attributes are skipped', async (t) => {
+  const authority = await TestAuthority.make('collectors');
+  const { cert, key } = await authority.issue();
+  const pair = { cert_chain: readFileSync(cert), private_key: readFileSync(key) };
+  const env = {
+    OTEL_EXPORTER_OTLP_CERTIFICATE: 'overridden',
+    OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: authority.ca,
+    OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE: cert,
+    OTEL_EXPORTER_OTLP_CLIENT_KEY: key,
+    OTEL_EXPORTER_OTLP_HEADERS: 'other=hidden',
+    OTEL_EXPORTER_OTLP_TRACES_HEADERS: 'bad key=hidden,token=a%20b==,bad=%zz',
+    OTEL_RESOURCE_ATTRIBUTES: 'bad,site=north',
+  };
+  const { collector, member } = await tracePut(
+    t,
+    env,
+    ServerCredentials.createSsl(readFileSync(authority.ca), [pair], true),
+  );
+  await eventually(() => collector.spans.length > 0);
+  assert.deepEqual([collector.headers['token'], collector.spans[0]!.resource['site']], ['a b==', 'north']);
+  assert.equal(collector.headers['other'], undefined);
+  assert.equal(member.log.match(/skipped a malformed entry/g)?.length, 3);
+  assert.doesNotMatch(member.log, /hidden/);
+});
+
+test('a missing certificate is reported, and nothing goes in plain text', async (t) => {
+  const { collector, member } = await tracePut(t, { OTEL_EXPORTER_OTLP_CERTIFICATE: 'missing.pem' });
+  await member.stop();
+  assert.match(member.log, /failed to set up distributed tracing.*OTEL_EXPORTER_OTLP_CERTIFICATE: ENOENT/);
+  assert.deepEqual(collector.spans, []);
+});

@@ -1,0 +1,83 @@
+/** Members whose data outgrows their memory. They are told a small limit here; `npm run limits` uses real cgroups. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import {
+  eventually,
+  httpGet,
+  type MemberProcess,
+  outcome,
+  RawClient,
+  revisionNow,
+  tempDir,
+} from '../../support/harness/index.js';
+import { conditionOf, ctl, listedBy, logs, loseDisk, prepare, settled } from './autopilot-support.js';
+
+/** The data may take a quarter of this, which about 7,000 of the keys below fill. */
+const SMALL_MIB = 32;
+
+/** Three members with an autopilot. `resize` sets the memory that the last one finds. */
+async function launch(t: TestContext, mebibytes: number) {
+  const folder = tempDir('memory');
+  const [preload, size] = [join(folder, 'preload.cjs'), join(folder, 'size')];
+  const resize = (to: number): void => writeFileSync(size, String(to * 2 ** 20));
+  resize(mebibytes);
+  const read = `Number(require('node:fs').readFileSync(${JSON.stringify(size)}, 'utf8'))`;
+  writeFileSync(
+    preload,
+    `if (/--name[= ]m3 /.test(process.argv.join(' '))) process.constrainedMemory = () => ${read};`,
+  );
+  const cluster = await prepare(t, { flags: ['--autopilot'], env: { NODE_OPTIONS: `--require=${preload}` } });
+  await cluster.start();
+  const [large, , small] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
+  return { cluster, large, small, resize };
+}
+
+/** Writes keys of 1,000 bytes until there are `count` or a write fails, and returns the last outcome. */
+async function fill(member: MemberProcess, count: number): Promise<string> {
+  const client = new RawClient(member.endpoint);
+  let result = 'OK';
+  for (let first = 0; first < count && result === 'OK'; first += 50) {
+    const keys = Array.from({ length: 50 }, (_, i) => Buffer.from(`key/${first + i}/`.padEnd(1000, 'x')));
+    result = await outcome(client, 'Txn', 'Txn', { success: keys.map((key) => ({ request_put: { key } })) });
+    if (/timed out|leader changed/.test(result)) result = 'OK';
+  }
+  client.close();
+  return result;
+}
+
+test('a voter raises NOSPACE for writes through another member, and lifts it after a clean-up', async (t) => {
+  const { cluster, large, small, resize } = await launch(t, SMALL_MIB);
+  assert.match(await fill(large, 100_000), /database space exceeded/);
+  await logs(small, /memory is running short.*the data has reached the limit of the memory/s);
+  assert.match(
+    (await httpGet(`${small.clientUrl}/metrics`)).body,
+    /^quoin_data_memory_limit_bytes 8\.?388608/m,
+  );
+  await small.kill9();
+  resize(SMALL_MIB / 2);
+  small.spawn();
+  await logs(small, /trying to start anyway.*"memory":"16 MiB".*ready to serve/s);
+  await ctl(large, 'del', '--prefix', 'key/');
+  const client = new RawClient(large.endpoint);
+  t.after(() => client.close());
+  await ctl(large, 'compact', String(await revisionNow(client)));
+  await logs(small, /"action":"disarm-nospace"/);
+  await eventually(() => ctl(small, 'put', 'key', 'again'));
+  await cluster.agree();
+});
+
+test('a learner with too little memory raises no alarm, and is promoted once it has more', async (t) => {
+  const { cluster, large, small, resize } = await launch(t, 1024);
+  assert.equal(await fill(large, 9000), 'OK');
+  await loseDisk(small);
+  resize(SMALL_MIB);
+  small.spawn();
+  await eventually(async () => assert.match((await conditionOf(small)).reason, /too little memory/));
+  assert.equal(await fill(large, 100), 'OK');
+  assert.equal(await ctl(large, 'alarm', 'list'), '');
+  assert.equal((await listedBy(large)).filter(({ isLearner }) => isLearner).length, 1);
+  resize(1024);
+  await settled(cluster.members);
+});

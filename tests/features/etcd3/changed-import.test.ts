@@ -1,0 +1,62 @@
+/** A program for npm's `etcd3` runs, and is understood by TypeScript, after a change of nothing but its import. */
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { startServer } from '../../../src/programs/exports/server.js';
+import { REPOSITORY_ROOT, runCommand, WAIT_TIMEOUT_MS } from '../../support/harness/index.js';
+
+const BUILT = join(REPOSITORY_ROOT, 'dist/tests/features/etcd3');
+
+/** The file's text with another import. */
+function changed(path: string, to: string): string {
+  const parts = readFileSync(path, 'utf8').split(`from 'etcd3'`);
+  assert.equal(parts.length, 2, 'there is one import to change');
+  return parts.join(`from '${to}'`);
+}
+
+async function printed(program: string, ...words: string[]): Promise<string> {
+  const server = await startServer({ memory: true });
+  try {
+    const { code, stdout, stderr } = await runCommand(
+      process.execPath,
+      [program, server.endpoints[0]!, ...words],
+      {
+        timeoutMs: WAIT_TIMEOUT_MS,
+      },
+    );
+    assert.equal(code, 0, stderr);
+    return stdout;
+  } finally {
+    await server.close();
+  }
+}
+
+test('it prints the same', async () => {
+  const program = join(BUILT, `program-${process.pid}.js`);
+  // A package can import itself by its name.
+  writeFileSync(program, changed(join(BUILT, 'program.js'), 'quoin/etcd3'));
+  try {
+    const expected = await printed(join(BUILT, 'program.js'), 'exit');
+    assert.match(expected, /foo is bar\n[\s\S]*called KV range\nmocked\n$/);
+    assert.equal(await printed(program), expected);
+  } finally {
+    rmSync(program);
+  }
+});
+
+test('its types fit', async () => {
+  const program = join(BUILT, `program-${process.pid}.mts`);
+  const source = join(REPOSITORY_ROOT, 'tests/features/etcd3/program.ts');
+  writeFileSync(program, changed(source, '../../../src/programs/exports/etcd3.js'));
+  try {
+    const tsc = join(REPOSITORY_ROOT, 'node_modules/typescript/bin/tsc');
+    const flags = ['--ignoreConfig', '--noEmit', '--strict', '--target', 'es2022', '--module', 'nodenext'];
+    const { code, stdout } = await runCommand(process.execPath, [tsc, ...flags, '--types', 'node', program], {
+      timeoutMs: WAIT_TIMEOUT_MS,
+    });
+    assert.equal(code, 0, stdout);
+  } finally {
+    rmSync(program);
+  }
+});

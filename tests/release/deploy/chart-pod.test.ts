@@ -1,0 +1,90 @@
+/** The init container of the chart's pods, with a real member's data. `npm run kubernetes` runs it in pods. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { copyFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { ctl, listedBy, prepare } from '../../features/e2e/autopilot-support.js';
+import { eventually, freePort, REPOSITORY_ROOT, runCommand, tempDir } from '../../support/harness/index.js';
+
+test('a survivor becomes the only member once, and never beside a working majority', async (t) => {
+  const { members } = await prepare(t, { size: 2 });
+  const [survivor] = members;
+  await Promise.all(members.map((member) => member.start()));
+  await ctl(survivor, 'put', 'key', 'kept');
+  for (const member of members) await member.stop();
+
+  let status = 200;
+  const peer = createServer((_, response) => response.writeHead(status).end());
+  await once(peer.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => peer.close());
+  const folder = tempDir('pod');
+  copyFileSync(join(REPOSITORY_ROOT, 'deploy/helm/quoin/files/pod.mjs'), join(folder, 'pod.mjs'));
+  const env = {
+    PATH: `${REPOSITORY_ROOT}/bin:${process.env['PATH']}`,
+    POD_NAME: 'own',
+    ETCD_NAME: survivor.name,
+    ETCD_DATA_DIR: survivor.dataDir,
+    ETCD_LISTEN_CLIENT_URLS: survivor.clientUrl,
+    ETCD_ADVERTISE_CLIENT_URLS: survivor.clientUrl,
+    ETCD_LISTEN_PEER_URLS: survivor.peerUrl,
+    ETCD_LISTEN_METRICS_URLS: `http://127.0.0.1:${await freePort()}`,
+  };
+  const startPod = async (index: number): Promise<string> => {
+    const other = `http://127.0.0.1:${(peer.address() as AddressInfo).port}`;
+    const settings = { members: { other }, hold: ['other'], survivor: 'own', index };
+    writeFileSync(join(folder, 'settings.json'), JSON.stringify(settings));
+    const { code, stdout, stderr } = await runCommand(
+      process.execPath,
+      [join(folder, 'pod.mjs'), 'prepare'],
+      { env },
+    );
+    assert.equal(code, 0, stderr);
+    return stdout;
+  };
+
+  assert.match(await startPod(1), /ignored.*other has a working majority/);
+  status = 503;
+  const index = Number(/ignored.*at index (\d+), not at 1/.exec(await startPod(1))![1]);
+  assert.match(await startPod(index), /now the only member/);
+  assert.match(await startPod(index), /ignored.*at index/);
+  await survivor.start();
+  assert.equal((await listedBy(survivor)).length, 1);
+  assert.equal(await ctl(survivor, 'get', 'key', '--print-value-only'), 'kept');
+});
+
+test('a held pod with data is not released beside a survivor, unless that value is left over', async (t) => {
+  const [member] = (await prepare(t, { size: 1 })).members;
+  await member.start();
+  await member.stop();
+  const folder = tempDir('pod');
+  copyFileSync(join(REPOSITORY_ROOT, 'deploy/helm/quoin/files/pod.mjs'), join(folder, 'pod.mjs'));
+  const set = (hold: string[], survivor: string): void => {
+    writeFileSync(join(folder, 'new'), JSON.stringify({ members: {}, hold, survivor, index: 9 }));
+    renameSync(join(folder, 'new'), join(folder, 'settings.json'));
+  };
+  const PATH = `${REPOSITORY_ROOT}/bin:${process.env['PATH']}`;
+  const holdAndRelease = async (survivorBefore: string) => {
+    set(['own'], survivorBefore);
+    const env = { PATH, POD_NAME: 'own', ETCD_DATA_DIR: member.dataDir };
+    const child = spawn(process.execPath, [join(folder, 'pod.mjs'), 'prepare'], { env });
+    t.after(() => child.kill());
+    const pod = { log: '', exited: once(child, 'close') };
+    child.stdout.on('data', (chunk) => {
+      pod.log += chunk;
+    });
+    await eventually(() => assert.match(pod.log, /is held/));
+    set([], 'other');
+    return pod;
+  };
+
+  assert.deepEqual(await (await holdAndRelease('other')).exited, [0, null]);
+  const pod = await holdAndRelease('');
+  await eventually(() => assert.match(pod.log, /still has data/));
+  const setAside = ['copies', 'set-aside', `--data-dir=${member.dataDir}`];
+  assert.equal((await runCommand(join(REPOSITORY_ROOT, 'bin/quoinutl'), setAside)).code, 0);
+  assert.deepEqual(await pod.exited, [0, null]);
+});

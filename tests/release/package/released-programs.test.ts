@@ -1,0 +1,120 @@
+/**
+ * Programs that were written for release 0.2 still compile and run. The programs are that release's own: the examples in its
+ * documentation, and its tests of the client. They are read from the repository's history.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { after, test } from 'node:test';
+import { startServer } from '../../../src/programs/exports/server.js';
+import { freePort, REPOSITORY_ROOT, removeDir, runCommand } from '../../support/harness/index.js';
+
+const RELEASE = '06c63e9';
+const GIT = ['-c', 'safe.directory=*', '-C', REPOSITORY_ROOT];
+const hasHistory = spawnSync('git', [...GIT, 'cat-file', '-e', RELEASE]).status === 0;
+const options = { skip: !hasHistory && "the repository's history is not here" };
+
+/** Inside dist, so that the programs find the types of Node.js. */
+const folder = join(REPOSITORY_ROOT, 'dist', `released-${process.pid}`);
+after(() => removeDir(folder));
+
+const FACES = { quoin: 'server', client: 'client', testing: 'testing', etcd3: 'etcd3' };
+
+function released(path: string): string {
+  return execFileSync('git', [...GIT, 'show', `${RELEASE}:${path}`], { encoding: 'utf8' });
+}
+
+/** The release had no groups in `src`. */
+function compiledFolder(name: string): string {
+  const src = join(REPOSITORY_ROOT, 'dist/src');
+  return ['.', ...readdirSync(src)].map((group) => join(src, group, name)).find(existsSync)!;
+}
+
+function write(name: string, source: string): string {
+  const faceOf = (face = 'quoin') =>
+    join(REPOSITORY_ROOT, 'dist/src/programs/exports', `${FACES[face as 'quoin']}.js`);
+  const path = join(folder, name);
+  mkdirSync(dirname(path), { recursive: true });
+  const resolved = source
+    .replace(/from 'quoin(?:\/(\w+))?'/g, (_, face?: string) => `from '${faceOf(face)}'`)
+    .replace(/'\.\.\/\.\.\/src\/([\w-]+)/g, (_, name: string) => `'${compiledFolder(name)}`)
+    .replaceAll("'../harness/", `'${REPOSITORY_ROOT}/dist/tests/support/harness/`);
+  writeFileSync(path, resolved);
+  return path;
+}
+
+/** Runs a program, and returns its words. Warnings count as failures. */
+async function outputOf(...args: string[]): Promise<string> {
+  const { code, stdout, stderr } = await runCommand(process.execPath, args, {
+    cwd: folder,
+    timeoutMs: 200_000,
+  });
+  assert.deepEqual([code, stderr], [0, ''], `${args.join(' ')}\n${stdout}`);
+  return stdout.trim().split(/\s+/).join(' ');
+}
+
+function blocksOf(page: string, language: string): string[] {
+  return [...released(page).matchAll(/^```(\w+)\n([\s\S]*?)^```$/gm)].flatMap(([, kind, code]) =>
+    kind === language ? [code!] : [],
+  );
+}
+
+test('its TypeScript compiles, and the examples print what they printed then', options, async () => {
+  await using server = await startServer({ memory: true });
+  const examples = blocksOf('docs/CLIENT.md', 'ts');
+  assert.ok(examples.length > 10);
+  for (const [i, code] of examples.entries()) {
+    const head = "import { connect } from 'quoin/client';\nawait using client = connect('127.0.0.1:2379');\n";
+    const whole = code.includes('import { connect }') ? code : head + code;
+    write(`example${i}.ts`, whole.replaceAll('127.0.0.1:2379', server.endpoints[0]!));
+  }
+  for (const name of ['admin', 'follow', 'kv', 'lease', 'list', 'lock', 'transaction', 'txn', 'watch']) {
+    write(`${name}.ts`, released(`tests/client/${name}.test.ts`));
+  }
+  write('scenarios.ts', released('tests/client/scenarios.ts'));
+  write('simulate.ts', released('tests/simulate/simulate.test.ts'));
+  const language = {
+    target: 'ES2023',
+    lib: ['ES2023', 'ESNext.Disposable'],
+    module: 'NodeNext',
+    types: ['node'],
+  };
+  const compilerOptions = { ...language, strict: true, skipLibCheck: true, rootDir: '.', outDir: 'out' };
+  write('tsconfig.json', JSON.stringify({ compilerOptions, include: ['*.ts'] }));
+  await outputOf(join(REPOSITORY_ROOT, 'node_modules/typescript/bin/tsc'), '-p', folder);
+  for (const [i, code] of examples.entries()) {
+    const comments = [...code.matchAll(/console\.log\(.*\).*; \/\/ (.+)$/gm)].map((match) => match[1]);
+    assert.equal(await outputOf(`out/example${i}.js`), comments.join(' '));
+  }
+  await outputOf('out/simulate.js');
+});
+
+test('its JavaScript examples run', options, async () => {
+  await using server = await startServer({ memory: true });
+  const examples = [...blocksOf('docs/EMBEDDING.md', 'js'), ...blocksOf('docs/ETCD3.md', 'js')];
+  for (const [i, code] of examples.entries()) {
+    const placed = code
+      .replaceAll('12379', String(await freePort()))
+      .replaceAll('12380', String(await freePort()))
+      .replaceAll('http://127.0.0.1:2379', server.endpoints[0]!);
+    assert.equal(
+      await outputOf(write(`example${i}.mjs`, placed)),
+      code.includes('console.log') ? 'hello' : '',
+    );
+  }
+  await outputOf(write('node-test.mjs', released('examples/node-test.test.mjs')));
+});
+
+test('every name in its reference is still exported', options, () => {
+  const namesIn = (page: string): string[] => [...page.matchAll(/^### (.+)$/gm)].map((match) => match[1]!);
+  for (const face of Object.keys(FACES)) {
+    const path = `docs/reference/${face}.md`;
+    const present = namesIn(readFileSync(join(REPOSITORY_ROOT, path), 'utf8'));
+    assert.deepEqual(
+      namesIn(released(path)).filter((name) => !present.includes(name)),
+      [],
+      path,
+    );
+  }
+});

@@ -1,0 +1,129 @@
+/** Calls the services of one simulated member. It never retries, and a failed call rejects with the server's error text. */
+
+import { decodeLossless, encodeUtf8 } from '../../../src/base/stdx/index.js';
+import * as wire from '../../../src/rpc/wire/index.js';
+import type { SimHost } from '../../../src/simulation/sim/index.js';
+
+const TIMEOUT_MS = 10_000;
+
+interface Codec<T> {
+  create(fields: Partial<T>): T;
+  toBytes(message: T): Uint8Array;
+  decode(bytes: Uint8Array): T;
+}
+
+export class Client {
+  readonly #host: SimHost;
+
+  constructor(host: SimHost) {
+    this.#host = host;
+  }
+
+  #call<Q, R>(method: string, request: Codec<Q>, response: Codec<R>, fields: Partial<Q>): Promise<R> {
+    const host = this.#host;
+    return new Promise((resolve, reject) => {
+      if (host.state !== 'up') return reject(new Error(`${host.name} is ${host.state}`));
+      const call = host.call(`/etcdserverpb.${method}`, request.toBytes(request.create(fields)), {
+        message: (bytes) => {
+          resolve(response.decode(bytes));
+          return true;
+        },
+        end: (_code, text) => reject(new Error(text)),
+        lost: () => reject(new Error('the connection was lost')),
+      });
+      host.parts.queue.after(TIMEOUT_MS, 'timer', () => {
+        if (!call.finished) call.cancel();
+        reject(new Error('deadline exceeded'));
+      });
+    });
+  }
+
+  put(key: string, value: string, lease = 0n) {
+    const fields = { key: encodeUtf8(key), value: encodeUtf8(value), lease };
+    return this.#call('KV/Put', wire.PutRequest, wire.PutResponse, fields);
+  }
+
+  async get(key: string): Promise<string | undefined> {
+    const { kvs } = await this.#call('KV/Range', wire.RangeRequest, wire.RangeResponse, {
+      key: encodeUtf8(key),
+    });
+    return kvs[0] && decodeLossless(kvs[0].value);
+  }
+
+  async count(): Promise<number> {
+    const fields = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), countOnly: true };
+    return (await this.#call('KV/Range', wire.RangeRequest, wire.RangeResponse, fields)).count;
+  }
+
+  async hash(): Promise<string> {
+    const { header, hash } = await this.#call(
+      'Maintenance/HashKV',
+      wire.HashKVRequest,
+      wire.HashKVResponse,
+      {},
+    );
+    return `${hash} at ${header!.revision}`;
+  }
+
+  compact(revision: number) {
+    return this.#call('KV/Compact', wire.CompactionRequest, wire.CompactionResponse, { revision });
+  }
+
+  grant(id: bigint, ttl: number) {
+    return this.#call('Lease/LeaseGrant', wire.LeaseGrantRequest, wire.LeaseGrantResponse, { id, ttl });
+  }
+
+  async timeToLive(id: bigint): Promise<number> {
+    const { LeaseTimeToLiveRequest: request, LeaseTimeToLiveResponse: response } = wire;
+    return (await this.#call('Lease/LeaseTimeToLive', request, response, { id })).ttl;
+  }
+
+  /** Renews a lease once, on a stream of its own. */
+  async renew(id: bigint): Promise<number> {
+    const { LeaseKeepAliveRequest: request, LeaseKeepAliveResponse: response } = wire;
+    return (await this.#call('Lease/LeaseKeepAlive', request, response, { id })).ttl;
+  }
+
+  /** Renews the leases on one stream. Returns the TTLs of the responses so far, and a function that stops it. */
+  keepAlive(ids: readonly bigint[], intervalMs: number) {
+    const { LeaseKeepAliveRequest: request, LeaseKeepAliveResponse: response } = wire;
+    const { queue } = this.#host.parts;
+    const ttls: number[] = [];
+    const call = this.#host.call('/etcdserverpb.Lease/LeaseKeepAlive', undefined, {
+      message: (bytes) => ttls.push(response.decode(bytes).ttl) > 0,
+      end: () => {},
+      lost: () => {},
+    });
+    const renew = (): void => {
+      if (call.finished) return;
+      for (const id of ids) call.write(request.toBytes(request.create({ id })));
+      queue.after(intervalMs, 'timer', renew);
+    };
+    queue.after(intervalMs, 'timer', renew);
+    return { ttls, stop: () => call.cancel() };
+  }
+
+  async members() {
+    return (await this.#call('Cluster/MemberList', wire.MemberListRequest, wire.MemberListResponse, {}))
+      .members;
+  }
+
+  async add(url: string, isLearner = false): Promise<bigint> {
+    const fields = { peerUrls: [url], isLearner };
+    return (await this.#call('Cluster/MemberAdd', wire.MemberAddRequest, wire.MemberAddResponse, fields))
+      .member!.id;
+  }
+
+  promote(id: bigint) {
+    return this.#call('Cluster/MemberPromote', wire.MemberPromoteRequest, wire.MemberPromoteResponse, { id });
+  }
+
+  update(id: bigint, peerUrls: string[]) {
+    const { MemberUpdateRequest: request, MemberUpdateResponse: response } = wire;
+    return this.#call('Cluster/MemberUpdate', request, response, { id, peerUrls });
+  }
+
+  remove(id: bigint) {
+    return this.#call('Cluster/MemberRemove', wire.MemberRemoveRequest, wire.MemberRemoveResponse, { id });
+  }
+}

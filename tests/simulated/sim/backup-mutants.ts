@@ -1,0 +1,87 @@
+/** Breaches of the rules that keep an archive true. Only runs with a backup reveal them. */
+import type { ClusterMutant } from './cluster-mutants.js';
+import type { Patch } from './patched-simulator.js';
+
+function mutant(name: string, seed: number, ...patches: Patch[]): ClusterMutant {
+  return { name: `backup: ${name}`, patches, clients: { backup: true }, seed };
+}
+
+const patch = (file: string, find: string, replace: string): Patch => ({
+  file: `member/backup/${file}`,
+  find,
+  replace,
+});
+
+export const BACKUP_MUTANTS: readonly ClusterMutant[] = [
+  // Each history has its own timeline.
+  mutant(
+    'links are not compared',
+    1,
+    patch('format/link', 'contradicts = (a, b) =>', 'contradicts = (a, b) => false &&'),
+  ),
+  mutant(
+    'a parent that writes on is no fork',
+    1,
+    patch('read/forks', 'earlier.end.index <= end.index && earlier.end.time === end.time', 'true'),
+  ),
+  mutant(
+    'a restore chooses a side of a fork',
+    1,
+    patch('read/choice', 'function isRival(other, chosen, target) {', 'function isRival() { return false;'),
+  ),
+  mutant(
+    'a standby follows the newest timeline',
+    28,
+    patch('read/forks', 'let senior = rootOf(all, own);', 'let senior = all.at(-1);'),
+  ),
+  // A step of the clock does no lasting harm.
+  mutant(
+    'age is counted by the wall clock',
+    113,
+    patch('write/retention', 'Math.min(to.ageMs - from.ageMs, wallMs)', 'wallMs'),
+  ),
+  mutant(
+    'a restore ignores the notes about the clock',
+    7,
+    patch('read/times', 'periodsOf(log, jumps,', 'periodsOf(log, [],'),
+  ),
+  mutant(
+    'a wrong clock is trusted after its correction',
+    10,
+    patch('read/time-map', 'periods[i].doubts++', ''),
+  ),
+  // Nothing is lost in silence.
+  mutant(
+    'retention deletes the base that its period begins with',
+    8,
+    patch('write/retention', 'keptIndex = bases[i].index', 'keptIndex = (bases[i + 1] ?? bases[i]).index'),
+  ),
+  mutant(
+    'retention deletes in the parent timeline',
+    8,
+    patch(
+      'write/tasks',
+      'expire(archive, timeline.id,',
+      'expire(archive, (Math.floor(ageMs) % 2 && timeline.parent?.timeline) || timeline.id,',
+    ),
+  ),
+  mutant(
+    'a failed upload counts as done',
+    1,
+    patch(
+      'write/log-writer',
+      'await archive.write(segment.name, content)',
+      'await archive.write(segment.name, content).catch(() => 0)',
+    ),
+  ),
+  mutant(
+    'a time in a gap gives the state before it',
+    39,
+    patch('read/replay', 'gap === undefined || target.time > gap.time', 'gap === undefined'),
+  ),
+  mutant(
+    'a merged segment lacks its last part',
+    2,
+    patch('write/merger', 'for (const segment of run) {', 'for (const segment of run.slice(0, -1)) {'),
+  ),
+];

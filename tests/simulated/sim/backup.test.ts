@@ -1,0 +1,15 @@
+/** A few seeds with a continuous backup. */
+import assert from 'node:assert/strict';
+import { test } from '../../support/fixtures/unhooked-test.js';
+import { simulateBackup } from './backup/backup-run.js';
+
+test('restores equal the model under faults, and the runs are deterministic', async () => {
+  let restores = 0;
+  for (let seed = 1; seed <= 4; seed++) {
+    const { violation, hash, backup } = await simulateBackup(seed);
+    assert.equal(violation, undefined, `replay: npm run sim -- --seed ${seed} --backup`);
+    assert.equal((await simulateBackup(seed)).hash, hash);
+    restores += backup['restores'] ?? 0;
+  }
+  assert.ok(restores > 20);
+});

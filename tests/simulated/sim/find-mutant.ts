@@ -1,0 +1,117 @@
+import { spawnSync } from 'node:child_process';
+import { Prng } from '../../../src/base/stdx/index.js';
+import { type SimProtocol, simulate } from '../../../src/simulation/sim/index.js';
+import { drawPlan } from '../../../src/simulation/sim/mistakes/plan.js';
+import type { ClusterMutant } from './cluster-mutants.js';
+import { environment } from './environment.js';
+import { INCIDENT_NAMES } from './failover/failover-run.js';
+import type { Mutant } from './mutants.js';
+import { type PatchedSimulator, patchedSimulator, withPatches } from './patched-simulator.js';
+
+/** A patch that uses an outdated name fails every run, which shows nothing about the checks. */
+const STALE_PATCH = /is not defined|is not a function/;
+
+export interface Search {
+  /** The seed to begin with. */
+  readonly first: number;
+  /** Simulated, for each seed. */
+  readonly minutes: number;
+  readonly seedsMax: number;
+  /** A seed to try before the others. */
+  readonly recorded?: number | undefined;
+  readonly leaseClients?: number;
+  readonly guests?: number;
+  readonly autopilot?: boolean;
+  readonly mistakes?: boolean;
+  readonly backup?: boolean;
+  readonly failover?: boolean;
+  readonly impatient?: boolean;
+  readonly light?: boolean;
+  readonly protocol?: SimProtocol;
+}
+
+export interface Finding {
+  readonly seed: number;
+  /** The number of seeds that were tried. */
+  readonly seeds: number;
+  readonly message: string;
+}
+
+/** A change to the product shifts a seed's details but not its plan, so seeds with the same plan are the likeliest to reveal a mutant. */
+function isAlike(seed: number, recorded: number): boolean {
+  const [plan, wanted] = [drawPlan(new Prng(seed)), drawPlan(new Prng(recorded))];
+  return (
+    plan.hasAutopilot === wanted.hasAutopilot && wanted.mistakes.every((each) => plan.mistakes.includes(each))
+  );
+}
+
+function* seedsOf({ first, recorded, mistakes, failover }: Search): Generator<number> {
+  if (recorded !== undefined) yield recorded;
+  for (let seed = first; ; seed++) {
+    if (mistakes && !isAlike(seed, first)) continue;
+    if (failover && (seed - first) % INCIDENT_NAMES.length !== 0) continue;
+    yield seed;
+  }
+}
+
+async function search(
+  simulator: PatchedSimulator,
+  options: Search,
+  mutant: Mutant | undefined,
+): Promise<Finding | undefined> {
+  const {
+    minutes,
+    leaseClients = 0,
+    guests = 0,
+    autopilot = false,
+    mistakes = false,
+    light = false,
+    impatient = false,
+    protocol = 'etcd',
+  } = options;
+  let tried = 0;
+  for (const seed of seedsOf(options)) {
+    if (++tried > options.seedsMax) break;
+    const wrappers = mutant?.wrappers();
+    const clients = { leaseClients, guests, autopilot, mistakes, light, impatient };
+    const result = await simulator.simulate({
+      seed,
+      minutes,
+      ...clients,
+      protocol,
+      ...environment,
+      ...(wrappers && { wrappers }),
+    });
+    const message = result.violation?.message;
+    if (message === undefined) continue;
+    if (STALE_PATCH.test(message)) throw new Error(`the mutant no longer fits the product: ${message}`);
+    return { seed, seeds: tried, message };
+  }
+  return undefined;
+}
+
+/** Tries seeds until one fails. */
+export function findMutant(mutant: Mutant, options: Search): Promise<Finding | undefined> {
+  return search({ simulate }, options, mutant);
+}
+
+function playScenarios(file: string): Finding | undefined {
+  const { stdout } = spawnSync(process.execPath, ['--test-reporter=tap', file], { encoding: 'utf8' });
+  const stale = STALE_PATCH.exec(stdout)?.[0];
+  if (stale !== undefined) throw new Error(`the mutant no longer fits the product: ${stale}`);
+  const failed = /^not ok \d+ - (.*)/m.exec(stdout)?.[1];
+  return failed === undefined ? undefined : { seed: 1, seeds: 1, message: `this scenario fails: ${failed}` };
+}
+
+export async function findClusterMutant(
+  mutant: ClusterMutant,
+  options: Search,
+): Promise<Finding | undefined> {
+  const { patches, scenarios } = mutant;
+  if (scenarios !== undefined)
+    return withPatches(patches, `tests/simulated/scenarios/${scenarios}.test.js`, async (file) =>
+      playScenarios(file),
+    );
+  const own = { ...options, ...mutant.clients, first: options.first + (mutant.seed ?? 1) - 1 };
+  return search(await patchedSimulator(patches, own), own, undefined);
+}

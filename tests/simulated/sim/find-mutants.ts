@@ -1,0 +1,102 @@
+/**
+ * `npm run sim:mutants`: counts the seeds that the simulator needs to notice each mutant, and exits with 1 if one is missed. With
+ * `--rounds N` it searches N times from different seeds and prints the median and the maximum. See README.md for the flags.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
+import { AUTOPILOT_MUTANTS } from './autopilot-mutants.js';
+import { BACKUP_MUTANTS } from './backup-mutants.js';
+import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
+import { DAMAGE_MUTANTS } from './damage-mutants.js';
+import { ETCD_MUTANTS } from './etcd-mutants.js';
+import { INCIDENT_NAMES } from './failover/failover-run.js';
+import { FAILOVER_MUTANTS } from './failover-mutants.js';
+import { type Finding, findClusterMutant, findMutant, type Search } from './find-mutant.js';
+import { LOCK_MUTANTS } from './lock-mutants.js';
+import { MISTAKE_MUTANTS } from './mistake-mutants.js';
+import { MUTANTS } from './mutants.js';
+import { RENEWAL_MUTANTS } from './renewal-mutants.js';
+
+const { values } = parseArgs({
+  options: {
+    rounds: { type: 'string', default: '1' },
+    minutes: { type: 'string', default: '0.5' },
+    seeds: { type: 'string', default: '400' },
+    kind: { type: 'string' },
+    only: { type: 'string', default: '' },
+    legacy: { type: 'boolean' },
+    record: { type: 'boolean' },
+    // The default; still accepted.
+    etcd: { type: 'boolean' },
+  },
+});
+
+/** A multiple of the number of incidents, so that each round of a failover mutant plays the same one. */
+const ROUND_SEEDS = 40 * INCIDENT_NAMES.length;
+
+/** The seed that last revealed each mutant. Trying it first keeps the gate short. */
+const RECORD = new URL('../../../../tests/simulated/sim/mutant-seeds.json', import.meta.url);
+const recordedSeeds: Record<string, number> = JSON.parse(readFileSync(RECORD, 'utf8'));
+
+type Find = (options: Search) => Promise<Finding | undefined>;
+
+async function main(): Promise<void> {
+  const rounds = Number(values.rounds);
+  const minutes = Number(values.minutes);
+  const seedsMax = Number(values.seeds);
+  const protocol = values.legacy ? 'legacy' : 'etcd';
+  const ports = MUTANTS.map((mutant): [string, Find] => [
+    mutant.name,
+    (options) => findMutant(mutant, options),
+  ]);
+  const mutants = [
+    ...CLUSTER_MUTANTS,
+    ...(protocol === 'etcd'
+      ? [
+          ...ETCD_MUTANTS,
+          ...AUTOPILOT_MUTANTS,
+          ...LOCK_MUTANTS,
+          ...DAMAGE_MUTANTS,
+          ...MISTAKE_MUTANTS,
+          ...BACKUP_MUTANTS,
+          ...FAILOVER_MUTANTS,
+          ...RENEWAL_MUTANTS,
+        ]
+      : LEGACY_MUTANTS),
+  ];
+  const consensus = mutants.map((mutant): [string, Find] => [
+    mutant.name,
+    (options) => findClusterMutant(mutant, options),
+  ]);
+  const kind = values.kind;
+  const all = [...(kind === 'consensus' ? [] : ports), ...(kind === 'ports' ? [] : consensus)];
+  const selected = all.filter(([name]) => name.includes(values.only));
+  const missed: string[] = [];
+  for (const [name, find] of selected) {
+    const seeds: number[] = [];
+    let message = 'not found';
+    for (let round = 0; round < rounds; round++) {
+      const recorded = rounds === 1 ? recordedSeeds[name] : undefined;
+      const options = { first: 1 + round * ROUND_SEEDS, recorded, minutes, seedsMax, protocol } as const;
+      const found = await find(options).catch((error: Error) => {
+        message = error.message;
+        return undefined;
+      });
+      if (found !== undefined && values.record) {
+        recordedSeeds[name] = found.seed;
+        writeFileSync(RECORD, `${JSON.stringify(recordedSeeds, undefined, 2)}\n`);
+      }
+      seeds.push(found?.seeds ?? Number.POSITIVE_INFINITY);
+      message = found?.message ?? message;
+    }
+    seeds.sort((a, b) => a - b);
+    if (seeds.includes(Number.POSITIVE_INFINITY)) missed.push(name);
+    const median = seeds[seeds.length >> 1]!;
+    console.log(`| ${name} | ${median} | ${seeds[seeds.length - 1]} | ${message.slice(0, 120)} |`);
+  }
+  console.log(`The simulator noticed ${selected.length - missed.length} of ${selected.length} mutants.`);
+  for (const name of missed) console.log(`Missed: ${name}`);
+  if (missed.length > 0 || selected.length === 0) process.exitCode = 1;
+}
+
+await main();

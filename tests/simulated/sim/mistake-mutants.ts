@@ -1,0 +1,173 @@
+/** Breaches of the rules by which no copy is given up without proof. Only operators' mistakes reveal them. */
+import type { ClusterMutant } from './cluster-mutants.js';
+import type { Patch } from './patched-simulator.js';
+
+function mutant(name: string, seed: number, ...patches: Patch[]): ClusterMutant {
+  return { name: `mistakes: ${name}`, patches, clients: { mistakes: true }, seed };
+}
+
+const patch = (file: string, find: string, replace: string): Patch => ({ file, find, replace });
+
+/** Makes the function that begins with `head` return `value` at once. */
+const returning = (file: string, head: string, value: string): Patch =>
+  patch(file, head, `${head} return ${value};`);
+
+const ofRestore = (name: string, ...patches: Patch[]): ClusterMutant => ({
+  name: `restore: ${name}`,
+  patches,
+  scenarios: 'restore',
+});
+
+const GUARD = 'member/lifecycle/history/restore-guard';
+const RESTORED = 'member/lifecycle/history/restored-state';
+const AUTOPILOT = 'member/lifecycle/autopilot';
+const NO_ENTRY_COMPARISON = returning(
+  'member/server/history/entry-comparison',
+  '    holds(message) {',
+  'false',
+);
+
+export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
+  // A history has an identity.
+  mutant(
+    'histories are not compared',
+    73,
+    returning('member/lifecycle/history/history', '    differsFrom(other) {', 'false'),
+    NO_ENTRY_COMPARISON,
+  ),
+  mutant(
+    'a forced start keeps its history',
+    212,
+    patch('member/lifecycle/start/force-new-cluster', 'history === undefined ? write()', 'true ? write()'),
+  ),
+  mutant(
+    'a member follows a leader that contradicts its log',
+    97,
+    returning('member/server/history/leader-check', '#entry(leader, index, term) {', ''),
+    NO_ENTRY_COMPARISON,
+  ),
+  mutant('entries of one term are not compared', 3005, NO_ENTRY_COMPARISON),
+  mutant(
+    'a restored member votes for one of the old cluster',
+    1779,
+    returning('member/lifecycle/history/restored-state', 'function isJustRestored(member) {', 'false'),
+  ),
+  {
+    name: 'mistakes: a member without data founds beside restored ones',
+    patches: [
+      patch('member/lifecycle/start/first-start', 'restored === undefined ? founding', 'true ? founding'),
+    ],
+    scenarios: 'membership',
+  },
+  ofRestore('states are not compared', returning(RESTORED, 'function isSameState(a, b) {', 'true')),
+  ofRestore('leases are no part of the state', patch(RESTORED, 'of lessor.all()', 'of []')),
+  ofRestore(
+    'the keys of etcd are not compared',
+    returning(GUARD, '#judgeKeys({ cluster }, theirs) {', "'same'"),
+  ),
+  ofRestore('a late member serves unchecked', patch(GUARD, 'history.unconfirmed.add(peer.id)', '')),
+  ofRestore('a restart ends the guard', patch(GUARD, 'if (history.restore === undefined)', 'if (true)')),
+  ofRestore(
+    'an old member is forgotten',
+    patch('member/lifecycle/history/old-members', 'history.keptOut.add(each.id)', ''),
+  ),
+  ofRestore(
+    'other compactions are no difference',
+    patch(GUARD, 'theirs !== undefined && compacted[0] !== compacted[1]', 'false'),
+  ),
+  ofRestore('any peer is a witness', patch(GUARD, 'this.#restore.tokens.includes(token)', 'true')),
+  ofRestore('no peer is a witness', patch(GUARD, 'this.#restore.tokens.includes(token)', 'false')),
+  ofRestore(
+    'entries go to peers that are not vetted',
+    patch('member/peer/etcd/etcd-links', 'admits(message.to) === false', 'vetted === null'),
+  ),
+  ofRestore(
+    'streams without a history stay open',
+    returning('member/peer/etcd/etcd-links', '#reopenAfterVetting() {', ''),
+  ),
+  ofRestore(
+    "a new history is not compared with the leader's",
+    patch('member/server/applier', 'if (isFirst &&', 'if (false &&'),
+  ),
+  // Data is given up only with proof.
+  mutant(
+    'data is set aside without the word of a leader',
+    1543,
+    returning(`${AUTOPILOT}/consent`, 'function lackOfConsent(standing, request) {', 'undefined'),
+  ),
+  mutant(
+    'any copy is deleted when room is needed',
+    356,
+    patch('member/lifecycle/room', '(each) => isSuperseded(each, holder)', '() => true'),
+    patch('member/lifecycle/room', 'assert(copy.history === holder.history &&', 'assert(true ||'),
+  ),
+  // Only a stated intention changes the membership.
+  mutant(
+    'a member leaves on a signal',
+    4,
+    patch(
+      'member/lifecycle/supervisor',
+      'this.#isClosed = true;',
+      `const { member } = this.report;
+      if (member?.hasLeader) await new Promise((done) => member.reconfiguration.remove(member.options.memberId, done));
+      this.#isClosed = true;`,
+    ),
+  ),
+  mutant(
+    'a size counts at once',
+    202,
+    patch(`${AUTOPILOT}/intention`, 'now - this.#statedAt >= holdMs', 'true'),
+  ),
+  mutant(
+    'a member joins under any name',
+    19,
+    patch(`${AUTOPILOT}/evidence`, 'if (theirs !== name)', 'if (false)'),
+  ),
+  mutant(
+    'a member joins with any token',
+    116,
+    patch(`${AUTOPILOT}/evidence`, '(response.report?.token ?? token) !== token', 'false'),
+  ),
+  mutant(
+    'an address is stored unchecked',
+    165,
+    patch(`${AUTOPILOT}/autopilot`, 'const isReached = isAlone ||', 'const isReached = true ||'),
+  ),
+  mutant(
+    "a newcomer's view decides who is silent",
+    2851,
+    returning(
+      `${AUTOPILOT}/evidence`,
+      'function mayBeHeard(responses, { cluster, report }, member) {',
+      'false',
+    ),
+  ),
+  // No empty cluster beside a known one.
+  mutant(
+    'a majority without data founds a cluster',
+    386,
+    patch(`${AUTOPILOT}/founding`, 'if (missing.length > 0)', 'if (missing.length > founders.length / 2)'),
+  ),
+  mutant(
+    'a forced member tells the others that they were removed',
+    461,
+    patch(
+      'member/peer/etcd/admission',
+      'function historyRefusal(env, request) {',
+      `function historyRefusal(env, request) {
+      if (env.history?.hasSplitOff(idOf(request.header('x-server-from')) ?? 0n))
+        return { status: 410, headers: {}, body: 'the member has been permanently removed from the cluster' };`,
+    ),
+  ),
+  // Every automatic action has a brake.
+  mutant(
+    'repairs repeat without a pause',
+    8,
+    patch('member/lifecycle/recovery', 'if (pauseMs > 0)', 'if (false)'),
+  ),
+  mutant(
+    'a repair fetches a snapshot without room',
+    20,
+    returning('member/lifecycle/room', 'async prepareFor(holder) {', 'undefined'),
+  ),
+];

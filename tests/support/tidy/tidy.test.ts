@@ -1,0 +1,335 @@
+/**
+ * The house rules that a compiler cannot hold, as tests: layers and cycles, clocks and randomness, file and function
+ * sizes, leftovers, and documents that must name every folder. Each message says what to do instead.
+ */
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
+
+const root = join(dirname(fileURLToPath(import.meta.url)), '../../../..');
+const layers = JSON.parse(readFileSync(join(root, 'layers.json'), 'utf8')) as {
+  groups: Record<string, Record<string, string[]>>;
+  nodeModulesAllowedIn: string[];
+  mayNameFiles: string[];
+  legacyPluggedInBy: string[];
+};
+
+/** What each folder may import, from the bottom up. */
+const ROWS: Record<string, string[]> = Object.assign({}, ...Object.values(layers.groups));
+
+/** `src/raft` is a group and a folder at once. */
+const folderOf = (path: string): string => path.split('/')[path.startsWith('src/raft/') ? 1 : 2]!;
+
+function pathOf(folder: string): string {
+  const group = Object.keys(layers.groups).find((name) => folder in layers.groups[name]!);
+  return group === folder ? `src/${folder}` : `src/${group}/${folder}`;
+}
+
+/** Files may have this many lines; what is listed is a debt that can only shrink. */
+const FILE_LINES_MAX = 500;
+const FUNCTION_LINES_MAX = 70;
+
+interface Source {
+  /** Path from the repository's root, with forward slashes. */
+  readonly path: string;
+  readonly folder: string;
+  readonly text: string;
+  readonly isTest: boolean;
+}
+
+function sourcesBelow(folder: string): Source[] {
+  const found: Source[] = [];
+  if (!existsSync(join(root, folder))) return found;
+  for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
+    const path = `${folder}/${entry.name}`;
+    if (entry.isDirectory()) {
+      found.push(...sourcesBelow(path));
+    } else if (/\.tsx?$/.test(entry.name)) {
+      found.push({
+        path,
+        folder: folderOf(path),
+        text: readFileSync(join(root, path), 'utf8'),
+        isTest: /\.(test|fuzz|bench|conformance)\.ts$/.test(entry.name),
+      });
+    }
+  }
+  return found;
+}
+
+const sources = sourcesBelow('src');
+const everything = [
+  ...sources,
+  ...sourcesBelow('tests'),
+  ...sourcesBelow('bench'),
+  ...sourcesBelow('scripts'),
+  ...sourcesBelow('web'),
+];
+
+/** The module specifiers a file imports or re-exports. */
+function importsOf(text: string): string[] {
+  const found: string[] = [];
+  for (const match of text.matchAll(/^\s*(?:import|export)\s[^;'"]*?from\s+['"]([^'"]+)['"]/gm))
+    found.push(match[1]!);
+  for (const match of text.matchAll(/^\s*import\s+['"]([^'"]+)['"]/gm)) found.push(match[1]!);
+  for (const match of text.matchAll(/\bimport\(\s*['"]([^'"]+)['"]\s*\)/g)) found.push(match[1]!);
+  return found;
+}
+
+function resolveImport(from: string, specifier: string): string {
+  return relative(root, join(root, dirname(from), specifier))
+    .replace(/\\/g, '/')
+    .replace(/\.js$/, '.ts');
+}
+
+/** Source without comments and string contents, so that words in them do not count. */
+function codeOf(text: string): string {
+  return text
+    .replace(/\/\*[\s\S]*?\*\//g, (comment) => comment.replace(/[^\n]/g, ' '))
+    .replace(/(^|[^:'"`])\/\/[^\n]*/g, '$1');
+}
+
+test('every folder under src has a row in layers.json, and no other', () => {
+  assert.deepEqual([...new Set(sources.map(({ folder }) => folder))].sort(), Object.keys(ROWS).sort());
+  assert.deepEqual(
+    sources.map(({ path }) => path).filter((path) => !path.startsWith(`${pathOf(folderOf(path))}/`)),
+    [],
+  );
+});
+
+test('arrows point down: a folder imports only what its row allows, through the index', () => {
+  const problems: string[] = [];
+  for (const source of sources) {
+    if (source.isTest) continue;
+    const allowed = ROWS[source.folder] ?? [];
+    for (const specifier of importsOf(source.text)) {
+      if (!specifier.startsWith('.')) {
+        if (!layers.nodeModulesAllowedIn.includes(source.folder)) {
+          problems.push(
+            `${source.path} imports ${specifier}: only ${layers.nodeModulesAllowedIn.join(', ')} may use modules`,
+          );
+        }
+        continue;
+      }
+      const target = resolveImport(source.path, specifier);
+      const folder = folderOf(target);
+      if (!target.startsWith('src/')) {
+        problems.push(`${source.path} imports ${target}, which is not part of the product`);
+      } else if (folder === source.folder) {
+        if (target === `${pathOf(folder)}/index.ts` && source.path !== `${pathOf(folder)}/index.ts`) {
+          problems.push(`${source.path} imports its own index: import the file itself`);
+        }
+      } else if (!allowed.includes(folder)) {
+        problems.push(
+          `${source.path} imports ${folder}: ${source.folder} may import ${allowed.join(', ') || 'nothing'}`,
+        );
+      } else if (!layers.mayNameFiles.includes(source.folder) && target !== `${pathOf(folder)}/index.ts`) {
+        problems.push(`${source.path} imports ${target}: another folder is imported through its index.ts`);
+      }
+    }
+  }
+  assert.deepEqual(problems, []);
+});
+
+/** The files that a source imports by a relative path. */
+function targetsOf({ path, text }: Source): string[] {
+  return importsOf(text)
+    .filter((specifier) => specifier.startsWith('.'))
+    .map((specifier) => resolveImport(path, specifier));
+}
+
+test('layers.json lists only arrows that exist, and each points to an earlier row', () => {
+  const problems: string[] = [];
+  const rows = Object.keys(ROWS);
+  for (const [folder, row] of Object.entries(ROWS)) {
+    const own = sources.filter((source) => source.folder === folder && !source.isTest);
+    const imported = new Set(own.flatMap(targetsOf).map(folderOf));
+    for (const other of row) {
+      if (!imported.has(other)) problems.push(`${folder} does not import ${other}: remove it from the row`);
+      if (rows.indexOf(other) >= rows.indexOf(folder))
+        problems.push(`${folder} imports ${other}, a later row`);
+    }
+  }
+  assert.deepEqual(problems, []);
+});
+
+test('only the listed files and its own tests import the legacy protocol', () => {
+  const isLegacy = (path: string): boolean => /^(src\/member|tests\/support\/fixtures)\/legacy\//.test(path);
+  const importers = everything.filter((source) => !isLegacy(source.path) && targetsOf(source).some(isLegacy));
+  assert.deepEqual(importers.map(({ path }) => path).sort(), layers.legacyPluggedInBy);
+});
+
+test("the pages import only the Lab's engine, the console's protocol, key-file and stdx", () => {
+  const allowed = [
+    'src/simulation/lab/index.ts',
+    'src/admin/console/protocol.ts',
+    'src/admin/key-file/index.ts',
+    'src/base/stdx/index.ts',
+  ];
+  const problems: string[] = [];
+  for (const source of sourcesBelow('web')) {
+    for (const specifier of importsOf(source.text)) {
+      if (!specifier.startsWith('.')) continue;
+      const target = resolveImport(source.path, specifier);
+      const isPage = target.startsWith('web/');
+      if (!source.isTest && !isPage && !allowed.includes(target)) {
+        problems.push(`${source.path} imports ${target}: import from ${allowed.join(', ')}`);
+      }
+    }
+  }
+  assert.deepEqual(problems, []);
+});
+
+test('no import cycles, type imports included', () => {
+  const graph = new Map<string, string[]>();
+  for (const source of sources) graph.set(source.path, targetsOf(source));
+  const state = new Map<string, 'open' | 'done'>();
+  const trail: string[] = [];
+  const visit = (path: string): void => {
+    if (state.get(path) === 'done') return;
+    if (state.get(path) === 'open') {
+      assert.fail(`import cycle: ${[...trail.slice(trail.indexOf(path)), path].join(' -> ')}`);
+    }
+    state.set(path, 'open');
+    trail.push(path);
+    for (const next of graph.get(path) ?? []) visit(next);
+    trail.pop();
+    state.set(path, 'done');
+  };
+  for (const path of graph.keys()) visit(path);
+});
+
+// The rest of the platform (timers, process, buffers) is not even a name where tsconfig.pure.json compiles.
+test('time and chance enter through ports only', () => {
+  const problems: string[] = [];
+  for (const source of sources) {
+    if (source.isTest || layers.nodeModulesAllowedIn.includes(source.folder)) continue;
+    const code = codeOf(source.text);
+    for (const banned of ['Date.now', 'Math.random', 'new Date(']) {
+      if (code.includes(banned))
+        problems.push(`${source.path} uses ${banned}: take platform/Clock or platform/Random`);
+    }
+  }
+  assert.deepEqual(problems, []);
+});
+
+test('an index lists its names by hand', () => {
+  const problems = sources
+    .filter((source) => /export\s+\*/.test(codeOf(source.text)))
+    .map((source) => source.path);
+  assert.deepEqual(problems, []);
+});
+
+test('files keep one purpose: at most 500 lines', () => {
+  const problems = everything
+    .filter((source) => source.text.split('\n').length - 1 > FILE_LINES_MAX)
+    .map((source) => `${source.path} has ${source.text.split('\n').length - 1} lines: split it by purpose`);
+  assert.deepEqual(problems, []);
+});
+
+test('functions are at most 70 lines', () => {
+  const problems: string[] = [];
+  for (const source of [...sources, ...sourcesBelow('web')]) {
+    if (source.isTest) continue;
+    const lines = source.text.split('\n');
+    for (let i = 0; i < lines.length; i++) {
+      const opening =
+        /^( *)(?:export )?(?:async )?(?:function\b|(?:static |override |private |async |get |set )*[#\w]+\([^;]*\)?(?:: [^=;]+)? ?\{$)/.exec(
+          lines[i]!,
+        );
+      // A call that is given a function is no function.
+      if (opening === null || lines[i]!.endsWith('=> {')) continue;
+      if (/^ *(?:if|for|while|switch|catch|return|else)\b/.test(lines[i]!)) continue;
+      const close = `${opening[1]}}`;
+      let end = i + 1;
+      while (end < lines.length && lines[end] !== close && lines[end] !== `${close},`) end++;
+      if (end < lines.length && end - i - 1 > FUNCTION_LINES_MAX) {
+        problems.push(`${source.path}:${i + 1} has ${end - i - 1} lines: ${lines[i]!.trim()}`);
+      }
+    }
+  }
+  assert.deepEqual(problems, []);
+});
+
+test('no leftovers, no machine paths', () => {
+  const marks = [/\b(?:TO)DO\b/, /\bFIX(?:ME)\b/, /\bX{3}\b/, new RegExp('/wor' + 'k/')];
+  const problems: string[] = [];
+  for (const source of everything) {
+    for (const mark of marks) if (mark.test(source.text)) problems.push(`${source.path} matches ${mark}`);
+  }
+  assert.deepEqual(problems, []);
+});
+
+test('the code map in ARCHITECTURE.md has a row for every folder, with what layers.json lets it import', () => {
+  const map = readFileSync(join(root, 'docs/ARCHITECTURE.md'), 'utf8');
+  const rows = [...map.matchAll(/^\| \d \| `src\/(?:\w+\/)?([\w-]+)` \|.*\| ([^|]+) \|$/gm)];
+  const wordsOf = (row: string[]) => row.join(', ') || '–';
+  assert.deepEqual(
+    Object.fromEntries(rows.map(([, folder, imports]) => [folder, imports])),
+    Object.fromEntries(Object.entries(ROWS).map(([folder, row]) => [folder, wordsOf(row)])),
+  );
+});
+
+test('every dependency is argued for in DEPENDENCIES.md', () => {
+  const pack = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Record<
+    string,
+    Record<string, string>
+  >;
+  const text = readFileSync(join(root, 'docs/DEPENDENCIES.md'), 'utf8');
+  const names = [...Object.keys(pack['dependencies'] ?? {}), ...Object.keys(pack['devDependencies'] ?? {})];
+  assert.deepEqual(
+    names.filter((name) => !text.includes(`\`${name}\``)),
+    [],
+  );
+});
+
+test('CONTRIBUTING.md names every npm script', () => {
+  const pack = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+    scripts: Record<string, string>;
+  };
+  const text = readFileSync(join(root, 'CONTRIBUTING.md'), 'utf8');
+  // npm itself runs `prepare`.
+  const names = Object.keys(pack.scripts).filter((name) => name !== 'prepare');
+  assert.deepEqual(
+    names.filter((name) => !new RegExp(`npm (run )?${name}(?![\\w:])`).test(text)),
+    [],
+  );
+});
+
+test('the package, the programs and the changelog name the same version', () => {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
+  assert.equal(QUOIN_VERSION, version);
+  assert.equal(/^## (\d\S+)/m.exec(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'))?.[1], version);
+});
+
+test('every entry of tiers.json matches a test, and the gate runs what npm test leaves out', () => {
+  const text = readFileSync(join(root, 'tests/tiers.json'), 'utf8');
+  const tiers = JSON.parse(text) as Record<'quick' | 'notQuick' | 'slow' | 'system' | 'ownProcess', string[]>;
+  const tests = everything.map(({ path }) => path).filter((path) => path.endsWith('.test.ts'));
+  const starts = [...tiers.quick, ...tiers.notQuick, ...tiers.slow, ...tiers.system, ...tiers.ownProcess];
+  assert.deepEqual(
+    starts.filter((start) => !tests.some((path) => path.startsWith(start))),
+    [],
+  );
+  const gate = readFileSync(join(root, '.ci/run'), 'utf8');
+  assert.deepEqual(
+    [' --slow', ...tiers.system].filter((word) => !gate.includes(word)),
+    [],
+  );
+  const listed = [...gate.matchAll(/^(?:GATE|EXPLORATIONS)=\((.*)\)$/gm)].flatMap(([, names]) =>
+    names!.split(' '),
+  );
+  const defined = [...gate.matchAll(/^step_([\w-]+)\(\)/gm)].map(([, name]) => name);
+  assert.deepEqual(listed.sort(), defined.sort(), 'every step of .ci/run is in GATE or EXPLORATIONS');
+});
+
+test('CONTRIBUTING.md explains every folder under tests', () => {
+  const text = readFileSync(join(root, 'CONTRIBUTING.md'), 'utf8');
+  const folders = new Set(sourcesBelow('tests').map(({ path }) => path.split('/', 3).join('/')));
+  assert.deepEqual(
+    [...folders].filter((folder) => !text.includes(`| \`${folder}\` |`)),
+    [],
+  );
+});
