@@ -10,7 +10,8 @@ import { fileURLToPath } from 'node:url';
 import { QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../../../..');
-const layers = JSON.parse(readFileSync(join(root, 'layers.json'), 'utf8')) as {
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+const layers = JSON.parse(read('layers.json')) as {
   groups: Record<string, Record<string, string[]>>;
   nodeModulesAllowedIn: string[];
   mayNameFiles: string[];
@@ -23,8 +24,17 @@ const ROWS: Record<string, string[]> = Object.assign({}, ...Object.values(layers
 /** `src/raft` is a group and a folder at once. */
 const folderOf = (path: string): string => path.split('/')[path.startsWith('src/raft/') ? 1 : 2]!;
 
+const groupOf = (folder: string): string =>
+  Object.keys(layers.groups).find((name) => folder in layers.groups[name]!)!;
+
+/** The other groups that a group imports. */
+function groupsBelow(group: string): string[] {
+  const imported = new Set(Object.values(layers.groups[group]!).flat().map(groupOf));
+  return [...imported].filter((other) => other !== group);
+}
+
 function pathOf(folder: string): string {
-  const group = Object.keys(layers.groups).find((name) => folder in layers.groups[name]!);
+  const group = groupOf(folder);
   return group === folder ? `src/${folder}` : `src/${group}/${folder}`;
 }
 
@@ -155,6 +165,57 @@ test('layers.json lists only arrows that exist, and each points to an earlier ro
   assert.deepEqual(problems, []);
 });
 
+test('member and the groups that it imports are pure', () => {
+  const pure = new Set(['member']);
+  for (const group of pure) for (const other of groupsBelow(group)) pure.add(other);
+  assert.deepEqual([...pure].sort(), ['base', 'member', 'raft', 'rpc', 'store']);
+  assert.deepEqual(
+    layers.nodeModulesAllowedIn.filter((folder) => pure.has(groupOf(folder))),
+    [],
+  );
+});
+
+test('the compiler checks the purity of every folder that may not use modules', () => {
+  const { exclude } = JSON.parse(read('tsconfig.pure.json')) as { exclude: string[] };
+  const isExcluded = (folder: string): boolean =>
+    exclude.some((pattern) => `${pathOf(folder)}/`.startsWith(pattern.replace(/\*\*$/, '')));
+  assert.deepEqual(Object.keys(ROWS).filter(isExcluded).sort(), [...layers.nodeModulesAllowedIn].sort());
+});
+
+test('host and simulation never import each other, and clients and admin never import member', () => {
+  const forbidden = { host: 'simulation', simulation: 'host', clients: 'member', admin: 'member' };
+  assert.deepEqual(
+    Object.entries(forbidden).filter(([group, other]) => groupsBelow(group).includes(other)),
+    [],
+  );
+});
+
+test('the diagram in ARCHITECTURE.md has the groups of layers.json, each above those that it imports', () => {
+  const lines = read('docs/ARCHITECTURE.md').split('```')[1]!.split('\n');
+  const boxes = lines.flatMap((line, row) =>
+    Array.from(line.matchAll(/\| (\w+): ([^|]+)/g), ([, group, folders]) => ({ group: group!, folders, row })),
+  );
+  assert.deepEqual(
+    Object.fromEntries(boxes.map(({ group, folders }) => [group, folders!.trim().split(' ').sort()])),
+    Object.fromEntries(Object.entries(layers.groups).map(([group, rows]) => [group, Object.keys(rows).sort()])),
+  );
+  const problems = boxes.flatMap(({ group, row }) =>
+    boxes
+      .filter((other) => other.row <= row && groupsBelow(group).includes(other.group))
+      .map((other) => `${group} imports ${other.group}, which is not in a lower row`),
+  );
+  assert.deepEqual(problems, []);
+});
+
+test('the paths that the guides for contributors name exist', () => {
+  const text = ['docs/ARCHITECTURE.md', 'CONTRIBUTING.md'].map(read).join('\n');
+  const paths = Array.from(text.matchAll(/`((?:src|tests|web|scripts)\/[\w./-]+)`/g), ([, path]) => path!);
+  assert.deepEqual(
+    paths.filter((path) => !existsSync(join(root, path))),
+    [],
+  );
+});
+
 test('only the listed files and its own tests import the legacy protocol', () => {
   const isLegacy = (path: string): boolean => /^(src\/member|tests\/support\/fixtures)\/legacy\//.test(path);
   const importers = everything.filter((source) => !isLegacy(source.path) && targetsOf(source).some(isLegacy));
@@ -182,9 +243,11 @@ test("the pages import only the Lab's engine, the console's protocol, key-file a
   assert.deepEqual(problems, []);
 });
 
-test('no import cycles, type imports included', () => {
+test('no import cycles in src or web, type imports and lazy imports included', () => {
   const graph = new Map<string, string[]>();
-  for (const source of sources) graph.set(source.path, targetsOf(source));
+  // An import of `a.js` may mean `a.tsx`.
+  for (const source of [...sources, ...sourcesBelow('web')])
+    graph.set(source.path.replace(/\.tsx$/, '.ts'), targetsOf(source));
   const state = new Map<string, 'open' | 'done'>();
   const trail: string[] = [];
   const visit = (path: string): void => {
@@ -264,11 +327,11 @@ test('no leftovers, no machine paths', () => {
 
 test('the code map in ARCHITECTURE.md has a row for every folder, with what layers.json lets it import', () => {
   const map = readFileSync(join(root, 'docs/ARCHITECTURE.md'), 'utf8');
-  const rows = [...map.matchAll(/^\| \d \| `src\/(?:\w+\/)?([\w-]+)` \|.*\| ([^|]+) \|$/gm)];
+  const rows = [...map.matchAll(/^\| `src\/(?:\w+\/)?([\w-]+)` \|.*\| ([^|]+) \|$/gm)];
   const wordsOf = (row: string[]) => row.join(', ') || '–';
   assert.deepEqual(
-    Object.fromEntries(rows.map(([, folder, imports]) => [folder, imports])),
-    Object.fromEntries(Object.entries(ROWS).map(([folder, row]) => [folder, wordsOf(row)])),
+    rows.map(([, folder, imports]) => `${folder}: ${imports}`),
+    Object.entries(ROWS).map(([folder, row]) => `${folder}: ${wordsOf(row)}`),
   );
 });
 

@@ -1,6 +1,7 @@
 /** The rows of a difference. Whole values are compared first, and only then cut around what differs. */
 import { hexEscapes, printable } from '../../../src/base/stdx/index.js';
-import { foldManagedFields, indentedJson, JSON_STRING, kindOf, yamlText } from './formats.js';
+import { foldManagedFields, indentedJson, kindOf, yamlText } from './formats.js';
+import { JSON_STRING } from './json-string.js';
 import { equalEnds, hunksOf } from './hunks.js';
 
 const CONTEXT_LINES = 2;

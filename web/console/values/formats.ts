@@ -1,5 +1,6 @@
 /** The ways in which a value can be shown. None of them changes a number or drops a byte silently. */
 import { encodeLossless, printable } from '../../../src/base/stdx/index.js';
+import { JSON_STRING } from './json-string.js';
 
 export type View = 'text' | 'json' | 'yaml' | 'hex';
 export type Kind = 'text' | 'json' | 'binary' | 'kubernetes' | 'kubernetes-json' | 'encrypted';
@@ -9,7 +10,6 @@ const YAML_CHARACTERS_MAX = 300_000;
 const INDENT_MAX = 50;
 const HEX_ROW_BYTES = 16;
 
-export const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/.source;
 const JSON_TOKEN = new RegExp(`${JSON_STRING}|[[{]\\s*[\\]}]|[[\\]{},:]|\\s+`, 'g');
 /** `metadata.managedFields`, as the YAML view and the JSON view write it. */
 const MANAGED_YAML = /^(metadata:\n(?: .*\n|\n)*? {2}managedFields:)(\n(?: {2}[- ] .*\n)+)/m;

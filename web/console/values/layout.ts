@@ -1,5 +1,6 @@
 /** The lines that an editor shows for a value, and the way back to its bytes. A line that is not edited keeps them all. */
-import { indentedJson, JSON_STRING, kindOf } from './formats.js';
+import { indentedJson, kindOf } from './formats.js';
+import { JSON_STRING } from './json-string.js';
 import { type Hunk, hunksOf, withHunks } from './hunks.js';
 
 export interface Layout {
