@@ -3,6 +3,7 @@
  * sizes, leftovers, and documents that must name every folder. Each message says what to do instead.
  */
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
@@ -208,7 +209,7 @@ test('the diagram in ARCHITECTURE.md has the groups of layers.json, each above t
 });
 
 test('the paths that the guides for contributors name exist', () => {
-  const text = ['docs/ARCHITECTURE.md', 'CONTRIBUTING.md'].map(read).join('\n');
+  const text = ['docs/ARCHITECTURE.md', 'CONTRIBUTING.md', 'tests/README.md'].map(read).join('\n');
   const paths = Array.from(text.matchAll(/`((?:src|tests|web|scripts)\/[\w./-]+)`/g), ([, path]) => path!);
   assert.deepEqual(
     paths.filter((path) => !existsSync(join(root, path))),
@@ -326,7 +327,7 @@ test('no leftovers, no machine paths', () => {
 });
 
 test('the code map in ARCHITECTURE.md has a row for every folder, with what layers.json lets it import', () => {
-  const map = readFileSync(join(root, 'docs/ARCHITECTURE.md'), 'utf8');
+  const map = read('docs/ARCHITECTURE.md');
   const rows = [...map.matchAll(/^\| `src\/(?:\w+\/)?([\w-]+)` \|.*\| ([^|]+) \|$/gm)];
   const wordsOf = (row: string[]) => row.join(', ') || '–';
   assert.deepEqual(
@@ -336,11 +337,11 @@ test('the code map in ARCHITECTURE.md has a row for every folder, with what laye
 });
 
 test('every dependency is argued for in DEPENDENCIES.md', () => {
-  const pack = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Record<
+  const pack = JSON.parse(read('package.json')) as Record<
     string,
     Record<string, string>
   >;
-  const text = readFileSync(join(root, 'docs/DEPENDENCIES.md'), 'utf8');
+  const text = read('docs/DEPENDENCIES.md');
   const names = [...Object.keys(pack['dependencies'] ?? {}), ...Object.keys(pack['devDependencies'] ?? {})];
   assert.deepEqual(
     names.filter((name) => !text.includes(`\`${name}\``)),
@@ -348,27 +349,37 @@ test('every dependency is argued for in DEPENDENCIES.md', () => {
   );
 });
 
-test('CONTRIBUTING.md names every npm script', () => {
-  const pack = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
-    scripts: Record<string, string>;
-  };
-  const text = readFileSync(join(root, 'CONTRIBUTING.md'), 'utf8');
+const SCRIPTS = Object.keys((JSON.parse(read('package.json')) as { scripts: object }).scripts);
+
+test('a guide names every npm script', () => {
+  const text = ['CONTRIBUTING.md', 'tests/README.md', 'bench/README.md', 'docs/RELEASING.md'].map(read).join('\n');
   // npm itself runs `prepare`.
-  const names = Object.keys(pack.scripts).filter((name) => name !== 'prepare');
+  const names = SCRIPTS.filter((name) => name !== 'prepare');
   assert.deepEqual(
-    names.filter((name) => !new RegExp(`npm (run )?${name}(?![\\w:])`).test(text)),
+    names.filter((name) => !new RegExp(`npm (run )?${name}(?![\\w:-])`).test(text)),
     [],
   );
 });
 
+test('npm run bench lists every benchmark, and rejects other names', () => {
+  const bench = (...words: string[]) =>
+    spawnSync(process.execPath, [join(root, 'scripts/bench.mjs'), ...words], { encoding: 'utf8' });
+  assert.deepEqual(
+    Array.from(bench().stdout.matchAll(/^([\w-]+) {2,}\S/gm), ([, name]) => `bench:${name}`).sort(),
+    SCRIPTS.filter((name) => name.startsWith('bench:')).sort(),
+    'each bench: script has one row in the first table of bench/README.md',
+  );
+  assert.equal(bench('nothing').status, 2);
+});
+
 test('the package, the programs and the changelog name the same version', () => {
-  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
+  const { version } = JSON.parse(read('package.json')) as { version: string };
   assert.equal(QUOIN_VERSION, version);
-  assert.equal(/^## (\d\S+)/m.exec(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'))?.[1], version);
+  assert.equal(/^## (\d\S+)/m.exec(read('CHANGELOG.md'))?.[1], version);
 });
 
 test('every entry of tiers.json matches a test, and the gate runs what npm test leaves out', () => {
-  const text = readFileSync(join(root, 'tests/tiers.json'), 'utf8');
+  const text = read('tests/tiers.json');
   const tiers = JSON.parse(text) as Record<'quick' | 'notQuick' | 'slow' | 'system' | 'ownProcess', string[]>;
   const tests = everything.map(({ path }) => path).filter((path) => path.endsWith('.test.ts'));
   const starts = [...tiers.quick, ...tiers.notQuick, ...tiers.slow, ...tiers.system, ...tiers.ownProcess];
@@ -376,7 +387,7 @@ test('every entry of tiers.json matches a test, and the gate runs what npm test 
     starts.filter((start) => !tests.some((path) => path.startsWith(start))),
     [],
   );
-  const gate = readFileSync(join(root, '.ci/run'), 'utf8');
+  const gate = read('.ci/run');
   assert.deepEqual(
     [' --slow', ...tiers.system].filter((word) => !gate.includes(word)),
     [],
@@ -388,8 +399,8 @@ test('every entry of tiers.json matches a test, and the gate runs what npm test 
   assert.deepEqual(listed.sort(), defined.sort(), 'every step of .ci/run is in GATE or EXPLORATIONS');
 });
 
-test('CONTRIBUTING.md explains every folder under tests', () => {
-  const text = readFileSync(join(root, 'CONTRIBUTING.md'), 'utf8');
+test('tests/README.md explains every folder under tests', () => {
+  const text = read('tests/README.md');
   const folders = new Set(sourcesBelow('tests').map(({ path }) => path.split('/', 3).join('/')));
   assert.deepEqual(
     [...folders].filter((folder) => !text.includes(`| \`${folder}\` |`)),
