@@ -194,11 +194,17 @@ test('host and simulation never import each other, and clients and admin never i
 test('the diagram in ARCHITECTURE.md has the groups of layers.json, each above those that it imports', () => {
   const lines = read('docs/ARCHITECTURE.md').split('```')[1]!.split('\n');
   const boxes = lines.flatMap((line, row) =>
-    Array.from(line.matchAll(/\| (\w+): ([^|]+)/g), ([, group, folders]) => ({ group: group!, folders, row })),
+    Array.from(line.matchAll(/\| (\w+): ([^|]+)/g), ([, group, folders]) => ({
+      group: group!,
+      folders,
+      row,
+    })),
   );
   assert.deepEqual(
     Object.fromEntries(boxes.map(({ group, folders }) => [group, folders!.trim().split(' ').sort()])),
-    Object.fromEntries(Object.entries(layers.groups).map(([group, rows]) => [group, Object.keys(rows).sort()])),
+    Object.fromEntries(
+      Object.entries(layers.groups).map(([group, rows]) => [group, Object.keys(rows).sort()]),
+    ),
   );
   const problems = boxes.flatMap(({ group, row }) =>
     boxes
@@ -337,10 +343,7 @@ test('the code map in ARCHITECTURE.md has a row for every folder, with what laye
 });
 
 test('every dependency is argued for in DEPENDENCIES.md', () => {
-  const pack = JSON.parse(read('package.json')) as Record<
-    string,
-    Record<string, string>
-  >;
+  const pack = JSON.parse(read('package.json')) as Record<string, Record<string, string>>;
   const text = read('docs/DEPENDENCIES.md');
   const names = [...Object.keys(pack['dependencies'] ?? {}), ...Object.keys(pack['devDependencies'] ?? {})];
   assert.deepEqual(
@@ -352,7 +355,9 @@ test('every dependency is argued for in DEPENDENCIES.md', () => {
 const SCRIPTS = Object.keys((JSON.parse(read('package.json')) as { scripts: object }).scripts);
 
 test('a guide names every npm script', () => {
-  const text = ['CONTRIBUTING.md', 'tests/README.md', 'bench/README.md', 'docs/RELEASING.md'].map(read).join('\n');
+  const text = ['CONTRIBUTING.md', 'tests/README.md', 'bench/README.md', 'docs/RELEASING.md']
+    .map(read)
+    .join('\n');
   // npm itself runs `prepare`.
   const names = SCRIPTS.filter((name) => name !== 'prepare');
   assert.deepEqual(

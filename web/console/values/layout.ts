@@ -1,7 +1,7 @@
 /** The lines that an editor shows for a value, and the way back to its bytes. A line that is not edited keeps them all. */
 import { indentedJson, kindOf } from './formats.js';
-import { JSON_STRING } from './json-string.js';
 import { type Hunk, hunksOf, withHunks } from './hunks.js';
+import { JSON_STRING } from './json-string.js';
 
 export interface Layout {
   readonly lines: readonly string[];
