@@ -1,6 +1,6 @@
 /**
  * The recipes against etcd's Go client. Locks and elections use etcdctl, which is built on it. The others need a program of our
- * own, whose first build takes minutes: they run with QUOIN_GO=1.
+ * own, whose first build takes minutes: they run with QUOIN_GO=1, as in the gate.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';

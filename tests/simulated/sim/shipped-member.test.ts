@@ -5,14 +5,16 @@ import { type BootstrapOptions, Supervisor } from '../../../src/member/lifecycle
 import { Member } from '../../../src/member/server/index.js';
 import { simulate as simulateCluster } from '../../../src/programs/exports/testing.js';
 import { LabRun, labScript } from '../../../src/simulation/lab/index.js';
-import { simulate } from '../../../src/simulation/sim/index.js';
+import { type SimulationResult, simulate } from '../../../src/simulation/sim/index.js';
 import { environment } from './environment.js';
 
-/** `waitsForTimeouts` is not among them, because it is also a simulated fault. */
+/** From the newest to the oldest. */
 const SWITCHES = [
   'behavesAsRelease04',
+  'newPacing',
   'leavesUnmarked',
   'retriesSnapshotsSteadily',
+  'waitsForTimeouts',
   'savesNoWakeUps',
   'writesEachAcknowledgement',
 ];
@@ -21,16 +23,19 @@ const SWITCHES = [
 async function switchesDuring(t: TestContext, run: () => Promise<unknown>): Promise<string[]> {
   const start = t.mock.method(Member.prototype, 'start');
   const supervise = t.mock.method(Supervisor.prototype, 'start');
-  await run();
+  const result = (await run()) as Partial<SimulationResult> | undefined;
   const found = start.mock.calls.flatMap((call) => {
     const options = (call.this as Member).options as unknown as BootstrapOptions;
     const all: Record<string, unknown> = { ...options, leavesUnmarked: options.segments?.leavesUnmarked };
-    return SWITCHES.filter((name) => all[name] === true);
+    return SWITCHES.filter((name) => Boolean(all[name]));
   });
   assert.ok(start.mock.callCount() > 0);
   if (supervise.mock.callCount() === 0) found.push('unsupervised');
   t.mock.restoreAll();
-  return [...new Set(found)];
+  // A rollback to release 0.3 is also a simulated fault.
+  const isFault = (name: string): boolean =>
+    name === 'waitsForTimeouts' && Boolean(result?.faults?.rollbacks);
+  return [...new Set(found)].filter((name) => !isFault(name));
 }
 
 const runLab = (options: Parameters<typeof labScript>[2]) => async () =>
@@ -51,7 +56,7 @@ test('the simulator, simulate() and new links run the member that ships', async 
 });
 
 test('an old link runs the member of its release', async (t) => {
-  assert.deepEqual(await switchesDuring(t, runLab({ linkVersion: 3 })), ['behavesAsRelease04']);
+  assert.deepEqual(await switchesDuring(t, runLab({ linkVersion: 3 })), SWITCHES.slice(0, 2));
   const second = SWITCHES.slice(0, -1);
   assert.deepEqual(await switchesDuring(t, runLab({ linkVersion: 2 })), [...second, 'unsupervised']);
   assert.deepEqual(await switchesDuring(t, runLab({ linkVersion: 1 })), [
