@@ -8,17 +8,17 @@
  * request that touches more keys is applied in several slices, with other events in between.
  *
  * Without `--seed` the first seed comes from the clock. `--twice` runs each seed a second time and compares
- * the fingerprints. `--regressions` runs the recorded seeds. At the first violation it exits with 1, and
- * prints a command and a Raft Lab link that reproduce it.
+ * the fingerprints. `--regressions` runs the mutants' recorded seeds without the mutants. At the first
+ * violation it exits with 1, and prints a command and a Raft Lab link that reproduce it.
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { encodeSimLink } from '../src/simulation/lab/index.js';
 import { type SimProtocol, type SimulationResult, simulate } from '../src/simulation/sim/index.js';
+import { recordedRuns } from '../tests/simulated/sim/all-mutants.js';
 import { simulateBackup } from '../tests/simulated/sim/backup/backup-run.js';
 import { environment } from '../tests/simulated/sim/environment.js';
 import { simulateFailover } from '../tests/simulated/sim/failover/failover-run.js';
-import { REGRESSION_SEEDS } from '../tests/simulated/sim/regression-seeds.js';
 import { parseSimOptions } from './simulator/options.js';
 import { count, noTotals, printTotals } from './simulator/totals.js';
 import { runWorkers } from './simulator/workers.js';
@@ -97,7 +97,7 @@ async function main(): Promise<number> {
     return 0;
   }
   const jobs: readonly Job[] = options.regressions
-    ? REGRESSION_SEEDS.map((job) => ({ impatient: false, ...job }))
+    ? recordedRuns()
     : Array.from({ length: seeds }, (_, i) => ({
         seed: first + i,
         minutes,

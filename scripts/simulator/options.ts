@@ -19,7 +19,7 @@ export interface SimOptions {
   readonly protocol: SimProtocol;
   /** Processes that share the seeds. */
   readonly workers: number;
-  /** Instead of `seeds` from `first` on, the recorded ones that once broke something. */
+  /** Instead of `seeds` from `first` on, those that have revealed the mutants. */
   readonly regressions: boolean;
 }
 

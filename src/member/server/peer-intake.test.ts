@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { heartbeat } from '../../../tests/support/fixtures/peer/recorders.js';
 import { EntryKind, type Message } from '../../raft/index.js';
 import { PeerIntake, type PeerIntakeParts } from './peer-intake.js';
 
@@ -24,4 +25,39 @@ function stepsOfProposal(role: 'leader' | 'follower'): string[] {
 test('a follower forwards a proposal before an entry can change the protocol, and a leader batches them', () => {
   assert.deepEqual(stepsOfProposal('follower'), ['step', 'process', 'schedule']);
   assert.deepEqual(stepsOfProposal('leader'), ['step', 'schedule']);
+});
+
+/** Member 1 in term 3. It has only the parts that the checks of a peer's process and of its own log read. */
+function intakeOf(node: object, vetted?: ReadonlyMap<bigint, string>): PeerIntake {
+  const parts = {
+    node: { term: 3, ...node },
+    machine: {},
+    network: {},
+    history: { vetted, admits: () => true, isStranger: () => false },
+    isStopped: () => false,
+    guard: (work: () => void) => work(),
+  };
+  return new PeerIntake({ electionMs: 1000 }, parts as unknown as PeerIntakeParts);
+}
+
+const heartbeatOf = (term: number) => ({ ...heartbeat(2n, 1n, 0), term }) as Message;
+
+test('a follower stops if a member and its clone lead the same term', () => {
+  const intake = intakeOf({});
+  assert.ok(intake.admitsInstance(heartbeatOf(3), 'original'));
+  assert.ok(intake.admitsInstance(heartbeatOf(4), 'restarted'));
+  assert.throws(() => intake.admitsInstance(heartbeatOf(4), 'clone'), /two processes lead term 4/);
+});
+
+test('a restored member hears the process that it has vetted, and no other with that ID', () => {
+  const intake = intakeOf({}, new Map([[2n, 'restored']]));
+  assert.equal(intake.admitsInstance(heartbeatOf(9), 'old host'), false);
+  assert.equal(intake.admitsInstance(heartbeatOf(3), 'restored'), true);
+});
+
+test('only a leader reports that its log ends before an entry', () => {
+  const digestOf = (role: string) =>
+    intakeOf({ role, lastIndex: 5, entryAt: () => undefined }).answers.digestOfEntry!(6);
+  assert.equal(digestOf('leader')?.term, 0);
+  assert.equal(digestOf('follower'), undefined);
 });

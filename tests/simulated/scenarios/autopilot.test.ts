@@ -124,3 +124,22 @@ scenario('members that are stopped together for a minute stay members', async (c
   await cluster.start(b, c);
   assert.deepEqual(await cluster.settled([a, b, c]), before);
 });
+
+scenario(
+  'a founder that is ahead of the others keeps the entries by which they recognize it',
+  async (cluster) => {
+    const all = cluster.prepare(['m1', 'm2', 'm3'], PILOTED);
+    cluster.onEvent = () => {
+      if (all.every(({ process }) => process === undefined)) return;
+      cluster.onEvent = undefined;
+      for (const each of all) if (each.process === undefined) each.loseDisk();
+    };
+    for (const each of all) each.start();
+    await cluster.sleep(10_000);
+    const late = all.filter(({ state }) => state === 'down');
+    assert.equal(late.length, 2);
+    await cluster.start(...late);
+    await cluster.settled(all);
+  },
+  { snapshotCount: 2, snapshotCatchupEntries: 1 },
+);

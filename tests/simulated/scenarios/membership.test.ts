@@ -150,3 +150,20 @@ scenario('a member without data gets the keys of a restored majority from a snap
   assert.equal(await c.client.get('key'), 'restored');
   assert.doesNotMatch(c.output, /automatic action/);
 });
+
+scenario(
+  'a voter that loses power just after it has removed the only other one serves alone',
+  async (cluster) => {
+    const machines = await cluster.launch(2);
+    await cluster.sleep(HEALTHY_AFTER_MS);
+    const leader = await cluster.leader();
+    const gone = machines.find((each) => each !== leader)!;
+    // The leader's messages overtake its writes.
+    leader.writeMsMax = 200;
+    gone.onRemoved = () => leader.die('power-failure');
+    leader.client.remove(gone.memberId!).catch(() => {});
+    await cluster.until(() => leader.state === 'down');
+    await cluster.start(leader);
+    await leader.client.put('alone', 'v');
+  },
+);

@@ -1,14 +1,15 @@
 /** Members that repair their own files. tests/faults/damage has the cases that depend on real files. */
 import assert from 'node:assert/strict';
 import { storedRecords } from '../../../src/simulation/sim/damage/inflict.js';
+import { MANIFEST_KEY } from '../../../src/store/storage/backend/integrity/manifest.js';
 import { type Cluster, ELECTION_MS, type Machine, scenario, type Three } from './cluster.js';
 
 /** The logs no longer go back to the beginning, so a repair needs a peer. */
 const SHORT_LOGS = { snapshotCount: 5 };
 
 /** Returns the leader first. */
-async function launch(cluster: Cluster): Promise<Three> {
-  const machines = await cluster.launch(3);
+async function launch(cluster: Cluster, flags = {}): Promise<Three> {
+  const machines = await cluster.launch(3, flags);
   for (let i = 0; i < 30; i++) await machines[0]!.client.put(`k${i}`, `AMOUNT=${i}000`);
   await cluster.sleep(5000);
   const leader = await cluster.leader();
@@ -108,6 +109,90 @@ scenario(
     await cluster.start(member);
     assert.match(member.output, /is an older copy; the log and the database were replaced/);
     assert.equal(await member.client.get('later'), 'write');
+  },
+  SHORT_LOGS,
+);
+
+scenario(
+  'a repair of the log goes on if the database is damaged while it waits',
+  async (cluster) => {
+    const [leader, member, other] = await launch(cluster);
+    await cluster.stop(leader, member, other);
+    damageLog(member, 'AMOUNT=29000');
+    member.start();
+    await cluster.logs(member, /the repair is waiting for other members/);
+    member.backend.tamper('meta', MANIFEST_KEY, undefined);
+    await cluster.start(leader, other);
+    assert.equal(await cluster.until(() => member.client.get('k29')), 'AMOUNT=29000');
+  },
+  SHORT_LOGS,
+);
+
+scenario(
+  'a repair finds the leader once its name no longer leads to another member',
+  async (cluster) => {
+    const [leader, member, other] = await launch(cluster);
+    const { network } = member.parts;
+    await cluster.stop(member);
+    damageLog(member, 'AMOUNT=29000');
+    network.addName(leader.url, other.address);
+    member.start();
+    await cluster.logs(member, /the repair is waiting for other members/);
+    network.addName(leader.url, leader.address);
+    assert.equal(await cluster.until(() => member.client.get('k29')), 'AMOUNT=29000');
+  },
+  SHORT_LOGS,
+);
+
+scenario(
+  'a damaged member that has moved does not wait for a snapshot that goes to its old address',
+  async (cluster) => {
+    const [leader, member, other] = await launch(cluster, { autopilot: {} });
+    await cluster.stop(member);
+    damageLog(member, 'AMOUNT=29000');
+    const moved = cluster.prepare([member.name], { autopilot: {} }, [leader, other])[0]!;
+    moved.mount(member.cloneVolume());
+    moved.start();
+    await cluster.logs(moved, /the cluster has another address for this member/);
+    await cluster.settled([leader, moved, other]);
+    assert.equal(await moved.client.get('k29'), 'AMOUNT=29000');
+  },
+  SHORT_LOGS,
+);
+
+scenario(
+  'a repair keeps writes that a rolled-back majority lacks, and the member then accepts snapshots again',
+  async (cluster) => {
+    const [a, b, member] = await launch(cluster);
+    const older = [a.cloneVolume(), b.cloneVolume()] as const;
+    for (const key of ['x', 'y']) await a.client.put(key, 'DISCARDED');
+    await cluster.sleep(500);
+    await cluster.stop(member);
+    await cluster.stop(a, b);
+    a.mount(older[0]);
+    b.mount(older[1]);
+    await cluster.start(a, b);
+    damageDatabase(member, 'AMOUNT=1000');
+    member.start();
+    await cluster.logs(member, /its peers lack the entry/);
+
+    // After this damage, the files no longer show the contradiction.
+    await cluster.stop(member);
+    damageLog(member, 'DISCARDED');
+    member.wipeBackend();
+    cluster.onEvent = () => {
+      if (member.process !== undefined) member.die('kill');
+    };
+    member.start();
+    await cluster.until(() => member.state === 'down');
+    cluster.onEvent = undefined;
+    assert.match(member.output, /the log and the database were replaced/);
+    assert.ok(member.copies.stored.some(({ note }) => note.isKept));
+
+    for (let i = 0; i < 30; i++) await a.client.put('later', `${i}`);
+    await cluster.sleep(5000);
+    await cluster.start(member);
+    await cluster.agree([a, b, member]);
   },
   SHORT_LOGS,
 );

@@ -251,3 +251,36 @@ scenario('an ID that nobody lists is a stranger until every restored member has 
   await cluster.start(c);
   await cluster.until(() => !history!.isStranger(99n));
 });
+
+scenario('a restored member stays out of the empty cluster that its peers have founded', async (cluster) => {
+  const [a, b, restored] = cluster.prepare(['a', 'b', 'c'], FLAGS) as Three;
+  await restore(await snapshotOf(cluster, ...RIGHT), restored);
+  await cluster.start(a, b);
+  for (const value of ['1', '2', '3']) await a.client.put('other', value);
+  cluster.onEvent = () => assert.ok(!restored.process?.member.hasLeader, 'the restored member follows');
+  restored.start();
+  await cluster.logs(restored, OTHER_SNAPSHOT);
+  await cluster.sleep(LINGER_MS);
+  // It refuses that history from now on, whichever member it comes from.
+  assert.ok(restored.report!.history!.differsFrom(a.report!.history!.id));
+});
+
+scenario('a vetted peer that comes back with its old volume is refused', async (cluster) => {
+  const all = cluster.prepare(['a', 'b', 'c', 'd', 'e'], FLAGS);
+  const [a, b, ...others] = all as [Machine, Machine, ...Machine[]];
+  const snapshot = await snapshotOf(cluster, ...RIGHT);
+  await cluster.start(...all);
+  await cluster.stop(...all);
+  const old = b.cloneVolume();
+  await restore(snapshot, a, b);
+  cluster.onEvent = () => assert.ok(!a.process?.member.hasLeader, 'the restored member leads or follows');
+  for (const each of [a, b]) each.start();
+  const isVetted = (): boolean => a.report?.history?.vetted?.size === 1;
+  await cluster.until(isVetted);
+  await cluster.stop(b);
+  b.mount(old);
+  await cluster.start(b, ...others);
+  await cluster.until(() => !isVetted());
+  await cluster.sleep(LINGER_MS);
+  assert.match(a.output, /has data in which it has run before/);
+});

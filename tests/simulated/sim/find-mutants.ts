@@ -2,25 +2,17 @@
  * `npm run sim:mutants`: counts the seeds that the simulator needs to notice each mutant, and exits with 1 if one is missed. With
  * `--rounds N` it searches N times from different seeds and prints the median and the maximum. See README.md for the flags.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { AUTOPILOT_MUTANTS } from './autopilot-mutants.js';
-import { BACKUP_MUTANTS } from './backup-mutants.js';
-import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
-import { DAMAGE_MUTANTS } from './damage-mutants.js';
-import { ETCD_MUTANTS } from './etcd-mutants.js';
+import { MUTANT_MINUTES, PATCHING_MUTANTS, RECORD, readRecordedSeeds } from './all-mutants.js';
 import { INCIDENT_NAMES } from './failover/failover-run.js';
-import { FAILOVER_MUTANTS } from './failover-mutants.js';
 import { type Finding, findClusterMutant, findMutant, type Search } from './find-mutant.js';
-import { LOCK_MUTANTS } from './lock-mutants.js';
-import { MISTAKE_MUTANTS } from './mistake-mutants.js';
 import { MUTANTS } from './mutants.js';
-import { RENEWAL_MUTANTS } from './renewal-mutants.js';
 
 const { values } = parseArgs({
   options: {
     rounds: { type: 'string', default: '1' },
-    minutes: { type: 'string', default: '0.5' },
+    minutes: { type: 'string', default: `${MUTANT_MINUTES}` },
     seeds: { type: 'string', default: '400' },
     kind: { type: 'string' },
     only: { type: 'string', default: '' },
@@ -34,9 +26,7 @@ const { values } = parseArgs({
 /** A multiple of the number of incidents, so that each round of a failover mutant plays the same one. */
 const ROUND_SEEDS = 40 * INCIDENT_NAMES.length;
 
-/** The seed that last revealed each mutant. Trying it first keeps the gate short. */
-const RECORD = new URL('../../../../tests/simulated/sim/mutant-seeds.json', import.meta.url);
-const recordedSeeds: Record<string, number> = JSON.parse(readFileSync(RECORD, 'utf8'));
+const recordedSeeds = readRecordedSeeds();
 
 type Find = (options: Search) => Promise<Finding | undefined>;
 
@@ -49,22 +39,7 @@ async function main(): Promise<void> {
     mutant.name,
     (options) => findMutant(mutant, options),
   ]);
-  const mutants = [
-    ...CLUSTER_MUTANTS,
-    ...(protocol === 'etcd'
-      ? [
-          ...ETCD_MUTANTS,
-          ...AUTOPILOT_MUTANTS,
-          ...LOCK_MUTANTS,
-          ...DAMAGE_MUTANTS,
-          ...MISTAKE_MUTANTS,
-          ...BACKUP_MUTANTS,
-          ...FAILOVER_MUTANTS,
-          ...RENEWAL_MUTANTS,
-        ]
-      : LEGACY_MUTANTS),
-  ];
-  const consensus = mutants.map((mutant): [string, Find] => [
+  const consensus = PATCHING_MUTANTS[protocol].map((mutant): [string, Find] => [
     mutant.name,
     (options) => findClusterMutant(mutant, options),
   ]);

@@ -2,16 +2,9 @@
 import assert from 'node:assert/strict';
 import { type ObservedWorld, type SimulationResult, simulate } from '../../../src/simulation/sim/index.js';
 import { test } from '../../support/fixtures/unhooked-test.js';
-import { AUTOPILOT_MUTANTS } from './autopilot-mutants.js';
-import { BACKUP_MUTANTS } from './backup-mutants.js';
-import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
-import { DAMAGE_MUTANTS } from './damage-mutants.js';
+import { PATCHING_MUTANTS } from './all-mutants.js';
 import { environment } from './environment.js';
-import { ETCD_MUTANTS } from './etcd-mutants.js';
-import { FAILOVER_MUTANTS } from './failover-mutants.js';
-import { MISTAKE_MUTANTS } from './mistake-mutants.js';
 import { assertFits } from './patched-simulator.js';
-import { RENEWAL_MUTANTS } from './renewal-mutants.js';
 
 const MINUTES = 0.15;
 const SEEDS = Number(process.env['QUOIN_SIM_SEEDS'] ?? 12);
@@ -104,17 +97,7 @@ test('work that keeps time from passing is noticed', async () => {
 });
 
 test("every mutant's patch applies to the product", () => {
-  for (const { patches } of [
-    ...CLUSTER_MUTANTS,
-    ...ETCD_MUTANTS,
-    ...LEGACY_MUTANTS,
-    ...AUTOPILOT_MUTANTS,
-    ...DAMAGE_MUTANTS,
-    ...MISTAKE_MUTANTS,
-    ...BACKUP_MUTANTS,
-    ...FAILOVER_MUTANTS,
-    ...RENEWAL_MUTANTS,
-  ]) {
+  for (const { patches } of Object.values(PATCHING_MUTANTS).flat()) {
     for (const patch of patches) assertFits(patch);
   }
 });

@@ -14,6 +14,7 @@ import {
 import { concatBytes, PieceWriter, Prng } from '../../../base/stdx/index.js';
 import type { Message, SnapshotMessage } from '../../../raft/index.js';
 import type { PeerReceiver } from '../../server/index.js';
+import { SNAPSHOT_STALL_FACTOR } from '../limits.js';
 import { EtcdPeerNetwork } from './etcd-peer-network.js';
 import type { ClusterView } from './request-handlers.js';
 import { writeMessage } from './write-message.js';
@@ -221,6 +222,42 @@ test('a snapshot arrives unchanged, or its failure is reported', async () => {
   assert.deepEqual([outcomes, b.writer.outcome], [[false, true, false], 'aborted']);
   assert.equal(a.network.counters.of(2n).sentSnapshots.underWay, 0);
   assert.equal(b.network.counters.of(1n).receivedSnapshots.underWay, 0);
+});
+
+test('a snapshot fails if its receiver vanishes without closing the connection', async () => {
+  const { web, a } = await pair();
+  web.onCall = (call) => {
+    if (call.path !== '/raft/snapshot') return;
+    call.isFrozen = true;
+    call.write = (bytes) => {
+      call.bufferedBytes += bytes.length;
+      return false;
+    };
+  };
+  const outcomes: boolean[] = [];
+  const body = new ChunkReader([new Uint8Array(1000), new Uint8Array(1000)]);
+  a.network.sendSnapshot(snapshotOf(1n, 2n), body, (ok) => outcomes.push(ok));
+  await web.run((SNAPSHOT_STALL_FACTOR - 1) * ELECTION_MS);
+  assert.deepEqual(outcomes, []);
+  await web.run(3 * ELECTION_MS);
+  assert.deepEqual([outcomes, body.closed], [[false], 1]);
+});
+
+test('a member that has stopped takes no posted message, even if the request began earlier', async () => {
+  const web = new HttpWeb(new ManualClock());
+  const [a, b] = [new Member(web, 1n), new Member(web, 2n)];
+  a.start(b);
+  b.start();
+  web.listen(b.url, (request, respond) => {
+    b.network.serve(request, respond, VIEW);
+    if (request.path === '/raft') b.network.stop();
+  });
+  for (let i = 0; i < 2; i++) {
+    a.network.send(heartbeat(1n, 2n, i));
+    await web.run(0);
+  }
+  assert.equal(web.calls.filter(({ path }) => path === '/raft').length, 2);
+  assert.deepEqual(b.received, []);
 });
 
 test('only a listed member can report a removal', async () => {

@@ -8,7 +8,7 @@ const CONTRADICTION = { name: 'ContradictionError' };
 const digest = (term, text) => ({ term, checksum: crc32c(Buffer.from(text)) });
 
 /** A follower with three requests of term 2, of which the last is not committed. */
-function follower() {
+function follower(contradictedBy) {
   const log = ['', 'a', 'b', 'c'].map((text, i) => ({ index: i + 1, term: 2, data: Buffer.from(text) }));
   const requests = [];
   const delivered = [];
@@ -21,7 +21,11 @@ function follower() {
       entryAt: (index) => log[index - 1],
       termAt: (index) => log[index - 1]?.term ?? null,
     },
-    network: { questions: { entryDigest: (_, index, respond) => requests.push({ index, respond }) } },
+    network: {
+      historyOf: () => 'aa',
+      questions: { entryDigest: (_, index, respond) => requests.push({ index, respond }) },
+    },
+    history: { isContradictedBy: (other) => other === contradictedBy },
     guard: (work) => work(),
     isStopped: () => false,
     receive,
@@ -79,4 +83,11 @@ test('a leader that does not respond is followed', () => {
   receive(append(1n, 3, 4));
   requests.pop().respond(undefined);
   assert.deepEqual([delivered.length, requests.length], [1, 0]);
+});
+
+test('a leader that does not respond is not followed if its history has contradicted this log before', () => {
+  const { receive, requests, delivered } = follower('aa');
+  receive(append(1n, 3, 4));
+  assert.throws(() => requests.pop().respond(undefined), CONTRADICTION);
+  assert.equal(delivered.length, 0);
 });

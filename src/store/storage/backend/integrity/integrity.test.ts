@@ -12,6 +12,7 @@ import { type BackendReader, Store, TABLES, type Table } from '../../../mvcc/ind
 import { CRC32C } from '../../wal/checksum.js';
 import { MemoryBackend } from '../memory-backend.js';
 import { VerifiedBackend } from '../verified-backend.js';
+import { MANIFEST_KEY } from './manifest.js';
 
 type Stored = readonly [Table, Uint8Array, Uint8Array];
 
@@ -112,6 +113,34 @@ test('every changed, missing, misplaced or outdated record is found by a scan, a
     assert.throws(read, /^CorruptStoreError: database is damaged: db: /, `${table} ${toHex(key)}`);
     assert.equal(reports, 1);
   }
+});
+
+test('an old version of a meta record is found even if it returns after the table was verified', async () => {
+  const inner = new MemoryBackend();
+  const backend = open(inner);
+  const key = encodeUtf8('applied');
+  await backend.commit((tx) => tx.put('meta', key, Uint8Array.of(1)));
+  const old = inner.get('meta', key)!.slice();
+  await backend.commit((tx) => tx.put('meta', key, Uint8Array.of(2)));
+  const reopened = open(inner);
+  assert.deepEqual(reopened.get('meta', key), Uint8Array.of(2));
+  inner.tamper('meta', key, old);
+  assert.throws(() => reopened.get('meta', key), DamageError);
+});
+
+test('a database without its manifest is not taken for an old one, even if each first record is damaged', async () => {
+  const { inner } = await aged(1);
+  inner.tamper('meta', MANIFEST_KEY, undefined);
+  for (const table of TABLES) {
+    const first = recordsOf(inner).find(([each]) => each === table);
+    if (first !== undefined)
+      inner.tamper(
+        table,
+        first[1],
+        first[2].map((byte) => byte ^ 1),
+      );
+  }
+  assert.throws(() => recordsOf(open(inner)), /the manifest is missing/);
 });
 
 test('a view that is read in slices notices a missing record at the end', async () => {

@@ -1,0 +1,55 @@
+/** All mutants, and the seeds that have revealed them. */
+import { readFileSync } from 'node:fs';
+import { AUTOPILOT_MUTANTS } from './autopilot-mutants.js';
+import { BACKUP_MUTANTS } from './backup-mutants.js';
+import { CLUSTER_MUTANTS, type ClusterMutant, LEGACY_MUTANTS } from './cluster-mutants.js';
+import { DAMAGE_MUTANTS } from './damage-mutants.js';
+import { ETCD_MUTANTS } from './etcd-mutants.js';
+import { FAILOVER_MUTANTS } from './failover-mutants.js';
+import { LOCK_MUTANTS } from './lock-mutants.js';
+import { MISTAKE_MUTANTS } from './mistake-mutants.js';
+import { MUTANTS } from './mutants.js';
+import { RENEWAL_MUTANTS } from './renewal-mutants.js';
+
+/** The simulated time of each seed. */
+export const MUTANT_MINUTES = 0.5;
+
+/** The seed that last revealed each mutant. Trying it first keeps the gate short. */
+export const RECORD = new URL('../../../../tests/simulated/sim/mutant-seeds.json', import.meta.url);
+export const readRecordedSeeds = (): Record<string, number> => JSON.parse(readFileSync(RECORD, 'utf8'));
+
+/** The mutants that patch the product. */
+export const PATCHING_MUTANTS: Readonly<Record<'etcd' | 'legacy', readonly ClusterMutant[]>> = {
+  etcd: [
+    ...CLUSTER_MUTANTS,
+    ...ETCD_MUTANTS,
+    ...AUTOPILOT_MUTANTS,
+    ...LOCK_MUTANTS,
+    ...DAMAGE_MUTANTS,
+    ...MISTAKE_MUTANTS,
+    ...BACKUP_MUTANTS,
+    ...FAILOVER_MUTANTS,
+    ...RENEWAL_MUTANTS,
+  ],
+  legacy: [...CLUSTER_MUTANTS, ...LEGACY_MUTANTS],
+};
+
+/** The distinct runs that have revealed mutants. A run that also fails without its mutant shows nothing about that mutant. */
+export function recordedRuns() {
+  const seeds = readRecordedSeeds();
+  const runsOf = (protocol: 'etcd' | 'legacy', mutants: readonly Omit<ClusterMutant, 'patches'>[]) =>
+    mutants
+      .filter(({ name, scenarios }) => scenarios === undefined && name in seeds)
+      .map(({ name, clients }) => ({
+        seed: seeds[name]!,
+        minutes: MUTANT_MINUTES,
+        protocol,
+        impatient: false,
+        ...clients,
+      }));
+  const runs = [
+    ...runsOf('etcd', [...MUTANTS, ...PATCHING_MUTANTS.etcd]),
+    ...runsOf('legacy', LEGACY_MUTANTS),
+  ];
+  return [...new Map(runs.map((run) => [JSON.stringify(run), run])).values()];
+}
