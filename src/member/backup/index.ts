@@ -8,6 +8,7 @@ export { choose, hasHadTime, isRecent, named, originText, type Target } from './
 export { type Followed, Follower } from './read/follower.js';
 export { comesAfter, currentOf, isForked, relativesOf, replaces } from './read/forks.js';
 export { type ArchivedChange, archivedHistory, keysOf } from './read/key-history.js';
+export { chooseOrigin, type Origin, readOwnArchive, tokenFor } from './read/origin.js';
 export { locate, type ReplayParts, replayTo } from './read/replay.js';
 export { Replica } from './read/replica.js';
 export { sizeOf } from './read/size.js';

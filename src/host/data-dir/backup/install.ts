@@ -1,6 +1,7 @@
 /** Makes a replayed state the data of a member of a new cluster. */
 import { existsSync, renameSync } from 'node:fs';
 import type { Disk } from '../../../base/platform/index.js';
+import type { Origin } from '../../../member/backup/index.js';
 import type { FirstStart } from '../../../member/lifecycle/index.js';
 import { raiseRevision, writeAgreement, writeMembership } from '../../../store/formats/index.js';
 import type { DataDir } from '../../../store/storage/index.js';
@@ -8,25 +9,6 @@ import { FileLocalState } from '../../node/backup/local-state.js';
 import { syncDirOf } from '../../node/lmdb/environment.js';
 import { openDatabase } from '../database.js';
 import { createRestoredLog } from '../restored-log.js';
-
-/** Where in an archive a new cluster begins. */
-export interface Origin {
-  readonly timeline: string;
-  readonly index: number;
-  readonly revision: number;
-  /** The new cluster's first revision. It equals `revision` if that is not raised. */
-  readonly newRevision: number;
-  /** The member's flags that chose the state, if any. */
-  readonly flags?: string | undefined;
-}
-
-/**
- * The IDs of a cluster follow from its token. With the origin in the token, members that were restored to different
- * states cannot form one cluster, and a member of the old cluster that comes back cannot join the new one.
- */
-export function tokenFor(token: string, { timeline, index, newRevision }: Origin): string {
-  return `${token} restored from ${timeline} ${index} ${newRevision}`;
-}
 
 /**
  * `databasePath` is a settled and closed replica on the disk of the data directory, and is moved there. The log is

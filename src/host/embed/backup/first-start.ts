@@ -10,14 +10,13 @@ import { must } from '../../../base/stdx/index.js';
 import {
   type Archive,
   BackupError,
-  choose,
+  chooseOrigin,
   isRecent,
-  locate,
+  type Origin,
   pointText,
   replayTo,
-  restoredRevision,
   type Summary,
-  summarizeAll,
+  tokenFor,
 } from '../../../member/backup/index.js';
 import type { Closing, Opening, PeerClient, StartPorts } from '../../../member/lifecycle/index.js';
 import { AbandonedError, type FirstStart, firstStart } from '../../../member/lifecycle/index.js';
@@ -25,7 +24,7 @@ import { fetchRemoteCluster } from '../../../member/server/index.js';
 import type { RestoreConfig } from '../../config/backup.js';
 import type { ServerConfig } from '../../config/server-config.js';
 import { restoreFolder } from '../../data-dir/backup/folders.js';
-import { installState, type Origin, tokenFor } from '../../data-dir/backup/install.js';
+import { installState } from '../../data-dir/backup/install.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 import { NodeWorkspace } from '../../node/backup/workspace.js';
 import { systemClock } from '../../node/clock.js';
@@ -33,7 +32,6 @@ import { resolveHost } from '../../node/net/host-resolver.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import type { MemberStorage } from '../storage.js';
 import { sha1 } from './founding.js';
-import { readOwnArchive, refuseOlderState } from './newer-backup.js';
 import { checkSnapshotFile, installSnapshotFile } from './snapshot-file.js';
 
 /** While the founders wait for each other, the archive is read again this often, in case it has grown. */
@@ -169,30 +167,13 @@ class ArchiveSource implements Source {
 
   async token(): Promise<string> {
     if (this.#found === undefined || systemClock.now() - this.#found.foundAt > ORIGIN_AGE_MS_MAX) {
-      const { target, timelineId } = this.#restore;
       const { backup } = this.#parts.config;
-      const isSame = backup?.url === this.#restore.url;
-      const own = backup === undefined || isSame ? undefined : await readOwnArchive(backup);
-      const summaries = await summarizeAll(this.#archive);
-      const summary = await choose(this.#archive, summaries, target, timelineId, Date.now(), this.#warn);
-      const { index, revision } = await locate({ archive: this.#archive, warn: this.#warn }, summary, target);
-      const flags =
-        target.kind === 'latest' && timelineId === '' ? undefined : JSON.stringify([target, timelineId]);
-      if (backup !== undefined)
-        refuseOlderState(own ?? summaries, backup.url, {
-          source: summaries,
-          chosen: summary,
-          revision,
-          flags,
-        });
-      const origin = {
-        timeline: summary.timeline.id,
-        index,
-        revision,
-        newRevision: restoredRevision(summaries),
-        flags,
-      };
-      this.#found = { summary, origin, foundAt: systemClock.now() };
+      const isOther = backup !== undefined && backup.url !== this.#restore.url;
+      const archive = isOther ? await openArchive(backup.location, backup.keyFile) : undefined;
+      const own = backup && { url: backup.url, archive };
+      const request = { ...this.#restore, own, now: Date.now(), warn: this.#warn };
+      const chosen = await chooseOrigin(this.#archive, request).finally(() => archive?.store.close());
+      this.#found = { ...chosen, foundAt: systemClock.now() };
     }
     return tokenFor(this.#parts.config.initialClusterToken, this.#found.origin);
   }

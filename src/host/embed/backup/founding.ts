@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { LogSink } from '../../../base/platform/index.js';
+import { type Origin, tokenFor } from '../../../member/backup/index.js';
 import { type FirstStart, firstStart } from '../../../member/lifecycle/index.js';
 import type { ServerConfig } from '../../config/server-config.js';
-import { type Origin, tokenFor } from '../../data-dir/backup/install.js';
 import { systemClock } from '../../node/clock.js';
 import { resolveHost } from '../../node/net/host-resolver.js';
 import { followSize } from '../size-file.js';

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { BackupError, pointText } from '../../../member/backup/index.js';
+import { BackupError, pointText, readOwnArchive } from '../../../member/backup/index.js';
 import type { FirstStart } from '../../../member/lifecycle/index.js';
 import { BoltFile } from '../../../store/bolt/index.js';
 import { importSnapshot } from '../../../store/formats/index.js';
@@ -10,10 +10,10 @@ import type { ServerConfig } from '../../config/server-config.js';
 import { restoreFolder } from '../../data-dir/backup/folders.js';
 import { openDatabase } from '../../data-dir/database.js';
 import { createRestoredLog } from '../../data-dir/restored-log.js';
+import { openArchive } from '../../node/backup/open-archive.js';
 import { FileBoltSource } from '../../node/fs/bolt-source.js';
 import { syncDirOf } from '../../node/lmdb/environment.js';
 import type { MemberStorage } from '../storage.js';
-import { readOwnArchive } from './newer-backup.js';
 
 const HASH_BYTES = 32;
 
@@ -23,7 +23,9 @@ export async function checkSnapshotFile(path: string, { restore, backup }: Serve
     throw new BackupError(`${path} is a snapshot file, in which no time, revision or timeline can be chosen`);
   }
   // A snapshot has no time to compare, and the flag may be left from an earlier restore.
-  const [own] = backup === undefined ? [] : await readOwnArchive(backup);
+  const archive = backup && (await openArchive(backup.location, backup.keyFile));
+  const [own] =
+    archive === undefined ? [] : await readOwnArchive(archive).finally(() => archive.store.close());
   if (own !== undefined) {
     throw new BackupError(
       `nothing is restored, because --backup-url may be newer than ${path}: timeline ${own.id} ends at ${pointText(own.last)}. ` +

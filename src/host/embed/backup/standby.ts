@@ -6,6 +6,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type LogSink, timeText } from '../../../base/platform/index.js';
+import type { Origin } from '../../../member/backup/index.js';
 import {
   type Archive,
   BackupError,
@@ -21,7 +22,7 @@ import type { Closing } from '../../../member/lifecycle/index.js';
 import type { RestoreConfig } from '../../config/backup.js';
 import type { ServerConfig } from '../../config/server-config.js';
 import { promotionRequest, standbyFolder, standbyStatusFile } from '../../data-dir/backup/folders.js';
-import { installState, type Origin } from '../../data-dir/backup/install.js';
+import { installState } from '../../data-dir/backup/install.js';
 import type { StandbyStatus } from '../../data-dir/backup/standby-status.js';
 import { readNote, writeNote } from '../../node/backup/local-state.js';
 import { openArchive } from '../../node/backup/open-archive.js';

@@ -3,19 +3,21 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { timeText } from '../../../base/platform/index.js';
 import { restoreFolder } from '../../../host/data-dir/backup/folders.js';
-import { installState, type Origin, tokenFor } from '../../../host/data-dir/backup/install.js';
+import { installState } from '../../../host/data-dir/backup/install.js';
 import { NodeWorkspace, withCleanUp, withWorkspace } from '../../../host/node/backup/workspace.js';
 import { DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
 import { NodeDisk } from '../../../host/node/fs/disk.js';
 import {
   choose,
   isRecent,
+  type Origin,
   pointText,
   type Replica,
   replayTo,
   restoredRevision,
   type Summary,
   summarizeAll,
+  tokenFor,
   type Workspace,
 } from '../../../member/backup/index.js';
 import { openDataDir, Wal } from '../../../store/storage/index.js';
