@@ -1,7 +1,7 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
  * N] [--users N] [--slice-keys N] [--autopilot] [--mistakes] [--backup] [--failover] [--light] [--twice] [--legacy]
- * [--impatient] [--protocol-change] [--regressions]`.
+ * [--impatient] [--limits] [--protocol-change] [--regressions]`.
  *
  * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of
  * release 0.1, and with `--protocol-change` they migrate from it during the run. With `--slice-keys`, a
@@ -35,6 +35,7 @@ interface Job {
   readonly backup?: boolean;
   readonly failover?: boolean;
   readonly impatient?: boolean | undefined;
+  readonly limits?: boolean | undefined;
   readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
@@ -63,9 +64,10 @@ function printReplay(job: Job): void {
     migrating: ' --protocol-change',
   }[protocol];
   console.log(
-    `replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}${job.light ? ' --light' : ''}${job.impatient ? ' --impatient' : ''}`,
+    `replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}${job.light ? ' --light' : ''}${job.impatient ? ' --impatient' : ''}${job.limits ? ' --limits' : ''}`,
   );
-  if (protocol === 'migrating' || sliceKeys > 0 || job.autopilot || job.light || job.impatient) return;
+  if (protocol === 'migrating' || sliceKeys > 0 || job.autopilot || job.light || job.impatient || job.limits)
+    return;
   const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests, protocol });
   console.log(`in the Raft Lab: npm run lab, then open its address with #${link}`);
 }
@@ -110,6 +112,7 @@ async function main(): Promise<number> {
         backup: options.backup,
         failover: options.failover,
         impatient: options.impatient || undefined,
+        limits: options.limits || undefined,
         light: options.light,
       }));
   const totals = noTotals();

@@ -14,6 +14,7 @@ export interface SimOptions {
   readonly backup: boolean;
   readonly failover: boolean;
   readonly impatient: boolean;
+  readonly limits: boolean;
   readonly light: boolean;
   readonly isTwice: boolean;
   readonly protocol: SimProtocol;
@@ -49,6 +50,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     backup: argv.includes('--backup'),
     failover: argv.includes('--failover'),
     impatient: argv.includes('--impatient'),
+    limits: argv.includes('--limits'),
     light: argv.includes('--light'),
     isTwice: argv.includes('--twice'),
     protocol: argv.includes('--protocol-change')
@@ -73,6 +75,7 @@ export function partOf(options: SimOptions, first: number, seeds: number): strin
   if (options.backup) words.push('--backup');
   if (options.failover) words.push('--failover');
   if (options.impatient) words.push('--impatient');
+  if (options.limits) words.push('--limits');
   if (options.light) words.push('--light');
   if (isTwice) words.push('--twice');
   if (protocol === 'legacy') words.push('--legacy');

@@ -3,20 +3,24 @@ import { VerifiedBackend } from '../../store/storage/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { LmdbBackend } from '../node/lmdb/backend.js';
 
-type OnDamage = ((error: DamageError) => void) | undefined;
+export interface DatabaseOptions {
+  readonly onDamage?: (error: DamageError) => void;
+  /** See {@link VerifiedBackend}. By default nothing is packed. */
+  readonly mayPack?: () => boolean;
+}
 
 export class Database extends VerifiedBackend {
   readonly #file: LmdbBackend;
   readonly #report: (error: DamageError) => void;
   readonly #health: { isDamaged: boolean };
 
-  constructor(file: LmdbBackend, onDamage: OnDamage) {
+  constructor(file: LmdbBackend, { onDamage, mayPack }: DatabaseOptions) {
     const health = { isDamaged: false };
     const report = (error: DamageError): void => {
       health.isDamaged = true;
       onDamage?.(error);
     };
-    super(file, { checksum: NODE_CRC32, path: file.path, onDamage: onDamage && report });
+    super(file, { checksum: NODE_CRC32, path: file.path, onDamage: onDamage && report }, mayPack);
     this.#file = file;
     this.#report = report;
     this.#health = health;
@@ -36,7 +40,7 @@ export class Database extends VerifiedBackend {
   }
 
   /** The copy has the records with their old checksums, so it hides no damage. */
-  defragment(): Promise<boolean> {
+  override defragment(): Promise<boolean> {
     return this.#file.defragment().catch((error: unknown) => {
       if (error instanceof DamageError) this.#report(error);
       throw error;
@@ -45,10 +49,10 @@ export class Database extends VerifiedBackend {
 }
 
 /** Opens or creates a database. Rejects with DamageError if it is damaged. */
-export async function openDatabase(path: string, onDamage?: OnDamage): Promise<Database> {
+export async function openDatabase(path: string, options: DatabaseOptions = {}): Promise<Database> {
   const file = await LmdbBackend.open(path);
   try {
-    return new Database(file, onDamage);
+    return new Database(file, options);
   } catch (error) {
     await file.close();
     throw error;

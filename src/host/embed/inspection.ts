@@ -1,6 +1,5 @@
 /** Wires the inspection service to a real member. */
 import {
-  type ApiContext,
   ClusterView,
   type Endpoint,
   type Exposition,
@@ -18,6 +17,7 @@ import type { MethodHandler } from '../../rpc/transport/index.js';
 import type { MemberView } from '../../rpc/wire/index.js';
 import { NodeHttpCaller } from '../node/http/http-caller.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
+import type { MemberBackup } from './backup/member-backup.js';
 import type { OpenMember } from './open-member.js';
 import { dialTo } from './peer-network.js';
 
@@ -25,6 +25,7 @@ export interface InspectionSetup {
   readonly actions: AutomaticActions;
   readonly peerTls: ReloadingFiles;
   readonly consoleUrl: string | undefined;
+  readonly backup: MemberBackup | undefined;
   readonly closing: Closing;
   readonly condition: () => Condition;
   readonly host: () => HostFacts;
@@ -43,8 +44,7 @@ export interface OpenInspection {
 }
 
 export function openInspection(
-  context: ApiContext,
-  { member, backend, network, watchable }: OpenMember,
+  { context, member, backend, network, watchable }: OpenMember,
   writeMetrics: (out: Exposition) => void,
   { actions, peerTls, consoleUrl, closing, fatal, condition, refreshHost }: InspectionSetup,
 ): OpenInspection {

@@ -1,16 +1,7 @@
 /** A disk and a backend that are gone with the server: for tests, and for programs that need a store while they run. */
 import { MemorySpool } from '../../member/server/index.js';
 import { MemoryBackend, MemoryDisk, openDataDir } from '../../store/storage/index.js';
-import type { OpenStorage, ServedBackend } from './storage.js';
-
-class ServedMemoryBackend extends MemoryBackend implements ServedBackend {
-  readonly path = 'memory';
-
-  /** An in-memory backend never has free space to reclaim. */
-  defragment(): Promise<boolean> {
-    return Promise.resolve(false);
-  }
-}
+import type { OpenStorage } from './storage.js';
 
 /** Files of a log are filled with zeros when they are made, which costs memory here and time at the start. */
 const SMALL_SEGMENTS = { segmentBytesFirst: 64 * 1024, segmentBytesMax: 4 * 1024 * 1024 };
@@ -22,7 +13,7 @@ export const openInMemory: OpenStorage = async (config, log) => {
     disk,
     folders,
     segments: SMALL_SEGMENTS,
-    openBackend: async () => new ServedMemoryBackend(),
+    openBackend: async () => new MemoryBackend(),
     openSpool: async () => new MemorySpool(),
   };
 };

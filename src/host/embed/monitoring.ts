@@ -1,5 +1,5 @@
 /** The member's monitoring: health, metrics and variables, wired to where they are counted. */
-import type { ApiContext, Endpoint } from '../../member/api/index.js';
+import type { Endpoint } from '../../member/api/index.js';
 import {
   CallMetrics,
   conditionEndpoint,
@@ -10,13 +10,12 @@ import {
   healthEndpoints,
   metricsEndpoint,
   raftVariables,
-  type WatchTimes,
   whyNotReady,
   writeConditionMetrics,
   writeHostMetrics,
   writeMemberMetrics,
 } from '../../member/api/index.js';
-import { CallCounters, type ServiceTable } from '../../rpc/transport/index.js';
+import { CallCounters } from '../../rpc/transport/index.js';
 import { API_VERSION } from '../../rpc/wire/index.js';
 import { shownCommandLine } from '../config/secrets.js';
 import type { ServerConfig } from '../config/server-config.js';
@@ -36,19 +35,11 @@ export interface Monitoring {
 }
 
 export function openMonitoring(
-  context: ApiContext,
   open: OpenMember,
-  {
-    actions,
-    condition,
-    host,
-    refreshHost,
-  }: Pick<InspectionSetup, 'actions' | 'condition' | 'host' | 'refreshHost'>,
-  services: ServiceTable,
-  watchTimes: WatchTimes,
+  { actions, condition, host, refreshHost, backup }: InspectionSetup,
   { hasExtensiveMetrics, featureGates }: Pick<ServerConfig, 'hasExtensiveMetrics' | 'featureGates'>,
 ): Monitoring {
-  const { member, backend, watchable, network, wal } = open;
+  const { member, backend, watchable, network, wal, context, services, watchTimes } = open;
   const calls = new CallCounters(hasExtensiveMetrics);
   const health = new HealthCounters();
   const measured = {
@@ -68,7 +59,7 @@ export function openMonitoring(
     writeMemberMetrics(out, measured);
     writeConditionMetrics(out, condition(), member);
     writeHostMetrics(out, host());
-    open.backup?.writeMetrics(out);
+    backup?.writeMetrics(out);
   };
   const metrics = metricsEndpoint(writeMetrics, () => refreshHost().then(() => runtime.text()));
   return {

@@ -1,79 +1,54 @@
-/** Opens a member with its storage and its peer network, up to the point where it can be started. */
-import { createHash } from 'node:crypto';
-import {
-  type Disk,
-  DiskError,
-  databaseSizeFields,
-  defragmentationFields,
-  durationText,
-  type LogSink,
-} from '../../base/platform/index.js';
-import { must } from '../../base/stdx/index.js';
-import type { Traffic } from '../../member/api/index.js';
+/** Assembles a member on the ports of a real server, with the limits that its memory allows. */
+import type { LogSink } from '../../base/platform/index.js';
+import { type AssembledMember, assembleMember, type MemberSettings } from '../../member/assembly/index.js';
 import { LEGACY_PROTOCOL } from '../../member/legacy/index.js';
-import type { Closing } from '../../member/lifecycle/index.js';
-import { type BootstrapPorts, bootstrapMember } from '../../member/lifecycle/index.js';
-import {
-  type BackgroundTask,
-  BackgroundWork,
-  IndexImageKeeper,
-  Logins,
-  type Member,
-} from '../../member/server/index.js';
-import { type Store, WatchableStore } from '../../store/mvcc/index.js';
-import { type DataDir, type IndexImageFile, Wal } from '../../store/storage/index.js';
+import type { BootstrapPorts, Closing } from '../../member/lifecycle/index.js';
+import type { AutomaticActions } from '../../member/server/index.js';
+import { FORMAT_VERSION, Wal } from '../../store/storage/index.js';
 import type { ServerConfig } from '../config/server-config.js';
+import { newSha256 } from '../node/background-sha256.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { serverClock } from '../node/clock.js';
+import { NodeHttpClient } from '../node/http/http-client.js';
 import { openJwtSigner } from '../node/jwt.js';
 import { resolveHost } from '../node/net/host-resolver.js';
 import { NodeServiceResolver } from '../node/net/service-resolver.js';
 import { hashPasswordSync } from '../node/password-hash-sync.js';
 import { systemRandom } from '../node/random.js';
-import { cacheBytes, memoryBytes, requestBytesMax } from '../node/runtime/memory-limit.js';
 import { systemProcessor } from '../node/runtime/processor.js';
-import type { MemberBackup } from './backup/member-backup.js';
 import { discoverByRegistry } from './discovery/discover-by-registry.js';
 import { discoverCluster } from './discovery/discover-cluster.js';
 import { RegistryClient } from './discovery/registry-client.js';
+import { memberLimits } from './member-limits.js';
 import { passwordHasher } from './password-hasher.js';
+import { FORMAT_PATH } from './peer-endpoints.js';
 import { openNetworkOf, type ServedPeerNetwork } from './peer-network.js';
 import { raftLog } from './raft-logging.js';
-import { restoreStore } from './restore-store.js';
 import type { MemberStorage, ServedBackend } from './storage.js';
-import type { Listeners } from './supervision.js';
-import { newTraffic } from './traffic.js';
+import { type Listeners, SYSTEM } from './supervision.js';
 
-/** Events kept for watchers that lag slightly. */
-const EVENT_LOG_BYTES = 16 * 1024 * 1024;
+const ASK_FORMAT_MS = 2000;
 
-function sha1(bytes: Uint8Array): Uint8Array {
-  return createHash('sha1').update(bytes).digest();
-}
+export type OpenMember = AssembledMember<ServedBackend, ServedPeerNetwork>;
 
-export interface OpenMember {
-  readonly member: Member;
-  readonly backend: ServedBackend;
-  readonly watchable: WatchableStore;
-  readonly network: ServedPeerNetwork;
-  readonly wal: Wal;
-  readonly logins: Logins;
-  readonly traffic: Traffic;
-  /** Set by the server if `--backup-url` is. */
-  backup?: MemberBackup | undefined;
-  /** The etcd version that the member reports. */
-  readonly etcdVersion: () => string;
+export interface OpenMemberParts {
+  readonly config: ServerConfig;
+  readonly storage: MemberStorage;
+  readonly log: LogSink;
+  readonly closing: Closing;
+  readonly actions: AutomaticActions;
+  readonly listeners: Listeners;
+  readonly start: Pick<BootstrapPorts, 'events' | 'http' | 'waiting' | 'enrol' | 'listedUrls' | 'history'>;
 }
 
 /** Discovery runs only at the first start. After that the log has the members. */
-async function initialClusterOf(
-  config: ServerConfig,
-  folders: DataDir,
-  disk: Disk,
-  log: LogSink,
-): Promise<Pick<ServerConfig, 'initialCluster' | 'initialClusterToken'>> {
+async function initialClusterOf({
+  config,
+  storage,
+  log,
+}: OpenMemberParts): Promise<Pick<ServerConfig, 'initialCluster' | 'initialClusterToken'>> {
   const { discovery, initialCluster, initialClusterToken } = config;
-  if (discovery === undefined || (await Wal.exists(disk, folders.walDir))) {
+  if (discovery === undefined || (await Wal.exists(storage.disk, storage.folders.walDir))) {
     return { initialCluster, initialClusterToken };
   }
   if (discovery.kind === 'dns') {
@@ -82,166 +57,65 @@ async function initialClusterOf(
   }
   const registry = new RegistryClient(discovery, log);
   const { token } = discovery;
-  const found = await discoverByRegistry({ ...config, token }, registry, sha1, log);
+  const found = await discoverByRegistry({ ...config, token }, registry, SYSTEM.sha1, log);
   registry.close();
   return { initialCluster: found, initialClusterToken: token };
 }
 
-/** Defragments the backend before anything reads it. A failure leaves it unchanged. */
-async function tidyUp(
-  backend: ServedBackend,
-  path: string,
-  thresholdBytes: number,
-  log: LogSink,
-): Promise<void> {
-  const before = backend.size();
-  if (before.allocatedBytes - before.inUseBytes < thresholdBytes) {
-    log.log('info', 'Skipping defragmentation', {
-      path,
-      ...databaseSizeFields(before),
-      'bootstrap-defrag-threshold-bytes': thresholdBytes,
-    });
-    return;
-  }
-  const began = serverClock.now();
-  try {
-    await backend.defragment();
-  } catch (error) {
-    // There may be no room for the copy, which is no reason not to serve.
-    if (!(error instanceof DiskError)) throw error;
-    log.log('warn', 'failed to defragment directory', { path, error: error.message });
-    return;
-  }
-  log.log('info', 'finished defragmenting directory', {
-    path,
-    ...defragmentationFields(before, backend.size()),
-    took: durationText(serverClock.now() - began),
-  });
-}
-
-async function openBackend(
-  { openBackend: open, folders }: MemberStorage,
-  defragmentAboveBytes: number,
-  log: LogSink,
-  closing: Closing,
-  onDamage: (error: Error) => void,
-): Promise<ServedBackend> {
-  const began = serverClock.now();
-  const backend = await open(onDamage);
-  closing.add(() => backend.close());
-  const took = durationText(serverClock.now() - began);
-  log.log('info', 'opened backend db', { path: folders.backendPath, took });
-  if (defragmentAboveBytes > 0) await tidyUp(backend, folders.backendPath, defragmentAboveBytes, log);
-  return backend;
-}
-
-function backgroundOf(member: Member, task: BackgroundTask): BackgroundWork {
-  return new BackgroundWork(serverClock, member.maintenance.pacing.paceOf(task));
-}
-
-function keepImage(member: Member, file: IndexImageFile, sink: LogSink, closing: Closing): void {
-  const { store } = member.machine;
-  const background = backgroundOf(member, 'index-image');
-  const keeper = new IndexImageKeeper({ store, file, clock: serverClock, sink, background });
-  closing.add(() => keeper.stop());
-  keeper.start();
-}
-
-function openWatchable(member: Member, store: Store, { room }: Traffic): WatchableStore {
-  const background = backgroundOf(member, 'watchers');
-  return new WatchableStore(store, {
-    defer: (fn) => serverClock.defer(fn),
-    batchBytesMax: () => room.bytesMax / 4,
-    logBytes: cacheBytes(EVENT_LOG_BYTES, 1 / 2),
-    background: (slice, isUrgent) => background.run(slice, isUrgent),
-  });
-}
-
-/** The member's options that are not simply those of the configuration. */
-function optionsOf(config: ServerConfig, { folders, segments }: MemberStorage, log: LogSink) {
+function settingsOf({ config, storage: { folders, segments }, log }: OpenMemberParts): MemberSettings {
   return {
+    ...config,
     walDir: folders.walDir,
+    backendPath: folders.backendPath,
     clientUrls: config.advertiseClientUrls,
+    hashSeed: Math.floor(systemRandom.float() * 2 ** 32),
     raft: { trace: raftLog(log, config.logLevel === 'debug') },
-    memoryBytes,
-    proposalBytesMax: requestBytesMax(),
-    bufferBytesMax: cacheBytes(Number.POSITIVE_INFINITY),
-    hashPassword: (password: Parameters<typeof hashPasswordSync>[0]) =>
-      hashPasswordSync(password, config.bcryptCost),
+    hashPassword: (password) => hashPasswordSync(password, config.bcryptCost),
+    scrub: { intervalMs: config.stateComparisonMs },
+    comparesAtStart: config.featureGates.get('InitialCorruptCheck')!.isOn,
     ...(segments !== undefined && { segments }),
   };
 }
 
 /** Opens or creates the member's data. Resources are added to `closing`. */
-export async function openMember(
-  config: ServerConfig,
-  storage: MemberStorage,
-  log: LogSink,
-  closing: Closing,
-  { peerTls, connections }: Pick<Listeners, 'peerTls' | 'connections'>,
-  ports: Pick<BootstrapPorts, 'events' | 'http' | 'waiting' | 'enrol' | 'listedUrls' | 'history'>,
-): Promise<OpenMember> {
+export async function openMember(parts: OpenMemberParts): Promise<OpenMember> {
+  const { config, storage, log, closing, actions, listeners, start } = parts;
+  const { peerTls: tls, connections } = listeners;
   // Unreadable keys are reported before anything is opened.
   const signer = config.jwt === undefined ? undefined : openJwtSigner(config.jwt);
-  const { disk, folders } = storage;
-  // Until the member exists, damage simply fails the start.
-  let running: Member | undefined;
-  const backend = await openBackend(storage, config.defragmentAboveBytes, log, closing, (error) =>
-    running?.fail(error),
-  );
-  const store = await restoreStore(backend, storage.image, log);
-  const initial = await initialClusterOf(config, folders, disk, log);
-  let peers: Pick<OpenMember, 'network' | 'etcdVersion'> | undefined;
-  const { member, wal } = await bootstrapMember(
-    { ...config, ...initial, ...optionsOf(config, storage, log) },
-    {
-      disk,
-      backend,
-      store,
-      checksum: NODE_CRC32,
-      sha1,
-      clock: serverClock,
-      processor: systemProcessor,
-      random: systemRandom,
-      sink: log,
-      ...ports,
-      resolveHost,
-      openSpool: storage.openSpool,
-      legacyProtocol: LEGACY_PROTOCOL,
-      onLogOpened: (opened) => closing.add(() => opened.close()),
-      openNetwork: (self) => {
-        const { etcdVersion } = self;
-        const parts = { ...self, config, log, connections, tls: peerTls, version: etcdVersion };
-        const network = openNetworkOf(self.protocol, parts);
-        peers = { network, etcdVersion };
-        return network;
-      },
-    },
-  );
-  running = member;
-  const traffic = newTraffic(member, storage.temporaryFiles, member.guard.memory);
-  member.machine.limitResponses(traffic.appliedBytesMax, () => traffic.fileForWrite());
-  closing.add(() => traffic.files?.close());
-  // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
-  backend.mayPack = () => member.machine.protocol.usesEtcdFormat;
-  const watchable = openWatchable(member, store, traffic);
-  member.guard.memory.watchers = watchable;
-  // This must exist before any entry is applied, because the log contains logins.
-  const logins = new Logins(member, {
-    hasher: passwordHasher(config.bcryptCost),
-    signer,
-    simpleTokenTtlMs: config.simpleTokenTtlMs,
+  const peerHttp = new NodeHttpClient(tls);
+  const knowsFormat = (url: string): Promise<boolean> =>
+    peerHttp.get(url + FORMAT_PATH, ASK_FORMAT_MS).then(
+      ({ status, body }) => status === 200 && Number(body) >= FORMAT_VERSION,
+      () => false,
+    );
+  return assembleMember({ ...settingsOf(parts), ...(await initialClusterOf(parts)) }, memberLimits(), {
+    ...start,
+    closing,
+    actions,
+    disk: storage.disk,
+    image: storage.image,
+    temporaryFiles: storage.temporaryFiles,
+    openSpool: storage.openSpool,
+    checksum: NODE_CRC32,
+    sha1: SYSTEM.sha1,
+    newSha256,
+    clock: serverClock,
+    processor: systemProcessor,
     random: systemRandom,
+    sink: log,
+    resolveHost,
+    legacyProtocol: LEGACY_PROTOCOL,
+    logins: { hasher: passwordHasher(config.bcryptCost), signer, simpleTokenTtlMs: config.simpleTokenTtlMs },
+    peerHttp,
+    knowsFormat: async ({ peerUrls }) => (await Promise.all(peerUrls.map(knowsFormat))).includes(true),
+    async openBackend(hooks) {
+      const backend = await storage.openBackend(hooks);
+      closing.add(() => backend.close());
+      return backend;
+    },
+    openNetwork: (self) =>
+      openNetworkOf(self.protocol, { ...self, config, log, connections, tls, version: self.etcdVersion }),
+    closePeerPort: () => listeners.peers.close(),
   });
-  closing.add(() => logins.stop());
-  if (storage.image !== undefined) keepImage(member, storage.image, log, closing);
-  return {
-    member,
-    backend,
-    watchable,
-    logins,
-    traffic,
-    wal,
-    ...must(peers, 'a member is made with its network'),
-  };
 }

@@ -1,28 +1,10 @@
 /**
- * The composition root of the server: chooses the implementations, wires them, opens in the order in which a start may
+ * The composition root of the server: chooses the implementations, puts the ports around the assembled member, opens in the order in which a start may
  * fail, and closes in reverse. When to open and close is the supervisor's decision.
  */
 
 import type { LogSink } from '../../base/platform/index.js';
-import { ByteWriter } from '../../base/stdx/index.js';
-import {
-  type ApiContext,
-  authService,
-  clusterService,
-  electionService,
-  HttpRouter,
-  healthService,
-  judgeAdmin,
-  kvService,
-  leaseService,
-  lockService,
-  maintenanceService,
-  OpenEndedCalls,
-  rateLimited,
-  snapshotService,
-  WatchTimes,
-  watchService,
-} from '../../member/api/index.js';
+import { type ApiContext, HttpRouter, judgeAdmin } from '../../member/api/index.js';
 import {
   type Closing,
   type MemberFiles,
@@ -30,26 +12,23 @@ import {
   type ServerEnd,
   Supervisor,
 } from '../../member/lifecycle/index.js';
-import { AutoCompactor, type AutomaticActions, type Member } from '../../member/server/index.js';
+import type { AutomaticActions } from '../../member/server/index.js';
 import { type ServiceTable, SlowCalls } from '../../rpc/transport/index.js';
 import { API_VERSION } from '../../rpc/wire/index.js';
 import { type DataDir, Wal } from '../../store/storage/index.js';
 import { withAssignedPorts } from '../config/assigned-ports.js';
 import type { ServerConfig } from '../config/server-config.js';
 import { folderFlagsOf } from '../data-dir/folder-flags.js';
-import { newSha256 } from '../node/background-sha256.js';
 import { serverClock } from '../node/clock.js';
 import { gunzip } from '../node/gunzip.js';
 import { createHttpServer } from '../node/http/http-server.js';
 import type { OpenConnections } from '../node/net/open-connections.js';
-import { systemRandom } from '../node/random.js';
 import type { Profiling } from '../profiling/index.js';
 import type { Tracing } from '../tracing/index.js';
 import { backupOf, standBy, startPortsOf } from './backup/hooks.js';
 import type { MemberConsole } from './console/member-console.js';
 import { startProfiling, startTracing } from './diagnostics.js';
 import { type InspectionSetup, type OpenInspection, openInspection } from './inspection.js';
-import { startIntegrityMaintenance } from './integrity-maintenance.js';
 import { type ClientHttpParts, clientHttp, readLab } from './listeners/client-http.js';
 import type { ClientListeners } from './listeners/client-listeners.js';
 import type { MetricsListeners } from './listeners/metrics-listeners.js';
@@ -57,59 +36,17 @@ import type { PeerListeners } from './listeners/peer-listener.js';
 import { type Monitoring, openMonitoring } from './monitoring.js';
 import { type OpenMember, openMember } from './open-member.js';
 import { peerEndpoints } from './peer-endpoints.js';
-import { startProtocolMaintenance } from './protocol-maintenance.js';
 import { requireRootPassword } from './root-user.js';
 import { closingFields, noteServing, noteStart } from './start-note.js';
-import { startPatiently } from './start-patiently.js';
 import { type MemberStorage, type OpenStorage, openOnDisk } from './storage.js';
-import {
-  bindListeners,
-  type Listeners,
-  listenWithoutMember,
-  SYSTEM,
-  supervisorSettingsOf,
-} from './supervision.js';
+import { bindListeners, listenWithoutMember, SYSTEM, supervisorSettingsOf } from './supervision.js';
 
 /** grpc-go's receive limit is the largest request plus this much for its envelope. */
 const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
 
-/** The initial size of the response buffer, which grows as needed. */
-const SCRATCH_BYTES = 256 * 1024;
-
-function servicesOf(
-  config: ServerConfig,
-  context: ApiContext,
-  open: OpenMember,
-  times: WatchTimes,
-): ServiceTable {
-  return new Map([
-    ...rateLimited(context, kvService(context), config.rateLimits),
-    ...leaseService(context),
-    ...watchService(context, open.watchable, { clock: serverClock, random: systemRandom, config, times }),
-    ...clusterService(context),
-    ...authService(context),
-    ...lockService(context, open.watchable),
-    ...electionService(context, open.watchable),
-    ...maintenanceService(context, open.backend),
-    ...snapshotService(context, { backend: open.backend, newSha256 }),
-    ...healthService(context),
-  ]);
-}
-
-function startAutoCompaction(config: ServerConfig, member: Member, log: LogSink): AutoCompactor | undefined {
-  if (config.autoCompaction === undefined) return undefined;
-  const compactor = new AutoCompactor(member, serverClock, log, config.autoCompaction);
-  compactor.start();
-  return compactor;
-}
-
-function elapsed(ms: number): Promise<void> {
-  return new Promise((resolve) => void serverClock.setTimer(ms, resolve));
-}
-
 /** Starts serving peers. No leader can be elected without them, so this comes before the member is ready. */
 function servePeers(open: OpenMember, api: Api, listeners: PeerListeners, opening: Opening): void {
-  const { member, network, logins } = open;
+  const { member, network, context } = open;
   const endpoints = peerEndpoints({
     version: API_VERSION,
     clusterId: member.options.clusterId,
@@ -124,7 +61,7 @@ function servePeers(open: OpenMember, api: Api, listeners: PeerListeners, openin
       member.readBarrier((refusal) =>
         done(refusal === undefined ? member.machine.downgrade.target.enabled : undefined),
       ),
-    judgeAdmin: (token, done) => judgeAdmin({ machine: member.machine, logins }, token, done),
+    judgeAdmin: (token, done) => judgeAdmin(context, token, done),
     report: api.inspection.reportEndpoint,
     network,
   });
@@ -140,33 +77,15 @@ function servePeers(open: OpenMember, api: Api, listeners: PeerListeners, openin
 interface Api {
   readonly context: ApiContext;
   readonly services: ServiceTable;
-  readonly openEnded: OpenEndedCalls;
   readonly monitoring: Monitoring;
   readonly inspection: OpenInspection;
 }
 
-function openApi(config: ServerConfig, log: LogSink, open: OpenMember, setup: InspectionSetup): Api {
-  const context: ApiContext = {
-    member: open.member,
-    machine: open.member.machine,
-    logins: open.logins,
-    options: { maxTxnOps: config.maxTxnOps, version: API_VERSION },
-    traffic: open.traffic,
-    log,
-    scratch: new ByteWriter(SCRATCH_BYTES),
-  };
-  const openEnded = new OpenEndedCalls();
-  const watchTimes = new WatchTimes(serverClock);
-  const services = openEnded.follow(servicesOf(config, context, open, watchTimes));
-  const monitoring = openMonitoring(context, open, setup, services, watchTimes, config);
-  const inspection = openInspection(context, open, monitoring.writeMetrics, setup);
-  return {
-    context,
-    services: new Map([...services, ...inspection.methods]),
-    openEnded,
-    monitoring,
-    inspection,
-  };
+function openApi(config: ServerConfig, open: OpenMember, setup: InspectionSetup): Api {
+  const monitoring = openMonitoring(open, setup, config);
+  const inspection = openInspection(open, monitoring.writeMetrics, setup);
+  const services = new Map([...open.services, ...inspection.methods]);
+  return { context: open.context, services, monitoring, inspection };
 }
 
 function serveMetrics(listeners: MetricsListeners, { monitoring }: Api): void {
@@ -235,17 +154,6 @@ export interface ServerParts {
   readonly onFailure?: (error: Error) => void;
   /** Called when a standby serves. The start goes on when it is promoted. */
   readonly onStandby?: () => void;
-}
-
-function closeClients(
-  listeners: Listeners['clients'],
-  { member, watchable }: OpenMember,
-  api: Api,
-): Promise<void> {
-  return listeners.close(member.hasFailed ? 0 : member.requestTimeoutMs, () => {
-    if (!member.hasFailed) watchable.announceProgress();
-    api.openEnded.end();
-  });
 }
 
 type ServedFiles = MemberStorage & MemberFiles;
@@ -345,55 +253,50 @@ export class Server {
     this.folders = folders;
     noteStart(config, folders, await Wal.exists(storage.disk, folders.walDir), log);
     const fatal = opening.events.onFatal;
-    const ports = await startPortsOf({ ...listeners, config, storage, log, closing, opening });
+    const start = await startPortsOf({ ...listeners, config, storage, log, closing, opening });
     const profiling = await startProfiling(config, () => open.member, log);
-    const forceNewCluster = opening.isForced;
-    const open: OpenMember = await openMember(
-      { ...this.#config, forceNewCluster },
+    const open: OpenMember = await openMember({
+      config: { ...this.#config, forceNewCluster: opening.isForced },
       storage,
       log,
       closing,
+      actions: this.actions,
       listeners,
-      ports,
-    );
+      start,
+    });
     const { member } = open;
-    closing.add(() => peerListeners.close());
-    closing.add(() => member.stop());
     await opening.attach(member, open.backend);
     const tracing = await startTracing(config, member, log, closing);
-    open.backup = await backupOf(config, storage, { ...listeners, member, report, log, closing });
+    const backup = await backupOf(config, storage, { ...listeners, member, report, log, closing });
     const condition = () => report.condition();
     const setup = {
       actions: this.actions,
       peerTls,
       consoleUrl,
+      backup,
       closing,
       fatal,
       condition,
       host: listeners.host,
       refreshHost: listeners.refreshHost,
     };
-    const api = openApi(config, log, open, setup);
+    const api = openApi(config, open, setup);
     this.#context = api.context;
     servePeers(open, api, peerListeners, opening);
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));
     this.#console?.serve(api, fatal, closing);
     const lab = await readLab(config);
-    await startPatiently(member, log, closing, config.featureGates.get('InitialCorruptCheck')!.isOn);
+    await open.start();
     await requireRootPassword(config, member, log, closing);
     if (closing.hasBegun || member.hasFailed) return;
     api.inspection.start();
-    open.backup?.start();
-    const compactor = startAutoCompaction(config, member, log);
-    closing.add(() => compactor?.stop());
-    closing.add(startProtocolMaintenance(config, open, peerTls, log));
-    closing.add(startIntegrityMaintenance(config, open, peerTls, log, this.actions));
+    backup?.start();
+    open.serve((endOpenCalls) => {
+      profiling?.close();
+      return clientListeners.close(member.hasFailed ? 0 : member.requestTimeoutMs, endOpenCalls);
+    });
     serveClients(config, log, api, clientListeners, { lab, consoleUrl, tracing, profiling }, fatal);
-    closing.add(() => closeClients(clientListeners, open, api));
-    closing.add(() => profiling?.close());
-    // Leadership is transferred first, so that the peers need not wait for an election timeout.
-    closing.add(() => Promise.race([member.handOver(), elapsed(config.electionMs)]));
     closing.add(() => log.log('info', 'closing etcd server', closingFields(config, folders)));
     noteServing(config, member.options.memberId, log);
     log.log('info', 'ready to serve client requests', {});

@@ -1,7 +1,7 @@
 /** Where a member keeps its data: in folders on a disk, or in memory for as long as it runs. */
 import { dirname, join, resolve } from 'node:path';
 import type { Disk, LogSink, TemporaryFiles } from '../../base/platform/index.js';
-import type { DamageError } from '../../base/stdx/index.js';
+import type { BackendHooks } from '../../member/assembly/index.js';
 import type { Closing, CopyStore } from '../../member/lifecycle/index.js';
 import { type OpenSpool, oldPeerAmong } from '../../member/server/index.js';
 import type { ReplaceableBackend } from '../../store/mvcc/index.js';
@@ -14,14 +14,9 @@ import { closingFields } from './start-note.js';
 
 /** A backend with the parts that serving needs besides the member's. */
 export interface ServedBackend extends ReplaceableBackend {
-  /** Where it is kept, for the log. */
-  readonly path: string;
   /** The number of open views of the current content. */
   readonly snapshotCount: number;
-  /** Returns free space to the system while the member keeps serving. Resolves with whether that was worthwhile. */
   defragment(): Promise<boolean>;
-  /** True if new records may be written in a way that release 0.1 cannot read. */
-  mayPack?: () => boolean;
 }
 
 export interface MemberStorage {
@@ -29,8 +24,7 @@ export interface MemberStorage {
   readonly folders: DataDir;
   /** Sizes of the log's files; default: those of a server. */
   readonly segments?: { readonly segmentBytesFirst: number; readonly segmentBytesMax: number };
-  /** `onDamage` is told of damage before the read that met it throws. */
-  openBackend(onDamage?: (error: DamageError) => void): Promise<ServedBackend>;
+  openBackend(hooks?: BackendHooks): Promise<ServedBackend>;
   /** The index image, which saves a start from reading the backend. Undefined if a start has nothing to read. */
   readonly image?: IndexImageFile;
   /** Opens the buffer for an incoming snapshot. */
@@ -106,7 +100,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     image,
     copies,
     temporaryFiles: new NodeTemporaryFiles(join(dirname(folders.backendPath), RESPONSE_NAME), log),
-    openBackend: (onDamage) => openDatabase(folders.backendPath, onDamage),
+    openBackend: (hooks) => openDatabase(folders.backendPath, hooks),
     openSpool: async () => {
       const { FileSpool } = await import('../node/fs/file-spool.js');
       return FileSpool.open(join(dirname(folders.backendPath), SPOOL_NAME));

@@ -27,7 +27,7 @@ export { FormatConverter } from './maintenance/format-converter.js';
 export { IndexImageKeeper } from './maintenance/index-image-keeper.js';
 export {
   dataBytesMax,
-  type MemoryBudget,
+  MemoryBudget,
   memoryFields,
   memoryNeededFor,
 } from './maintenance/memory-budget.js';
@@ -39,7 +39,7 @@ export { Scrubber } from './maintenance/scrubber.js';
 export { VersionMonitor } from './maintenance/version-monitor.js';
 export { Member, type MemberOptions } from './member.js';
 export { MemberCounters } from './member-counters.js';
-export type { MemberEvents, MemberObserver } from './member-parts.js';
+export type { MemberEvents, MemberObserver, RestoredParts } from './member-parts.js';
 export { etcdVersionOf } from './membership/etcd-version.js';
 export type { HostResolver } from './membership/peer-urls.js';
 export { differenceOfUrls, type HostLookup } from './membership/peer-urls.js';

@@ -8,6 +8,7 @@ import type { HeaderWriter, StateMachine } from '../../store/state-machine/index
 import type { Wal } from '../../store/storage/index.js';
 import type { MemberHistory } from './history/member-history.js';
 import type { RetentionOptions } from './log/log-retention.js';
+import type { MemoryBudget } from './maintenance/memory-budget.js';
 import type { Pacing } from './maintenance/pacing.js';
 import type { MemberCounters } from './member-counters.js';
 import type { ReconfigurationOptions } from './membership/reconfiguration.js';
@@ -37,10 +38,8 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly compactionSleepMs: number | undefined;
   /** The most bytes the backend may use. 0 or undefined selects etcd's default, and a negative value means no limit. */
   readonly quotaBackendBytes?: number;
-  /** Returns the memory of the machine or the container. By default the data may use any amount. */
-  readonly memoryBytes?: (() => number) | undefined;
   /** The most bytes of requests that may wait for the log. The default is {@link PROPOSAL_BYTES_MAX}. */
-  readonly proposalBytesMax?: number;
+  readonly proposalBytesMax?: number | undefined;
   /**
    * Lowers the limits on the log in memory and on the backend's backlog, if memory is short. The log for a follower that
    * catches up may take four times as much.
@@ -65,8 +64,6 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly waitsForTimeouts?: boolean;
   /** Leaves out what was added after release 0.4, so that older links of the Raft Lab replay. */
   readonly behavesAsRelease04?: boolean;
-  /** Replaces the pacing of background work, for the same purpose. */
-  readonly newPacing?: (clock: Clock, counters: MemberCounters) => Pacing;
 }
 
 /** Reports why a member has to stop. */
@@ -85,8 +82,8 @@ export interface MemberObserver {
   applied(entry: Entry, revision: number): void;
 }
 
-/** A member's parts, as restored by `bootstrap.ts`. */
-export interface MemberParts {
+/** The parts that `bootstrap.ts` restores from a member's files. */
+export interface RestoredParts {
   readonly node: RaftNode;
   readonly log: MemoryStorage;
   readonly wal: Wal;
@@ -106,4 +103,10 @@ export interface MemberParts {
   readonly observer?: MemberObserver | undefined;
   /** Without it the member follows any leader, as releases up to 0.3 did. */
   readonly history?: MemberHistory | undefined;
+}
+
+export interface MemberParts extends RestoredParts {
+  readonly counters: MemberCounters;
+  readonly pacing: Pacing;
+  readonly memory: MemoryBudget;
 }

@@ -28,7 +28,7 @@ import { READ_RETRY_MS, REQUEST_TIMEOUT_BASE_MS } from './limits.js';
 import { LogWriter, type WriteOrder } from './log/log-writer.js';
 import { StorageGuard } from './log/storage-guard.js';
 import { StateMaintenance } from './maintenance/state-maintenance.js';
-import { MemberCounters } from './member-counters.js';
+import type { MemberCounters } from './member-counters.js';
 import type { MemberEvents, MemberObserver, MemberOptions, MemberParts } from './member-parts.js';
 import { beginsRestored, Publication } from './membership/publication.js';
 import { Reconfiguration } from './membership/reconfiguration.js';
@@ -53,7 +53,7 @@ export class Member {
   readonly machine: StateMachine;
   readonly header: HeaderWriter;
   readonly clock: Clock;
-  readonly counters = new MemberCounters();
+  readonly counters: MemberCounters;
   readonly timeline: Timeline;
   readonly reconfiguration: Reconfiguration;
   readonly leases: LeaseKeeper;
@@ -85,9 +85,11 @@ export class Member {
 
   constructor(options: MemberOptions, given: MemberParts) {
     this.timeline = new Timeline(given.clock, given.protocol.entries);
-    const { counters, timeline } = this;
-    const parts = { ...given, ...given.protocol, counters, timeline, network: given.network ?? NO_NETWORK };
+    const { timeline } = this;
+    const parts = { ...given, ...given.protocol, timeline, network: given.network ?? NO_NETWORK };
+    const { counters } = parts;
     this.options = options;
+    this.counters = counters;
     this.machine = parts.machine;
     this.header = parts.header;
     this.clock = parts.clock;
@@ -134,10 +136,8 @@ export class Member {
       },
       onFailure: fail,
     });
-    this.#snapshots = new SnapshotExchange(
-      options,
-      { ...parts, maintenance: this.maintenance, memory: this.guard.memory },
-      (event) => advance(() => void this.#node.step(event)),
+    this.#snapshots = new SnapshotExchange(options, { ...parts, maintenance: this.maintenance }, (event) =>
+      advance(() => void this.#node.step(event)),
     );
     if (options.waitsForTimeouts !== true)
       this.#failover = new Failover(options, { ...parts, proposals, writer, readBarrier, schedule, advance });

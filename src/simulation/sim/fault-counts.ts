@@ -55,6 +55,13 @@ export interface FaultCounts {
   snapshotsSent: number;
   snapshotsBroken: number;
   snapshotsDelivered: number;
+  /** What small memory and maintenance have led to. */
+  autoCompactions: number;
+  alarmsDisarmed: number;
+  responseFiles: number;
+  watchersRefused: number;
+  defragmentations: number;
+  snapshotsDownloaded: number;
 }
 
 export function noFaults(): FaultCounts {
@@ -103,5 +110,11 @@ export function noFaults(): FaultCounts {
     snapshotsSent: 0,
     snapshotsBroken: 0,
     snapshotsDelivered: 0,
+    autoCompactions: 0,
+    alarmsDisarmed: 0,
+    responseFiles: 0,
+    watchersRefused: 0,
+    defragmentations: 0,
+    snapshotsDownloaded: 0,
   };
 }

@@ -1,8 +1,10 @@
 /** What a simulated machine is given by its run. */
 
 import type { Prng } from '../../base/stdx/index.js';
+import type { AssemblyPorts, MemberLimits, MemberSettings } from '../../member/assembly/index.js';
 import type { RaftChoices } from '../../member/lifecycle/index.js';
 import type { Sha1 } from '../../store/membership/index.js';
+import type { AppliedChanges } from './check/applied-changes.js';
 import type { AppliedLog } from './check/applied-log.js';
 import type { RaftTraffic } from './check/raft-traffic.js';
 import type { EventQueue } from './event-queue.js';
@@ -15,6 +17,13 @@ import type { PortWrappers } from './port-wrappers.js';
 import type { SimProtocol } from './protocol.js';
 import type { SimWeb } from './web/sim-web.js';
 
+/** The settings, limits and ports that only some seeds give to a member. */
+export interface Extras {
+  readonly settings?: Pick<MemberSettings, 'autoCompaction' | 'defragmentAboveBytes'>;
+  readonly limits?: Partial<MemberLimits>;
+  readonly ports?: Pick<AssemblyPorts<never, never>, 'temporaryFiles' | 'newSha256'>;
+}
+
 /** Parts that all hosts of a run share. */
 export interface SharedParts {
   readonly queue: EventQueue;
@@ -23,7 +32,11 @@ export interface SharedParts {
   readonly web?: SimWeb | undefined;
   readonly hostAt: (address: number) => Responder | undefined;
   /** Without them, several histories may exist at once, and any member may meet bad settings or damaged files. */
-  readonly checks?: { readonly traffic: RaftTraffic; readonly applied: AppliedLog };
+  readonly checks?: {
+    readonly traffic: RaftTraffic;
+    readonly applied: AppliedLog;
+    readonly changes?: AppliedChanges | undefined;
+  };
   readonly prng: Prng;
   readonly options: Pick<SimulationOptions, 'member' | 'writeMsMax'>;
   readonly counts: FaultCounts;

@@ -2,18 +2,18 @@
  * Callers are identified by name, as with certificates, so there are no tokens to lose when a member crashes.
  */
 
-import { type LoginOptions, Logins, type Member } from '../../member/server/index.js';
-import type { Credentials } from '../../store/auth/index.js';
+import { Logins } from '../../member/server/index.js';
+import type { AuthStore, Credentials } from '../../store/auth/index.js';
 
 export class KnownCallers extends Logins {
-  readonly #member: Member;
+  readonly #auth: AuthStore;
 
-  constructor(member: Member, options: LoginOptions) {
+  constructor(...[member, options]: ConstructorParameters<typeof Logins>) {
     super(member, options);
-    this.#member = member;
+    this.#auth = member.machine.auth;
   }
 
   override known(token: string): Credentials {
-    return { user: token, revision: this.#member.machine.auth.revision };
+    return { user: token, revision: this.#auth.revision };
   }
 }

@@ -1,31 +1,31 @@
-/** One run of a member's process: what the server program wires together, on the simulator's ports. */
+/** One opening of a member: the product's assembly on the simulator's ports. */
 
-import type { Clock, Disk, LogSink, PasswordHasher, Processor, Random } from '../../base/platform/index.js';
-import { ByteWriter, encodeUtf8, equalBytes } from '../../base/stdx/index.js';
+import type {
+  Clock,
+  Disk,
+  HttpClient,
+  LogSink,
+  PasswordHasher,
+  Processor,
+  Random,
+} from '../../base/platform/index.js';
+import { encodeUtf8, equalBytes } from '../../base/stdx/index.js';
 import {
-  type ApiContext,
-  authService,
-  clusterService,
-  electionService,
-  healthService,
-  kvService,
-  leaseService,
-  lockService,
-  maintenanceService,
-  Traffic,
-  watchService,
-} from '../../member/api/index.js';
-import { type BootstrapPorts, bootstrapMember, type RaftChoices } from '../../member/lifecycle/index.js';
-import { BackgroundWork, type Member, type MemberObserver, MemorySpool } from '../../member/server/index.js';
-import type { ServiceTable } from '../../rpc/transport/index.js';
-import { API_VERSION } from '../../rpc/wire/index.js';
+  type AssembledMember,
+  type AssemblyPorts,
+  assembleMember,
+  type BackendHooks,
+  type MemberLimits,
+  type MemberSettings,
+} from '../../member/assembly/index.js';
+import type { RaftChoices } from '../../member/lifecycle/index.js';
+import { type MemberObserver, MemorySpool, type PeerNetwork } from '../../member/server/index.js';
 import type { Sha1 } from '../../store/membership/index.js';
-import { type ReplaceableBackend, Store, WatchableStore } from '../../store/mvcc/index.js';
-import { CRC32C, openDataDir, VerifiedBackend, type Wal } from '../../store/storage/index.js';
-import type { FirstStart } from './host-parts.js';
+import type { ReplaceableBackend, Store } from '../../store/mvcc/index.js';
+import { CRC32C, IndexImageFile, openDataDir, VerifiedBackend } from '../../store/storage/index.js';
+import type { Extras, FirstStart } from './host-parts.js';
 import { KnownCallers } from './known-callers.js';
 import type { OldBehaviour } from './old-behaviour.js';
-import { OldWatchableStore } from './old-watchable-store.js';
 import type { MemberTuning } from './options.js';
 import type { OpeningPorts } from './program/program.js';
 import { legacyProtocolOf, type SimProtocol } from './protocol.js';
@@ -33,8 +33,8 @@ import { simProcessor } from './sim-processor.js';
 import { WrappedNode } from './wrapped-node.js';
 
 export const DATA_DIR = 'data';
+const BACKEND_PATH = 'db';
 export const DEFAULT_TOKEN = 'simulation';
-const SCRATCH_BYTES = 64 * 1024;
 /** etcd's defaults for what is not tuned. */
 const MAX_REQUEST_BYTES = 1_572_864;
 const TOKEN_TTL_MS = 300_000;
@@ -53,7 +53,8 @@ export interface ProcessPorts {
   readonly random: Random;
   readonly sink: LogSink;
   readonly sha1: Sha1;
-  readonly openNetwork: BootstrapPorts['openNetwork'];
+  readonly openNetwork: AssemblyPorts<ReplaceableBackend, PeerNetwork>['openNetwork'];
+  readonly peerHttp: HttpClient | undefined;
   readonly start: OpeningPorts['start'];
   readonly protocol: SimProtocol;
   readonly observer: MemberObserver | undefined;
@@ -64,6 +65,8 @@ export interface ProcessSettings extends FirstStart {
   readonly name: string;
   readonly tuning: MemberTuning;
   readonly hashSeed: number;
+  readonly scrubMs: number;
+  readonly extras: Extras;
   /** Turns checksums off, so that a deliberately broken backend shows the harm that it does. */
   readonly isUnverified?: boolean;
   /** Default: yes. */
@@ -74,130 +77,85 @@ export interface ProcessSettings extends FirstStart {
   readonly oldBehaviour?: OldBehaviour | undefined;
 }
 
-export interface MemberProcess {
-  readonly member: Member;
+export interface MemberProcess extends AssembledMember<ReplaceableBackend, PeerNetwork> {
   readonly node: WrappedNode;
   /** How much of the log the member keeps. Changes take effect at the next log compaction. */
   readonly retention: { snapshotCount: number; snapshotCatchupEntries: number };
   readonly store: Store;
-  readonly backend: ReplaceableBackend;
-  readonly wal: Wal;
-  readonly services: ServiceTable;
 }
 
-/** Opens what the machine's disk holds. The member takes part after `member.start()`. */
-export async function openProcess(settings: ProcessSettings, ports: ProcessPorts): Promise<MemberProcess> {
-  const { name, tuning, hashSeed, oldBehaviour: old } = settings;
-  const { disk, clock, random, sink, sha1, openNetwork, protocol, observer } = ports;
-  let running: Member | undefined;
-  const onDamage = (error: Error): void => running?.fail(error);
-  const integrity = {
-    checksum: CRC32C,
-    path: 'db',
-    keepsOldFormat: settings.isUnverified === true,
-    onDamage,
-  };
-  const packed = protocol === 'legacy' ? undefined : new VerifiedBackend(ports.backend, integrity);
-  const backend = packed ?? ports.backend;
-  // Otherwise the supervisor has opened it.
-  if (old?.isUnsupervised) await openDataDir(disk, DATA_DIR, { log: sink });
-  const store = new Store(backend, { ringBytes: tuning.ringBytes, hashSeed, sliceKeys: tuning.sliceKeys });
-  store.restore();
-  const { snapshotCount, snapshotCatchupEntries } = tuning;
-  const retention = { snapshotCount, snapshotCatchupEntries };
-  const options = {
+function settingsOf(settings: ProcessSettings, protocol: SimProtocol): MemberSettings {
+  const { name, tuning, extras, oldBehaviour: old } = settings;
+  return {
     ...tuning,
-    retention,
+    ...extras.settings,
     waitsForTimeouts: settings.waitsForTimeouts === true,
     ...old,
     ...(old?.leavesUnmarked && { segments: { ...tuning.segments, leavesUnmarked: true } }),
     name,
     clientUrls: [`http://${name}:2379`],
     maxRequestBytes: MAX_REQUEST_BYTES,
+    maxTxnOps: MAX_TXN_OPS,
+    watchProgressNotifyMs: tuning.progressNotifyMs,
     walDir: `${DATA_DIR}/member/wal`,
+    backendPath: BACKEND_PATH,
+    hashSeed: settings.hashSeed,
+    scrub: old?.isUnsupervised ? undefined : { intervalMs: settings.scrubMs },
     initialCluster: settings.initialCluster,
     initialClusterState: settings.initialClusterState,
     initialClusterToken: settings.token ?? DEFAULT_TOKEN,
     forceNewCluster: settings.forceNewCluster === true,
     preVote: settings.preVote ?? true,
-    peerProtocol: protocol === 'etcd' ? ('etcd' as const) : ('quoin' as const),
+    peerProtocol: protocol === 'etcd' ? 'etcd' : 'quoin',
     ...(settings.raft !== undefined && { raft: settings.raft }),
     // An operator would leave this on, but safety must not depend on it.
     strictReconfigCheck: false,
     maxLearners: 2,
   };
+}
+
+/** Release 0.1 had neither checksums nor packs. */
+function backendOf(
+  { isUnverified = false }: ProcessSettings,
+  { backend, protocol }: ProcessPorts,
+  { onDamage, mayPack }: BackendHooks,
+): ReplaceableBackend {
+  const integrity = { checksum: CRC32C, path: BACKEND_PATH, keepsOldFormat: isUnverified, onDamage };
+  return protocol === 'legacy' ? backend : new VerifiedBackend(backend, integrity, mayPack);
+}
+
+/** Opens what the machine's disk holds. The member takes part once it is started. */
+export async function openProcess(settings: ProcessSettings, ports: ProcessPorts): Promise<MemberProcess> {
+  const { tuning, extras, oldBehaviour: old } = settings;
+  const { disk, clock, sink, protocol } = ports;
+  // Otherwise the supervisor has opened it.
+  if (old?.isUnsupervised) await openDataDir(disk, DATA_DIR, { log: sink });
+  const { snapshotCount, snapshotCatchupEntries, ringBytes, sliceKeys } = tuning;
+  const retention = { snapshotCount, snapshotCatchupEntries };
+  const limits: MemberLimits = {
+    ringBytes,
+    eventLogBytes: tuning.watchLogBytes,
+    sliceKeys,
+    ...extras.limits,
+  };
+  const hasImage = limits.unimagedRecordsMax !== undefined;
   let node!: WrappedNode;
-  const { member, wal } = await bootstrapMember(options, {
-    disk,
-    backend,
-    store,
-    checksum: CRC32C,
-    sha1,
-    clock,
-    processor: ports.processor ?? simProcessor(clock),
-    random,
-    sink,
+  const assembled = await assembleMember({ ...settingsOf(settings, protocol), retention }, limits, {
+    ...ports,
     ...ports.start,
-    openNetwork,
-    openSpool: async () => new MemorySpool(),
+    ...extras.ports,
+    image: hasImage ? new IndexImageFile(disk, `${DATA_DIR}/member`, CRC32C) : undefined,
+    checksum: CRC32C,
+    processor: ports.processor ?? simProcessor(clock),
+    logins: { hasher: PLAIN_TEXT, signer: undefined, simpleTokenTtlMs: TOKEN_TTL_MS },
+    standIns: { Logins: KnownCallers, ...old?.standIns },
     legacyProtocol: legacyProtocolOf(protocol),
-    observer,
+    openBackend: async (hooks) => backendOf(settings, ports, hooks),
+    openSpool: async () => new MemorySpool(),
     makeNode: (config, log) => {
       node = new WrappedNode(config, log);
       return node;
     },
   });
-  running = member;
-  if (packed !== undefined) packed.mayPack = () => member.machine.protocol.usesEtcdFormat;
-  const background = new BackgroundWork(clock, member.maintenance.pacing.paceOf('watchers'));
-  const watchable = new (old ? OldWatchableStore : WatchableStore)(store, {
-    defer: (fn) => clock.defer(fn),
-    background: (slice, isUrgent) => background.run(slice, isUrgent),
-    logBytes: tuning.watchLogBytes,
-  });
-  const services = servicesOf(member, watchable, tuning, { ...ports, backend });
-  return { member, node, retention, store, backend, wal, services };
-}
-
-function servicesOf(
-  member: Member,
-  watchable: WatchableStore,
-  tuning: MemberTuning,
-  { backend, clock, random }: ProcessPorts,
-): ServiceTable {
-  const context: ApiContext = {
-    member,
-    machine: member.machine,
-    logins: new KnownCallers(member, {
-      hasher: PLAIN_TEXT,
-      signer: undefined,
-      simpleTokenTtlMs: TOKEN_TTL_MS,
-      random,
-    }),
-    options: { maxTxnOps: MAX_TXN_OPS, version: API_VERSION },
-    traffic: new Traffic(member),
-    log: { log: () => {} },
-    scratch: new ByteWriter(SCRATCH_BYTES),
-  };
-  const config = {
-    maxRequestBytes: MAX_REQUEST_BYTES,
-    electionMs: tuning.electionMs,
-    watchProgressNotifyMs: tuning.progressNotifyMs,
-  };
-  return new Map([
-    ...kvService(context),
-    ...authService(context),
-    ...leaseService(context),
-    ...watchService(context, watchable, { clock, random, config }),
-    ...clusterService(context),
-    ...lockService(context, watchable),
-    ...electionService(context, watchable),
-    ...maintenanceService(context, {
-      path: 'db',
-      size: () => backend.size(),
-      snapshot: () => backend.snapshot(),
-      defragment: () => Promise.resolve(),
-    }),
-    ...healthService(context),
-  ]);
+  return { ...assembled, node, retention, store: assembled.member.machine.store };
 }

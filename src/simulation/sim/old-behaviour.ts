@@ -2,8 +2,9 @@
  * Released links of the Raft Lab must replay event by event, so their members behave as they did when the links were made. Only
  * the version of a link selects this. Everything else simulates the member that ships.
  */
-import type { MemberOptions } from '../../member/server/index.js';
+import type { StandIns } from '../../member/assembly/index.js';
 import { OldPacing } from './old-pacing.js';
+import { OldWatchableStore } from './old-watchable-store.js';
 
 /** Links of versions 1 and 2 were made by releases up to 0.3, and those of version 3 by release 0.4. */
 export type LinkVersion = 1 | 2 | 3 | 4;
@@ -11,7 +12,7 @@ export const LINK_VERSION = 4;
 
 export interface OldBehaviour {
   readonly behavesAsRelease04: true;
-  readonly newPacing: NonNullable<MemberOptions['newPacing']>;
+  readonly standIns: StandIns;
   /** Without the supervisor a member has no history, and does not wait for its peers to start. */
   readonly isUnsupervised?: true;
   readonly leavesUnmarked?: true;
@@ -23,7 +24,10 @@ export interface OldBehaviour {
 
 const RELEASE_04: OldBehaviour = {
   behavesAsRelease04: true,
-  newPacing: (clock, counters) => new OldPacing(clock, counters),
+  standIns: {
+    WatchableStore: OldWatchableStore,
+    newPacing: (clock, counters) => new OldPacing(clock, counters),
+  },
 };
 
 /** `kind` says whether the link holds a script of the Lab or a seed of the simulator. */

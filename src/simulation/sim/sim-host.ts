@@ -7,7 +7,7 @@
 import type { LogLevel, LogSink, Random } from '../../base/platform/index.js';
 import { AssertionError, assert, untilDamage } from '../../base/stdx/index.js';
 import { BootstrapError, type NetworkIdentity, type OwnReport } from '../../member/lifecycle/index.js';
-import { type PeerNetwork, VersionMonitor } from '../../member/server/index.js';
+import type { PeerNetwork } from '../../member/server/index.js';
 import type { Entry, Message, TraceEvent } from '../../raft/index.js';
 import {
   MemoryBackend,
@@ -16,7 +16,7 @@ import {
   type MemoryDiskOptions,
 } from '../../store/storage/index.js';
 import { MemberCheck } from './check/member-check.js';
-import type { Death, FirstStart, HostSettings, SharedParts } from './host-parts.js';
+import type { Death, Extras, FirstStart, HostSettings, SharedParts } from './host-parts.js';
 import {
   type MemberProcess,
   openProcess,
@@ -48,12 +48,12 @@ export interface HostObserver {
 
 /** One opening's connection to the other members. */
 interface NetworkEnd extends PeerNetwork {
-  /** This member's own version; undefined if the protocol has none. */
-  readonly version?: () => string;
   /** Called when the process dies. Without power, its operating system dies too. */
   die(hasPower: boolean): void;
 }
 
+/** A server's default. */
+const SCRUB_MS = 300_000;
 const LOG_LINES_KEPT = 40;
 /** A graceful stop that takes longer is ended by a kill, as init systems do. */
 const STOP_MS_MAX = 30_000;
@@ -80,6 +80,7 @@ export class SimHost implements ProgramHost {
   isAbsent = true;
   /** Settings and ports that a fault replaces for the next member that opens. */
   overrides: Pick<ProcessSettings, 'waitsForTimeouts'> & Pick<ProcessPorts, 'processor'> = {};
+  extras: Extras = {};
   /** Asked at each start; undefined: not now. */
   firstStart: () => FirstStart | undefined = () => undefined;
   /** Called just before a member starts to participate. */
@@ -265,6 +266,8 @@ export class SimHost implements ProgramHost {
       oldBehaviour,
       ...this.overrides,
       hashSeed: prng.uint32(),
+      scrubMs: this.parts.scrubMs ?? SCRUB_MS,
+      extras: this.extras,
       isUnverified: wrappers.backend !== undefined,
       preVote: this.parts.preVote ?? true,
       raft: { ...this.parts.raft, trace },
@@ -279,6 +282,7 @@ export class SimHost implements ProgramHost {
       sink: this.sink,
       sha1,
       start: ports.start,
+      peerHttp: this.parts.web && ports.start.http,
       protocol,
       openNetwork: (self) => this.#openNetwork(self, peerUrls, ports),
       // A member has one observer. Without checks it is left free for a backup.
@@ -296,24 +300,22 @@ export class SimHost implements ProgramHost {
     return opened;
   }
 
-  /** As in a server, the leader maintains the cluster version. */
-  serve(): VersionMonitor | undefined {
-    if (this.state !== 'joining') return undefined;
-    const { questions, version } = this.#end ?? {};
-    const ports = { clock: this.clock, sink: this.sink };
-    const monitor =
-      questions && version && new VersionMonitor(this.#process!.member, questions, ports, version);
-    monitor?.start();
+  serve(): void {
+    if (this.state !== 'joining') return;
+    // The calls of released links stay open until the process exits.
+    this.#process!.serve(this.parts.oldBehaviour ? undefined : (endOpenCalls) => endOpenCalls());
     this.state = 'up';
     this.onUp?.();
-    return monitor;
   }
 
   closeMember(): void {
     if (this.state !== 'stopping') this.state = 'starting';
     this.#leaveNetwork(true);
     this.fatal = undefined;
+    // As when a connection closes, a snapshot that is being sent must release its view of the backend.
+    const cancels = this.parts.oldBehaviour ? [] : [...this.#calls].filter((call) => !call.finished);
     this.#cutCalls();
+    for (const call of cancels) call.onCancel?.();
   }
 
   #leaveNetwork(hasPower: boolean): void {
@@ -334,6 +336,7 @@ export class SimHost implements ProgramHost {
     const { checks, fail } = this.parts;
     try {
       checks?.applied.note(this.name, entry, revision);
+      if (this.#process !== undefined) checks?.changes?.note(this.#process.store);
     } catch (error) {
       fail(error as Error);
     }

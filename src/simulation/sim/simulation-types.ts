@@ -37,6 +37,8 @@ export interface SimulationInput {
   readonly autopilot?: boolean;
   /** Operators make mistakes. This is a run of its own kind, which uses only `seed`, `sha1` and `settle`. */
   readonly mistakes?: boolean;
+  /** Gives the members little memory, and draws their maintenance. Default: in two seeds of five, except for released links. */
+  readonly limits?: boolean | undefined;
   /** Runs few clients with small values, so that more seeds fit into the same time. */
   readonly light?: boolean;
   /** The version of the Raft Lab link that is replayed. Default: the current one. */

@@ -6,12 +6,14 @@
 import { Prng } from '../../base/stdx/index.js';
 import { ProtocolChange, RequestKind } from '../../rpc/wire/index.js';
 import { type Orchestrator, PILOTED_HOSTS } from './autopilot/orchestrator.js';
+import { AppliedChanges } from './check/applied-changes.js';
 import { AppliedLog } from './check/applied-log.js';
 import { checkHash } from './check/check-hash.js';
 import { checkLeases } from './check/check-leases.js';
 import { checkLocks } from './check/check-locks.js';
 import { OperationCheck } from './check/check-operations.js';
 import { RightsRecord } from './check/check-rights.js';
+import { checkSnapshot } from './check/check-snapshot.js';
 import { checkWatch } from './check/check-watch.js';
 import type { KvRequest } from './check/model.js';
 import { RaftTraffic } from './check/raft-traffic.js';
@@ -20,6 +22,7 @@ import { EventHash } from './event-hash.js';
 import { EventQueue } from './event-queue.js';
 import { noFaults } from './fault-counts.js';
 import { lastLogOf } from './last-log.js';
+import { drawMaintenance, Maintenance, type MaintenanceOptions } from './maintenance/maintenance.js';
 import { ClusterNemesis } from './nemesis/cluster-nemesis.js';
 import { FailoverNemesis } from './nemesis/failover-nemesis.js';
 import { HostNemesis } from './nemesis/host-nemesis.js';
@@ -94,6 +97,8 @@ export class Simulation {
   readonly #leases: LeaseCounts = { granted: 0, renewed: 0, ended: 0 };
   readonly #parts: ClientParts;
   readonly #observer: WatchClient;
+  readonly #maintenance: Maintenance | undefined;
+  readonly #changes: AppliedChanges | undefined;
   #violation: Error | undefined;
   #recoveryMs = 0;
 
@@ -111,6 +116,10 @@ export class Simulation {
     const network = new SimNetwork({ queue, prng, counts, options: this.#options.network, fail });
     // A migration uses both protocols, so there the simulated network passes whole messages of either form.
     this.#web = this.#protocol === 'etcd' ? new SimWeb(network) : undefined;
+    const { seed, limits, linkVersion = LINK_VERSION } = input;
+    const maintained =
+      linkVersion < 4 || limits === false ? undefined : drawMaintenance(seed, limits === true);
+    this.#changes = maintained && this.#newChanges(maintained);
     this.#hosts = this.#makeHosts(network);
     input.observer?.begins({
       queue,
@@ -125,12 +134,13 @@ export class Simulation {
     const { members, membershipMs: changeMs } = this.#options;
     this.#nemeses = this.#hosts.map((host) => new HostNemesis(nemesis, host, members));
     this.#clusterNemesis = new ClusterNemesis(nemesis, network, this.#hosts);
-    const web = (input.linkVersion ?? LINK_VERSION) >= 3 ? this.#web : undefined;
+    const web = linkVersion >= 3 ? this.#web : undefined;
     this.#failoverNemesis =
-      web && new FailoverNemesis({ seed: input.seed, queue, counts, web, hosts: this.#hosts, fail });
+      web && new FailoverNemesis({ seed, queue, counts, web, hosts: this.#hosts, fail });
     this.#generator = new RequestGenerator(prng, this.#options.workload);
     this.#parts = { queue, prng, hosts: this.#hosts, session: this.#session, hash: this.#hash, fail };
     const client = this.#parts;
+    this.#maintenance = maintained && new Maintenance(maintained, client, counts);
     this.#operator = input.autopilot
       ? new Orchestrating!({
           client,
@@ -167,6 +177,7 @@ export class Simulation {
       for (const guest of this.#guests) guest.start();
       this.#clusterNemesis.start();
       this.#failoverNemesis?.start();
+      this.#maintenance?.start();
       if (this.#protocol === 'migrating') this.#changeProtocol();
       await this.#runUntil(() => false, this.#input.minutes * 60_000);
       if ((await this.#recover()) && this.#violation === undefined) this.#checkAll();
@@ -176,13 +187,24 @@ export class Simulation {
     return this.#result();
   }
 
+  #newChanges({ autoCompactionMs }: MaintenanceOptions): AppliedChanges {
+    // The autopilot also compacts, when space runs short.
+    const periodMs = this.#input.autopilot ? 0 : autoCompactionMs || Number.POSITIVE_INFINITY;
+    return new AppliedChanges({
+      now: () => this.#queue.now,
+      keptMs: () => periodMs / Math.max(...this.#hosts.map(({ clock }) => clock.fastestRate)),
+      session: this.#session,
+      counts: this.#counts,
+    });
+  }
+
   #makeHosts(network: SimNetwork): SimHost[] {
     const parts: HostParts = {
       queue: this.#queue,
       network,
       web: this.#web,
       hostAt: (address) => this.#hosts[address],
-      checks: { traffic: this.#traffic, applied: this.#applied },
+      checks: { traffic: this.#traffic, applied: this.#applied, changes: this.#changes },
       touched: this.#touched,
       prng: this.#prng,
       options: this.#options,
@@ -347,6 +369,7 @@ export class Simulation {
   async #recover(): Promise<boolean> {
     this.#clusterNemesis.stop();
     this.#failoverNemesis?.stop();
+    this.#maintenance?.stop();
     for (const nemesis of this.#nemeses) nemesis.stop();
     this.#operator.stop();
     for (const client of this.#clients) client.stop();
@@ -423,10 +446,11 @@ export class Simulation {
     const ids = serving.map((host) => host.memberId!);
     this.#web?.deliveries.check(ids, this.#queue.now - REPORT_MS_MAX);
     checkLeases(serving.map((host) => host.process!.member.machine));
-    const truth = new Truth(this.#observer.record);
+    const truth = new Truth(this.#changes ?? this.#observer.record);
     const open = new Set(this.#watches.map((watch) => watch.record));
     for (const record of this.#session.watches) checkWatch(truth, record, open.has(record));
     for (const sample of this.#session.hashes) checkHash(truth, sample);
+    for (const sample of this.#session.snapshots) checkSnapshot(truth, sample);
     this.#rights.check(truth);
     checkLocks(truth, this.#session.grants);
     new OperationCheck(truth, this.#protocol !== 'legacy').check(this.#session.operations);

@@ -138,4 +138,6 @@ export interface ReplaceableBackend extends Backend {
    * Returns any state that an earlier run staged but did not promote, complete or not. It is called once, at startup.
    */
   leftover(): Promise<StagedBackend | undefined>;
+  /** Returns free space to the system while the backend stays in use. Resolves with whether that was worthwhile. */
+  defragment?(): Promise<boolean>;
 }

@@ -34,6 +34,7 @@ export class StoreState {
   readonly source: RecordSource;
   readonly cold: ColdReads;
   readonly counters: StoreCounters;
+  readonly unimagedRecordsMax: number | undefined;
 
   revision = 1;
   compactedRevision = -1;
@@ -68,6 +69,7 @@ export class StoreState {
     this.source = new RecordSource(this.ring, backend);
     this.cold = new ColdReads(backend.disk, this.source);
     this.counters = options.counters ?? new StoreCounters();
+    this.unimagedRecordsMax = options.unimagedRecordsMax;
     this.slice = new SliceBudget(options.sliceKeys ?? SLICE_KEYS);
   }
 

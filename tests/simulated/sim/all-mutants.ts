@@ -6,6 +6,7 @@ import { CLUSTER_MUTANTS, type ClusterMutant, LEGACY_MUTANTS } from './cluster-m
 import { DAMAGE_MUTANTS } from './damage-mutants.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { FAILOVER_MUTANTS } from './failover-mutants.js';
+import { LIMIT_MUTANTS } from './limit-mutants.js';
 import { LOCK_MUTANTS } from './lock-mutants.js';
 import { MISTAKE_MUTANTS } from './mistake-mutants.js';
 import { MUTANTS } from './mutants.js';
@@ -25,6 +26,7 @@ export const PATCHING_MUTANTS: Readonly<Record<'etcd' | 'legacy', readonly Clust
     ...ETCD_MUTANTS,
     ...AUTOPILOT_MUTANTS,
     ...LOCK_MUTANTS,
+    ...LIMIT_MUTANTS,
     ...DAMAGE_MUTANTS,
     ...MISTAKE_MUTANTS,
     ...BACKUP_MUTANTS,
@@ -45,6 +47,7 @@ export function recordedRuns() {
         minutes: MUTANT_MINUTES,
         protocol,
         impatient: false,
+        limits: false,
         ...clients,
       }));
   const runs = [

@@ -13,6 +13,7 @@ export interface ClusterMutant {
     readonly backup?: boolean;
     readonly failover?: boolean;
     readonly impatient?: boolean;
+    readonly limits?: boolean;
     readonly light?: boolean;
   };
   /** A seed that has revealed it. The search begins there. */

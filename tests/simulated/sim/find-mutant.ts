@@ -26,6 +26,7 @@ export interface Search {
   readonly backup?: boolean;
   readonly failover?: boolean;
   readonly impatient?: boolean;
+  readonly limits?: boolean;
   readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
@@ -67,13 +68,14 @@ async function search(
     mistakes = false,
     light = false,
     impatient = false,
+    limits = false,
     protocol = 'etcd',
   } = options;
   let tried = 0;
   for (const seed of seedsOf(options)) {
     if (++tried > options.seedsMax) break;
     const wrappers = mutant?.wrappers();
-    const clients = { leaseClients, guests, autopilot, mistakes, light, impatient };
+    const clients = { leaseClients, guests, autopilot, mistakes, light, impatient, limits };
     const result = await simulator.simulate({
       seed,
       minutes,

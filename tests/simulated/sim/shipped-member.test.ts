@@ -11,7 +11,7 @@ import { environment } from './environment.js';
 /** From the newest to the oldest. */
 const SWITCHES = [
   'behavesAsRelease04',
-  'newPacing',
+  'standIns',
   'leavesUnmarked',
   'retriesSnapshotsSteadily',
   'waitsForTimeouts',

@@ -11,6 +11,7 @@ import {
   TEXT_HEADERS,
   writeHostMetrics,
 } from '../../../member/api/index.js';
+import { newTraffic } from '../../../member/assembly/index.js';
 import type { Followed, Follower } from '../../../member/backup/index.js';
 import type { MemberFiles } from '../../../member/lifecycle/index.js';
 import { API_VERSION } from '../../../rpc/wire/index.js';
@@ -28,8 +29,8 @@ import type { HeldListeners } from '../listeners/held-listeners.js';
 import { answerHttp2 } from '../listeners/http2-exchange.js';
 import { MetricsListeners } from '../listeners/metrics-listeners.js';
 import { openTls } from '../listeners/tls-files.js';
+import { memberLimits } from '../member-limits.js';
 import { passwordHasher } from '../password-hasher.js';
-import { newTraffic } from '../traffic.js';
 
 export interface StandbyServerParts {
   readonly config: ServerConfig;
@@ -43,7 +44,7 @@ export interface StandbyServerParts {
 export class StandbyServer {
   readonly #parts: StandbyServerParts;
   readonly #services: StandbyServices;
-  readonly #traffic = newTraffic({ clock: systemClock, hasLeader: true });
+  readonly #traffic = newTraffic({ clock: systemClock, hasLeader: true }, memberLimits());
   #listeners: HeldListeners[] = [];
   #copy: Followed | undefined;
 

@@ -21,11 +21,11 @@ export interface TrafficLimits {
   /** The most bytes of all responses together in memory. */
   readonly responseBytesMax?: number;
   /** A lower limit that may change. It is asked for each response, so it must be cheap. */
-  readonly responseBytesNow?: () => number;
+  readonly responseBytesNow?: (() => number) | undefined;
   /** The same for the writes that wait, and for what clients have sent before their turn. */
-  readonly waitingBytesNow?: () => number;
+  readonly waitingBytesNow?: (() => number) | undefined;
   /** Where responses go when memory is short, and the most bytes of all of them there. */
-  readonly files?: { readonly disk: TemporaryFiles; readonly bytesMax: number };
+  readonly files?: { readonly disk: TemporaryFiles; readonly bytesMax: number } | undefined;
 }
 
 /** The response to a transaction may be held this many times while it is built. */

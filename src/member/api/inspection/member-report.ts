@@ -23,7 +23,7 @@ const REPORTED = new Set([
 
 export interface ReportParts {
   readonly context: ApiContext;
-  readonly backend: MaintainedBackend;
+  readonly backend: Pick<MaintainedBackend, 'size'>;
   readonly actions: AutomaticActions;
   readonly condition: () => Condition;
   readonly slowRequests: readonly SlowRequest[];

@@ -44,8 +44,8 @@ import {
   EtcdSnapshots,
   etcdVersionOf,
   leaseTtlMin,
-  Member,
   type MemberOptions,
+  type RestoredParts,
   recoverStaged,
 } from '../../server/index.js';
 import type { History, SharedHistory } from '../history/history.js';
@@ -128,14 +128,13 @@ interface Recovery {
   readonly history?: SharedHistory | undefined;
 }
 
+/** What a `Member` is constructed from. */
 export interface Bootstrapped {
-  readonly member: Member;
-  /** Exposed for inspection only. The member drives it. */
-  readonly node: RaftNode;
-  readonly wal: Wal;
+  readonly options: MemberOptions;
+  readonly parts: RestoredParts;
 }
 
-/** Opens or creates the log and makes the member. Rejects with {@link BootstrapError} or an error of the storage. */
+/** Opens or creates the log, and restores Raft and the state machine. Rejects with {@link BootstrapError} or an error of the storage. */
 export async function bootstrapMember(
   options: BootstrapOptions,
   ports: BootstrapPorts,
@@ -202,7 +201,7 @@ export async function bootstrapMember(
     history,
     protocol: protocolOf(options, ports, protocol, machine, node),
   };
-  return { member: new Member({ ...options, clusterId, memberId }, parts), node, wal };
+  return { options: { ...options, clusterId, memberId }, parts };
 }
 
 /** If all addresses have changed at once, the members can find each other only through their settings. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
+import { budgetOf } from '../../../../tests/support/fixtures/server/member-fixture.js';
 import { StateMachineFixture } from '../../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
 import { AlarmRequest, AlarmType, RequestKind } from '../../../rpc/wire/index.js';
 import { QUOTA_BYTES_DEFAULT } from '../limits.js';
@@ -58,6 +59,7 @@ test('concurrent requests raise one alarm, and none if it is already raised', ()
     {
       machine,
       backend: new FakeBackend(),
+      memory: budgetOf(machine, new ManualClock()),
       sink,
       proposals: { add: (kind, body, _start, _end, waiter) => void proposed.push({ kind, body, waiter }) },
       schedule: () => {},

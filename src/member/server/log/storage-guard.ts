@@ -6,7 +6,7 @@ import { AlarmAction, AlarmRequest, AlarmType, RequestKind, StateHash } from '..
 import type { Backend } from '../../../store/mvcc/index.js';
 import type { StateMachine } from '../../../store/state-machine/index.js';
 import type { MemberHistory } from '../history/member-history.js';
-import { MemoryBudget } from '../maintenance/memory-budget.js';
+import type { MemoryBudget } from '../maintenance/memory-budget.js';
 import { PeerComparison } from '../maintenance/peer-comparison.js';
 import { Quota } from '../maintenance/quota.js';
 import { StateComparison } from '../maintenance/state-comparison.js';
@@ -18,12 +18,12 @@ export interface StorageGuardOptions {
   /** The default is etcd's. A negative value disables the quota. */
   readonly quotaBackendBytes?: number;
   readonly stateComparisonMs?: number | undefined;
-  readonly memoryBytes?: (() => number) | undefined;
 }
 
 export interface StorageGuardParts {
   readonly machine: StateMachine;
   readonly backend: Pick<Backend, 'size'>;
+  readonly memory: MemoryBudget;
   readonly sink: LogSink;
   readonly clock: Clock;
   readonly history?: MemberHistory | undefined;
@@ -53,14 +53,7 @@ export class StorageGuard {
     this.#parts = parts;
     this.quota = new Quota(options.quotaBackendBytes, parts.backend, parts.sink);
     const { machine, clock, proposals, schedule } = parts;
-    const { store, lessor } = machine;
-    this.memory = new MemoryBudget({
-      store,
-      lessor,
-      clock,
-      sink: parts.sink,
-      memoryBytes: options.memoryBytes,
-    });
+    this.memory = parts.memory;
     // With the alarm raised, a restart must not make room.
     if (machine.alarms.list(AlarmType.NOSPACE).length === 0) this.memory.tolerate();
     this.comparison = new PeerComparison({

@@ -13,13 +13,21 @@ function smallMember() {
   const machine = { memory: 256 * MIB };
   const warnings: unknown[] = [];
   const sink = { log: (_level: string, _message: string, fields: unknown) => void warnings.push(fields) };
-  const budget = new MemoryBudget({ store, lessor, clock, sink, memoryBytes: () => machine.memory });
+  const watchers = { watcherBytes: 0, shed: (bytes: number) => void (watchers.watcherBytes -= bytes) };
+  const budget = new MemoryBudget({
+    store,
+    lessor,
+    watchers,
+    clock,
+    sink,
+    memoryBytes: () => machine.memory,
+  });
   const isFullAt = (mebibytes: number): boolean => {
     store.neededBytes = mebibytes * MIB;
     budget.update();
     return budget.isFull;
   };
-  return { budget, clock, store, lessor, machine, warnings, isFullAt };
+  return { budget, clock, store, lessor, watchers, machine, warnings, isFullAt };
 }
 
 test('the advised memory is the least step that holds the data without a warning', () => {
@@ -73,12 +81,8 @@ test('leases count', () => {
 });
 
 test('watchers raise no alarm: new ones are refused, and then old ones cancelled, as the data grows', () => {
-  const { isFullAt, budget } = smallMember();
-  const watchers = {
-    watcherBytes: 100 * MIB,
-    shed: (bytes: number) => void (watchers.watcherBytes -= bytes),
-  };
-  budget.watchers = watchers;
+  const { isFullAt, budget, watchers } = smallMember();
+  watchers.watcherBytes = 100 * MIB;
   const stateAt = (mebibytes: number) => [
     isFullAt(mebibytes),
     budget.hasRoomForWatcher(1000),

@@ -69,6 +69,7 @@ export interface MemoryBudgetParts {
     'neededBytes' | 'lingeringBytes' | 'compactedRevision' | 'finishedCompactRevision'
   >;
   readonly lessor: Pick<Lessor, 'count' | 'attachedCount'>;
+  readonly watchers: CountedWatchers;
   readonly clock: Clock;
   readonly sink: LogSink;
   /** The memory of the machine or the container. By default it has no limit. */
@@ -82,8 +83,7 @@ export interface CountedWatchers {
 }
 
 export class MemoryBudget {
-  /** The owner of the watchers sets this. */
-  watchers: CountedWatchers = { watcherBytes: 0, shed: () => {} };
+  readonly watchers: CountedWatchers;
   /** True if the stored data must not grow, as of the last {@link update}. */
   isFull = false;
   memoryBytes = Number.POSITIVE_INFINITY;
@@ -102,6 +102,7 @@ export class MemoryBudget {
 
   constructor(parts: MemoryBudgetParts) {
     this.#parts = parts;
+    this.watchers = parts.watchers;
     this.update();
   }
 

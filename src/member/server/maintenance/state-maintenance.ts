@@ -14,7 +14,7 @@ import type { MemberCounters } from '../member-counters.js';
 import { BackendFlusher } from './backend-flusher.js';
 import { type CompactionContinuation, Compactor, type CompactorOptions } from './compactor.js';
 import { MaintenanceLog, type MaintenanceLogParts } from './maintenance-log.js';
-import { Pacing } from './pacing.js';
+import type { Pacing } from './pacing.js';
 
 export interface StateMaintenanceOptions extends RetentionOptions, CompactorOptions {
   readonly backendBatchMs: number;
@@ -22,7 +22,6 @@ export interface StateMaintenanceOptions extends RetentionOptions, CompactorOpti
   readonly backendBatchLimit: number;
   readonly bufferBytesMax?: number | undefined;
   readonly retention?: RetentionOptions;
-  readonly newPacing?: (clock: Clock, counters: MemberCounters) => Pacing;
 }
 
 export interface MaintenanceParts extends MaintenanceLogParts {
@@ -30,6 +29,7 @@ export interface MaintenanceParts extends MaintenanceLogParts {
   readonly log: MemoryStorage;
   readonly wal: MarkedLog & Pick<Wal, 'changeProtocol'>;
   readonly counters: MemberCounters;
+  readonly pacing: Pacing;
   readonly history?: MemberHistory | undefined;
 }
 
@@ -65,7 +65,7 @@ export class StateMaintenance {
 
   constructor(options: StateMaintenanceOptions, parts: MaintenanceParts, owner: MaintenanceOwner) {
     const { machine, clock, log, wal, counters } = parts;
-    this.pacing = options.newPacing?.(clock, counters) ?? new Pacing(clock);
+    this.pacing = parts.pacing;
     const maintenanceLog = new MaintenanceLog(parts);
     this.#retention = new LogRetention(
       log,

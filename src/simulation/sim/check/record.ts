@@ -59,3 +59,10 @@ export interface HashSample {
   readonly compactRevision: number;
   readonly hash: number;
 }
+
+/** A snapshot file that a client has downloaded. */
+export interface SnapshotSample {
+  readonly file: Uint8Array;
+  /** The member's revision at the request. */
+  readonly floor: number;
+}

@@ -14,7 +14,7 @@ export class Truth {
   /** By revision: its changes in order. */
   readonly events: (readonly ModelEvent[])[] = [[], []];
 
-  constructor(observer: WatchRecord) {
+  constructor(observer: Pick<WatchRecord, 'deliveries'>) {
     for (const { events } of observer.deliveries) {
       let at = 0;
       while (at < events.length) {

@@ -1,7 +1,6 @@
 /** A simulated machine as its program sees it. */
 import type { LogSink, Random } from '../../../base/platform/index.js';
 import type { DamageError } from '../../../base/stdx/index.js';
-import type { VersionMonitor } from '../../../member/server/index.js';
 import type { RaftStatus } from '../../../raft/index.js';
 import type { MemoryBackend, MemoryDisk } from '../../../store/storage/index.js';
 import type { FirstStart, SharedParts } from '../host-parts.js';
@@ -41,8 +40,8 @@ export interface ProgramHost extends Machine {
   readonly onAction: ((action: string) => void) | undefined;
   /** Opens what the disks hold. Resolves with undefined if the process has died meanwhile. */
   openMember(flags: FirstStart, ports: OpeningPorts): Promise<MemberProcess | undefined>;
-  /** Opens the client port, and returns the maintenance of the cluster version that runs beside it. */
-  serve(): VersionMonitor | undefined;
+  /** Starts the background tasks, and opens the client port. */
+  serve(): void;
   /** Closes the ports of a member that has stopped, while the process lives on. */
   closeMember(): void;
   /** Each of these ends the process. */

@@ -1,4 +1,5 @@
-import type { BootstrapPorts, OwnReport } from '../../../member/lifecycle/index.js';
+import type { AssemblyPorts } from '../../../member/assembly/index.js';
+import type { OwnReport, StartPorts } from '../../../member/lifecycle/index.js';
 import type { WebProcess } from '../web/connection-end.js';
 
 /** One process on a simulated machine. It opens and closes its member through the machine. */
@@ -13,7 +14,8 @@ export interface Program {
 
 /** What a program adds to the ports of the machine when it opens the member. */
 export interface OpeningPorts {
-  readonly start: Pick<BootstrapPorts, 'events'> & Partial<BootstrapPorts>;
+  readonly start: StartPorts &
+    Pick<AssemblyPorts<never, never>, 'http' | 'closing' | 'actions' | 'closePeerPort'>;
   /** Serves the requests on the peer port that do not belong to the member's network. */
   readonly others?: { readonly serveOthers: WebProcess['serve'] } | undefined;
 }

@@ -14,7 +14,7 @@ import {
   Supervisor,
 } from '../../../member/lifecycle/index.js';
 import { RepairPeerNetwork } from '../../../member/peer/index.js';
-import { ContradictionError, MemorySpool, Scrubber } from '../../../member/server/index.js';
+import { ContradictionError, MemorySpool } from '../../../member/server/index.js';
 import {
   CRC32C,
   DataDirError,
@@ -30,9 +30,6 @@ import { legacyProtocolOf } from '../protocol.js';
 import { PeerPort } from './peer-port.js';
 import type { Program } from './program.js';
 import { type ProgramHost, REPAIR_TRANSFER } from './program-host.js';
-
-/** A server's default. */
-const SCRUB_MS = 300_000;
 
 /** True for the errors with which a server exits because of its settings or its disk. Any other is a bug. */
 export function isExpectedFailure(error: Error): boolean {
@@ -211,19 +208,18 @@ export class SupervisedProgram implements Program {
     });
     if (opened === undefined) return new Promise(() => {});
     const { member, backend } = opened;
-    closing.add(() => host.closeMember());
-    closing.add(() => member.stop());
-    await opening.attach(member, { size: () => backend.size(), defragment: async () => false });
+    await opening.attach(member, {
+      size: () => backend.size(),
+      defragment: async () => (await backend.defragment?.()) ?? false,
+    });
     if (closing.hasBegun) return;
-    await Promise.race([member.start(), new Promise<void>((resolve) => closing.add(resolve))]);
+    // Released links replay without the timer that reports a slow start.
+    await (host.parts.oldBehaviour === undefined
+      ? opened.start()
+      : Promise.race([member.start(), new Promise<void>((resolve) => closing.add(resolve))]));
     if (closing.hasBegun || this.#isDead || host.fatal !== undefined) return;
     host.damage?.noteServing();
-    this.#scrub(opened, closing);
-    const monitor = host.serve();
-    closing.add(() => monitor?.stop());
-    const { electionMs } = member.options;
-    const elapsed = () => new Promise<void>((resolve) => void host.clock.setTimer(electionMs, resolve));
-    closing.add(() => Promise.race([member.handOver(), elapsed()]));
+    host.serve();
   }
 
   #openMember(opening: Opening): Promise<MemberProcess | undefined> {
@@ -247,7 +243,9 @@ export class SupervisedProgram implements Program {
           ...ports,
           http,
           events: { ...ports.events, onFatal },
-          onLogOpened: (wal) => closing.add(() => wal.close()),
+          closing,
+          actions: this.#supervisor.actions,
+          closePeerPort: () => host.closeMember(),
         },
       },
     );
@@ -260,23 +258,5 @@ export class SupervisedProgram implements Program {
     if (error instanceof DamageError && damage !== undefined) damage.noteFinding(error);
     else if (error instanceof ContradictionError || (error instanceof DamageError && !mayFail))
       parts.fail(error);
-  }
-
-  #scrub({ member, store, backend, wal }: MemberProcess, closing: Closing): void {
-    if (!(backend instanceof VerifiedBackend)) return;
-    const scrubber = new Scrubber({
-      store,
-      backend,
-      wal,
-      clock: this.#host.clock,
-      sink: this.#sink,
-      pace: member.maintenance.pacing.paceOf('scrub'),
-      intervalMs: this.#host.parts.scrubMs ?? SCRUB_MS,
-      releaseLog: (marker) => member.maintenance.releaseLog(marker),
-      onRepaired: () => {},
-      fail: (error) => member.fail(error),
-    });
-    scrubber.start();
-    closing.add(() => scrubber.stop());
   }
 }

@@ -1,4 +1,5 @@
 /** The process behind old links of the Raft Lab. It opens its member once, and exits at any failure. */
+import { Closing } from '../../../member/lifecycle/index.js';
 import type { FirstStart } from '../host-parts.js';
 import { SimHttp } from '../network/sim-http.js';
 import type { Program } from './program.js';
@@ -25,7 +26,9 @@ export class UnsupervisedProgram implements Program {
     const { network, hostAt, protocol } = host.parts;
     const events = { onFatal: (error: Error) => host.fail(error), onRemoved: () => host.exitRemoved() };
     const http = new SimHttp(network, host, hostAt, protocol === 'etcd');
-    const opened = await host.openMember(this.#flags, { start: { events, http } });
+    // This process closes its member by itself.
+    const start = { events, http, closing: new Closing(), closePeerPort() {} };
+    const opened = await host.openMember(this.#flags, { start });
     await opened?.member.start();
     if (!this.#isDead) host.serve();
   }

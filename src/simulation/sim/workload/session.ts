@@ -2,7 +2,7 @@
 import type { LockGrant } from '../check/check-locks.js';
 import { comparable } from '../check/comparable-response.js';
 import type { KvRequest } from '../check/model.js';
-import type { HashSample, Operation, WatchRecord } from '../check/record.js';
+import type { HashSample, Operation, SnapshotSample, WatchRecord } from '../check/record.js';
 import { demand } from '../violation.js';
 
 export class Session {
@@ -10,6 +10,9 @@ export class Session {
   readonly watches: WatchRecord[] = [];
   readonly grants: LockGrant[] = [];
   readonly hashes: HashSample[] = [];
+  readonly snapshots: SnapshotSample[] = [];
+  /** Counts the watchers that members have refused or cancelled for lack of memory. Undefined if they have enough. */
+  shortMemory: { watchersRefused: number } | undefined;
   /** The newest revision that any client has seen. */
   seenRevision = 1;
   compactedFloor = 0;

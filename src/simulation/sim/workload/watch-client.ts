@@ -19,6 +19,7 @@ import { type ClientParts, pickServing } from './client.js';
 
 /** How long a client takes to find another member. */
 const RESUME_MS_MAX = 200;
+const NO_MEMORY = /too many requests|has memory for a response/;
 
 export interface WatchOptions {
   readonly key: Uint8Array;
@@ -179,6 +180,7 @@ export class WatchClient {
 
   #take(response: WatchResponse, call: SimCall): void {
     const record = this.#record;
+    if (this.#call !== call) return;
     if (response.canceled) return this.#onCanceled(response, call);
     const revision = response.header!.revision;
     if (response.created) {
@@ -211,6 +213,15 @@ export class WatchClient {
   }
 
   #onCanceled({ compactRevision, cancelReason }: WatchResponse, call: SimCall): void {
+    const { shortMemory } = this.#parts.session;
+    if (shortMemory !== undefined && cancelReason !== '') {
+      // The events are still there, so the record goes on and shows whether any was skipped.
+      demand(NO_MEMORY.test(cancelReason), () => `a watch was cancelled: ${cancelReason}`);
+      shortMemory.watchersRefused++;
+      this.#call = undefined;
+      this.#parts.queue.after(1, 'watch-again', () => call.cancel());
+      return this.#resumeSoon();
+    }
     demand(compactRevision > 0, () => `a watch was cancelled: ${cancelReason}`);
     const record = this.#record;
     record.compactRevision = compactRevision;

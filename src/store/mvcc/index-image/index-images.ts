@@ -29,7 +29,7 @@ export class IndexImages {
     const { log, sizeBytes, compactedRevision } = this.#state;
     const all = log.entries;
     const unimaged = all - (compactedRevision === this.#compactedRevision ? this.#entries : 0);
-    return isWorthwhile(unimaged, all, sizeBytes);
+    return isWorthwhile(unimaged, all, sizeBytes, this.#state.unimagedRecordsMax);
   }
 
   /** Returns undefined while a compaction is removing records, or if no record is committed. */
@@ -48,8 +48,13 @@ export class IndexImages {
 }
 
 /** True if an image pays off when a start must read `unimaged` of `all` records, which total `sizeBytes`. */
-export function isWorthwhile(unimaged: number, all: number, sizeBytes: number): boolean {
+export function isWorthwhile(
+  unimaged: number,
+  all: number,
+  sizeBytes: number,
+  recordsMax = UNIMAGED_RECORDS_MAX,
+): boolean {
   const bytes = unimaged * (sizeBytes / all);
   if (unimaged <= all * UNIMAGED_SHARE_MAX && bytes <= all * UNIMAGED_BYTES_PER_ENTRY_MAX) return false;
-  return unimaged > UNIMAGED_RECORDS_MAX || bytes > UNIMAGED_BYTES_MAX;
+  return unimaged > recordsMax || bytes > UNIMAGED_BYTES_MAX;
 }

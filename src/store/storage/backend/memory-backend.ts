@@ -150,6 +150,16 @@ export class MemoryBackend implements ReplaceableBackend {
     return { allocatedBytes, inUseBytes };
   }
 
+  defragment(): Promise<boolean> {
+    const content = this.#content;
+    return new Promise((resolve) => {
+      this.#schedule(() => {
+        resolve(content.allocatedBytes > content.inUseBytes);
+        content.allocatedBytes = content.inUseBytes;
+      });
+    });
+  }
+
   close(): Promise<void> {
     assert(this.#snapshots === 0, 'snapshots are closed before their backend');
     this.#closed = true;

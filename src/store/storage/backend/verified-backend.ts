@@ -20,19 +20,19 @@ import { packedDisk } from './packs/packed-disk.js';
 export class VerifiedBackend implements ReplaceableBackend {
   readonly disk: BackendDisk | undefined;
   readonly #inner: ReplaceableBackend;
-  readonly #mayPack = (): boolean => this.mayPack();
+  readonly #mayPack: () => boolean;
   readonly #options: IntegrityOptions;
   #content: VerifiedContent;
 
-  /** True if new records may go into packs, which release 0.1 cannot read. */
-  mayPack: () => boolean;
-
-  /** Throws DamageError, as every later read may. */
+  /**
+   * `mayPack` returns true while new records may go into packs, which release 0.1 cannot read. Throws DamageError, as every later
+   * read may.
+   */
   constructor(inner: ReplaceableBackend, options: IntegrityOptions, mayPack: () => boolean = () => false) {
     this.#options = options;
     this.#inner = inner;
     this.disk = inner.disk && packedDisk(inner.disk);
-    this.mayPack = mayPack;
+    this.#mayPack = mayPack;
     this.#content = new VerifiedContent(inner, this.#mayPack, options);
   }
 
@@ -66,7 +66,7 @@ export class VerifiedBackend implements ReplaceableBackend {
    * Available only where packs are allowed, because after a crash release 0.1 would treat a partial commit as valid.
    */
   get commitInParts(): ReplaceableBackend['commitInParts'] {
-    if (this.#inner.commitInParts === undefined || !this.mayPack()) return undefined;
+    if (this.#inner.commitInParts === undefined || !this.#mayPack()) return undefined;
     return (fill) => this.#commitInParts(fill);
   }
 
@@ -101,6 +101,10 @@ export class VerifiedBackend implements ReplaceableBackend {
 
   size(): { readonly allocatedBytes: number; readonly inUseBytes: number } {
     return this.#content.reporting(() => this.#inner.size());
+  }
+
+  async defragment(): Promise<boolean> {
+    return (await this.#inner.defragment?.()) ?? false;
   }
 
   close(): Promise<void> {

@@ -54,7 +54,7 @@ function errorsOf({ member, machine }: ApiContext): string[] {
   return member.hasLeader ? alarms : [Reason.NO_LEADER.message, ...alarms];
 }
 
-export function statusOf(context: ApiContext, backend: MaintainedBackend): StatusResponse {
+export function statusOf(context: ApiContext, backend: Pick<Backend, 'size'>): StatusResponse {
   const { member, machine } = context;
   const { target } = machine.downgrade;
   const { allocatedBytes, inUseBytes } = backend.size();

@@ -165,12 +165,13 @@ test('small neighbours take a twentieth of the records', async () => {
 
 test('without packing, each record is stored separately', async () => {
   const inner = new MemoryBackend();
-  const backend = new VerifiedBackend(inner, OPTIONS);
+  let mayPack = false;
+  const backend = new VerifiedBackend(inner, OPTIONS, () => mayPack);
   await backend.commit((tx) => {
     for (let main = 2; main < 300; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
   });
   assert.equal(packsIn(inner), 0);
-  backend.mayPack = () => true;
+  mayPack = true;
   await backend.commit((tx) => {
     for (let main = 300; main < 600; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
     for (let main = 2; main < 300; main += 2) tx.delete('key', keyOf(main, 0));
@@ -196,9 +197,10 @@ test('a damaged pack is named', async () => {
 });
 
 test('without leave to pack there are no commits in parts, whose mark release 0.1 does not know', () => {
-  const backend = new VerifiedBackend(new MemoryBackend(), OPTIONS);
+  let mayPack = false;
+  const backend = new VerifiedBackend(new MemoryBackend(), OPTIONS, () => mayPack);
   assert.equal(typeof backend.commitInParts, 'undefined');
-  backend.mayPack = () => true;
+  mayPack = true;
   assert.equal(typeof backend.commitInParts, 'function');
 });
 

@@ -1,11 +1,10 @@
 /** Periodically logs that the member is not ready. A start waits for a quorum, however long that takes. */
 
 import { durationText, type LogSink, type Timer } from '../../base/platform/index.js';
-import type { Closing } from '../../member/lifecycle/index.js';
-import type { Member } from '../../member/server/index.js';
-import { systemClock } from '../node/clock.js';
+import type { Closing } from '../lifecycle/index.js';
+import type { Member } from '../server/index.js';
 
-/** Resolves when the member is ready, or when the server begins to close before. `comparesFirst`: see InitialCorruptCheck. */
+/** Resolves when the member is ready, or when closing begins before that. */
 export async function startPatiently(
   member: Member,
   log: LogSink,
@@ -21,7 +20,7 @@ export async function startPatiently(
     });
   });
   const watch = (): void => {
-    timer = systemClock.setTimer(member.requestTimeoutMs, () => {
+    timer = member.clock.setTimer(member.requestTimeoutMs, () => {
       log.log('warn', 'failed to publish local member to cluster through raft', {
         'local-member-id': member.options.memberId,
         'publish-timeout': durationText(member.requestTimeoutMs),

@@ -1,0 +1,176 @@
+/**
+ * Builds a member with its services and background tasks. The server, the simulator, `quoin/testing` and the Raft Lab all call
+ * this, and differ only in their ports, settings and limits.
+ */
+import { ByteWriter, must } from '../../base/stdx/index.js';
+import { NOBODY } from '../../raft/index.js';
+import type { ServiceTable } from '../../rpc/transport/index.js';
+import { API_VERSION } from '../../rpc/wire/index.js';
+import { type ReplaceableBackend, WatchableStore } from '../../store/mvcc/index.js';
+import { type ApiContext, OpenEndedCalls, type Traffic, WatchTimes } from '../api/index.js';
+import { type Bootstrapped, bootstrapMember } from '../lifecycle/index.js';
+import {
+  BackgroundWork,
+  Logins,
+  Member,
+  MemberCounters,
+  MemoryBudget,
+  Pacing,
+  type PeerNetwork,
+} from '../server/index.js';
+import { keepIndexImage, startTasks, type TaskParts } from './background-tasks.js';
+import type { AssemblyPorts, MemberLimits, MemberSettings } from './inputs.js';
+import { openStore } from './open-store.js';
+import { servicesOf } from './services.js';
+import { startPatiently } from './start-patiently.js';
+import { newTraffic } from './traffic.js';
+
+/** The initial size of the response buffer, which grows as needed. */
+const SCRATCH_BYTES = 64 * 1024;
+
+/** A batch for lagging watchers takes at most this share of the memory for responses. */
+const WATCH_BATCH_SHARE = 1 / 4;
+
+export interface AssembledMember<B extends ReplaceableBackend, N extends PeerNetwork> extends TaskParts {
+  readonly backend: B;
+  readonly network: N;
+  readonly watchable: WatchableStore;
+  readonly watchTimes: WatchTimes;
+  readonly context: ApiContext;
+  readonly services: ServiceTable;
+  /** Resolves when the member is ready, or when closing begins before that. */
+  start(): Promise<void>;
+  /**
+   * Starts the background tasks of a member that is ready. At closing, a leader first hands over. Then `closeClientPort` is
+   * called, with a function that ends the calls that would never finish.
+   */
+  serve(closeClientPort?: (endOpenCalls: () => void) => void | Promise<void>): void;
+}
+
+/** Opens or creates the member's data. The member takes no part in its cluster until it is started. */
+export async function assembleMember<B extends ReplaceableBackend, N extends PeerNetwork>(
+  settings: MemberSettings,
+  limits: MemberLimits,
+  ports: AssemblyPorts<B, N>,
+): Promise<AssembledMember<B, N>> {
+  const { closing, sink, random, standIns = {} } = ports;
+  let running: Member | undefined;
+  const { backend, store } = await openStore(settings, limits, ports, {
+    // Until the member exists, damage simply fails the start.
+    onDamage: (error) => running?.fail(error),
+    // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
+    mayPack: () => running?.machine.protocol.usesEtcdFormat === true,
+  });
+  let peers: Pick<AssembledMember<B, N>, 'network' | 'etcdVersion'> | undefined;
+  const restored = await bootstrapMember(
+    { ...settings, proposalBytesMax: limits.requestBytesMax, bufferBytesMax: limits.bufferBytesMax },
+    {
+      ...ports,
+      backend,
+      store,
+      onLogOpened: (wal) => closing.add(() => wal.close()),
+      openNetwork: (self) => {
+        peers = { network: ports.openNetwork(self), etcdVersion: self.etcdVersion };
+        return peers.network;
+      },
+    },
+  );
+  const { member, watchable, traffic } = newMember(restored, limits, ports);
+  running = member;
+  // This must exist before any entry is applied, because the log contains logins.
+  const logins = new (standIns.Logins ?? Logins)(member, { ...ports.logins, random });
+  keepIndexImage(member, ports);
+  closing.add(() => {
+    traffic.files?.close();
+    logins.stop();
+    return ports.closePeerPort();
+  });
+  closing.add(() => member.stop());
+  const context: ApiContext = {
+    member,
+    machine: member.machine,
+    logins,
+    options: { maxTxnOps: settings.maxTxnOps, version: API_VERSION },
+    traffic,
+    log: sink,
+    scratch: new ByteWriter(SCRATCH_BYTES),
+  };
+  const { wal } = restored.parts;
+  const watchTimes = new WatchTimes(ports.clock);
+  const parts = {
+    member,
+    backend,
+    wal,
+    watchable,
+    watchTimes,
+    context,
+    ...must(peers, 'the network is open'),
+  };
+  return withServices(settings, parts, ports);
+}
+
+function withServices<B extends ReplaceableBackend, N extends PeerNetwork>(
+  settings: MemberSettings,
+  parts: Omit<AssembledMember<B, N>, 'services' | 'start' | 'serve'>,
+  ports: AssemblyPorts<B, N>,
+): AssembledMember<B, N> {
+  const { member, watchable } = parts;
+  const { closing, sink, random, newSha256 } = ports;
+  const openEnded = new OpenEndedCalls();
+  return {
+    ...parts,
+    services: openEnded.follow(servicesOf(settings, { ...parts, random, newSha256 })),
+    start: () => startPatiently(member, sink, closing, settings.comparesAtStart === true),
+    serve(closeClientPort) {
+      startTasks(settings, parts, ports);
+      const endOpenCalls = (): void => {
+        if (!member.hasFailed) watchable.announceProgress();
+        openEnded.end();
+      };
+      if (closeClientPort !== undefined) closing.add(() => closeClientPort(endOpenCalls));
+      closing.add(() => handOver(member));
+    },
+  };
+}
+
+/** Constructs the member after the parts that share its memory. */
+function newMember(
+  { options, parts }: Bootstrapped,
+  limits: MemberLimits,
+  { temporaryFiles, standIns = {} }: AssemblyPorts<ReplaceableBackend, PeerNetwork>,
+): { readonly member: Member; readonly watchable: WatchableStore; readonly traffic: Traffic } {
+  const { node, machine, clock, sink } = parts;
+  const { store, lessor } = machine;
+  const counters = new MemberCounters();
+  const pacing = standIns.newPacing?.(clock, counters) ?? new Pacing(clock);
+  const background = new BackgroundWork(clock, pacing.paceOf('watchers'));
+  const watchable: WatchableStore = new (standIns.WatchableStore ?? WatchableStore)(store, {
+    defer: (fn) => clock.defer(fn),
+    batchBytesMax: () => traffic.room.bytesMax * WATCH_BATCH_SHARE,
+    logBytes: limits.eventLogBytes,
+    background: (slice, isUrgent) => background.run(slice, isUrgent),
+  });
+  const { memoryBytes } = limits;
+  const memory = new MemoryBudget({ store, lessor, watchers: watchable, clock, sink, memoryBytes });
+  const leader = {
+    clock,
+    get hasLeader(): boolean {
+      return node.leader !== NOBODY;
+    },
+    get term(): number {
+      return node.term;
+    },
+  };
+  const traffic = newTraffic(leader, limits, temporaryFiles, memory);
+  machine.limitResponses(traffic.appliedBytesMax, () => traffic.fileForWrite());
+  return { member: new Member(options, { ...parts, counters, pacing, memory }), watchable, traffic };
+}
+
+/** Transfers the leadership, so that the peers need not wait for an election timeout, and gives up after one. */
+function handOver(member: Member): Promise<void> {
+  const { clock, options } = member;
+  return Promise.race([
+    member.handOver(),
+    new Promise<void>((resolve) => void clock.setTimer(options.electionMs, resolve)),
+  ]);
+}

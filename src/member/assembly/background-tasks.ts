@@ -1,0 +1,112 @@
+/** The work that runs beside a member. Each task is stopped when the member's opening closes. */
+import type { ReplaceableBackend } from '../../store/mvcc/index.js';
+import { VerifiedBackend, type Wal } from '../../store/storage/index.js';
+import { ProtocolMonitor } from '../legacy/index.js';
+import {
+  AutoCompactor,
+  BackgroundWork,
+  FormatConverter,
+  IndexImageKeeper,
+  type Member,
+  type MemberRequests,
+  type PeerNetwork,
+  Scrubber,
+  VersionMonitor,
+} from '../server/index.js';
+import type { AssemblyPorts, MemberSettings } from './inputs.js';
+
+type Ports = AssemblyPorts<ReplaceableBackend, PeerNetwork>;
+
+interface Task {
+  start(): void;
+  stop(): void | Promise<void>;
+}
+
+export interface TaskParts {
+  readonly member: Member;
+  readonly backend: ReplaceableBackend;
+  readonly wal: Wal;
+  readonly network: PeerNetwork;
+  /** The etcd version that the member reports. */
+  readonly etcdVersion: () => string;
+}
+
+function run(task: Task | undefined, { closing }: Ports): void {
+  if (task === undefined) return;
+  task.start();
+  closing.add(() => task.stop());
+}
+
+/** This task does not wait until the member serves, because a member that catches up needs an image most. */
+export function keepIndexImage(member: Member, ports: Ports): void {
+  const { image: file, clock, sink } = ports;
+  const background = new BackgroundWork(clock, member.maintenance.pacing.paceOf('index-image'));
+  run(file && new IndexImageKeeper({ store: member.machine.store, file, clock, sink, background }), ports);
+}
+
+/** Starts the tasks of a member that serves. */
+export function startTasks(settings: MemberSettings, parts: TaskParts, ports: Ports): void {
+  const { autoCompaction } = settings;
+  run(autoCompaction && new AutoCompactor(parts.member, ports.clock, ports.sink, autoCompaction), ports);
+  run(scrubberOf(settings, parts, ports), ports);
+  run(converterOf(parts, ports), ports);
+  const monitors = monitorsOf(settings, parts, ports);
+  for (const monitor of monitors) monitor.start();
+  ports.closing.add(() => {
+    for (const monitor of monitors) monitor.stop();
+  });
+}
+
+function scrubberOf(
+  { scrub }: MemberSettings,
+  { member, backend, wal }: TaskParts,
+  { clock, sink, actions }: Ports,
+): Task | undefined {
+  if (scrub === undefined || !(backend instanceof VerifiedBackend)) return undefined;
+  return new Scrubber({
+    store: member.machine.store,
+    backend,
+    wal,
+    clock,
+    sink,
+    pace: member.maintenance.pacing.paceOf('scrub'),
+    intervalMs: scrub.intervalMs,
+    releaseLog: (marker) => member.maintenance.releaseLog(marker),
+    onRepaired: (reason) => actions?.record('release-damaged-log', reason),
+    fail: (error) => member.fail(error),
+  });
+}
+
+function converterOf(
+  { member, backend, network }: TaskParts,
+  { clock, sink, knowsFormat }: Ports,
+): Task | undefined {
+  if (knowsFormat === undefined || !(backend instanceof VerifiedBackend)) return undefined;
+  return new FormatConverter({
+    backend,
+    clock,
+    sink,
+    quotaBytes: member.guard.quota.bytes,
+    peers: () => member.machine.cluster.list().filter(({ id }) => id !== member.options.memberId),
+    isUpgraded: async (peer) => network.programOf?.(peer.id) === 'etcd' || knowsFormat(peer),
+    fail: (error) => member.fail(error),
+  });
+}
+
+/** The leader's monitors of the cluster's version and peer protocol. */
+function monitorsOf(
+  { peerProtocol }: MemberSettings,
+  { member, network, etcdVersion }: TaskParts,
+  { clock, sink, peerHttp: http }: Ports,
+): (VersionMonitor | ProtocolMonitor)[] {
+  if (http === undefined) return [];
+  // Peers cannot be asked for their versions until the cluster uses etcd's protocol.
+  const requests: Pick<MemberRequests, 'versions'> = {
+    versions: (peer, done) =>
+      network.questions === undefined ? done(undefined) : network.questions.versions(peer, done),
+  };
+  const versions = new VersionMonitor(member, requests, { clock, sink }, etcdVersion);
+  return peerProtocol === 'etcd'
+    ? [versions, new ProtocolMonitor(member, { clock, http, sink })]
+    : [versions];
+}

@@ -1,0 +1,96 @@
+/** What a member is assembled from. An optional port or limit that is absent leaves out the part that needs it. */
+import type { Clock, HttpClient, TemporaryFiles } from '../../base/platform/index.js';
+import type { DamageError } from '../../base/stdx/index.js';
+import type { Member as ClusterMember } from '../../store/membership/index.js';
+import type { ReplaceableBackend, WatchableStore } from '../../store/mvcc/index.js';
+import type { IndexImageFile } from '../../store/storage/index.js';
+import type { Digest, RateLimits } from '../api/index.js';
+import type { BootstrapOptions, BootstrapPorts, Closing, NetworkIdentity } from '../lifecycle/index.js';
+import type {
+  AutoCompaction,
+  AutomaticActions,
+  LoginOptions,
+  Logins,
+  MemberCounters,
+  Pacing,
+  PeerNetwork,
+} from '../server/index.js';
+
+export interface MemberSettings extends Omit<BootstrapOptions, 'proposalBytesMax' | 'bufferBytesMax'> {
+  /** Where the backend is kept, for the log. */
+  readonly backendPath: string;
+  /** A secret 32-bit number for the key index. */
+  readonly hashSeed: number;
+  readonly maxTxnOps: number;
+  readonly watchProgressNotifyMs: number;
+  readonly rateLimits?: RateLimits | undefined;
+  readonly autoCompaction?: AutoCompaction | undefined;
+  /** Without an interval, the scrub chooses one. */
+  readonly scrub?: { readonly intervalMs: number | undefined } | undefined;
+  /** A start defragments a backend that has this many free bytes, unless it is 0. */
+  readonly defragmentAboveBytes?: number | undefined;
+  /** Compares the data with the peers' before serving, as etcd's `InitialCorruptCheck` does. */
+  readonly comparesAtStart?: boolean;
+}
+
+export interface MemberLimits {
+  /** The memory of the machine or the container, from which the limit for the data follows. */
+  readonly memoryBytes?: (() => number) | undefined;
+  /** The most bytes of requests in each queue. */
+  readonly requestBytesMax?: number | undefined;
+  /** The most bytes of all responses in memory, and in temporary files. */
+  readonly responseBytesMax?: number | undefined;
+  readonly responseFileBytesMax?: number | undefined;
+  /** Lower limits for responses and for waiting requests, while the data is `freeBytes` below its own. */
+  readonly responseBytesBeside?: ((freeBytes: number) => number) | undefined;
+  readonly waitingBytesBeside?: ((freeBytes: number) => number) | undefined;
+  /** The most bytes of the log in memory, and of the backend's backlog. */
+  readonly bufferBytesMax?: number | undefined;
+  /** The newest records that are kept in memory, and a lower limit beside an index of `indexBytes`. */
+  readonly ringBytes: number;
+  readonly ringBytesBeside?: ((indexBytes: number) => number) | undefined;
+  /** The events that are kept for watchers that lag slightly. */
+  readonly eventLogBytes: number;
+  /** See `StoreOptions`. */
+  readonly sliceKeys?: number | undefined;
+  readonly unimagedRecordsMax?: number | undefined;
+}
+
+/** A backend is opened before the member that these refer to exists. */
+export interface BackendHooks {
+  /** Called with damage before the read that met it throws. */
+  readonly onDamage: (error: DamageError) => void;
+  /** True if new records may be written in a way that release 0.1 cannot read. */
+  readonly mayPack: () => boolean;
+}
+
+/** The simulator replaces these parts, to identify callers by name and to replay released links of the Raft Lab. */
+export interface StandIns {
+  readonly Logins?: typeof Logins;
+  readonly WatchableStore?: typeof WatchableStore;
+  readonly newPacing?: (clock: Clock, counters: MemberCounters) => Pacing;
+}
+
+export interface AssemblyPorts<B extends ReplaceableBackend, N extends PeerNetwork>
+  extends Omit<BootstrapPorts, 'backend' | 'store' | 'openNetwork' | 'onLogOpened'> {
+  /** The assembly adds what it opens. */
+  readonly closing: Closing;
+  readonly actions?: Pick<AutomaticActions, 'record'> | undefined;
+  readonly logins: Omit<LoginOptions, 'random'>;
+  /** The caller closes the backend. */
+  openBackend(hooks: BackendHooks): Promise<B>;
+  openNetwork(self: NetworkIdentity): N;
+  /** Closes the peer port. It is called after the member has stopped, and before its log is closed. */
+  closePeerPort(): void | Promise<void>;
+  /** Saves a start from reading the whole backend. */
+  readonly image?: IndexImageFile | undefined;
+  /** For responses that do not fit into memory. */
+  readonly temporaryFiles?: TemporaryFiles | undefined;
+  /** For the snapshots that clients download. */
+  readonly newSha256?: ((fileBytes: number) => Digest) | undefined;
+  /** For the maintenance of the cluster's version and protocol. */
+  readonly peerHttp?: HttpClient | undefined;
+  /** For the conversion of an old database. Resolves with true if the peer runs a release that knows the current format. */
+  readonly knowsFormat?: ((peer: ClusterMember) => Promise<boolean>) | undefined;
+  readonly standIns?: StandIns;
+}
