@@ -29,6 +29,31 @@ test('an upload has the checksum that Object Lock needs, also without MD5', asyn
   assert.equal(seen[1]!.headers['x-amz-checksum-sha256'], createHash('sha256').update(body).digest('base64'));
 });
 
+test("the SDK's own settings change no request", async (t) => {
+  const [{ bucket }, other] = [await bucketAndStore(t), await openBucket(t)];
+  setVariables(t, {
+    AWS_DEFAULTS_MODE: 'auto',
+    AWS_EC2_METADATA_SERVICE_ENDPOINT: other.endpoint,
+    AWS_ENDPOINT_URL_S3: other.endpoint,
+    AWS_USE_FIPS_ENDPOINT: 'true',
+    AWS_REQUEST_CHECKSUM_CALCULATION: 'WHEN_SUPPORTED',
+    AWS_RESPONSE_CHECKSUM_VALIDATION: 'WHEN_SUPPORTED',
+    AWS_AUTH_SCHEME_PREFERENCE: 'sigv4a',
+    AWS_RETRY_MODE: 'unknown',
+  });
+  const [seen, body] = [record(bucket), Buffer.alloc(3_000_000)];
+  const store = await openStore(t, `${bucket.url}&region=my_region`);
+  await store.put("log/it's a+b", body);
+  bucket.headers = { 'last-modified': 'yesterday' };
+  assert.ok(body.equals((await store.get("log/it's a+b"))!));
+  assert.equal(other.requests, 0);
+  for (const { path, query, headers } of seen) {
+    assert.deepEqual([path, query.size], ['/bucket/archive/log/it%27s%20a%2Bb', 0]);
+    assert.doesNotMatch(Object.keys(headers).join(), /checksum|expect|trailer/);
+    assert.match(headers.authorization!, /^AWS4-HMAC-SHA256 \S+\/my_region\/s3\//);
+  }
+});
+
 test('only uploads ask for the encryption that the URL names', async (t) => {
   const { bucket } = await bucketAndStore(t);
   const seen = record(bucket);
@@ -80,6 +105,8 @@ test('a listing that cannot be trusted is an error before its first name', async
     [page([], more), /does not continue a listing/],
     [page([], same), /does not continue a listing/],
     [page(['log/c']).slice(0, -5), /does not respond like an S3 server/],
+    ['<html><body>Welcome</body></html>', /does not respond like an S3 server/],
+    ['', /does not respond like an S3 server/],
     [refusal(200, 'AccessDenied').body!, /HTTP 200 AccessDenied/],
   ] as const) {
     bucket.rule = () => ({ status: 200, body });
@@ -90,6 +117,21 @@ test('a listing that cannot be trusted is an error before its first name', async
     body: query.has('continuation-token') ? page(['log/a']) : page(['log/b'], same),
   });
   await assert.rejects(collect(store.list('log/')), /does not list names in order/);
+});
+
+test('a listing is read as XML', async (t) => {
+  const { bucket, store } = await bucketAndStore(t);
+  const body = `<?xml version="1.0"?>
+<ListBucketResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/">
+  <!-- <Contents><Key>archive/comment</Key></Contents> -->
+  <Contents><Key>archive/a&amp;b&#32;</Key><Size>1</Size></Contents>
+  <Contents><Key><![CDATA[archive/c<d]]></Key><Size>2</Size></Contents>
+</ListBucketResult>`;
+  bucket.rule = () => ({ status: 200, body });
+  assert.deepEqual(await collect(store.sizes('')), [
+    { name: 'a&b ', bytes: 1 },
+    { name: 'c<d', bytes: 2 },
+  ]);
 });
 
 test('a listing may be sorted folder by folder, as by SeaweedFS', async (t) => {

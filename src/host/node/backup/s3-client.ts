@@ -1,14 +1,14 @@
-/** Makes requests to a bucket: signs them, follows redirects, repeats them, and notes what the responses reveal. */
+/** Makes requests to a bucket: gets their credentials, follows redirects, repeats them, and notes what the responses reveal. */
 import { readFileSync } from 'node:fs';
 import { BackupError, RefusedError } from '../../../member/backup/index.js';
 import type { BucketLocation } from './location.js';
 import { addressOf, type BucketAddress, DEFAULT_REGION, withProfile } from './s3-address.js';
-import { type CredentialSource, credentialSourceOf } from './s3-credential-sources.js';
+import { type CredentialSource, type Credentials, credentialSourceOf } from './s3-credential-sources.js';
 import { S3Credentials } from './s3-credentials.js';
 import { type Failure, failureOf } from './s3-failure.js';
-import { type HttpResponse, NetworkError, S3Network } from './s3-network.js';
+import { type HttpRequest, type HttpResponse, NetworkError, S3Network } from './s3-network.js';
 import { Retries, type RetryOptions, type Timing } from './s3-retries.js';
-import { type Credentials, contentHeadersOf, escaped, queryOf, signedHeadersOf } from './s3-signing.js';
+import { type Exchange, exchange, type S3Request, type Target } from './s3-sdk.js';
 
 const REDIRECTS_MAX = 3;
 
@@ -17,15 +17,6 @@ const OFFSET_STEP_MS = 60_000;
 
 /** The `Date` header is cut to whole seconds. */
 const HALF_SECOND_MS = 500;
-
-export interface S3Request {
-  readonly method: 'GET' | 'PUT' | 'DELETE';
-  /** Empty for the bucket itself. */
-  readonly key: string;
-  readonly query?: Readonly<Record<string, string>>;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: Uint8Array;
-}
 
 interface ClientParts {
   readonly location: BucketLocation;
@@ -69,16 +60,15 @@ export class S3Client {
     return new URL(this.#address.baseUrl).origin;
   }
 
-  /** Resolves with the body, or with undefined if the object does not exist. `subject` begins the message of an error. */
-  async call(subject: string, given: S3Request): Promise<Buffer | undefined> {
+  /** Resolves with undefined if the object does not exist. `subject` begins the message of an error. */
+  async call<T>(subject: string, request: S3Request<T>): Promise<Exchange<T> | undefined> {
     const { network, options, timing } = this.#parts;
-    const request = { ...given, headers: { ...given.headers, ...(await contentHeadersOf(given.body)) } };
     const retries = new Retries(options, timing);
     while (!network.signal.aborted) {
       const address = this.#address;
       const outcome = await unlessAborted(this.#attempt(request, address), network.signal);
       if (outcome === undefined) break;
-      if (Buffer.isBuffer(outcome)) return outcome;
+      if ('response' in outcome) return outcome;
       const { kind, text } = outcome;
       if (kind === 'missing' && request.method !== 'PUT' && request.key !== '') return undefined;
       if (kind === 'misdirected') this.#changeRegion(outcome.region);
@@ -107,12 +97,12 @@ export class S3Client {
     this.#mayChangeRegion = false;
   }
 
-  async #attempt(request: S3Request, address: BucketAddress): Promise<Buffer | Failure> {
+  async #attempt<T>(request: S3Request<T>, address: BucketAddress): Promise<Exchange<T> | Failure> {
     let credentials: Credentials;
-    let response: HttpResponse;
+    let result: Exchange<T>;
     try {
       credentials = await this.#credentials.get();
-      response = await this.#follow(request, address, credentials);
+      result = await this.#follow(request, address, credentials);
     } catch (error) {
       // The sources make their own retries, which are enough unless credentials have been found before.
       if (error instanceof BackupError)
@@ -121,37 +111,31 @@ export class S3Client {
         return { kind: error.isFinal ? 'final' : 'transient', text: error.message };
       throw error;
     }
+    const { response, error } = result;
     this.#observe(response);
-    const { status, body } = response;
-    // A server that has already sent status 200 can report an error only in the body.
-    const isObject = request.method === 'GET' && request.key !== '';
-    if (status >= 200 && status < 300 && (isObject || !body.includes('<Error>'))) {
+    if (error === undefined) {
       this.#hasSucceeded = true;
-      return body;
+      return result;
     }
     const clockOffsetMs = this.#statedOffsetMs;
-    const failure = failureOf(response, { ...address, key: request.key, credentials, clockOffsetMs });
+    const failure = failureOf(response, error, { ...address, key: request.key, credentials, clockOffsetMs });
     if (failure.kind === 'expired') this.#credentials.drop(credentials);
-    else if (status >= 400 && status <= 403) this.#credentials.doubt();
+    else if (response.status >= 400 && response.status <= 403) this.#credentials.doubt();
     return failure;
   }
 
   /** Amazon sends a 307 while a new bucket's name spreads. It is temporary, so the other host is not remembered. */
-  async #follow(request: S3Request, address: BucketAddress, credentials: Credentials): Promise<HttpResponse> {
-    const { method, key, query = {}, body } = request;
-    let { origin, pathname: path } = new URL(address.baseUrl);
-    path += key.split('/').map(escaped).join('/');
-    let { region } = address;
-    for (let redirects = 0; ; redirects++) {
-      const unsigned = { method, origin, path, region, query, headers: request.headers ?? {} };
-      const headers = await signedHeadersOf(unsigned, credentials);
-      const target = path + queryOf(query);
-      const authorities = this.#authorities;
-      const response = await this.#parts.network.send({ origin, method, target, headers, body, authorities });
-      const next = redirects < REDIRECTS_MAX ? redirectOf(response, origin) : undefined;
-      if (next === undefined) return response;
-      ({ origin, pathname: path } = next);
-      region = response.headers['x-amz-bucket-region']?.toString() ?? region;
+  async #follow<T>(request: S3Request<T>, first: Target, credentials: Credentials): Promise<Exchange<T>> {
+    const send = (built: HttpRequest) =>
+      this.#parts.network.send({ ...built, authorities: this.#authorities });
+    for (let [target, redirects] = [first, 0]; ; redirects++) {
+      const result = await exchange(request, target, credentials, send);
+      const { response } = result;
+      const next =
+        redirects < REDIRECTS_MAX ? redirectOf(response, new URL(target.baseUrl).origin) : undefined;
+      if (next === undefined) return result;
+      const region = response.headers['x-amz-bucket-region']?.toString() ?? target.region;
+      target = { baseUrl: next.origin, path: next.pathname, region };
     }
   }
 

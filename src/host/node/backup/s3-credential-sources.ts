@@ -2,8 +2,14 @@
 import { state } from '@aws-sdk/core/client';
 import { fromEnv } from '@aws-sdk/credential-provider-env';
 import type { BucketLocation } from './location.js';
-import type { S3Network } from './s3-network.js';
-import { type Credentials, queryOf } from './s3-signing.js';
+import { requestHandlerOf, type S3Network } from './s3-network.js';
+
+export interface Credentials {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken?: string;
+  readonly expiration?: Date;
+}
 
 export interface CredentialSource {
   readonly name: string;
@@ -23,7 +29,7 @@ export function credentialSourceOf(location: BucketLocation, network: S3Network)
   // The SDK warns that its later releases need a newer Node.js. That is our concern, because we bundle it.
   state.warningEmitted = true;
   const has = (variable: string): boolean => Boolean(process.env[`AWS_${variable}`]);
-  const requestHandler = requestHandlerOf(network);
+  const requestHandler = requestHandlerOf((request) => network.send(request));
   const optionsFor = (region: string) => ({ logger, clientConfig: { region, requestHandler } });
   if (has('ACCESS_KEY_ID'))
     return { name: 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY', load: () => fromEnv()() };
@@ -60,29 +66,5 @@ export function credentialSourceOf(location: BucketLocation, network: S3Network)
         ...optionsFor(region),
         ignoreCache: true,
       })(),
-  };
-}
-
-interface SdkRequest {
-  readonly protocol: string;
-  readonly hostname: string;
-  readonly port?: number;
-  readonly method: string;
-  readonly path: string;
-  readonly query?: Record<string, string>;
-  readonly headers: Record<string, string>;
-  readonly body?: string | Uint8Array;
-}
-
-/** Sends the SDK's requests to STS and SSO over our connections, so that the same rules for proxies apply. */
-function requestHandlerOf(network: S3Network) {
-  return {
-    async handle({ protocol, hostname, port, method, path, query = {}, headers, body }: SdkRequest) {
-      const origin = `${protocol}//${hostname}${port ? `:${port}` : ''}`;
-      const response = await network.send({ origin, method, target: path + queryOf(query), headers, body });
-      return { response: { statusCode: response.status, headers: response.headers, body: response.body } };
-    },
-    updateHttpClientConfig() {},
-    httpHandlerConfigs: () => ({}),
   };
 }

@@ -1,9 +1,8 @@
 /** Keeps AWS credentials, and refreshes them before they expire. */
 import { BackupError } from '../../../member/backup/index.js';
-import type { CredentialSource } from './s3-credential-sources.js';
+import type { CredentialSource, Credentials } from './s3-credential-sources.js';
 import { NetworkError } from './s3-network.js';
 import type { Timing } from './s3-retries.js';
-import type { Credentials } from './s3-signing.js';
 
 /** Credentials are looked up again this long before they expire, and this often if they do not, as files may change. */
 const REFRESH_MS = 5 * 60_000;

@@ -1,8 +1,7 @@
 /** Says what an error response of S3 means, in words that have no secret and stay the same when it is repeated. */
 import { REGION_NAME } from './location.js';
+import type { Credentials } from './s3-credential-sources.js';
 import type { HttpResponse } from './s3-network.js';
-import type { Credentials } from './s3-signing.js';
-import { textOf } from './s3-xml.js';
 
 /**
  * `expired`: the credentials have to be refreshed. `refused`: the server will not do this to this object.
@@ -15,6 +14,15 @@ export interface Failure {
   readonly text: string;
   /** The bucket's region, if the server has named another. */
   readonly region?: string | undefined;
+}
+
+/** The elements of an error response. It has none if it is not in S3's form. */
+export interface ErrorDocument {
+  readonly code?: string | undefined;
+  readonly message?: string | undefined;
+  readonly region?: string | undefined;
+  /** Of the request and of the host. */
+  readonly ids?: readonly (string | undefined)[];
 }
 
 export interface FailedRequest {
@@ -43,11 +51,13 @@ const MISCONFIGURED =
   /^(InvalidAccessKeyId|SignatureDoesNotMatch|InvalidToken.*|InvalidSecurity|NoSuchBucket|InvalidBucketName)$/;
 const NEEDS_VIRTUAL_HOST = /SecondLevelDomainForbidden|PathStyle|virtual.?host|path.style/i;
 
-export function failureOf(response: HttpResponse, request: FailedRequest): Failure {
-  const { status, headers } = response;
-  const xml = response.body.toString();
-  const code = /^[\w.]{1,64}$/.exec(textOf(xml, 'Code') ?? '')?.[0] ?? '';
-  const message = textOf(xml, 'Message') ?? '';
+export function failureOf(
+  { status, headers }: HttpResponse,
+  error: ErrorDocument,
+  request: FailedRequest,
+): Failure {
+  const code = /^[\w.]{1,64}$/.exec(error.code ?? '')?.[0] ?? '';
+  const message = error.message ?? '';
   const head = `HTTP ${status} ${code}`.trim();
   const isFarOff = Math.abs(request.clockOffsetMs ?? 0) >= SKEW_MS;
   const blamesTime = status < 404 && !EXPIRED.test(code) && /\b(date|time|expired)\b/i.test(message);
@@ -55,13 +65,13 @@ export function failureOf(response: HttpResponse, request: FailedRequest): Failu
     return { kind: 'final', text: `${head}: ${skewText(request.clockOffsetMs)}; correct the clock` };
   }
   const { accessKeyId, secretAccessKey, sessionToken } = request.credentials;
-  const ids = [textOf(xml, 'RequestId'), textOf(xml, 'HostId'), headers['x-amz-request-id']?.toString()];
+  const ids = [...(error.ids ?? []), headers['x-amz-request-id']?.toString()];
   const shown = steadyText(message, [sessionToken, secretAccessKey, accessKeyId, request.key, ...ids]);
   const text = shown === '' ? head : `${head}: ${shown}`;
   if (request.isPathStyle && status < 500 && NEEDS_VIRTUAL_HOST.test(`${code} ${message}`)) {
     return { kind: 'final', text: `${text} (add path-style=false to the URL)` };
   }
-  const named = headers['x-amz-bucket-region']?.toString() ?? textOf(xml, 'Region') ?? '';
+  const named = headers['x-amz-bucket-region']?.toString() ?? error.region ?? '';
   if (
     status < 403 &&
     REGION_NAME.test(named) &&

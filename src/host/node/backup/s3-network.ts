@@ -3,6 +3,7 @@
 import { setMaxListeners } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
+import { buildQueryString, type HttpRequest as SdkRequest } from '@smithy/core/protocols';
 import { lookUpForSocket } from '../net/host-resolver.js';
 import { type Route, routeTo } from './s3-proxy.js';
 
@@ -97,6 +98,22 @@ export class S3Network {
     Object.assign(agent.connectOpts, { timeout: SILENCE_MS, signal: this.signal });
     return { route, agent };
   }
+}
+
+/** Sends the SDK's requests, also those to STS and SSO, over our connections, so that the same rules for proxies and names apply. */
+export function requestHandlerOf(
+  send: (request: HttpRequest) => Promise<{ status: number; headers: object; body: unknown }>,
+) {
+  return {
+    async handle({ protocol, hostname, port, method, path, query = {}, headers, body }: SdkRequest) {
+      const origin = `${protocol}//${hostname}${port ? `:${port}` : ''}`;
+      const search = buildQueryString(query);
+      const response = await send({ origin, method, target: path + (search && `?${search}`), headers, body });
+      return { response: { statusCode: response.status, headers: response.headers, body: response.body } };
+    },
+    updateHttpClientConfig() {},
+    httpHandlerConfigs: () => ({}),
+  };
 }
 
 /** Without a tunnel, a proxy's error page differs from the server's only in that it is not in AWS's form. */

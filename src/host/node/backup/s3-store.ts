@@ -1,9 +1,19 @@
 /** An archive in a bucket. It needs only PutObject, GetObject, ListObjectsV2 and DeleteObject, without conditions. */
+import {
+  DeleteObjectCommand,
+  GetObjectCommand,
+  ListObjectsV2Command,
+  type ListObjectsV2CommandInput,
+  PutObjectCommand,
+  type PutObjectCommandInput,
+  type ServerSideEncryption,
+} from '@aws-sdk/client-s3';
 import { BackupError, type ObjectStore, type StoredObject } from '../../../member/backup/index.js';
 import type { BucketLocation } from './location.js';
+import { checksumsOf } from './s3-checksums.js';
 import { S3Client } from './s3-client.js';
 import { REAL_TIMING, type RetryOptions } from './s3-retries.js';
-import { textOf } from './s3-xml.js';
+import { ANY_BUCKET } from './s3-sdk.js';
 
 /** Amazon never returns more names at once, and some servers refuse a request for more. */
 const PAGE_SIZE_MAX = 1000;
@@ -11,16 +21,13 @@ const PAGE_SIZE_MAX = 1000;
 export class S3Store implements ObjectStore {
   readonly url: string;
   readonly #prefix: string;
-  readonly #uploadHeaders: Readonly<Record<string, string>>;
+  readonly #encryption: Partial<PutObjectCommandInput>;
   readonly #client: S3Client;
 
   private constructor({ bucket, prefix, encryption, kmsKeyId }: BucketLocation, client: S3Client) {
     this.url = `s3://${bucket}/${prefix}`.slice(0, -1);
     this.#prefix = prefix;
-    this.#uploadHeaders = {
-      ...(encryption && { 'x-amz-server-side-encryption': encryption }),
-      ...(kmsKeyId && { 'x-amz-server-side-encryption-aws-kms-key-id': kmsKeyId }),
-    };
+    this.#encryption = { ServerSideEncryption: encryption as ServerSideEncryption, SSEKMSKeyId: kmsKeyId };
     this.#client = client;
   }
 
@@ -38,12 +45,24 @@ export class S3Store implements ObjectStore {
   }
 
   async put(name: string, body: Uint8Array): Promise<void> {
-    const [key, headers] = [this.#prefix + name, this.#uploadHeaders];
-    await this.#client.call(`cannot write to ${this.url}`, { method: 'PUT', key, headers, body });
+    const [key, { sha256, input }] = [this.#prefix + name, await checksumsOf(body)];
+    const upload = { ...ANY_BUCKET, ...this.#encryption, ...input, Key: key, Body: body };
+    await this.#client.call(`cannot write to ${this.url}`, {
+      method: 'PUT',
+      key,
+      sha256,
+      send: (sdk) => sdk.send(new PutObjectCommand(upload)),
+    });
   }
 
-  get(name: string): Promise<Uint8Array | undefined> {
-    return this.#client.call(`cannot read ${this.url}`, { method: 'GET', key: this.#prefix + name });
+  async get(name: string): Promise<Uint8Array | undefined> {
+    const key = this.#prefix + name;
+    const found = await this.#client.call(`cannot read ${this.url}`, {
+      method: 'GET',
+      key,
+      send: (sdk) => sdk.send(new GetObjectCommand({ ...ANY_BUCKET, Key: key })),
+    });
+    return found?.response.body;
   }
 
   async *list(folder: string, after = '', pageSize?: number): AsyncGenerator<string> {
@@ -52,13 +71,9 @@ export class S3Store implements ObjectStore {
 
   async *sizes(folder: string, after = '', pageSize = PAGE_SIZE_MAX): AsyncGenerator<StoredObject> {
     const prefix = this.#prefix + folder;
-    const common = {
-      'list-type': '2',
-      prefix,
-      ...(pageSize < PAGE_SIZE_MAX && { 'max-keys': String(pageSize) }),
-    };
+    const common = { ...ANY_BUCKET, Prefix: prefix, ...(pageSize < PAGE_SIZE_MAX && { MaxKeys: pageSize }) };
     const start = after === '' ? '' : this.#prefix + after;
-    let position: Record<string, string> = start === '' ? {} : { 'start-after': start };
+    let position: Partial<ListObjectsV2CommandInput> = start === '' ? {} : { StartAfter: start };
     let last = start;
     for (;;) {
       const { objects, token } = await this.#page({ ...common, ...position });
@@ -74,15 +89,20 @@ export class S3Store implements ObjectStore {
       }
       for (const { name, bytes } of page) yield { name: name.slice(this.#prefix.length), bytes };
       if (token === undefined) return;
-      if (token === '' || token === position['continuation-token'])
+      if (token === '' || token === position.ContinuationToken)
         throw this.#unusable('does not continue a listing as ListObjectsV2 requires');
       // Some gateways refuse start-after beside a token.
-      position = { 'continuation-token': token };
+      position = { ContinuationToken: token };
     }
   }
 
   async delete(name: string): Promise<void> {
-    await this.#client.call(`cannot delete from ${this.url}`, { method: 'DELETE', key: this.#prefix + name });
+    const key = this.#prefix + name;
+    await this.#client.call(`cannot delete from ${this.url}`, {
+      method: 'DELETE',
+      key,
+      send: (sdk) => sdk.send(new DeleteObjectCommand({ ...ANY_BUCKET, Key: key })),
+    });
   }
 
   close(): void {
@@ -91,18 +111,19 @@ export class S3Store implements ObjectStore {
 
   /** The names include the archive's prefix. `token` is undefined on the last page. */
   async #page(
-    query: Record<string, string>,
+    input: ListObjectsV2CommandInput,
   ): Promise<{ objects: StoredObject[]; token: string | undefined }> {
-    const xml = String(await this.#client.call(`cannot list ${this.url}`, { method: 'GET', key: '', query }));
-    // Any other page, or a part of one, would look like an archive with fewer objects.
-    if (!/<\/ListBucketResult>|<ListBucketResult[^>]*\/>/.test(xml))
+    const page = await this.#client.call(`cannot list ${this.url}`, {
+      method: 'GET',
+      key: '',
+      send: (sdk) => sdk.send(new ListObjectsV2Command(input)),
+    });
+    // The SDK takes any XML for a listing. Another page would look like an archive without objects.
+    if (page?.output === undefined || !page.response.body.includes('<ListBucketResult'))
       throw this.#unusable('does not respond like an S3 server');
-    const objects = xml
-      .split(/<Contents[\s>]/)
-      .slice(1)
-      .map((entry) => ({ name: textOf(entry, 'Key') ?? '', bytes: Number(textOf(entry, 'Size') ?? 0) }));
-    const isTruncated = textOf(xml, 'IsTruncated') === 'true';
-    return { objects, token: isTruncated ? (textOf(xml, 'NextContinuationToken') ?? '') : undefined };
+    const { Contents = [], IsTruncated, NextContinuationToken = '' } = page.output;
+    const objects = Contents.map(({ Key = '', Size = 0 }) => ({ name: Key, bytes: Size }));
+    return { objects, token: IsTruncated === true ? NextContinuationToken : undefined };
   }
 
   #unusable(problem: string): BackupError {
