@@ -111,7 +111,6 @@ export class Opening {
       this.#follow(guarded.then(() => admitOwnMembers({ ...parts, poller: this.#newCursor() })));
     }
     report.member = member;
-    report.databaseBytes = () => backend.size().inUseBytes;
     if (this.#hasWaited) report.note('starting');
     if (intention === undefined) return;
     this.#autopilot = new Autopilot(intention, {

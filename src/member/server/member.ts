@@ -19,8 +19,8 @@ import type { Credentials } from '../../store/auth/index.js';
 import type { HeaderWriter, StateMachine } from '../../store/state-machine/index.js';
 import { Applier } from './applier.js';
 import { Departures } from './departures.js';
+import type { MemberDescription } from './description.js';
 import { Failover } from './failover/failover.js';
-import { type LogOutline, outlineOf } from './history/log-outline.js';
 import { ContradictionError } from './history/member-history.js';
 import { Leadership, type TransferContinuation } from './leadership.js';
 import { LeaseKeeper } from './lease/lease-keeper.js';
@@ -269,11 +269,6 @@ export class Member {
     return this.#writer.stalledMs(this.clock.now());
   }
 
-  /** See {@link PeerIntake.heardFrom}. */
-  get heardFrom(): ReadonlySet<bigint> {
-    return this.#intake.heardFrom;
-  }
-
   /** True after a fatal error. The state may be inconsistent then, and nothing may be read from it. */
   get hasFailed(): boolean {
     return this.#failed;
@@ -292,8 +287,8 @@ export class Member {
     return this.machine.appliedTerm === this.term && this.isReady ? undefined : this.#snapshots.problem;
   }
 
-  logOutline(): LogOutline {
-    return outlineOf(this.#node);
+  describe(): MemberDescription {
+    return this.#intake.describe();
   }
 
   /** Registers the single observer of applied entries, and returns the applied entries that the log still has. */

@@ -2,6 +2,7 @@
 import type { Clock } from '../../base/platform/index.js';
 import type { Message, ProposeMessage, RaftNode, SnapshotMessage } from '../../raft/index.js';
 import type { EtcdPeers, StateMachine } from '../../store/state-machine/index.js';
+import { describeMember, type MemberDescription } from './description.js';
 import type { Failover } from './failover/failover.js';
 import { EntryComparison } from './history/entry-comparison.js';
 import { LeaderCheck } from './history/leader-check.js';
@@ -50,8 +51,8 @@ export class PeerIntake implements PeerReceiver {
   readonly repairs: RepairResponder;
   readonly etcdPeers: EtcdPeers;
   readonly failover: Failover | undefined;
-  /** The members that have sent this process a vote, an entry or an acknowledgement, and so have a log. */
-  readonly heardFrom = new Set<bigint>();
+  /** See {@link MemberDescription.heardFrom}. */
+  readonly #heardFrom = new Set<bigint>();
   /** Undefined if the member follows any leader. */
   readonly #entries: EntryComparison | undefined;
   readonly #parts: PeerIntakeParts;
@@ -65,6 +66,7 @@ export class PeerIntake implements PeerReceiver {
     this.answers = new PeerResponder(parts);
     this.repairs = new RepairDonor({
       ...parts,
+      describe: () => this.describe(),
       isInDoubt: () => parts.comparison.isInDoubt,
       send: (message) => parts.guard(() => parts.snapshots.send(message)),
     });
@@ -75,6 +77,10 @@ export class PeerIntake implements PeerReceiver {
     this.#entries = parts.history && new EntryComparison({ ...parts, receive: (held) => this.receive(held) });
     this.#adoptedMs = 2 * options.electionMs;
     this.#savesWakeUps = options.savesNoWakeUps !== true;
+  }
+
+  describe(): MemberDescription {
+    return describeMember(this.#parts, this.#heardFrom);
   }
 
   /** Steps all messages of an event-loop iteration first, and then processes their updates once. */
@@ -135,7 +141,7 @@ export class PeerIntake implements PeerReceiver {
   #noteSender({ kind, from }: Message): void {
     if (kind !== 'append' && kind !== 'append-response' && kind !== 'vote' && kind !== 'vote-response')
       return;
-    if (!this.heardFrom.has(from) && this.#parts.machine.cluster.knows(from)) this.heardFrom.add(from);
+    if (!this.#heardFrom.has(from) && this.#parts.machine.cluster.knows(from)) this.#heardFrom.add(from);
   }
 
   /** A transfer of the leadership may fail. No new term would then tell the sender to propose again, so the leader holds on. */

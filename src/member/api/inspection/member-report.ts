@@ -44,7 +44,6 @@ export function memberReport({
   const { member } = context;
   const out = new Exposition((name) => REPORTED.has(name) || name.startsWith('quoin_'));
   writeMetrics(out);
-  const { commit, progress } = member.raftStatus();
   return {
     status: statusOf(context, backend),
     serving: member.isReady,
@@ -56,7 +55,7 @@ export function memberReport({
       reason,
       wallTimeMs: Math.round(wallTime),
     })),
-    followers: progress.map(({ id, match }) => ({ id, behind: Math.max(0, commit - match) })),
+    followers: member.describe().followers,
     condition: conditionMessage(condition()),
     slowRequests,
   };

@@ -35,7 +35,7 @@ export const hasPublished = (member: ClusterMember | undefined): boolean => memb
 
 /** True if no leader has added to the restored log. */
 export function isJustRestored(member: Member): boolean {
-  const { applied, terms } = member.logOutline();
+  const { applied, terms } = member.describe().outline;
   // A founder that has compacted its first entries has the same log, but no keys.
   const hasKeys = member.machine.store.revision > 1;
   return (

@@ -11,7 +11,7 @@ import { REASON_CHARACTERS_MAX } from '../limits.js';
 
 export const REPORT_HEADER = 'x-quoin-member';
 
-/** Ids are in hexadecimal. */
+/** The state of the process, and the description of its member if that runs. Ids are in hexadecimal. */
 export interface MemberReport {
   /** Tells two processes with the same settings apart. */
   readonly instance: string;
@@ -71,7 +71,6 @@ export class OwnReport {
   foundedWith: readonly string[] = [];
   member: Member | undefined;
   history: History | undefined;
-  databaseBytes: () => number = () => 0;
   backup: (() => unknown) | undefined;
   copies: Condition['copies'] = { count: 0, bytes: 0 };
   /** What the running member's autopilot cannot do. */
@@ -153,30 +152,27 @@ export class OwnReport {
     const { token, wanted, trusted } = this.settings;
     const always = { instance, token, condition: this.condition() };
     if (member === undefined) return { ...always, founds: this.founds?.toString(16) };
-    const { appliedIndex, appliedTerm, store, auth, cluster } = member.machine;
-    const { lastIndex, progress } = member.raftStatus();
-    const isHeard = (id: bigint): boolean =>
-      member.connectedSince(id) !== undefined || progress.some((peer) => peer.id === id && peer.recentActive);
+    const { id, leader, hasHistory, heardFrom, hears, isRestored, outline, revision, databaseBytes } =
+      member.describe();
     const list = wanted();
     return {
       ...always,
-      memberId: member.options.memberId.toString(16),
-      // A restored snapshot has keys in the first term.
-      hasHistory: appliedTerm > 1 || lastIndex > appliedIndex || store.revision > 1 || member.beginsRestored,
-      heardFrom: [...member.heardFrom].map((id) => id.toString(16)),
+      memberId: id.toString(16),
+      hasHistory,
+      heardFrom: heardFrom.map((each) => each.toString(16)),
       foundedWith: this.foundedWith,
       wanted: list && [...list.values()].flat().sort(),
-      admits: auth.enabled ? trusted() : undefined,
+      admits: member.machine.auth.enabled ? trusted() : undefined,
       isDefragmenting: this.claimsDefragmentation || member.counters.defragmentsUnderWay > 0,
       history: this.history?.shared,
-      isRestored: member.beginsRestored,
+      isRestored,
       restore: this.history?.restore,
       claimsHistory: this.claimsHistory,
-      leader: member.leader.toString(16),
-      hears: cluster.list().flatMap(({ id }) => (isHeard(id) ? [id.toString(16)] : [])),
-      outline: member.logOutline(),
-      revision: store.revision,
-      databaseBytes: member.isStopped ? 0 : this.databaseBytes(),
+      leader: leader.toString(16),
+      hears: hears.map((each) => each.toString(16)),
+      outline,
+      revision,
+      databaseBytes,
       backup: this.backup?.(),
     };
   }

@@ -3,15 +3,15 @@
 import { EMPTY_BYTES } from '../../../base/stdx/index.js';
 import { NOBODY, type RaftNode } from '../../../raft/index.js';
 import type { StateMachine } from '../../../store/state-machine/index.js';
-import { outlineOf } from '../history/log-outline.js';
-import type { MemberParts } from '../member-parts.js';
+import type { MemberDescription } from '../description.js';
 import type { ReadContinuation } from '../read-barrier.js';
 import type { RepairSnapshotMessage } from './repair-network.js';
 import type { RepairRequest, RepairResponder, ServingStatus } from './repair-responder.js';
 
-export interface RepairDonorParts extends Pick<MemberParts, 'backend' | 'history'> {
+export interface RepairDonorParts {
   readonly node: RaftNode;
   readonly machine: StateMachine;
+  describe(): MemberDescription;
   /** True while this member has reason to doubt its own keys. */
   isInDoubt(): boolean;
   readBarrier(read: ReadContinuation): void;
@@ -27,19 +27,9 @@ export class RepairDonor implements RepairResponder {
   }
 
   status(): ServingStatus {
-    const { node, machine, backend, history } = this.#parts;
-    return {
-      kind: 'serving',
-      id: node.id,
-      term: node.term,
-      leader: node.leader,
-      voters: machine.confState.voters,
-      members: machine.cluster.list().map(({ id, peerUrls }) => ({ id, peerUrls })),
-      removed: [...machine.cluster.removedIds()],
-      history: history?.id,
-      outline: outlineOf(node),
-      databaseBytes: backend.size().inUseBytes,
-    };
+    const { id, term, leader, voters, members, removed, history, outline, databaseBytes } =
+      this.#parts.describe();
+    return { kind: 'serving', id, term, leader, voters, members, removed, history, outline, databaseBytes };
   }
 
   help(request: RepairRequest, done: (refusal: string | undefined) => void): void {

@@ -1,0 +1,69 @@
+/**
+ * What a running member says about itself. The header `x-quoin-member`, `/quoin/status` and `/quoin/report` are views of this,
+ * each in the form that earlier releases read.
+ */
+import type { RaftNode } from '../../raft/index.js';
+import type { StateMachine } from '../../store/state-machine/index.js';
+import { type LogOutline, outlineOf } from './history/log-outline.js';
+import type { MemberParts } from './member-parts.js';
+import { beginsRestored } from './membership/publication.js';
+import type { PeerNetwork } from './peer-network.js';
+
+export interface MemberDescription {
+  readonly id: bigint;
+  readonly term: number;
+  readonly leader: bigint;
+  readonly voters: readonly bigint[];
+  readonly members: readonly { readonly id: bigint; readonly peerUrls: readonly string[] }[];
+  readonly removed: readonly bigint[];
+  readonly history: string | undefined;
+  readonly outline: LogOutline;
+  /** Zero once the member has stopped. */
+  readonly databaseBytes: number;
+  readonly revision: number;
+  /** True if the member holds more than the first entries of a new cluster. */
+  readonly hasHistory: boolean;
+  /** True if its log still begins at a restored state. */
+  readonly isRestored: boolean;
+  /** The members that have sent this process a vote, an entry or an acknowledgement, and so have a log. */
+  readonly heardFrom: readonly bigint[];
+  /** The members with which this one is in touch. */
+  readonly hears: readonly bigint[];
+  /** How many committed entries each member lacks. Only a leader knows. */
+  readonly followers: readonly { readonly id: bigint; readonly behind: number }[];
+}
+
+export interface DescribedParts extends Pick<MemberParts, 'backend' | 'history'> {
+  readonly node: RaftNode;
+  readonly machine: StateMachine;
+  readonly network: Pick<PeerNetwork, 'connectedSince'>;
+  isStopped(): boolean;
+}
+
+export function describeMember(parts: DescribedParts, heardFrom: Iterable<bigint>): MemberDescription {
+  const { node, machine, network } = parts;
+  const { appliedIndex, appliedTerm, store, cluster } = machine;
+  const { commit, lastIndex, progress } = node.status();
+  const members = cluster.list().map(({ id, peerUrls }) => ({ id, peerUrls }));
+  const isRestored = beginsRestored(node);
+  const isHeard = (id: bigint): boolean =>
+    network.connectedSince(id) !== undefined || progress.some((peer) => peer.id === id && peer.recentActive);
+  return {
+    id: node.id,
+    term: node.term,
+    leader: node.leader,
+    voters: machine.confState.voters,
+    members,
+    removed: [...cluster.removedIds()],
+    history: parts.history?.id,
+    outline: outlineOf(node),
+    databaseBytes: parts.isStopped() ? 0 : parts.backend.size().inUseBytes,
+    revision: store.revision,
+    // A restored snapshot has keys in the first term.
+    hasHistory: appliedTerm > 1 || lastIndex > appliedIndex || store.revision > 1 || isRestored,
+    isRestored,
+    heardFrom: [...heardFrom],
+    hears: members.map(({ id }) => id).filter(isHeard),
+    followers: progress.map(({ id, match }) => ({ id, behind: Math.max(0, commit - match) })),
+  };
+}
