@@ -9,7 +9,6 @@ import type { ServerConfig } from '../config/server-config.js';
 import { newSha256 } from '../node/background-sha256.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { serverClock } from '../node/clock.js';
-import { NodeHttpClient } from '../node/http/http-client.js';
 import { openJwtSigner } from '../node/jwt.js';
 import { resolveHost } from '../node/net/host-resolver.js';
 import { NodeServiceResolver } from '../node/net/service-resolver.js';
@@ -22,7 +21,7 @@ import { RegistryClient } from './discovery/registry-client.js';
 import { memberLimits } from './member-limits.js';
 import { passwordHasher } from './password-hasher.js';
 import { FORMAT_PATH } from './peer-endpoints.js';
-import { openNetworkOf, type ServedPeerNetwork } from './peer-network.js';
+import { openNetworkOf, peerQueries, type ServedPeerNetwork } from './peer-network.js';
 import { raftLog } from './raft-logging.js';
 import type { MemberStorage, ServedBackend } from './storage.js';
 import { type Listeners, SYSTEM } from './supervision.js';
@@ -83,7 +82,7 @@ export async function openMember(parts: OpenMemberParts): Promise<OpenMember> {
   const { peerTls: tls, connections } = listeners;
   // Unreadable keys are reported before anything is opened.
   const signer = config.jwt === undefined ? undefined : openJwtSigner(config.jwt);
-  const peerHttp = new NodeHttpClient(tls);
+  const peerHttp = peerQueries(tls);
   const knowsFormat = (url: string): Promise<boolean> =>
     peerHttp.get(url + FORMAT_PATH, ASK_FORMAT_MS).then(
       ({ status, body }) => status === 200 && Number(body) >= FORMAT_VERSION,

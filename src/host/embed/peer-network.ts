@@ -1,13 +1,14 @@
 /** The network between members, on sockets. */
 
 import type { Socket } from 'node:net';
-import type { ByteStream, HttpRequest, LogSink } from '../../base/platform/index.js';
+import type { ByteStream, HttpClient, HttpRequest, LogSink } from '../../base/platform/index.js';
 import { ChangingPeerNetwork, GrpcPeerNetwork } from '../../member/legacy/index.js';
 import type { NetworkIdentity } from '../../member/lifecycle/index.js';
 import {
   type ClusterView,
   DIAL_MS,
   EtcdPeerNetwork,
+  OutsideClient,
   type PeerCounterTable,
 } from '../../member/peer/index.js';
 import type { Peer, PeerNetwork } from '../../member/server/index.js';
@@ -16,7 +17,7 @@ import { QUOIN_VERSION } from '../../rpc/wire/index.js';
 import type { ProtocolName } from '../../store/storage/index.js';
 import { isSecure, type MemberUrl, parseMemberUrl, serverNameOf, UrlError } from '../config/urls.js';
 import { NODE_CRC32 } from '../node/checksum.js';
-import { serverClock } from '../node/clock.js';
+import { serverClock, systemClock } from '../node/clock.js';
 import { GrowingPool } from '../node/http/growing-pool.js';
 import { NodeHttpCaller } from '../node/http/http-caller.js';
 import type { HttpReply } from '../node/http/http-exchange.js';
@@ -26,6 +27,9 @@ import { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
 import { secure } from '../node/tls/connector.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
+
+/** A list of a few members takes a few kilobytes. */
+const QUERY_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface PeerNetworkSettings {
   readonly electionMs: number;
@@ -98,6 +102,12 @@ export async function dialTo(
 
 export function peerCaller(tls: ReloadingFiles | undefined): NodeHttpCaller {
   return new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, tls, signal, onAccepted));
+}
+
+/** For single queries to peer ports. Each ends within its timeout, so the client needs no closing. */
+export function peerQueries(tls: ReloadingFiles | undefined): HttpClient {
+  const limits = { isStrict: true, responseBytesMax: QUERY_BYTES_MAX };
+  return new OutsideClient({ http: peerCaller(tls), clock: systemClock }, limits);
 }
 
 /** The return type makes the compiler check that the network satisfies the member's port. */

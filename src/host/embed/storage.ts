@@ -8,8 +8,8 @@ import type { ReplaceableBackend } from '../../store/mvcc/index.js';
 import { type DataDir, IndexImageFile, openDataDir, Wal } from '../../store/storage/index.js';
 import type { ServerConfig } from '../config/server-config.js';
 import { layoutOf, mayNeedTakeover } from '../data-dir/takeover/layout.js';
-import { NodeHttpClient } from '../node/http/http-client.js';
 import { openPeerTls } from './listeners/tls-files.js';
+import { peerQueries } from './peer-network.js';
 import { closingFields } from './start-note.js';
 
 /** A backend with the parts that serving needs besides the member's. */
@@ -76,7 +76,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
       checkPeers: async (others) => {
         // The start opens the certificates again, and logs then.
         const tls = await openPeerTls(config, dataDir, { log: () => {} });
-        return oldPeerAmong(others, new NodeHttpClient(tls));
+        return oldPeerAmong(others, peerQueries(tls));
       },
     });
   }

@@ -6,6 +6,7 @@ export { DIAL_MS } from './etcd/limits.js';
 export { OutsideClient } from './etcd/outside-client.js';
 export { RepairPeerNetwork } from './etcd/repair-peer-network.js';
 export type { ClusterView } from './etcd/request-handlers.js';
+export { NO_RESPONSE, RESPONSE_TOO_LARGE, Requests, type WholeResponse } from './etcd/requests.js';
 export {
   ANNOUNCED_URLS_MAX,
   CALL_RESPONSE_BYTES_MAX,

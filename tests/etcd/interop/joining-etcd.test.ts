@@ -1,8 +1,8 @@
 /** The first start of a member that was added to a running cluster of real etcd: what it finds out there before it begins. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { peerQueries } from '../../../src/host/embed/peer-network.js';
 import { systemClock } from '../../../src/host/node/clock.js';
-import { NodeHttpClient } from '../../../src/host/node/http/http-client.js';
 import { firstStart } from '../../../src/member/lifecycle/index.js';
 import { connect } from '../../../src/programs/exports/client.js';
 import { sha1 } from '../../support/fixtures/server/member-fixture.js';
@@ -31,7 +31,7 @@ test(
       sha1,
       clock: systemClock,
       sink: { log: () => {} },
-      http: new NodeHttpClient(),
+      http: peerQueries(undefined),
     };
     await assert.rejects(
       firstStart(options, ports),

@@ -10,7 +10,7 @@ import {
   removeRestoreFolders,
   restoreFolder,
 } from '../../data-dir/backup/folders.js';
-import { NodeHttpClient } from '../../node/http/http-client.js';
+import { peerQueries } from '../peer-network.js';
 import type { MemberStorage } from '../storage.js';
 import type { FirstStartParts, OpeningPorts } from './first-start.js';
 import type { BackupParts, MemberBackup } from './member-backup.js';
@@ -60,7 +60,7 @@ export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts
   const { folders } = parts.storage;
   const isTold = restore !== undefined && !restore.isStandby && !folders.hasWal;
   const portsWith = (archive: Parameters<Opening['startPorts']>[1]): OpeningPorts => ({
-    http: new NodeHttpClient(parts.peerTls),
+    http: peerQueries(parts.peerTls),
     ...parts.opening.startPorts(parts.peerClient, archive),
   });
   if (isTold && !(await hasLostLog(parts.storage))) {

@@ -1,6 +1,6 @@
 /**
- * HTTP/1.1 GETs through `node:http` or `node:https`. Each has its own connection, since a member makes only a
- * few.
+ * HTTP/1.1 GETs of the tools and the proxy, through `node:http` or `node:https`. Each has its own connection, since they make
+ * only a few.
  */
 import { type ClientRequest, get, type IncomingMessage } from 'node:http';
 import { get as getSecurely } from 'node:https';
@@ -11,7 +11,7 @@ import { dial } from '../net/dial.js';
 import { secure } from '../tls/connector.js';
 import type { ReloadingFiles } from '../tls/reloading-files.js';
 
-/** A list of a few members takes a few kilobytes. */
+/** A member's metrics take much less. */
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
 
 /** `tls` is required for `https:` URLs. */

@@ -4,9 +4,10 @@
  */
 
 import type { HttpCaller } from '../../../base/platform/index.js';
-import { concatBytes, MalformedError } from '../../../base/stdx/index.js';
+import { EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.js';
 import { type MemberCondition, MemberReport, type MemberView } from '../../../rpc/wire/index.js';
 import { REPORT_HEADER } from '../../lifecycle/index.js';
+import { NO_RESPONSE, RESPONSE_TOO_LARGE, Requests, type WholeResponse } from '../../peer/index.js';
 import type { Member, PeerNetwork } from '../../server/index.js';
 import { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from '../http/endpoint.js';
 import { conditionInHeader } from './condition.js';
@@ -51,11 +52,14 @@ interface Contact {
 
 export class ClusterView {
   readonly #parts: ClusterViewParts;
+  readonly #requests: Requests;
   readonly #waitLimitMs: number;
   readonly #contacts = new Map<bigint, Contact>();
 
   constructor(parts: ClusterViewParts) {
     this.#parts = parts;
+    const limits = { isStrict: true, responseBytesMax: REPORT_BYTES_MAX };
+    this.#requests = new Requests({ http: parts.http, clock: parts.member.clock }, limits);
     this.#waitLimitMs = Math.max(REPORT_TIMEOUT_MS_MIN, parts.member.options.electionMs);
   }
 
@@ -141,53 +145,41 @@ export class ClusterView {
   }
 
   #ask(id: bigint, server: string, contact: Contact): void {
-    const { member, network, http } = this.#parts;
+    const { member, network } = this.#parts;
     const { clock } = member;
     const pending = { since: clock.now(), waiting: new Set<() => void>() };
     contact.pending = pending;
-    const end = (outcome: Outcome): void => {
-      timeout.cancel();
+    const isQuoin = network.programOf === undefined || network.programOf(id) === 'quoin';
+    const headers = { [CLUSTER_HEADER]: member.options.clusterId.toString(16) };
+    const path = isQuoin ? REPORT_PATH : '/version';
+    const request = {
+      method: 'GET',
+      server,
+      path,
+      headers,
+      body: EMPTY_BYTES,
+      sharesConnection: true,
+    } as const;
+    this.#requests.send(request, REPORT_TIMEOUT_FACTOR * this.#waitLimitMs, (response) => {
+      const outcome = response === NO_RESPONSE ? this.#silence() : outcomeOf(id, isQuoin, response);
       Object.assign(contact, { outcome, endedAt: clock.now(), pending: undefined });
       if (outcome.problem === '') contact.respondedAt = clock.now();
       else contact.failures++;
       for (const wake of pending.waiting) wake();
-    };
-    const abandon = (outcome: Outcome): void => {
-      call.destroy();
-      end(outcome);
-    };
-    const timeout = clock.setTimer(REPORT_TIMEOUT_FACTOR * this.#waitLimitMs, () => abandon(this.#silence()));
-    const isQuoin = network.programOf === undefined || network.programOf(id) === 'quoin';
-    const headers = { [CLUSTER_HEADER]: member.options.clusterId.toString(16) };
-    const path = isQuoin ? REPORT_PATH : '/version';
-    const chunks: Uint8Array[] = [];
-    let [status, bytes] = [0, 0];
-    let condition: MemberCondition | undefined;
-    const call = http.call(
-      { method: 'GET', server, path, headers, body: new Uint8Array(0), sharesConnection: true },
-      {
-        onHead: (code, header) => {
-          status = code;
-          condition = conditionInHeader(header(REPORT_HEADER));
-        },
-        onData: (chunk) => {
-          chunks.push(chunk);
-          bytes += chunk.length;
-          if (bytes > REPORT_BYTES_MAX) abandon({ problem: 'its report is too large' });
-        },
-        onEnd: (problem) => {
-          if (problem !== undefined) end({ problem });
-          else if (status === 503)
-            end({ problem: `it is ${condition?.phase ?? 'starting or stopping'}`, condition });
-          else if (status === 412) end({ problem: 'a member of another cluster responds at its peer URL' });
-          else end(isQuoin && status === 200 ? outcomeOf(id, concatBytes(chunks)) : { problem: '' });
-        },
-      },
-    );
+    });
   }
 }
 
-function outcomeOf(id: bigint, body: Uint8Array): Outcome {
+function outcomeOf(id: bigint, isQuoin: boolean, response: WholeResponse | string): Outcome {
+  if (response === RESPONSE_TOO_LARGE) return { problem: 'its report is too large' };
+  if (typeof response === 'string') return { problem: response };
+  const { status, body, header } = response;
+  if (status === 503) {
+    const condition = conditionInHeader(header(REPORT_HEADER));
+    return { problem: `it is ${condition?.phase ?? 'starting or stopping'}`, condition };
+  }
+  if (status === 412) return { problem: 'a member of another cluster responds at its peer URL' };
+  if (!isQuoin || status !== 200) return { problem: '' };
   try {
     const report = MemberReport.decode(body);
     if (report.status?.header?.memberId === id) return { problem: '', report };

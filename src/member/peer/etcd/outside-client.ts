@@ -5,7 +5,7 @@ import { concatBytes, decodeUtf8, EMPTY_BYTES, must, PieceWriter } from '../../.
 import type { PeerClient, SendProposal } from '../../lifecycle/index.js';
 import { MIN_CLUSTER_VERSION } from './admission.js';
 import { DIAL_MS } from './limits.js';
-import { type RequestPorts, Requests, type WholeResponse } from './requests.js';
+import { type RequestLimits, type RequestPorts, Requests, type WholeResponse } from './requests.js';
 import { writeMessage } from './write-message.js';
 
 const NO_CONTENT = 204;
@@ -15,14 +15,14 @@ const SENDER_VERSION = '3.5.0';
 
 /** The URL of a Unix socket has a path of its own, so a request's path is recognized by its name. */
 const SERVER_AND_PATH =
-  /^(.*)(\/members|\/version|\/downgrade\/enabled|\/raft\/probing|\/quoin\/peer-protocol|\/quoin\/reach\/[^/]+)$/s;
+  /^(.*)(\/members|\/version|\/downgrade\/enabled|\/raft\/probing|\/quoin\/peer-protocol|\/quoin\/format|\/quoin\/reach\/[^/]+)$/s;
 
 export class OutsideClient implements PeerClient {
   readonly #requests: Requests;
   #isStopped = false;
 
-  constructor(ports: RequestPorts) {
-    this.#requests = new Requests(ports);
+  constructor(ports: RequestPorts, limits?: RequestLimits) {
+    this.#requests = new Requests(ports, limits);
   }
 
   async get(url: string, timeoutMs: number): Promise<HttpClientResponse> {

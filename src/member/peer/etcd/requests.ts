@@ -18,13 +18,24 @@ export interface RequestPorts {
   readonly clock: Clock;
 }
 
+export interface RequestLimits {
+  readonly responseBytesMax?: number;
+  /** True if the timeout covers the whole request, however long its connection takes. */
+  readonly isStrict?: boolean;
+}
+
+export const NO_RESPONSE = 'no response in time';
+export const RESPONSE_TOO_LARGE = 'the response is too large';
+
 export class Requests {
   readonly #ports: RequestPorts;
+  readonly #limits: RequestLimits;
   /** The calls in progress, each with a function that cancels its timeout, and its continuation. */
   readonly #calls = new Map<HttpCall, { readonly cancel: () => void; readonly done: ResponseDone }>();
 
-  constructor(ports: RequestPorts) {
+  constructor(ports: RequestPorts, limits: RequestLimits = {}) {
     this.#ports = ports;
+    this.#limits = limits;
   }
 
   /**
@@ -34,6 +45,7 @@ export class Requests {
    */
   send(request: OutgoingRequest, timeoutMs: number, done: ResponseDone, isPatient = false): void {
     const { clock } = this.#ports;
+    const { responseBytesMax = CALL_RESPONSE_BYTES_MAX, isStrict = false } = this.#limits;
     const chunks: Uint8Array[] = [];
     let bytes = 0;
     let status = 0;
@@ -47,12 +59,12 @@ export class Requests {
     };
     const wait = (ms: number): void => {
       timer?.cancel();
-      timer = clock.setTimer(ms, () => end('no response in time'));
+      timer = clock.setTimer(ms, () => end(NO_RESPONSE));
     };
     const call: HttpCall = this.#ports.http.call(request, {
       onConnect: (isNew) => {
         // The wait for a connection does not count, or a long queue would time out on every connection and close it.
-        wait(isNew || isPatient ? Math.max(timeoutMs, RESPONSE_MS) : timeoutMs);
+        if (!isStrict) wait(isNew || isPatient ? Math.max(timeoutMs, RESPONSE_MS) : timeoutMs);
       },
       onHead: (code, read) => {
         status = code;
@@ -61,7 +73,7 @@ export class Requests {
       onData: (chunk) => {
         chunks.push(chunk);
         bytes += chunk.length;
-        if (bytes > CALL_RESPONSE_BYTES_MAX) end('the response is too large');
+        if (bytes > responseBytesMax) end(RESPONSE_TOO_LARGE);
       },
       onEnd: (problem) => end(problem ?? { status, header, body: concatBytes(chunks) }),
     });
