@@ -4,6 +4,7 @@
  * is counted too, and only an excess of that is refused (docs/decisions/0013-fair-shares.md).
  */
 import type { Clock } from '../../base/platform/index.js';
+import { assert } from '../../base/stdx/index.js';
 import { WindowShares } from './window-shares.js';
 
 /** A message up to this size, which is one frame of HTTP/2, needs no grant. */
@@ -142,7 +143,8 @@ export class Intake {
   /** Asks for room for a message, unless the claim has asked before. Without a grant it is `waiting` afterwards. */
   ask(claim: Claim, messageBytes: number): void {
     if (claim.state !== 'none' && claim.state !== 'lapsed') return;
-    claim.messageBytes = messageBytes;
+    // The size may come from a client's header. Whole numbers keep the sums exact.
+    claim.messageBytes = Math.ceil(messageBytes);
     const { account } = claim;
     const mayUseReserve =
       this.#isModest(account.reservedBytes + messageBytes) &&
@@ -241,6 +243,14 @@ export class Intake {
       account.waiting.add(claim);
       this.#turns.add(account);
     } else if (state !== 'none') this.#claims[state].add(claim);
+    assert(
+      this.#waitingCount > 0 === this.#turns.size > 0,
+      'an account has a turn while it has a waiting message',
+    );
+    assert(
+      this.#slow.size <= this.#claims.granted.size && account.slowCount <= this.#slow.size,
+      'a slow message has a grant',
+    );
     this.#recount(claim);
   }
 
@@ -257,6 +267,24 @@ export class Intake {
     this.#looseBytes += loose - claim.looseBytes;
     claim.reservedBytes = reserved;
     claim.looseBytes = loose;
+    this.#assertTotals(account);
+  }
+
+  #assertTotals({ reservedBytes, looseBytes }: Account): void {
+    const { granted, handled } = this.#claims;
+    assert(
+      reservedBytes >= 0 && reservedBytes <= this.#reservedBytes,
+      "an account's grants are part of the total",
+    );
+    assert(
+      looseBytes >= 0 && looseBytes <= this.#looseBytes,
+      "an account's other bytes are part of the total",
+    );
+    assert(
+      granted.size + handled.size > 0 || this.#reservedBytes === 0,
+      'only a message that is granted or handled reserves bytes',
+    );
+    assert(this.#asideBytes >= 0, 'bytes that were set aside are returned once');
   }
 
   #grant(claim: Claim): void {

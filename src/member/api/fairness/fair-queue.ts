@@ -3,6 +3,7 @@
  * are withheld from the connection's flow control, which slows the sender down before anything is refused.
  */
 import type { Clock } from '../../../base/platform/index.js';
+import { assert } from '../../../base/stdx/index.js';
 import type { ServerCall } from '../../../rpc/transport/index.js';
 import { Reason, type Refusal } from '../../../rpc/wire/index.js';
 import { EXPIRY_CHECK_MS, QUANTUM_COST, UNSWEPT_SHARE, WAITING_CALL_BYTES } from './limits.js';
@@ -30,11 +31,18 @@ export interface FairQueueOptions {
   readonly onCheck?: () => void;
 }
 
-/** The requests of one client. Times are counted in checks, because reading the clock costs more than a small request. */
+/** Times are counted in checks, because reading the clock costs more than a small request. */
+interface Entry<T> {
+  readonly item: T;
+  readonly arrivedAt: number;
+  /** What it was counted for when it arrived. */
+  readonly bytes: number;
+}
+
+/** The requests of one client. */
 interface Line<T> {
   readonly share: Share;
-  items: (T | undefined)[];
-  arrivals: number[];
+  entries: (Entry<T> | undefined)[];
   head: number;
   bytes: number;
   servedAt: number;
@@ -73,13 +81,13 @@ export class FairQueue<T extends Waiting = Waiting> {
     if (item.call.isMetered === true) this.#sweep(item.requestBytes ?? 0);
     const line = this.#lines.get(share) ?? this.#open(share);
     item.call.enter?.('queue');
-    line.items.push(item);
-    line.arrivals.push(this.#checks);
-    this.#account(line, item, 1);
+    const entry = { item, arrivedAt: this.#checks, bytes: bytesOf(item) };
+    line.entries.push(entry);
+    this.#account(line, entry, 1);
     this.#options.shares.noteDelayed(share);
     const { bytesMax, bytesNow } = this.#options;
     // If the limit has shrunk, those that wait already may stay.
-    const limit = Math.min(bytesMax, Math.max(bytesNow?.() ?? bytesMax, this.#bytes - bytesOf(item)));
+    const limit = Math.min(bytesMax, Math.max(bytesNow?.() ?? bytesMax, this.#bytes - entry.bytes));
     while (this.#bytes > limit) this.#shed(line);
     if (!this.#isChecking) this.#armCheck();
   }
@@ -96,7 +104,8 @@ export class FairQueue<T extends Waiting = Waiting> {
       );
       for (const [at, line] of lines.entries()) {
         const next = lines[at + 1]?.share;
-        for (let item = line.items[line.head]; item !== undefined; item = line.items[line.head]) {
+        for (let entry = line.entries[line.head]; entry !== undefined; entry = line.entries[line.head]) {
+          const { item } = entry;
           if (!item.call.finished && !mayRun(item)) {
             if (mayPass) break;
             return;
@@ -113,29 +122,29 @@ export class FairQueue<T extends Waiting = Waiting> {
   }
 
   #open(share: Share): Line<T> {
-    const line = { share, items: [], arrivals: [], head: 0, bytes: 0, servedAt: this.#checks };
+    const line = { share, entries: [], head: 0, bytes: 0, servedAt: this.#checks };
     this.#lines.set(share, line);
     return line;
   }
 
-  #account(line: Line<T>, item: T, sign: 1 | -1): void {
+  #account(line: Line<T>, { item, bytes }: Entry<T>, sign: 1 | -1): void {
     this.#count += sign;
-    this.#bytes += sign * bytesOf(item);
-    line.bytes += sign * bytesOf(item);
-    if (line.head === line.items.length) this.#lines.delete(line.share);
-    if (item.requestBytes !== undefined)
-      item.call.source?.withhold?.(sign * (bytesOf(item) - WAITING_CALL_BYTES));
+    this.#bytes += sign * bytes;
+    line.bytes += sign * bytes;
+    if (line.head === line.entries.length) this.#lines.delete(line.share);
+    assert(line.bytes >= 0 && line.bytes <= this.#bytes, "a line's bytes are part of the queue's");
+    assert(this.#count > 0 || (this.#bytes === 0 && this.#lines.size === 0), 'an empty queue holds nothing');
+    if (item.requestBytes !== undefined) item.call.source?.withhold?.(sign * (bytes - WAITING_CALL_BYTES));
   }
 
   #shift(line: Line<T>): void {
-    const item = line.items[line.head]!;
-    line.items[line.head++] = undefined;
-    if (line.head * 2 > line.items.length) {
-      line.items = line.items.slice(line.head);
-      line.arrivals = line.arrivals.slice(line.head);
+    const entry = line.entries[line.head]!;
+    line.entries[line.head++] = undefined;
+    if (line.head * 2 > line.entries.length) {
+      line.entries = line.entries.slice(line.head);
       line.head = 0;
     }
-    this.#account(line, item, -1);
+    this.#account(line, entry, -1);
   }
 
   /** The intake forgets a request when its call is cancelled, so the queue must not keep many of those. */
@@ -144,13 +153,11 @@ export class FairQueue<T extends Waiting = Waiting> {
     if (this.#unsweptBytes < this.#options.bytesMax * UNSWEPT_SHARE) return;
     this.#unsweptBytes = 0;
     for (const line of this.#lines.values()) {
-      const ended = line.items.filter((item) => item?.call.finished === true);
+      const ended = line.entries.filter((entry) => entry?.item.call.finished === true);
       if (ended.length === 0) continue;
-      const isKept = (_: unknown, at: number): boolean => line.items[at]?.call.finished === false;
-      line.arrivals = line.arrivals.filter(isKept);
-      line.items = line.items.filter(isKept);
+      line.entries = line.entries.filter((entry) => entry?.item.call.finished === false);
       line.head = 0;
-      for (const item of ended) this.#account(line, item!, -1);
+      for (const entry of ended) this.#account(line, entry!, -1);
     }
   }
 
@@ -161,11 +168,11 @@ export class FairQueue<T extends Waiting = Waiting> {
     if (!isLong(this.#longest))
       this.#longest = [...this.#lines.values()].reduce((a, b) => (b.bytes > a.bytes ? b : a));
     const line = isLong(newest) ? newest : this.#longest!;
-    const at = line.items.findLastIndex((item) => item?.requestBytes !== undefined);
-    const [item] = line.items.splice(at, 1) as [T];
-    line.arrivals.splice(at, 1);
-    this.#account(line, item, -1);
-    this.#refuse(line, item, Reason.TOO_MANY_REQUESTS);
+    const at = line.entries.findLastIndex((entry) => entry?.item.requestBytes !== undefined);
+    assert(at >= line.head, 'a line with bytes has a request that may be refused');
+    const [entry] = line.entries.splice(at, 1) as [Entry<T>];
+    this.#account(line, entry, -1);
+    this.#refuse(line, entry.item, Reason.TOO_MANY_REQUESTS);
   }
 
   #refuse({ share }: Line<T>, { call }: T, { code, message }: Refusal): void {
@@ -187,9 +194,10 @@ export class FairQueue<T extends Waiting = Waiting> {
 
   #expire(line: Line<T>): void {
     const { waitMsMax, standstillMsMax = waitMsMax, lateRefusal } = this.#options;
-    const msSince = (check: number): number =>
-      (this.#checks - Math.max(check, line.arrivals[line.head]!)) * EXPIRY_CHECK_MS;
-    for (let item = line.items[line.head]; item !== undefined; item = line.items[line.head]) {
+    for (let entry = line.entries[line.head]; entry !== undefined; entry = line.entries[line.head]) {
+      const { item, arrivedAt } = entry;
+      const msSince = (check: number): number =>
+        (this.#checks - Math.max(check, arrivedAt)) * EXPIRY_CHECK_MS;
       const isLate = msSince(line.servedAt) > waitMsMax || msSince(this.#servedAt) > standstillMsMax;
       if (!item.call.finished && (!isLate || item.requestBytes === undefined)) return;
       this.#shift(line);

@@ -4,6 +4,7 @@
  * iteration. A long read continues with one slice per iteration.
  */
 import type { Clock } from '../../../base/platform/index.js';
+import { assert } from '../../../base/stdx/index.js';
 import type { ServerCall } from '../../../rpc/transport/index.js';
 import { FairQueue } from './fair-queue.js';
 import {
@@ -154,7 +155,8 @@ export class ReadQueue {
     if (queued === undefined) return Number.POSITIVE_INFINITY;
     const { read, waits } = queued;
     const began = this.#clock.now();
-    if (this.#work !== queued.workSeen) waits.ms += began - waits.since!;
+    assert(waits.since !== undefined, 'a long read that has ended gets no further slice');
+    if (this.#work !== queued.workSeen) waits.ms += began - waits.since;
     this.#steps++;
     waits.since = undefined;
     const goesOn = read.step();

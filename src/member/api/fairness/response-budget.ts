@@ -7,6 +7,7 @@
  * rest. The others start again when they outgrow the quarter.
  */
 import type { Clock } from '../../../base/platform/index.js';
+import { assert } from '../../../base/stdx/index.js';
 import { type ServerCall, Status, type UnsentBytes } from '../../../rpc/transport/index.js';
 import { Reason } from '../../../rpc/wire/index.js';
 import { FairQueue, type Waiting } from './fair-queue.js';
@@ -36,6 +37,7 @@ export interface Claimant extends Waiting {
 }
 
 interface Claim {
+  /** A whole number, so that the sums are exact. */
   readonly bytes: number;
   /** True if it counts against the common quarter. */
   readonly isCommon: boolean;
@@ -120,7 +122,7 @@ export class ResponseBudget {
     this.#remove(call);
     const isNoLongerLargest = call === this.#largest && this.#fitsCommon(bytes);
     if (isNoLongerLargest) this.#largest = undefined;
-    this.#set(call, { bytes, isCommon: claim.isCommon || isNoLongerLargest });
+    this.#set(call, { bytes: Math.ceil(bytes), isCommon: claim.isCommon || isNoLongerLargest });
   }
 
   /** Ends the call's claim, and returns its size. */
@@ -135,6 +137,11 @@ export class ResponseBudget {
     this.#claims.delete(call);
     this.#claimedBytes -= claim.bytes;
     if (claim.isCommon) this.#commonBytes -= claim.bytes;
+    assert(
+      this.#commonBytes >= 0 && this.#commonBytes <= this.#claimedBytes,
+      'the common bytes are part of the claims',
+    );
+    assert(this.#claims.size > 0 || this.#claimedBytes === 0, 'without claims no bytes are claimed');
     return claim.bytes;
   }
 
@@ -172,11 +179,12 @@ export class ResponseBudget {
       this.#largest = call;
     }
     this.#remove(call);
-    this.#set(call, { bytes, isCommon: mayGrow && call !== this.#largest });
+    this.#set(call, { bytes: Math.ceil(bytes), isCommon: mayGrow && call !== this.#largest });
     return true;
   }
 
   #set(call: ServerCall, claim: Claim): void {
+    assert(!claim.isCommon || call !== this.#largest, 'the largest response is outside the common quarter');
     this.#claims.set(call, claim);
     this.#claimedBytes += claim.bytes;
     if (claim.isCommon) this.#commonBytes += claim.bytes;

@@ -4,7 +4,7 @@
  * common limit, leave the log its room on the volume, and are closed if their clients stop reading.
  */
 import type { Clock, TemporaryFile, TemporaryFiles, Timer } from '../../../base/platform/index.js';
-import { noteActivity, type PieceFile } from '../../../base/stdx/index.js';
+import { assert, noteActivity, type PieceFile } from '../../../base/stdx/index.js';
 import type { ServerCall } from '../../../rpc/transport/index.js';
 import { FairQueue, type Waiting } from './fair-queue.js';
 import {
@@ -202,6 +202,11 @@ export class ResponseFiles {
     this.usedBytes -= file.sizeBytes;
     this.#unflushedBytes -= file.unflushedBytes;
     file.unflushedBytes = 0;
+    assert(
+      this.#unflushedBytes >= 0 && this.#unflushedBytes <= this.usedBytes,
+      'unflushed bytes are in open files',
+    );
+    assert(this.#open.size > 0 || this.usedBytes === 0, 'without files no bytes are used');
     if (this.#open.size > 0 || this.#queue.count > 0) return;
     this.#timer?.cancel();
     this.#timer = undefined;

@@ -2,6 +2,7 @@
  * Measures how much of the member each client has used recently. A client is one user on one connection. The
  * connections of a user count together, so that opening more of them gains nothing.
  */
+import { assert } from '../../../base/stdx/index.js';
 import type { ServerCall } from '../../../rpc/transport/index.js';
 import { LIGHT_FACTOR, PERIOD_COST, PROTECTED_PERIODS, SETTLING_PERIODS, SHARES_MAX } from './limits.js';
 
@@ -118,8 +119,8 @@ export class Shares {
     this.charge(share, 1);
   }
 
-  /** `cost` must be positive. */
   charge(share: Share, cost: number): void {
+    assert(cost > 0, 'a cost is positive, so that a listed share has some usage');
     if (share.usage === 0) this.#list(share);
     share.lastPeriod = this.#period;
     share.cost += cost;

@@ -3,7 +3,7 @@
  * The limit is wide while the clients are alike, and narrow while a light client is active beside heavy ones.
  */
 import type { Clock, Phase } from '../../../base/platform/index.js';
-import { discardPieces, heldBytesOfPieces, type Piece } from '../../../base/stdx/index.js';
+import { assert, discardPieces, heldBytesOfPieces, type Piece } from '../../../base/stdx/index.js';
 import type { ServerCall } from '../../../rpc/transport/index.js';
 import { Reason } from '../../../rpc/wire/index.js';
 import type { Waiter } from '../../server/index.js';
@@ -125,8 +125,9 @@ export class WriteGate {
     return isLight && share.writeLoad + cost <= LIGHT_WRITE_LOAD_MAX && !this.#queue.has(share);
   }
 
-  /** `cost` must be a whole number. Returns the waiter for the proposal. */
+  /** Returns the waiter for the proposal. */
   pass(call: ServerCall, share: Share, cost: number): Waiter {
+    assert(Number.isInteger(cost), 'a cost is a whole number, so that the load returns to zero');
     const passed = new Passed(this, call, share, cost, this.#term);
     this.#load += cost;
     share.writeLoad += cost;
@@ -148,6 +149,7 @@ export class WriteGate {
     const { call, share, cost } = passed;
     if (passed.term === this.#term) this.#load -= cost;
     share.writeLoad -= cost;
+    assert(this.#load >= 0 && share.writeLoad >= 0, 'a write leaves the gate once');
     if (passed === this.#timed) this.#noteLatency(this.#parts.clock.now() - this.#timedAt);
     this.#schedule();
     return this.#parts.room.endWrite(call, responseBytes);

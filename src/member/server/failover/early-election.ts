@@ -6,6 +6,7 @@
  * This only chooses when an ordinary pre-vote begins. If it fails, Raft's own timeout follows.
  */
 import type { Clock, LogSink, Timer } from '../../../base/platform/index.js';
+import { assert, must } from '../../../base/stdx/index.js';
 import { type Message, NOBODY, type NodeId, type RaftNode } from '../../../raft/index.js';
 import type { LogWriter } from '../log/log-writer.js';
 import type { PeerNetwork } from '../peer-network.js';
@@ -152,7 +153,9 @@ export class EarlyElection {
       voters.includes(node.id) &&
       writer.stalledMs(clock.now()) < STALLED_HEARTBEATS * this.#options.heartbeatMs;
     const peers = canVote ? voters.filter(takesPart) : [];
-    return { peers, needed: Math.max(1, Math.floor(voters.length / 2)) };
+    const needed = Math.max(1, Math.floor(voters.length / 2));
+    assert(2 * (needed + 1) > voters.length, 'the needed voters and this one are a majority');
+    return { peers, needed };
   }
 
   #report(): void {
@@ -182,12 +185,16 @@ export class EarlyElection {
     if (hasWaited || reports.length === peers.length) return this.#campaign(loss);
     loss.timer ??= clock.setTimer(STRAGGLER_HEARTBEATS * heartbeatMs, () => {
       loss.timer = undefined;
-      advance(() => this.#decide(true));
+      advance(() => {
+        assert(loss === this.#loss, 'the wait for other voters ends with its loss');
+        this.#decide(true);
+      });
     });
   }
 
   #campaign({ closedAt }: Loss): void {
     const { node, sink } = this.#parts;
+    assert(!this.#hasChosen, 'a member chooses one candidate for each loss of its leader');
     this.#hasChosen = true;
     if (closedAt !== undefined) this.#expect();
     sink.log('info', 'a majority has lost the leader; starting an election', {
@@ -199,7 +206,10 @@ export class EarlyElection {
   }
 
   #expect(): void {
-    const { closedAt } = this.#loss!;
-    this.#expectedUntil = closedAt! + this.#options.electionMs / 2;
+    const closedAt = must(
+      this.#loss?.closedAt,
+      'only a refused connection begins an election before the timeout',
+    );
+    this.#expectedUntil = closedAt + this.#options.electionMs / 2;
   }
 }

@@ -6,7 +6,8 @@
  * (docs/decisions/0017-failover.md).
  */
 import type { Clock } from '../../../base/platform/index.js';
-import { EntryKind, type Message, type NodeId, type RaftNode } from '../../../raft/index.js';
+import { assert } from '../../../base/stdx/index.js';
+import { EntryKind, type Message, NOBODY, type NodeId, type RaftNode } from '../../../raft/index.js';
 import { Reason, type Refusal } from '../../../rpc/wire/index.js';
 import type { StateMachine } from '../../../store/state-machine/index.js';
 import type { PeerNetwork } from '../peer-network.js';
@@ -90,6 +91,8 @@ export class ProposalRetries {
     const { node, clock, network, entries } = this.#parts;
     if (proposals.length === 0 || entries.name !== 'etcd') return;
     const { term, leader } = node;
+    assert(leader !== NOBODY, 'Raft accepts a batch only with a leader');
+    assert(term >= (this.#sent.at(-1)?.term ?? 0), 'the batches are in the order of their terms');
     const connectedSince = isBound ? undefined : network.connectedSince(leader);
     const batch = {
       sentAt: clock.now(),
@@ -173,6 +176,7 @@ export class ProposalRetries {
     if (this.#late.length === 0) return;
     this.#late = this.#late.filter(this.#isAwaited);
     for (const batch of this.#late) {
+      assert(!batch.isBound, 'a bound batch is settled in its turn');
       const since = network.connectedSince(batch.leader);
       const isConnected = since !== undefined && since === batch.connectedSince;
       if (isConnected || batch.term >= machine.appliedTerm) continue;

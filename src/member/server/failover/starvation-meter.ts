@@ -3,6 +3,7 @@
  * neighbour and swapping all look like that. The meter costs nothing until a tick is late.
  */
 import type { Clock, Processor, Timer } from '../../../base/platform/index.js';
+import { assert } from '../../../base/stdx/index.js';
 import {
   LATE_TICK_MS,
   SAMPLE_MS,
@@ -47,6 +48,7 @@ export class StarvationMeter {
 
   /** Samples one window, which follows `windows` starved ones. */
   #watch(windows: number): void {
+    assert(this.#timer === undefined, 'one window is sampled at a time');
     const clock = this.#clock;
     const [began, used] = [clock.now(), this.#processor.usedMs()];
     let [sampledAt, delayMs] = [began, 0];

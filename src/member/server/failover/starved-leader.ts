@@ -3,6 +3,7 @@
  * Comparing delays would not do: under equal limits the leader is always the slowest member, because it has the most work.
  */
 import type { Clock, LogSink, Processor } from '../../../base/platform/index.js';
+import { assert } from '../../../base/stdx/index.js';
 import type { NodeId, RaftNode } from '../../../raft/index.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { CpuRequestNotice, CpuResponseNotice } from './failover-network.js';
@@ -115,6 +116,7 @@ export class StarvedLeader {
     const { node, sink } = this.#parts;
     const { request } = search;
     if (request === undefined) return false;
+    assert(windows > request.windows, 'a response is judged within the same run of starved windows');
     if (request.cpuShare === undefined && windows === request.windows + 1) return true;
     search.request = undefined;
     const offered = request.cpuShare ?? 0;
@@ -132,6 +134,8 @@ export class StarvedLeader {
   /** Asks one follower at a time, so that a majority keeps its CPU time. One that is behind would hold up the transfer. */
   #ask(search: Search, { windows }: Starvation): void {
     const { node, clock, network } = this.#parts;
+    assert(search.request === undefined, 'one follower is asked at a time');
+    assert(node.role === 'leader' && node.term === search.term, 'a search belongs to the leader of its term');
     if (clock.now() < search.pausedUntil) return;
     const [best] = node
       .status()
