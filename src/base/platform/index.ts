@@ -16,7 +16,13 @@ export type {
 } from './http-exchange.js';
 export { SlowRequestLines } from './log-limit.js';
 export type { LogLevel, LogSink, Progress } from './log-sink.js';
-export { bytesText, databaseSizeFields, defragmentationFields, durationText } from './log-text.js';
+export {
+  bytesText,
+  databaseSizeFields,
+  defragmentationFields,
+  durationText,
+  goDuration,
+} from './log-text.js';
 export type { PasswordHasher } from './password-hasher.js';
 export type { Processor } from './processor.js';
 export type { Random } from './random.js';

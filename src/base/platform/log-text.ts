@@ -1,21 +1,31 @@
 /** Times and sizes as Go prints them into etcd's log. */
 
-const MINUTE_SECONDS = 60;
-const HOUR_SECONDS = 3600;
+/** A duration as Go prints it, to the nanosecond: `250ns`, `3.987166ms`, `1m2.5s`, `2h0m0s`. */
+export function goDuration(ms: number): string {
+  const ns = Math.round(ms * 1e6);
+  if (ns < 0) return `-${goDuration(-ms)}`;
+  if (ns < 1000) return ns === 0 ? '0s' : `${ns}ns`;
+  if (ns < 1e6) return `${decimal(ns, 1e3)}µs`;
+  if (ns < 1e9) return `${decimal(ns, 1e6)}ms`;
+  const minutes = Math.floor(ns / 6e10);
+  const seconds = `${decimal(ns - minutes * 6e10, 1e9)}s`;
+  if (minutes === 0) return seconds;
+  return minutes < 60 ? `${minutes}m${seconds}` : `${Math.floor(minutes / 60)}h${minutes % 60}m${seconds}`;
+}
 
-/** A Go duration: `512µs`, `16.532ms`, `1.5s`, `2h0m0s`. */
+/** Without zeros at the end. */
+function decimal(ns: number, unit: number): string {
+  const digits = String(unit).length - 1;
+  const fraction = String(ns % unit)
+    .padStart(digits, '0')
+    .replace(/0+$/, '');
+  const whole = Math.floor(ns / unit);
+  return fraction === '' ? String(whole) : `${whole}.${fraction}`;
+}
+
+/** The same for the log, rounded to the microsecond. */
 export function durationText(ms: number): string {
-  const micros = Math.round(ms * 1000);
-  if (micros === 0) return '0s';
-  if (micros < 0) return `-${durationText(-ms)}`;
-  if (micros < 1000) return `${micros}µs`;
-  if (micros < 1_000_000) return `${micros / 1000}ms`;
-  const seconds = micros / 1_000_000;
-  if (seconds < MINUTE_SECONDS) return `${seconds}s`;
-  const rest = Math.round((seconds % MINUTE_SECONDS) * 1e6) / 1e6;
-  const minutes = Math.floor((seconds % HOUR_SECONDS) / MINUTE_SECONDS);
-  const hours = Math.floor(seconds / HOUR_SECONDS);
-  return `${hours > 0 ? `${hours}h` : ''}${minutes}m${rest}s`;
+  return goDuration(Math.round(ms * 1000) / 1000);
 }
 
 const UNITS = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const;

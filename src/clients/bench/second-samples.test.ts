@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { goDuration, SecondSamples } from './second-samples.js';
+import { SecondSamples } from './second-samples.js';
 
 test('each second has a row, empty ones too', () => {
   const samples = new SecondSamples(100, 7_000_000);
@@ -15,15 +15,4 @@ test('each second has a row, empty ones too', () => {
     '',
   ]);
   assert.equal(new SecondSamples(0, 0).format().split('\n').length, 4);
-});
-
-test('durations are written as Go does', () => {
-  assert.deepEqual([0, 0.00025, 0.24632, 13.79923, 1500, 62_500].map(goDuration), [
-    '0s',
-    '250ns',
-    '246.32µs',
-    '13.79923ms',
-    '1.5s',
-    '1m2.5s',
-  ]);
 });

@@ -2,6 +2,7 @@
  * Latency and throughput second by second, for `--sample`: a CSV in the form of etcd's benchmark, with latencies as
  * Go prints durations. Seconds in which nothing was answered have a row of zeros.
  */
+import { goDuration } from '../../base/platform/index.js';
 
 interface Second {
   count: number;
@@ -48,15 +49,3 @@ export class SecondSamples {
 }
 
 const NOTHING: Second = { count: 0, minMs: 0, maxMs: 0, sumMs: 0 };
-
-/** As Go's `time.Duration` prints it: `246.32µs`, `13.79923ms`, `1.5s`, `1m2.5s`; to the nanosecond. */
-export function goDuration(ms: number): string {
-  const nanos = Math.round(ms * 1e6);
-  if (nanos === 0) return '0s';
-  if (nanos < 1e3) return `${nanos}ns`;
-  if (nanos < 1e6) return `${nanos / 1e3}\u00b5s`;
-  if (nanos < 1e9) return `${nanos / 1e6}ms`;
-  const minutes = Math.floor(nanos / 60e9);
-  const seconds = (nanos - minutes * 60e9) / 1e9;
-  return minutes === 0 ? `${seconds}s` : `${minutes}m${seconds}s`;
-}

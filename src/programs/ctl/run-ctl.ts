@@ -1,6 +1,7 @@
 /** The tool's main function: finds the command, reads flags and variables, runs it, and says how it ended. */
 import { basename } from 'node:path';
 import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../../base/flags/pflag.js';
+import { goDuration } from '../../base/platform/index.js';
 import { CommandError } from '../tool/command-error.js';
 import { CATALOG } from './catalog.js';
 import { Call, type Command, type Program } from './command.js';
@@ -9,7 +10,6 @@ import { isEtcdError, messageOf } from './failures.js';
 import { findCommand, type Listed } from './find-command.js';
 import { connectionWords, GLOBAL_FLAGS, variableOf, withEnvironment } from './global-flags.js';
 import { commandHelp, overview } from './help.js';
-import { goDuration } from './print/duration.js';
 import { InterruptedError, type Terminal } from './terminal.js';
 
 type Called = Omit<Program, 'words'>;

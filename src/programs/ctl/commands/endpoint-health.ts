@@ -1,3 +1,4 @@
+import { goDuration } from '../../../base/platform/index.js';
 import type { RpcClient } from '../../../host/node/client/rpc-client.js';
 import { AlarmType } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
@@ -5,7 +6,6 @@ import { goQuoted } from '../../tool/go-text.js';
 import { arrayJson, jsonText, objectJson } from '../../tool/json.js';
 import { type Call, type Command, option } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
-import { goDuration } from '../print/duration.js';
 import { field } from '../print/fields.js';
 
 interface Health {
