@@ -7,7 +7,7 @@ import { assert, DamageError, must } from '../../base/stdx/index.js';
 import { DataDirError } from '../../store/storage/index.js';
 import { DivergedError } from '../server/index.js';
 import { lackOfConsent } from './autopilot/consent.js';
-import { Brake } from './brake.js';
+import { Backoff } from './backoff.js';
 import type { CopyNote } from './copies.js';
 import { REPAIR_TIMEOUT_MS, RETRY_PAUSE_MS_MAX, WAIT_LOG_MS } from './limits.js';
 import type { IdlePorts, Shared } from './ports.js';
@@ -24,7 +24,7 @@ export interface RecoveryParts extends Shared, IdlePorts {
   /** The peer URLs of the other members according to the settings. */
   readonly listedUrls: readonly string[];
   /** Counts the repairs and new IDs of this process. */
-  readonly recoveries: Brake;
+  readonly recoveries: Backoff;
 }
 
 const isDiskFull = (error: unknown): error is DiskError =>
@@ -35,7 +35,7 @@ export class Recovery {
   readonly #parts: RecoveryParts;
   readonly #waits: CancellableWait;
   readonly #poller: PeerPoller;
-  readonly #retries: Brake;
+  readonly #retries: Backoff;
   #loggedAt = Number.NEGATIVE_INFINITY;
   #stopRepair: (() => Promise<void>) | undefined;
 
@@ -44,7 +44,7 @@ export class Recovery {
     this.#parts = parts;
     this.#waits = new CancellableWait(clock, sink);
     this.#poller = new PeerPoller(parts.client, this.#waits);
-    this.#retries = new Brake(clock, electionMs / 2, RETRY_PAUSE_MS_MAX);
+    this.#retries = new Backoff(clock, electionMs / 2, RETRY_PAUSE_MS_MAX);
     closing.add(() => this.#stopRepair?.());
     closing.add(() => this.#waits.stop());
     if (closing.hasBegun) this.#waits.stop();
@@ -60,7 +60,7 @@ export class Recovery {
   /** Rejects with {@link DataDirError}, whose message has the remedy, if the member can neither repair itself nor get a new ID. */
   async repair(damage: DamageError): Promise<void> {
     const { report, actions, intention, isForced, files } = this.#parts;
-    await this.#brake(damage.message);
+    await this.#backOff(damage.message);
     for (;;) {
       report.note('repairing', damage.message);
       try {
@@ -90,7 +90,7 @@ export class Recovery {
   async rejoin(): Promise<boolean> {
     const { intention, files } = this.#parts;
     const reason = 'the cluster has removed its id';
-    await this.#brake(reason);
+    await this.#backOff(reason);
     const assessment = await this.#assessFiles(undefined);
     while (intention?.wantsRejoining === true) {
       const lack = await this.#setAside(assessment, reason);
@@ -103,7 +103,7 @@ export class Recovery {
     return false;
   }
 
-  async #brake(cause: string): Promise<void> {
+  async #backOff(cause: string): Promise<void> {
     const { recoveries } = this.#parts;
     const { count, pauseMs } = recoveries;
     if (pauseMs > 0) {

@@ -7,7 +7,7 @@ import { assert, DamageError, encodeUtf8, toHex } from '../../base/stdx/index.js
 import { AutomaticActions, ContradictionError } from '../server/index.js';
 import { Intention } from './autopilot/intention.js';
 import { type AutopilotSettings, type MemberList, urlsOf } from './autopilot/settings.js';
-import { Brake } from './brake.js';
+import { Backoff } from './backoff.js';
 import { Closing } from './closing.js';
 import { Conflicts } from './history/conflicts.js';
 import { History } from './history/history.js';
@@ -64,8 +64,8 @@ export class Supervisor<Files extends MemberFiles> {
   readonly #settings: SupervisorSettings;
   readonly #ports: SupervisorPorts<Files>;
   readonly #intention: Intention | undefined;
-  readonly #recoveries: Brake;
-  readonly #waits: Brake;
+  readonly #recoveries: Backoff;
+  readonly #waits: Backoff;
   readonly #end: (end: ServerEnd) => void;
   /** Each opening of the member, and each recovery, has its own. */
   #closing = new Closing();
@@ -82,8 +82,8 @@ export class Supervisor<Files extends MemberFiles> {
     this.#ports = ports;
     this.#intention = intention;
     this.#isForced = settings.forceNewCluster;
-    this.#recoveries = new Brake(clock, settings.electionMs, RECOVERY_PAUSE_MS_MAX);
-    this.#waits = new Brake(clock, settings.electionMs, RETRY_PAUSE_MS_MAX);
+    this.#recoveries = new Backoff(clock, settings.electionMs, RECOVERY_PAUSE_MS_MAX);
+    this.#waits = new Backoff(clock, settings.electionMs, RETRY_PAUSE_MS_MAX);
     this.actions = new AutomaticActions(clock, sink);
     this.report = new OwnReport({
       instance: toHex(random.bytes(12)),

@@ -1,5 +1,4 @@
 export { AddressBook } from './address-book.js';
-export { BackOff } from './back-off.js';
 export { EtcdPeerNetwork, type EtcdPeerNetworkOptions } from './etcd/etcd-peer-network.js';
 export type { IncomingRequest, PeerResponse, Respond } from './etcd/incoming-request.js';
 export { DIAL_MS } from './etcd/limits.js';
@@ -20,4 +19,5 @@ export { LostPeers } from './lost-peers.js';
 export { noteEnd, PeerCounters, PeerCounterTable, SnapshotCounters } from './peer-counters.js';
 export { PeerLog } from './peer-log.js';
 export { readRaftMessage, writeRaftMessage } from './raft-message.js';
+export { ReconnectDelay } from './reconnect-delay.js';
 export { RenewalBatches } from './renewal-batches.js';

@@ -15,6 +15,7 @@ import { type Entry, EntryKind, type RaftNode } from '../../raft/index.js';
 import { type Refusal, ReplicatedRequestView, RequestKind } from '../../rpc/wire/index.js';
 import type { StateMachine } from '../../store/state-machine/index.js';
 import { AppliedLog } from './applied-logging.js';
+import type { BatchTimes } from './batch-times.js';
 import { ContradictionError, type MemberHistory } from './history/member-history.js';
 import {
   RESPONSE_BYTES_KEPT,
@@ -29,7 +30,6 @@ import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { PeerNetwork } from './peer-network.js';
 import type { Proposals } from './proposals.js';
 import type { EntryFormat } from './protocol.js';
-import type { Timeline } from './timeline.js';
 import type { Waiter } from './waiter.js';
 
 /** gRPC's status code. */
@@ -45,7 +45,7 @@ export interface ApplierParts {
   readonly observer?: MemberObserver | undefined;
   readonly history?: MemberHistory | undefined;
   readonly network?: Pick<PeerNetwork, 'historyOf'>;
-  readonly timeline?: Timeline;
+  readonly times?: BatchTimes;
 }
 
 export interface ApplierOptions {
@@ -69,7 +69,7 @@ export class Applier {
   observer: MemberObserver | undefined;
   readonly #history: MemberHistory | undefined;
   readonly #network: ApplierParts['network'];
-  readonly #timeline: Timeline | undefined;
+  readonly #times: BatchTimes | undefined;
   readonly #appliedLog: AppliedLog;
   readonly #warningMs: number;
   readonly #pauseMs: number;
@@ -109,7 +109,7 @@ export class Applier {
     this.observer = parts.observer;
     this.#history = parts.history;
     this.#network = parts.network;
-    this.#timeline = parts.timeline;
+    this.#times = parts.times;
     this.#appliedLog = new AppliedLog(parts.machine, parts.sink);
     this.#warningMs = options.warningApplyMs ?? WARNING_APPLY_MS_DEFAULT;
     this.#pauseMs = options.applyPauseMs ?? 0;
@@ -250,7 +250,7 @@ export class Applier {
       return true;
     }
     this.#responses++;
-    waiter.enter?.('apply', this.#timeline?.timesOf(entry.index));
+    waiter.enter?.('apply', this.#times?.timesOf(entry.index));
     const response = this.#response;
     response.reset();
     const refusal = machine.apply(entry, request, response);

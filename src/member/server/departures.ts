@@ -8,6 +8,7 @@
  */
 import type { Clock } from '../../base/platform/index.js';
 import { Reason, type Refusal } from '../../rpc/wire/index.js';
+import type { Period } from './batch-times.js';
 import {
   CATCH_UP_MS_MAX,
   CATCH_UP_MS_MIN,
@@ -17,7 +18,6 @@ import {
   PAUSE_MS_MIN,
   PROPOSAL_GAP_MS,
 } from './limits.js';
-import type { Period } from './timeline.js';
 import type { Requester } from './waiter.js';
 
 export interface ClientSockets {

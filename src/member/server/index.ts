@@ -1,5 +1,6 @@
 export { type ApplyCount, ApplyCounters } from './apply-counters.js';
 export { type AutomaticAction, AutomaticActions } from './automatic-actions.js';
+export type { AppendTimes, BatchTimes, Periods } from './batch-times.js';
 export type {
   FailoverNetwork,
   FailoverReceiver,
@@ -77,5 +78,4 @@ export { PacedChunks } from './snapshot/paced-chunks.js';
 export { recoverStaged } from './snapshot/snapshot-receiver.js';
 export { MemorySpool, type OpenSpool, type Spool } from './snapshot/spool.js';
 export { type SnapshotIntakeParts, type StagedState, StateStaging } from './snapshot/state-staging.js';
-export type { AppendTimes, Periods, Timeline } from './timeline.js';
 export type { Waiter } from './waiter.js';

@@ -239,7 +239,7 @@ export const COMPARED_ENTRY_STEPS_MAX = 64;
 /** So many appends wait while that request is compared. Further ones are dropped, and the leader sends them again. */
 export const HELD_APPENDS_MAX = 16;
 
-/** The timeline keeps this many periods of each kind, and none that is shorter than a timer's ordinary delay. */
+/** A member remembers this many periods of each kind, and none that is shorter than a timer's ordinary delay. */
 export const PERIODS_MAX = 256;
 export const PERIOD_MS_MIN = 10;
 

@@ -18,6 +18,7 @@ import { Reason, type Refusal } from '../../rpc/wire/index.js';
 import type { Credentials } from '../../store/auth/index.js';
 import type { HeaderWriter, StateMachine } from '../../store/state-machine/index.js';
 import { Applier } from './applier.js';
+import { BatchTimes } from './batch-times.js';
 import { Departures } from './departures.js';
 import type { MemberDescription } from './description.js';
 import { Failover } from './failover/failover.js';
@@ -42,7 +43,6 @@ import { isTooLarge } from './request-limit.js';
 import { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 import { holdsNewestState, isSoleVoter } from './sole-voter.js';
 import { Ticker } from './ticker.js';
-import { Timeline } from './timeline.js';
 import { UpdateHandler } from './update-handler.js';
 import type { Waiter } from './waiter.js';
 
@@ -54,7 +54,7 @@ export class Member {
   readonly header: HeaderWriter;
   readonly clock: Clock;
   readonly counters: MemberCounters;
-  readonly timeline: Timeline;
+  readonly times: BatchTimes;
   readonly reconfiguration: Reconfiguration;
   readonly leases: LeaseKeeper;
   readonly guard: StorageGuard;
@@ -84,9 +84,9 @@ export class Member {
   readonly #events: MemberEvents;
 
   constructor(options: MemberOptions, given: MemberParts) {
-    this.timeline = new Timeline(given.clock, given.protocol.entries);
-    const { timeline } = this;
-    const parts = { ...given, ...given.protocol, timeline, network: given.network ?? NO_NETWORK };
+    this.times = new BatchTimes(given.clock, given.protocol.entries);
+    const { times } = this;
+    const parts = { ...given, ...given.protocol, times, network: given.network ?? NO_NETWORK };
     const { counters } = parts;
     this.options = options;
     this.counters = counters;
@@ -179,7 +179,7 @@ export class Member {
       writer: this.#writer,
       applier: this.#applier,
       proposals: this.#proposals,
-      timeline: this.timeline,
+      times: this.times,
       reads: this.#reads,
       retries: this.#failover?.retries,
       snapshots: this.#snapshots,
@@ -201,7 +201,7 @@ export class Member {
       reconfiguration: this.reconfiguration,
       writer: this.#writer,
       maintenance: this.maintenance,
-      timeline: this.timeline,
+      times: this.times,
       guard: (work) => {
         if (!this.#stopped) this.#guard(work);
       },
@@ -212,7 +212,7 @@ export class Member {
   #newTicker(): Ticker {
     return new Ticker(this.options, {
       clock: this.clock,
-      stalls: this.timeline.stalls,
+      stalls: this.times.stalls,
       departures: this.departures,
       isQuietAndAlone: () => this.maintenance.isTrickle && this.machine.cluster.list().length === 1,
       isQuietFollower: () =>
@@ -487,7 +487,7 @@ export class Member {
   #noteLeader(leader: NodeId): void {
     const now = this.clock.now();
     this.#ticker.endRest();
-    this.timeline.noteLeader(leader, this.options.memberId, this.#ticker.heartbeatAt);
+    this.times.noteLeader(leader, this.options.memberId, this.#ticker.heartbeatAt);
     // The leader that was asked for a read index may be gone.
     if (this.#leadership.note(leader, now)) this.#reads.reask(now);
     this.#publication.noteLeader();

@@ -4,6 +4,7 @@
  */
 import type { Clock } from '../../base/platform/index.js';
 import { NOBODY, type RaftNode } from '../../raft/index.js';
+import type { BatchTimes, Periods } from './batch-times.js';
 import type { Departures } from './departures.js';
 import type { ProposalRetries } from './failover/proposal-retries.js';
 import type { LogWriter } from './log/log-writer.js';
@@ -11,7 +12,6 @@ import type { StateMaintenance } from './maintenance/state-maintenance.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Proposals } from './proposals.js';
 import type { ReadBarrier } from './read-barrier.js';
-import type { Periods, Timeline } from './timeline.js';
 
 export interface RequestBatcherParts {
   readonly node: RaftNode;
@@ -23,7 +23,7 @@ export interface RequestBatcherParts {
   readonly reconfiguration: Reconfiguration;
   readonly writer: LogWriter;
   readonly maintenance: StateMaintenance;
-  readonly timeline: Timeline;
+  readonly times: BatchTimes;
   /** Runs the work unless the member has stopped, and fails the member if it throws. */
   guard(work: () => void): void;
   /** Carries out Raft's updates. */
@@ -65,12 +65,12 @@ export class RequestBatcher {
   flush(): void {
     this.#askForReads();
     if (this.#mayPropose()) this.#propose();
-    else this.#noteHold(this.#waitsForBackend() ? this.#parts.timeline.backendWaits : undefined);
+    else this.#noteHold(this.#waitsForBackend() ? this.#parts.times.backendWaits : undefined);
     if (this.#parts.node.hasUpdate()) this.#parts.process();
   }
 
   #propose(): void {
-    const { node, clock, proposals, departures, retries, reconfiguration, timeline } = this.#parts;
+    const { node, clock, proposals, departures, retries, reconfiguration, times } = this.#parts;
     const route = retries?.route() ?? 'unbound';
     if (route === 'wait') return this.#relay();
     const now = clock.now();
@@ -87,8 +87,8 @@ export class RequestBatcher {
     const result = node.step({ kind: 'propose', entries, isBound });
     if (result === 'ok') retries?.noteSent(batch, isBound);
     else proposals.putBack(batch);
-    if (result === 'transferring') this.#noteHold(timeline.transfers);
-    else this.#noteHold(result === 'ok' ? undefined : timeline.quorumWaits);
+    if (result === 'transferring') this.#noteHold(times.transfers);
+    else this.#noteHold(result === 'ok' ? undefined : times.quorumWaits);
   }
 
   #noteHold(hold: Periods | undefined): void {

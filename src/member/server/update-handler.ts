@@ -15,6 +15,7 @@ import {
   type Update,
 } from '../../raft/index.js';
 import type { Applier } from './applier.js';
+import type { BatchTimes } from './batch-times.js';
 import type { ProposalRetries } from './failover/proposal-retries.js';
 import type { LogWriter, WriteOrder } from './log/log-writer.js';
 import type { StateMaintenance } from './maintenance/state-maintenance.js';
@@ -25,7 +26,6 @@ import type { PeerNetwork } from './peer-network.js';
 import type { Proposals } from './proposals.js';
 import type { ReadBarrier } from './read-barrier.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
-import type { Timeline } from './timeline.js';
 
 export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | 'machine'> {
   readonly network: PeerNetwork;
@@ -33,7 +33,7 @@ export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | '
   readonly applier: Applier;
   readonly proposals: Proposals;
   readonly reads: ReadBarrier;
-  readonly timeline: Timeline;
+  readonly times: BatchTimes;
   readonly retries: ProposalRetries | undefined;
   readonly snapshots: SnapshotExchange;
   readonly maintenance: StateMaintenance;
@@ -86,10 +86,10 @@ export class UpdateHandler {
 
   /** Most lists of an update are empty, and in a quiet member's unoptimized code even an empty loop costs several calls. */
   #carryOut(update: Update): void {
-    const { node, proposals, timeline } = this.#parts;
+    const { node, proposals, times } = this.#parts;
     if (update.softState !== null) this.#parts.onLeader(update.softState.leader);
     if (update.entries.length > 0 || update.hardState !== null || update.snapshot !== null)
-      timeline.noteUpdate(update, node.role === 'leader', proposals.waitingCount > 0);
+      times.noteUpdate(update, node.role === 'leader', proposals.waitingCount > 0);
     if (update.entries.length > 0) this.#parts.maintenance.pacing.noteAppended(update.entries[0]!.index);
     if (update.messages.length > 0) for (const message of update.messages) this.#send(message);
     this.#order(update);
@@ -156,7 +156,7 @@ export class UpdateHandler {
     for (const { hardState, entries, snapshot, append } of orders) {
       if (snapshot !== null) this.#install(snapshot);
       this.#parts.log.append(entries);
-      this.#parts.timeline.noteDurable(entries, now);
+      this.#parts.times.noteDurable(entries, now);
       if (hardState !== null) this.#parts.log.setHardState(hardState);
       if (append !== null) this.#acknowledge(append);
     }
@@ -185,7 +185,7 @@ export class UpdateHandler {
       'Raft learns the index that the state has reached',
     );
     this.#parts.node.step({ kind: 'applied', index: last.index });
-    this.#parts.timeline.noteApplied(last.index);
+    this.#parts.times.noteApplied(last.index);
     this.#parts.maintenance.pacing.noteApplied(last.index);
     this.#parts.maintenance.noteApplied(entries);
     this.#parts.retries?.noteApplied();

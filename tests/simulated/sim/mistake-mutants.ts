@@ -159,7 +159,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
         return { status: 410, headers: {}, body: 'the member has been permanently removed from the cluster' };`,
     ),
   ),
-  // Every automatic action has a brake.
+  // Every automatic action has a backoff.
   mutant(
     'repairs repeat without a pause',
     8,

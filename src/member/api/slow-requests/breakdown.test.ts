@@ -4,8 +4,8 @@ import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js'
 import type { Phase, PhaseMark } from '../../../base/platform/index.js';
 import { type Entry, EntryKind, type Update } from '../../../raft/index.js';
 import type { TimedCall } from '../../../rpc/transport/index.js';
+import { BatchTimes } from '../../server/batch-times.js';
 import type { EntryFormat } from '../../server/index.js';
-import { Timeline } from '../../server/timeline.js';
 import { intervalsOf, totalsOf } from './breakdown.js';
 import { SlowRequests } from './slow-requests.js';
 
@@ -19,7 +19,7 @@ const FORMAT = {
 
 class World {
   readonly clock = new ManualClock();
-  readonly timeline = new Timeline(this.clock, FORMAT);
+  readonly times = new BatchTimes(this.clock, FORMAT);
   readonly beganAt = this.clock.now();
   isLeader = true;
   path = '/etcdserverpb.KV/Put';
@@ -50,7 +50,7 @@ class World {
   }
 
   #update(update: Partial<Update>): void {
-    this.timeline.noteUpdate(
+    this.times.noteUpdate(
       { entries: [], hardState: null, snapshot: null, ...update } as Update,
       this.isLeader,
       true,
@@ -68,12 +68,12 @@ test("a follower's write is divided at the arrival, the sync and the commit of i
   world.enter('queue');
   world.pass(5).enter('propose', 7);
   const entries = world.pass(10).append(1, 6, 7);
-  world.pass(20).timeline.noteDurable(entries, world.clock.now());
+  world.pass(20).times.noteDurable(entries, world.clock.now());
   world.pass(40).commit(2);
-  world.pass(1).enter('apply', world.timeline.timesOf(2));
-  world.pass(2).timeline.noteApplied(2);
+  world.pass(1).enter('apply', world.times.timesOf(2));
+  world.pass(2).times.noteApplied(2);
   assert.deepEqual(world.steps, { queue: 5, forward: 10, 'log-sync': 20, quorum: 40, apply: 3 });
-  assert.equal(world.timeline.timesOf(2), undefined);
+  assert.equal(world.times.timesOf(2), undefined);
 });
 
 test('a commit that is known before the local sync has ended adds no time to the quorum step', () => {
@@ -81,8 +81,8 @@ test('a commit that is known before the local sync has ended adds no time to the
   world.enter('propose', 7);
   const entries = world.pass(10).append(1, 7);
   world.pass(1).commit(1);
-  world.pass(99).timeline.noteDurable(entries, world.clock.now());
-  world.enter('apply', world.timeline.timesOf(1));
+  world.pass(99).times.noteDurable(entries, world.clock.now());
+  world.enter('apply', world.times.timesOf(1));
   assert.deepEqual(world.steps, { 'log-sync': 110 });
 });
 
@@ -93,7 +93,7 @@ test('a write that was never applied is found where it is stuck', () => {
   assert.deepEqual(world.pass(10).steps, { forward: 10 });
   const entries = world.append(1, 6, 7);
   assert.deepEqual(world.pass(20).steps, { forward: 10, 'log-sync': 20 });
-  world.timeline.noteDurable(entries, world.clock.now());
+  world.times.noteDurable(entries, world.clock.now());
   world.commit(1);
   assert.deepEqual(world.pass(40).steps, { forward: 10, 'log-sync': 20, quorum: 40 });
   world.append(2, 9);
@@ -104,17 +104,17 @@ test('an entry is decoded once, however many requests have failed', (t) => {
   const world = new World();
   const decode = t.mock.method(FORMAT, 'decodeRequest');
   world.append(1, 5, 6, 7);
-  for (const requestId of [7, 6, 7, 9]) world.timeline.find(requestId);
+  for (const requestId of [7, 6, 7, 9]) world.times.find(requestId);
   assert.equal(decode.mock.callCount(), 3);
 });
 
 test('a silent leader counts as an election, and so does the wait of a write that was lost with it', () => {
   const [write, read] = [new World(), new World()];
   for (const world of [write, read]) {
-    world.timeline.noteLeader(2n, 1n, Number.NEGATIVE_INFINITY);
+    world.times.noteLeader(2n, 1n, Number.NEGATIVE_INFINITY);
     world.enter(world === write ? 'propose' : 'read-index', 7);
-    world.pass(1100).timeline.noteLeader(0n, 1n, world.beganAt + 30);
-    world.pass(50).timeline.noteLeader(1n, 1n, world.beganAt + 30);
+    world.pass(1100).times.noteLeader(0n, 1n, world.beganAt + 30);
+    world.pass(50).times.noteLeader(1n, 1n, world.beganAt + 30);
   }
   assert.deepEqual(read.pass(5).steps, { 'read-index': 35, election: 1120 });
   assert.deepEqual(write.pass(5850).steps, { election: 7000 });
@@ -123,20 +123,20 @@ test('a silent leader counts as an election, and so does the wait of a write tha
 test('only a long stall takes precedence over a wait in the queue', () => {
   const world = new World();
   world.enter('queue');
-  world.timeline.stalls.begin(world.clock.now());
+  world.times.stalls.begin(world.clock.now());
   assert.deepEqual(world.pass(100).steps, { queue: 100 });
   assert.deepEqual(world.pass(900).steps, { stall: 1000 });
 });
 
 test('a stall and an election take precedence over the step that they interrupt', () => {
   const world = new World();
-  const { timeline, clock } = world;
+  const { times, clock } = world;
   world.enter('read-index');
-  world.pass(5).timeline.leaderless.set(true, clock);
-  timeline.stalls.begin(clock.now() + 100);
-  world.pass(130).timeline.stalls.end(clock.now());
-  world.pass(20).timeline.leaderless.set(false, clock);
-  timeline.stalls.begin(clock.now() + 2);
+  world.pass(5).times.leaderless.set(true, clock);
+  times.stalls.begin(clock.now() + 100);
+  world.pass(130).times.stalls.end(clock.now());
+  world.pass(20).times.leaderless.set(false, clock);
+  times.stalls.begin(clock.now() + 2);
   assert.deepEqual(world.pass(7).steps, { 'read-index': 12, election: 120, stall: 30 });
   assert.deepEqual(
     world.pass(50).steps,
@@ -148,7 +148,7 @@ test('a stall and an election take precedence over the step that they interrupt'
 test("a stall during a call's own work is that work", () => {
   const world = new World();
   world.path = '/etcdserverpb.KV/Range';
-  world.timeline.stalls.begin(world.clock.now());
+  world.times.stalls.begin(world.clock.now());
   assert.deepEqual(world.pass(200).steps, { read: 200 });
 });
 

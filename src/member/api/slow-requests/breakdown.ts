@@ -1,4 +1,4 @@
-/** Divides the duration of a call into steps, from the phases that the call has recorded and from the member's timeline. */
+/** Divides the duration of a call into steps, from the phases that the call has recorded and from the times of the member's batches. */
 import type { Phase, PhaseMark, Step } from '../../../base/platform/index.js';
 import type { TimedCall } from '../../../rpc/transport/index.js';
 import type { AppendTimes, Member, Periods } from '../../server/index.js';
@@ -10,7 +10,7 @@ export interface Interval {
   readonly to: number;
 }
 
-export type BreakdownMember = Pick<Member, 'timeline' | 'isLeader'>;
+export type BreakdownMember = Pick<Member, 'times' | 'isLeader'>;
 
 /** The step for a method's own work, by the name of the method. */
 const OWN_STEPS: ReadonlyMap<string, Step> = new Map([
@@ -49,12 +49,12 @@ function* split(interval: Interval, causes: readonly Cause[]): Generator<Interva
 }
 
 /** A stall is a cause only while the call waits for others. At other times the call itself may have kept the process busy. */
-function causesOf({ timeline }: BreakdownMember, phase: Phase): readonly Cause[] {
-  const stall: Cause = ['stall', timeline.stalls];
-  const election: Cause = ['election', timeline.leaderless];
+function causesOf({ times }: BreakdownMember, phase: Phase): readonly Cause[] {
+  const stall: Cause = ['stall', times.stalls];
+  const election: Cause = ['election', times.leaderless];
   switch (phase) {
     case 'queue':
-      return [['stall', timeline.stalls, QUEUE_STALL_MS_MIN], election];
+      return [['stall', times.stalls, QUEUE_STALL_MS_MIN], election];
     case 'log-sync':
       return [stall];
     case 'auth':
@@ -62,14 +62,14 @@ function causesOf({ timeline }: BreakdownMember, phase: Phase): readonly Cause[]
     case 'read-index':
       return [stall, election];
     case 'catch-up':
-      return [stall, election, ['log-sync', timeline.logWrites]];
+      return [stall, election, ['log-sync', times.logWrites]];
     case 'propose':
       return [
         stall,
         election,
-        ['election', timeline.transfers],
-        ['backend', timeline.backendWaits],
-        ['quorum', timeline.quorumWaits],
+        ['election', times.transfers],
+        ['backend', times.backendWaits],
+        ['quorum', times.quorumWaits],
       ];
     default:
       return [];
@@ -89,7 +89,7 @@ function* proposalIntervals(
   const committedAt = bounded(times?.committedAt, durableAt);
   const step = (times?.isOnLeader ?? member.isLeader) ? 'log-sync' : 'forward';
   // A proposal that was lost with an earlier leader is repeated, or else waits until it times out.
-  const { leaderKnownAt } = member.timeline;
+  const { leaderKnownAt } = member.times;
   const hasLostLeader = from < leaderKnownAt && leaderKnownAt <= appendedAt;
   const sentAt = hasLostLeader ? bounded(times && leaderKnownAt) : from;
   yield* split({ step: 'election', from, to: sentAt }, causesOf(member, 'log-sync'));
@@ -131,7 +131,7 @@ export function intervalsOf(
     const to = Math.max(from, Math.min(endedAt, next?.at ?? endedAt));
     if (phase === 'propose') {
       const known = next?.phase === 'apply' ? next.detail : detail;
-      const times = typeof known === 'number' ? member.timeline.find(known) : known;
+      const times = typeof known === 'number' ? member.times.find(known) : known;
       append(intervals, proposalIntervals(member, times as AppendTimes | undefined, from, to));
     } else if (phase === 'slices') {
       append(intervals, sliceIntervals(detail as SliceWaits, from, to));

@@ -10,7 +10,7 @@ import type { ByteStream, Timer } from '../../../base/platform/index.js';
 import type { ClientStream, KeepaliveOptions } from '../../../rpc/transport/index.js';
 import { ClientConnection, Status } from '../../../rpc/transport/index.js';
 import type { PeerCounters } from '../../peer/index.js';
-import { BackOff, REFUSED_RETRY_MS } from '../../peer/index.js';
+import { REFUSED_RETRY_MS, ReconnectDelay } from '../../peer/index.js';
 import type { PeerEnvironment } from './environment.js';
 import { greetingMetadata, isRefusedFor, isRemoved, STREAM_PATH } from './handshake.js';
 import {
@@ -47,7 +47,7 @@ export class OutgoingLane {
   readonly #env: PeerEnvironment;
   readonly #owner: LaneOwner;
   readonly #queueBytesMax: number;
-  readonly #backOff: BackOff;
+  readonly #backOff: ReconnectDelay;
   /** When the peer returned the greeting. */
   #openSince: number | undefined;
   #wire: ByteStream | undefined;
@@ -81,7 +81,7 @@ export class OutgoingLane {
     this.#env = env;
     this.#counters = env.counters.of(peer);
     this.#owner = owner;
-    this.#backOff = new BackOff(env.random, env.electionMs / 2);
+    this.#backOff = new ReconnectDelay(env.random, env.electionMs / 2);
   }
 
   get openSince(): number | undefined {

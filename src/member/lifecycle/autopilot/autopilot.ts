@@ -7,7 +7,7 @@ import type { LogSink } from '../../../base/platform/index.js';
 import { AlarmType, type Refusal } from '../../../rpc/wire/index.js';
 import type { Member as ClusterMember, Sha1 } from '../../../store/membership/index.js';
 import type { AutomaticActions, Member, MemberHistory } from '../../server/index.js';
-import { Brake } from '../brake.js';
+import { Backoff } from '../backoff.js';
 import { RECOVERY_PAUSE_MS_MAX, WAIT_LOG_MS } from '../limits.js';
 import type { CancellableWait } from '../start/cancellable-wait.js';
 import type { OwnReport } from '../start/member-report.js';
@@ -55,7 +55,7 @@ export class Autopilot {
   readonly #settings: AutopilotSettings;
   readonly #parts: AutopilotParts;
   readonly #gone: Durations;
-  readonly #brakes = new Map<string, Brake>();
+  readonly #backoffs = new Map<string, Backoff>();
   #leaderSeenAt: number;
   #missingAskedAt = Number.NEGATIVE_INFINITY;
   #loggedAt = Number.NEGATIVE_INFINITY;
@@ -311,16 +311,16 @@ export class Autopilot {
     const { member, waits } = this.#parts;
     const { electionMs } = this.#settings;
     const key = `${action} ${id}`;
-    const brake =
-      this.#brakes.get(key) ??
-      new Brake(
+    const backoff =
+      this.#backoffs.get(key) ??
+      new Backoff(
         member.clock,
         electionMs / 2,
         Math.min(CHANGE_PAUSE_ELECTIONS_MAX * electionMs, RECOVERY_PAUSE_MS_MAX),
       );
-    this.#brakes.set(key, brake);
-    if (!brake.isDue) return false;
-    brake.note();
+    this.#backoffs.set(key, backoff);
+    if (!backoff.isDue) return false;
+    backoff.note();
     return waits.succeeds(2 * member.requestTimeoutMs, begin);
   }
 }

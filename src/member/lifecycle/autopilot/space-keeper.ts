@@ -4,7 +4,7 @@ import { bytesText, type LogSink, type Random } from '../../../base/platform/ind
 import { AlarmAction, AlarmRequest, AlarmType, RequestKind } from '../../../rpc/wire/index.js';
 import type { Backend } from '../../../store/mvcc/index.js';
 import type { AutomaticActions, Member } from '../../server/index.js';
-import { Brake } from '../brake.js';
+import { Backoff } from '../backoff.js';
 import { LOG_ROOM_BYTES } from '../limits.js';
 import type { CancellableWait } from '../start/cancellable-wait.js';
 import type { OwnReport } from '../start/member-report.js';
@@ -34,14 +34,14 @@ export class SpaceKeeper {
   readonly #parts: SpaceKeeperParts;
   readonly #waits: CancellableWait;
   readonly #poller: PeerPoller;
-  readonly #disarming: Brake;
+  readonly #disarming: Backoff;
   #restsUntil = Number.NEGATIVE_INFINITY;
 
   constructor(parts: SpaceKeeperParts) {
     this.#parts = parts;
     this.#waits = parts.waits;
     this.#poller = parts.poller;
-    this.#disarming = new Brake(parts.member.clock, SPACE_CHECK_MS, DISARM_PAUSE_MS_MAX);
+    this.#disarming = new Backoff(parts.member.clock, SPACE_CHECK_MS, DISARM_PAUSE_MS_MAX);
   }
 
   /** Runs until the member is closed. */

@@ -12,7 +12,7 @@ import { type Identity, readStatePoint } from '../../../store/state-machine/inde
 import { type DataDir, Wal, type WalOptions } from '../../../store/storage/index.js';
 import type { OpenSpool, PeerStatus, RepairNetwork, RepairSnapshotMessage } from '../../server/index.js';
 import { DivergedError, Pauses } from '../../server/index.js';
-import { Brake } from '../brake.js';
+import { Backoff } from '../backoff.js';
 import type { CopyNote, CopyStore } from '../copies.js';
 import {
   RECOVERY_PAUSE_MS_MAX,
@@ -78,7 +78,7 @@ export class Repair {
   #backend: ReplaceableBackend | undefined;
   #intake: RepairIntake | undefined;
   /** Each transfer costs a peer a copy of its database. */
-  readonly #transfers: Brake;
+  readonly #transfers: Backoff;
   #copy: string | undefined;
   /** Set while another process runs under this member's ID. It would get the snapshot. */
   #twin: string | undefined;
@@ -90,7 +90,7 @@ export class Repair {
     this.#options = options;
     this.#ports = ports;
     this.#pauses = new Pauses(ports.clock);
-    this.#transfers = new Brake(ports.clock, options.electionMs, RECOVERY_PAUSE_MS_MAX);
+    this.#transfers = new Backoff(ports.clock, options.electionMs, RECOVERY_PAUSE_MS_MAX);
     this.#ticket = toHex(ports.random.bytes(8));
   }
 

@@ -6,8 +6,8 @@ import type { HttpCall, Timer } from '../../../base/platform/index.js';
 import { MalformedError } from '../../../base/stdx/index.js';
 import type { Message } from '../../../raft/index.js';
 import type { PeerNotice } from '../../server/index.js';
-import { BackOff } from '../back-off.js';
 import { REFUSED_RETRY_MS } from '../limits.js';
+import { ReconnectDelay } from '../reconnect-delay.js';
 import {
   FAILOVER_FEATURE,
   FEATURES_HEADER,
@@ -51,7 +51,7 @@ export class StreamListener {
   readonly #peer: bigint;
   readonly #env: EtcdPeerEnvironment;
   readonly #owner: ListenerOwner;
-  readonly #backOff: BackOff;
+  readonly #backOff: ReconnectDelay;
   /** The current attempt or stream. Handlers compare against it to ignore earlier ones. */
   #call: HttpCall | undefined;
   #openSince: number | undefined;
@@ -66,7 +66,7 @@ export class StreamListener {
     this.#peer = peer;
     this.#env = env;
     this.#owner = owner;
-    this.#backOff = new BackOff(env.random, env.electionMs / 2);
+    this.#backOff = new ReconnectDelay(env.random, env.electionMs / 2);
     this.#ask();
   }
 

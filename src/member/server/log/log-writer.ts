@@ -13,9 +13,9 @@ import {
 import { assert } from '../../../base/stdx/index.js';
 import type { AppendWork, Entry, HardState, Snapshot } from '../../../raft/index.js';
 import type { SnapshotMarker, Wal } from '../../../store/storage/index.js';
+import type { BatchTimes } from '../batch-times.js';
 import { DISK_FULL_RETRY_MS, SLOW_WRITE_MS } from '../limits.js';
 import type { MemberCounters } from '../member-counters.js';
-import type { Timeline } from '../timeline.js';
 
 /** One update's share of a write. */
 export interface WriteOrder {
@@ -34,7 +34,7 @@ export interface LogWriterParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly counters: MemberCounters;
-  readonly timeline?: Timeline;
+  readonly times?: BatchTimes;
   readonly onDurable: (orders: readonly WriteOrder[], now: number) => void;
   /** Called when the log is broken. Nothing may be acknowledged afterwards. */
   readonly onFailure: (error: Error) => void;
@@ -145,7 +145,7 @@ export class LogWriter {
     this.#busy = true;
     this.#isProtected = false;
     this.#since = this.#parts.clock.now();
-    this.#parts.timeline?.logWrites.begin(this.#since);
+    this.#parts.times?.logWrites.begin(this.#since);
     this.#wrote = true;
     let hardState: HardState | undefined;
     let entries: readonly Entry[] = [];
@@ -192,7 +192,7 @@ export class LogWriter {
 
   #finish(now: number): void {
     assert(this.#busy && this.#writing.length > 0, 'a write completes once');
-    this.#parts.timeline?.logWrites.end(now);
+    this.#parts.times?.logWrites.end(now);
     const orders = this.#writing;
     this.#writing = [];
     this.#busy = false;

@@ -14,7 +14,7 @@ import { type HostParts, SimHost } from '../sim-host.js';
 import type { SimulationInput, SimulationResult } from '../simulation-types.js';
 import { Violation } from '../violation.js';
 import { SimWeb } from '../web/sim-web.js';
-import { BrakeCheck } from './brake-check.js';
+import { BackoffCheck } from './backoff-check.js';
 import { HeldWrites } from './held-writes.js';
 import { Histories, type History } from './histories.js';
 import type { Mistake, Scene } from './mistakes.js';
@@ -110,8 +110,8 @@ export class MistakeRun {
         ...(hasAutopilot && { autopilot: { size: () => own.size } }),
       });
       const machine = new Machine(host, flags, size);
-      const brakes = new BrakeCheck(machine, this.#queue);
-      host.onAction = (action) => this.#guard(() => brakes.note(action));
+      const backoffs = new BackoffCheck(machine, this.#queue);
+      host.onAction = (action) => this.#guard(() => backoffs.note(action));
       return machine;
     });
   }

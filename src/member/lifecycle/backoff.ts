@@ -3,7 +3,7 @@ import type { Clock } from '../../base/platform/index.js';
 import { assert } from '../../base/stdx/index.js';
 import { REPETITION_MS } from './limits.js';
 
-export class Brake {
+export class Backoff {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #firstMs: number;
   readonly #msMax: number;

@@ -5,7 +5,7 @@
 import type { Random } from '../../base/platform/index.js';
 import { BACK_OFF_MS_MIN } from './limits.js';
 
-export class BackOff {
+export class ReconnectDelay {
   readonly #random: Random;
   readonly #msMax: number;
   #ms = BACK_OFF_MS_MIN;

@@ -71,7 +71,7 @@ export class Periods {
   }
 }
 
-export class Timeline {
+export class BatchTimes {
   /** A tick was overdue, so the process was busy or did not run. */
   readonly stalls = new Periods();
   readonly leaderless = new Periods();

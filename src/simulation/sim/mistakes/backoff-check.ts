@@ -9,7 +9,7 @@ const FIRST_PAUSE_MS = 1000;
 /** A snapshot that was asked for while there was room begins to arrive within this time. */
 const TRANSFER_BEGINS_MS_MAX = 3000;
 
-export class BrakeCheck {
+export class BackoffCheck {
   readonly #machine: Machine;
   readonly #queue: EventQueue;
   #life = 0;
