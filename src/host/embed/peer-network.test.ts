@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { connect, createServer, type Server, type Socket } from 'node:net';
-import { after, test } from 'node:test';
+import { createServer as createHttpServer, type RequestListener } from 'node:http';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { after, type TestContext, test } from 'node:test';
 import {
   append,
   connected,
@@ -11,7 +12,7 @@ import { freePort } from '../../../tests/support/harness/index.js';
 import { Prng } from '../../base/stdx/index.js';
 import { EMPTY_CONF_STATE } from '../../raft/index.js';
 import { encodeLeaseKeys } from '../../rpc/wire/index.js';
-import { openPeerNetwork } from './peer-network.js';
+import { openPeerNetwork, peerQueries } from './peer-network.js';
 
 const closing: (() => Promise<void>)[] = [];
 after(async () => {
@@ -182,4 +183,29 @@ test("the peer port serves etcd's requests about the cluster", async () => {
   );
   const none = await get('/health');
   assert.deepEqual([none.status, await none.text()], [404, '404 page not found\n']);
+});
+
+async function serve(t: TestContext, listener: RequestListener): Promise<string> {
+  const server = createHttpServer(listener);
+  t.after(() => server.close().closeAllConnections());
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+test('a query returns the response, unless that is too large', async (t) => {
+  const url = await serve(t, ({ url }, response) =>
+    response.end(url === '/quoin/format' ? '2\n' : Buffer.alloc(5_000_000)),
+  );
+  const client = peerQueries(undefined);
+  assert.equal((await client.get(`${url}/quoin/format`, 60_000)).body, '2\n');
+  await assert.rejects(client.get(`${url}/members`, 60_000), /the response is too large/);
+});
+
+test('a peer that accepts the connection gets no more time than the timeout', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const url = await serve(t, (_, response) => {
+    t.mock.timers.tick(1000);
+    response.end('[]');
+  });
+  await assert.rejects(peerQueries(undefined).get(`${url}/members`, 1000), /no response in time/);
 });

@@ -110,6 +110,17 @@ for (const [count, bytes, connections] of [
   });
 }
 
+test('sizes that are not whole numbers leave nothing behind', () => {
+  const { intake } = new Rig(MB, MB);
+  const claims = [20_000.1, 30_000.2].map((bytes) => {
+    const claim = intake.open({}, { onGranted() {}, onLapsed: () => 0, onRefused() {} });
+    intake.ask(claim, bytes);
+    return claim;
+  });
+  for (const claim of claims) intake.release(claim);
+  assert.equal(intake.heldBytes, 0);
+});
+
 test('connections are served in rotation, and the messages of each are granted in order', () => {
   const { intake } = new Rig(MB, MB);
   const granted: string[] = [];

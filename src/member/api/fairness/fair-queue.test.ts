@@ -64,6 +64,14 @@ test('waiting bytes are withheld from the sender, and a cancelled request does n
   assert.deepEqual([ran, client.connection.withheldBytes, queue.count], [['kept'], 0, 0]);
 });
 
+test('a request gives back what it was counted for, even if the intake counts it by then', () => {
+  const { fixture, add, serve } = setUp();
+  const client = fixture.client();
+  Object.assign(add(client, 'first', 700), { isMetered: true });
+  serve(1);
+  assert.equal(client.connection.withheldBytes, 0);
+});
+
 test('a full queue refuses the newest request of the client that fills it', () => {
   const { fixture, add } = setUp({ bytesMax: 35_000 });
   const [heavy, light] = [fixture.client(), fixture.client()];
