@@ -63,7 +63,7 @@ test('one member uploads, and another uploads what a killed leader could not', a
   await eventually(async () => {
     const before = bucket.requests;
     await sleep(1500);
-    assert.equal(bucket.requests, before, 'an idle cluster makes no requests between its looks');
+    assert.equal(bucket.requests, before, 'an idle cluster makes no requests between its polls');
   });
 });
 

@@ -1,5 +1,5 @@
 /**
- * Writes a timeline quickly, on a clock of its own, with the uploader's recorder, log writer and merger. Each write
+ * Writes a timeline quickly, on a clock of its own, with the uploader's recorder, segment writer and merger. Each write
  * counts up the key `count`.
  */
 import { createHash } from 'node:crypto';
@@ -15,9 +15,9 @@ import {
 } from '../../../src/member/backup/index.js';
 import { HASHES_PER_BASE } from '../../../src/member/backup/limits.js';
 import { writeParts } from '../../../src/member/backup/write/base-writer.js';
-import { LogWriter } from '../../../src/member/backup/write/log-writer.js';
 import { Merger } from '../../../src/member/backup/write/merger.js';
 import { Recorder } from '../../../src/member/backup/write/recorder.js';
+import { SegmentWriter } from '../../../src/member/backup/write/segment-writer.js';
 import { BackupStatus, timingsOf } from '../../../src/member/backup/write/settings.js';
 import { Tail } from '../../../src/member/backup/write/tail.js';
 import { MemoryStore } from './memory-store.js';
@@ -50,7 +50,7 @@ export class Generator {
   writes = 0;
   readonly #status = new BackupStatus();
   readonly #source: Source;
-  readonly #writer: LogWriter;
+  readonly #writer: SegmentWriter;
   #replica!: Replica;
   #tail!: Tail;
   #merger!: Merger;
@@ -65,7 +65,7 @@ export class Generator {
     const slice = async <T>(work: () => T): Promise<T> => work();
     this.#source = { clock, recorder, writer: 'a', collect, slice } as unknown as Source;
     const parts = { archive: this.archive, source: this.#source, status: this.#status, timings: TIMINGS };
-    this.#writer = new LogWriter({ ...parts, onProgress: () => {}, onSkew: () => {} });
+    this.#writer = new SegmentWriter({ ...parts, onProgress: () => {}, onSkew: () => {} });
   }
 
   /** The timeline begins at `time`, with revision 1. */
@@ -100,7 +100,7 @@ export class Generator {
         tail,
         (1000 * writes) % TIMINGS.heartbeatMs === 0 || (i === seconds - 1 && stops),
       );
-      if ((1000 * writes) % TIMINGS.lookMs === 0) await this.#look();
+      if ((1000 * writes) % TIMINGS.pollMs === 0) await this.#poll();
       if (this.#merger.isDue) await this.#merger.merge();
     }
   }
@@ -131,7 +131,7 @@ export class Generator {
     recorder.release(recorder.index);
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const segments = [];
     for await (const each of this.archive.segments(this.timeline.id, this.#tail.listedIndex + 1))
       segments.push(each);

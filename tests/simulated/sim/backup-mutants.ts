@@ -69,7 +69,7 @@ export const BACKUP_MUTANTS: readonly ClusterMutant[] = [
     'a failed upload counts as done',
     1,
     patch(
-      'write/log-writer',
+      'write/segment-writer',
       'await archive.write(segment.name, content)',
       'await archive.write(segment.name, content).catch(() => 0)',
     ),

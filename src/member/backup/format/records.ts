@@ -84,6 +84,6 @@ export interface Head {
   readonly link?: string | undefined;
   /** For how long the timeline has been written, by monotonic clocks and without its gaps. */
   readonly ageMs?: number | undefined;
-  /** An idle uploader responds to a new timeline within this time, with a new head. */
+  /** The time between two polls, within which an idle uploader responds to a new timeline with a new head. */
   readonly lookMs?: number | undefined;
 }

@@ -1,5 +1,6 @@
 /** Rebuilds the state at a target from the best base and the log after it. */
 import { timeText } from '../../../base/platform/index.js';
+import { assert } from '../../../base/stdx/index.js';
 import type { Archive } from '../archive.js';
 import { ArchiveDamageError, BackupError } from '../errors.js';
 import type { BaseName, Point } from '../format/names.js';
@@ -48,6 +49,7 @@ export async function replayTo(parts: ReplayParts, summary: Summary, target: Exa
       const report = (share: number): void => onProgress?.('downloading the base snapshot', share);
       replica = await Replica.load(archive, workspace, summary.timeline, base, report);
       await applyPlan(parts, replica, plan, stop);
+      assert(stop.kind !== 'index' || replica.point.index <= stop.index, 'a replay ends at its target');
       if (damage !== undefined) warn(`${damage.message}; an earlier base snapshot was used instead`);
       return replica;
     } catch (error) {

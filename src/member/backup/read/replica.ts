@@ -1,6 +1,6 @@
 /** A copy of the cluster's state outside any cluster: a base, with archived entries applied by the real state machine. */
 
-import { equalBytes, MalformedError } from '../../../base/stdx/index.js';
+import { assert, equalBytes, MalformedError } from '../../../base/stdx/index.js';
 import { EntryKind } from '../../../raft/index.js';
 import { HeaderEncoder, ReplicatedRequestView } from '../../../rpc/wire/index.js';
 import { BoltFile, CorruptBoltError } from '../../../store/bolt/index.js';
@@ -136,6 +136,7 @@ export class Replica {
 
   #applyBlock(name: string, block: Block, isBeyond: StopRule): boolean {
     const { machine, request } = this;
+    assert(block.firstIndex <= machine.appliedIndex + 1, 'a replay skips no entry');
     const entries = this.#entriesFor(block);
     try {
       for (const entry = new BlockCursor(block); entry.next(); ) {

@@ -2,6 +2,7 @@
  * Deletes from a member's own timeline what no restore within the retention period needs. An interrupted run leaves a
  * valid archive.
  */
+import { assert } from '../../../base/stdx/index.js';
 import { type Archive, collect } from '../archive.js';
 import {
   type BaseName,
@@ -42,6 +43,7 @@ export async function expire(
   settings: Settings,
 ): Promise<Expired> {
   const { retentionMs } = settings;
+  assert(retentionMs > 0, 'without a retention period, nothing is deleted');
   let objects = 0;
   const remove = async (name: string): Promise<void> => {
     await archive.store.delete(name);

@@ -16,8 +16,8 @@ export interface Timings {
   /** How often a member closes its block and confirms that it is up to date. */
   readonly tickMs: number;
   readonly heartbeatMs: number;
-  /** How often the uploader looks for what other clusters have written. */
-  readonly lookMs: number;
+  /** How often the uploader polls the archive for what other clusters have written. */
+  readonly pollMs: number;
   /** How long the archive may lag before the first other member takes over. Each further one waits an interval more. */
   readonly takeoverMs: number;
   /** How long a member that lacks entries waits for another member to upload them. */
@@ -33,7 +33,7 @@ export function timingsOf({ intervalMs }: BackupSettings): Timings {
   return {
     tickMs: short / 4,
     heartbeatMs: Math.max(60 * short, intervalMs),
-    lookMs: Math.max(10 * short, intervalMs),
+    pollMs: Math.max(10 * short, intervalMs),
     takeoverMs: intervalMs + 2 * short,
     graceMs: 5 * intervalMs + 5 * short,
     taskPauseMs: 10 * intervalMs,

@@ -1,4 +1,4 @@
-/** What a member knows about the end of its timeline. */
+/** What a member knows about the end of its timeline. The monitor enters what it reads, and the writers what they write. */
 import { type Archive, unlessDamaged } from '../archive.js';
 import type { BaseName, Point, Position, SegmentName } from '../format/names.js';
 import type { End, Head, Timeline } from '../format/records.js';

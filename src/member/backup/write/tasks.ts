@@ -1,14 +1,15 @@
 /** The uploader's work beside the log. One task of each kind runs at a time. */
 import { bytesText, durationText, type LogSink } from '../../../base/platform/index.js';
+import { assert } from '../../../base/stdx/index.js';
 import type { Archive } from '../archive.js';
 import { BackupError, RefusedError } from '../errors.js';
 import { baseName, hashName } from '../format/names.js';
 import { EARLY_BASE_PAUSE_MS, HASHES_PER_BASE, LOG_BYTES_PER_BASE } from '../limits.js';
 import { removeParts, writeParts } from './base-writer.js';
-import type { LogWriter } from './log-writer.js';
 import { Merger } from './merger.js';
 import { readBack } from './read-back.js';
 import { expire } from './retention.js';
+import type { SegmentWriter } from './segment-writer.js';
 import type { BackupSettings, BackupStatus, Timings } from './settings.js';
 import type { Source, StateView } from './source.js';
 import type { Tail } from './tail.js';
@@ -23,7 +24,7 @@ export interface TaskParts {
   readonly settings: BackupSettings;
   readonly timings: Timings;
   readonly status: BackupStatus;
-  readonly writer: LogWriter;
+  readonly writer: SegmentWriter;
   /** Returns the member's tail, which may have been read again or given up since a task began. */
   readonly currentTail: () => Tail | undefined;
   /** Verifies a timeline outside the member's process, and resolves with the damage that it found. */
@@ -118,6 +119,7 @@ export class Tasks {
     const { archive, source, log, writer } = this.#parts;
     const { id } = tail.timeline;
     const began = source.clock.now();
+    assert(this.#view === undefined, 'one base is taken at a time');
     this.#view = firstView ?? (await source.view());
     const { records, point } = this.#view;
     const fields = { ...point, writer: source.writer, ageMs: Math.floor(++tail.ageMs) };

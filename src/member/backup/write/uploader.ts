@@ -1,14 +1,13 @@
 /** A member's part in the continuous backup. It works in rounds, and nothing here ever makes the member wait. */
 import { durationText, type Timer } from '../../../base/platform/index.js';
+import { AssertionError } from '../../../base/stdx/index.js';
 import { BackupError, RefusedError } from '../errors.js';
-import { gapName, type Point } from '../format/names.js';
-import { extended } from '../read/summary.js';
+import { ArchiveMonitor, type MonitorParts } from './archive-monitor.js';
 import { ForkWatch } from './fork-watch.js';
-import type { Pin, Progress } from './local-state.js';
-import { LogWriter } from './log-writer.js';
-import { Lookout, type LookoutParts } from './lookout.js';
 import type { TimelineParts } from './new-timeline.js';
 import { Notices } from './notices.js';
+import { ProgressTracker } from './progress-tracker.js';
+import { SegmentWriter } from './segment-writer.js';
 import { type BackupSettings, BackupStatus, type Timings, timingsOf } from './settings.js';
 import type { StateView } from './source.js';
 import type { Tail, UploadReport } from './tail.js';
@@ -17,16 +16,13 @@ import { type TaskParts, Tasks } from './tasks.js';
 /** A member that finds no timeline retries after at most this many intervals. */
 const SLOWDOWN_MAX = 10;
 
-/** A copy of a member deletes nothing for this many looks, within which its original shows that the timeline is in use. */
-const RETENTION_LOOKS = 2.5;
-
 /** A shorter retention period takes effect after this many heartbeats, unless the archive is full. */
 const HELD_HEARTBEATS = 60;
 
 export interface UploaderParts
   extends TimelineParts,
     Pick<TaskParts, 'verify'>,
-    Pick<LookoutParts, 'askLeader' | 'askPeers'> {
+    Pick<MonitorParts, 'askLeader' | 'askPeers'> {
   readonly settings: BackupSettings;
 }
 
@@ -34,9 +30,10 @@ export class Uploader {
   readonly status = new BackupStatus();
   readonly #parts: UploaderParts;
   readonly #timings: Timings;
-  readonly #writer: LogWriter;
+  readonly #writer: SegmentWriter;
   readonly #tasks: Tasks;
-  readonly #lookout: Lookout;
+  readonly #monitor: ArchiveMonitor;
+  readonly #progress: ProgressTracker;
   readonly #notices: Notices;
   /** The state at the start, so that a new timeline includes the writes that arrive while it is being created. */
   #firstView: StateView | undefined;
@@ -48,23 +45,16 @@ export class Uploader {
   #isRetentionHeld = false;
   /** True once the archive has been found full. */
   #isFull = false;
-  /** The member's own link at the end of the archive, as proof after those entries have left the buffer. */
-  #archived: Pin | undefined;
-  #saved: Partial<Progress> & { readonly index?: number } = {};
-  /** Until when the archive's last state has lasted. Unlike the safe time, it does not move with a step of the clock. */
-  #lasted: { readonly last: Point | undefined; readonly time: number } | undefined;
   #slowdown = 1;
   /** Times on the monotonic clock. */
   #startedAt = 0;
   #agedAt = 0;
-  #safeAt = Number.NEGATIVE_INFINITY;
-  #gapCheckedAt = Number.NEGATIVE_INFINITY;
 
   constructor(parts: UploaderParts) {
-    const { archive, source, local, log } = parts;
+    const { archive, source, log } = parts;
     const { status } = this;
     const timings = timingsOf(parts.settings);
-    const writer = new LogWriter({
+    const writer = new SegmentWriter({
       archive,
       source,
       status,
@@ -74,20 +64,19 @@ export class Uploader {
     });
     const shared = { ...parts, status, timings, writer };
     const attempt = this.#attempt.bind(this);
-    const tasks = new Tasks({ ...shared, attempt, currentTail: () => this.#lookout.tail });
+    const tasks = new Tasks({ ...shared, attempt, currentTail: () => this.#tail });
     this.#parts = parts;
     this.#timings = timings;
     this.#writer = writer;
     this.#tasks = tasks;
-    this.#lookout = new Lookout({
+    this.#monitor = new ArchiveMonitor({
       ...shared,
       tasks,
       forks: new ForkWatch(archive, status, log),
-      pins: () => this.#pins(),
+      pins: () => this.#progress.pins(),
     });
     this.#notices = new Notices(shared);
-    [this.#archived, writer.attempted] = local.progress?.pins ?? [];
-    status.safeTime = local.progress?.safeTime ?? Math.floor(source.clock.wallTime());
+    this.#progress = new ProgressTracker(shared);
   }
 
   /** Called once the member is ready. */
@@ -127,12 +116,12 @@ export class Uploader {
 
   /** The timeline that this member has found to be its own. */
   get timeline(): string | undefined {
-    return this.#lookout.tail?.timeline.id;
+    return this.#tail?.timeline.id;
   }
 
   /** Returns undefined unless this member uploads to a timeline that can be restored. */
   report(): UploadReport | undefined {
-    const { tail } = this.#lookout;
+    const tail = this.#tail;
     const { isUploader, isForked } = this.status;
     if (!isUploader || tail?.isRestorable !== true || tail.last?.index !== tail.index) return undefined;
     const { index, revision, time, link } = tail.last;
@@ -150,7 +139,7 @@ export class Uploader {
     const { source } = this.#parts;
     this.#tickTimer = source.clock.setTimer(this.#timings.tickMs, () => this.#tick());
     this.#record();
-    this.#notices.update(this.#lookout.tail, this.#lookout.ids);
+    this.#notices.update(this.#tail, this.#monitor.attached?.ids ?? []);
     if (source.clock.now() - this.#startedAt > this.#timings.graceMs) this.#takeFirstView()?.records.close();
     if (this.#isConfirming || !source.member.hasLeader) return;
     this.#isConfirming = true;
@@ -159,45 +148,12 @@ export class Uploader {
     });
   }
 
-  #pins(): Pin[] {
-    return [this.#archived, this.#writer.attempted].filter((pin) => pin !== undefined);
+  get #tail(): Tail | undefined {
+    return this.#monitor.attached?.tail;
   }
 
-  /** Closes the current block, updates the status, and saves the times of the new entries. */
   #record(): void {
-    const { source } = this.#parts;
-    const { recorder } = source;
-    const { status } = this;
-    const { tail } = this.#lookout;
-    source.collect();
-    if (tail?.isRestorable === true) {
-      const next = recorder.index <= tail.index ? recorder : recorder.blocksAfter(tail.index, 0)[0];
-      this.#safeAt = Math.max(this.#safeAt, next?.confirmedAt ?? this.#safeAt);
-    }
-    if (Number.isFinite(this.#safeAt)) status.safeTime = recorder.clockWatch.timeAt(this.#safeAt);
-    if (tail !== undefined && this.#writer.isInStep(tail) && Number.isFinite(this.#safeAt))
-      this.#lasted = { last: tail.last, time: status.safeTime };
-    const index = tail?.last?.index ?? 0;
-    const link = index === this.#archived?.index ? '' : recorder.linkAt(index);
-    if (link !== '') this.#archived = { index, link, revision: tail!.last!.revision };
-    // The entries stay until the next listing, to be compared with what others have written.
-    if (tail?.base !== undefined) recorder.release(tail.listedIndex);
-    status.baseTime = tail?.base?.time ?? 0;
-    status.bufferedBytes = recorder.bytes;
-    this.#save();
-  }
-
-  #save(): void {
-    const { source, local } = this.#parts;
-    const { recorder } = source;
-    const { index, clockWatch } = recorder;
-    const { jumps } = clockWatch;
-    const pins = this.#pins();
-    const saved = this.#saved;
-    if (index === saved.index && jumps === saved.jumps && pins.every((pin, i) => pin === saved.pins?.[i]))
-      return;
-    this.#saved = { index, jumps, pins };
-    local.saveProgress({ safeTime: this.status.safeTime, marks: recorder.marks(), jumps, pins });
+    this.#progress.update(this.#tail);
   }
 
   #nextRound(): void {
@@ -207,8 +163,7 @@ export class Uploader {
     this.#round = this.#attempt('upload', () => this.#work()).then((isDone) => {
       if (this.#phase !== 'running') return;
       // Looking for the timeline takes many requests, and another cluster's archive is refused again and again.
-      this.#slowdown =
-        isDone || this.#lookout.tail !== undefined ? 1 : Math.min(this.#slowdown + 1, SLOWDOWN_MAX);
+      this.#slowdown = isDone || this.#tail !== undefined ? 1 : Math.min(this.#slowdown + 1, SLOWDOWN_MAX);
       const restMs = this.#slowdown * settings.intervalMs - (isDone ? source.clock.now() - began : 0);
       this.#roundTimer = source.clock.setTimer(Math.max(restMs, 0), () => this.#nextRound());
     });
@@ -225,6 +180,8 @@ export class Uploader {
       if (this.#phase === 'stopped' || (this.#phase === 'stopping' && task !== 'upload')) return false;
       // Even a bug in the backup must not stop the member.
       const { message, stack } = error as Error;
+      // What the member knows about the archive may be wrong, so it reads that again.
+      if (error instanceof AssertionError && task === 'upload') this.#monitor.detach();
       this.#isFull ||= error instanceof RefusedError && error.isFull;
       const fields = { task, url: archive.store.url, error: message };
       const detail = error instanceof BackupError ? {} : { stacktrace: stack };
@@ -245,13 +202,13 @@ export class Uploader {
     }
     // A process that was frozen has not been writing the timeline.
     const elapsedMs = this.status.isUploader
-      ? Math.min(clock.now() - this.#agedAt, 2 * this.#timings.lookMs)
+      ? Math.min(clock.now() - this.#agedAt, 2 * this.#timings.pollMs)
       : 0;
     this.#agedAt = clock.now();
     await this.#adoptRetention();
-    const known = this.#lookout.tail;
-    const tail = await this.#lookout.look();
-    if (known === undefined && (this.#lookout.tail?.index ?? 0) > 0) this.#takeFirstView()?.records.close();
+    const known = this.#tail;
+    const tail = await this.#monitor.poll();
+    if (known === undefined && (this.#tail?.index ?? 0) > 0) this.#takeFirstView()?.records.close();
     if (tail === undefined) return;
     try {
       await this.#advance(tail);
@@ -261,14 +218,6 @@ export class Uploader {
       if (error instanceof RefusedError && error.isFull) tail.ageMs += elapsedMs;
       throw error;
     }
-  }
-
-  #mayExpire(): boolean {
-    const { clock } = this.#parts.source;
-    const { attachedAt, othersLookMs } = this.#lookout;
-    const hasLooked =
-      clock.now() - attachedAt >= RETENTION_LOOKS * Math.max(this.#timings.lookMs, othersLookMs);
-    return hasLooked && (this.#isFull || !this.#isRetentionHeld);
   }
 
   /** A copy of a member often gets a shorter retention, and its original may be down or cut off for a while. */
@@ -296,58 +245,33 @@ export class Uploader {
   }
 
   async #advance(tail: Tail): Promise<void> {
-    const lookout = this.#lookout;
-    const { isHeartbeatDue } = lookout;
-    if (this.#mayExpire()) this.#tasks.startRetention(tail);
-    if (!(await this.#reaches(tail))) return;
+    const { source } = this.#parts;
+    const { recorder } = source;
+    const monitor = this.#monitor;
+    const { isHeartbeatDue } = monitor;
+    if (monitor.mayDelete && (this.#isFull || !this.#isRetentionHeld)) this.#tasks.startRetention(tail);
+    source.collect();
+    // A log that cannot be continued goes on with the newest block.
+    const newest = recorder.blocks.at(-1);
+    const skipIndex = newest?.index === recorder.index ? newest.firstIndex - 1 : recorder.index;
+    const action = await monitor.planWrite();
+    if (action === 'wait') return;
+    if (action === 'begin log') this.#writer.beginLog(tail, this.#beforeFirstSegment(skipIndex));
+    if (action === 'record gap') await this.#recordGap(tail, skipIndex);
+    monitor.endWait();
     this.#tasks.start(tail, this.#takeFirstView());
     await this.#writer.upload(tail);
-    if (isHeartbeatDue) await this.#checkBase(tail);
+    if (isHeartbeatDue) await monitor.checkBase();
     this.#record();
     await this.#writer.writeHead(tail, isHeartbeatDue);
-    if (isHeartbeatDue) lookout.noteHeartbeat();
-  }
-
-  /** Resolves with true if the member can continue the archive, if necessary after recording a gap. */
-  async #reaches(tail: Tail): Promise<boolean> {
-    const { source } = this.#parts;
-    const { recorder, clock } = source;
-    const { graceMs } = this.#timings;
-    const lookout = this.#lookout;
-    source.collect();
-    if (recorder.index <= tail.index || (tail.index > 0 && recorder.blocksAfter(tail.index, 0).length > 0)) {
-      lookout.stopWaiting();
-      return true;
-    }
-    const newest = recorder.blocks.at(-1);
-    const index = newest?.index === recorder.index ? newest.firstIndex - 1 : recorder.index;
-    if (tail.index === 0) {
-      tail.skipTo(this.#beforeFirstSegment(index));
-      return true;
-    }
-    if (!lookout.hasWaited(graceMs)) return false;
-    // The cluster may have moved to another timeline, which this member could not recognize at first.
-    if (clock.now() - this.#gapCheckedAt >= graceMs && !(await lookout.confirmTail(tail))) return false;
-    if (clock.now() - this.#gapCheckedAt >= graceMs) this.#gapCheckedAt = clock.now();
-    await this.#recordGap(tail, index);
-    this.#gapCheckedAt = Number.NEGATIVE_INFINITY;
-    lookout.stopWaiting();
-    return true;
+    if (isHeartbeatDue) monitor.noteHeartbeat();
   }
 
   async #recordGap(tail: Tail, index: number): Promise<void> {
-    const { archive, log } = this.#parts;
-    const { last, head } = tail;
-    const archivedTime = last === undefined ? 0 : extended(last, head).time;
-    const time = this.#lasted?.last === last ? Math.max(this.#lasted?.time ?? 0, archivedTime) : archivedTime;
-    const gap = { afterIndex: tail.index, index, time };
-    await archive.writeRecord(gapName(tail.timeline.id, gap), gap);
-    log.log('warn', 'the backup has a gap, which a new base snapshot closes', {
-      'first-index': gap.afterIndex + 1,
-      'last-index': index,
-    });
+    const fields = { 'first-index': tail.index + 1, 'last-index': index };
+    await this.#writer.writeGap(tail, index, this.#progress.lastedUntil(tail));
+    this.#parts.log.log('warn', 'the backup has a gap, which a new base snapshot closes', fields);
     this.status.gaps++;
-    tail.skipTo(index);
   }
 
   /** Returns the entry after which the log of a new timeline begins. That is `index`, unless the first base is older. */
@@ -364,31 +288,16 @@ export class Uploader {
 
   /** Any member does this, because the others may be stopping too. */
   async #uploadLast(): Promise<void> {
-    const { tail } = this.#lookout;
+    const tail = this.#tail;
     const { isUploader } = this.status;
     const hasEntries = tail !== undefined && this.#parts.source.member.machine.appliedIndex > tail.index;
     if (tail === undefined || tail.index === 0 || !(hasEntries || isUploader)) return;
     await this.#attempt('upload', async () => {
-      if (!(await this.#lookout.readLog(tail, false))) return;
+      if (!(await this.#monitor.listLog(false))) return;
       if (!isUploader && this.#parts.source.recorder.index <= tail.index) return;
       await this.#writer.upload(tail);
       this.#record();
       if (this.status.isUploader) await this.#writer.writeHead(tail, true);
-    });
-  }
-
-  /** A bucket's lifecycle rule can delete the newest base, which an idle cluster would never replace. */
-  async #checkBase(tail: Tail): Promise<void> {
-    const { archive, log } = this.#parts;
-    const { base } = tail;
-    if (base === undefined || (await archive.store.get(base.name)) !== undefined) return;
-    await tail.readBases();
-    // Retention deletes a base only if there is a newer one.
-    if (tail.base !== undefined && tail.base.index >= base.index) return;
-    tail.base = undefined;
-    log.log('error', 'the newest base snapshot was deleted from the backup; taking a new one', {
-      url: archive.store.url,
-      object: base.name,
     });
   }
 

@@ -15,7 +15,7 @@ import { EPOCH_MS, World } from './world.js';
 const EVENTS_MAX = 1_000_000;
 /** Members notice some things only at a heartbeat, of which this is five. */
 const HEALING_INTERVALS_MAX = 300;
-const LOOK_INTERVALS = 6;
+const POLL_INTERVALS = 6;
 const AUDITS = 3;
 /** A run does not wait for a longer retention to pass. */
 const EXPIRY_INTERVALS_MAX = 70;
@@ -116,7 +116,7 @@ class BackupRun {
     let { living } = this.#incidents;
     const calmAt = world.now;
     // Every cluster writes on, so that two of them are a fork beyond doubt.
-    await world.wait(LOOK_INTERVALS);
+    await world.wait(POLL_INTERVALS);
     await this.#until(() => {
       living = living.filter(({ isRefused }) => !isRefused);
       const idle = living.find(({ history }) => (history.path.at(-1)?.at ?? 0) < calmAt);
@@ -160,7 +160,7 @@ class BackupRun {
         return !isFreed(own, state);
       });
       return kept && `retention does not delete ${stateText(kept.state)}`;
-    }, 2 * LOOK_INTERVALS);
+    }, 2 * POLL_INTERVALS);
   }
 
   #standbyProblem(): string | undefined {
@@ -173,7 +173,7 @@ class BackupRun {
 
   async #until(
     findProblem: () => string | undefined | Promise<string | undefined>,
-    pause = LOOK_INTERVALS,
+    pause = POLL_INTERVALS,
   ): Promise<void> {
     for (let waited = 0; ; waited += pause) {
       await this.#world.wait(waited === 0 ? 2 : pause);

@@ -1,7 +1,9 @@
 /** Writes a member's entries to its timeline, with the notes about its clock and the heads that belong to them. */
+import { assert } from '../../../base/stdx/index.js';
 import type { Archive } from '../archive.js';
 import { RefusedError } from '../errors.js';
 import {
+  gapName,
   headName,
   type Point,
   type Position,
@@ -19,7 +21,7 @@ import type { BackupStatus, Timings } from './settings.js';
 import type { Source } from './source.js';
 import type { Tail } from './tail.js';
 
-export interface LogWriterParts {
+export interface SegmentWriterParts {
   readonly archive: Archive;
   readonly source: Source;
   readonly status: BackupStatus;
@@ -42,8 +44,8 @@ interface Stint {
   head: Head | undefined;
 }
 
-export class LogWriter {
-  readonly #parts: LogWriterParts;
+export class SegmentWriter {
+  readonly #parts: SegmentWriterParts;
   #stint: Stint | undefined;
   #writtenAt = Number.NEGATIVE_INFINITY;
   /** True once the bucket has refused to overwrite the head. */
@@ -54,13 +56,27 @@ export class LogWriter {
   /** The size of the segments before compression. */
   logBytes = 0;
 
-  constructor(parts: LogWriterParts) {
+  constructor(parts: SegmentWriterParts) {
     this.#parts = parts;
   }
 
   /** Another member may have written since this one did. */
   interrupt(): void {
     this.#stint = undefined;
+  }
+
+  /** The log of a new timeline begins after the entry `index`. */
+  beginLog(tail: Tail, index: number): void {
+    assert(tail.index === 0, 'a log that has begun skips entries only with a gap');
+    tail.skipTo(index);
+  }
+
+  /** The log continues after the entry `index`. The state before the gap has lasted until `time`. */
+  async writeGap(tail: Tail, index: number, time: number): Promise<void> {
+    assert(index > tail.index, 'a gap has at least one entry');
+    const gap = { afterIndex: tail.index, index, time };
+    await this.#parts.archive.writeRecord(gapName(tail.timeline.id, gap), gap);
+    tail.skipTo(index);
   }
 
   /** Uploads the entries that are applied now. */
@@ -169,6 +185,13 @@ export class LogWriter {
   async #write(stint: Stint, segment: SegmentName, blocks: readonly Block[]): Promise<void> {
     const { archive, status, onProgress } = this.#parts;
     const { index, link } = segment;
+    assert(stint.index === stint.tail.index, 'nothing else moves the end of the log during an upload');
+    assert(segment.firstIndex <= stint.index + 1 && index > stint.index, 'a segment continues the log');
+    assert(
+      blocks.every(({ firstIndex }, i) => i === 0 || firstIndex === blocks[i - 1]!.index + 1),
+      'the entries of a segment are consecutive',
+    );
+    assert(stint.notes.length === 0, 'a jump of the clock is noted before the entries that follow it');
     const content = encodeSegment(blocks);
     if (this.attempted === undefined || this.attempted.index <= stint.index) this.attempted = { index, link };
     onProgress();
@@ -207,7 +230,7 @@ export class LogWriter {
       verification,
       link,
       ageMs,
-      lookMs: timings.lookMs,
+      lookMs: timings.pollMs,
     };
     await this.#putHead(tail.timeline.id, head);
     tail.head = head;
