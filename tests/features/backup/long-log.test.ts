@@ -32,16 +32,9 @@ async function open(t: TestContext) {
   t.after(() => generator.close());
   const { archive, store } = generator;
   const parts = { archive, workspace, warn: (message: string) => assert.fail(message) };
-  const count = async (target: Target): Promise<number> => {
-    const summary = await choose(
-      archive,
-      await summarizeAll(archive),
-      target,
-      '',
-      START + 2 * YEAR_MS,
-      parts.warn,
-    );
-    const replica = await replayTo(parts, summary, target);
+  const count = async (target: Target, warn: (message: string) => void = parts.warn): Promise<number> => {
+    const summary = await choose(archive, await summarizeAll(archive), target, '', START + 2 * YEAR_MS, warn);
+    const replica = await replayTo({ ...parts, warn }, summary, target);
     const [kv] = keysOf(replica.machine.store, ALL_KEYS);
     await replica.remove();
     return Number(text(kv!.value));
@@ -107,13 +100,14 @@ for (const errorMs of [YEAR_MS, -YEAR_MS, 20_000, -20_000]) {
   });
 }
 
-test('a time that the clock showed twice is refused, and earlier ones get a warning', async (t) => {
+test('a time that the clock showed twice is refused, and the others get a warning', async (t) => {
   const { generator, count } = await open(t);
   await generator.run(50);
   generator.errorMs = -10_000;
   await generator.run(50);
-  await assert.rejects(count(after(30)), /the clock was stepped by 10s at /);
-  assert.equal(await count(after(70, -10_000)), 70);
+  for (const target of [after(30), after(70, -10_000)])
+    await assert.rejects(count(target), /the clock was stepped by 10s at \S+ \(after revision 51\)/);
+  assert.equal(await count(after(70, -10_000), () => {}), 70);
   await assert.rejects(
     count(after(45)),
     /showed it more than once.*\n.*revision 1 to 51\n.*revision 51 to 101/,

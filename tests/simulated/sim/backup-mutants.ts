@@ -6,6 +6,10 @@ function mutant(name: string, seed: number, ...patches: Patch[]): ClusterMutant 
   return { name: `backup: ${name}`, patches, clients: { backup: true }, seed };
 }
 
+function scripted(name: string, ...patches: Patch[]): ClusterMutant {
+  return { name: `backup: ${name}`, patches, scenarios: 'backup-scripts' };
+}
+
 const patch = (file: string, find: string, replace: string): Patch => ({
   file: `member/backup/${file}`,
   find,
@@ -48,7 +52,25 @@ export const BACKUP_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'a wrong clock is trusted after its correction',
     10,
-    patch('read/time-map', 'periods[i].doubts++', ''),
+    patch('read/time-map', "=== 'right' ? 'doubtful' : 'wrong'", ''),
+  ),
+  // A restore warns where the archive shows a doubt.
+  scripted(
+    'a restore does not warn of a step before its time',
+    patch('read/time-map', 'steps.filter((step) => step.index < index)', '[]'),
+  ),
+  scripted(
+    'a restore does not warn of a gap in a shared timeline',
+    patch('read/choice', 'mayBeShared(all, chosen) ?', 'false ?'),
+  ),
+  scripted(
+    'a restore does not warn of an unlisted branch',
+    patch('read/summary', 'others.length > 0 || ', ''),
+  ),
+  scripted('a base is not compared with the next segment', patch('read/summary', ' || isForeign', '')),
+  scripted(
+    'a base is not compared with the segment around it',
+    patch('read/replay', '(isUncompared && ', '(false && '),
   ),
   // Nothing is lost in silence.
   mutant(

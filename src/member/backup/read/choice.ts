@@ -4,7 +4,7 @@ import type { Archive } from '../archive.js';
 import { BackupError } from '../errors.js';
 import { END_TOLERANCE_MS, REFUSED_EXCURSION_MS_MAX, RELEASED_RESPONSE_MS } from '../limits.js';
 import { comesAfter, currentOf, replaces } from './forks.js';
-import { type Summary, spanText } from './summary.js';
+import { type Summary, spansOf, spanText } from './summary.js';
 import { entryAtTime, isJustAfter, type Located, locateTime, refusalOf } from './times.js';
 
 export type Target =
@@ -56,6 +56,13 @@ export async function choose(
   if (target.kind === 'time' && (wasShared || chosen.split !== undefined) && chosen.jumps.length > 0) {
     warn(`two clusters have written to timeline ${chosen.timeline.id}, so its times may be wrong`);
   }
+  const spans = mayBeShared(all, chosen) ? await spansOf(archive, chosen) : [];
+  if (spans.length > 1) {
+    const parts = spans.map((span) => `\n  ${spanText(span)}`).join('');
+    warn(
+      `two clusters may have written to timeline ${chosen.id}, and nothing links its parts across a gap:${parts}`,
+    );
+  }
   const others = currentOf(all).filter(({ timeline }) => timeline !== chosen.timeline);
   if (id !== '' && target.kind === 'latest' && others.length > 0)
     warn(`other timelines have a later or a different state:${listOf(others)}`);
@@ -86,6 +93,13 @@ function isRival(other: Summary, chosen: Summary, target: Target): boolean {
   if (other.timeline.id === id) return false;
   if (other.timeline.clusterId === clusterId || !comesAfter(other, id)) return true;
   return target.kind === 'time' && other.first.time <= target.time;
+}
+
+/** True if the timeline has branches, or if its cluster has left it without a restore, because it did not recognize it. */
+function mayBeShared(all: readonly Summary[], { timeline: { id, clusterId }, split }: Summary): boolean {
+  const hasLeft = ({ timeline: { parent, clusterId: other } }: Summary): boolean =>
+    parent?.timeline === id && parent.revision === undefined && other === clusterId;
+  return split !== undefined || all.some(hasLeft);
 }
 
 /** True if a cluster has left `chosen`, and the target is beyond what it knows to be its own. */

@@ -100,7 +100,7 @@ async function entryBefore(
     'the clock of the uploading member was stepped around that time, so the list may begin too early or too late',
   );
   const [period, next] = place.periods;
-  return place.kind === 'skipped' && next !== undefined && period!.doubts === 0
+  return place.kind === 'skipped' && next !== undefined && period!.clock === 'right'
     ? period!.index
     : period!.afterIndex;
 }

@@ -7,7 +7,7 @@ import type { BaseName, Point } from '../format/names.js';
 import { BlockCursor } from '../format/segment.js';
 import { TIME_PRECISION_MS } from '../limits.js';
 import type { Workspace } from '../ports.js';
-import { type Chain, readChain } from './chain.js';
+import { type Chain, passes, readChain } from './chain.js';
 import { type ExactTarget, type Target, targetText } from './choice.js';
 import { Replica, type StopRule } from './replica.js';
 import { endOf, pointText, type Run, runsOf, type Summary } from './summary.js';
@@ -124,6 +124,14 @@ async function planFrom(
 ): Promise<Run> {
   const bound = summary.bases.find((each) => isAfter(each, stop))?.index;
   const run = (await runsOf(archive, summary, base, bound))[0]!;
+  const [first] = run.chain;
+  // The replay compares a base with the segment that overlaps it, unless it ends at the base.
+  const isUncompared = first !== undefined && first.firstIndex <= base.index && isAt(base, stop);
+  if (run.isDisputed === true || (isUncompared && !(await passes(archive, [first], base)))) {
+    warn(
+      `two clusters have written to timeline ${summary.id} around ${pointText(base)}, so the state may be that of either`,
+    );
+  }
   const crossing = run.chain.findIndex((segment) => isAfter(segment, stop));
   if (crossing >= 0) return { base, chain: run.chain.slice(0, crossing + 1) };
   const last = endOf(run);

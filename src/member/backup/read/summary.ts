@@ -19,6 +19,8 @@ export interface Span {
 export interface Run {
   readonly base: BaseName;
   readonly chain: Chain;
+  /** True if the names show another history than the chain's after the base. */
+  readonly isDisputed?: boolean;
 }
 
 /**
@@ -158,8 +160,16 @@ export async function runsOf(
     const reached = runs.length === 0 ? from.index - 1 : endOf(runs.at(-1)!).index;
     if (base.index <= reached || base.index > index) continue;
     // A branch that the summary does not know has ended before a later base.
-    const [chain] = await branchesFrom(archive, runs.length === 0 ? from : base, segments);
-    runs.push({ base: runs.length === 0 ? from : base, chain: chain! });
+    const start = runs.length === 0 ? from : base;
+    const [chain, ...others] = await branchesFrom(archive, start, segments);
+    const isForeign = segments.some(
+      ({ firstIndex, linkBefore }) => firstIndex === start.index + 1 && contradicts(linkBefore, start.link),
+    );
+    runs.push({
+      base: start,
+      chain: chain!,
+      isDisputed: start !== split?.base && (others.length > 0 || isForeign),
+    });
   }
   return runs;
 }

@@ -22,13 +22,12 @@ export interface Period {
   to: number;
   /** True if the jump after it was a step that a member saw. */
   endsWithStep: boolean;
-  /** 1 if the clock seems to have been off, seen from the past or from the future. 2 if both agree. */
-  doubts: number;
+  /** `wrong` if the clock seems to have been off both from the past and from the future, and `doubtful` if from one. */
+  clock: 'right' | 'doubtful' | 'wrong';
 }
 
 export type TimePlace =
-  /** `isDoubtful` means that the clock may have been wrong. */
-  | { readonly kind: 'found'; readonly period: Period; readonly isDoubtful: boolean }
+  | { readonly kind: 'found'; readonly period: Period }
   /** The clock showed the time in all of these periods. */
   | { readonly kind: 'repeated'; readonly periods: readonly Period[] }
   /** The clock was wrong at that time, or jumped over it. The periods are those on both sides. */
@@ -44,7 +43,14 @@ type Reading = Pick<Stamped, 'time' | 'writer'>;
 export function periodsOf(log: readonly Stamped[], jumps: readonly ClockJump[], end: Reading): Period[] {
   const periods: Period[] = [];
   const begin = (index: number, time: number): void =>
-    void periods.push({ afterIndex: index, index, from: time, to: time, endsWithStep: false, doubts: 0 });
+    void periods.push({
+      afterIndex: index,
+      index,
+      from: time,
+      to: time,
+      endsWithStep: false,
+      clock: 'right',
+    });
   let lastWriter = log[0]!.writer;
   /** How far each member's clock was ahead of the one that came after it. */
   const aheadMs = new Map<string, number>();
@@ -133,7 +139,8 @@ function markExcursions(periods: readonly Period[], direction: 1 | -1): void {
       if (offset >= -TIME_PRECISION_MS && (!isMeasured || offset <= TIME_PRECISION_MS)) break;
     }
     if (periods[j] === undefined) j = i + direction;
-    for (i += direction; i !== j; i += direction) periods[i]!.doubts++;
+    for (i += direction; i !== j; i += direction)
+      periods[i]!.clock = periods[i]!.clock === 'right' ? 'doubtful' : 'wrong';
   }
 }
 
@@ -143,7 +150,7 @@ function markExcursions(periods: readonly Period[], direction: 1 | -1): void {
  */
 function correctionOf(periods: readonly Period[], at: number, direction: 1 | -1): number {
   let [correction, most] = [0, 0];
-  for (let i = at; periods[i]!.doubts > 0; i += direction) {
+  for (let i = at; periods[i]!.clock !== 'right'; i += direction) {
     const earlier = Math.min(i, i + direction);
     if (!periods[earlier]!.endsWithStep) return i === at ? Number.NaN : most;
     correction += direction * (periods[earlier + 1]!.from - periods[earlier]!.to);
@@ -162,7 +169,7 @@ export function setBackMs(periods: readonly Period[]): number {
     offset += period.from - before.to;
     // Any part of a pause may have been real time.
     if (!before.endsWithStep) offset = Math.min(offset, 0);
-    if (before.doubts === 0) lowest = Math.min(lowest, offset);
+    if (before.clock === 'right') lowest = Math.min(lowest, offset);
   }
   return -lowest;
 }
@@ -177,7 +184,14 @@ export function placeOf(periods: readonly Period[], time: number): TimePlace {
     const from = period.to + correctionOf(periods, i, -1);
     const to = next.from + correctionOf(periods, i + 1, 1);
     // A pause that was inferred from names can reach into the first segment after it.
-    const pause = { ...period, afterIndex: period.index, index: next.index, from, to, doubts: 0 };
+    const pause: Period = {
+      ...period,
+      afterIndex: period.index,
+      index: next.index,
+      from,
+      to,
+      clock: 'right',
+    };
     if (!period.endsWithStep && from <= time && time <= to) shown.push(pause);
     else around = [period, next];
   }
@@ -187,21 +201,41 @@ export function placeOf(periods: readonly Period[], time: number): TimePlace {
   );
   if (distinct.length === 0)
     return around.length > 0 ? { kind: 'skipped', periods: around } : { kind: 'outside' };
-  const trusted = distinct.filter(({ doubts }) => doubts === 0);
+  const trusted = distinct.filter(({ clock }) => clock === 'right');
   if (distinct.length === 1) {
     const period = distinct[0]!;
     const jumpMs = Math.abs(period.from - (periods[periods.indexOf(period) - 1]?.to ?? 0));
     // A clock that is only seconds off still gives about the right state.
-    if (period.doubts < 2 || jumpMs <= PAUSE_MS_MIN || lengthOf(period) > REFUSED_EXCURSION_MS_MAX) {
-      return { kind: 'found', period, isDoubtful: period.doubts > 0 };
+    if (period.clock !== 'wrong' || jumpMs <= PAUSE_MS_MIN || lengthOf(period) > REFUSED_EXCURSION_MS_MAX) {
+      return { kind: 'found', period };
     }
     return { kind: 'skipped', periods: distinct };
   }
   const [period] = trusted;
   const isOutweighed = (other: Period): boolean =>
-    other === period || other.doubts === 2 || lengthOf(other) < lengthOf(period!);
+    other === period || other.clock === 'wrong' || lengthOf(other) < lengthOf(period!);
   // Nothing shows that a pause was real time, so it outweighs no period that has entries.
   if (trusted.length !== 1 || !periods.includes(period!) || !distinct.every(isOutweighed))
     return { kind: 'repeated', periods: distinct };
-  return { kind: 'found', period: period!, isDoubtful: false };
+  return { kind: 'found', period: period! };
+}
+
+/** A jump of the clock after the entry `index`. */
+export type Jumped = Pick<ClockJump, 'index' | 'from' | 'to'>;
+
+/**
+ * Returns the jumps that leave it open whether the clock was right at the entry `index`. A step that is not taken back
+ * may have made the clock right or wrong, and nothing measures a jump back during a pause.
+ */
+export function openJumps(periods: readonly Period[], noted: readonly ClockJump[], index: number): Jumped[] {
+  const steps = noted.filter(({ isStep }) => isStep);
+  const sides = [steps.filter((step) => step.index < index), steps.filter((step) => step.index >= index)];
+  const open = sides.filter(
+    (side) => Math.abs(side.reduce((sum, { from, to }) => sum + to - from, 0)) > TIME_PRECISION_MS,
+  );
+  const unmeasured = periods.slice(1).flatMap(({ afterIndex, from: to }, i) => {
+    const { to: from, endsWithStep } = periods[i]!;
+    return !endsWithStep && to < from - PAUSE_MS_MIN ? [{ index: afterIndex, from, to }] : [];
+  });
+  return [...open.flat(), ...unmeasured].sort((a, b) => a.index - b.index);
 }

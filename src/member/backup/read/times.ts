@@ -6,7 +6,15 @@ import { BlockCursor } from '../format/segment.js';
 import { END_TOLERANCE_MS, TIME_PRECISION_MS } from '../limits.js';
 import { readChain } from './chain.js';
 import { endOf, type Run, runsOf, type Summary } from './summary.js';
-import { type Period, periodsOf, placeOf, type Stamped, setBackMs, type TimePlace } from './time-map.js';
+import {
+  openJumps,
+  type Period,
+  periodsOf,
+  placeOf,
+  type Stamped,
+  setBackMs,
+  type TimePlace,
+} from './time-map.js';
 
 export interface Located {
   readonly time: number;
@@ -14,6 +22,9 @@ export interface Located {
   readonly periods: readonly Period[];
   readonly place: TimePlace;
 }
+
+/** A warning names at most this many jumps of the clock. */
+const NAMED_JUMPS_MAX = 4;
 
 /** The choice of a timeline and the replay ask the same, and the listings can be long. */
 const lastLocated = new WeakMap<Summary, Located>();
@@ -53,31 +64,49 @@ export function isJustAfter({ last }: Summary, { time, periods }: Located): bool
   return time >= last.time + setBackMs(periods) && time <= last.time + END_TOLERANCE_MS;
 }
 
-/** Resolves with the last entry that was applied at the time, and with whether a hole in the log follows it. */
+interface EntryAtTime {
+  readonly index: number;
+  /** True if a hole in the log follows it. */
+  readonly isAtRunEnd: boolean;
+}
+
+/** Resolves with the last entry that was applied at the time. */
 export async function entryAtTime(
   archive: Archive,
   summary: Summary,
   time: number,
   warn: (message: string) => void,
-): Promise<{ readonly index: number; readonly isAtRunEnd: boolean }> {
+): Promise<EntryAtTime> {
   const located = await locateTime(archive, summary, time);
-  const { runs, periods, place } = located;
+  const { periods, place } = located;
   if (place.kind !== 'found' && (place.kind === 'repeated' || !isJustAfter(summary, located)))
     throw refusalOf(located);
   const period = place.kind === 'found' ? place.period : periods.at(-1)!;
-  if (place.kind === 'found' && place.isDoubtful) {
+  const entry = await entryIn(archive, located, period, warn);
+  const jumps = openJumps(periods, summary.jumps, entry.index)
+    .slice(0, NAMED_JUMPS_MAX)
+    .map(
+      ({ index, from, to }) =>
+        `by ${durationText(Math.round(Math.abs(to - from)))} at ${timeText(to)} (after revision ${revisionAt(located, index)})`,
+    );
+  if (period.clock !== 'right') {
     warn(
-      `the clock of the uploading member was stepped, and may have been wrong when it showed ${timeText(time)}`,
+      `the clock of the uploading member was stepped, and may have been wrong when it showed ${timeText(time)}, ${revisionsText(located, period)}`,
+    );
+  } else if (jumps.length > 0) {
+    warn(
+      `the clock was stepped ${jumps.join(' and ')}. The archive does not show when it was right, so this state may be off by as much`,
     );
   }
-  // A step that is never taken back has most likely corrected the clock.
-  const next = periods.includes(period) ? periods[periods.indexOf(period) + 1] : undefined;
-  if (place.kind === 'found' && !place.isDoubtful && period.endsWithStep && next?.doubts === 0) {
-    const stepMs = Math.round(Math.abs(next.from - period.to));
-    warn(
-      `the clock was stepped by ${durationText(stepMs)} at ${timeText(next.from)}. If it was wrong until then, this state is off by as much`,
-    );
-  }
+  return entry;
+}
+
+async function entryIn(
+  archive: Archive,
+  { time, runs }: Located,
+  period: Period,
+  warn: (message: string) => void,
+): Promise<EntryAtTime> {
   const isBefore = (point: { index: number; time: number }): boolean =>
     point.index <= period.afterIndex || (point.index <= period.index && point.time <= time);
   const run = runs.findLast(({ base }) => isBefore(base)) ?? runs[0]!;
@@ -111,15 +140,22 @@ export async function entryAtTime(
   );
 }
 
-export function refusalOf({ time, runs, place }: Located): BackupError {
+function revisionAt({ runs }: Located, index: number): number {
+  const points = runs.flatMap(({ base, chain }) => [base, ...chain]);
+  return (points.findLast((point) => point.index <= index) ?? points[0]!).revision;
+}
+
+const revisionsText = (located: Located, { afterIndex, index }: Period): string =>
+  `from revision ${revisionAt(located, afterIndex)} to ${revisionAt(located, index)}`;
+
+export function refusalOf(located: Located): BackupError {
+  const { time, place } = located;
   const wanted = `the time ${timeText(time)}`;
   if (place.kind === 'found' || place.kind === 'outside')
     return new BackupError(`${wanted} is outside the archive`);
-  const points = runs.flatMap(({ base, chain }) => [base, ...chain]);
-  const revisionAt = (index: number): number => points.findLast((point) => point.index <= index)!.revision;
   const lines = place.periods.map(
-    ({ afterIndex, index, from, to }) =>
-      `\n  it showed ${timeText(from)} to ${timeText(to)} from revision ${revisionAt(afterIndex)} to ${revisionAt(index)}`,
+    (period) =>
+      `\n  it showed ${timeText(period.from)} to ${timeText(period.to)} ${revisionsText(located, period)}`,
   );
   const problem = place.kind === 'repeated' ? 'showed it more than once' : 'was wrong at that time';
   return new BackupError(
