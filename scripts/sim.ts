@@ -20,7 +20,7 @@ import { simulateBackup } from '../tests/simulated/sim/backup/backup-run.js';
 import { environment } from '../tests/simulated/sim/environment.js';
 import { simulateFailover } from '../tests/simulated/sim/failover/failover-run.js';
 import { parseSimOptions } from './simulator/options.js';
-import { count, noTotals, printTotals } from './simulator/totals.js';
+import { count, noTotals, reportTotals } from './simulator/totals.js';
 import { runWorkers } from './simulator/workers.js';
 
 /** One run. */
@@ -95,8 +95,7 @@ async function main(): Promise<number> {
   if (options.workers > 1) {
     const totals = await runWorkers(fileURLToPath(import.meta.url), options);
     if (totals === undefined) return 1;
-    printTotals(totals, kind, Date.now() - started);
-    return 0;
+    return reportTotals(totals, kind, Date.now() - started);
   }
   const jobs: readonly Job[] = options.regressions
     ? recordedRuns()
@@ -135,8 +134,8 @@ async function main(): Promise<number> {
     console.log(`seed ${job.seed}: hash ${result.hash}`);
     printReplay(job);
   }
-  if (process.argv.includes('--quiet')) process.send!(totals);
-  else printTotals(totals, kind, Date.now() - started);
+  if (!process.argv.includes('--quiet')) return reportTotals(totals, kind, Date.now() - started);
+  process.send!(totals);
   return 0;
 }
 

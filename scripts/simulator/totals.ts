@@ -1,6 +1,7 @@
 /** The sums over many seeds. */
 import type { SimulationResult } from '../../src/simulation/sim/index.js';
 import type { BackupResult } from '../../tests/simulated/sim/backup/backup-run.js';
+import { overusedExemptions } from '../../tests/simulated/sim/backup/exemptions.js';
 
 const SUMMED = [
   'members',
@@ -26,10 +27,12 @@ export interface Totals {
   readonly leases: Record<string, number>;
   readonly faults: Record<string, number>;
   readonly backup: Record<string, number>;
+  /** The number of seeds that have used each exemption of the backup's checks. */
+  readonly exemptions: Record<string, number>;
 }
 
 export function noTotals(): Totals {
-  return { seeds: 0, recoveryMsMax: 0, sums: {}, leases: {}, faults: {}, backup: {} };
+  return { seeds: 0, recoveryMsMax: 0, sums: {}, leases: {}, faults: {}, backup: {}, exemptions: {} };
 }
 
 function add(into: Record<string, number>, from: Readonly<Record<string, number>>): void {
@@ -43,6 +46,7 @@ export function count(totals: Totals, result: SimulationResult | BackupResult): 
   add(totals.leases, { ...result.leases });
   add(totals.faults, { ...result.faults });
   if ('backup' in result) add(totals.backup, result.backup);
+  if ('exemptions' in result) add(totals.exemptions, result.exemptions);
 }
 
 export function merge(into: Totals, from: Totals): void {
@@ -52,15 +56,20 @@ export function merge(into: Totals, from: Totals): void {
   add(into.leases, from.leases);
   add(into.faults, from.faults);
   add(into.backup, from.backup);
+  add(into.exemptions, from.exemptions);
 }
 
-export function printTotals(totals: Totals, kind: string, ms: number): void {
+/** Returns the exit code, which is 1 if the seeds have used an exemption implausibly often. */
+export function reportTotals(totals: Totals, kind: string, ms: number): number {
   const seconds = ms / 1000;
   console.log(`${totals.seeds} seeds ${kind}, no violation`);
   console.log(`${seconds.toFixed(1)} s, ${Math.round((totals.seeds * 3600) / seconds)} seeds an hour`);
-  const { sums, leases, recoveryMsMax, faults, backup } = totals;
+  const { sums, leases, recoveryMsMax, faults, backup, exemptions } = totals;
   const { members, lives, events, revisions } = sums;
   if (Object.keys(backup).length > 0)
-    console.log({ members, lives, events, revisions, recoveryMsMax, ...backup });
+    console.log({ members, lives, events, revisions, recoveryMsMax, ...backup, exemptions });
   else console.log({ ...sums, leases, recoveryMsMax, faults });
+  const overused = overusedExemptions(exemptions, totals.seeds);
+  for (const line of overused) console.log(line);
+  return overused.length > 0 ? 1 : 0;
 }

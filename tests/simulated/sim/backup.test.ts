@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from '../../support/fixtures/unhooked-test.js';
 import { simulateBackup } from './backup/backup-run.js';
+import { overusedExemptions } from './backup/exemptions.js';
 
 test('restores equal the model under faults, and the runs are deterministic', async () => {
   let restores = 0;
@@ -12,4 +13,12 @@ test('restores equal the model under faults, and the runs are deterministic', as
     restores += backup['restores'] ?? 0;
   }
   assert.ok(restores > 20);
+});
+
+test('an exemption fails a run only if implausibly many seeds use it', () => {
+  assert.deepEqual(overusedExemptions({ 'unseen shared timeline': 1 }, 1), []);
+  assert.deepEqual(overusedExemptions({ 'unseen shared timeline': 10 }, 80), []);
+  assert.deepEqual(overusedExemptions({ 'unseen shared timeline': 11 }, 80), [
+    '11 of 80 seeds use the exemption "unseen shared timeline", and at most 10 may',
+  ]);
 });

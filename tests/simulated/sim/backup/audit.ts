@@ -2,7 +2,7 @@
 import { demand } from '../../../../src/simulation/sim/violation.js';
 import { ancestorOf, type History, periodAround, type State, stateText } from './model.js';
 import { orRefusal, Reader, type Summary, type Target } from './product.js';
-import { bordersUnseenStep, checkTime, isPlainTime } from './time-check.js';
+import { bordersUnseenStep, isPlainTime, timeProblem } from './time-check.js';
 import { EPOCH_MS, type World } from './world.js';
 
 /** A member does not notice a smaller step of its clock, and times are no more exact. */
@@ -10,9 +10,17 @@ const SLACK_MS = 2000;
 
 const LATEST: Target = { kind: 'latest' };
 
-/** A timeline as `backup list` shows it. */
-const TWO_CLOCKS = /^two clusters have written to timeline/;
+/** The warnings by which a restore admits that its state may be another cluster's. */
+const DOUBTS_CLUSTER = /^two clusters .*written to timeline.* revision \d+|so the state may be the copy's/s;
 
+const CLAIMS_TWO_CLUSTERS = /^two clusters have written/;
+
+interface Result {
+  readonly state: State;
+  readonly warnings: readonly string[];
+}
+
+/** A timeline as `backup list` shows it. */
 export interface Listed {
   readonly id: string;
   readonly summary: Summary;
@@ -24,6 +32,8 @@ export interface Listed {
 export const covers = ({ tip, spans }: Listed, state: State): boolean =>
   spans.some(({ first, last }) => first <= state.revision && state.revision <= last) &&
   ancestorOf(tip, state.revision) === state;
+
+const isRestored = ({ summary }: Listed): boolean => summary.timeline.parent?.revision !== undefined;
 
 /** True if the true time is well within a span of the timeline. */
 const hasTime = ({ tip, spans }: Listed, time: number): boolean =>
@@ -45,6 +55,8 @@ export class Auditor {
   readonly #promised = new Map<State, string>();
   /** The timelines into which a stalled request has let a copy and its original both put a base. */
   readonly #mixed = new Set<string>();
+  /** The states that were listed only in a branch of their timeline. */
+  readonly #branched = new Set<State>();
   #reader: Reader | undefined;
   #listed: Listed[] = [];
 
@@ -68,7 +80,7 @@ export class Auditor {
       this.#mixed.add(id);
       this.#world.count('mixedTimelines');
     }
-    this.#checkPromises();
+    await this.#checkPromises();
     return this.#listed;
   }
 
@@ -102,24 +114,75 @@ export class Auditor {
   }
 
   /** The listing stands for the restores here, and {@link #checkRevision} holds it to its word. */
-  #checkPromises(): void {
+  async #checkPromises(): Promise<void> {
     const restorable = new Map<State, string>();
     for (const { summary, tip, spans } of this.#listed) {
       for (let state: State | undefined = tip; state !== undefined; state = state.previous) {
         const { revision } = state;
         if (spans.some(({ first, last }) => first <= revision && revision <= last))
           restorable.set(state, summary.timeline.id);
+        if (summary.id !== summary.timeline.id && state.revision > this.#trunkOf(summary).last.revision)
+          this.#branched.add(state);
       }
     }
     for (const [state, id] of this.#promised) {
       if (restorable.has(state)) continue;
+      this.#promised.delete(state);
+      if (this.#hasExpired(state) || this.#world.exempts('expired branch', this.#isOldBranch(state)))
+        continue;
       demand(
-        this.#hasExpired(state) || this.#mixed.has(id),
+        this.#mixed.has(id),
         () => `${stateText(state)}, replaced at ${state.replacedAt}, can no longer be restored`,
       );
-      this.#promised.delete(state);
+      await this.#checkLoss(state, id);
     }
     for (const [state, id] of restorable) this.#promised.set(state, id);
+  }
+
+  #trunkOf({ timeline }: Summary): Summary {
+    return this.#listed.find(({ id }) => id === timeline.id)!.summary;
+  }
+
+  /** A member that has listed past an entry does not see a stalled segment arrive there, and expires it with its own. */
+  #isOldBranch(state: State): boolean {
+    const { bucket, plan, now } = this.#world;
+    const { retentionMs } = plan.settings;
+    const isOld = retentionMs > 0 && state.at < now - retentionMs;
+    return isOld && this.#branched.has(state) && bucket.counts.stalledRequests > 0;
+  }
+
+  /** A mixed timeline ends with one history, so only a restore shows what has become of the states of the other. */
+  async #checkLoss(state: State, id: string): Promise<void> {
+    const target: Target = { kind: 'revision', revision: state.revision };
+    const listed = this.#listed.find((each) => each.id === id);
+    const restored = listed && (await this.#restore(target, id));
+    if (restored === undefined || restored instanceof Error)
+      this.#world.exempts('refusal in a shared timeline');
+    else if (restored.state !== state) this.#checkOtherCluster(listed!, restored, requestText(target, id));
+  }
+
+  /** The restore has given a state of the other cluster that wrote to the timeline. It must warn if the archive shows that. */
+  #checkOtherCluster(listed: Listed, { state, warnings }: Result, what: string): void {
+    const world = this.#world;
+    const { id, tip, spans } = listed;
+    const problem = `${what} gives ${stateText(state)}, but the timeline ends with ${stateText(tip)}`;
+    demand(this.#mixed.has(id) || (world.isContested(id) && spans.length > 1), () => problem);
+    const isWarned = warnings.some((each) => DOUBTS_CLUSTER.test(each));
+    demand(isWarned || !this.#showsTwoClusters(listed, state), () => `${problem}, and it does not warn`);
+    world.exempts(isWarned ? 'warned shared timeline' : 'unseen shared timeline');
+  }
+
+  #showsTwoClusters({ summary, tip, spans }: Listed, state: State): boolean {
+    const { timeline, bases, split } = summary;
+    if (spans.length > 1) {
+      const hasLeft = ({ summary: { timeline: other } }: Listed): boolean =>
+        other.parent?.timeline === timeline.id && other.clusterId === timeline.clusterId;
+      return split !== undefined || this.#listed.some((each) => hasLeft(each) && !isRestored(each));
+    }
+    // Without a gap, the log that goes on past a base has links that contradict it.
+    const base = bases.findLast(({ revision }) => revision <= state.revision)!;
+    const isForeign = ancestorOf(state, base.revision) !== ancestorOf(tip, base.revision);
+    return split === undefined && base.link !== '' && isForeign && state.revision < tip.revision;
   }
 
   /** Only a history that had a state may delete it, so nothing expires once they have all ended. */
@@ -132,7 +195,7 @@ export class Auditor {
     return retentionMs > 0 && state.replacedAt < Math.max(...ends) - retentionMs + SLACK_MS;
   }
 
-  async #restore(target: Target, id: string): Promise<{ state: State; warnings: readonly string[] } | Error> {
+  async #restore(target: Target, id: string): Promise<Result | Error> {
     const world = this.#world;
     const reader = this.#reader!;
     // Members find a time in another way than the tools do.
@@ -149,6 +212,8 @@ export class Auditor {
       target.kind !== 'revision' || target.revision === state.revision,
       () => `${what} gives ${stateText(state)}`,
     );
+    const alarm = restored.warnings.find((each) => CLAIMS_TWO_CLUSTERS.test(each));
+    demand(alarm === undefined || world.model.histories.length > 1, () => `${what} warns falsely: ${alarm}`);
     return { state, warnings: restored.warnings };
   }
 
@@ -163,15 +228,14 @@ export class Auditor {
     const expected = ancestorOf(tip, revision);
     const restored = await this.#restore(target, id);
     const what = requestText(target, id);
-    if (this.#mixed.has(id)) return;
     if (restored instanceof Error) {
       const isListed = spans.some(({ first, last }) => first <= revision && revision <= last);
-      return demand(!isListed, () => `${what} is refused, although it is listed: ${restored.message}`);
+      return demand(
+        !isListed || this.#world.exempts('refusal in a shared timeline', this.#mixed.has(id)),
+        () => `${what} is refused, although it is listed: ${restored.message}`,
+      );
     }
-    demand(
-      restored.state === expected || (this.#world.isContested(id) && spans.length > 1),
-      () => `${what} gives ${stateText(restored.state)}, but the timeline ends with ${stateText(tip)}`,
-    );
+    if (restored.state !== expected) this.#checkOtherCluster(listed, restored, what);
   }
 
   async #checkTime(listed: Listed): Promise<void> {
@@ -187,26 +251,29 @@ export class Auditor {
     if (prng.chance(0.3)) return this.#checkChoice(target);
     const restored = await this.#restore(target, id);
     const what = requestText(target, id);
-    if (this.#mixed.has(id)) return;
     if (restored instanceof Error) {
-      const isDue =
-        !world.isContested(id) &&
-        isPlainTime(world, time) &&
-        hasTime(listed, time) &&
-        !bordersUnseenStep(world, periodAround(tip, time));
+      const isPlain = isPlainTime(world, time) && !bordersUnseenStep(world, periodAround(tip, time));
       return demand(
-        !isDue,
+        !hasTime(listed, time) ||
+          world.exempts('time refused beside a wrong clock', !isPlain) ||
+          world.exempts('refusal in a shared timeline', world.isContested(id)),
         () => `${what} is refused, although it is in no gap and no step: ${restored.message}`,
       );
     }
     const { state } = restored;
-    demand(
-      ancestorOf(tip, state.revision) === state,
-      () => `${what} gives ${stateText(state)}, but the timeline ends with ${stateText(tip)}`,
-    );
+    if (ancestorOf(tip, state.revision) !== state) return this.#checkOtherCluster(listed, restored, what);
     const histories = world.model.histories.filter((each) => each.has(tip));
-    if (restored.warnings.some((each) => TWO_CLOCKS.test(each))) return;
-    checkTime(world, { what, time, ...restored, histories, isArchived: hasTime(listed, time) });
+    const { summary } = listed;
+    const problem = timeProblem(world, {
+      summary,
+      time,
+      ...restored,
+      histories,
+      isArchived: hasTime(listed, time),
+    });
+    // The state is one that both clusters had, and the other may have stayed with it for longer.
+    if (problem !== undefined && this.#mixed.has(id)) this.#checkOtherCluster(listed, restored, what);
+    else demand(problem === undefined, () => `${what} ${problem}`);
   }
 
   async #checkChoice(target: Target): Promise<void> {
@@ -216,23 +283,30 @@ export class Auditor {
     if (restored instanceof Error) {
       // A member without proof may begin a timeline of its own, until the others recognize it.
       const mayBeApart = world.plan.size > 1 && (!world.hasHealed || !world.plan.asksLeader);
-      const isOnly =
-        target.kind === 'latest' && world.model.histories.length === 1 && !world.hasLateWrite && !mayBeApart;
+      const isOnly = target.kind === 'latest' && world.model.histories.length === 1;
       return demand(
-        !isOnly,
+        !isOnly ||
+          world.exempts('fork by a late write', world.hasLateWrite) ||
+          world.exempts('fork between members', mayBeApart),
         () => `${what} is refused, although there is only one history: ${restored.message}`,
       );
     }
     const { state } = restored;
     const histories = world.model.histories.filter((each) => each.has(state));
     demand(
-      !histories.every((each) => this.#isOutlived(each)),
+      !histories.every((each) => this.#isOutlived(each)) ||
+        world.exempts(
+          'copy taken for the past',
+          histories.some((each) => this.#looksRolledBack(each)),
+        ),
       () => `${what} gives ${stateText(state)}, although its parent has written since it began`,
     );
-    if (target.kind === 'time' && !restored.warnings.some((each) => TWO_CLOCKS.test(each))) {
+    if (target.kind === 'time') {
       const time = target.time - EPOCH_MS;
       const isArchived = this.#listed.some((each) => covers(each, state) && hasTime(each, time));
-      checkTime(world, { what, time, ...restored, histories, isArchived });
+      const summary = await this.#reader!.chosen(target);
+      const problem = timeProblem(world, { summary, time, ...restored, histories, isArchived });
+      demand(problem === undefined, () => `${what} ${problem}`);
     }
     if (target.kind !== 'latest') return;
     const later = this.#listed.find(({ tip }) => tip !== state && ancestorOf(tip, state.revision) === state);
@@ -243,11 +317,15 @@ export class Auditor {
   }
 
   /** True if the archive has a write that the parent of this history made after this one began. */
-  #isOutlived(history: History): boolean {
-    const { parent, origin, beganAt } = history;
-    const goesOn = this.#listed.some(({ tip }) => history.has(tip) && tip.at > (parent?.resumedAt ?? 0));
-    // A cluster that starts after its copy's last upload looks like a disk that was rolled back.
-    if (origin === 'copied' && !goesOn) return false;
+  #isOutlived({ parent, beganAt }: History): boolean {
     return this.#listed.some(({ tip }) => tip.owner === parent && tip.at > beganAt + SLACK_MS);
+  }
+
+  /** A cluster that starts after its copy's last upload looks like a disk that was rolled back. */
+  #looksRolledBack(history: History): boolean {
+    const resumedAt = history.parent?.resumedAt ?? 0;
+    return (
+      history.origin === 'copied' && !this.#listed.some(({ tip }) => history.has(tip) && tip.at > resumedAt)
+    );
   }
 }

@@ -4,6 +4,7 @@ import { demand, Violation } from '../../../../src/simulation/sim/violation.js';
 import { environment } from '../environment.js';
 import { Auditor, covers, type Listed } from './audit.js';
 import type { Cluster } from './cluster.js';
+import { EXEMPTIONS } from './exemptions.js';
 import { isUndecidable } from './fork-check.js';
 import { Incidents } from './incidents.js';
 import { type State, stateText } from './model.js';
@@ -23,6 +24,8 @@ const EXPIRY_INTERVALS_MAX = 70;
 export interface BackupResult extends SimulationResult {
   /** How often each incident, fault and kind of restore has happened. */
   readonly backup: Readonly<Record<string, number>>;
+  /** 1 for each exemption that the run has used, and 0 for the others. */
+  readonly exemptions: Readonly<Record<string, number>>;
 }
 
 class BackupRun {
@@ -118,7 +121,7 @@ class BackupRun {
     // Every cluster writes on, so that two of them are a fork beyond doubt.
     await world.wait(POLL_INTERVALS);
     await this.#until(() => {
-      living = living.filter(({ isRefused }) => !isRefused);
+      living = living.filter(({ isRefused }) => !world.exempts('copy without a timeline', isRefused));
       const idle = living.find(({ history }) => (history.path.at(-1)?.at ?? 0) < calmAt);
       const silent = living.find(
         ({ machines }) => !machines.some(({ uploader }) => uploader && reportsFork(uploader)),
@@ -129,7 +132,9 @@ class BackupRun {
     if (world.model.histories.length === 1) {
       await this.#until(async () => {
         const summaries = (await this.#auditor.list()).map(({ summary }) => summary);
-        return isForked(summaries) && !world.hasLateWrite ? 'one cluster has a fork' : undefined;
+        if (!isForked(summaries) || world.exempts('fork by a late write', world.hasLateWrite))
+          return undefined;
+        return 'one cluster has a fork';
       });
     }
     await this.#awaitExpiry(living);
@@ -137,7 +142,9 @@ class BackupRun {
     await this.#until(async () => {
       const listed = await this.#auditor.list();
       const lost = living.find(
-        ({ history, isRefused }) => !isRefused && !listed.some(({ tip }) => tip === history.last),
+        ({ history, isRefused }) =>
+          !listed.some(({ tip }) => tip === history.last) &&
+          !world.exempts('copy without a timeline', isRefused),
       );
       return lost && `the last state of ${lost.history.name} cannot be restored`;
     });
@@ -167,7 +174,8 @@ class BackupRun {
     const state = this.#standbyState;
     const { history, isRefused, isAlive } = this.#incidents.production;
     if (this.#standby === undefined || state === history.last || isRefused || !isAlive) return undefined;
-    if (this.#standby.isForked && isUndecidable(this.#world, history, state)) return undefined;
+    const isExempt = this.#standby.isForked && isUndecidable(this.#world, history, state);
+    if (this.#world.exempts('standby in a fork', isExempt)) return undefined;
     return `the standby has ${state === undefined ? 'nothing' : stateText(state)}, not ${stateText(history.last)}`;
   }
 
@@ -184,7 +192,7 @@ class BackupRun {
   }
 
   #result(seed: number): BackupResult {
-    const { plan, hash, queue, violation, log, faults, model, counts, bucket } = this.#world;
+    const { plan, hash, queue, violation, log, faults, model, counts, bucket, exemptions } = this.#world;
     const hosts = this.#incidents.clusters.flatMap(({ machines }) => machines.map(({ host }) => host));
     for (const name of bucket.names) hash.text(name);
     return {
@@ -200,6 +208,7 @@ class BackupRun {
       ...{ answered: 0, unknown: 0, elections: 0, membershipChanges: 0, watchEvents: 0, compactions: 0 },
       ...{ leases: { granted: 0, renewed: 0, ended: 0 }, revocations: 0, denials: 0 },
       backup: { ...counts, ...bucket.counts },
+      exemptions: Object.fromEntries(EXEMPTIONS.map((each) => [each, Number(exemptions.has(each))])),
     };
   }
 }

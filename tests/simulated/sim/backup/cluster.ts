@@ -60,6 +60,9 @@ const NETWORK = {
 
 const IGNORED = { message: () => true, end: () => {}, lost: () => {} };
 
+export const lacksLineage = ({ notes: { lineage } }: Pick<Image, 'notes'>): boolean =>
+  (lineage.timeline ?? lineage.parent) === undefined;
+
 export class Cluster {
   readonly history: History;
   readonly machines: readonly Machine[];
@@ -71,7 +74,7 @@ export class Cluster {
   settings: BackupSettings;
   /** The number of reasons for which the client does not write. */
   pauses = 0;
-  /** True if it began on disks that were copied before any member had found its timeline. Such a cluster may be refused. */
+  /** True if no member had found its timeline when its copy, or itself as a copy, started. Such a cluster may be refused. */
   hasNoLineage = false;
 
   constructor(world: World, history: History, size: number, token: string) {
@@ -137,9 +140,7 @@ export class Cluster {
 
   /** With `isForced`, the first start has `--force-new-cluster`. */
   mount(images: readonly Image[], isForced = false): void {
-    this.hasNoLineage = images.every(
-      ({ notes: { lineage } }) => (lineage.timeline ?? lineage.parent) === undefined,
-    );
+    this.hasNoLineage = images.every(lacksLineage);
     for (const [i, machine] of this.machines.entries()) {
       const { host } = machine;
       host.mount(images[i]!.volume);

@@ -1,7 +1,7 @@
 /** What happens to the clusters and their bucket. Each incident resolves when it is over. */
 import { demand } from '../../../../src/simulation/sim/violation.js';
 import type { Auditor } from './audit.js';
-import { Cluster } from './cluster.js';
+import { Cluster, lacksLineage } from './cluster.js';
 import { History } from './model.js';
 import type { Incident } from './plan.js';
 import { orRefusal, Reader, type Target } from './product.js';
@@ -182,7 +182,8 @@ export class Incidents {
   /** Takes a snapshot of production's volumes, and returns a function that starts a cluster on them. */
   #takeImages(name: string): () => Cluster {
     const { model, prng } = this.#world;
-    const { machines, history: parent, token } = this.production;
+    const original = this.production;
+    const { machines, history: parent, token } = original;
     const isForced = machines.length > 1 && prng.chance(0.6);
     const images = (isForced ? machines.slice(0, 1) : machines).map((each) => each.image());
     return () => {
@@ -190,6 +191,7 @@ export class Incidents {
       model.branch(history);
       const cluster = this.#newCluster(history, images.length, token);
       cluster.mount(images, isForced);
+      original.hasNoLineage ||= machines.every(lacksLineage);
       cluster.start();
       return cluster;
     };

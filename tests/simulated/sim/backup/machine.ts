@@ -180,7 +180,7 @@ export class Machine {
     await new Promise<void>((resolve) => this.host.later(1, 'verification', resolve));
     const damage = await verify(world.bucket.direct(), timeline);
     world.count('verifications');
-    if (damage.length > 0 && !world.isContested(timeline))
+    if (damage.length > 0 && !world.exempts('damage in a shared timeline', world.isContested(timeline)))
       world.fail(new Violation(`${this.name} finds damage that no fault has caused: ${damage}`));
     return damage;
   }

@@ -171,6 +171,11 @@ export class Reader {
     return spans.map(({ first, last }) => ({ first: first.revision, last: last.revision }));
   }
 
+  /** The timeline that a restore without `--timeline` uses. */
+  chosen(target: Target): Promise<Summary> {
+    return this.#choose(target, '', () => {});
+  }
+
   #choose(target: Target, id: string, warn: (message: string) => void): Promise<Summary> {
     return choose(this.#archive, this.summaries, target, id, this.#now, warn);
   }

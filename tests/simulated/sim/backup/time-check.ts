@@ -1,6 +1,6 @@
 /** What a restore to a time may give. Times are simulated ones, which are true. */
-import { demand } from '../../../../src/simulation/sim/violation.js';
 import { type History, type Period, type State, stateText } from './model.js';
+import type { Summary } from './product.js';
 import type { ClockError, World } from './world.js';
 
 const PRECISION_MS = 1000;
@@ -8,10 +8,16 @@ const PRECISION_MS = 1000;
 /** The warnings by which a restore admits that changes before its time may be missing. */
 const MAY_LACK_CHANGES = /out of touch|the archive ends at/;
 
-const DOUBTS_CLOCK = /its times may be wrong/;
+const ENDS_IN_FUTURE = /ends in the future.*its times may be wrong/;
+
+const TWO_CLOCKS = /^two clusters have written to timeline.*its times may be wrong/;
+
+/** The warnings by which a restore admits that a wrong clock may have shown its time. */
+const DOUBTS_CLOCK = /^the clock .*was stepped.* revision \d+|its times may be wrong/;
 
 export interface TimeRestore {
-  readonly what: string;
+  /** The timeline that the restore has chosen. */
+  readonly summary: Summary;
   readonly time: number;
   readonly state: State;
   readonly warnings: readonly string[];
@@ -20,6 +26,9 @@ export interface TimeRestore {
   /** False if the true time is in a gap or outside the timeline. */
   readonly isArchived: boolean;
 }
+
+/** The clocks of two members may differ by 3 s without a warning. */
+const BACK_MS_MIN = 3000 + PRECISION_MS;
 
 /** A pause can be as long as such a step, and so seem to take it back. */
 const SMALL_STEP_MS = 60_000;
@@ -67,24 +76,36 @@ function momentsTakenFor(time: number, error: ClockError): number[] {
   return endsUnseen && until + offsetMs <= time && time <= until ? [until] : [];
 }
 
-export function checkTime(world: World, restore: TimeRestore): void {
-  const { what, time, state, warnings, histories, isArchived } = restore;
+/** True if the notes of the timeline show that a clock was wrong, whether or not they show when. */
+function showsWrongClock({ clockErrors, model, plan }: World, { jumps, first, last }: Summary): boolean {
+  const stepsMs = jumps.reduce((sum, { isStep, from, to }) => sum + (isStep ? to - from : 0), 0);
+  if (Math.abs(stepsMs) > 2 * PRECISION_MS) return true;
+  // Steps that cancel each other may belong to another error than the one that has misled the restore.
+  const isOnlyError = clockErrors.length === 1 && plan.size === 1 && model.histories.length === 1;
+  const inside = jumps.filter(({ index }) => first.index <= index && index < last.index);
+  return isOnlyError && inside.some(({ isStep, from, to }) => isStep || to < from - BACK_MS_MIN);
+}
+
+/** Returns what is wrong with the restore, if anything. */
+export function timeProblem(world: World, restore: TimeRestore): string | undefined {
+  const { summary, time, state, warnings, histories, isArchived } = restore;
   const errors = errorsOf(world);
   const wasWrong = errors.some((error) => isDuring(error, time));
-  const mayLack = warnings.some(
-    (each) => MAY_LACK_CHANGES.test(each) || (wasWrong && DOUBTS_CLOCK.test(each)),
-  );
-  const fits = (moment: number): boolean =>
+  const warns = (pattern: RegExp): boolean => warnings.some((each) => pattern.test(each));
+  const fits = (moment: number, mayLack = warns(MAY_LACK_CHANGES)): boolean =>
     histories.some((history) => {
       const { from, until } = history.periodOf(state);
       return from <= moment + PRECISION_MS && (mayLack || moment - PRECISION_MS <= until);
     });
+  world.count(wasWrong ? 'restoresWithinSteps' : warns(MAY_LACK_CHANGES) ? 'warnedRestores' : 'exactTimes');
+  if (fits(time) || world.exempts('warned shared timeline', warns(TWO_CLOCKS))) return undefined;
   // If the archive has no right stamps for this time, it cannot tell that a wrong one is wrong.
   const misread = wasWrong || !isArchived ? errors.flatMap((error) => momentsTakenFor(time, error)) : [];
-  world.count(wasWrong ? 'restoresWithinSteps' : mayLack ? 'warnedRestores' : 'exactTimes');
-  demand(
-    fits(time) || misread.some(fits),
-    () =>
-      `${what} gives ${stateText(state)}, which lasted from ${state.at} to ${state.replacedAt}; warnings: ${warnings}`,
-  );
+  const isMisread = misread.some((moment) => fits(moment));
+  const isOlder =
+    wasWrong && warns(ENDS_IN_FUTURE) && [time, ...misread].some((moment) => fits(moment, true));
+  if (world.exempts('warned wrong clock', isOlder || (isMisread && warns(DOUBTS_CLOCK)))) return undefined;
+  if (world.exempts('unseen wrong clock', isMisread && !showsWrongClock(world, summary))) return undefined;
+  const silence = isMisread ? ', and does not warn of the clock' : '';
+  return `gives ${stateText(state)}, which lasted from ${state.at} to ${state.replacedAt}${silence}; warnings: ${warnings}`;
 }

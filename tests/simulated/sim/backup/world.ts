@@ -3,6 +3,7 @@
 import { Prng } from '../../../../src/base/stdx/index.js';
 import { EventHash, EventQueue, noFaults } from '../../../../src/simulation/sim/index.js';
 import { Bucket } from './bucket.js';
+import type { Exemption } from './exemptions.js';
 import { type History, Model } from './model.js';
 import { drawPlan, type Plan } from './plan.js';
 
@@ -37,6 +38,7 @@ export class World {
   readonly writers = new Map<string, History>();
   /** How often each thing has happened: a run in which nothing does proves nothing. */
   readonly counts: Record<string, number> = {};
+  readonly exemptions = new Set<Exemption>();
   readonly log: string[] = [];
   /** When a member was last started. */
   openedAt = 0;
@@ -70,6 +72,13 @@ export class World {
 
   count(name: string): void {
     this.counts[name] = (this.counts[name] ?? 0) + 1;
+  }
+
+  /** Returns whether the exemption applies, and notes its use if so. */
+  exempts(exemption: Exemption, applies = true): boolean {
+    if (applies && !this.exemptions.has(exemption)) this.tell('checker', `accepts: ${exemption}`);
+    if (applies) this.exemptions.add(exemption);
+    return applies;
   }
 
   tell(who: string, text: string): void {
