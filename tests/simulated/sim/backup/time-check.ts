@@ -8,8 +8,6 @@ const PRECISION_MS = 1000;
 /** The warnings by which a restore admits that changes before its time may be missing. */
 const MAY_LACK_CHANGES = /out of touch|the archive ends at/;
 
-const ENDS_IN_FUTURE = /ends in the future.*its times may be wrong/;
-
 const TWO_CLOCKS = /^two clusters have written to timeline.*its times may be wrong/;
 
 /** The warnings by which a restore admits that a wrong clock may have shown its time. */
@@ -53,9 +51,17 @@ export function isPlainTime(world: World, time: number): boolean {
     time <= until;
   const isTangled = ({ beginsUnseen, isFollowed, offsetMs, from }: ClockError): boolean =>
     beginsUnseen && isFollowed === true && Math.abs(offsetMs) <= SMALL_STEP_MS && from <= time;
+  // A gap or another error can hide how far a clock that was set back unobserved had jumped ahead.
+  const mayHide = world.clockErrors.length > 1 || world.counts['gaps'] !== undefined;
+  const isOvertaken = ({ endsUnseen, offsetMs, until }: ClockError): boolean =>
+    endsUnseen === true && mayHide && until <= time && time <= until + offsetMs;
   return !errorsOf(world).some(
     (error) =>
-      isDuring(error, time) || isDuring(error, time - error.offsetMs) || isPassed(error) || isTangled(error),
+      isDuring(error, time) ||
+      isDuring(error, time - error.offsetMs) ||
+      isPassed(error) ||
+      isTangled(error) ||
+      isOvertaken(error),
   );
 }
 
@@ -92,20 +98,20 @@ export function timeProblem(world: World, restore: TimeRestore): string | undefi
   const errors = errorsOf(world);
   const wasWrong = errors.some((error) => isDuring(error, time));
   const warns = (pattern: RegExp): boolean => warnings.some((each) => pattern.test(each));
-  const fits = (moment: number, mayLack = warns(MAY_LACK_CHANGES)): boolean =>
+  const mayLack = warns(MAY_LACK_CHANGES);
+  const fits = (moment: number): boolean =>
     histories.some((history) => {
       const { from, until } = history.periodOf(state);
       return from <= moment + PRECISION_MS && (mayLack || moment - PRECISION_MS <= until);
     });
-  world.count(wasWrong ? 'restoresWithinSteps' : warns(MAY_LACK_CHANGES) ? 'warnedRestores' : 'exactTimes');
+  world.count(wasWrong ? 'restoresWithinSteps' : mayLack ? 'warnedRestores' : 'exactTimes');
   if (fits(time) || world.exempts('warned shared timeline', warns(TWO_CLOCKS))) return undefined;
+  const isMisread = errors.some((error) => momentsTakenFor(time, error).some(fits));
+  const isWarned = (isMisread || !isPlainTime(world, time)) && warns(DOUBTS_CLOCK);
+  if (world.exempts('warned wrong clock', isWarned)) return undefined;
   // If the archive has no right stamps for this time, it cannot tell that a wrong one is wrong.
-  const misread = wasWrong || !isArchived ? errors.flatMap((error) => momentsTakenFor(time, error)) : [];
-  const isMisread = misread.some((moment) => fits(moment));
-  const isOlder =
-    wasWrong && warns(ENDS_IN_FUTURE) && [time, ...misread].some((moment) => fits(moment, true));
-  if (world.exempts('warned wrong clock', isOlder || (isMisread && warns(DOUBTS_CLOCK)))) return undefined;
-  if (world.exempts('unseen wrong clock', isMisread && !showsWrongClock(world, summary))) return undefined;
+  const isUnseen = isMisread && (wasWrong || !isArchived) && !showsWrongClock(world, summary);
+  if (world.exempts('unseen wrong clock', isUnseen)) return undefined;
   const silence = isMisread ? ', and does not warn of the clock' : '';
   return `gives ${stateText(state)}, which lasted from ${state.at} to ${state.replacedAt}${silence}; warnings: ${warnings}`;
 }
