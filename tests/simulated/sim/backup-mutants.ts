@@ -17,6 +17,11 @@ const patch = (file: string, find: string, replace: string): Patch => ({
 });
 
 export const BACKUP_MUTANTS: readonly ClusterMutant[] = [
+  mutant(
+    'flags of an earlier restore are obeyed',
+    1,
+    patch('read/origin', 'if (used === undefined)', 'if (true)'),
+  ),
   // Each history has its own timeline.
   mutant(
     'links are not compared',

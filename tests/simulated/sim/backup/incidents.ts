@@ -2,7 +2,7 @@
 import { demand } from '../../../../src/simulation/sim/violation.js';
 import type { Auditor } from './audit.js';
 import { Cluster, lacksLineage } from './cluster.js';
-import { History } from './model.js';
+import { History, type State } from './model.js';
 import type { Incident } from './plan.js';
 import { orRefusal, Reader, type Target } from './product.js';
 import { EPOCH_MS, type World } from './world.js';
@@ -15,6 +15,8 @@ export class Incidents {
   readonly #world: World;
   readonly #auditor: Auditor;
   readonly #clusters: Cluster[] = [];
+  /** The flags with which each restored history began, and its first revision. */
+  readonly #restores = new Map<History, { target: Target; id: string; revision: number }>();
   production: Cluster;
 
   constructor(world: World, auditor: Auditor) {
@@ -206,6 +208,8 @@ export class Incidents {
       const listed = (await this.#auditor.list()).filter(({ tip }) => parent.has(tip));
       const own = listed.toSorted((a, b) => a.tip.revision - b.tip.revision).at(-1);
       if (own === undefined) return undefined;
+      if (attempt === 1) await this.#checkLeftFlags(own.tip);
+      // In the end the operator follows the guard's advice, and restores without it.
       const isLast = attempt === RESTORE_ATTEMPTS;
       const revision = own.tip.revision - prng.below(10);
       const target: Target = isLast || prng.chance(0.7) ? { kind: 'latest' } : { kind: 'revision', revision };
@@ -213,7 +217,9 @@ export class Incidents {
         isLast ? bucket.direct() : bucket.connect({ isAlive: () => true }),
         EPOCH_MS + world.now,
       );
-      const seedling = await orRefusal(opened.then((reader) => reader.restoreForMember(target, own.id)));
+      const seedling = await orRefusal(
+        opened.then((reader) => reader.restoreForMember(target, own.id, !isLast)),
+      );
       if (seedling instanceof Error) continue;
       const state = model.identify(seedling.store, `the restore of a ${name}`);
       const history = new History(
@@ -223,11 +229,23 @@ export class Incidents {
       );
       model.found(history, seedling.newRevision, state, world.now);
       const cluster = this.#newCluster(history, size, seedling.token);
+      this.#restores.set(history, { target, id: own.id, revision: seedling.newRevision });
       await cluster.install(seedling);
       cluster.start();
       return cluster;
     }
     return undefined;
+  }
+
+  /** Members that lose their disks may still have the flags of the last restore. Those must not discard what was archived since. */
+  async #checkLeftFlags(tip: State): Promise<void> {
+    const left = this.#restores.get(tip.owner);
+    if (left === undefined || tip.revision === left.revision) return;
+    const { bucket, now } = this.#world;
+    const reader = await Reader.open(bucket.direct(), EPOCH_MS + now);
+    const restored = await orRefusal(reader.restoreForMember(left.target, left.id, true));
+    this.#world.count('restores with left flags');
+    demand(restored instanceof Error, () => `flags of an earlier restore discard revision ${tip.revision}`);
   }
 
   #newCluster(history: History, size: number, token: string): Cluster {

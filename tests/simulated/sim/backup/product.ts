@@ -7,21 +7,21 @@ import {
   BackupError,
   type BackupSettings,
   choose,
+  chooseOrigin,
   type Envelope,
   Follower,
   type Lineage,
   type LocalState,
-  locate,
   type ObjectStore,
   type Progress,
   type Replica,
   replayTo,
-  restoredRevision,
   Source,
   type Summary,
   spansOf,
   summarizeAll,
   type Target,
+  tokenFor,
   Uploader,
   verifyTimeline,
   type Workspace,
@@ -189,25 +189,30 @@ export class Reader {
     return { store: (await replayTo(parts, summary, target)).machine.store, warnings };
   }
 
-  /** As `--restore-from` does. */
-  async restoreForMember(target: Target, id: string): Promise<Seedling> {
+  /** As `--restore-from` does. With `backsUpHere`, the members' `--backup-url` is the same archive. */
+  async restoreForMember(target: Target, timelineId: string, backsUpHere = false): Promise<Seedling> {
     const warnings: string[] = [];
     const warn = (message: string): void => void warnings.push(message);
-    const summary = await this.#choose(target, id, warn);
+    const archive = this.#archive;
+    const own = backsUpHere ? { url: archive.store.url, archive: undefined } : undefined;
+    const { summary, origin } = await chooseOrigin(archive, {
+      target,
+      timelineId,
+      own,
+      now: this.#now,
+      warn,
+    });
+    const { timeline, index, revision, newRevision, flags } = origin;
     const workspace = new MemoryWorkspace();
-    const parts = { archive: this.#archive, workspace, warn };
-    const { index, revision } = await locate(parts, summary, target);
-    const replica = await replayTo(parts, summary, { kind: 'index', index });
+    const replica = await replayTo({ archive, workspace, warn }, summary, { kind: 'index', index });
     await replica.settle();
-    const newRevision = restoredRevision(this.summaries);
-    const timeline = summary.timeline.id;
     return {
       store: replica.machine.store,
       warnings,
       backend: workspace.backends[Number(replica.name)]!,
       newRevision,
-      token: `restored from ${timeline} ${index} ${newRevision}`,
-      lineage: { parent: { timeline, revision } },
+      token: tokenFor('production', origin),
+      lineage: { parent: { timeline, revision, flags } },
     };
   }
 }
