@@ -119,12 +119,12 @@ test('a listing that cannot be trusted is an error before its first name', async
   await assert.rejects(collect(store.list('log/')), /does not list names in order/);
 });
 
-test('a listing is read as XML', async (t) => {
+test('a listing is read as XML, whatever the fields that are not needed hold', async (t) => {
   const { bucket, store } = await bucketAndStore(t);
-  const body = `<?xml version="1.0"?>
+  const body = `\ufeff<?xml version="1.0"?>
 <ListBucketResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/">
   <!-- <Contents><Key>archive/comment</Key></Contents> -->
-  <Contents><Key>archive/a&amp;b&#32;</Key><Size>1</Size></Contents>
+  <Contents><Key>archive/a&amp;b&#32;</Key><LastModified>2026-01-02 03:04:05</LastModified><Size>1</Size></Contents>
   <Contents><Key><![CDATA[archive/c<d]]></Key><Size>2</Size></Contents>
 </ListBucketResult>`;
   bucket.rule = () => ({ status: 200, body });

@@ -80,7 +80,9 @@ export async function exchange<T>(
       response = await send(outgoing);
       isError = !isSuccess(request, response);
       // The SDK would fail on a malformed header, although none is needed.
-      return { status: isError ? 500 : 200, headers: {}, body: Readable.from(response.body) };
+      const isListing = request.key === '' && !isError;
+      const body = isListing ? withoutUnused(response.body) : response.body;
+      return { status: isError ? 500 : 200, headers: {}, body: Readable.from(body) };
     }),
   });
   sdk.middlewareStack.add(
@@ -101,6 +103,13 @@ export async function exchange<T>(
     if (response === undefined) throw error;
     return { response, error: isError ? documentOf(error) : undefined };
   }
+}
+
+/** The SDK would spend most of a listing's CPU time on these, and fail on a byte-order mark or an unusual date. */
+function withoutUnused(listing: Buffer): Buffer {
+  return Buffer.from(
+    listing.toString().replace(/^\ufeff|<(LastModified|ETag|StorageClass)>[^<]*<\/\1>/g, ''),
+  );
 }
 
 /** A server that has already sent status 200 can report an error only in the body. */
