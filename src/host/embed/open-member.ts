@@ -2,7 +2,7 @@
 import type { LogSink } from '../../base/platform/index.js';
 import { type AssembledMember, assembleMember, type MemberSettings } from '../../member/assembly/index.js';
 import { LEGACY_PROTOCOL } from '../../member/legacy/index.js';
-import type { BootstrapPorts, Closing } from '../../member/lifecycle/index.js';
+import { AbandonedError, type BootstrapPorts, type Closing } from '../../member/lifecycle/index.js';
 import type { AutomaticActions } from '../../member/server/index.js';
 import { FORMAT_VERSION, Wal } from '../../store/storage/index.js';
 import type { ServerConfig } from '../config/server-config.js';
@@ -88,7 +88,10 @@ export async function openMember(parts: OpenMemberParts): Promise<OpenMember> {
       ({ status, body }) => status === 200 && Number(body) >= FORMAT_VERSION,
       () => false,
     );
-  return assembleMember({ ...settingsOf(parts), ...(await initialClusterOf(parts)) }, memberLimits(), {
+  const initial = await initialClusterOf(parts);
+  // Discovery can outlast a stop, which has released the lock of the data directory.
+  if (closing.hasBegun) throw new AbandonedError();
+  return assembleMember({ ...settingsOf(parts), ...initial }, memberLimits(), {
     ...start,
     closing,
     actions,
