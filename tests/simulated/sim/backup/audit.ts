@@ -177,10 +177,11 @@ export class Auditor {
     if (spans.length > 1) {
       const hasLeft = ({ summary: { timeline: other } }: Listed): boolean =>
         other.parent?.timeline === timeline.id && other.clusterId === timeline.clusterId;
-      return split !== undefined || this.#listed.some((each) => hasLeft(each) && !isRestored(each));
+      if (split !== undefined || this.#listed.some((each) => hasLeft(each) && !isRestored(each))) return true;
     }
-    // Without a gap, the log that goes on past a base has links that contradict it.
+    // After the last gap, the log that goes on past a base has links that contradict it.
     const base = bases.findLast(({ revision }) => revision <= state.revision)!;
+    if (spans.length > 1 && base.revision < spans.at(-1)!.first) return false;
     const isForeign = ancestorOf(state, base.revision) !== ancestorOf(tip, base.revision);
     return split === undefined && base.link !== '' && isForeign && state.revision < tip.revision;
   }
