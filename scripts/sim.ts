@@ -1,7 +1,7 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
  * N] [--users N] [--slice-keys N] [--autopilot] [--mistakes] [--backup] [--failover] [--light] [--twice] [--legacy]
- * [--impatient] [--limits] [--protocol-change] [--regressions]`.
+ * [--impatient] [--limits] [--priorities] [--protocol-change] [--regressions]`.
  *
  * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of
  * release 0.1, and with `--protocol-change` they migrate from it during the run. With `--slice-keys`, a
@@ -36,6 +36,7 @@ interface Job {
   readonly failover?: boolean;
   readonly impatient?: boolean | undefined;
   readonly limits?: boolean | undefined;
+  readonly priorities?: boolean | undefined;
   readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
@@ -64,10 +65,10 @@ function printReplay(job: Job): void {
     migrating: ' --protocol-change',
   }[protocol];
   console.log(
-    `replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}${job.light ? ' --light' : ''}${job.impatient ? ' --impatient' : ''}${job.limits ? ' --limits' : ''}`,
+    `replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}${job.light ? ' --light' : ''}${job.impatient ? ' --impatient' : ''}${job.limits ? ' --limits' : ''}${job.priorities ? ' --priorities' : ''}`,
   );
-  if (protocol === 'migrating' || sliceKeys > 0 || job.autopilot || job.light || job.impatient || job.limits)
-    return;
+  const isForced = job.impatient || job.limits || job.priorities;
+  if (protocol === 'migrating' || sliceKeys > 0 || job.autopilot || job.light || isForced) return;
   const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests, protocol });
   console.log(`in the Raft Lab: npm run lab, then open its address with #${link}`);
 }
@@ -112,6 +113,7 @@ async function main(): Promise<number> {
         failover: options.failover,
         impatient: options.impatient || undefined,
         limits: options.limits || undefined,
+        priorities: options.priorities || undefined,
         light: options.light,
       }));
   const totals = noTotals();

@@ -15,6 +15,7 @@ export interface SimOptions {
   readonly failover: boolean;
   readonly impatient: boolean;
   readonly limits: boolean;
+  readonly priorities: boolean;
   readonly light: boolean;
   readonly isTwice: boolean;
   readonly protocol: SimProtocol;
@@ -51,6 +52,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     failover: argv.includes('--failover'),
     impatient: argv.includes('--impatient'),
     limits: argv.includes('--limits'),
+    priorities: argv.includes('--priorities'),
     light: argv.includes('--light'),
     isTwice: argv.includes('--twice'),
     protocol: argv.includes('--protocol-change')
@@ -76,6 +78,7 @@ export function partOf(options: SimOptions, first: number, seeds: number): strin
   if (options.failover) words.push('--failover');
   if (options.impatient) words.push('--impatient');
   if (options.limits) words.push('--limits');
+  if (options.priorities) words.push('--priorities');
   if (options.light) words.push('--light');
   if (isTwice) words.push('--twice');
   if (protocol === 'legacy') words.push('--legacy');

@@ -21,6 +21,7 @@ import { type Discovery, readDiscovery } from './discovery.js';
 import { checkClientsFindIt, type Endpoints, readEndpoints } from './endpoints.js';
 import { type FeatureGates, readFeatureGates } from './feature-gates.js';
 import { KNOWN_FLAGS } from './flags/flag-aliases.js';
+import { parseLeaderPriority } from './leader-priority.js';
 import { type Logging, readLogging } from './logging.js';
 import { readRateLimits } from './rate-limits.js';
 import {
@@ -48,6 +49,7 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly heartbeatMs: number;
   readonly electionMs: number;
   readonly preVote: boolean;
+  readonly leaderPriority: number;
   readonly initialElectionTickAdvance: boolean;
   readonly forceNewCluster: boolean;
   /** Refuses changes of the membership that could cost the quorum. */
@@ -171,6 +173,19 @@ function peerVersionOf(text: string, maxLearners: number): Pick<ServerConfig, 'p
   );
 }
 
+function readElections(
+  flags: ResolvedFlags,
+): Pick<ServerConfig, 'preVote' | 'leaderPriority' | 'initialElectionTickAdvance'> {
+  return {
+    preVote: flags.value('pre-vote') as boolean,
+    leaderPriority: parseLeaderPriority(
+      flags.value('leader-priority') as string,
+      flags.value('name') as string,
+    ),
+    initialElectionTickAdvance: flags.value('initial-election-tick-advance') as boolean,
+  };
+}
+
 function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig | keyof RootConfig> {
   const text = (name: string): string => flags.value(name) as string;
   const number = (name: string): number => flags.value(name) as number;
@@ -197,8 +212,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     ...tls,
     heartbeatMs,
     electionMs,
-    preVote: flags.value('pre-vote') as boolean,
-    initialElectionTickAdvance: flags.value('initial-election-tick-advance') as boolean,
+    ...readElections(flags),
     forceNewCluster: flags.value('force-new-cluster') as boolean,
     strictReconfigCheck: flags.value('strict-reconfig-check') as boolean,
     maxLearners: number('max-learners'),

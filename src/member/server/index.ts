@@ -7,6 +7,8 @@ export type {
   PeerNotice,
   ProposalRoute,
 } from './failover/failover-network.js';
+export { DEFAULT_LEADER_PRIORITY, LEADER_PRIORITY_MAX } from './handover/limits.js';
+export { HANDOVER_REASONS, HEALTH_STATES, STAY_REASONS } from './handover/policy.js';
 export { compareWithOutline, isLogOutline, type LogOutline, type LogPoint } from './history/log-outline.js';
 export { ContradictionError, type MemberHistory } from './history/member-history.js';
 export type { TransferContinuation } from './leadership.js';

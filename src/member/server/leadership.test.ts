@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RaftNode } from '../../raft/index.js';
 import { Reason } from '../../rpc/wire/index.js';
+import { type HandoverParts, Handovers } from './handover/handovers.js';
 import { Leadership } from './leadership.js';
 import { MemberCounters } from './member-counters.js';
 import { NO_NETWORK, type PeerNetwork } from './peer-network.js';
@@ -18,13 +18,12 @@ class FakeNode {
 function setUp(network: PeerNetwork = NO_NETWORK, node = new FakeNode()) {
   const counters = new MemberCounters();
   const options = { heartbeatMs: 100, electionMs: 1000 };
-  const leadership = new Leadership(options, {
-    node: node as unknown as RaftNode,
-    network,
-    counters,
-    sink: { log() {} },
-  });
-  return { node, counters, leadership };
+  const parts = {
+    ...{ node, network, counters, sink: { log() {} }, clock: { now: () => 0 } },
+    machine: { cluster: { list: () => [] } },
+  } as unknown as HandoverParts;
+  const handovers = new Handovers(options, parts, { isReady: true, logStalledMs: 0 });
+  return { node, counters, handovers, leadership: new Leadership(options, parts, handovers) };
 }
 
 test('a new leader is counted, the loss of one is not', () => {
@@ -72,8 +71,8 @@ test('the best successor is the voter within reach that has most of the log', ()
     [[2n, 4n], 2n],
     [[4n], 0n],
   ] as const) {
-    const { leadership } = setUp(connectedTo(...connected), ledBy1().node);
-    assert.equal(leadership.bestSuccessor(), expected);
+    const { handovers } = setUp(connectedTo(...connected), ledBy1().node);
+    assert.equal(handovers.successor('stop'), expected);
   }
 });
 

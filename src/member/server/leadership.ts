@@ -7,8 +7,10 @@
 import { durationText, type LogSink } from '../../base/platform/index.js';
 import { NOBODY, type NodeId, type RaftNode } from '../../raft/index.js';
 import { Reason, type Refusal } from '../../rpc/wire/index.js';
+import type { Handovers } from './handover/handovers.js';
+import type { HandoverReason } from './handover/policy.js';
 import type { MemberCounters } from './member-counters.js';
-import { isWithinReach, type PeerNetwork } from './peer-network.js';
+import type { PeerNetwork } from './peer-network.js';
 
 export type TransferContinuation = (refusal: Refusal | undefined) => void;
 
@@ -37,6 +39,7 @@ export class Leadership {
   readonly #options: LeadershipOptions;
   readonly #counters: MemberCounters;
   readonly #sink: LogSink;
+  readonly #handovers: Handovers;
   #leader: NodeId = NOBODY;
   /** When this member learned of the current leader, or −Infinity before the first one. */
   #electedAt = Number.NEGATIVE_INFINITY;
@@ -48,7 +51,12 @@ export class Leadership {
   /** When this member last ticked as the leader. */
   #ledAt = Number.POSITIVE_INFINITY;
 
-  constructor(options: LeadershipOptions, { node, network, counters, sink }: LeadershipParts) {
+  constructor(
+    options: LeadershipOptions,
+    { node, network, counters, sink }: LeadershipParts,
+    handovers: Handovers,
+  ) {
+    this.#handovers = handovers;
     this.#node = node;
     this.#network = network;
     this.#options = options;
@@ -107,15 +115,22 @@ export class Leadership {
     return connected.length > voters.length / 2;
   }
 
-  /** Asks Raft to transfer leadership, and calls back when this member sees `to` lead. Fails on a non-leader. */
+  /** Transfers leadership for an operator, and calls back when this member sees `to` lead. Fails on a non-leader. */
   transfer(to: NodeId, now: number, done: TransferContinuation): void {
     const { confState } = this.#node.status();
     if (this.#node.role !== 'leader') return done(Reason.NOT_LEADER);
-    if (to === this.#node.id) return done(undefined);
+    if (to === this.#node.id) {
+      this.#handovers.noteConfirmed();
+      return done(undefined);
+    }
     if (!confState.voters.includes(to)) return done(Reason.BAD_TRANSFEREE);
+    this.#start('move-leader', to, now, done);
+  }
+
+  #start(reason: HandoverReason, to: NodeId, now: number, done: TransferContinuation): void {
     this.#transfers.push({ to, since: now, done });
     this.#sink.log('info', 'leadership transfer starting', this.#transferFields(to));
-    this.#node.step({ kind: 'transfer-leader', to });
+    this.#handovers.begin(reason, to);
   }
 
   #transferFields(to: NodeId): Readonly<Record<string, unknown>> {
@@ -126,12 +141,14 @@ export class Leadership {
     };
   }
 
-  /**
-   * Returns the member that should lead when this one stops, or NOBODY if this one does not lead or has no successor.
-   */
-  successorAtStop(): NodeId {
-    const successor = this.#node.role === 'leader' ? this.bestSuccessor() : NOBODY;
-    if (successor !== NOBODY) return successor;
+  /** Before a stop, a leader transfers leadership. Returns false if it has no successor, and never calls back then. */
+  handOver(now: number, done: TransferContinuation): boolean {
+    this.#handovers.noteStopping();
+    const successor = this.#node.role === 'leader' ? this.#handovers.successor('stop') : NOBODY;
+    if (successor !== NOBODY) {
+      this.#start('stop', successor, now, done);
+      return true;
+    }
     const why =
       this.#node.role !== 'leader'
         ? '; local server is not leader'
@@ -142,28 +159,16 @@ export class Leadership {
       'local-member-id': this.#node.id,
       'current-leader-member-id': this.#node.leader,
     });
-    return NOBODY;
+    return false;
   }
 
   /** A leader that must stop at once tells its best follower to campaign, so that nobody waits for a timeout. */
   abdicate(): void {
     const { role, id, term } = this.#node;
-    const to = role === 'leader' ? this.bestSuccessor() : NOBODY;
-    if (to !== NOBODY) this.#network.send({ kind: 'timeout-now', from: id, to, term });
-  }
-
-  /** Returns the reachable voter with the longest log, or NOBODY if there is none. */
-  bestSuccessor(): NodeId {
-    let best: NodeId = NOBODY;
-    let match = -1;
-    for (const progress of this.#node.status().progress) {
-      if (progress.id === this.#node.id || progress.learner || !isWithinReach(this.#network, progress))
-        continue;
-      if (progress.match <= match) continue;
-      best = progress.id;
-      match = progress.match;
-    }
-    return best;
+    const to = role === 'leader' ? this.#handovers.successor('damage') : NOBODY;
+    if (to === NOBODY) return;
+    this.#handovers.announce('damage', to);
+    this.#network.send({ kind: 'timeout-now', from: id, to, term });
   }
 
   /**
@@ -198,14 +203,14 @@ export class Leadership {
   #giveWay(now: number, stalledMs: number): void {
     const { electionMs } = this.#options;
     if (stalledMs < electionMs || this.#node.role !== 'leader' || now - this.#gaveWayAt < electionMs) return;
-    const to = this.bestSuccessor();
+    const to = this.#handovers.successor('stalled-log');
     if (to === NOBODY) return;
     this.#gaveWayAt = now;
     this.#sink.log('warn', 'the log of this leader does not get on; handing over', {
       'stalled-for': `${Math.round(stalledMs)}ms`,
       to,
     });
-    this.#node.step({ kind: 'transfer-leader', to });
+    this.#handovers.begin('stalled-log', to);
   }
 
   /** A late tick on the leader means late heartbeats. Like etcd, this tolerates twice the heartbeat interval. */

@@ -2,6 +2,7 @@
 import { BucketHistogram, exponentialBounds } from '../../base/stdx/index.js';
 import { ApplyCounters } from './apply-counters.js';
 import { DiskTimes } from './disk-times.js';
+import type { HandoverReason } from './handover/policy.js';
 
 /** etcd's histogram buckets for disk latencies. */
 const DISK_SECONDS = exponentialBounds(0.001, 2, 14);
@@ -9,6 +10,8 @@ const DISK_SECONDS = exponentialBounds(0.001, 2, 14);
 export class MemberCounters {
   /** Leader changes seen by this member. */
   leaderChanges = 0;
+  /** The handovers that this member has started as the leader. */
+  readonly handovers = new Map<HandoverReason, number>();
   /** Heartbeats that the leader sent late, a sign that it or its disk is overloaded. */
   lateHeartbeats = 0;
   /** Returns the number of proposals that are not applied yet. */

@@ -22,6 +22,8 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly electionMs: number;
   /** Without pre-vote, elections begin only after Raft's randomized timeout. */
   readonly preVote?: boolean;
+  /** The healthy voter with the highest priority comes to lead. The default is 1. */
+  readonly leaderPriority?: number | undefined;
   readonly maxRequestBytes: number;
   readonly snapshotCount: number;
   readonly snapshotCatchupEntries: number;

@@ -22,6 +22,7 @@ import { BatchTimes } from './batch-times.js';
 import { Departures } from './departures.js';
 import type { MemberDescription } from './description.js';
 import { Failover } from './failover/failover.js';
+import { Handovers } from './handover/handovers.js';
 import { ContradictionError } from './history/member-history.js';
 import { Leadership, type TransferContinuation } from './leadership.js';
 import { LeaseKeeper } from './lease/lease-keeper.js';
@@ -59,6 +60,7 @@ export class Member {
   readonly leases: LeaseKeeper;
   readonly guard: StorageGuard;
   readonly maintenance: StateMaintenance;
+  readonly handovers: Handovers;
   readonly departures: Departures | undefined;
   readonly #node: RaftNode;
   readonly #log: MemoryStorage;
@@ -101,18 +103,14 @@ export class Member {
     this.#proposals = new Proposals(random(), parts.entries, counters, options.proposalBytesMax);
     this.#reads = new ReadBarrier(BigInt(random()) << 12n, counters, parts.sink);
     this.#network = parts.network;
-    this.#leadership = new Leadership(options, parts);
-    const proposals = this.#proposals;
+    this.handovers = new Handovers(options, parts, this);
+    this.#leadership = new Leadership(options, parts, this.handovers);
+    const [proposals, handovers] = [this.#proposals, this.handovers];
     const schedule = (): void => this.#batcher.schedule();
     const advance = (work: () => void): void => this.#advance(work);
     const readBarrier = (read: ReadContinuation): void => this.readBarrier(read);
-    this.reconfiguration = new Reconfiguration(options, {
-      ...parts,
-      proposals,
-      readBarrier,
-      schedule,
-      successor: () => this.#leadership.bestSuccessor(),
-    });
+    const shared = { ...parts, proposals, handovers, readBarrier, schedule };
+    this.reconfiguration = new Reconfiguration(options, shared);
     this.#roster = new Roster(options, parts.clock, parts.network, () => parts.events.onRemoved());
     this.#applier = new Applier(parts, proposals, this.reconfiguration, options, () =>
       this.#advance(() => this.#updates.noteApplied(this.#applier.resume())),
@@ -140,7 +138,7 @@ export class Member {
       advance(() => void this.#node.step(event)),
     );
     if (options.waitsForTimeouts !== true)
-      this.#failover = new Failover(options, { ...parts, proposals, writer, readBarrier, schedule, advance });
+      this.#failover = new Failover(options, { ...shared, writer, advance });
     if (options.behavesAsRelease04 !== true)
       this.departures = new Departures(this.clock, this.requestTimeoutMs);
     this.#ticker = this.#newTicker();
@@ -363,13 +361,13 @@ export class Member {
     this.#batcher.schedule();
   }
 
-  /** Before a stop, a leader transfers leadership to the voter with the longest log, if there is one. */
+  /** Before a stop, a leader transfers leadership to the best successor, if there is one. */
   handOver(): Promise<void> {
     return new Promise((resolve) => {
-      const to = this.#stopped ? NOBODY : this.#leadership.successorAtStop();
-      if (to === NOBODY) return resolve();
       // The other members learn of the transfer later. Stay up to relay what they forward until then.
-      this.transferLeadership(to, () => void this.clock.setTimer(this.options.heartbeatMs, resolve));
+      const linger = (): void => void this.clock.setTimer(this.options.heartbeatMs, resolve);
+      if (this.#stopped || !this.#leadership.handOver(this.clock.now(), linger)) resolve();
+      else this.#batcher.schedule();
     });
   }
 

@@ -16,7 +16,7 @@ export const FLAG_GROUPS: readonly HelpGroup[] = [
   [
     'Cluster',
     ...['initial-*', 'heartbeat-interval', 'election-timeout', 'pre-vote', 'strict-reconfig-check'],
-    ...['max-learners', 'force-new-cluster', 'peer-protocol', 'peer-version'],
+    ...['leader-priority', 'max-learners', 'force-new-cluster', 'peer-protocol', 'peer-version'],
   ],
   ['Discovery', 'discovery-*'],
   [

@@ -46,6 +46,9 @@ export interface FaultCounts {
   /** Crashes that a step of a failover has triggered. */
   stepCrashes: number;
   repeatedProposals: number;
+  /** Runs whose members have leader priorities, and the handovers for them. */
+  runsWithPriorities: number;
+  priorityHandovers: number;
   partitions: number;
   clogs: number;
   flaps: number;
@@ -101,6 +104,8 @@ export function noFaults(): FaultCounts {
     rollbacks: 0,
     stepCrashes: 0,
     repeatedProposals: 0,
+    runsWithPriorities: 0,
+    priorityHandovers: 0,
     partitions: 0,
     clogs: 0,
     flaps: 0,

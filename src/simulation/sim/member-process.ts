@@ -74,8 +74,12 @@ export interface ProcessSettings extends FirstStart {
   readonly raft?: RaftChoices;
   /** Fails over as release 0.3 did. */
   readonly waitsForTimeouts?: boolean;
+  readonly leaderPriority?: number | undefined;
   readonly oldBehaviour?: OldBehaviour | undefined;
 }
+
+export type Overrides = Pick<ProcessSettings, 'waitsForTimeouts' | 'leaderPriority'> &
+  Pick<ProcessPorts, 'processor'>;
 
 export interface MemberProcess extends AssembledMember<ReplaceableBackend, PeerNetwork> {
   readonly node: WrappedNode;
@@ -90,6 +94,7 @@ function settingsOf(settings: ProcessSettings, protocol: SimProtocol): MemberSet
     ...tuning,
     ...extras.settings,
     waitsForTimeouts: settings.waitsForTimeouts === true,
+    leaderPriority: settings.leaderPriority,
     ...old,
     ...(old?.leavesUnmarked && { segments: { ...tuning.segments, leavesUnmarked: true } }),
     name,

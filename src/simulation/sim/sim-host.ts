@@ -17,12 +17,7 @@ import {
 } from '../../store/storage/index.js';
 import { MemberCheck } from './check/member-check.js';
 import type { Death, Extras, FirstStart, HostSettings, SharedParts } from './host-parts.js';
-import {
-  type MemberProcess,
-  openProcess,
-  type ProcessPorts,
-  type ProcessSettings,
-} from './member-process.js';
+import { type MemberProcess, type Overrides, openProcess } from './member-process.js';
 import { MemoryCopies, type Volume } from './memory-copies.js';
 import { SimPeerNetwork } from './network/peer-network.js';
 import type { OpeningPorts, Program } from './program/program.js';
@@ -79,7 +74,7 @@ export class SimHost implements ProgramHost {
   /** True if the machine is not in the cluster: nothing runs on it, and its disk is empty. */
   isAbsent = true;
   /** Settings and ports that a fault replaces for the next member that opens. */
-  overrides: Pick<ProcessSettings, 'waitsForTimeouts'> & Pick<ProcessPorts, 'processor'> = {};
+  overrides: Overrides = {};
   extras: Extras = {};
   /** Asked at each start; undefined: not now. */
   firstStart: () => FirstStart | undefined = () => undefined;

@@ -39,6 +39,8 @@ export interface SimulationInput {
   readonly mistakes?: boolean;
   /** Gives the members little memory, and draws their maintenance. Default: in two seeds of five, except for released links. */
   readonly limits?: boolean | undefined;
+  /** Gives the members leader priorities. Default: in one seed of three, except for released links. */
+  readonly priorities?: boolean | undefined;
   /** Runs few clients with small values, so that more seeds fit into the same time. */
   readonly light?: boolean;
   /** The version of the Raft Lab link that is replayed. Default: the current one. */

@@ -135,8 +135,9 @@ export class Simulation {
     this.#nemeses = this.#hosts.map((host) => new HostNemesis(nemesis, host, members));
     this.#clusterNemesis = new ClusterNemesis(nemesis, network, this.#hosts);
     const web = linkVersion >= 3 ? this.#web : undefined;
+    const priorities = linkVersion >= 4 && input.priorities;
     this.#failoverNemesis =
-      web && new FailoverNemesis({ seed, queue, counts, web, hosts: this.#hosts, fail });
+      web && new FailoverNemesis({ seed, queue, counts, web, hosts: this.#hosts, fail, priorities });
     this.#generator = new RequestGenerator(prng, this.#options.workload);
     this.#parts = { queue, prng, hosts: this.#hosts, session: this.#session, hash: this.#hash, fail };
     const client = this.#parts;

@@ -20,6 +20,7 @@ const TUNING = {
   ...{ heartbeatMs: 100, electionMs: ELECTION_MS, snapshotCount: 10_000, snapshotCatchupEntries: 2 },
   ...{ backendBatchMs: 100, backendBatchLimit: 1000, compactionBatchLimit: 1000, compactionSleepMs: 10 },
   ...{ ringBytes: 0, watchLogBytes: 1 << 12, progressNotifyMs: 600_000, segments: TINY_SEGMENTS },
+  scrubMs: 2000,
 };
 
 const NETWORK = {
@@ -71,7 +72,12 @@ export class Cluster {
     const network = new SimNetwork({ queue, prng, counts, options: NETWORK, fail });
     this.#parts = {
       ...{ queue, prng, counts, network, fail, sha1: environment.sha1, web: new SimWeb(network) },
-      ...{ protocol: 'etcd', scrubMs: 2000, wrappers: {}, oldBehaviour: undefined },
+      ...{
+        protocol: 'etcd',
+        scrubMs: tuning.scrubMs ?? TUNING.scrubMs,
+        wrappers: {},
+        oldBehaviour: undefined,
+      },
       hostAt: (address) => this.machines[address],
       options: { member: { ...TUNING, ...tuning }, writeMsMax: 2 },
     };

@@ -10,6 +10,7 @@ import { LIMIT_MUTANTS } from './limit-mutants.js';
 import { LOCK_MUTANTS } from './lock-mutants.js';
 import { MISTAKE_MUTANTS } from './mistake-mutants.js';
 import { MUTANTS } from './mutants.js';
+import { PRIORITY_MUTANTS } from './priority-mutants.js';
 import { RENEWAL_MUTANTS } from './renewal-mutants.js';
 
 /** The simulated time of each seed. */
@@ -31,6 +32,7 @@ export const PATCHING_MUTANTS: Readonly<Record<'etcd' | 'legacy', readonly Clust
     ...MISTAKE_MUTANTS,
     ...BACKUP_MUTANTS,
     ...FAILOVER_MUTANTS,
+    ...PRIORITY_MUTANTS,
     ...RENEWAL_MUTANTS,
   ],
   legacy: [...CLUSTER_MUTANTS, ...LEGACY_MUTANTS],
@@ -48,6 +50,7 @@ export function recordedRuns() {
         protocol,
         impatient: false,
         limits: false,
+        priorities: false,
         ...clients,
       }));
   const runs = [

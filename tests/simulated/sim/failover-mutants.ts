@@ -246,9 +246,9 @@ const ROWS: readonly Row[] = [
   [
     'an operator’s choice is undone',
     'an operator moves the leadership to a starved member',
-    STARVED,
-    '!this.#isChosen &&',
-    '',
+    'member/server/handover/policy',
+    'return hasPredecessor &&',
+    'return false &&',
   ],
 ];
 

@@ -80,6 +80,7 @@ async function search(
       seed,
       minutes,
       ...clients,
+      priorities: false,
       protocol,
       ...environment,
       ...(wrappers && { wrappers }),

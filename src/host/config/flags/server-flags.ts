@@ -90,6 +90,13 @@ const ROWS: readonly Row[] = [
   ['unsafe-no-fsync', 'bool', 'false', 'accepted', 'Quoin always syncs.'],
   ['force-new-cluster', 'bool', 'false', 'works', 'Create a new one-member cluster from the existing data.'],
   ['pre-vote', 'bool', 'true', 'works', 'Hold a pre-vote before each election.'],
+  [
+    'leader-priority',
+    'string',
+    '1',
+    'works',
+    'The healthy voter with the highest priority comes to lead; 0 leads only until another can. A number, or a list of NAME=NUMBER. Quoin only.',
+  ],
   ['strict-reconfig-check', 'bool', 'true', 'works', 'Refuse membership changes that would lose quorum.'],
   // URLs and cluster
   ['listen-peer-urls', 'list', 'http://localhost:2380', 'works', 'URLs to listen on for peers.'],

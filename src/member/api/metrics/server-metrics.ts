@@ -5,6 +5,7 @@ import { alarmName } from '../../../store/state-machine/index.js';
 import type { ApplyCount, Member } from '../../server/index.js';
 import type { HealthCounters } from '../http/health-counters.js';
 import type { Exposition, Labels } from './exposition.js';
+import { writeHandoverMetrics } from './handover-metrics.js';
 
 /** etcd's names of the requests that go through the log; kinds of Quoin's own are named in the same manner. */
 const OPERATION_NAMES: Readonly<Record<RequestKind, string>> = {
@@ -61,6 +62,7 @@ export function writeServerMetrics(out: Exposition, member: Member, version: str
     'Heartbeats that this member sent late as the leader; it or its disk is overloaded.',
     counters.lateHeartbeats,
   );
+  writeHandoverMetrics(out, member);
   writeProposals(out, member);
   out.counter(
     'etcd_server_slow_read_indexes_total',

@@ -6,6 +6,7 @@
  * mismatch gets 412.
  */
 import { assert } from '../../../base/stdx/index.js';
+import { DEFAULT_LEADER_PRIORITY } from '../../server/index.js';
 import { ANNOUNCED_URLS_MAX } from '../limits.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import type { IncomingRequest, PeerResponse } from './incoming-request.js';
@@ -17,6 +18,8 @@ export const INSTANCE_HEADER = 'x-quoin-instance';
 /** The reader of a stream lists what it understands beyond etcd's protocol. The list holds for that stream alone. */
 export const FEATURES_HEADER = 'x-quoin-features';
 export const FAILOVER_FEATURE = 'failover';
+/** The leader priority of a stream's reader. It is left out if it is the default. */
+export const PRIORITY_HEADER = 'x-quoin-leader-priority';
 export const HISTORY_MISMATCH = 'history mismatch';
 export const ID_IN_USE = 'member ID in use by another process';
 const TEXT = 'text/plain; charset=utf-8';
@@ -177,4 +180,10 @@ export function messageRefusal(
   const denial = senderRefusal(env, members, request, from);
   if (denial !== undefined || !members.isRemoved(from)) return denial;
   return refusal(env, 403, 'the member has been permanently removed from the cluster');
+}
+
+/** A header that is missing or malformed stands for the default. */
+export function priorityIn(request: IncomingRequest): number {
+  const text = request.header(PRIORITY_HEADER) ?? '';
+  return /^\d{1,9}$/.test(text) ? Number(text) : DEFAULT_LEADER_PRIORITY;
 }

@@ -33,6 +33,8 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   readonly peer: bigint;
   /** The program that the peer ran when it last opened a stream. */
   program: 'quoin' | 'etcd' | undefined;
+  /** The leader priority that the peer had when it last opened a stream. */
+  peerPriority: number | undefined;
   /** The history that the peer last reported. */
   history: string | undefined;
   /** The URLs that the peer announced when it last opened a stream. */
@@ -87,6 +89,10 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
 
   get wantsFailover(): boolean {
     return this.#owner.failover !== undefined;
+  }
+
+  get ownPriority(): number | undefined {
+    return this.#owner.failover?.priority;
   }
 
   /** A posted message may reach a new process, of any release, so only a stream can carry what is bound to a term. */

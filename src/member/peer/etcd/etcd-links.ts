@@ -75,6 +75,10 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     return this.#links.get(peer)?.route ?? 'unbound';
   }
 
+  priorityOf(peer: bigint): number | undefined {
+    return this.#links.get(peer)?.peerPriority;
+  }
+
   notify(notice: PeerNotice): void {
     this.#links.get(notice.to)?.notify(notice);
   }

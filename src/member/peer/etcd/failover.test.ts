@@ -17,6 +17,10 @@ const NOTICES: PeerNotice[] = [
   { kind: 'cpu-request', ...ENVELOPE, term: 7 },
   { kind: 'cpu-response', ...ENVELOPE, term: 7, percent: 0 },
   { kind: 'cpu-response', ...ENVELOPE, term: 7, percent: 97 },
+  { kind: 'health', ...ENVELOPE, term: 7, health: 'healthy', writeMs: 0, connectedVoters: 0, attempts: 0 },
+  { kind: 'health', ...ENVELOPE, term: 7, health: 'starved', writeMs: 250, connectedVoters: 4, attempts: 6 },
+  { kind: 'handover', ...ENVELOPE, term: 7, reason: 'move-leader', transferee: 2n ** 64n - 2n },
+  { kind: 'handover', ...ENVELOPE, term: 7, reason: 'priority', transferee: 3n },
 ];
 
 test('a stream carries notices between its messages, and the term of a bound proposal', () => {

@@ -19,7 +19,13 @@ export const Type = {
 } as const;
 
 /** Quoin's own messages. Only members that have asked for them get them, and their numbers are far above etcd's. */
-export const NOTICE_TYPES = { 'leader-lost': 100, 'cpu-request': 101, 'cpu-response': 102 } as const;
+export const NOTICE_TYPES = {
+  'leader-lost': 100,
+  'cpu-request': 101,
+  'cpu-response': 102,
+  health: 103,
+  handover: 104,
+} as const;
 
 /** The context of a vote request whose campaign the current leader asked for. */
 export const CAMPAIGN_TRANSFER = encodeUtf8('CampaignTransfer');

@@ -8,6 +8,7 @@ import {
   INSTANCE_HEADER,
   idOf,
   messageRefusal,
+  priorityIn,
   refusal,
   responseHeaders,
   streamRefusal,
@@ -41,6 +42,7 @@ export function serveStream(
   const link = denial === undefined && from !== undefined ? links.linkTo(from) : undefined;
   if (link === undefined) return respond(denial ?? refusal(env, 404, 'error sender not found'));
   link.program = request.header('x-server-program') === 'quoin' ? 'quoin' : 'etcd';
+  link.peerPriority = priorityIn(request);
   link.streamUrls = announcedUrls(request);
   links.onConnected(link.peer, (name) => request.header(name), true);
   respond({

@@ -2,7 +2,7 @@
 
 import { type ByteReader, EMPTY_BYTES, equalBytes, MalformedError } from '../../../base/stdx/index.js';
 import { type Entry, type Message, NOBODY } from '../../../raft/index.js';
-import type { PeerNotice } from '../../server/index.js';
+import { HANDOVER_REASONS, HEALTH_STATES, type PeerNotice } from '../../server/index.js';
 import { readEntry, readNumber } from './entry-codec.js';
 import { ENTRIES_MAX } from './limits.js';
 import { CAMPAIGN_TRANSFER, contextOf, ENTRIES, NOTICE_TYPES, Type } from './message-format.js';
@@ -95,11 +95,26 @@ function proposal({ from, to, term, entries: placed }: Fields): Message {
   return { kind: 'propose', from, to, entries, boundTerm: term };
 }
 
-function noticeOf({ type, from, to, term, logTerm, index }: Fields): PeerNotice | undefined {
+function noticeOf(fields: Fields): PeerNotice | undefined {
+  const { type, from, to, term, logTerm, index, commit, rejectHint } = fields;
   if (type === NOTICE_TYPES['leader-lost'])
     return { kind: 'leader-lost', from, to, term, lastIndex: index, lastTerm: logTerm };
   if (type === NOTICE_TYPES['cpu-request']) return { kind: 'cpu-request', from, to, term };
   if (type === NOTICE_TYPES['cpu-response']) return { kind: 'cpu-response', from, to, term, percent: index };
+  const [health, reason] = [HEALTH_STATES[index], HANDOVER_REASONS[index]];
+  if (type === NOTICE_TYPES.health && health !== undefined)
+    return {
+      kind: 'health',
+      from,
+      to,
+      term,
+      health,
+      writeMs: logTerm,
+      connectedVoters: commit,
+      attempts: rejectHint,
+    };
+  if (type === NOTICE_TYPES.handover && reason !== undefined)
+    return { kind: 'handover', from, to, term, reason, transferee: contextOf(fields.context) };
   return undefined;
 }
 

@@ -5,7 +5,7 @@
 import type { HttpCall, Timer } from '../../../base/platform/index.js';
 import { MalformedError } from '../../../base/stdx/index.js';
 import type { Message } from '../../../raft/index.js';
-import type { PeerNotice } from '../../server/index.js';
+import { DEFAULT_LEADER_PRIORITY, type PeerNotice } from '../../server/index.js';
 import { REFUSED_RETRY_MS } from '../limits.js';
 import { ReconnectDelay } from '../reconnect-delay.js';
 import {
@@ -17,6 +17,7 @@ import {
   INSTANCE_HEADER,
   idOf,
   otherHistoryText,
+  PRIORITY_HEADER,
   requestHeaders,
 } from './admission.js';
 import { AppendStreamReader } from './append-stream.js';
@@ -32,6 +33,8 @@ export interface ListenerOwner {
   onMessage(message: Message, instance: string | undefined): void;
   /** True if this member understands bound proposals and notices. */
   readonly wantsFailover: boolean;
+  /** This member's leader priority. */
+  readonly ownPriority?: number | undefined;
   onNotice(notice: PeerNotice): void;
   /** `header` reads the response. */
   onOpen(url: string, header: (name: string) => string | undefined): void;
@@ -100,6 +103,7 @@ export class StreamListener {
       return;
     }
     const { self, http, history, electionMs } = this.#env;
+    const priority = this.#owner.ownPriority ?? DEFAULT_LEADER_PRIORITY;
     let instance: string | undefined;
     const onMessage = (message: Message): void => this.#owner.onMessage(message, instance);
     const stream = new StreamResponse(
@@ -117,6 +121,7 @@ export class StreamListener {
           'X-Raft-To': this.#peer.toString(16),
           'X-Server-Program': 'quoin',
           ...(this.#owner.wantsFailover && { [FEATURES_HEADER]: FAILOVER_FEATURE }),
+          ...(priority !== DEFAULT_LEADER_PRIORITY && { [PRIORITY_HEADER]: `${priority}` }),
         },
         body: new Uint8Array(0),
         sharesConnection: false,

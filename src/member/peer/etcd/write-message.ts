@@ -20,7 +20,7 @@ import {
   type Message,
   type ProposedEntry,
 } from '../../../raft/index.js';
-import type { PeerNotice } from '../../server/index.js';
+import { HANDOVER_REASONS, HEALTH_STATES, type PeerNotice } from '../../server/index.js';
 import { entryLength, writeEntry } from './entry-codec.js';
 import { CAMPAIGN_TRANSFER, contextBytes, ENTRIES, NOTICE_TYPES, Type } from './message-format.js';
 import { writeSnapshot } from './snapshot-codec.js';
@@ -161,12 +161,20 @@ export function writeMessage(pieces: PieceWriter, message: Message, isFramed: bo
   return length;
 }
 
-/** Writes a notice for a stream. It has the fields of a message, and its percentage takes the place of the index. */
+/** Writes a notice for a stream. Its values take the places of a message's fields. */
 export function writeNotice(pieces: PieceWriter, notice: PeerNotice): void {
   head.resetWithin(HEAD_BYTES_KEPT);
   writeEnvelope(NOTICE_TYPES[notice.kind], notice.to, notice.from, notice.term);
   if (notice.kind === 'leader-lost') writeLogPosition(notice.lastTerm, notice.lastIndex);
   else if (notice.kind === 'cpu-response') writeLogPosition(0, notice.percent);
+  else if (notice.kind === 'health') {
+    writeLogPosition(notice.writeMs, HEALTH_STATES.indexOf(notice.health));
+    head.intField(8, notice.connectedVoters);
+    head.intField(11, notice.attempts);
+  } else if (notice.kind === 'handover') {
+    writeLogPosition(0, HANDOVER_REASONS.indexOf(notice.reason));
+    head.bytesField(12, contextBytes(notice.transferee));
+  }
   pieces.makeRoom(LENGTH_BYTES + head.len);
   writeLength(pieces.out, head.len);
   pieces.out.raw(head.buf, 0, head.len);

@@ -1,4 +1,5 @@
 /** What failover needs from the peer network. It works only between members that have announced that they understand it. */
+import type { HandoverReason, Health } from '../handover/policy.js';
 
 interface NoticeEnvelope {
   readonly from: bigint;
@@ -23,8 +24,32 @@ export interface CpuResponseNotice extends NoticeEnvelope {
   readonly percent: number;
 }
 
-/** A message beside Raft's. It may be lost or wrong without harm to safety. */
-export type PeerNotice = LeaderLostNotice | CpuRequestNotice | CpuResponseNotice;
+/** While priorities differ, a follower tells its leader whether it could lead. */
+export interface HealthNotice extends NoticeEnvelope {
+  readonly kind: 'health';
+  readonly health: Health;
+  /** How long its log writes take. */
+  readonly writeMs: number;
+  /** The number of other voters to which it is connected. */
+  readonly connectedVoters: number;
+  /** The handovers for priority that it has heard of in the last hour. */
+  readonly attempts: number;
+}
+
+/** While priorities differ, a leader tells all members why it starts a transfer. */
+export interface HandoverNotice extends NoticeEnvelope {
+  readonly kind: 'handover';
+  readonly reason: HandoverReason;
+  readonly transferee: bigint;
+}
+
+/** A message beside Raft's. It may be lost or wrong without harm to safety. A reader skips kinds that it does not know. */
+export type PeerNotice =
+  | LeaderLostNotice
+  | CpuRequestNotice
+  | CpuResponseNotice
+  | HealthNotice
+  | HandoverNotice;
 
 /**
  * How proposals can reach a leader. A `bound` one is appended in its term or never. An `unbound` one may be relayed to any
@@ -36,9 +61,13 @@ export interface FailoverNetwork {
   /** Bound proposals and notices reach a peer only while this returns `bound`. Otherwise they are dropped. */
   routeTo(peer: bigint): ProposalRoute;
   notify(notice: PeerNotice): void;
+  /** The leader priority that the peer had when it last connected, if it has. */
+  priorityOf(peer: bigint): number | undefined;
 }
 
 export interface FailoverReceiver {
+  /** This member's leader priority, which the network tells the peers. */
+  readonly priority: number;
   notice(notice: PeerNotice): void;
   /** All streams to and from the peer closed at about `closedAt`, and a new connection was refused. */
   refused(peer: bigint, closedAt: number): void;

@@ -1,5 +1,6 @@
 /** Keeps a failing leader from reaching the clients. This connects the three parts (docs/decisions/0017-failover.md). */
 import type { Message } from '../../../raft/index.js';
+import type { Handovers } from '../handover/handovers.js';
 import type { MemberOptions, MemberParts } from '../member-parts.js';
 import { EarlyElection, type EarlyElectionParts } from './early-election.js';
 import type { FailoverReceiver, PeerNotice } from './failover-network.js';
@@ -8,7 +9,7 @@ import { StarvedLeader } from './starved-leader.js';
 
 export type FailoverParts = EarlyElectionParts &
   ProposalRetriesParts &
-  Pick<MemberParts, 'processor' | 'machine'>;
+  Pick<MemberParts, 'processor' | 'machine'> & { readonly handovers: Handovers };
 
 export class Failover implements FailoverReceiver {
   readonly retries: ProposalRetries;
@@ -25,6 +26,10 @@ export class Failover implements FailoverReceiver {
     this.#starved = processor && new StarvedLeader({ ...parts, processor });
   }
 
+  get priority(): number {
+    return this.#parts.handovers.priority;
+  }
+
   /** See {@link EarlyElection.expectsLeader}. */
   get expectsLeader(): boolean {
     return this.#election?.expectsLeader === true;
@@ -34,7 +39,7 @@ export class Failover implements FailoverReceiver {
   noteMessage(message: Message): void {
     this.retries.noteMessage(message);
     this.#election?.noteMessage(message);
-    if (message.kind === 'timeout-now') this.#starved?.noteChosen(message.from, message.term);
+    this.#parts.handovers.noteMessage(message);
   }
 
   /** Called after Raft has taken `count` ticks, `lateMs` after they were due. */
@@ -42,6 +47,7 @@ export class Failover implements FailoverReceiver {
     this.retries.tick(now);
     this.#election?.tick(count);
     if (this.#parts.machine.confState.voters.length > 1) this.#starved?.tick(lateMs);
+    this.#parts.handovers.tick(now, this.#starved?.wasStarvedRecently === true);
   }
 
   stop(): void {
@@ -53,7 +59,9 @@ export class Failover implements FailoverReceiver {
     this.#parts.advance(() => {
       if (notice.kind === 'leader-lost') this.#election?.noteReport(notice);
       else if (notice.kind === 'cpu-request') this.#starved?.respond(notice);
-      else this.#starved?.noteResponse(notice);
+      else if (notice.kind === 'cpu-response') this.#starved?.noteResponse(notice);
+      else if (notice.kind === 'health') this.#parts.handovers.noteHealth(notice);
+      else this.#parts.handovers.noteHandover(notice);
     });
   }
 

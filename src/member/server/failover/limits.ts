@@ -37,5 +37,3 @@ export const SUCCESSOR_CPU_SHARE_MIN = 0.25;
 /** A measurement costs the follower CPU time, so the pause after all followers were asked doubles between these limits. */
 export const SEARCH_PAUSE_MS_MIN = 5000;
 export const SEARCH_PAUSE_MS_MAX = 300_000;
-/** A member that was asked to lead stays for this long, because an operator may have chosen it. */
-export const CHOSEN_MS = 60_000;

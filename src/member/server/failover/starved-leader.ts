@@ -4,11 +4,11 @@
  */
 import type { Clock, LogSink, Processor } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
-import type { NodeId, RaftNode } from '../../../raft/index.js';
+import { NOBODY, type NodeId, type RaftNode } from '../../../raft/index.js';
+import type { Handovers } from '../handover/handovers.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { CpuRequestNotice, CpuResponseNotice } from './failover-network.js';
 import {
-  CHOSEN_MS,
   PROBE_MS,
   SEARCH_PAUSE_MS_MAX,
   SEARCH_PAUSE_MS_MIN,
@@ -23,7 +23,8 @@ export interface StarvedLeaderParts {
   readonly clock: Clock;
   readonly processor: Processor;
   readonly sink: LogSink;
-  readonly network: Pick<PeerNetwork, 'failover' | 'connectedSince'>;
+  readonly network: Pick<PeerNetwork, 'failover'>;
+  readonly handovers: Pick<Handovers, 'isChosen' | 'successor' | 'begin'>;
   /** Runs the work and then carries out Raft's updates, unless the member has stopped. */
   advance(work: () => void): void;
 }
@@ -43,8 +44,6 @@ export class StarvedLeader {
   readonly #parts: StarvedLeaderParts;
   readonly #meter: StarvationMeter;
   #search: Search | undefined;
-  /** The former leader that asked this member to take over. */
-  #chosen: { readonly by: NodeId; readonly term: number; readonly at: number } | undefined;
   #isMeasuring = false;
 
   constructor(parts: StarvedLeaderParts) {
@@ -62,9 +61,8 @@ export class StarvedLeader {
     this.#meter.stop();
   }
 
-  /** The leader of `term` has asked this member to take over. */
-  noteChosen(by: NodeId, term: number): void {
-    this.#chosen = { by, term: term + 1, at: this.#parts.clock.now() };
+  get wasStarvedRecently(): boolean {
+    return this.#meter.wasStarvedRecently;
   }
 
   respond({ from, term }: CpuRequestNotice): void {
@@ -87,14 +85,6 @@ export class StarvedLeader {
     if (request?.to === from) request.cpuShare = percent / 100;
   }
 
-  /** A former leader that has stopped since then did not express a choice. */
-  get #isChosen(): boolean {
-    const { node, clock, network } = this.#parts;
-    const chosen = this.#chosen;
-    if (chosen?.term !== node.term || clock.now() - chosen.at >= CHOSEN_MS) return false;
-    return (network.connectedSince(chosen.by) ?? Number.POSITIVE_INFINITY) <= chosen.at;
-  }
-
   #noteStarved(starvation: Starvation): void {
     const { role, term } = this.#parts.node;
     if (role !== 'leader') return;
@@ -108,12 +98,13 @@ export class StarvedLeader {
       };
     const search = this.#search;
     if (starvation.windows < STARVED_WINDOWS) search.request = undefined;
-    else if (!this.#isChosen && !this.#conclude(search, starvation)) this.#ask(search, starvation);
+    else if (!this.#parts.handovers.isChosen && !this.#conclude(search, starvation))
+      this.#ask(search, starvation);
   }
 
   /** Judges the response only now, so that this member was starved while the follower measured. Returns false if it was of no use. */
   #conclude(search: Search, { windows, cpuShare }: Starvation): boolean {
-    const { node, sink } = this.#parts;
+    const { node, sink, handovers } = this.#parts;
     const { request } = search;
     if (request === undefined) return false;
     assert(windows > request.windows, 'a response is judged within the same run of starved windows');
@@ -127,29 +118,29 @@ export class StarvedLeader {
       'local-cpu-percent': Math.round(100 * cpuShare),
       'transferee-cpu-percent': Math.round(100 * offered),
     });
-    node.step({ kind: 'transfer-leader', to: request.to });
+    handovers.begin('starvation', request.to);
     return true;
   }
 
   /** Asks one follower at a time, so that a majority keeps its CPU time. One that is behind would hold up the transfer. */
   #ask(search: Search, { windows }: Starvation): void {
-    const { node, clock, network } = this.#parts;
+    const { node, clock, network, handovers } = this.#parts;
     assert(search.request === undefined, 'one follower is asked at a time');
     assert(node.role === 'leader' && node.term === search.term, 'a search belongs to the leader of its term');
     if (clock.now() < search.pausedUntil) return;
-    const [best] = node
-      .status()
-      .progress.filter(({ id, learner, state }) => id !== node.id && !learner && state === 'replicate')
-      .filter(({ id }) => !search.asked.has(id) && network.failover?.routeTo(id) === 'bound')
-      .sort((a, b) => b.match - a.match);
-    if (best === undefined) {
+    const to = handovers.successor(
+      'starvation',
+      ({ id, state }) =>
+        state === 'replicate' && !search.asked.has(id) && network.failover?.routeTo(id) === 'bound',
+    );
+    if (to === NOBODY) {
       search.asked.clear();
       search.pausedUntil = clock.now() + search.pauseMs;
       search.pauseMs = Math.min(2 * search.pauseMs, SEARCH_PAUSE_MS_MAX);
       return;
     }
-    search.asked.add(best.id);
-    search.request = { to: best.id, windows, cpuShare: undefined };
-    network.failover?.notify({ kind: 'cpu-request', from: node.id, to: best.id, term: search.term });
+    search.asked.add(to);
+    search.request = { to, windows, cpuShare: undefined };
+    network.failover?.notify({ kind: 'cpu-request', from: node.id, to, term: search.term });
   }
 }

@@ -15,7 +15,6 @@ import {
   type ConfChangeStep,
   type Message,
   NOBODY,
-  type NodeId,
   type ProposedEntry,
   type RaftNode,
 } from '../../../raft/index.js';
@@ -31,6 +30,7 @@ import {
   type StrictProblem,
 } from '../../../store/membership/index.js';
 import type { ConfChangeOutcome, StateMachine } from '../../../store/state-machine/index.js';
+import type { Handovers } from '../handover/handovers.js';
 import {
   HAND_OVER_MS_MAX,
   HAND_OVER_POLL_MS,
@@ -70,8 +70,7 @@ export interface ReconfigurationParts {
   readBarrier(read: ReadContinuation): void;
   /** Schedules the queued proposals. */
   schedule(): void;
-  /** Returns the best successor if this member leads, or NOBODY if there is none. */
-  successor(): NodeId;
+  readonly handovers: Pick<Handovers, 'successor' | 'announce'>;
 }
 
 /** Called when the change is applied on this member, or refused. */
@@ -280,12 +279,13 @@ export class Reconfiguration {
    * removal, and would have no leader until their election timeout. If the transfer fails, it is removed anyway.
    */
   #makeWay(order: Order): void {
-    const { node, clock } = this.#parts;
+    const { node, clock, handovers } = this.#parts;
     const { leader } = node;
     const deadline = clock.now() + HAND_OVER_MS_MAX;
-    const successor = leader === node.id ? this.#parts.successor() : node.id;
+    const successor = leader === node.id ? handovers.successor('removal') : node.id;
     if (order.what !== 'remove' || order.step.nodeId !== leader || successor === NOBODY)
       return this.#attempt(order);
+    if (leader === node.id) handovers.announce('removal', successor);
     node.step({ kind: 'transfer-leader', to: successor });
     this.#parts.schedule();
     const look = (): void => {

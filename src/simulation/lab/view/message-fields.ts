@@ -56,6 +56,10 @@ function valuesOf(message: PeerMessage, directory: Directory): Readonly<Record<s
       return {};
     case 'cpu-response':
       return { percent: message.percent };
+    case 'health':
+      return { health: message.health };
+    case 'handover':
+      return { reason: message.reason, transferee: directory.numberOf(message.transferee) };
   }
 }
 

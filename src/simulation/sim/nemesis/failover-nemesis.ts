@@ -23,6 +23,15 @@ export interface FailoverNemesisParts {
   readonly web: SimWeb;
   readonly hosts: readonly SimHost[];
   readonly fail: (error: Error) => void;
+  /** True if the members have leader priorities. Undefined leaves that to the seed. */
+  readonly priorities: boolean | undefined;
+}
+
+/** Returns a priority for each machine, or none. */
+function drawPriorities({ seed, hosts, priorities }: FailoverNemesisParts): readonly number[] {
+  const prng = new Prng(seed ^ 0x2c1b3c6d);
+  const isDrawn = prng.chance(1 / 3);
+  return (priorities ?? isDrawn) ? hosts.map(() => prng.pick([0, 0, 1, 1, 2, 3])) : [];
 }
 
 export class FailoverNemesis {
@@ -30,6 +39,7 @@ export class FailoverNemesis {
   readonly #prng: Prng;
   readonly #rollbackChance: number;
   readonly #crashChance: number;
+  readonly #priorities: readonly number[];
   #active = true;
 
   constructor(parts: FailoverNemesisParts) {
@@ -37,6 +47,8 @@ export class FailoverNemesis {
     this.#prng = new Prng(parts.seed ^ 0x5bd1e995);
     this.#rollbackChance = this.#prng.pick([0, 0, 0, 0.3]);
     this.#crashChance = this.#prng.pick([0, 0, 0.1, 0.3]);
+    this.#priorities = drawPriorities(parts);
+    if (this.#priorities.length > 0) parts.counts.runsWithPriorities++;
     for (const host of parts.hosts) {
       this.#drawRelease(host);
       host.onOpened = (opened) => this.#noteOpened(host, opened);
@@ -67,7 +79,10 @@ export class FailoverNemesis {
   }
 
   #drawRelease(host: SimHost): void {
-    host.overrides = { waitsForTimeouts: this.#prng.chance(this.#rollbackChance) };
+    host.overrides = {
+      waitsForTimeouts: this.#prng.chance(this.#rollbackChance),
+      leaderPriority: this.#priorities[host.address],
+    };
   }
 
   #noteOpened(host: SimHost, opened: MemberProcess): void {
@@ -78,7 +93,20 @@ export class FailoverNemesis {
       counts.repeatedProposals++;
       this.#maybeCrash(host, 1 / 4);
     });
+    if (this.#priorities.length > 0) this.#countHandovers(opened);
     if (this.#crashChance > 0) opened.node.wrap({ after: (event) => this.#noteStep(host, event) });
+  }
+
+  #countHandovers({ node, member }: MemberProcess): void {
+    let counted = 0;
+    node.wrap({
+      after: ({ kind }) => {
+        if (kind !== 'transfer-leader') return;
+        const started = member.counters.handovers.get('priority') ?? 0;
+        this.#parts.counts.priorityHandovers += started - counted;
+        counted = started;
+      },
+    });
   }
 
   #noteStep(host: SimHost, event: RaftEvent): void {

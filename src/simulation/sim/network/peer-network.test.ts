@@ -53,7 +53,9 @@ function twoMachines() {
       beginSnapshot: () => undefined,
       unreachable: () => {},
       removed: () => {},
-      failover: hasFailover ? { notice: keep, refused: () => {}, rerouted: () => {} } : undefined,
+      failover: hasFailover
+        ? { priority: 1, notice: keep, refused: () => {}, rerouted: () => {} }
+        : undefined,
     });
     return end;
   };

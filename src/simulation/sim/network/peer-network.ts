@@ -112,6 +112,10 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     return this.#receiver?.failover !== undefined && this.#self.logProtocol?.usesEtcdFormat === true;
   }
 
+  get priority(): number | undefined {
+    return this.#receiver?.failover?.priority;
+  }
+
   get failover(): FailoverNetwork | undefined {
     return this.knowsFailover ? this.#failover : undefined;
   }

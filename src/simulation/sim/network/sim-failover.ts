@@ -37,6 +37,11 @@ export class SimFailover implements FailoverNetwork {
     return this.#closed.get(process.machine.address) === process ? 'wait' : 'bound';
   }
 
+  priorityOf(peer: bigint): number | undefined {
+    const address = this.#parts.addressOf(peer);
+    return address === undefined ? undefined : this.#parts.network.lastListenerAt(address)?.priority;
+  }
+
   notify(notice: PeerNotice): void {
     const { network, machine, clusterId, addressOf, receiver } = this.#parts;
     if (receiver() === undefined || this.routeTo(notice.to) !== 'bound') return;

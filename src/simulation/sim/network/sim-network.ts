@@ -35,6 +35,8 @@ export interface Listener {
   readonly openedAt: number;
   /** True if it understands bound proposals and notices, or did when it exited. */
   readonly knowsFailover: boolean;
+  /** Its leader priority, if it states one. */
+  readonly priority?: number | undefined;
   /** Called when the process of member `memberId` exits on a machine that keeps running. */
   noteExit(process: Listener, memberId: bigint): void;
   /** A message has reached the machine. */

@@ -1,0 +1,25 @@
+/** The metrics of where the leader is and why it has moved, which etcd does not have. */
+import { HANDOVER_REASONS, type Member, STAY_REASONS } from '../../server/index.js';
+import type { Exposition } from './exposition.js';
+
+export function writeHandoverMetrics(out: Exposition, { handovers, counters }: Member): void {
+  const { priorities, stayReason } = handovers;
+  out.series(
+    'quoin_leader_priority',
+    'gauge',
+    'The leader priority of this member and of each one that has connected to it.',
+    [...priorities].map(([id, priority]) => [{ Remote: id.toString(16) }, priority]),
+  );
+  out.series(
+    'quoin_leader_misplaced',
+    'gauge',
+    '1 for the reason why this member leads although a voter has a higher priority, and 0 for the others.',
+    STAY_REASONS.map((reason) => [{ reason }, Number(reason === stayReason)]),
+  );
+  out.series(
+    'quoin_leader_handovers_total',
+    'counter',
+    'The transfers of the leadership that this member has started, by reason.',
+    HANDOVER_REASONS.map((reason) => [{ reason }, counters.handovers.get(reason) ?? 0]),
+  );
+}

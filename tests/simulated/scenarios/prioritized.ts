@@ -1,0 +1,21 @@
+/** Scripted clusters whose members have leader priorities. */
+import type { Cluster, Machine } from './cluster.js';
+
+/** Starts one machine for each priority. */
+export async function launchWith<const P extends readonly number[]>(cluster: Cluster, priorities: P) {
+  const machines = cluster.prepare(priorities.map((_, i) => `m${i + 1}`));
+  for (const [i, machine] of machines.entries()) machine.overrides = { leaderPriority: priorities[i] };
+  await cluster.start(...machines);
+  return machines as { -readonly [K in keyof P]: Machine };
+}
+
+export const leads = ({ process }: Machine): boolean => process?.member.isLeader === true;
+
+/** The times of all handovers for priority, whether they succeeded or not. */
+export function priorityHandovers({ machines }: Cluster): number[] {
+  const lines = machines.flatMap(({ output }) => output.split('\n'));
+  return lines
+    .filter((line) => line.includes('reason=priority'))
+    .map(Number.parseFloat)
+    .sort((a, b) => a - b);
+}
