@@ -17,6 +17,7 @@ import {
   recentSyncSeconds,
   rejectionBy,
   rejectionOf,
+  shownPriorityOf,
   votersOf,
 } from '../doctor/index.js';
 import type { BackupState, ClusterState, MemberRow } from './protocol.js';
@@ -108,6 +109,7 @@ export function rowOf(picture: Picture, member: MemberFacts): Omit<MemberRow, 'i
     ...{ isLearner, clientUrls, peerUrls },
     program: isQuoin(member) ? 'quoin' : metrics !== undefined || isOpaque ? 'etcd' : undefined,
     version: status?.version,
+    priority: shownPriorityOf(picture.facts, member),
     behind: picture.leader && lag,
     syncMs: syncSeconds === undefined ? undefined : syncSeconds * 1000,
     fileBytes: status?.dbSize,

@@ -176,6 +176,8 @@ export interface MemberRow {
   readonly isLearner: boolean;
   readonly program?: 'quoin' | 'etcd' | undefined;
   readonly version?: string | undefined;
+  /** Its leader priority, unless all are equal. */
+  readonly priority?: number | undefined;
   /** When it last responded, if it is down and has been seen. */
   readonly lastSeenMs?: number | undefined;
   readonly behind?: number | undefined;

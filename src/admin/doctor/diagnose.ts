@@ -10,6 +10,7 @@ import { checkCorruption, checkHashes } from './checks/hashes.js';
 import { checkHistories, isSplit } from './checks/histories.js';
 import { checkLimits } from './checks/limits.js';
 import { checkEndpoints, checkMembers } from './checks/members.js';
+import { checkPlacement } from './checks/placement.js';
 import { checkProgress } from './checks/progress.js';
 import { checkQuorum } from './checks/quorum.js';
 import { checkRecoveries } from './checks/recoveries.js';
@@ -37,6 +38,7 @@ const CHECKS: readonly Check[] = [
   checkProgress,
   checkDisks,
   checkStability,
+  checkPlacement,
   checkClocks,
   checkVersions,
   checkSettings,

@@ -172,6 +172,20 @@ export function leaderOf({ members }: Facts): MemberFacts | undefined {
   return members.find(({ id }) => id === first);
 }
 
+/** A member's leader priority, as it or a peer reports it. Undefined if none of them knows priorities. */
+export function priorityOf({ members }: Facts, member: MemberFacts): number | undefined {
+  const remote = { Remote: member.id.toString(16) };
+  return [member, ...members]
+    .map(({ metrics }) => metrics?.sum('quoin_leader_priority', remote))
+    .find((priority) => priority !== undefined);
+}
+
+/** The same, but undefined while all priorities are equal, so that views can leave them out. */
+export function shownPriorityOf(facts: Facts, member: MemberFacts): number | undefined {
+  const known = facts.members.flatMap((each) => priorityOf(facts, each) ?? []);
+  return new Set(known).size > 1 ? priorityOf(facts, member) : undefined;
+}
+
 /** Seconds since the member's process began. */
 export function uptimeOf({ nowMs }: Facts, { metrics }: MemberFacts): number | undefined {
   const start = metrics?.sum('process_start_time_seconds');

@@ -20,6 +20,7 @@ export {
   nameOf,
   quorumOf,
   reportedFacts,
+  shownPriorityOf,
   uptimeOf,
   votersOf,
 } from './facts.js';

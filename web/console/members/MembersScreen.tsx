@@ -74,6 +74,7 @@ function MemberCard(props: { readonly member: MemberRow }): JSX.Element {
     [t('members.peers'), safe(member.peerUrls.join(', '))],
     [t('members.file'), member.fileBytes === undefined ? '–' : bytes(member.fileBytes)],
     [t('table.behind'), member.behind === undefined ? '–' : count(member.behind)],
+    ...(member.priority === undefined ? [] : [[t('members.priority'), count(member.priority)]]),
   ];
   return (
     <section class="card stack" data-testid={`member-${member.name}`}>

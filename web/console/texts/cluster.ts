@@ -215,6 +215,7 @@ export const CLUSTER_TEXTS = {
   'members.title-one': ['One voting member', '一个投票成员'],
   'members.clients': ['Clients', '客户端地址'],
   'members.peers': ['Peers', '对等地址'],
+  'members.priority': ['Leader priority', '领导者优先级'],
   'members.file': ['Database file', '数据库文件'],
   'what-if.leader': [
     'If {name} stops, {alive} of {voters} go on. Writes wait {low} to {high} s for an election, unless it hands over first.',

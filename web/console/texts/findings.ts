@@ -6,6 +6,9 @@ const SET_ASIDE = 'quoinutl copies set-aside --data-dir DIR';
 const IF_LOST = '如果它们的主机已永久丢失，请按 docs/OPERATING.md 中替换成员的步骤处理。';
 const UNKNOWN = '从这里无法检查它，它可能仍在正常工作。请先检查网络，再查看它的日志。';
 const DISK = '每次写入都要等待磁盘。请把数据移到更快的或专用的磁盘上。';
+const MISPLACED = '优先级最高，但不是领导者';
+const WAIT = '无需处理。';
+const RECOVERS = '问题解决后，领导权会自动移交。';
 
 export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: string]>> = {
   'quorum-lost': [
@@ -179,6 +182,32 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '领导者频繁更换',
     '请检查磁盘、CPU 和网络。如果成员相距较远，请调大 --heartbeat-interval 和 --election-timeout。',
   ],
+  'leader-misplaced': [MISPLACED, RECOVERS],
+  'leader-misplaced move-leader': [
+    `${MISPLACED}：领导权是手动转移的`,
+    '领导权会在转移十分钟后自动返回。如需提前返回，请再次运行 move-leader。',
+  ],
+  'leader-misplaced older-member': [
+    `${MISPLACED}：有成员运行 etcd 或 Quoin 0.3，移交会丢失请求`,
+    '请替换或升级那个成员，或者运行 move-leader。',
+  ],
+  'leader-misplaced old-leader': [
+    `${MISPLACED}：现任领导者运行 etcd 或 Quoin 0.4，不理会优先级`,
+    '请升级现任领导者，或者运行 move-leader。',
+  ],
+  'leader-misplaced back-off': [
+    `${MISPLACED}：最近一小时内按优先级移交的次数过多`,
+    '一小时之内会再次移交。请检查它的日志中是否有重启或停顿，或者运行 move-leader。',
+  ],
+  'leader-misplaced probation': [`${MISPLACED}：它恢复健康才几秒钟`, WAIT],
+  'leader-misplaced unreachable': [`${MISPLACED}：它没有响应领导者`, RECOVERS],
+  'leader-misplaced few-peers': [`${MISPLACED}：它能连通的投票成员比领导者少`, RECOVERS],
+  'leader-misplaced slow-disk': [`${MISPLACED}：它的磁盘很慢`, RECOVERS],
+  'leader-misplaced starting': [`${MISPLACED}：它仍在启动`, WAIT],
+  'leader-misplaced stopping': [`${MISPLACED}：它正在停止`, WAIT],
+  'leader-misplaced behind': [`${MISPLACED}：它尚未追上日志`, RECOVERS],
+  'leader-misplaced starved': [`${MISPLACED}：它的 CPU 时间不足`, RECOVERS],
+  'leader-misplaced low-memory': [`${MISPLACED}：它的内存不足`, RECOVERS],
   'heartbeat-too-short': [
     '心跳间隔短于网络往返时间',
     '请调大所有成员的 --heartbeat-interval 和 --election-timeout。',

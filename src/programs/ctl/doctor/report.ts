@@ -11,6 +11,7 @@ import {
   type RecentSlowRequest,
   recentActions,
   recentSlowRequests,
+  shownPriorityOf,
   voicesOf,
 } from '../../../admin/doctor/index.js';
 import { printable } from '../../../base/stdx/index.js';
@@ -51,6 +52,11 @@ function writeReport(out: Output, { facts, findings, gaps, lineOf }: Report): vo
     out.line(`  ${printable(remedy)}`);
     for (const command of commands) out.line(`    ${lineOf(command)}`);
   }
+  const priorities = facts.members.flatMap((member) => {
+    const priority = shownPriorityOf(facts, member);
+    return priority === undefined ? [] : [`${nameOf(member)}: ${priority}`];
+  });
+  writeSection(out, 'Leader priorities', priorities);
   const actions = recentActions(facts).map(
     ({ atMs, member, action, message }) =>
       `${new Date(atMs).toISOString().slice(0, 19)}Z  ${member}: ${action}${message === '' ? '' : ` (${message})`}`,
@@ -134,6 +140,7 @@ function reportJson({ facts, findings, gaps, lineOf }: Report): string {
     id: member.id.toString(16),
     role: roleOf(facts, member),
     version: member.status?.version,
+    leaderPriority: shownPriorityOf(facts, member),
     behind: member.lag,
     clockAheadSeconds: member.clockAheadMs === undefined ? undefined : Math.round(member.clockAheadMs / 1000),
     dbSize: member.status?.dbSize,
