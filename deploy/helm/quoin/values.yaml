@@ -31,6 +31,9 @@ initialClusterToken: quoin
 initialClusterState: ""
 logLevel: info
 
+# The leader priorities of the pods 0, 1, 2 and so on, such as [2, 1, 0]. Pods that are not listed have 1.
+leaderPriorities: []
+
 # How much history is kept. An empty retention keeps all of it, until the quota is reached.
 autoCompactionMode: periodic
 autoCompactionRetention: 24h

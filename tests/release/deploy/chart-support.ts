@@ -37,13 +37,13 @@ export async function renderChart(chart: string, words: readonly string[]): Prom
 export const setOf = (objects: Objects) =>
   Object.values(objects).find(({ kind }) => kind === 'StatefulSet').spec;
 
-/** Gives the first pod's variables to the server's own parser, and checks that every file that they name is mounted. */
-export function configOf(objects: Objects): ServerConfig {
+/** Gives a pod's variables to the server's own parser, and checks that every file that they name is mounted. */
+export function configOf(objects: Objects, ordinal = 0): ServerConfig {
   const { env, volumeMounts } = setOf(objects).template.spec.containers[0];
   const size = join(tempDir('chart'), 'size');
   writeFileSync(size, '3');
   const environment: Record<string, string> = {};
-  const pod = setOf(objects).serviceName.replace('headless', '0');
+  const pod = setOf(objects).serviceName.replace('headless', `${ordinal}`);
   for (const { name, value = '' } of env) {
     assert.equal(environment[name], undefined, `${name} is set twice`);
     for (const [folder] of value.matchAll(/\/etc\/quoin\/\w+|\/var\/\w+\/quoin/g)) {

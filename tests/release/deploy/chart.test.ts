@@ -14,6 +14,7 @@ const RULES = join(REPOSITORY_ROOT, 'deploy/monitoring/rules.yaml');
 const MISTAKES: readonly (readonly [values: string, error: RegExp])[] = [
   ['replicaCount=2', /replicaCount.*1, 3, 5/],
   ['replicas=3', /'?replicas'? (is )?not allowed/],
+  ['leaderPriorities={1,-1}', /leaderPriorities/],
   ['backup.retention=7d', /retention/],
   ['backup.url=/backups', /backup.url/],
   ['backup.url=s3://a,backup.existingClaim=b', /only one of backup.url/],
@@ -54,6 +55,15 @@ describe('the chart', { skip: skipWithout('helm'), concurrency: 2 }, () => {
       ],
     );
     await assert.rejects(render('tracing.enabled=true'), /needs tracing.address/);
+  });
+
+  test('each pod gets its leader priority, and one that is not listed gets 1', async () => {
+    const objects = await render('leaderPriorities={2,0}');
+    assert.deepEqual(
+      [0, 1, 2].map((ordinal) => configOf(objects, ordinal).leaderPriority),
+      [2, 0, 1],
+    );
+    assert.doesNotMatch(JSON.stringify(await render()), /LEADER_PRIORITY/);
   });
 
   test('passes lint, and has the version of the package', async () => {

@@ -13,6 +13,11 @@ ETCD_INITIAL_CLUSTER_TOKEN: {{ $values.initialClusterToken | quote }}
 ETCD_INITIAL_CLUSTER_STATE: {{ $values.initialClusterState | default "" | quote }}
 ETCD_LISTEN_METRICS_URLS: http://0.0.0.0:2381
 ETCD_LOG_LEVEL: {{ $values.logLevel }}
+{{- $priorities := list }}
+{{- range $ordinal, $priority := $values.leaderPriorities }}
+{{- $priorities = append $priorities (printf "%s-%d=%d" (include "quoin.fullname" $) $ordinal (int $priority)) }}
+{{- end }}
+ETCD_LEADER_PRIORITY: {{ join "," $priorities | quote }}
 ETCD_AUTO_COMPACTION_MODE: {{ $values.autoCompactionMode | quote }}
 {{- with $values.autoCompactionRetention }}
 ETCD_AUTO_COMPACTION_RETENTION: {{ ternary . (int64 .) (kindIs "string" .) | quote }}
