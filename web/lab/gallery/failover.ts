@@ -1,8 +1,8 @@
-/** The scenario about failover, which is Quoin's own addition to Raft. */
+/** The scenarios about failover and priorities, which are Quoin's own additions to Raft. */
 import { labScript } from '../../../src/simulation/lab/index.js';
 import { valueIn } from '../lessons/observe.js';
 import type { Scenario } from './scenario.js';
-import { leads, missing, operation } from './staging.js';
+import { leads, missing, operation, wasIn } from './staging.js';
 
 const CRASH_MS = 2010;
 
@@ -34,6 +34,39 @@ export const FAILOVER: Scenario = {
       [put?.repeats === 1, 'the write is proposed again'],
       [put?.status === 'answered', 'it is answered'],
       [survivors.every((each) => valueIn(each, 'x') === '1' && each.revision === 2), 'both apply it once'],
+    );
+  },
+};
+
+const CUT_MS = 2000;
+const ARBITER_CRASH_MS = 2200;
+const LINK = { from: 1, to: 2, oneWay: true };
+
+/** Member 3 has priority 0, and is the only survivor that has the last entry. */
+export const ARBITER: Scenario = {
+  id: 'arbiter',
+  script: {
+    ...labScript(1, 3, { priorities: [1, 1, 0] }),
+    actions: [
+      { atMs: 800, action: { kind: 'campaign', member: 1 } },
+      { atMs: CUT_MS, action: { kind: 'cut-link', ...LINK } },
+      { atMs: CUT_MS + 10, action: { kind: 'put', via: 1, key: 'x', value: '1' } },
+      { atMs: ARBITER_CRASH_MS, action: { kind: 'heal-link', ...LINK } },
+      { atMs: ARBITER_CRASH_MS, action: { kind: 'crash', member: 1, losesUnsynced: false } },
+    ],
+  },
+  startMs: CUT_MS - 40,
+  endMs: 4500,
+  speed: 0.15,
+  look: 3,
+  missing: (outcome) => {
+    const [, server, arbiter] = outcome.at(ARBITER_CRASH_MS).members;
+    return missing(
+      [operation(outcome, 1)?.status === 'answered', 'the write is answered'],
+      [arbiter!.lastIndex > server!.lastIndex, 'only the arbiter has its entry'],
+      [wasIn(outcome, 3, 'leader', ARBITER_CRASH_MS), 'the arbiter wins'],
+      [leads(outcome) === 2, 'it hands over to member 2'],
+      [valueIn(outcome.view.members[1]!, 'x') === '1', 'which has the write'],
     );
   },
 };

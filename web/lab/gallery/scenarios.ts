@@ -9,7 +9,7 @@ import {
   SPLIT_VOTE,
   TRANSFER,
 } from './elections.js';
-import { FAILOVER } from './failover.js';
+import { ARBITER, FAILOVER } from './failover.js';
 import { FIGURE_7, FIGURE_8, HASTY, SNAPSHOT } from './logs.js';
 import { EVEN_SIZE, JOINT_CONSENSUS, LEARNER, NO_PROGRESS } from './members.js';
 import { BRIDGE, ONE_WAY } from './network.js';
@@ -22,6 +22,7 @@ export const SCENARIOS: readonly Scenario[] = [
   DISRUPTIVE,
   CHECK_QUORUM,
   FAILOVER,
+  ARBITER,
   FIGURE_7,
   FIGURE_8,
   STALE_LEADER_READ,

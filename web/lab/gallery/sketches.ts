@@ -37,6 +37,13 @@ export const SKETCHES: Readonly<Record<string, Sketch & { readonly atMs: number 
     messages: '23 32',
     client: '2 open',
   },
+  arbiter: {
+    atMs: 2450,
+    members: ['1 down 2 2 2', '2 follower 3 2', '3 leader 3 2 2 3?'],
+    cuts: '',
+    messages: '',
+    client: '',
+  },
   figure7: {
     atMs: 7000,
     members: [

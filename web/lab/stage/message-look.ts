@@ -23,6 +23,8 @@ const SHAPES: Readonly<Record<MessageView['kind'], MessageShape>> = {
   'leader-lost': 'request',
   'cpu-request': 'request',
   'cpu-response': 'request',
+  health: 'request',
+  handover: 'request',
 };
 
 /** Where the thesis speaks of each kind. The notices of failover are not part of Raft. */

@@ -15,6 +15,8 @@ export interface LabOptions {
   readonly leaseReads: boolean;
   /** Lost writes are proposed again and, with `preVote`, elections begin early. Links before version 3 ignore it. */
   readonly failover: boolean;
+  /** The leader priorities of members 1, 2 and so on. The others have 1. They need `failover`. */
+  readonly priorities: readonly number[];
   readonly heartbeatMs: number;
   /** The shortest election time-out. Each actual one is a random one to two times as long. */
   readonly electionMs: number;
@@ -58,6 +60,7 @@ export const DEFAULT_LAB_OPTIONS: LabOptions = {
   checkQuorum: true,
   leaseReads: false,
   failover: true,
+  priorities: [],
   heartbeatMs: 100,
   electionMs: 1000,
   messageMs: 20,

@@ -1,4 +1,5 @@
 /** Validates a script: it may come out of a mistyped link. */
+import { LEADER_PRIORITY_MAX } from '../../../member/server/index.js';
 import { LINK_VERSION } from '../../sim/index.js';
 import { ACTIONS_MAX, MEMBERS_MAX, SIZE_MAX, SIZE_MIN, TEXT_CHARS_MAX } from '../limits.js';
 import type { LabAction } from './action.js';
@@ -66,6 +67,10 @@ const OPTION_CHECKS: Readonly<Record<keyof LabOptions, OptionCheck>> = {
   checkQuorum: CHECKS.boolean,
   leaseReads: CHECKS.boolean,
   failover: CHECKS.boolean,
+  priorities: (value) =>
+    Array.isArray(value) &&
+    value.length <= MEMBERS_MAX &&
+    value.every((each) => isInteger(each, 0, LEADER_PRIORITY_MAX)),
   heartbeatMs: (value) => isBetween(value, 10, 10_000),
   electionMs: (value) => isBetween(value, 50, 60_000),
   messageMs: (value) => isBetween(value, 0.1, 10_000),

@@ -130,7 +130,8 @@ export class LabWorld implements ObservedWorld {
   #addMachine(): SimHost {
     const address = this.network.addAddress();
     const host = new SimHost(this.#hostParts, { name: `m${address + 1}`, address });
-    host.overrides = { waitsForTimeouts: !this.script.options.failover };
+    const { failover, priorities } = this.script.options;
+    host.overrides = { waitsForTimeouts: !failover, leaderPriority: priorities[address] };
     this.hosts.push(host);
     return host;
   }

@@ -38,6 +38,10 @@ export const galleryTexts = {
     'The leader is killed while a write is on its way to it. The others find its connections refused, tell each other, and elect without waiting for a timer. The new term shows that the write was lost, so member 2 proposes it again. It is applied once, and its client sees no error.',
   'gallery.failover.watch':
     'The leader dies. The others elect early, and the waiting write is proposed again.',
+  'gallery.arbiter.title': 'The arbiter wins, and hands over',
+  'gallery.arbiter.text':
+    'Member 3 is an arbiter: it votes and stores everything, but has priority 0. A write reaches only the leader and the arbiter, and then the leader dies. Member 2 lacks the entry, so only the arbiter can win. It brings member 2 up to date and hands the leadership over. The write survives.',
+  'gallery.arbiter.watch': 'Only the arbiter, member 3, has the entry. It wins, and then hands over.',
   'gallery.figure7.title': 'Figure 7: logs that differ',
   'gallery.figure7.text':
     'Several short-lived leaders leave six followers with different logs: entries missing, entries too many, and both. The next leader brings each to its own log.',

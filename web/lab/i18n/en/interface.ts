@@ -203,6 +203,8 @@ export const interfaceTexts = {
   'message.snapshot': 'InstallSnapshot',
   'message.timeout-now': 'TimeoutNow',
   'message.leader-lost': 'Leader lost',
+  'message.health': 'Health report',
+  'message.handover': 'Handover notice',
   'message.cpu-request': 'CPU request',
   'message.cpu-response': 'CPU response',
   'message.propose': 'Forwarded proposal',
@@ -243,6 +245,9 @@ export const interfaceTexts = {
     'The leader gives its leadership away: the receiver, whose log is complete, campaigns at once without waiting for its timer.',
   'explain.leader-lost':
     'The sender has lost its leader, and says where its log ends. Once a majority has said so, the member with the best log campaigns without waiting for its timer. This is Quoin’s addition to Raft.',
+  'explain.health':
+    'The members have different priorities, so each follower tells the leader whether it could lead.',
+  'explain.handover': 'The leader tells the others to whom it transfers the leadership, and why.',
   'explain.cpu-request': 'The leader is short of CPU time, and asks how much this follower can get.',
   'explain.cpu-response':
     'The follower says how much CPU time it can get. The leader hands over only if that is much more than its own.',

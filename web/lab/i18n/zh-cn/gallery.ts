@@ -39,6 +39,10 @@ export const galleryTexts: Record<keyof typeof english, string> = {
   'gallery.failover.text':
     '写请求还在路上，领导者的进程就被杀掉了。其余成员发现连接被拒绝，互相告知，不等定时器就选举。新任期表明这次写入已经丢失，于是成员 2 重新提议。它只应用一次，客户端看不到错误。',
   'gallery.failover.watch': '领导者崩溃，其余成员提前选举，等待中的写请求被重新提议。',
+  'gallery.arbiter.title': '仲裁者当选，随后移交',
+  'gallery.arbiter.text':
+    '成员 3 是仲裁者：它参与投票并保存全部数据，但优先级为 0。一次写入只到达了领导者和仲裁者，随后领导者崩溃。成员 2 缺少这个条目，所以只有仲裁者能当选。它让成员 2 追上日志，再把领导权移交过去。这次写入没有丢失。',
+  'gallery.arbiter.watch': '只有仲裁者（成员 3）拥有这个条目。它当选后把领导权移交给成员 2。',
   'gallery.figure7.title': '图 7：各不相同的日志',
   'gallery.figure7.text':
     '几个短命的领导者让六个跟随者的日志各不相同：有的缺条目，有的多条目，有的又缺又多。下一任领导者让它们都与自己一致。',

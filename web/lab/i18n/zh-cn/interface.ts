@@ -203,6 +203,8 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'message.snapshot': '安装快照（InstallSnapshot）',
   'message.timeout-now': '立即超时（TimeoutNow）',
   'message.leader-lost': '失去领导者的通知',
+  'message.health': '健康报告',
+  'message.handover': '移交通知',
   'message.cpu-request': 'CPU 询问',
   'message.cpu-response': 'CPU 响应',
   'message.propose': '转发的提案',
@@ -238,6 +240,8 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'explain.timeout-now': '领导者让出领导权：接收者的日志已经完整，不等定时器，立即参选。',
   'explain.leader-lost':
     '发送者失去了领导者，并说明自己的日志到哪里。多数成员都这样说之后，日志最新的成员不等定时器就参选。这是 Quoin 对 Raft 的补充。',
+  'explain.health': '各成员的优先级不同，所以每个跟随者都告诉领导者自己能否担任领导者。',
+  'explain.handover': '领导者告诉其他成员，它要把领导权移交给谁，以及原因。',
   'explain.cpu-request': '领导者的 CPU 时间不足，询问这个跟随者能得到多少。',
   'explain.cpu-response': '跟随者说明自己能得到多少 CPU 时间。只有远多于领导者时，领导者才让出领导权。',
   'explain.propose': '客户端的写请求到了跟随者，由它转给领导者：只有领导者可以追加日志。',
