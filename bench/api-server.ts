@@ -3,7 +3,9 @@
  * each with its own API server. The requests alternate between the two, so both see the same machine.
  *
  * usage: npm run bench:api-server -- [--kube-apiserver PATH] [--etcd PATH] [--quoin PATH] [--rounds 3] [--seconds 60]
- *        [--json FILE]
+ *        [--json FILE] [--audit]
+ *
+ * With `--audit`, both sides are Quoin, and the second keeps an audit log that covers the reads of secrets.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -30,6 +32,7 @@ const { values: flags } = parseArgs({
     rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '60' },
     json: { type: 'string' },
+    audit: { type: 'boolean' },
   },
 });
 
@@ -124,7 +127,7 @@ async function beat(sides: readonly Side[]): Promise<void> {
   }
 }
 
-async function startSide(label: 'etcd' | 'quoin', path: string): Promise<Side> {
+async function startSide(label: 'etcd' | 'quoin', path: string, ...more: string[]): Promise<Side> {
   const store = await MemberProcess.launch(label, {
     path,
     tls: { clients: access },
@@ -135,6 +138,7 @@ async function startSide(label: 'etcd' | 'quoin', path: string): Promise<Side> {
       '--client-cert-auth',
       // As kubeadm sets it.
       '--watch-progress-notify-interval=5s',
+      ...more,
     ],
   });
   return { store, port: await freePort(), leases: [] };
@@ -171,10 +175,14 @@ if (apiServer === undefined) {
 } else if (programs !== undefined) {
   const samples: Samples = new Map();
   for (let round = 0; round < Number(flags.rounds); round++) {
-    const sides = [await startSide('etcd', programs.etcd), await startSide('quoin', programs.quoin)];
+    const audit = [`--audit-log=${tempDir('audit')}/audit.log`, '--audit-reads=/registry/secrets/'];
+    const sides = flags.audit
+      ? [await startSide('quoin', programs.quoin), await startSide('quoin', programs.quoin, ...audit)]
+      : [await startSide('etcd', programs.etcd), await startSide('quoin', programs.quoin)];
     for (const [side, figures] of (await measureRound(sides, apiServer)).entries())
       addFigures(samples, 'kube-apiserver', side, figures);
   }
+  if (flags.audit) console.log('The column of etcd shows Quoin without the audit log.');
   report(samples, flags.json);
 }
 agent.destroy();

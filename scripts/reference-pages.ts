@@ -3,6 +3,7 @@
 import type { FlagSpec } from '../src/base/flags/go-flags.js';
 import { groupItems } from '../src/base/flags/help-groups.js';
 import { SERVER_FLAGS } from '../src/host/config/flags/server-flags.js';
+import { writeAuditMetrics } from '../src/host/embed/audit.js';
 import { writeBackupMetrics } from '../src/host/embed/backup/member-backup.js';
 import { writeStandbyMetrics } from '../src/host/embed/backup/standby-server.js';
 import {
@@ -117,6 +118,7 @@ export function metricsPage(): string {
   writeMemberMetrics(out, Object.create(ANYTHING, { calls: { value: calls } }));
   writeConditionMetrics(out, CONDITION, ANYTHING);
   writeHostMetrics(out, ANYTHING);
+  writeAuditMetrics(out, ANYTHING, ANYTHING);
   writeBackupMetrics(out, ANYTHING, 1);
   writeStandbyMetrics(out, ANYTHING);
   const names = [...out.rows.keys()].sort();

@@ -295,6 +295,14 @@ groups:
           summary: The scheduled verification found damage in the backup of {{ $labels.job }}.
           description: Run "quoinutl backup verify" to see what can still be restored.
           runbook: See "The backup is behind" in Quoin's operating manual.
+      - alert: QuoinAuditLogLosesLines
+        expr: quoin_audit_failing == 1 or increase(quoin_audit_lines_dropped_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The audit log of {{ $labels.instance }} cannot be written, or has lost lines.
+          description: Make room on its volume, or restore its folder or its reader.
+          runbook: See "The audit log loses lines" in Quoin's operating manual.
       - alert: QuoinBackupForked
         expr: max by (namespace, job) (quoin_backup_forked or quoin_standby_forked) == 1
         for: 5m

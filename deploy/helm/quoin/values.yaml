@@ -87,6 +87,15 @@ auth:
     certManager:
       issuerRef: {}
 
+# The audit log (docs/AUDIT.md), if log is set.
+audit:
+  # stdout, or a path on a volume that the member can write to.
+  log: ""
+  # Prefixes whose reads are recorded too.
+  reads: []
+  # The size of its files together, in MiB.
+  maxSize: 500
+
 # A continuous backup, if url or existingClaim is set.
 backup:
   # s3://BUCKET/PREFIX?region=...

@@ -51,6 +51,7 @@ export class Console {
   readonly #options: ConsoleOptions;
   readonly #masks: Masks;
   readonly #monitor = new Monitor();
+  readonly #addresses = new WeakMap<Session, string>();
   readonly #workspaces = new WeakMap<Session, Workspace>();
   readonly #planned: PlannedUndo = { current: undefined, running: new Map() };
 
@@ -106,7 +107,7 @@ export class Console {
     return handler(this.#contextOf(source, session, picture, visitor), request);
   }
 
-  async #logIn({ users }: Source, request: Fields, { address }: Visitor): Promise<string> {
+  async #logIn({ users, noteLogin }: Source, request: Fields, { address }: Visitor): Promise<string> {
     const { sessions } = this;
     const kind = sessions.loginKind(users);
     if (kind === 'impossible')
@@ -118,18 +119,21 @@ export class Console {
           ? sessions.logInWithCode(request.text('code'))
           : await sessions.logInWithPassword(users!, user, request.text('password'));
       this.#options.log.log('info', 'console login', { user, remote: address });
+      noteLogin?.(user, address, true);
       return token;
     } catch (error) {
       this.#options.log.log('warn', 'console login refused', { user, remote: address });
+      noteLogin?.(user, address, false);
       throw error;
     }
   }
 
   #contextOf(source: Source, session: Session, picture: Picture, { address, signal }: Visitor): Context {
     const user = session.user ?? source.user;
+    this.#addresses.set(session, address);
     let workspace = this.#workspaces.get(session);
     if (workspace?.source !== source) {
-      const rpc = source.rpcsOf(session.user);
+      const rpc = source.rpcsOf(session.user, () => this.#addresses.get(session)!);
       workspace = { source, rpc, inspector: new Inspector({ rpc, sleep, user }) };
       this.#workspaces.set(session, workspace);
     }

@@ -21,8 +21,9 @@ export interface Source {
   observe(): Promise<Observation>;
   /** Returns a text that changes with the leader, the members, their connections and the alarms. It costs almost nothing. */
   readonly fingerprint?: () => string;
-  /** The calls of a user. The cluster checks the permissions. */
-  rpcsOf(user: string | undefined): ConsoleRpcs;
+  /** The calls of a user, who was last seen at that address. The cluster checks the permissions. */
+  rpcsOf(user: string | undefined, addressOf: () => string): ConsoleRpcs;
+  noteLogin?(user: string | undefined, address: string, isAdmitted: boolean): void;
   /** Returns the options that send a request to this member, or undefined if that is not possible. */
   optionsFor(member: MemberFacts): CallOptions | undefined;
   /** Returns a command of `quoinctl` for this cluster, as it is to be typed. */

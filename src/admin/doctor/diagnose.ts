@@ -1,4 +1,5 @@
 /** All checks, errors first. */
+import { checkAudit } from './checks/audit.js';
 import { checkAutopilot } from './checks/autopilot.js';
 import { checkBackup } from './checks/backup.js';
 import { checkCertificates } from './checks/certificates.js';
@@ -35,6 +36,7 @@ const CHECKS: readonly Check[] = [
   checkBackup,
   checkCertificates,
   checkExposure,
+  checkAudit,
   checkProgress,
   checkDisks,
   checkStability,

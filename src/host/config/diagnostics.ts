@@ -1,5 +1,6 @@
-/** The flags for metrics, traces and profiles. */
+/** The flags for metrics, traces, profiles and the audit log. */
 import type { TracingOptions } from '../tracing/index.js';
+import { type AuditConfig, readAudit } from './audit.js';
 import { ConfigError } from './config-error.js';
 import type { ResolvedFlags } from './resolved-flags.js';
 
@@ -8,6 +9,8 @@ export interface DiagnosticsConfig {
   readonly hasExtensiveMetrics: boolean;
   /** Undefined if tracing is off. */
   readonly tracing: TracingOptions | undefined;
+  /** Undefined if the audit log is off. */
+  readonly audit: AuditConfig | undefined;
   /** As in etcd, the log level `debug` implies it. */
   readonly enablePprof: boolean;
 }
@@ -16,6 +19,7 @@ export function readDiagnostics(flags: ResolvedFlags): DiagnosticsConfig {
   return {
     hasExtensiveMetrics: flags.value('metrics') === 'extensive',
     tracing: readTracing(flags),
+    audit: readAudit(flags),
     enablePprof: flags.value('enable-pprof') === true || flags.value('log-level') === 'debug',
   };
 }

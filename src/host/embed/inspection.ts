@@ -5,7 +5,7 @@ import {
   type Exposition,
   type HostFacts,
   inspectionService,
-  knownCaller,
+  knownUser,
   memberReport,
   REVISION_TIME_MS,
   RevisionTimes,
@@ -17,6 +17,7 @@ import type { MethodHandler } from '../../rpc/transport/index.js';
 import type { MemberView } from '../../rpc/wire/index.js';
 import { NodeHttpCaller } from '../node/http/http-caller.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
+import type { Audit } from './audit.js';
 import type { MemberBackup } from './backup/member-backup.js';
 import type { OpenMember } from './open-member.js';
 import { dialTo } from './peer-network.js';
@@ -26,6 +27,7 @@ export interface InspectionSetup {
   readonly peerTls: ReloadingFiles;
   readonly consoleUrl: string | undefined;
   readonly backup: MemberBackup | undefined;
+  readonly audit: Audit | undefined;
   readonly closing: Closing;
   readonly condition: () => Condition;
   readonly host: () => HostFacts;
@@ -55,7 +57,7 @@ export function openInspection(
   const processMetrics = `process_start_time_seconds ${startSeconds}\nnodejs_version_info 1\n${consoleMetric}`;
   const slowRequests = new SlowRequests({
     member,
-    userOf: (call) => (context.machine.auth.enabled ? knownCaller(context, call)?.user : undefined),
+    userOf: (call) => knownUser(context, call),
   });
   const reported = { context, backend, actions, condition, writeMetrics, processMetrics };
   const ownReport = () => memberReport({ ...reported, slowRequests: slowRequests.recent });

@@ -36,7 +36,7 @@ export interface Monitoring {
 
 export function openMonitoring(
   open: OpenMember,
-  { actions, condition, host, refreshHost, backup }: InspectionSetup,
+  { actions, condition, host, refreshHost, backup, audit }: InspectionSetup,
   { hasExtensiveMetrics, featureGates }: Pick<ServerConfig, 'hasExtensiveMetrics' | 'featureGates'>,
 ): Monitoring {
   const { member, backend, watchable, network, wal, context, services, watchTimes } = open;
@@ -60,6 +60,7 @@ export function openMonitoring(
     writeConditionMetrics(out, condition(), member);
     writeHostMetrics(out, host());
     backup?.writeMetrics(out);
+    audit?.writeMetrics(out);
   };
   const metrics = metricsEndpoint(writeMetrics, () => refreshHost().then(() => runtime.text()));
   return {

@@ -4,8 +4,9 @@
  */
 
 import type { LogSink } from '../../base/platform/index.js';
-import { type ApiContext, HttpRouter, judgeAdmin } from '../../member/api/index.js';
+import { type ApiContext, HttpRouter, judgeAdmin, knownUser } from '../../member/api/index.js';
 import {
+  AbandonedError,
   type Closing,
   type MemberFiles,
   type Opening,
@@ -25,6 +26,7 @@ import { createHttpServer } from '../node/http/http-server.js';
 import type { OpenConnections } from '../node/net/open-connections.js';
 import type { Profiling } from '../profiling/index.js';
 import type { Tracing } from '../tracing/index.js';
+import type { Audit } from './audit.js';
 import { backupOf, standBy, startPortsOf } from './backup/hooks.js';
 import type { MemberConsole } from './console/member-console.js';
 import { startProfiling, startTracing } from './diagnostics.js';
@@ -77,6 +79,7 @@ function servePeers(open: OpenMember, api: Api, listeners: PeerListeners, openin
 interface Api {
   readonly context: ApiContext;
   readonly services: ServiceTable;
+  readonly audit: Audit | undefined;
   readonly monitoring: Monitoring;
   readonly inspection: OpenInspection;
 }
@@ -84,8 +87,12 @@ interface Api {
 function openApi(config: ServerConfig, open: OpenMember, setup: InspectionSetup): Api {
   const monitoring = openMonitoring(open, setup, config);
   const inspection = openInspection(open, monitoring.writeMetrics, setup);
-  const services = new Map([...open.services, ...inspection.methods]);
-  return { context: open.context, services, monitoring, inspection };
+  const { context } = open;
+  const { audit } = setup;
+  const all = new Map([...open.services, ...inspection.methods]);
+  const { txnItemsMax } = context.traffic;
+  const services = audit?.wrap(all, { userOf: (call) => knownUser(context, call), txnItemsMax }) ?? all;
+  return { context, services, audit, monitoring, inspection };
 }
 
 function serveMetrics(listeners: MetricsListeners, { monitoring }: Api): void {
@@ -173,6 +180,8 @@ export class Server {
   #clientUrls: readonly string[] = [];
   #console: MemberConsole | undefined;
   #context: ApiContext | undefined;
+  /** It outlives each opening, so that a repair neither loses lines nor depends on the destination. */
+  #audit: Audit | undefined;
 
   constructor(parts: ServerParts) {
     const { config, log, openStorage = openOnDisk, onFailure = () => {} } = parts;
@@ -191,7 +200,7 @@ export class Server {
       listen: (files, closing) =>
         listenWithoutMember({ config: this.#config, files, report: this.#supervisor.report, log, closing }),
     });
-    this.ended = this.#supervisor.ended;
+    this.ended = this.#supervisor.ended.finally(() => this.#audit?.close());
     this.actions = this.#supervisor.actions;
   }
 
@@ -218,7 +227,10 @@ export class Server {
 
   /** Resolves once the member serves, or when it was closed before. Rejects if it cannot start, with all closed again. */
   start(): Promise<void> {
-    return this.#supervisor.start();
+    return this.#supervisor.start().catch(async (error: unknown) => {
+      await this.#audit?.close();
+      throw error;
+    });
   }
 
   /**
@@ -226,7 +238,17 @@ export class Server {
    * start.
    */
   close(): Promise<void> {
-    return this.#supervisor.close();
+    return this.#supervisor.close().finally(() => this.#audit?.close());
+  }
+
+  /** Its code is loaded only if it is on. */
+  async #openAudit(closing: Closing): Promise<Audit | undefined> {
+    const { config, log } = this.#parts;
+    if (config.audit === undefined || this.#audit !== undefined) return this.#audit;
+    const { Audit } = await import('./audit.js');
+    if (closing.hasBegun) throw new AbandonedError();
+    this.#audit = new Audit(config.audit, config.name, log);
+    return this.#audit;
   }
 
   /** Returns the console's URL, if it is on. Its code is loaded only then. */
@@ -243,7 +265,8 @@ export class Server {
     const { closing, report } = opening;
     const { folders } = storage;
     const config = this.#config;
-    if (!(await standBy({ ...this.#parts, config, storage, closing }))) return closing.run();
+    const audit = await this.#openAudit(closing);
+    if (!(await standBy({ ...this.#parts, config, storage, closing, audit }))) return closing.run();
     // Bind the ports first, so that a port in use is reported before a long recovery.
     const listeners = await bindListeners({ config, files: storage, report, log, closing });
     const { clients: clientListeners, peers: peerListeners, metrics: metricsListeners, peerTls } = listeners;
@@ -274,6 +297,7 @@ export class Server {
       peerTls,
       consoleUrl,
       backup,
+      audit,
       closing,
       fatal,
       condition,

@@ -5,7 +5,7 @@
 import { write, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogDestination } from './log-destination.js';
-import { threadPool } from './thread-pool.js';
+import { type PoolUse, threadPool } from './thread-pool.js';
 
 /** A pipe takes this much whole or not at all, so lines do not mix with those of another writer. */
 const PIPE_BATCH_BYTES = 4096;
@@ -20,8 +20,17 @@ const UNSEEN_WRITE_MS = 100;
 
 const pause = (ms: number): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 
+function countLines(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count++;
+  return count;
+}
+
 export interface LogWriterOptions {
   readonly queueBytesMax: number;
+  /** The most bytes of one write to a file, and whose threads make it. Default: as for the server's log. */
+  readonly batchBytesMax?: number;
+  readonly use?: PoolUse;
   /** The line that stands for dropped ones. */
   droppedLine(count: number): string;
 }
@@ -49,15 +58,33 @@ export class LogWriter {
     this.#options = options;
   }
 
+  get isBroken(): boolean {
+    return this.#isBroken;
+  }
+
+  /** The lines that the destination has not got, and that no note has reported. */
+  get unwrittenCount(): number {
+    return this.#unreportedCount + countLines(`${this.#batch ?? ''}${this.#queue.join('')}`);
+  }
+
   /** `line` includes its line feed. */
   write(line: string): void {
+    this.writeAll([line]);
+  }
+
+  /** Each text has whole lines, which are written or dropped together. */
+  writeAll(texts: readonly string[]): void {
     if (this.#isClosed) return;
-    this.#queue.push(line);
-    this.#queuedBytes += Buffer.byteLength(line);
+    for (const text of texts) {
+      this.#queue.push(text);
+      this.#queuedBytes += Buffer.byteLength(text);
+    }
     while (this.#queuedBytes > this.#options.queueBytesMax && this.#queue.length > 1) {
-      this.#queuedBytes -= Buffer.byteLength(this.#queue.shift()!);
-      this.#unreportedCount++;
-      this.droppedCount++;
+      const dropped = this.#queue.shift()!;
+      const count = countLines(dropped);
+      this.#queuedBytes -= Buffer.byteLength(dropped);
+      this.#unreportedCount += count;
+      this.droppedCount += count;
     }
     this.#pump();
   }
@@ -95,13 +122,14 @@ export class LogWriter {
 
   #pump(): void {
     const { isNonBlocking, makeRoom } = this.#destination;
+    const { batchBytesMax = FILE_BATCH_BYTES } = this.#options;
     const isDirect = isNonBlocking || (this.mayBlock && makeRoom === undefined);
     while (
       !this.#isClosed &&
       this.#thread === 'none' &&
       (this.#batch !== undefined || this.#queue.length > 0)
     ) {
-      const batch = (this.#batch ??= this.#take(isNonBlocking ? PIPE_BATCH_BYTES : FILE_BATCH_BYTES));
+      const batch = (this.#batch ??= this.#take(isNonBlocking ? PIPE_BATCH_BYTES : batchBytesMax));
       if (!isDirect) return void this.#writeOnThread(batch);
       try {
         this.#advance(writeSync(this.#destination.descriptor, batch));
@@ -129,7 +157,7 @@ export class LogWriter {
     const destination = this.#destination;
     this.#thread = 'awaited';
     try {
-      const count = await threadPool.run('log', async () => {
+      const count = await threadPool.run(this.#options.use ?? 'log', async () => {
         const rotation = destination.makeRoom?.(batch.length);
         if (rotation !== undefined) await rotation;
         this.#thread = 'writing';

@@ -23,6 +23,7 @@ const SHARES = {
   backup: 1 / 4,
   certificates: 1 / 4,
   log: 1 / 4,
+  audit: 1 / 4,
 } as const;
 
 export type PoolUse = keyof typeof SHARES;

@@ -38,7 +38,7 @@ export {
 } from './slow-requests/breakdown.js';
 export { SlowRequests } from './slow-requests/slow-requests.js';
 export { authService } from './v3/auth/auth.js';
-export { judgeAdmin, knownCaller } from './v3/auth/credentials.js';
+export { judgeAdmin, knownUser } from './v3/auth/credentials.js';
 export { clusterService } from './v3/cluster.js';
 export { electionService } from './v3/concurrency/election.js';
 export { lockService } from './v3/concurrency/lock.js';

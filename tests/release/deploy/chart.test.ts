@@ -15,6 +15,7 @@ const MISTAKES: readonly (readonly [values: string, error: RegExp])[] = [
   ['replicaCount=2', /replicaCount.*1, 3, 5/],
   ['replicas=3', /'?replicas'? (is )?not allowed/],
   ['leaderPriorities={1,-1}', /leaderPriorities/],
+  ['audit.reads={/a}', /audit.reads needs audit.log/],
   ['backup.retention=7d', /retention/],
   ['backup.url=/backups', /backup.url/],
   ['backup.url=s3://a,backup.existingClaim=b', /only one of backup.url/],
@@ -182,4 +183,10 @@ describe('the chart', { skip: skipWithout('helm'), concurrency: 2 }, () => {
 
   for (const [values, error] of MISTAKES)
     test(`refuses ${values}`, () => assert.rejects(render(values), error));
+});
+
+test('the audit log gets its values', { skip: skipWithout('helm') }, async () => {
+  assert.equal(configOf(await render()).audit, undefined);
+  const { audit } = configOf(await render('--set=audit.log=stdout,audit.reads={/a/,/b/},audit.maxSize=7'));
+  assert.deepEqual([audit?.destination, audit?.reads.length, audit?.bytesMax], ['stdout', 2, 7 * 2 ** 20]);
 });

@@ -302,6 +302,9 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
       'The scheduled verification found damage in the backup of quoin.',
     ),
   ],
+  QuoinAuditLogLosesLines: [
+    one({ quoin_audit_failing: OFF_ON }, A, 'The audit log of a cannot be written, or has lost lines.'),
+  ],
   QuoinBackupForked: [
     one({ quoin_backup_forked: OFF_ON }, {}, 'Two clusters have written to the backup of quoin.'),
   ],

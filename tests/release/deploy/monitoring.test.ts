@@ -177,7 +177,13 @@ async function checkNames(query: Query): Promise<void> {
 test('the dashboard and the rules match a live scrape', { skip: skipWithout('prometheus') }, async (t) => {
   const archive = tempDir('archive');
   const peerFlags = await (await TestAuthority.make('peers')).peerFlags();
-  const flags = ['--autopilot', `--backup-url=${archive}`, '--backup-verify-interval=5s', ...peerFlags];
+  const flags = [
+    '--autopilot',
+    `--backup-url=${archive}`,
+    '--backup-verify-interval=5s',
+    '--audit-log=stdout',
+    ...peerFlags,
+  ];
   const cluster = await prepare(t, { flags, tls: { peers: true }, readyTimeoutMs: PROMETHEUS_TIMEOUT_MS });
   const [first, second, third] = cluster.members;
   const standby = await MemberProcess.prepare('quoin', { flags: ['--standby', `--restore-from=${archive}`] });

@@ -133,6 +133,14 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '公布的是回环地址',
     '其他主机上的客户端无法访问它。请使用正确的 --advertise-client-urls 重启它。',
   ],
+  'audit-log-partial': [
+    '只有部分成员记录审计日志',
+    '成员只记录自己收到的调用。请为每个成员加上 --audit-log；etcd 成员无法记录。',
+  ],
+  'audit-log-failing': [
+    '无法写入审计日志',
+    '成员会继续服务，缓冲区写满后会丢弃日志行。请为其所在的卷腾出空间，或恢复其目录或读取方。',
+  ],
   'alarm-nospace': [
     '数据库已达到配额（NOSPACE 告警）',
     '集群只接受读取和删除。请删除不需要的键或提高配额，然后依次压缩、整理碎片并解除告警：',

@@ -78,6 +78,15 @@ ETCD_DISTRIBUTED_TRACING_SAMPLING_RATE: {{ int64 .samplingRate | quote }}
 ETCD_ENABLE_PPROF: "true"
 {{- end }}
 
+{{- with $values.audit }}
+{{- if and .reads (not .log) }}{{ fail "audit.reads needs audit.log" }}{{ end }}
+{{- if .log }}
+ETCD_AUDIT_LOG: {{ .log | quote }}
+ETCD_AUDIT_READS: {{ join "," .reads | quote }}
+ETCD_AUDIT_LOG_MAX_SIZE: {{ .maxSize | default 500 | int | quote }}
+{{- end }}
+{{- end }}
+
 {{- $archive := include "quoin.backupUrl" . }}
 {{- if $archive }}
 ETCD_BACKUP_URL: {{ $archive | quote }}

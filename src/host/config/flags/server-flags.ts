@@ -1,5 +1,6 @@
 /** Every flag of etcd's server, with its default and whether Quoin acts on it today. */
 import type { FlagKind, FlagSpec } from '../../../base/flags/go-flags.js';
+import { AUDIT_FLAGS } from './audit-flags.js';
 import { BACKUP_FLAGS } from './backup-flags.js';
 
 type Row = readonly [
@@ -388,7 +389,7 @@ const ROWS: readonly Row[] = [
     'works',
     'File that holds --autopilot-size, and may change while the member runs. Quoin only.',
   ],
-  ...BACKUP_FLAGS.map(
+  ...[...BACKUP_FLAGS, ...AUDIT_FLAGS].map(
     ([name, kind, fallback, usage]): Row => [name, kind, fallback, 'works', `${usage} Quoin only.`],
   ),
   [

@@ -10,6 +10,7 @@ import {
   removeRestoreFolders,
   restoreFolder,
 } from '../../data-dir/backup/folders.js';
+import type { Audit } from '../audit.js';
 import { peerQueries } from '../peer-network.js';
 import type { MemberStorage } from '../storage.js';
 import type { FirstStartParts, OpeningPorts } from './first-start.js';
@@ -20,6 +21,7 @@ export interface ArchiveStartParts {
   readonly storage: MemberStorage;
   readonly log: LogSink;
   readonly closing: Closing;
+  readonly audit: Audit | undefined;
   readonly onStandby?: () => void;
   readonly onFailure?: (error: Error) => void;
 }

@@ -23,6 +23,7 @@ import { openJwtSigner } from '../../node/jwt.js';
 import { OpenConnections } from '../../node/net/open-connections.js';
 import { systemRandom } from '../../node/random.js';
 import { fileDescriptorLimit, RuntimeMetrics } from '../../node/runtime/runtime-metrics.js';
+import type { Audit } from '../audit.js';
 import { readHostFacts } from '../host-facts.js';
 import { ClientListeners } from '../listeners/client-listeners.js';
 import type { HeldListeners } from '../listeners/held-listeners.js';
@@ -35,6 +36,7 @@ import { passwordHasher } from '../password-hasher.js';
 export interface StandbyServerParts {
   readonly config: ServerConfig;
   readonly log: LogSink;
+  readonly audit: Audit | undefined;
   readonly follower: Follower;
   /** Why the last poll of the archive failed, if it did. */
   readonly error: () => string | undefined;
@@ -66,7 +68,8 @@ export class StandbyServer {
   }
 
   async open(files: Pick<MemberFiles, 'folders' | 'copies'>): Promise<void> {
-    const { config, log, onFatal } = this.#parts;
+    const { config, log, audit, onFatal } = this.#parts;
+    const { table, userOf } = this.#services;
     const tls = await openTls(config, files.folders.path, log);
     const connections = new OpenConnections(fileDescriptorLimit(), log);
     const clients = new ClientListeners(config, tls.clients, log, connections, undefined);
@@ -82,7 +85,7 @@ export class StandbyServer {
     metrics.serveHttp(createHttpServer(handle));
     clients.serve({
       options: {
-        services: this.#services.table,
+        services: audit?.wrap(table, { userOf, txnItemsMax: this.#traffic.txnItemsMax }) ?? table,
         maxRecvMessageBytes: config.maxRequestBytes,
         intake: this.#traffic.intake,
         unsent: this.#traffic.unsent,
@@ -116,6 +119,7 @@ export class StandbyServer {
     const headers = { 'Content-Type': 'application/json' };
     const write = (out: Exposition): void => {
       writeHostMetrics(out, host());
+      this.#parts.audit?.writeMetrics(out);
       writeStandbyMetrics(out, {
         isFailing: this.#parts.error() !== undefined,
         isForked: this.#parts.follower.isForked,

@@ -29,6 +29,7 @@ import { openArchive } from '../../node/backup/open-archive.js';
 import { NodeWorkspace } from '../../node/backup/workspace.js';
 import { systemClock } from '../../node/clock.js';
 import { makeFolder } from '../../node/fs/make-folder.js';
+import type { Audit } from '../audit.js';
 import type { MemberStorage } from '../storage.js';
 import { foundingFrom } from './founding.js';
 import { StandbyServer } from './standby-server.js';
@@ -61,6 +62,7 @@ export interface StandbyParts {
   readonly storage: MemberStorage;
   readonly log: LogSink;
   readonly closing: Closing;
+  readonly audit: Audit | undefined;
   /** Called once the ports are open. */
   readonly onServing: () => void;
   readonly onFatal: (error: Error) => void;
@@ -144,7 +146,14 @@ class Standby {
       },
       resumed,
     );
-    const server = new StandbyServer({ config, log, follower, error: () => this.#error, onFatal });
+    const server = new StandbyServer({
+      config,
+      log,
+      audit: this.#parts.audit,
+      follower,
+      error: () => this.#error,
+      onFatal,
+    });
     try {
       await server.open(storage);
       server.serve(resumed);

@@ -1,5 +1,6 @@
 /** The console of a member. Its sessions, charts and ports stay the same when the member is closed and opened again. */
 
+import type { Source } from '../../../admin/console/index.js';
 import { Console, consoleHandler } from '../../../admin/console/index.js';
 import type { LogSink } from '../../../base/platform/index.js';
 import { type ApiContext, LocalCalls } from '../../../member/api/index.js';
@@ -12,6 +13,7 @@ import { readPage } from '../../node/http/asset-folder.js';
 import { createHttpServer } from '../../node/http/http-server.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
 import { ReloadingFiles } from '../../node/tls/reloading-files.js';
+import type { Audit } from '../audit.js';
 import type { OpenInspection } from '../inspection.js';
 import { HeldListeners } from '../listeners/held-listeners.js';
 import { memberSource } from './member-source.js';
@@ -28,6 +30,7 @@ const WITHOUT_CLIENT_CERTIFICATES = {
 interface ServedApi {
   readonly context: ApiContext;
   readonly services: ServiceTable;
+  readonly audit: Audit | undefined;
   readonly inspection: OpenInspection;
 }
 
@@ -81,11 +84,18 @@ export class MemberConsole {
   }
 
   /** Call it before the member is ready, so that the page can explain a member that waits for its peers. */
-  serve({ context, services, inspection }: ServedApi, fatal: (error: Error) => void, closing: Closing): void {
+  serve(
+    { context, services, inspection, audit }: ServedApi,
+    fatal: (error: Error) => void,
+    closing: Closing,
+  ): void {
     const console = this.#console;
     const listeners = this.#listeners!;
     const calls = new LocalCalls(services, context.member.clock, (error) => fatal(error as Error));
-    const source = memberSource({ context, calls, members: inspection.members });
+    const source: Source = {
+      ...memberSource({ context, calls, members: inspection.members }),
+      noteLogin: (...login) => audit?.noteConsoleLogin(...login),
+    };
     const http = createHttpServer(
       consoleHandler({ console, source, readPage, hosts: this.#config.console.hosts }),
     );

@@ -40,12 +40,12 @@ export function memberSource(parts: MemberSourceParts): Source {
         .map(({ id, isLearner }) => [id, isLearner, member.connectedSince(id)]);
       return [member.isStopped, member.leader, member.term, machine.alarms.isAnyRaised, peers].join();
     },
-    rpcsOf(user) {
+    rpcsOf(user, addressOf) {
       const service = <T extends object>(methods: T): Service<T> => {
         const functions = Object.entries(methods).map(([name, method]) => [
           name,
           (request: object = {}, options: CallOptions = {}) =>
-            callLocally(parts, user, method, request, options),
+            callLocally(parts, { user, address: addressOf() }, method, request, options),
         ]);
         return Object.fromEntries(functions);
       };
@@ -65,7 +65,7 @@ export function memberSource(parts: MemberSourceParts): Source {
 
 function callLocally(
   { calls, context }: MemberSourceParts,
-  user: string | undefined,
+  visitor: { readonly user: string | undefined; readonly address: string },
   method: Method<object, object>,
   request: object,
   { signal, timeoutMs = context.member.requestTimeoutMs, requireLeader = method.needsLeader }: CallOptions,
@@ -76,7 +76,7 @@ function callLocally(
     const local = {
       path: method.path,
       message: method.request.toBytes(request),
-      user,
+      ...visitor,
       timeoutMs,
       requireLeader,
     };

@@ -3,13 +3,13 @@
  * `x-2006-01-02T15-04-05.000.log` beside it, and old ones are removed by number and by age, or compressed.
  */
 
-import { close, fstatSync, open, openSync } from 'node:fs';
-import { readdir, readFile, rename, unlink, writeFile } from 'node:fs/promises';
+import { close, fstat, fstatSync, open, openSync } from 'node:fs';
+import { readdir, readFile, rename, stat, unlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { LogDestination } from '../log-destination.js';
-import { threadPool } from '../thread-pool.js';
+import { type PoolUse, threadPool } from '../thread-pool.js';
 import { makeFolder } from './make-folder.js';
 
 export interface LogRotation {
@@ -21,6 +21,8 @@ export interface LogRotation {
   /** Names have the local time instead of UTC. */
   readonly isLocalTime: boolean;
   readonly isCompressed: boolean;
+  /** Whose threads remove and compress the old files. Default: those of the server's log. */
+  readonly use?: PoolUse;
 }
 
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -72,9 +74,26 @@ export class RotatingFile implements LogDestination {
   }
 
   makeRoom(bytes: number): Promise<void> | undefined {
-    if (this.#bytes === 0 || this.#bytes + bytes <= this.#rotation.bytesMax) return undefined;
     // If rotation fails, the file keeps growing, which is better than losing lines.
-    return this.#rotate().catch(() => {});
+    return this.rotateFor(bytes)?.catch(() => {});
+  }
+
+  /** Returns undefined if the bytes fit into the file in use. */
+  rotateFor(bytes: number): Promise<void> | undefined {
+    return this.#bytes === 0 || this.#bytes + bytes <= this.#rotation.bytesMax ? undefined : this.#rotate();
+  }
+
+  /** Opens the path again if the file was deleted or moved. Rejects if that fails. */
+  async followPath(): Promise<void> {
+    const named = await stat(this.#path).catch(() => undefined);
+    let file = await promisify(fstat)(this.#descriptor);
+    if (named?.ino !== file.ino || named.dev !== file.dev) {
+      const former = this.#descriptor;
+      this.#descriptor = await promisify(open)(this.#path, 'a', MODE);
+      await promisify(close)(former);
+      file = await promisify(fstat)(this.#descriptor);
+    }
+    this.#bytes = file.size;
   }
 
   noteWritten(bytes: number): void {
@@ -112,7 +131,7 @@ export class RotatingFile implements LogDestination {
   #tend(): void {
     // Files that cannot be removed or compressed now are tried again after the next rotation.
     this.#tending = this.#tending
-      .then(() => threadPool.run('log', () => this.#tendBackups()))
+      .then(() => threadPool.run(this.#rotation.use ?? 'log', () => this.#tendBackups()))
       .catch(() => {});
   }
 

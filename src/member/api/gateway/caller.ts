@@ -1,6 +1,8 @@
 /** Maps the caller's HTTP headers to gRPC metadata, as grpc-gateway does. */
+
 import type { HttpRequest } from '../../../base/platform/index.js';
 import { decodeBase64, decodeLatin1 } from '../../../base/stdx/index.js';
+import type { ServerCall } from '../../../rpc/transport/index.js';
 import { TIMEOUT_UNIT_MS } from '../../../rpc/transport/index.js';
 
 const METADATA_PREFIX = 'grpc-metadata-';
@@ -39,6 +41,7 @@ const TEXT_VALUE = /^[\x20-\x7e]*$/;
 
 export interface Caller {
   readonly remoteAddress: string;
+  readonly origin?: ServerCall['origin'];
   readonly source?: object | undefined;
   readonly request?: Pick<HttpRequest, 'arrivedAt' | 'isHalfClosed'>;
   /** Infinity without a deadline, and zero or less if it has passed. */
@@ -60,6 +63,7 @@ export function callerOf(request: HttpRequest): Caller | string {
   }
   return {
     remoteAddress: request.remoteAddress,
+    origin: { via: 'gateway', address: request.remoteAddress, certificateName: request.certificateName },
     source: request.connection,
     request,
     timeoutMs,

@@ -98,6 +98,10 @@ export class GatewayCall implements StreamCall {
     return this.#parts.caller.remoteAddress;
   }
 
+  get origin(): StreamCall['origin'] {
+    return this.#parts.caller.origin;
+  }
+
   get source(): CallSource | undefined {
     return this.#parts.caller.source;
   }

@@ -8,6 +8,8 @@ export interface LocalRequest {
   readonly path: string;
   readonly message: Uint8Array;
   readonly user: string | undefined;
+  /** The visitor's. */
+  readonly address: string;
   readonly timeoutMs: number;
   readonly requireLeader: boolean;
 }
@@ -33,7 +35,7 @@ export class LocalCalls {
 
   /** Returns the call, whose `fail` cancels it. */
   begin(
-    { path, message, user, timeoutMs, requireLeader }: LocalRequest,
+    { path, message, user, address, timeoutMs, requireLeader }: LocalRequest,
     done: (outcome: LocalOutcome) => void,
   ): Pick<GatewayCall, 'fail'> {
     let response: Uint8Array | undefined;
@@ -42,6 +44,7 @@ export class LocalCalls {
       handler: must(this.#services.get(path), 'a local call names a served method'),
       caller: {
         remoteAddress: 'console',
+        origin: { via: 'console', address },
         timeoutMs,
         metadata: (name) => (name === 'hasleader' && requireLeader ? 'true' : undefined),
       },

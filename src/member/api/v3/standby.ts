@@ -28,6 +28,7 @@ import {
 import { type LoginOptions, Logins, type Member } from '../../server/index.js';
 import type { Traffic } from '../fairness/traffic.js';
 import { passwordMethod } from './auth/auth.js';
+import { knownUser } from './auth/credentials.js';
 import { type ApiOptions, type ReadContext, refuse, refuseMalformed } from './context.js';
 import { decodeTxn } from './kv/kv.js';
 import { RangeMethod } from './kv/range.js';
@@ -91,6 +92,8 @@ export class StandbyServices {
     });
     this.table = new Map([RANGE, TXN, AUTHENTICATE, STATUS, ...WRITES].map((path) => [path, methodOf(path)]));
   }
+
+  readonly userOf = (call: ServerCall): string | undefined => this.#context && knownUser(this.#context, call);
 
   /** Serves this copy from now on, or nothing. */
   serve(copy: StandbyCopy | undefined): void {

@@ -9,6 +9,12 @@ export interface CallSource {
   withhold?(bytes: number): void;
 }
 
+export interface CallOrigin {
+  readonly via: 'gateway' | 'console';
+  readonly address: string;
+  readonly certificateName?: string;
+}
+
 /** Keys are passed as bytes, and IDs as `bigint`. */
 export type SpanAttributes = Readonly<Record<string, string | number | bigint | boolean | Uint8Array>>;
 
@@ -43,6 +49,8 @@ export interface ServerCall extends PhaseRecorder {
    * asked for.
    */
   readonly certifiedName?: string | undefined;
+  /** Where a call comes from that did not arrive by gRPC. Its certificate names no user. */
+  readonly origin?: CallOrigin | undefined;
   /** True if the intake counts the request until it is answered, and so holds its sender back. */
   readonly isMetered?: boolean;
   /** True once the call was finished, cancelled, or its connection is gone; replies are then ignored. */
@@ -89,7 +97,7 @@ export interface StreamCall extends ServerCall {
    */
   queueBytesHigh?: number;
   /** The number of bytes that could be sent immediately; undefined if unknown. */
-  readonly roomBytes?: number;
+  readonly roomBytes?: number | undefined;
   /** After `send` returned false: there is room again. */
   onDrain: (() => void) | undefined;
   /** Stops and resumes reading the caller's messages (flow control holds the caller back). */

@@ -296,6 +296,13 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
     withCounters({ quoin_backup_lag_seconds: 1, quoin_backup_damaged: 1 }),
     'backup-damaged',
   ],
+  ['one member with an audit log', withCounters({ quoin_audit_lines_total: 0 }), 'audit-log-partial'],
+  [
+    'an audit log that fails',
+    withCounters({ quoin_audit_lines_total: 1, quoin_audit_failing: 1 }),
+    'audit-log-partial',
+    'audit-log-failing',
+  ],
   [
     'a fork of the archive',
     withCounters({ quoin_backup_lag_seconds: 1, quoin_backup_forked: 1 }),

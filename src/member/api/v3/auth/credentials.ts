@@ -159,3 +159,8 @@ export function whenTokenKnown(context: ApiContext, call: StreamCall, open: () =
     if (isHalfClosed) call.onHalfClose?.();
   });
 }
+
+/** The name of {@link knownCaller}, or undefined while authentication is off. */
+export function knownUser(context: ReadContext, call: ServerCall): string | undefined {
+  return context.machine.auth.enabled ? knownCaller(context, call)?.user : undefined;
+}

@@ -3,7 +3,7 @@
 import type { Clock, Random } from '../../../../base/platform/index.js';
 import type { MethodHandler } from '../../../../rpc/transport/index.js';
 import type { WatchableStore } from '../../../../store/mvcc/index.js';
-import { knownCaller, watchRefusal, whenTokenKnown } from '../auth/credentials.js';
+import { knownUser, watchRefusal, whenTokenKnown } from '../auth/credentials.js';
 import { type ApiContext, admit } from '../context.js';
 import { LeaderMonitor } from '../leader-monitor.js';
 import { WatchResponses } from './watch-response.js';
@@ -42,7 +42,7 @@ export function watchService(
     ),
     clock,
     traffic: context.traffic,
-    userOf: (call) => (machine.auth.enabled ? knownCaller(context, call)?.user : undefined),
+    userOf: (call) => knownUser(context, call),
     random,
     leaderMonitor:
       options.leaderMonitor ?? new LeaderMonitor(clock, () => member.hasLeader, config.electionMs),

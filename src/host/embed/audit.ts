@@ -1,0 +1,101 @@
+/** Connects the audit log to its destination. This file is loaded only if `--audit-log` is set. */
+import type { LogSink } from '../../base/platform/index.js';
+import type { Exposition } from '../../member/api/index.js';
+import { type AuditedMember, AuditLog, audited } from '../../member/audit/index.js';
+import { BootstrapError } from '../../member/lifecycle/index.js';
+import type { ServiceTable } from '../../rpc/transport/index.js';
+import type { AuditConfig } from '../config/audit.js';
+import { systemClock } from '../node/clock.js';
+import { AUDIT_FILES, openAuditFile } from '../node/fs/audit-file.js';
+import { type LogDestination, openStandardStream } from '../node/log-destination.js';
+import { LogWriter } from '../node/log-writer.js';
+
+/** About 20,000 lines wait for a slow destination. */
+const QUEUE_BYTES_MAX = 4 * 1024 * 1024;
+/** A file gets one write in each iteration of the event loop, and that must keep up with the busiest one. */
+const BATCH_BYTES_MAX = 1024 * 1024;
+const CLOSE_MS_MAX = 1000;
+
+function destinationOf({ destination, bytesMax }: AuditConfig): LogDestination {
+  try {
+    return destination === 'stdout' ? openStandardStream(1) : openAuditFile(destination, bytesMax);
+  } catch (error) {
+    throw new BootstrapError(`cannot open --audit-log: ${(error as Error).message}`);
+  }
+}
+
+export function writeAuditMetrics(
+  out: Exposition,
+  { lineCount }: AuditLog,
+  { droppedCount, isBroken }: LogWriter,
+): void {
+  out.counter(
+    'quoin_audit_lines_total',
+    'Lines of the audit log, including dropped ones. It needs --audit-log.',
+    lineCount,
+  );
+  out.counter(
+    'quoin_audit_lines_dropped_total',
+    'Lines of the audit log that its destination did not take.',
+    droppedCount,
+  );
+  out.gauge('quoin_audit_failing', 'Whether the last write to the audit log has failed.', Number(isBroken));
+}
+
+export class Audit {
+  readonly #lines: AuditLog;
+  readonly #writer: LogWriter;
+  readonly #log: LogSink;
+  #closing: Promise<void> | undefined;
+
+  /** Throws a BootstrapError if the destination cannot be opened. */
+  constructor(config: AuditConfig, member: string, log: LogSink) {
+    this.#log = log;
+    this.#writer = new LogWriter(destinationOf(config), {
+      queueBytesMax: QUEUE_BYTES_MAX,
+      batchBytesMax: Math.min(BATCH_BYTES_MAX, config.bytesMax / AUDIT_FILES),
+      use: 'audit',
+      droppedLine: (count) => this.#lines.gapLine(count),
+    });
+    this.#lines = new AuditLog({
+      member,
+      reads: config.reads,
+      clock: systemClock,
+      timeText: (wallTime) => new Date(wallTime).toISOString(),
+      write: (chunks) => this.#writer.writeAll(chunks),
+    });
+    process.once('exit', this.#onExit);
+    log.log('info', 'the audit log is on', { destination: config.destination });
+  }
+
+  wrap(services: ServiceTable, member: AuditedMember): ServiceTable {
+    return audited(services, this.#lines, member);
+  }
+
+  noteConsoleLogin(user: string | undefined, address: string, isAdmitted: boolean): void {
+    this.#lines.record({ user, address, via: 'console' }, 'Authenticate', '', isAdmitted ? 'ok' : 'denied');
+  }
+
+  writeMetrics(out: Exposition): void {
+    writeAuditMetrics(out, this.#lines, this.#writer);
+  }
+
+  /** Writes the remaining lines, unless that takes too long. */
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close());
+  }
+
+  async #close(): Promise<void> {
+    process.off('exit', this.#onExit);
+    this.#lines.finish();
+    await this.#writer.close(performance.now() + CLOSE_MS_MAX);
+    const count = this.#writer.unwrittenCount;
+    if (count > 0) this.#log.log('warn', 'the audit log lacks its last lines', { count });
+  }
+
+  /** A fatal error ends the process without closing the server. */
+  readonly #onExit = (): void => {
+    this.#lines.finish();
+    this.#writer.closeSync(performance.now() + CLOSE_MS_MAX);
+  };
+}

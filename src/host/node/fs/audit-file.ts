@@ -1,0 +1,53 @@
+/** Opens the destination of the audit log. */
+import {
+  close,
+  closeSync,
+  constants,
+  fchmodSync,
+  fstatSync,
+  openSync,
+  readSync,
+  statSync,
+  writeSync,
+} from 'node:fs';
+import type { LogDestination } from '../log-destination.js';
+import { RotatingFile } from './rotating-file.js';
+
+/** The file in use and the older ones share the size. */
+export const AUDIT_FILES = 5;
+const MODE = 0o600;
+
+/** Makes the file private, and ends a line that a crash has cut, so that it does not spoil the next one. */
+function prepare(path: string): void {
+  const descriptor = openSync(path, 'a+', MODE);
+  try {
+    const { size, mode } = fstatSync(descriptor);
+    if ((mode & 0o077) !== 0) fchmodSync(descriptor, MODE);
+    const last = Buffer.from('\n');
+    if (size > 0) readSync(descriptor, last, 0, 1, size - 1);
+    if (last.toString() !== '\n') writeSync(descriptor, '\n');
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** Throws the system's error. A named pipe or a device is not rotated, and a pipe must have a reader. */
+export function openAuditFile(path: string, bytesMax: number): LogDestination {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats !== undefined && !stats.isFile()) {
+    const descriptor = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
+    return { descriptor, isNonBlocking: stats.isFIFO(), close: () => close(descriptor, () => {}) };
+  }
+  prepare(path);
+  const rotation = { daysMax: 0, backupsMax: AUDIT_FILES - 1, isLocalTime: false, isCompressed: false };
+  const file = new RotatingFile(path, { ...rotation, bytesMax: bytesMax / AUDIT_FILES, use: 'audit' });
+  return {
+    isNonBlocking: false,
+    get descriptor() {
+      return file.descriptor;
+    },
+    makeRoom: (bytes) => file.followPath().then(() => file.rotateFor(bytes)),
+    noteWritten: (bytes) => file.noteWritten(bytes),
+    close: () => file.close(),
+  };
+}

@@ -1,0 +1,104 @@
+/** Numbers the lines of the audit log, and passes them on in batches. It outlives each opening of the member. */
+import type { Clock, Timer } from '../../base/platform/index.js';
+import { Coverage } from './accesses.js';
+import { Denials } from './denials.js';
+import { textField } from './fields.js';
+import { CHUNK_LENGTH, FLUSH_MS, PENDING_LENGTH_MAX } from './limits.js';
+import type { Outcome } from './outcome.js';
+
+export interface AuditLogParts {
+  /** The member's name. */
+  readonly member: string;
+  /** The prefixes whose reads are recorded. */
+  readonly reads: readonly Uint8Array[];
+  readonly clock: Clock;
+  /** Formats a time of day as RFC 3339 does. */
+  timeText(wallTime: number): string;
+  /** Takes texts of whole lines. It never waits, and may drop some, for which it writes a {@link AuditLog.gapLine}. */
+  write(chunks: readonly string[]): void;
+}
+
+export interface Caller {
+  readonly user: string | undefined;
+  readonly address: string;
+  readonly certificateName?: string | undefined;
+  /** Undefined for gRPC. */
+  readonly via?: string | undefined;
+}
+
+export class AuditLog {
+  readonly coverage: Coverage;
+  readonly #parts: AuditLogParts;
+  readonly #member: string;
+  readonly #denials: Denials;
+  #sequence = 0;
+  #chunks: string[] = [];
+  #chunk = '';
+  #pendingLength = 0;
+  #timer: Timer | undefined;
+  #time = { at: Number.NaN, text: '' };
+
+  constructor(parts: AuditLogParts) {
+    this.#parts = parts;
+    this.#member = textField('member', parts.member);
+    this.coverage = new Coverage(parts.reads);
+    this.#denials = new Denials(parts.clock, (fields) => this.#add(fields));
+  }
+
+  /** The lines so far, including those that were dropped. */
+  get lineCount(): number {
+    return this.#sequence;
+  }
+
+  /** `subject` and `result` are further fields. */
+  record(caller: Caller, operation: string, subject: string, outcome: Outcome, result = ''): void {
+    const { user, address, certificateName, via } = caller;
+    if (outcome === 'denied' && !this.#denials.admit(address, user, operation)) return;
+    const who =
+      textField('user', user) + textField('certificate', certificateName) + textField('address', address);
+    this.#add(
+      `${who}${textField('via', via)},"operation":"${operation}"${subject},"outcome":"${outcome}"${result}`,
+    );
+  }
+
+  /** The line that stands for dropped ones. */
+  gapLine(count: number): string {
+    return `{"time":"${this.#timeText()}"${this.#member},"operation":"gap","count":${count}}\n`;
+  }
+
+  /** Passes on everything, including the summaries that are not due yet. */
+  finish(): void {
+    this.#denials.endPeriod();
+    this.#flush();
+  }
+
+  #timeText(): string {
+    const at = this.#parts.clock.wallTime();
+    if (at !== this.#time.at) this.#time = { at, text: this.#parts.timeText(at) };
+    return this.#time.text;
+  }
+
+  #add(fields: string): void {
+    const line = `{"time":"${this.#timeText()}","seq":${++this.#sequence}${this.#member}${fields}}\n`;
+    if (this.#chunk.length + line.length > CHUNK_LENGTH) this.#endChunk();
+    this.#chunk += line;
+    this.#pendingLength += line.length;
+    if (this.#pendingLength >= PENDING_LENGTH_MAX) this.#flush();
+    else this.#timer ??= this.#parts.clock.setTimer(FLUSH_MS, () => this.#flush());
+  }
+
+  #endChunk(): void {
+    if (this.#chunk !== '') this.#chunks.push(this.#chunk);
+    this.#chunk = '';
+  }
+
+  #flush(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#endChunk();
+    const chunks = this.#chunks;
+    this.#chunks = [];
+    this.#pendingLength = 0;
+    this.#parts.write(chunks);
+  }
+}

@@ -1,0 +1,240 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { fakePieceFile } from '../../../tests/support/fixtures/api/fake-temporary-files.js';
+import { FakeCall } from '../../../tests/support/fixtures/api/service-fixture.js';
+import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
+import { EMPTY_BYTES, encodeUtf8 } from '../../base/stdx/index.js';
+import { INSPECTION_METHODS } from '../../clients/client/index.js';
+import type { MethodHandler, ServerCall, StreamCall } from '../../rpc/transport/index.js';
+import * as wire from '../../rpc/wire/index.js';
+import { AuditLog } from './audit-log.js';
+import { audited } from './audited-services.js';
+import { DENIAL_PERIOD_MS, DENIALS_PER_HOST_MAX } from './limits.js';
+import { RULES } from './rules.js';
+
+const { Reason } = wire;
+const bytes = encodeUtf8;
+const header = wire.ResponseHeader.create({ clusterId: 2n ** 63n, revision: 300 });
+const encode = <T>(type: wire.MessageType<T>, fields: Partial<T>): Uint8Array =>
+  type.toBytes(type.create(fields));
+const put = (key: string | Uint8Array) =>
+  wire.RequestOp.create({
+    requestPut: wire.PutRequest.create({ key: typeof key === 'string' ? bytes(key) : key }),
+  });
+const get = (key: string) =>
+  wire.RequestOp.create({ requestRange: wire.RangeRequest.create({ key: bytes(key) }) });
+
+class Fixture {
+  readonly clock = new ManualClock();
+  text = '';
+  readonly log = new AuditLog({
+    member: 'm1',
+    reads: [bytes('s/')],
+    clock: this.clock,
+    timeText: String,
+    write: (chunks) => void (this.text += chunks.join('')),
+  });
+
+  /** Returns the call as the transport and as the handler see it. */
+  begin(method: string, request?: Uint8Array, address = '10.0.0.1:5'): { outer: FakeCall; call: StreamCall } {
+    const path = [...RULES.keys()].find((each) => each.endsWith(method))!;
+    let call!: StreamCall;
+    const handle = (given: ServerCall): void => void (call = given as StreamCall);
+    const handler: MethodHandler =
+      request === undefined ? { kind: 'stream', handle } : { kind: 'unary', handle };
+    const wrapped = audited(new Map([[path, handler]]), this.log, {
+      userOf: () => 'ann',
+      txnItemsMax: 1000,
+    }).get(path)!;
+    const outer = Object.assign(new FakeCall(), { remoteAddress: address });
+    if (wrapped.kind === 'stream') wrapped.handle(outer);
+    else wrapped.handle(outer, request!, 0, request!.length);
+    return { outer, call };
+  }
+
+  reply(method: string, request: Uint8Array, response: Uint8Array = EMPTY_BYTES) {
+    this.begin(method, request).call.reply(response, 0, response.length);
+    return this.take();
+  }
+
+  take() {
+    this.log.finish();
+    const lines = this.text.split('\n').slice(0, -1);
+    this.text = '';
+    return lines.map((line) => JSON.parse(line));
+  }
+}
+
+test('every RPC has a rule, and one without a rule is not served', () => {
+  const paths = [...wire.RPC_METHODS, ...Object.values(INSPECTION_METHODS)].map(({ path }) => path);
+  assert.deepEqual([...RULES.keys()].sort(), paths.sort());
+  const services = new Map([['/new.Service/Method', { kind: 'unary', handle() {} } as const]]);
+  assert.throws(
+    () => audited(services, new Fixture().log, { userOf: () => '', txnItemsMax: 1 }),
+    /has a rule/,
+  );
+});
+
+test('a read gets a line if it overlaps a prefix', () => {
+  const fixture = new Fixture();
+  for (const [key, end, isCovered] of [
+    ['s/a', '', true],
+    ['s/', '', true],
+    ['s', '', false],
+    ['t', '', false],
+    ['a', 's/', false],
+    ['a', 's/\0', true],
+    ['\0', '\0', true],
+    ['s0', '\0', false],
+    ['s/z', 'z', true],
+  ] as const) {
+    const lines = fixture.reply(
+      'KV/Range',
+      encode(wire.RangeRequest, { key: bytes(key), rangeEnd: bytes(end) }),
+    );
+    assert.equal(lines.length, Number(isCovered), `${key} to ${end}`);
+  }
+  for (const [prefix, isCovered] of [
+    ['', true],
+    ['s/a', true],
+    ['t', false],
+  ] as const)
+    assert.equal(
+      fixture.reply('Search', encode(wire.SearchRequest, { prefix: bytes(prefix) })).length,
+      Number(isCovered),
+    );
+  assert.equal(
+    fixture.reply('Txn', encode(wire.TxnRequest, { failure: [get('t')], success: [get('s/a')] })).length,
+    0,
+  );
+  assert.equal(fixture.reply('Txn', encode(wire.TxnRequest, { failure: [get('s/a')] })).length, 1);
+});
+
+test('a transaction lists the branches that it took, also from a response in a file, and all without a response', () => {
+  const fixture = new Fixture();
+  const nested = wire.RequestOp.create({
+    requestTxn: wire.TxnRequest.create({ success: [put('b')], failure: [put('c')] }),
+  });
+  const request = encode(wire.TxnRequest, { success: [put('d')], failure: [get('a'), nested] });
+  const kvs = [wire.KeyValue.create({ value: new Uint8Array(1000) })];
+  const responses = [
+    wire.ResponseOp.create({ responseRange: wire.RangeResponse.create({ kvs }) }),
+    wire.ResponseOp.create({ responseTxn: wire.TxnResponse.create({ succeeded: true }) }),
+  ];
+  const response = encode(wire.TxnResponse, { header, responses });
+  const { file } = fakePieceFile();
+  file.append(response.subarray(13));
+  const pieces = [
+    { bytes: response.subarray(0, 13), block: undefined },
+    { file, start: 0, length: response.length - 13 },
+  ];
+  fixture.begin('Txn', request).call.replyPieces(pieces);
+  fixture.begin('Txn', request).outer.onCancel!();
+  assert.deepEqual(
+    fixture
+      .take()
+      .map(({ keys, outcome, revision }) => [
+        keys.map(({ key }: { key: string }) => key).join(),
+        outcome,
+        revision,
+      ]),
+    [
+      ['a,b', 'ok', 300],
+      ['d,a,b,c', 'unknown', undefined],
+    ],
+  );
+});
+
+test('a change counts as failed only if it cannot have been made', () => {
+  const fixture = new Fixture();
+  const txn = encode(wire.TxnRequest, { success: [put('a')] });
+  for (const [method, request, { code, message }, outcome] of [
+    ['Put', EMPTY_BYTES, Reason.TIMEOUT, 'unknown'],
+    ['Put', EMPTY_BYTES, Reason.STOPPED, 'unknown'],
+    ['Put', EMPTY_BYTES, { code: 8, message: 'grpc: trying to send message larger than max' }, 'unknown'],
+    ['Put', EMPTY_BYTES, Reason.NO_SPACE, 'failed'],
+    ['Put', EMPTY_BYTES, Reason.PERMISSION_DENIED, 'denied'],
+    ['Txn', txn, Reason.COMPACTED, 'unknown'],
+    ['Txn', txn, Reason.TOO_LARGE, 'failed'],
+    ['Lock/Lock', EMPTY_BYTES, Reason.TOO_MANY_REQUESTS, 'unknown'],
+    ['KV/Range', EMPTY_BYTES, Reason.TIMEOUT, undefined],
+    ['Maintenance/Status', EMPTY_BYTES, Reason.INVALID_AUTH_TOKEN, 'denied'],
+    ['Put', Uint8Array.of(10, 9), { code: 13, message: 'malformed' }, 'unknown'],
+  ] as const) {
+    fixture.begin(method, request).call.finish(code, message);
+    assert.equal(fixture.take()[0]?.outcome, outcome, `${method}: ${message}`);
+  }
+});
+
+test('any bytes stay inside one line of a bounded size, which says what was cut', () => {
+  const fixture = new Fixture();
+  const keysOf = (...keys: (string | Uint8Array)[]) =>
+    fixture.reply('Txn', encode(wire.TxnRequest, { failure: keys.map(put) }))[0];
+  assert.deepEqual(keysOf('a"\n\\\u2028\x1b\u0085é', Uint8Array.of(255, 10), `a${'é'.repeat(600)}`).keys, [
+    { op: 'put', key: 'a"\n\\\u2028\x1b\u0085é' },
+    { op: 'put', key_base64: '/wo=' },
+    { op: 'put', key: `a${'é'.repeat(511)}`, key_cut: true },
+  ]);
+  const failure = [...Array.from({ length: 200 }, () => get('\0'.repeat(1000))), get('s/a'), put('last')];
+  const [line] = fixture.reply('Txn', encode(wire.TxnRequest, { failure }));
+  assert.deepEqual(
+    [line.keys[0].key, line.keys[1].key, line.keys.length + line.keys_cut],
+    ['s/a', 'last', 202],
+  );
+  assert.ok(JSON.stringify(line).length < 50_000);
+  const peerUrls = ['http://ann:hush@host:2380'];
+  assert.equal(
+    fixture.reply('MemberAdd', encode(wire.MemberAddRequest, { peerUrls }))[0].peer_urls,
+    'http://host:2380',
+  );
+});
+
+test('each watcher of a stream gets its own outcome', () => {
+  const fixture = new Fixture();
+  const { outer, call } = fixture.begin('Watch/Watch');
+  call.onMessage = () => {};
+  for (const key of ['s/a', 'open', 'closed', 's/late']) {
+    const request = encode(wire.WatchRequest, {
+      createRequest: wire.WatchCreateRequest.create({ key: bytes(key) }),
+    });
+    outer.onMessage!(request, 0, request.length);
+  }
+  const cancelReason = Reason.PERMISSION_DENIED.message;
+  for (const fields of [
+    { created: true },
+    {},
+    { created: true },
+    { created: true, canceled: true, cancelReason },
+  ]) {
+    const response = encode(wire.WatchResponse, { header, ...fields });
+    call.send(response, 0, response.length);
+  }
+  outer.onCancel!();
+  assert.deepEqual(
+    fixture.take().map(({ keys, outcome }) => `${keys[0].key} ${outcome}`),
+    ['s/a ok', 'closed denied', 's/late failed'],
+  );
+});
+
+test('a flood of denials is summarized, and displaces neither writes nor the denials of another host', () => {
+  const fixture = new Fixture();
+  const { code, message } = Reason.PERMISSION_DENIED;
+  for (let port = 0; port < 1000; port++)
+    fixture.begin('Put', EMPTY_BYTES, `10.0.0.1:${port}`).call.finish(code, message);
+  fixture.begin('Put', EMPTY_BYTES, '10.0.0.2:1').call.finish(code, message);
+  fixture.begin('Put', EMPTY_BYTES).call.reply(EMPTY_BYTES, 0, 0);
+  fixture.clock.advance(DENIAL_PERIOD_MS);
+  fixture.begin('Put', EMPTY_BYTES).call.finish(code, message);
+  assert.deepEqual(
+    fixture
+      .take()
+      .slice(DENIALS_PER_HOST_MAX)
+      .map(({ address, outcome, count }) => [address, outcome, count]),
+    [
+      ['10.0.0.2:1', 'denied', undefined],
+      ['10.0.0.1:5', 'ok', undefined],
+      ['10.0.0.1', 'denied', 950],
+      ['10.0.0.1:5', 'denied', undefined],
+    ],
+  );
+});

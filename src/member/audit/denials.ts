@@ -1,0 +1,47 @@
+/** Summarizes a flood of denials, so that it displaces neither other lines nor the denials of other hosts. */
+import type { Clock, Timer } from '../../base/platform/index.js';
+import { textField } from './fields.js';
+import { DENIAL_PERIOD_MS, DENIALS_MAX, DENIALS_PER_HOST_MAX, SUMMARIES_MAX } from './limits.js';
+
+export class Denials {
+  readonly #clock: Clock;
+  readonly #write: (fields: string) => void;
+  /** The lines of this period, by host. */
+  readonly #written = new Map<string, number>();
+  #writtenCount = 0;
+  /** The other denials, by the fields of their summary. */
+  readonly #summaries = new Map<string, number>();
+  #timer: Timer | undefined;
+
+  constructor(clock: Clock, write: (fields: string) => void) {
+    this.#clock = clock;
+    this.#write = write;
+  }
+
+  /** Returns true if the denial gets a line of its own, and otherwise counts it. */
+  admit(address: string, user: string | undefined, operation: string): boolean {
+    this.#timer ??= this.#clock.setTimer(DENIAL_PERIOD_MS, () => this.endPeriod());
+    const host = address.replace(/:\d+$/, '');
+    const count = this.#written.get(host) ?? 0;
+    if (count < DENIALS_PER_HOST_MAX && this.#writtenCount < DENIALS_MAX) {
+      this.#written.set(host, count + 1);
+      this.#writtenCount++;
+      return true;
+    }
+    const own = `${textField('user', user)}${textField('address', host)},"operation":"${operation}"`;
+    const fields =
+      this.#summaries.has(own) || this.#summaries.size < SUMMARIES_MAX ? own : ',"operation":"other"';
+    this.#summaries.set(fields, (this.#summaries.get(fields) ?? 0) + 1);
+    return false;
+  }
+
+  endPeriod(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    for (const [fields, count] of this.#summaries)
+      this.#write(`${fields},"outcome":"denied","count":${count}`);
+    this.#summaries.clear();
+    this.#written.clear();
+    this.#writtenCount = 0;
+  }
+}
