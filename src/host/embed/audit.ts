@@ -55,6 +55,7 @@ export class Audit {
       queueBytesMax: QUEUE_BYTES_MAX,
       batchBytesMax: Math.min(BATCH_BYTES_MAX, config.bytesMax / AUDIT_FILES),
       use: 'audit',
+      onBroken: ({ message }) => log.log('warn', 'failed to write to the audit log', { error: message }),
       droppedLine: (count) => this.#lines.gapLine(count),
     });
     this.#lines = new AuditLog({

@@ -31,6 +31,8 @@ export interface LogWriterOptions {
   /** The most bytes of one write to a file, and whose threads make it. Default: as for the server's log. */
   readonly batchBytesMax?: number;
   readonly use?: PoolUse;
+  /** Called when the destination begins to fail. */
+  onBroken?(error: Error): void;
   /** The line that stands for dropped ones. */
   droppedLine(count: number): string;
 }
@@ -184,7 +186,9 @@ export class LogWriter {
   }
 
   #retryLater(error: unknown): void {
+    const wasBroken = this.#isBroken;
     this.#isBroken = (error as NodeJS.ErrnoException).code !== 'EAGAIN';
+    if (this.#isBroken && !wasBroken) this.#options.onBroken?.(error as Error);
     this.#retry ??= setTimeout(() => {
       this.#retry = undefined;
       this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);

@@ -2,7 +2,6 @@
 import { compareBytes, EMPTY_BYTES, equalBytes } from '../../base/stdx/index.js';
 import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from '../../rpc/wire/index.js';
 import { bytesField, idField } from './fields.js';
-import { KEYS_LENGTH_MAX } from './limits.js';
 import type { ResponseReader } from './response-reader.js';
 
 export interface Access {
@@ -111,15 +110,15 @@ export function addTaken(
 }
 
 /** If not all accesses fit, the reads that are not audited are left out first, and the line counts what is missing. */
-export function keysField(accesses: readonly Access[]): string {
+export function keysField(accesses: readonly Access[], lengthMax: number): string {
   let text = '';
   for (const each of accesses) text += text === '' ? each.text : `,${each.text}`;
-  if (text.length <= KEYS_LENGTH_MAX) return text === '' ? '' : `,"keys":[${text}]`;
+  if (text.length <= lengthMax) return text === '' ? '' : `,"keys":[${text}]`;
   const kept: string[] = [];
   let length = 0;
   for (const each of accesses.toSorted((a, b) => Number(a.kind === 'read') - Number(b.kind === 'read'))) {
     length += each.text.length + 1;
-    if (length <= KEYS_LENGTH_MAX) kept.push(each.text);
+    if (length <= lengthMax) kept.push(each.text);
   }
   return `,"keys":[${kept.join()}],"keys_cut":${accesses.length - kept.length}`;
 }

@@ -28,6 +28,8 @@ export interface Caller {
 
 export class AuditLog {
   readonly coverage: Coverage;
+  /** The calls that will get a line when they end. */
+  openActions = 0;
   readonly #parts: AuditLogParts;
   readonly #member: string;
   readonly #denials: Denials;
@@ -53,7 +55,9 @@ export class AuditLog {
   /** `subject` and `result` are further fields. */
   record(caller: Caller, operation: string, subject: string, outcome: Outcome, result = ''): void {
     const { user, address, certificateName, via } = caller;
-    if (outcome === 'denied' && !this.#denials.admit(address, user, operation)) return;
+    // A request is validated before its caller is, so a failure needs no credentials either.
+    const isRefusal = outcome === 'denied' || (outcome === 'failed' && user === undefined);
+    if (isRefusal && !this.#denials.admit(address, user, operation, outcome)) return;
     const who =
       textField('user', user) + textField('certificate', certificateName) + textField('address', address);
     this.#add(
@@ -66,9 +70,10 @@ export class AuditLog {
     return `{"time":"${this.#timeText()}"${this.#member},"operation":"gap","count":${count}}\n`;
   }
 
-  /** Passes on everything, including the summaries that are not due yet. */
+  /** Passes on everything, including the summaries that are not due yet. Calls that are still open count as a gap. */
   finish(): void {
     this.#denials.endPeriod();
+    if (this.openActions > 0) this.#chunk += this.gapLine(this.openActions);
     this.#flush();
   }
 

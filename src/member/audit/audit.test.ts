@@ -27,6 +27,7 @@ const get = (key: string) =>
 class Fixture {
   readonly clock = new ManualClock();
   text = '';
+  user: string | undefined = 'ann';
   readonly log = new AuditLog({
     member: 'm1',
     reads: [bytes('s/')],
@@ -43,7 +44,7 @@ class Fixture {
     const handler: MethodHandler =
       request === undefined ? { kind: 'stream', handle } : { kind: 'unary', handle };
     const wrapped = audited(new Map([[path, handler]]), this.log, {
-      userOf: () => 'ann',
+      userOf: () => this.user,
       txnItemsMax: 1000,
     }).get(path)!;
     const outer = Object.assign(new FakeCall(), { remoteAddress: address });
@@ -235,6 +236,50 @@ test('a flood of denials is summarized, and displaces neither writes nor the den
       ['10.0.0.1:5', 'ok', undefined],
       ['10.0.0.1', 'denied', 950],
       ['10.0.0.1:5', 'denied', undefined],
+    ],
+  );
+});
+
+test('a campaign that is denied after it has put its key is unknown, and names its lease', () => {
+  const fixture = new Fixture();
+  const { code, message } = Reason.INVALID_AUTH_TOKEN;
+  fixture.begin('Campaign', EMPTY_BYTES).call.finish(code, message);
+  const { call } = fixture.begin('Campaign', EMPTY_BYTES);
+  call.notePut!(255n);
+  call.finish(code, message);
+  assert.deepEqual(
+    fixture.take().map(({ outcome, lease }) => [outcome, lease]),
+    [
+      ['denied', undefined],
+      ['unknown', 'ff'],
+    ],
+  );
+});
+
+test('a streamed range gets no revision from its first part, and a password may be any bytes', () => {
+  const fixture = new Fixture();
+  const part = encode(wire.RangeStreamResponse, { rangeResponse: wire.RangeResponse.create({ more: true }) });
+  const [line] = fixture.reply('RangeStream', encode(wire.RangeRequest, { key: bytes('s/a') }), part);
+  assert.deepEqual([line.outcome, line.revision], ['ok', undefined]);
+  assert.equal(fixture.reply('Authenticate', Uint8Array.of(10, 1, 97, 18, 1, 255))[0].user, 'a');
+});
+
+test('anonymous failures take little room, and calls that a fatal error interrupts are a gap', () => {
+  const fixture = new Fixture();
+  fixture.user = undefined;
+  const request = encode(wire.TxnRequest, {
+    success: Array.from({ length: 200 }, () => put('k'.repeat(500))),
+  });
+  for (let i = 0; i < 100; i++)
+    fixture.begin('Txn', request).call.finish(Reason.TOO_MANY_OPS.code, Reason.TOO_MANY_OPS.message);
+  fixture.begin('Txn', request);
+  const lines = fixture.take();
+  assert.ok(JSON.stringify(lines).length < DENIALS_PER_HOST_MAX * 3000);
+  assert.deepEqual(
+    lines.slice(-2).map(({ operation, outcome, count }) => [operation, outcome, count]),
+    [
+      ['Txn', 'failed', 50],
+      ['gap', undefined, 1],
     ],
   );
 });

@@ -3,7 +3,8 @@ import { assert, decodeUtf8, MalformedError } from '../../base/stdx/index.js';
 import { type MethodHandler, type ServerCall, type ServiceTable, Status } from '../../rpc/transport/index.js';
 import { type Access, addTaken, hasWrite, keysField } from './accesses.js';
 import type { AuditLog, Caller } from './audit-log.js';
-import { textField } from './fields.js';
+import { idField, textField } from './fields.js';
+import { KEYS_LENGTH_MAX, REFUSED_KEYS_LENGTH_MAX } from './limits.js';
 import { type CallObserver, ObservedCall } from './observed-call.js';
 import { isDenial, isRejection, type Outcome } from './outcome.js';
 import type { ResponseReader } from './response-reader.js';
@@ -37,11 +38,18 @@ class CallRecord implements CallObserver {
   /** Most reads get no line, so their request is kept instead, and decoded only if necessary. */
   #request: Uint8Array | undefined;
   #subject: Subject | undefined;
+  /** The lease of a key that the call has put before its end. */
+  #lease: bigint | undefined;
 
   constructor(method: Method, call: ServerCall) {
     this.method = method;
     this.#call = call;
     this.#user = method.member.userOf(call);
+    if (method.rule.kind === 'action') method.log.openActions++;
+  }
+
+  onPut(lease: bigint): void {
+    this.#lease = lease;
   }
 
   onRequest(request: Uint8Array): void {
@@ -51,7 +59,7 @@ class CallRecord implements CallObserver {
 
   onResponse(response: ResponseReader): void {
     const { rule, coverage } = this.method;
-    this.awaitsResponse = false;
+    this.#endWaiting();
     if (rule.kind === 'action' || (rule.kind === 'read' && !coverage.isEmpty))
       this.record(this.#ownSubject(), response);
     this.#request = undefined;
@@ -60,6 +68,11 @@ class CallRecord implements CallObserver {
   onEnd(code: number, message: string): void {
     // A stream can lose its permission while it runs.
     if (this.awaitsResponse || isDenial(message)) this.record(this.#ownSubject(), undefined, code, message);
+    this.#endWaiting();
+  }
+
+  #endWaiting(): void {
+    if (this.awaitsResponse && this.method.rule.kind === 'action') this.method.log.openActions--;
     this.awaitsResponse = false;
   }
 
@@ -90,13 +103,18 @@ class CallRecord implements CallObserver {
       rule.kind === 'action' && subject.isQuery !== true && (access === undefined || hasWrite(access));
     const accesses: Access[] = [];
     if (access !== undefined) addTaken(accesses, access, response);
-    const outcome = outcomeOf(rule, isAction, code, message);
+    const hasPut = this.#lease !== undefined;
+    const outcome = hasPut && code !== Status.OK ? 'unknown' : outcomeOf(rule, isAction, code, message);
     if (!isAction && outcome !== 'denied' && !accesses.some(({ kind }) => kind === 'covered')) return;
-    const revision = response?.revision ?? 0;
+    const revision = rule.lacksHeader ? 0 : (response?.revision ?? 0);
     const result =
       (revision > 0 ? `,"revision":${revision}` : '') +
       ((response && rule.result?.(response)) ?? textField('error', message));
-    log.record(this.#callerOf(subject), operation, keysField(accesses) + fields, outcome, result);
+    // A call without effect may come from anybody, and must not fill the log.
+    const lengthMax =
+      outcome === 'denied' || outcome === 'failed' ? REFUSED_KEYS_LENGTH_MAX : KEYS_LENGTH_MAX;
+    const named = keysField(accesses, lengthMax) + fields + idField('lease', this.#lease ?? 0n);
+    log.record(this.#callerOf(subject), operation, named, outcome, result);
   }
 
   /** A token that is new to this member is known only once the handler has verified it. */

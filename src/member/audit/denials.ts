@@ -1,4 +1,4 @@
-/** Summarizes a flood of denials, so that it displaces neither other lines nor the denials of other hosts. */
+/** Summarizes a flood of denials or anonymous failures, so that it displaces neither other lines nor the denials of other hosts. */
 import type { Clock, Timer } from '../../base/platform/index.js';
 import { textField } from './fields.js';
 import { DENIAL_PERIOD_MS, DENIALS_MAX, DENIALS_PER_HOST_MAX, SUMMARIES_MAX } from './limits.js';
@@ -19,7 +19,7 @@ export class Denials {
   }
 
   /** Returns true if the denial gets a line of its own, and otherwise counts it. */
-  admit(address: string, user: string | undefined, operation: string): boolean {
+  admit(address: string, user: string | undefined, operation: string, outcome: string): boolean {
     this.#timer ??= this.#clock.setTimer(DENIAL_PERIOD_MS, () => this.endPeriod());
     const host = address.replace(/:\d+$/, '');
     const count = this.#written.get(host) ?? 0;
@@ -28,9 +28,11 @@ export class Denials {
       this.#writtenCount++;
       return true;
     }
-    const own = `${textField('user', user)}${textField('address', host)},"operation":"${operation}"`;
+    const own = `${textField('user', user)}${textField('address', host)},"operation":"${operation}","outcome":"${outcome}"`;
     const fields =
-      this.#summaries.has(own) || this.#summaries.size < SUMMARIES_MAX ? own : ',"operation":"other"';
+      this.#summaries.has(own) || this.#summaries.size < SUMMARIES_MAX
+        ? own
+        : `,"operation":"other","outcome":"${outcome}"`;
     this.#summaries.set(fields, (this.#summaries.get(fields) ?? 0) + 1);
     return false;
   }
@@ -38,8 +40,7 @@ export class Denials {
   endPeriod(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
-    for (const [fields, count] of this.#summaries)
-      this.#write(`${fields},"outcome":"denied","count":${count}`);
+    for (const [fields, count] of this.#summaries) this.#write(`${fields},"count":${count}`);
     this.#summaries.clear();
     this.#written.clear();
     this.#writtenCount = 0;

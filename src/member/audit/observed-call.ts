@@ -8,6 +8,7 @@ export interface CallObserver {
   /** False while responses are of no interest, which saves reading them. */
   readonly awaitsResponse: boolean;
   onRequest(request: Uint8Array): void;
+  onPut(lease: bigint): void;
   /** The reader is valid only during the call. */
   onResponse(response: ResponseReader): void;
   /** Called once, unless a unary call gets its response. */
@@ -69,6 +70,10 @@ export class ObservedCall implements StreamCall {
   finish(code: number, message: string): void {
     if (!this.#call.finished) this.#observer.onEnd(code, message);
     this.#call.finish(code, message);
+  }
+
+  notePut(lease: bigint): void {
+    this.#observer.onPut(lease);
   }
 
   get #isObserved(): boolean {

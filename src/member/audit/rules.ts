@@ -29,16 +29,22 @@ export interface Rule {
   readonly describe?: (request: Uint8Array, context: RuleContext) => Subject | undefined;
   /** Further fields, from the response. */
   readonly result?: (response: ResponseReader) => string;
+  /** True if the first response has no header with the revision. */
+  readonly lacksHeader?: true;
   /** True for the errors that can follow a change, beside those that leave any outcome open. */
   readonly failsLate?: (code: number) => boolean;
 }
 
+/** Texts are not checked for UTF-8, because a password may be any bytes. */
 function rule<T>(
   kind: Rule['kind'],
   type: wire.MessageType<T>,
   describe: (request: T, coverage: Coverage) => Subject | undefined,
 ): Rule {
-  return { kind, describe: (bytes, { coverage }) => describe(type.decode(bytes), coverage) };
+  return {
+    kind,
+    describe: (bytes, { coverage }) => describe(type.decodeUnchecked(bytes, 0, bytes.length), coverage),
+  };
 }
 
 const action = <T>(type: wire.MessageType<T>, fieldsOf: (request: T) => string): Rule =>
@@ -60,7 +66,7 @@ const queueOf = (name: Uint8Array): Uint8Array => {
   return prefix;
 };
 
-/** The key is put first, and the call can fail in any way while it waits. */
+/** The key is put first, perhaps with a new lease, and the call can fail in any way while it waits. */
 const candidacy = <T extends { name: Uint8Array; lease: bigint }>(type: wire.MessageType<T>): Rule => ({
   ...write(type, ({ name, lease }) =>
     writeOf('put', bytesField('prefix', queueOf(name)) + idField('lease', lease)),
@@ -86,7 +92,7 @@ const nameIn = (values: Readonly<Record<string, number>>, value: number): string
 
 const KV: Readonly<Record<string, Rule>> = {
   Range: RANGE,
-  RangeStream: RANGE,
+  RangeStream: { ...RANGE, lacksHeader: true },
   Put: write(wire.PutRequest, putOf),
   DeleteRange: write(wire.DeleteRangeRequest, deleteOf),
   Txn: {
@@ -193,7 +199,7 @@ const SERVICES: Readonly<Record<string, Readonly<Record<string, Rule | undefined
   'v3electionpb.Election': {
     Campaign: candidacy(wire.CampaignRequest),
     Proclaim: write(wire.ProclaimRequest, ({ leader }) =>
-      writeOf('put', bytesField('key', leader?.key ?? EMPTY_BYTES)),
+      writeOf('put', bytesField('key', leader?.key ?? EMPTY_BYTES) + idField('lease', leader?.lease ?? 0n)),
     ),
     Resign: write(wire.ResignRequest, ({ leader }) =>
       writeOf('delete', bytesField('key', leader?.key ?? EMPTY_BYTES)),

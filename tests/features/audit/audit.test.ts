@@ -157,6 +157,7 @@ test(
     );
 
     await t.test('the recipes', { skip: findInPath('jq') === undefined && 'needs jq' }, async () => {
+      writeFileSync(join(folder, 'audit-cut.log'), '{"time\n');
       const guide = readFileSync(join(REPOSITORY_ROOT, 'docs/AUDIT.md'), 'utf8');
       const [deleters, readers, logins] = [...guide.matchAll(/^```sh\n(jq [^`]*)```/gm)].map(([, recipe]) =>
         execFileSync('sh', ['-c', recipe!], { cwd: folder, encoding: 'utf8' })
@@ -170,7 +171,7 @@ test(
       );
       assert.deepEqual(
         [...new Set(readers!.map(({ operation }) => operation))],
-        ['Range', 'Search', 'Txn', 'Watch'],
+        ['Range', 'Search', 'Snapshot', 'Txn', 'Watch'],
       );
       assert.deepEqual(logins, [{ user: 'eve', address: '127.0.0.1', count: 2 }]);
     });

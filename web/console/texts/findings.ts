@@ -138,7 +138,7 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '成员只记录自己收到的调用。请为每个成员加上 --audit-log；etcd 成员无法记录。',
   ],
   'audit-log-failing': [
-    '无法写入审计日志',
+    '无法写入审计日志，或成员启动以来丢失过日志行',
     '成员会继续服务，缓冲区写满后会丢弃日志行。请为其所在的卷腾出空间，或恢复其目录或读取方。',
   ],
   'alarm-nospace': [

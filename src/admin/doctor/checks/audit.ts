@@ -8,7 +8,12 @@ export function checkAudit(facts: Facts): Finding[] {
   const known = responding(facts).filter(({ metrics }) => metrics !== undefined);
   const keeping = known.filter(keepsLog);
   const without = known.filter((member) => !keepsLog(member)).map(nameOf);
-  const failing = keeping.filter(({ metrics }) => metrics!.sum('quoin_audit_failing') === 1).map(nameOf);
+  const failing = keeping
+    .filter(
+      ({ metrics }) =>
+        metrics!.sum('quoin_audit_failing') === 1 || metrics!.sum('quoin_audit_lines_dropped_total')! > 0,
+    )
+    .map(nameOf);
   const findings: Finding[] = [];
   if (keeping.length > 0 && without.length > 0) {
     findings.push({
@@ -26,9 +31,9 @@ export function checkAudit(facts: Facts): Finding[] {
       severity: 'warning',
       code: 'audit-log-failing',
       subjects: failing,
-      problem: 'the audit log cannot be written',
+      problem: 'the audit log cannot be written, or has lost lines since the member started',
       reason: 'The member keeps serving, and drops lines once its buffer is full.',
-      remedy: 'Make room on its volume, or restore its folder or its reader.',
+      remedy: "Make room on its volume, or restore its folder or its reader. The member's log has any error.",
       commands: [],
     });
   }

@@ -1,5 +1,6 @@
 /** Opens the destination of the audit log. */
 import {
+  accessSync,
   close,
   closeSync,
   constants,
@@ -10,6 +11,7 @@ import {
   statSync,
   writeSync,
 } from 'node:fs';
+import { dirname } from 'node:path';
 import type { LogDestination } from '../log-destination.js';
 import { RotatingFile } from './rotating-file.js';
 
@@ -38,6 +40,8 @@ export function openAuditFile(path: string, bytesMax: number): LogDestination {
     const descriptor = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
     return { descriptor, isNonBlocking: stats.isFIFO(), close: () => close(descriptor, () => {}) };
   }
+  // Rotation renames the file and creates another.
+  accessSync(dirname(path), constants.W_OK);
   prepare(path);
   const rotation = { daysMax: 0, backupsMax: AUDIT_FILES - 1, isLocalTime: false, isCompressed: false };
   const file = new RotatingFile(path, { ...rotation, bytesMax: bytesMax / AUDIT_FILES, use: 'audit' });

@@ -3,7 +3,7 @@
  * `x-2006-01-02T15-04-05.000.log` beside it, and old ones are removed by number and by age, or compressed.
  */
 
-import { close, fstat, fstatSync, open, openSync } from 'node:fs';
+import { close, fchmod, fstat, fstatSync, open, openSync } from 'node:fs';
 import { readdir, readFile, rename, stat, unlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -92,6 +92,7 @@ export class RotatingFile implements LogDestination {
       this.#descriptor = await promisify(open)(this.#path, 'a', MODE);
       await promisify(close)(former);
       file = await promisify(fstat)(this.#descriptor);
+      if ((file.mode & 0o077) !== 0) await promisify(fchmod)(this.#descriptor, MODE);
     }
     this.#bytes = file.size;
   }

@@ -57,6 +57,8 @@ export interface ServerCall extends PhaseRecorder {
   readonly finished: boolean;
   /** Set before the handler runs, if the call is traced. The transport ends it. */
   trace?: CallTrace | undefined;
+  /** Tells the audit log that the call has put a key with this lease, although it has no response yet. */
+  notePut?(lease: bigint): void;
   /** The first value of a metadata key (lower case), or undefined. */
   metadata(name: string): string | undefined;
   /** Sends a unary response and the status OK together. */

@@ -74,6 +74,7 @@ export class Candidacy {
       const isFirst = firstFound(response, 1)?.createRevision === this.createRevision;
       const entered = (modRevision: number): void => {
         this.#modRevision = modRevision;
+        call.notePut?.(this.#candidate.lease);
         if (call.finished) return this.leave();
         call.onCancel = () => this.leave();
         done(isFirst, response);
