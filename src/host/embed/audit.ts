@@ -6,8 +6,8 @@ import { BootstrapError } from '../../member/lifecycle/index.js';
 import type { ServiceTable } from '../../rpc/transport/index.js';
 import type { AuditConfig } from '../config/audit.js';
 import { systemClock } from '../node/clock.js';
-import { AUDIT_FILES, openAuditFile } from '../node/fs/audit-file.js';
-import { type LogDestination, openStandardStream } from '../node/log-destination.js';
+import { AUDIT_FILES, type AuditDestination, openAuditFile } from '../node/fs/audit-file.js';
+import { openStandardStream } from '../node/log-destination.js';
 import { LogWriter } from '../node/log-writer.js';
 
 /** About 20,000 lines wait for a slow destination. */
@@ -16,7 +16,7 @@ const QUEUE_BYTES_MAX = 4 * 1024 * 1024;
 const BATCH_BYTES_MAX = 1024 * 1024;
 const CLOSE_MS_MAX = 1000;
 
-function destinationOf({ destination, bytesMax }: AuditConfig): LogDestination {
+function destinationOf({ destination, bytesMax }: AuditConfig): AuditDestination {
   try {
     return destination === 'stdout' ? openStandardStream(1) : openAuditFile(destination, bytesMax);
   } catch (error) {
@@ -51,7 +51,8 @@ export class Audit {
   /** Throws a BootstrapError if the destination cannot be opened. */
   constructor(config: AuditConfig, member: string, log: LogSink) {
     this.#log = log;
-    this.#writer = new LogWriter(destinationOf(config), {
+    const destination = destinationOf(config);
+    this.#writer = new LogWriter(destination, {
       queueBytesMax: QUEUE_BYTES_MAX,
       batchBytesMax: Math.min(BATCH_BYTES_MAX, config.bytesMax / AUDIT_FILES),
       use: 'audit',
@@ -65,6 +66,8 @@ export class Audit {
       timeText: (wallTime) => new Date(wallTime).toISOString(),
       write: (chunks) => this.#writer.writeAll(chunks),
     });
+    // This goes through the queue, because a full volume must not stop the start.
+    if (destination.isCut) this.#writer.write('\n');
     process.once('exit', this.#onExit);
     log.log('info', 'the audit log is on', { destination: config.destination });
   }

@@ -200,7 +200,11 @@ export class Server {
       listen: (files, closing) =>
         listenWithoutMember({ config: this.#config, files, report: this.#supervisor.report, log, closing }),
     });
-    this.ended = this.#supervisor.ended.finally(() => this.#audit?.close());
+    this.ended = this.#supervisor.ended.then(async (end) => {
+      // After a failure, calls may still arrive until the server is closed.
+      if (end.kind !== 'failed') await this.#audit?.close();
+      return end;
+    });
     this.actions = this.#supervisor.actions;
   }
 

@@ -56,7 +56,9 @@ export class AuditLog {
   record(caller: Caller, operation: string, subject: string, outcome: Outcome, result = ''): void {
     const { user, address, certificateName, via } = caller;
     // A request is validated before its caller is, so a failure needs no credentials either.
-    const isRefusal = outcome === 'denied' || (outcome === 'failed' && user === undefined);
+    const isAnonymous = operation === 'Authenticate' || (user === undefined && !certificateName);
+    const hasNoEffect = outcome === 'failed' || (outcome === 'unknown' && operation === 'Authenticate');
+    const isRefusal = outcome === 'denied' || (isAnonymous && hasNoEffect);
     if (isRefusal && !this.#denials.admit(address, user, operation, outcome)) return;
     const who =
       textField('user', user) + textField('certificate', certificateName) + textField('address', address);

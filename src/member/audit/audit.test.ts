@@ -160,7 +160,8 @@ test('a change counts as failed only if it cannot have been made', () => {
     ['Lock/Lock', EMPTY_BYTES, Reason.TOO_MANY_REQUESTS, 'unknown'],
     ['KV/Range', EMPTY_BYTES, Reason.TIMEOUT, undefined],
     ['Maintenance/Status', EMPTY_BYTES, Reason.INVALID_AUTH_TOKEN, 'denied'],
-    ['Put', Uint8Array.of(10, 9), { code: 13, message: 'malformed' }, 'unknown'],
+    ['Put', Uint8Array.of(10, 9), { code: 13, message: 'grpc: error unmarshalling request' }, 'failed'],
+    ['MemberRemove', EMPTY_BYTES, Reason.MEMBER_NOT_FOUND, 'unknown'],
   ] as const) {
     fixture.begin(method, request).call.finish(code, message);
     assert.equal(fixture.take()[0]?.outcome, outcome, `${method}: ${message}`);
@@ -282,4 +283,19 @@ test('anonymous failures take little room, and calls that a fatal error interrup
       ['gap', undefined, 1],
     ],
   );
+});
+
+test('a call whose handler throws gets its line, and logins count as anonymous', () => {
+  const fixture = new Fixture();
+  const path = '/etcdserverpb.KV/Put';
+  const services = new Map([[path, { kind: 'unary', handle: () => assert.fail('damage') } as const]]);
+  const handler = audited(services, fixture.log, { userOf: () => 'ann', txnItemsMax: 1 }).get(path)!;
+  assert.throws(() => handler.handle(new FakeCall(), EMPTY_BYTES, 0, 0), /damage/);
+  assert.deepEqual(
+    fixture.take().map(({ operation, outcome }) => `${operation} ${outcome}`),
+    ['Put unknown'],
+  );
+  const { code, message } = Reason.AUTH_NOT_ENABLED;
+  for (let i = 0; i < 100; i++) fixture.begin('Authenticate', EMPTY_BYTES).call.finish(code, message);
+  assert.equal(fixture.take().length, DENIALS_PER_HOST_MAX + 1);
 });

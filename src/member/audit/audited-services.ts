@@ -5,7 +5,7 @@ import { type Access, addTaken, hasWrite, keysField } from './accesses.js';
 import type { AuditLog, Caller } from './audit-log.js';
 import { idField, textField } from './fields.js';
 import { KEYS_LENGTH_MAX, REFUSED_KEYS_LENGTH_MAX } from './limits.js';
-import { type CallObserver, ObservedCall } from './observed-call.js';
+import { type CallObserver, ObservedCall, rethrow } from './observed-call.js';
 import { isDenial, isRejection, type Outcome } from './outcome.js';
 import type { ResponseReader } from './response-reader.js';
 import { RULES, type Rule, type RuleContext, type Subject } from './rules.js';
@@ -40,12 +40,12 @@ class CallRecord implements CallObserver {
   #subject: Subject | undefined;
   /** The lease of a key that the call has put before its end. */
   #lease: bigint | undefined;
+  #isCounted = false;
 
   constructor(method: Method, call: ServerCall) {
     this.method = method;
     this.#call = call;
     this.#user = method.member.userOf(call);
-    if (method.rule.kind === 'action') method.log.openActions++;
   }
 
   onPut(lease: bigint): void {
@@ -53,8 +53,12 @@ class CallRecord implements CallObserver {
   }
 
   onRequest(request: Uint8Array): void {
-    if (this.method.rule.kind === 'action') this.#subject ??= this.describe(request);
-    else this.#request ??= request;
+    if (this.method.rule.kind !== 'action') this.#request ??= request;
+    else if (this.#subject === undefined) {
+      this.#subject = this.describe(request) ?? NO_SUBJECT;
+      this.#isCounted = true;
+      this.method.log.openActions++;
+    }
   }
 
   onResponse(response: ResponseReader): void {
@@ -72,7 +76,8 @@ class CallRecord implements CallObserver {
   }
 
   #endWaiting(): void {
-    if (this.awaitsResponse && this.method.rule.kind === 'action') this.method.log.openActions--;
+    if (this.#isCounted) this.method.log.openActions--;
+    this.#isCounted = false;
     this.awaitsResponse = false;
   }
 
@@ -174,7 +179,11 @@ function auditedHandler(method: Method, handler: MethodHandler, Recorder: typeof
     handle(call, message, start, end) {
       const record = new CallRecord(method, call);
       record.onRequest(message.subarray(start, end));
-      handler.handle(new ObservedCall(call, record), message, start, end);
+      try {
+        handler.handle(new ObservedCall(call, record), message, start, end);
+      } catch (error) {
+        rethrow(record, error);
+      }
     },
   };
 }

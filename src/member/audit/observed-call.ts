@@ -15,6 +15,12 @@ export interface CallObserver {
   onEnd(code: number, message: string): void;
 }
 
+/** The transport ends the call of a handler that throws, and does not tell the wrapper. */
+export function rethrow(observer: CallObserver, error: unknown): never {
+  observer.onEnd(Status.INTERNAL, 'internal error');
+  throw error;
+}
+
 type OnMessage = StreamCall['onMessage'];
 
 export class ObservedCall implements StreamCall {
@@ -43,7 +49,11 @@ export class ObservedCall implements StreamCall {
       handle &&
       ((message, start, end) => {
         this.#observer.onRequest(message.subarray(start, end));
-        handle(message, start, end);
+        try {
+          handle(message, start, end);
+        } catch (error) {
+          rethrow(this.#observer, error);
+        }
       });
   }
 

@@ -21,11 +21,13 @@ const REJECTIONS: readonly number[] = [
 ];
 const NOT_ADMITTED: readonly string[] = [Reason.NO_SPACE.message, Reason.TOO_MANY_REQUESTS.message];
 
+const MALFORMED = /^grpc: (error unmarshalling|failed to unmarshal)/;
+
 /** A watch's reason may have the status in front of the message. */
 export function isDenial(message: string): boolean {
   return DENIALS.some((each) => message.endsWith(each));
 }
 
 export function isRejection(code: number, message: string): boolean {
-  return REJECTIONS.includes(code) || NOT_ADMITTED.includes(message);
+  return REJECTIONS.includes(code) || NOT_ADMITTED.includes(message) || MALFORMED.test(message);
 }

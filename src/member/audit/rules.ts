@@ -1,5 +1,6 @@
 /** What is recorded of each RPC. A rule names fields one by one, so that no value, password, hash or token gets into a line. */
 import { EMPTY_BYTES } from '../../base/stdx/index.js';
+import { Status } from '../../rpc/transport/index.js';
 import * as wire from '../../rpc/wire/index.js';
 import { type Access, type Branches, type Coverage, deleteOf, putOf, writeOf } from './accesses.js';
 import { bytesField, idField, textField } from './fields.js';
@@ -74,6 +75,12 @@ const candidacy = <T extends { name: Uint8Array; lease: bigint }>(type: wire.Mes
   failsLate: () => true,
 });
 
+/** A member repeats such a change by itself, and may get an error because its first attempt has succeeded. */
+const changeOfMembers = <T>(type: wire.MessageType<T>, fieldsOf: (request: T) => string): Rule => ({
+  ...action(type, fieldsOf),
+  failsLate: (code) => code !== Status.INVALID_ARGUMENT,
+});
+
 const RANGE = read(wire.RangeRequest, (request, coverage) => coverage.readOf('range', request));
 const LEADER = read(wire.LeaderRequest, ({ name }, coverage) =>
   coverage.prefixReadOf('range', queueOf(name)),
@@ -109,7 +116,7 @@ const KV: Readonly<Record<string, Rule>> = {
 
 const LEASE: Readonly<Record<string, Rule | undefined>> = {
   LeaseGrant: {
-    ...action(wire.LeaseGrantRequest, ({ ttl }) => `,"ttl":${ttl}`),
+    ...action(wire.LeaseGrantRequest, ({ id, ttl }) => `,"ttl":${ttl}${idField('wanted_lease', id)}`),
     result: (response) => idField('lease', wire.LeaseGrantResponse.decode(response.bytes()).id),
   },
   LeaseRevoke: action(wire.LeaseRevokeRequest, ({ id }) => idField('lease', id)),
@@ -181,13 +188,13 @@ const SERVICES: Readonly<Record<string, Readonly<Record<string, Rule | undefined
   },
   'etcdserverpb.Lease': LEASE,
   'etcdserverpb.Cluster': {
-    MemberAdd: action(
+    MemberAdd: changeOfMembers(
       wire.MemberAddRequest,
       (request) => `${ofUrls(request)},"learner":${request.isLearner}`,
     ),
-    MemberRemove: action(wire.MemberRemoveRequest, ofMember),
-    MemberUpdate: action(wire.MemberUpdateRequest, (request) => ofMember(request) + ofUrls(request)),
-    MemberPromote: action(wire.MemberPromoteRequest, ofMember),
+    MemberRemove: changeOfMembers(wire.MemberRemoveRequest, ofMember),
+    MemberUpdate: changeOfMembers(wire.MemberUpdateRequest, (request) => ofMember(request) + ofUrls(request)),
+    MemberPromote: changeOfMembers(wire.MemberPromoteRequest, ofMember),
     MemberList: QUERY,
   },
   'etcdserverpb.Maintenance': MAINTENANCE,

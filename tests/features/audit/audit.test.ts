@@ -239,7 +239,8 @@ test('the files stay within their size, and one that vanishes is created again',
   mkdirSync(folder);
   writeFileSync(path, '{"cut', { mode: 0o644 });
   const member = await launch(t, path, '--audit-log-max-size=1');
-  assert.deepEqual([readFileSync(path, 'utf8'), statSync(path).mode & 0o777], ['{"cut\n', 0o600]);
+  await eventually(() => assert.equal(readFileSync(path, 'utf8'), '{"cut\n'));
+  assert.equal(statSync(path).mode & 0o777, 0o600);
   await putMany(member, 2000);
   await eventually(() => {
     assert.equal(linesOf(path).at(-1)!.seq, 2000);

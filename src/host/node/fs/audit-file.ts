@@ -8,8 +8,8 @@ import {
   fstatSync,
   openSync,
   readSync,
+  realpathSync,
   statSync,
-  writeSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
 import type { LogDestination } from '../log-destination.js';
@@ -19,33 +19,40 @@ import { RotatingFile } from './rotating-file.js';
 export const AUDIT_FILES = 5;
 const MODE = 0o600;
 
-/** Makes the file private, and ends a line that a crash has cut, so that it does not spoil the next one. */
-function prepare(path: string): void {
+export interface AuditDestination extends LogDestination {
+  /** True if its last line lacks the line feed. */
+  readonly isCut?: boolean;
+}
+
+/** Makes the file private. Returns true if a crash or a full disk has cut its last line. */
+function prepare(path: string): boolean {
   const descriptor = openSync(path, 'a+', MODE);
   try {
     const { size, mode } = fstatSync(descriptor);
     if ((mode & 0o077) !== 0) fchmodSync(descriptor, MODE);
     const last = Buffer.from('\n');
     if (size > 0) readSync(descriptor, last, 0, 1, size - 1);
-    if (last.toString() !== '\n') writeSync(descriptor, '\n');
+    return last.toString() !== '\n';
   } finally {
     closeSync(descriptor);
   }
 }
 
 /** Throws the system's error. A named pipe or a device is not rotated, and a pipe must have a reader. */
-export function openAuditFile(path: string, bytesMax: number): LogDestination {
-  const stats = statSync(path, { throwIfNoEntry: false });
+export function openAuditFile(given: string, bytesMax: number): AuditDestination {
+  const stats = statSync(given, { throwIfNoEntry: false });
   if (stats !== undefined && !stats.isFile()) {
-    const descriptor = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
+    const descriptor = openSync(given, constants.O_WRONLY | constants.O_NONBLOCK);
     return { descriptor, isNonBlocking: stats.isFIFO(), close: () => close(descriptor, () => {}) };
   }
-  // Rotation renames the file and creates another.
+  // Rotation renames the file, not a link to it, and creates another.
+  const path = stats === undefined ? given : realpathSync(given);
   accessSync(dirname(path), constants.W_OK);
-  prepare(path);
+  const isCut = prepare(path);
   const rotation = { daysMax: 0, backupsMax: AUDIT_FILES - 1, isLocalTime: false, isCompressed: false };
   const file = new RotatingFile(path, { ...rotation, bytesMax: bytesMax / AUDIT_FILES, use: 'audit' });
   return {
+    isCut,
     isNonBlocking: false,
     get descriptor() {
       return file.descriptor;
