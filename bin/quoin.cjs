@@ -29,8 +29,11 @@ if (!require('node:fs').existsSync(`${built}/quoin.cjs`)) {
 // A file of its own: the signal may have come before the first line, and the program takes a while to load.
 require(`${built}/debugger.cjs`)
   .closeUninvitedDebugger()
-  .then(() => {
-    if (process.argv[2] !== '--version')
+  .then(async () => {
+    if (process.argv[2] !== '--version') {
+      // This may execute the process again, with a larger heap.
+      await require(`${built}/size-heap.cjs`).sizeHeap();
       require(`${built}/compiled-file.cjs`).loadCompiled(`${built}/member/member.cjs`);
+    }
     require(`${built}/quoin.cjs`);
   });

@@ -60,6 +60,15 @@ const MEMBER_OUTPUT = {
     ],
   },
 };
+/** It runs before the member is loaded, so it must share no chunk with it. */
+const HEAP = { 'size-heap': 'programs/cmd/size-heap' };
+const HEAP_OUTPUT = {
+  format: 'cjs',
+  entryFileNames: '[name].cjs',
+  chunkFileNames: 'shared/heap-[name].cjs',
+  dynamicImportInCjs: false,
+  comments: false,
+};
 /** People run this tool often, so its startup time matters. */
 const TOOL = { quoinctl: 'programs/cmd/quoinctl', 'compiled-file': 'host/node/runtime/compiled-file' };
 /**
@@ -111,6 +120,7 @@ export async function bundlePrograms(root) {
 async function bundleMember(root, folder) {
   const modules = await build(root, folder, inputsOf(root, MEMBER, 'js'), MEMBER_OUTPUT);
   await compile(root, join(folder, 'member/member.cjs'));
+  await build(root, folder, inputsOf(root, HEAP, 'js'), HEAP_OUTPUT, [], { moduleSideEffects: false });
   return modules;
 }
 

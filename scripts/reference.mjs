@@ -1,4 +1,5 @@
 // npm run reference: writes docs/reference from the docstrings of what the package exports, and from the server's flags and metrics.
+// It also fills the manual's tables of memory limits.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -157,3 +158,7 @@ rmSync(types, { recursive: true });
 const { flagsPage, metricsPage } = await import('../dist/scripts/reference-pages.js');
 writeFileSync(join(folder, 'flags.md'), flagsPage());
 writeFileSync(join(folder, 'metrics.md'), metricsPage());
+if (process.argv[2] === undefined) {
+  const { MANUAL, withMemoryTables } = await import('../dist/scripts/memory-tables.js');
+  writeFileSync(join(root, MANUAL), withMemoryTables(readFileSync(join(root, MANUAL), 'utf8')));
+}

@@ -76,7 +76,8 @@ export function fileValue(
     case 'string':
       // `proxy: off` was written without quotes, too.
       if (spec.status === 'retired' && json.kind === 'bool') return json.value ? 'on' : 'off';
-      if (spec.name === 'leader-priority' && json.kind === 'number') return `${json.value}`;
+      if (['leader-priority', 'memory-limit'].includes(spec.name) && json.kind === 'number')
+        return `${json.value}`;
       return json.kind === 'string' ? json.value : mistyped(at, json.kind, wanted);
     case 'bool':
       return json.kind === 'bool' ? json.value : mistyped(at, json.kind, wanted);

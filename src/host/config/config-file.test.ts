@@ -33,7 +33,7 @@ function written(text: string): string {
 }
 
 function configOf(text: string, more: string[] = [], environment: Record<string, string> = {}): ServerConfig {
-  const command = readServerConfig([`--config-file=${written(text)}`, ...more], environment);
+  const command = readServerConfig([`--config-file=${written(text)}`, ...more], environment, parseConfigFile);
   assert.ok(command.kind === 'run');
   return command.config;
 }
@@ -236,7 +236,7 @@ test('command line and environment count no more', () => {
 test('the environment may name the file; the flag wins', () => {
   const path = written('name: f');
   for (const variable of ['ETCD_CONFIG_FILE', 'QUOIN_CONFIG_FILE']) {
-    const command = readServerConfig([], { [variable]: path });
+    const command = readServerConfig([], { [variable]: path }, parseConfigFile);
     assert.ok(command.kind === 'run');
     assert.equal(command.config.name, 'f');
   }
@@ -271,7 +271,7 @@ describe('invalid configuration files are rejected', () => {
   test('a file that is not there, or none', () => {
     const problem = (path: string): unknown => {
       try {
-        return readServerConfig([`--config-file=${path}`], {});
+        return readServerConfig([`--config-file=${path}`], {}, parseConfigFile);
       } catch (error) {
         return (error as Error).message;
       }

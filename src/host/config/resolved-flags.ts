@@ -14,7 +14,7 @@ import {
 import { refusalOf } from '../../base/flags/retired-flags.js';
 import type { LogLevel } from '../../base/platform/index.js';
 import { ConfigError } from './config-error.js';
-import { parseConfigFile } from './config-file.js';
+import type { ConfigFile } from './config-file.js';
 import { KNOWN_FLAGS, renameOldFlags } from './flags/flag-aliases.js';
 import { SERVER_FLAGS } from './flags/server-flags.js';
 import { shownValue } from './secrets.js';
@@ -82,8 +82,7 @@ function plainBackupNotes(values: ReadonlyMap<string, FlagValue>, environment: E
 }
 
 /** Resolves the settings from the file at `path`, ignoring flags and environment. Throws {@link ConfigError}. */
-export function resolveFile(path: string, text: string, environment: Environment): ResolvedFlags {
-  const file = parseConfigFile(text, path);
+export function resolveFile(path: string, file: ConfigFile, environment: Environment): ResolvedFlags {
   const notes: ConfigNote[] = [
     {
       level: 'info',

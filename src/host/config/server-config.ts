@@ -4,6 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { FlagError, type ParsedFlags, parseFlags } from '../../base/flags/go-flags.js';
 import { flagSuggestion, similarNames } from '../../base/flags/suggestions.js';
+import { must } from '../../base/stdx/index.js';
 import type { RateLimits } from '../../member/api/index.js';
 import { type AutoCompaction, SMALL_COMMIT_INTERVAL_MS } from '../../member/server/index.js';
 import type { ProtocolName } from '../../store/storage/index.js';
@@ -14,6 +15,7 @@ import { AutoCompactionError, parseAutoCompaction } from './auto-compaction.js';
 import { type AutopilotConfig, readAutopilot } from './autopilot.js';
 import { type BackupConfig, readBackup } from './backup.js';
 import { ConfigError } from './config-error.js';
+import type { parseConfigFile } from './config-file.js';
 import { notesOf } from './config-notes.js';
 import { type ConsoleConfig, readConsole } from './console.js';
 import { type DiagnosticsConfig, readDiagnostics } from './diagnostics.js';
@@ -23,6 +25,7 @@ import { type FeatureGates, readFeatureGates } from './feature-gates.js';
 import { KNOWN_FLAGS } from './flags/flag-aliases.js';
 import { parseLeaderPriority } from './leader-priority.js';
 import { type Logging, readLogging } from './logging.js';
+import { parseMemoryLimit } from './memory-limit.js';
 import { readRateLimits } from './rate-limits.js';
 import {
   type ConfigNote,
@@ -31,6 +34,7 @@ import {
   type ResolvedFlags,
   resolveFile,
   resolveFlags,
+  variableValue,
 } from './resolved-flags.js';
 import { type RootConfig, readRootConfig } from './root-password.js';
 import { type ShownSettings, shownSettings } from './shown-settings.js';
@@ -62,6 +66,8 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly backendBatchLimit: number;
   /** 0: the default; negative: no quota. */
   readonly quotaBackendBytes: number;
+  /** Undefined: the limit of the control group or the machine. */
+  readonly memoryLimitBytes: number | undefined;
   /** When applying entries counts as slow. */
   readonly warningApplyMs: number;
   /** When a unary call counts as slow. */
@@ -203,10 +209,9 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
   checkCompactHashTime(number('compact-hash-check-time'));
   const tls = readTls(flags);
   checkSecureUrls(endpoints, tls);
-  const name = text('name');
   return {
-    name,
-    dataDir: text('data-dir') === '' ? `${name}.etcd` : text('data-dir'),
+    name: text('name'),
+    dataDir: text('data-dir') || `${text('name')}.etcd`,
     walDir: text('wal-dir'),
     ...endpoints,
     ...tls,
@@ -222,6 +227,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     backendTrickleMs: number('backend-batch-interval') > 0 ? undefined : SMALL_COMMIT_INTERVAL_MS,
     backendBatchLimit: positiveOr(8000, 'backend-batch-limit'),
     quotaBackendBytes: number('quota-backend-bytes'),
+    memoryLimitBytes: parseMemoryLimit(text('memory-limit')),
     warningUnaryMs: positiveOr(300, 'warning-unary-request-duration'),
     warningApplyMs: number('warning-apply-duration'),
     maxTxnOps: number('max-txn-ops'),
@@ -281,8 +287,23 @@ function readConfigFile(path: string): string {
   }
 }
 
-/** Reads the command line and the environment, or the file that they name. Throws {@link ConfigError}. */
-export function readServerConfig(argv: readonly string[], environment: Environment): ServerCommand {
+/** Like {@link readServerConfig}, but loads the YAML parser if a file may be named. */
+export async function loadServerConfig(
+  argv: readonly string[],
+  environment: Environment,
+): Promise<ServerCommand> {
+  const mayNameFile =
+    argv.some((word) => word.includes('config-file')) || variableValue(environment, 'config-file');
+  const parseFile = mayNameFile ? (await import('./config-file.js')).parseConfigFile : undefined;
+  return readServerConfig(argv, environment, parseFile);
+}
+
+/** Reads the command line and the environment, or the file that they name, which needs `parseFile`. Throws {@link ConfigError}. */
+export function readServerConfig(
+  argv: readonly string[],
+  environment: Environment,
+  parseFile?: typeof parseConfigFile,
+): ServerCommand {
   let parsed: ParsedFlags;
   try {
     parsed = parseFlags(KNOWN_FLAGS, argv);
@@ -305,7 +326,7 @@ export function readServerConfig(argv: readonly string[], environment: Environme
   const flags =
     file === undefined
       ? resolveFlags(parsed, environment)
-      : resolveFile(file, readConfigFile(file), environment);
+      : resolveFile(file, must(parseFile, 'a file has a parser')(readConfigFile(file), file), environment);
   try {
     const config = { ...toConfig(flags), ...readBackup(flags, environment) };
     return { kind: 'run', config: { ...config, ...readRootConfig(flags, environment) }, flags };

@@ -14,11 +14,10 @@ import { resolveHost } from '../node/net/host-resolver.js';
 import { NodeServiceResolver } from '../node/net/service-resolver.js';
 import { hashPasswordSync } from '../node/password-hash-sync.js';
 import { systemRandom } from '../node/random.js';
+import { readMemory } from '../node/runtime/memory-limit.js';
 import { systemProcessor } from '../node/runtime/processor.js';
 import { discoverByRegistry } from './discovery/discover-by-registry.js';
 import { discoverCluster } from './discovery/discover-cluster.js';
-import { RegistryClient } from './discovery/registry-client.js';
-import { memberLimits } from './member-limits.js';
 import { passwordHasher } from './password-hasher.js';
 import { FORMAT_PATH } from './peer-endpoints.js';
 import { openNetworkOf, peerQueries, type ServedPeerNetwork } from './peer-network.js';
@@ -54,6 +53,7 @@ async function initialClusterOf({
     const found = await discoverCluster({ ...config, discovery }, new NodeServiceResolver());
     return { initialCluster: found, initialClusterToken };
   }
+  const { RegistryClient } = await import('./discovery/registry-client.js');
   const registry = new RegistryClient(discovery, log);
   const { token } = discovery;
   const found = await discoverByRegistry({ ...config, token }, registry, SYSTEM.sha1, log);
@@ -88,11 +88,13 @@ export async function openMember(parts: OpenMemberParts): Promise<OpenMember> {
       ({ status, body }) => status === 200 && Number(body) >= FORMAT_VERSION,
       () => false,
     );
-  const initial = await initialClusterOf(parts);
+  const settings = { ...settingsOf(parts), ...(await initialClusterOf(parts)) };
   // Discovery can outlast a stop, which has released the lock of the data directory.
   if (closing.hasBegun) throw new AbandonedError();
-  return assembleMember({ ...settingsOf(parts), ...initial }, memberLimits(), {
+  const limits = { readMemory: () => readMemory(config.memoryLimitBytes) };
+  const open: OpenMember = await assembleMember(settings, limits, {
     ...start,
+    connections,
     closing,
     actions,
     disk: storage.disk,
@@ -120,4 +122,7 @@ export async function openMember(parts: OpenMemberParts): Promise<OpenMember> {
       openNetworkOf(self.protocol, { ...self, config, log, connections, tls, version: self.etcdVersion }),
     closePeerPort: () => listeners.peers.close(),
   });
+  const { memory } = open.member.guard;
+  connections.hasRoom = (bytes, heapBytes) => memory.hasRoomFor('connections', bytes, heapBytes);
+  return open;
 }

@@ -3,6 +3,7 @@
  * fail, and closes in reverse. When to open and close is the supervisor's decision.
  */
 
+import type { MemoryPlan } from '../../base/memory/index.js';
 import type { LogSink } from '../../base/platform/index.js';
 import { type ApiContext, HttpRouter, judgeAdmin, knownUser } from '../../member/api/index.js';
 import {
@@ -131,7 +132,7 @@ function serveClients(
       counters: monitoring.calls,
       clock: serverClock,
       isAuthEnabled,
-      txnItemsMax: context.traffic.txnItemsMax,
+      txnItemsMax: () => context.traffic.txnItemsMax,
     },
     clusterVersion: () => context.machine.version.orOf(API_VERSION),
     monitoring: [...monitoring.endpoints, ...monitoring.debugEndpoints, ...(profiling?.endpoints ?? [])],
@@ -227,6 +228,11 @@ export class Server {
   get operationCount(): number {
     const context = this.#context;
     return context === undefined ? 0 : context.traffic.shares.requestCount + context.machine.appliedIndex;
+  }
+
+  /** The budgets of the open member, if there is one. */
+  get memoryPlan(): MemoryPlan | undefined {
+    return this.#context?.member.guard.memory.plan;
   }
 
   /** Resolves once the member serves, or when it was closed before. Rejects if it cannot start, with all closed again. */

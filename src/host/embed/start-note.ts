@@ -1,10 +1,13 @@
 /** Logs etcd's startup lines, with the effective configuration. */
+
 import { availableParallelism, cpus } from 'node:os';
 import type { LogSink } from '../../base/platform/index.js';
+import { limitFields } from '../../member/server/index.js';
 import { API_VERSION, QUOIN_VERSION } from '../../rpc/wire/index.js';
 import type { DataDir } from '../../store/storage/index.js';
 import { shownCommandLine } from '../config/secrets.js';
 import type { ServerConfig } from '../config/server-config.js';
+import { readMemory } from '../node/runtime/memory-limit.js';
 
 function urlFields(config: ServerConfig): Readonly<Record<string, unknown>> {
   const texts = (urls: readonly { readonly text: string }[]): string[] => urls.map(({ text }) => text);
@@ -47,6 +50,7 @@ export function noteStart(
     ...urlFields(config),
     'initial-cluster': initialClusterText(config),
   });
+  log.log('info', 'planned the memory', limitFields(readMemory(config.memoryLimitBytes)));
 }
 
 export function noteServing(config: ServerConfig, memberId: bigint, log: LogSink): void {

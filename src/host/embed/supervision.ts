@@ -1,4 +1,5 @@
 /** The supervisor's settings and ports for a real server, apart from the member itself. */
+
 import { createHash } from 'node:crypto';
 import type { LogSink } from '../../base/platform/index.js';
 import type { HostFacts } from '../../member/api/index.js';
@@ -19,6 +20,7 @@ import { systemClock } from '../node/clock.js';
 import { createHttpServer } from '../node/http/http-server.js';
 import { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
+import { followPlan } from '../node/runtime/memory-limit.js';
 import { fileDescriptorLimit } from '../node/runtime/runtime-metrics.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import { asksForCertificate } from '../node/tls/settings.js';
@@ -89,7 +91,7 @@ export async function bindListeners({
   closing,
 }: ListenerParts): Promise<Listeners> {
   const tls = await openTls(config, files.folders.path, log);
-  const connections = new OpenConnections(fileDescriptorLimit(), log);
+  const connections = new OpenConnections(fileDescriptorLimit(), log, followPlan(config.memoryLimitBytes));
   const peerClient = new OutsideClient({ http: peerCaller(tls.peers), clock: systemClock });
   closing.add(() => peerClient.stop());
   const condition = () => report.condition();

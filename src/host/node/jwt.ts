@@ -2,7 +2,6 @@
 
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { jwtVerify, SignJWT } from 'jose';
 import type { SignedLogin, TokenSigner } from '../../base/platform/index.js';
 import { pemBytes } from './text.js';
 import { threadPool } from './thread-pool.js';
@@ -55,18 +54,22 @@ function loadKeys({ method, privateKeyFile, publicKeyFile }: JwtOptions): Keys {
 export function openJwtSigner(options: JwtOptions): TokenSigner {
   const { sign, verify } = loadKeys(options);
   const { method, ttlMs } = options;
+  // Most members use simple tokens, and never load it.
+  const library = import('jose').then(({ jwtVerify, SignJWT }) => ({ jwtVerify, SignJWT }));
   return {
     canSign: sign !== undefined,
     async sign(user, authRevision) {
       if (sign === undefined) throw new Error('jwt: no signing key is configured');
       const expiresAt = Math.floor((Date.now() + ttlMs) / 1000);
       const claims = { username: user, revision: authRevision };
+      const { SignJWT } = await library;
       const token = new SignJWT(claims)
         .setProtectedHeader({ alg: method, typ: 'JWT' })
         .setExpirationTime(expiresAt);
       return threadPool.run('compute', () => token.sign(sign));
     },
     async verify(token): Promise<SignedLogin | undefined> {
+      const { jwtVerify } = await library;
       try {
         const { payload } = await threadPool.run('compute', () =>
           jwtVerify(token, verify, { algorithms: [method] }),

@@ -7,7 +7,7 @@ import { NOBODY } from '../../raft/index.js';
 import type { ServiceTable } from '../../rpc/transport/index.js';
 import { API_VERSION } from '../../rpc/wire/index.js';
 import { type ReplaceableBackend, WatchableStore } from '../../store/mvcc/index.js';
-import { type ApiContext, OpenEndedCalls, type Traffic, WatchTimes } from '../api/index.js';
+import { type ApiContext, OpenEndedCalls, Traffic, WatchTimes } from '../api/index.js';
 import { type Bootstrapped, bootstrapMember } from '../lifecycle/index.js';
 import {
   BackgroundWork,
@@ -23,7 +23,6 @@ import type { AssemblyPorts, MemberLimits, MemberSettings } from './inputs.js';
 import { openStore } from './open-store.js';
 import { servicesOf } from './services.js';
 import { startPatiently } from './start-patiently.js';
-import { newTraffic } from './traffic.js';
 
 /** The initial size of the response buffer, which grows as needed. */
 const SCRATCH_BYTES = 64 * 1024;
@@ -55,27 +54,30 @@ export async function assembleMember<B extends ReplaceableBackend, N extends Pee
 ): Promise<AssembledMember<B, N>> {
   const { closing, sink, random, standIns = {} } = ports;
   let running: Member | undefined;
-  const { backend, store } = await openStore(settings, limits, ports, {
-    // Until the member exists, damage simply fails the start.
-    onDamage: (error) => running?.fail(error),
-    // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
-    mayPack: () => running?.machine.protocol.usesEtcdFormat === true,
-  });
-  let peers: Pick<AssembledMember<B, N>, 'network' | 'etcdVersion'> | undefined;
-  const restored = await bootstrapMember(
-    { ...settings, proposalBytesMax: limits.requestBytesMax, bufferBytesMax: limits.bufferBytesMax },
+  const { backend, store } = await openStore(
+    settings,
+    limits,
+    ports,
     {
-      ...ports,
-      backend,
-      store,
-      onLogOpened: (wal) => closing.add(() => wal.close()),
-      openNetwork: (self) => {
-        peers = { network: ports.openNetwork(self), etcdVersion: self.etcdVersion };
-        return peers.network;
-      },
+      // Until the member exists, damage simply fails the start.
+      onDamage: (error) => running?.fail(error),
+      // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
+      mayPack: () => running?.machine.protocol.usesEtcdFormat === true,
     },
+    () => running?.guard.memory.plan,
   );
-  const { member, watchable, traffic } = newMember(restored, limits, ports);
+  let peers: Pick<AssembledMember<B, N>, 'network' | 'etcdVersion'> | undefined;
+  const restored = await bootstrapMember(settings, {
+    ...ports,
+    backend,
+    store,
+    onLogOpened: (wal) => closing.add(() => wal.close()),
+    openNetwork: (self) => {
+      peers = { network: ports.openNetwork(self), etcdVersion: self.etcdVersion };
+      return peers.network;
+    },
+  });
+  const { member, watchable, traffic, openEnded } = newMember(restored, limits, ports);
   running = member;
   // This must exist before any entry is applied, because the log contains logins.
   const logins = new (standIns.Logins ?? Logins)(member, { ...ports.logins, random });
@@ -106,17 +108,17 @@ export async function assembleMember<B extends ReplaceableBackend, N extends Pee
     context,
     ...must(peers, 'the network is open'),
   };
-  return withServices(settings, parts, ports);
+  return withServices(settings, parts, openEnded, ports);
 }
 
 function withServices<B extends ReplaceableBackend, N extends PeerNetwork>(
   settings: MemberSettings,
   parts: Omit<AssembledMember<B, N>, 'services' | 'start' | 'serve'>,
+  openEnded: OpenEndedCalls,
   ports: AssemblyPorts<B, N>,
 ): AssembledMember<B, N> {
   const { member, watchable } = parts;
   const { closing, sink, random, newSha256 } = ports;
-  const openEnded = new OpenEndedCalls();
   return {
     ...parts,
     services: openEnded.follow(servicesOf(settings, { ...parts, random, newSha256 })),
@@ -133,12 +135,19 @@ function withServices<B extends ReplaceableBackend, N extends PeerNetwork>(
   };
 }
 
+interface MemoryUsers {
+  readonly member: Member;
+  readonly watchable: WatchableStore;
+  readonly traffic: Traffic;
+  readonly openEnded: OpenEndedCalls;
+}
+
 /** Constructs the member after the parts that share its memory. */
 function newMember(
   { options, parts }: Bootstrapped,
   limits: MemberLimits,
-  { temporaryFiles, standIns = {} }: AssemblyPorts<ReplaceableBackend, PeerNetwork>,
-): { readonly member: Member; readonly watchable: WatchableStore; readonly traffic: Traffic } {
+  { temporaryFiles, connections, standIns = {} }: AssemblyPorts<ReplaceableBackend, PeerNetwork>,
+): MemoryUsers {
   const { node, machine, clock, sink } = parts;
   const { store, lessor } = machine;
   const counters = new MemberCounters();
@@ -148,10 +157,19 @@ function newMember(
     defer: (fn) => clock.defer(fn),
     batchBytesMax: () => traffic.room.bytesMax * WATCH_BATCH_SHARE,
     logBytes: limits.eventLogBytes,
+    logBytesNow: () => memory.plan.eventLogBytes,
     background: (slice, isUrgent) => background.run(slice, isUrgent),
   });
-  const { memoryBytes } = limits;
-  const memory = new MemoryBudget({ store, lessor, watchers: watchable, clock, sink, memoryBytes });
+  let member: Member | undefined;
+  const openEnded = new OpenEndedCalls((bytes) => memory.hasRoomFor('calls', bytes));
+  const limitResponses = (): void =>
+    machine.limitResponses(traffic.appliedBytesMax, () => traffic.fileForWrite());
+  const memory: MemoryBudget = new MemoryBudget({
+    ...{ store, lessor, watchers: watchable, calls: openEnded, connections, clock, sink },
+    logBytes: () => member?.maintenance.keptLogBytes ?? 0,
+    readMemory: limits.readMemory,
+    onResize: limitResponses,
+  });
   const leader = {
     clock,
     get hasLeader(): boolean {
@@ -161,9 +179,10 @@ function newMember(
       return node.term;
     },
   };
-  const traffic = newTraffic(leader, limits, temporaryFiles, memory);
-  machine.limitResponses(traffic.appliedBytesMax, () => traffic.fileForWrite());
-  return { member: new Member(options, { ...parts, counters, pacing, memory }), watchable, traffic };
+  const traffic = new Traffic(leader, () => memory.plan, temporaryFiles);
+  limitResponses();
+  member = new Member(options, { ...parts, counters, pacing, memory });
+  return { member, watchable, traffic, openEnded };
 }
 
 /** Transfers the leadership, so that the peers need not wait for an election timeout, and gives up after one. */

@@ -1,4 +1,5 @@
 /** What a member is assembled from. An optional port or limit that is absent leaves out the part that needs it. */
+import type { Memory } from '../../base/memory/index.js';
 import type { Clock, HttpClient, TemporaryFiles } from '../../base/platform/index.js';
 import type { DamageError } from '../../base/stdx/index.js';
 import type { Member as ClusterMember } from '../../store/membership/index.js';
@@ -12,11 +13,12 @@ import type {
   LoginOptions,
   Logins,
   MemberCounters,
+  MemoryHolder,
   Pacing,
   PeerNetwork,
 } from '../server/index.js';
 
-export interface MemberSettings extends Omit<BootstrapOptions, 'proposalBytesMax' | 'bufferBytesMax'> {
+export interface MemberSettings extends BootstrapOptions {
   /** Where the backend is kept, for the log. */
   readonly backendPath: string;
   /** A secret 32-bit number for the key index. */
@@ -34,23 +36,11 @@ export interface MemberSettings extends Omit<BootstrapOptions, 'proposalBytesMax
 }
 
 export interface MemberLimits {
-  /** The memory of the machine or the container, from which the limit for the data follows. */
-  readonly memoryBytes?: (() => number) | undefined;
-  /** The most bytes of requests in each queue. */
-  readonly requestBytesMax?: number | undefined;
-  /** The most bytes of all responses in memory, and in temporary files. */
-  readonly responseBytesMax?: number | undefined;
-  readonly responseFileBytesMax?: number | undefined;
-  /** Lower limits for responses and for waiting requests, while the data is `freeBytes` below its own. */
-  readonly responseBytesBeside?: ((freeBytes: number) => number) | undefined;
-  readonly waitingBytesBeside?: ((freeBytes: number) => number) | undefined;
-  /** The most bytes of the log in memory, and of the backend's backlog. */
-  readonly bufferBytesMax?: number | undefined;
-  /** The newest records that are kept in memory, and a lower limit beside an index of `indexBytes`. */
-  readonly ringBytes: number;
-  readonly ringBytesBeside?: ((indexBytes: number) => number) | undefined;
-  /** The events that are kept for watchers that lag slightly. */
-  readonly eventLogBytes: number;
+  /** The memory and the heap, from which every budget follows. It is asked again from time to time. */
+  readonly readMemory?: (() => Memory) | undefined;
+  /** Lower the sizes of the record cache and of the event log, whatever the memory. */
+  readonly ringBytes?: number;
+  readonly eventLogBytes?: number;
   /** See `StoreOptions`. */
   readonly sliceKeys?: number | undefined;
   readonly unimagedRecordsMax?: number | undefined;
@@ -86,6 +76,8 @@ export interface AssemblyPorts<B extends ReplaceableBackend, N extends PeerNetwo
   readonly image?: IndexImageFile | undefined;
   /** For responses that do not fit into memory. */
   readonly temporaryFiles?: TemporaryFiles | undefined;
+  /** The clients' connections, which count against the memory. */
+  readonly connections?: MemoryHolder | undefined;
   /** For the snapshots that clients download. */
   readonly newSha256?: ((fileBytes: number) => Digest) | undefined;
   /** For the maintenance of the cluster's version and protocol. */

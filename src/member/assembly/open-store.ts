@@ -1,5 +1,6 @@
 /** Opens a starting member's backend, and builds its store from it. */
 
+import { type MemoryPlan, memoryPlan } from '../../base/memory/index.js';
 import {
   DiskError,
   databaseSizeFields,
@@ -9,7 +10,7 @@ import {
 } from '../../base/platform/index.js';
 import { MalformedError } from '../../base/stdx/index.js';
 import { type Backend, type ReplaceableBackend, Store, type StoreBuilder } from '../../store/mvcc/index.js';
-import { dataBytesMax, memoryFields, type PeerNetwork } from '../server/index.js';
+import { memoryFields, type PeerNetwork } from '../server/index.js';
 import type { AssemblyPorts, BackendHooks, MemberLimits, MemberSettings } from './inputs.js';
 
 type Ports<B extends ReplaceableBackend = ReplaceableBackend> = Pick<
@@ -22,6 +23,7 @@ export async function openStore<B extends ReplaceableBackend>(
   limits: MemberLimits,
   ports: Ports<B>,
   hooks: BackendHooks,
+  currentPlan: () => MemoryPlan | undefined,
 ): Promise<{ readonly backend: B; readonly store: Store }> {
   const { backendPath: path, defragmentAboveBytes = 0, hashSeed } = settings;
   const { clock, sink } = ports;
@@ -30,8 +32,10 @@ export async function openStore<B extends ReplaceableBackend>(
   sink.log('info', 'opened backend db', { path, took: durationText(clock.now() - began) });
   if (defragmentAboveBytes > 0) await defragment(backend, path, defragmentAboveBytes, ports);
   began = clock.now();
-  const store = new Store(backend, { ...limits, hashSeed });
-  const onGrowth = limits.memoryBytes && warningOfShortMemory(backend, limits.memoryBytes(), sink);
+  const plan = limits.readMemory && memoryPlan(limits.readMemory());
+  const ringBytesNow = plan && (() => (currentPlan() ?? plan).recordCacheBytes);
+  const store = new Store(backend, { ...limits, ringBytesNow, hashSeed });
+  const onGrowth = plan && warningOfShortMemory(backend, plan, sink);
   const newBuilder = (): StoreBuilder => Object.assign(store.builder(), { onGrowth });
   // The first builder is garbage before the second begins, because there may be memory for only one.
   if (!(await restoreWithImage(store, newBuilder(), ports))) store.restore(newBuilder());
@@ -94,16 +98,16 @@ async function restoreWithImage(
 }
 
 /** Warns while the index is still being built, because the kernel may kill the member before it is complete. */
-function warningOfShortMemory(backend: Backend, memory: number, log: LogSink): StoreBuilder['onGrowth'] {
+function warningOfShortMemory(backend: Backend, plan: MemoryPlan, log: LogSink): StoreBuilder['onGrowth'] {
   let hasWarned = false;
   return (neededBytes, records) => {
-    if (hasWarned || neededBytes <= dataBytesMax(memory)) return;
+    if (hasWarned || neededBytes <= plan.dataBytes) return;
     hasWarned = true;
     const estimate = neededBytes * Math.max(1, (backend.integrity?.revisionCount() ?? 0) / records);
     log.log(
       'warn',
       'the data needs more memory than this member has; trying to start anyway',
-      memoryFields(estimate, memory),
+      memoryFields(estimate, plan),
     );
   };
 }

@@ -28,12 +28,7 @@ export { type AutoCompaction, AutoCompactor } from './maintenance/auto-compactor
 export { BackgroundWork } from './maintenance/background-work.js';
 export { FormatConverter } from './maintenance/format-converter.js';
 export { IndexImageKeeper } from './maintenance/index-image-keeper.js';
-export {
-  dataBytesMax,
-  MemoryBudget,
-  memoryFields,
-  memoryNeededFor,
-} from './maintenance/memory-budget.js';
+export { limitFields, MemoryBudget, type MemoryHolder, memoryFields } from './maintenance/memory-budget.js';
 export { type BackgroundTask, type Pace, Pacing } from './maintenance/pacing.js';
 export { Pauses } from './maintenance/pauses.js';
 export { DivergedError } from './maintenance/peer-comparison.js';

@@ -129,8 +129,6 @@ export const FOLLOWER_LOG_BYTES_MAX = 256 * 1024 * 1024;
 
 /** For a large database the limit grows to this share of its size, because its snapshot takes longer to send. */
 export const FOLLOWER_LOG_SHARE_MAX = 1 / 16;
-/** In any case it is limited to this many times `bufferBytesMax`, which is less than a quarter of the memory. */
-export const FOLLOWER_LOG_BUFFERS = 4;
 
 /** The most leases and attached keys that one expiry entry removes, so that applying it does not delay requests. */
 export const EXPIRY_LEASES_MAX = 500;

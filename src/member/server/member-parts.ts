@@ -40,13 +40,6 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly compactionSleepMs: number | undefined;
   /** The most bytes the backend may use. 0 or undefined selects etcd's default, and a negative value means no limit. */
   readonly quotaBackendBytes?: number;
-  /** The most bytes of requests that may wait for the log. The default is {@link PROPOSAL_BYTES_MAX}. */
-  readonly proposalBytesMax?: number | undefined;
-  /**
-   * Lowers the limits on the log in memory and on the backend's backlog, if memory is short. The log for a follower that
-   * catches up may take four times as much.
-   */
-  readonly bufferBytesMax?: number | undefined;
   /** A batch of entries that takes longer to apply is logged and counted. The default is etcd's. */
   readonly warningApplyMs?: number;
   /** An additional pause between the slices of a long entry. By default the applier only yields to the event loop. */

@@ -100,7 +100,7 @@ export class Member {
     this.#log = parts.log;
     this.#sink = parts.sink;
     const random = (): number => Math.floor((parts.random.float() * parts.entries.requestIds) / 2);
-    this.#proposals = new Proposals(random(), parts.entries, counters, options.proposalBytesMax);
+    this.#proposals = new Proposals(random(), parts.entries, counters, () => parts.memory.plan.queueBytes);
     this.#reads = new ReadBarrier(BigInt(random()) << 12n, counters, parts.sink);
     this.#network = parts.network;
     this.handovers = new Handovers(options, parts, this);

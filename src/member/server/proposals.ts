@@ -39,7 +39,7 @@ export class Proposals {
   /** The waiters by request id. Ids ascend, so the oldest comes first. */
   readonly #waiting = new RecentMap<Waiter>();
   readonly #counters: MemberCounters;
-  readonly #bytesMax: number;
+  readonly #bytesMax: () => number;
   readonly #baseId: number;
   #lastId: number;
   /** The highest id among this run's requests that were applied. */
@@ -61,11 +61,11 @@ export class Proposals {
     baseId: number,
     entries: EntryFormat,
     counters: MemberCounters = new MemberCounters(),
-    bytesMax: number = PROPOSAL_BYTES_MAX,
+    bytesMax = (): number => PROPOSAL_BYTES_MAX,
   ) {
     this.#entries = entries;
     this.#counters = counters;
-    this.#bytesMax = bytesMax;
+    this.#bytesMax = () => Math.min(PROPOSAL_BYTES_MAX, bytesMax());
     counters.pendingProposals = () => this.#waiting.size;
     this.#baseId = baseId;
     this.#lastId = baseId;
@@ -97,7 +97,7 @@ export class Proposals {
     credentials?: Credentials,
     term?: number,
   ): void {
-    if (this.#queuedBytes > this.#bytesMax) {
+    if (this.#queuedBytes > this.#bytesMax()) {
       waiter?.finish(Reason.TOO_MANY_REQUESTS.code, Reason.TOO_MANY_REQUESTS.message);
       return;
     }
@@ -132,7 +132,7 @@ export class Proposals {
    */
   adopt(entries: readonly ProposedEntry[], expiresAt: number, usesEtcdFormat = false): void {
     for (const { kind, data } of entries) {
-      if (this.#queuedBytes > this.#bytesMax) return;
+      if (this.#queuedBytes > this.#bytesMax()) return;
       this.#queuedBytes += data.length;
       this.#queue.push({ kind, data, requestId: ++this.#lastId, expiresAt, usesEtcdFormat });
       this.#hasImpatient = true;
@@ -142,7 +142,7 @@ export class Proposals {
   /** Keeps a follower's bound proposals, which this leader cannot append yet, for as long as its `term` lasts. */
   hold(entries: readonly ProposedEntry[], expiresAt: number, term: number): void {
     for (const { kind, data } of entries) {
-      if (this.#queuedBytes > this.#bytesMax) return;
+      if (this.#queuedBytes > this.#bytesMax()) return;
       this.#queuedBytes += data.length;
       this.#queue.push({ kind, data, requestId: ++this.#lastId, expiresAt, term });
       this.#hasTerms = this.#hasHeld = true;

@@ -2,7 +2,7 @@
 import { isatty } from 'node:tty';
 import { printable } from '../../base/stdx/index.js';
 import { ConfigError } from '../../host/config/config-error.js';
-import { readServerConfig, type ServerCommand } from '../../host/config/server-config.js';
+import { loadServerConfig, type ServerCommand } from '../../host/config/server-config.js';
 import { JsonLog } from '../../host/node/json-log.js';
 import { printVersion } from './print-version.js';
 import { runServer } from './run-server.js';
@@ -16,9 +16,9 @@ function namesLogFormat(): boolean {
   );
 }
 
-function readCommand(): ServerCommand {
+async function readCommand(): Promise<ServerCommand> {
   try {
-    return readServerConfig(process.argv.slice(2), process.env);
+    return await loadServerConfig(process.argv.slice(2), process.env);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     const isReadable = isatty(2) && !namesLogFormat();
@@ -34,7 +34,7 @@ function readCommand(): ServerCommand {
 }
 
 export async function runMember(): Promise<void> {
-  const command = readCommand();
+  const command = await readCommand();
   if (command.kind === 'version') printVersion();
   else if (command.kind === 'help') console.log(serverHelp());
   else await runServer(command.config, command.flags);

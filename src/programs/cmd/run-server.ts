@@ -1,5 +1,7 @@
 /** The server as a program: its log, its shutdown signals and its exit code. */
+
 import { resolve } from 'node:path';
+import type { MemoryPlan } from '../../base/memory/index.js';
 import { must } from '../../base/stdx/index.js';
 import type { ResolvedFlags } from '../../host/config/resolved-flags.js';
 import type { ServerConfig } from '../../host/config/server-config.js';
@@ -7,7 +9,8 @@ import { restartOnDatabaseFault } from '../../host/embed/database-fault.js';
 import { Server } from '../../host/embed/server.js';
 import { JsonLog, LogOutputError } from '../../host/node/json-log.js';
 import { guardMemory } from '../../host/node/runtime/memory-guard.js';
-import { widenOldGeneration } from '../../host/node/runtime/old-generation.js';
+import { followPlan } from '../../host/node/runtime/memory-limit.js';
+import { paceOldGeneration } from '../../host/node/runtime/old-generation.js';
 import { postponeOptimizer } from '../../host/node/runtime/optimizer.js';
 import { returnSpareMemory } from '../../host/node/runtime/spare-memory.js';
 import { boundYoungGeneration } from '../../host/node/runtime/young-generation.js';
@@ -38,17 +41,23 @@ function openLog(config: ServerConfig, flags: ResolvedFlags): ReturnType<typeof 
   }
 }
 
+/** Makes V8 and the allocator follow the plan. Resolves when the memory is guarded. */
+function tuneRuntime(config: ServerConfig, server: Server): Promise<void> {
+  const withoutMember = followPlan(config.memoryLimitBytes);
+  const plan = (): MemoryPlan => server.memoryPlan ?? withoutMember();
+  boundYoungGeneration(() => plan().youngHalfBytes);
+  paceOldGeneration(() => plan().memoryBytes);
+  returnSpareMemory();
+  return guardMemory(plan);
+}
+
 /** Resolves once the member serves. The process exits on a signal or a fatal error. */
 export async function runServer(config: ServerConfig, flags: ResolvedFlags): Promise<void> {
   const { log, terminal } = openLog(config, flags);
   // The start has long steps without the event loop, and its log must tell how far it came if it is killed.
   log.setMayBlock(true);
   for (const note of [...flags.notes, ...config.notes]) log.log(note.level, note.message, note.fields);
-  boundYoungGeneration();
-  widenOldGeneration();
-  returnSpareMemory();
-  const guarding = guardMemory();
-  const server = new Server({
+  const server: Server = new Server({
     config,
     log,
     onStandby: () => void notifyServiceManager('READY=1', log),
@@ -60,6 +69,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
       process.exit(1);
     },
   });
+  const guarding = tuneRuntime(config, server);
   let isStopping = false;
   onShutdownSignal(log, async () => {
     isStopping = true;

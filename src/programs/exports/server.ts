@@ -21,7 +21,7 @@ import {
   STRING,
 } from '../../clients/client/index.js';
 import { ConfigError } from '../../host/config/config-error.js';
-import { readServerConfig, type ServerConfig } from '../../host/config/server-config.js';
+import { loadServerConfig, type ServerConfig } from '../../host/config/server-config.js';
 import { openInMemory } from '../../host/embed/memory-storage.js';
 import { Server, type ServerEnd } from '../../host/embed/server.js';
 import { openOnDisk } from '../../host/embed/storage.js';
@@ -40,6 +40,11 @@ export interface ServerOptions {
   readonly dataDir?: string;
   /** Keeps all data in memory. Nothing is written to disk, and the data are gone when the server closes. */
   readonly memory?: boolean;
+  /**
+   * The memory that the server plans with, in bytes or as a text such as `512MiB`. Default: all that the process may use. The
+   * server takes the heap as it is, and assumes that your program needs little of it.
+   */
+  readonly memoryLimit?: number | string;
   /** The member's name. Default: `default`. */
   readonly name?: string;
   /**
@@ -86,6 +91,7 @@ const OPTIONS = new OptionRules(
   {
     dataDir: STRING,
     memory: BOOLEAN,
+    memoryLimit: rule('a number of bytes or a text', (value) => ['number', 'string'].includes(typeof value)),
     name: STRING,
     listen: rule('a URL or an array of URLs', (value) => [value].flat().every(STRING.accepts)),
     flags: OBJECT,
@@ -103,7 +109,7 @@ const OPTIONS = new OptionRules(
  */
 export async function startServer(options: ServerOptions = {}): Promise<EmbeddedServer> {
   checkOptions(options);
-  const config = configOf(options);
+  const config = await configOf(options);
   const { log = () => {} } = options;
   const sink: LogSink = { log: (level, message, fields = {}) => log(level, message, fields) };
   for (const note of config.notes) sink.log(note.level, note.message, note.fields);
@@ -127,7 +133,7 @@ export async function startServer(options: ServerOptions = {}): Promise<Embedded
     const old = server;
     const flags = { ...options.flags, 'listen-client-urls': endpoints };
     server = new Server({
-      config: configOf({ ...options, listen: endpoints, flags }),
+      config: await configOf({ ...options, listen: endpoints, flags }),
       log: sink,
       openStorage,
     });
@@ -187,17 +193,19 @@ async function startUnlessAborted(server: Server, { signal, startTimeoutMs }: Se
   throw giveUp.signal.reason;
 }
 
-function configOf({ dataDir, memory = false, name, listen, flags = {} }: ServerOptions): ServerConfig {
+async function configOf(options: ServerOptions): Promise<ServerConfig> {
+  const { dataDir, memory = false, memoryLimit, name, listen, flags = {} } = options;
   const urls = listen ?? (memory ? LISTEN_ANYWHERE : LISTEN_DEFAULT);
   const given: Record<string, FlagOption> = {
     'listen-client-urls': urls,
     'advertise-client-urls': urls,
     ...(dataDir !== undefined && { 'data-dir': dataDir }),
     ...(name !== undefined && { name }),
+    ...(memoryLimit !== undefined && { 'memory-limit': memoryLimit }),
     ...flags,
   };
   const words = Object.entries(given).map(([flag, value]) => `--${flag}=${textOf(value)}`);
-  const command = readServerConfig(words, {});
+  const command = await loadServerConfig(words, {});
   if (command.kind !== 'run') throw new ConfigError(`--${command.kind} is for the command line`, 1);
   const { config } = command;
   if (memory && (config.autoTls.clients || config.autoTls.peers)) {

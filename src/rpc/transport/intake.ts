@@ -15,8 +15,6 @@ const MODEST_BYTES_MAX = 128 * 1024;
 const RESERVE_SHARE = 1 / 2;
 /** One sender cannot take more than this share, except with a single message. */
 const SENDER_SHARE_MAX = 3 / 4;
-/** The least room for bytes without a grant: several hundred new connections may each send 64 KiB unasked. */
-const OVERDRAFT_BYTES_MIN = 36 * 1024 * 1024;
 /** While others wait, a sender loses its grants if it delivers less than this between two checks. */
 const MOVED_BYTES_MIN = 8192;
 const CHECK_MS = 500;
@@ -34,12 +32,13 @@ interface Refusal {
   readonly message: string;
 }
 
+/** The limits are read whenever they are needed, so they may change. */
 export interface IntakeOptions {
   readonly clock: Clock;
   /** The most bytes of large requests that are granted or being handled. */
   readonly bytesMax: number;
   /** The most bytes beyond that. */
-  readonly overdraftBytes?: number;
+  readonly overdraftBytes: number;
   /** Lowers the overdraft while memory is needed elsewhere. */
   readonly overdraftBytesNow?: (() => number) | undefined;
   /** The status of a call that would exceed both. */
@@ -87,8 +86,6 @@ export interface Claim {
 
 export class Intake {
   readonly windows: WindowShares;
-  readonly #bytesMax: number;
-  readonly #overdraftBytes: number;
   readonly #options: IntakeOptions;
   readonly #accounts = new WeakMap<object, Account>();
   /** The accounts with waiting messages, in the order of their turns. */
@@ -110,9 +107,15 @@ export class Intake {
 
   constructor(options: IntakeOptions) {
     this.#options = options;
-    this.#bytesMax = options.bytesMax;
-    this.#overdraftBytes = options.overdraftBytes ?? Math.max(OVERDRAFT_BYTES_MIN, options.bytesMax);
-    this.windows = new WindowShares(options.clock, this.#overdraftBytes);
+    this.windows = new WindowShares(options.clock, () => options.overdraftBytes);
+  }
+
+  get #bytesMax(): number {
+    return this.#options.bytesMax;
+  }
+
+  get #overdraftBytes(): number {
+    return this.#options.overdraftBytes;
   }
 
   get heldBytes(): number {

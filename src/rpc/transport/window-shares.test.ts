@@ -7,7 +7,7 @@ const MIB = 1024 * 1024;
 
 test('a lone connection has a large window, and hundreds fit the memory together', () => {
   const clock = new ManualClock();
-  const shares = new WindowShares(clock, 36 * MIB);
+  const shares = new WindowShares(clock, () => 36 * MIB);
   const sizers = Array.from({ length: 300 }, () => shares.open());
   const first = sizers[0]!;
   assert.equal(first.initialBytes, 8 * MIB);

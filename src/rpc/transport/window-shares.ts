@@ -24,19 +24,28 @@ const within = (least: number, bytes: number, most: number): number =>
   Math.max(least, Math.min(most, Math.floor(bytes)));
 
 export class WindowShares {
-  readonly streamBytes: number;
   readonly #clock: Clock;
-  readonly #leastBytes: number;
-  readonly #sharedBytes: number;
+  readonly #memoryBytes: () => number;
   #openCount = 0;
   #busy = { period: 0, count: 0, countBefore: 0 };
 
-  constructor(clock: Clock, memoryBytes: number) {
+  constructor(clock: Clock, memoryBytes: () => number) {
     this.#clock = clock;
-    this.streamBytes = within(WINDOW_BYTES_DEFAULT, (2 * memoryBytes) / WINDOWS_MAX, STREAM_WINDOW_BYTES);
-    // The opening frames must add something to the default.
-    this.#leastBytes = within(WINDOW_BYTES_DEFAULT + 1, memoryBytes / WINDOWS_MAX, CONNECTION_WINDOW_BYTES);
-    this.#sharedBytes = memoryBytes * BUSY_SHARE;
+    this.#memoryBytes = memoryBytes;
+  }
+
+  /** The window of the streams of a new connection. */
+  get streamBytes(): number {
+    return within(WINDOW_BYTES_DEFAULT, (2 * this.#memoryBytes()) / WINDOWS_MAX, STREAM_WINDOW_BYTES);
+  }
+
+  /** The opening frames must add something to the default. */
+  get #leastBytes(): number {
+    return within(WINDOW_BYTES_DEFAULT + 1, this.#memoryBytes() / WINDOWS_MAX, CONNECTION_WINDOW_BYTES);
+  }
+
+  get #sharedBytes(): number {
+    return this.#memoryBytes() * BUSY_SHARE;
   }
 
   /** {@link close} must follow when the connection ends. */

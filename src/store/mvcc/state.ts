@@ -58,13 +58,13 @@ export class StoreState {
   pendingBytes = 0;
 
   readonly #ringBytesMax: number;
-  readonly #ringBytesBeside: StoreOptions['ringBytesBeside'];
+  readonly #ringBytesNow: StoreOptions['ringBytesNow'];
 
   constructor(backend: Backend, options: StoreOptions) {
     this.backend = backend;
     this.index = new KeyIndex(options.hashSeed ?? 0);
     this.#ringBytesMax = options.ringBytes ?? RING_BYTES_DEFAULT;
-    this.#ringBytesBeside = options.ringBytesBeside;
+    this.#ringBytesNow = options.ringBytesNow;
     this.ring = new SlabRing(this.#ringBytesMax);
     this.source = new RecordSource(this.ring, backend);
     this.cold = new ColdReads(backend.disk, this.source);
@@ -87,11 +87,7 @@ export class StoreState {
     // This estimate assumes that live records have the average size.
     const liveBytes = (this.sizeBytes / Math.max(1, this.log.entries)) * this.keyCount;
     const worthwhile = Math.max(RING_BYTES_MIN, liveBytes * RING_BYTES_PER_LIVE_BYTE);
-    this.ring.bytesMax = Math.min(
-      this.#ringBytesMax,
-      worthwhile,
-      this.#ringBytesBeside?.(this.neededBytes) ?? worthwhile,
-    );
+    this.ring.bytesMax = Math.min(this.#ringBytesMax, worthwhile, this.#ringBytesNow?.() ?? worthwhile);
     this.ring.release(this.committedSeq);
     this.log.narrowBelow(this.ring.firstSlab);
   }

@@ -3,8 +3,8 @@ import type { StoreCounters } from './store-counters.js';
 export interface StoreOptions {
   /** Bytes of the newest records kept in memory for reads. More is held only until it is committed. */
   readonly ringBytes?: number;
-  /** Lowers that size as the index takes more of the memory. */
-  readonly ringBytesBeside?: ((indexBytes: number) => number) | undefined;
+  /** Lowers that size while memory is short. */
+  readonly ringBytesNow?: (() => number) | undefined;
   /** A secret 32-bit number: clients that know it could choose keys whose hashes collide. */
   readonly hashSeed?: number;
   /** The keys that one slice of a long transaction changes or visits. The default is {@link SLICE_KEYS}. */

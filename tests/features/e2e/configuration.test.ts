@@ -2,11 +2,13 @@
  * Configuration as people have it: files that were edited, pasted, or written for older releases. What is right was seen of
  * etcd 3.5.30, which names the cause of a mistake less often.
  */
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { ConfigError } from '../../../src/host/config/config-error.js';
+import { parseConfigFile } from '../../../src/host/config/config-file.js';
 import { readServerConfig, type ServerConfig } from '../../../src/host/config/server-config.js';
 import {
   findServer,
@@ -24,7 +26,7 @@ const path = join(folder, 'etcd.yml');
 
 function configOf(content: string | Buffer): ServerConfig {
   writeFileSync(path, content);
-  const command = readServerConfig([`--config-file=${path}`], {});
+  const command = readServerConfig([`--config-file=${path}`], {}, parseConfigFile);
   assert.ok(command.kind === 'run');
   return command.config;
 }

@@ -26,7 +26,7 @@ async function launch(t: TestContext, mebibytes: number) {
   const read = `Number(require('node:fs').readFileSync(${JSON.stringify(size)}, 'utf8'))`;
   writeFileSync(
     preload,
-    `if (/--name[= ]m3 /.test(process.argv.join(' '))) process.constrainedMemory = () => ${read};`,
+    `if (/--name[= ]m3 /.test(process.argv.join(' '))) require('node:os').totalmem = () => ${read};`,
   );
   const cluster = await prepare(t, { flags: ['--autopilot'], env: { NODE_OPTIONS: `--require=${preload}` } });
   await cluster.start();

@@ -1,8 +1,10 @@
 /** `ETCD_ROOT_PASSWORD` and `--root-password-file`. */
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { parseConfigFile } from '../../../src/host/config/config-file.js';
 import { readServerConfig } from '../../../src/host/config/server-config.js';
 import { eventually, type MemberProcess, tempDir } from '../../support/harness/index.js';
 import { ctl, logs, loseDisk, prepare } from './autopilot-support.js';
@@ -93,7 +95,7 @@ test('a lost password is reset once, however long the flag stays', async (t) => 
 
 test('the password counts beside a configuration file, and an unusable one is refused', () => {
   const passwordOf = (words: string[], env: Record<string, string>): string | undefined => {
-    const command = readServerConfig(words, env);
+    const command = readServerConfig(words, env, parseConfigFile);
     assert.ok(command.kind === 'run');
     return command.config.rootPassword;
   };
@@ -125,7 +127,7 @@ test('the password counts beside a configuration file, and an unusable one is re
 
 test('a backup whose key setting is empty or ignored starts with a warning', () => {
   const warns = (words: string[], env: Record<string, string> = {}): boolean => {
-    const command = readServerConfig(words, env);
+    const command = readServerConfig(words, env, parseConfigFile);
     assert.ok(command.kind === 'run');
     return command.flags.notes.some(({ message }) => message.includes('the backup is not encrypted'));
   };

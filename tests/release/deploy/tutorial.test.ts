@@ -135,7 +135,7 @@ test('the sample configuration has no unknown key, and describes a secure member
   assert.deepEqual(parseConfigFile(text, 'quoin.yml').unknown, []);
   writeFileSync(join(folder, 'quoin.yml'), text.replaceAll('/etc/quoin', folder));
   writeFileSync(join(folder, 'root-password'), 'secret\n');
-  const command = readServerConfig([`--config-file=${folder}/quoin.yml`], {});
+  const command = readServerConfig([`--config-file=${folder}/quoin.yml`], {}, parseConfigFile);
   assert.ok(command.kind === 'run');
   const { rootPassword, peerTls, autopilot, autoCompaction, backup } = command.config;
   assert.deepEqual([rootPassword, peerTls.clientCertAuth], ['secret', true]);

@@ -161,7 +161,7 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   ],
   'memory-nearly-used': [
     '数据即将达到内存上限',
-    '达到上限后，投票成员会触发 NOSPACE 告警。请按指标 quoin_memory_needed_bytes 为成员增加内存，或删除不需要的键并压缩。',
+    '达到上限后，投票成员会触发 NOSPACE 告警。请按指标 quoin_memory_needed_bytes 为成员增加内存，或删除不需要的键并压缩。如果不足的是 JavaScript 堆，请按指标 quoin_heap_needed_bytes 增大 --max-old-space-size。',
   ],
   'quota-nearly-used': [
     '配额即将用完',

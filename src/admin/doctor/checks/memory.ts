@@ -8,12 +8,18 @@ const MIB = 2 ** 20;
 const MEMORY_PART_MAX = 0.75;
 
 const DATA = ['quoin_data_memory_bytes'];
-const ALL = [...DATA, 'quoin_watcher_memory_bytes'];
+const ALL = [...DATA, 'quoin_watcher_memory_bytes', 'quoin_connection_memory_bytes'];
 
 /** The share of the member's limit that these metrics take together, or 0 if it does not say. */
 function partOf({ metrics }: MemberFacts, names: readonly string[]): number {
   const limit = metrics?.sum('quoin_data_memory_limit_bytes') ?? 0;
   return limit > 0 ? names.reduce((sum, name) => sum + (metrics?.sum(name) ?? 0), 0) / limit : 0;
+}
+
+/** True if the member has enough memory, but could not give itself the heap that goes with it. */
+function lacksHeap({ metrics }: MemberFacts): boolean {
+  const bytes = (name: string): number => metrics?.sum(`quoin_${name}_bytes`) ?? 0;
+  return bytes('heap_needed') > bytes('heap_limit') && bytes('memory_needed') <= bytes('memory');
 }
 
 /** The voters that would raise NOSPACE again after a few writes, unless they can release keys that were deleted. */
@@ -37,7 +43,16 @@ export function memoryAdvice(
   const data = Math.round(100 * partOf(fullest, DATA));
   const watchers = Math.round(100 * partOf(fullest, ALL)) - data;
   const subjects = members.map(nameOf);
-  const problem = `keys, revisions and leases take ${data}% of what fits in ${mebibytes('quoin_memory_bytes')} of memory${watchers > 1 ? `, and watchers ${watchers}%` : ''}`;
+  if (lacksHeap(fullest)) {
+    const needed = Math.ceil(fullest.metrics!.sum('quoin_heap_needed_bytes')! / MIB);
+    return {
+      subjects,
+      problem: `leases, watchers and connections are filling the JavaScript heap of ${mebibytes('quoin_heap_limit_bytes')}`,
+      remedy: `Restart the members with NODE_OPTIONS=--max-old-space-size=${needed} or more, or remove the leases and watchers that you do not need.`,
+      commands: [],
+    };
+  }
+  const problem = `keys, revisions and leases take ${data}% of what fits in ${mebibytes('quoin_memory_bytes')} of memory${watchers > 1 ? `, and watchers and connections ${watchers}%` : ''}`;
   const enlarge = `Give each member at least ${mebibytes('quoin_memory_needed_bytes')}`;
   // A compaction would discard the history and free little.
   if (watchers > data)
@@ -58,8 +73,10 @@ export function memoryAdvice(
 
 /** Leaves out the members in `reported`. */
 export function nearMemoryLimit(facts: Facts, reported: readonly string[]): Finding[] {
-  const members = fullestFirst(facts, ALL, MEMORY_PART_MAX).filter(
-    (member) => !reported.includes(nameOf(member)),
+  const isShort = (member: MemberFacts): boolean =>
+    partOf(member, ALL) >= MEMORY_PART_MAX || lacksHeap(member);
+  const members = fullestFirst(facts, ALL, 0).filter(
+    (member) => isShort(member) && !reported.includes(nameOf(member)),
   );
   if (members.length === 0) return [];
   const reason = members.every(({ isLearner }) => isLearner)

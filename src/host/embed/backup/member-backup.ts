@@ -2,14 +2,13 @@
 
 import type { HttpClient, LogSink } from '../../../base/platform/index.js';
 import type { Exposition } from '../../../member/api/index.js';
-import { type BackupStatus, BUFFER_BYTES_MAX, Source, Uploader } from '../../../member/backup/index.js';
+import { type BackupStatus, Source, Uploader } from '../../../member/backup/index.js';
 import type { Closing, OwnReport } from '../../../member/lifecycle/index.js';
 import type { Member } from '../../../member/server/index.js';
 import type { BackupConfig } from '../../config/backup.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 import { systemRandom } from '../../node/random.js';
-import { cacheBytes } from '../../node/runtime/memory-limit.js';
 import { askLeader, askPeers, type PeerReport } from './peer-reports.js';
 import { verifyInProcess } from './verify-process.js';
 
@@ -41,7 +40,7 @@ export async function openBackup(
   const stopping = new AbortController();
   const uploader = new Uploader({
     archive,
-    source: new Source(member, local.progress, cacheBytes(BUFFER_BYTES_MAX, 2)),
+    source: new Source(member, local.progress),
     local,
     log,
     random: systemRandom,

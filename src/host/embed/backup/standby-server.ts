@@ -1,5 +1,6 @@
 /** The client and metrics ports of a standby. */
 
+import type { MemoryPlan } from '../../../base/memory/index.js';
 import { type HttpRequest, type LogSink, type Respond, timeText } from '../../../base/platform/index.js';
 import {
   type Endpoint,
@@ -9,9 +10,9 @@ import {
   metricsEndpoint,
   StandbyServices,
   TEXT_HEADERS,
+  Traffic,
   writeHostMetrics,
 } from '../../../member/api/index.js';
-import { newTraffic } from '../../../member/assembly/index.js';
 import type { Followed, Follower } from '../../../member/backup/index.js';
 import type { MemberFiles } from '../../../member/lifecycle/index.js';
 import { API_VERSION } from '../../../rpc/wire/index.js';
@@ -22,6 +23,7 @@ import { createHttpServer } from '../../node/http/http-server.js';
 import { openJwtSigner } from '../../node/jwt.js';
 import { OpenConnections } from '../../node/net/open-connections.js';
 import { systemRandom } from '../../node/random.js';
+import { followPlan } from '../../node/runtime/memory-limit.js';
 import { fileDescriptorLimit, RuntimeMetrics } from '../../node/runtime/runtime-metrics.js';
 import type { Audit } from '../audit.js';
 import { readHostFacts } from '../host-facts.js';
@@ -30,7 +32,6 @@ import type { HeldListeners } from '../listeners/held-listeners.js';
 import { answerHttp2 } from '../listeners/http2-exchange.js';
 import { MetricsListeners } from '../listeners/metrics-listeners.js';
 import { openTls } from '../listeners/tls-files.js';
-import { memberLimits } from '../member-limits.js';
 import { passwordHasher } from '../password-hasher.js';
 
 export interface StandbyServerParts {
@@ -46,13 +47,16 @@ export interface StandbyServerParts {
 export class StandbyServer {
   readonly #parts: StandbyServerParts;
   readonly #services: StandbyServices;
-  readonly #traffic = newTraffic({ clock: systemClock, hasLeader: true }, memberLimits());
+  readonly #plan: () => MemoryPlan;
+  readonly #traffic: Traffic;
   #listeners: HeldListeners[] = [];
   #copy: Followed | undefined;
 
   constructor(parts: StandbyServerParts) {
     const { config, log } = parts;
     this.#parts = parts;
+    this.#plan = followPlan(config.memoryLimitBytes);
+    this.#traffic = new Traffic({ clock: systemClock, hasLeader: true }, this.#plan);
     this.#services = new StandbyServices({
       clock: systemClock,
       log,
@@ -71,7 +75,7 @@ export class StandbyServer {
     const { config, log, audit, onFatal } = this.#parts;
     const { table, userOf } = this.#services;
     const tls = await openTls(config, files.folders.path, log);
-    const connections = new OpenConnections(fileDescriptorLimit(), log);
+    const connections = new OpenConnections(fileDescriptorLimit(), log, this.#plan);
     const clients = new ClientListeners(config, tls.clients, log, connections, undefined);
     const metrics = new MetricsListeners(config, tls.clients, log, connections, undefined);
     this.#listeners = [clients, metrics];

@@ -21,6 +21,7 @@ import { heldSince, holdInput, releaseInput } from '../../node/net/held-input.js
 import { type Listener, listenClient } from '../../node/net/listener.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
 import type { Rejection, TlsAcceptorOptions } from '../../node/tls/acceptor.js';
+import { handshakesMaxFor } from '../../node/tls/limits.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import { OpenResponses } from './open-responses.js';
 
@@ -48,6 +49,8 @@ export interface ListenerOptions extends Pick<ServerOptions, 'keepalive' | 'maxC
   readonly side: 'client' | 'peer';
   /** The connection count that all ports share. By default there is no limit. */
   readonly connections?: OpenConnections | undefined;
+  /** True for the ports of health and metrics. */
+  readonly isForProbes?: boolean;
   /** The one request that is answered while all others are held. Its response must close the connection. */
   readonly unheld?: { readonly path: string; readonly http: Server } | undefined;
 }
@@ -127,11 +130,7 @@ export class HeldListeners {
    * unavailable.
    */
   async bind(): Promise<void> {
-    const { urls, log, note, reusePort, connections, side } = this.#options;
-    const admit = (socket: Socket): boolean => {
-      this.acceptedCount++;
-      return connections?.admit(socket, side) ?? true;
-    };
+    const { urls, log, note, reusePort, connections, side, isForProbes } = this.#options;
     const byAddress = new Map<string, MemberUrl[]>();
     for (const url of urls) {
       const address = addressOf(url);
@@ -142,6 +141,11 @@ export class HeldListeners {
       const target = path === '' ? { host, port, reusePort: reusePort === true } : { path };
       const plain = group.find((url) => !isSecure(url));
       const secure = group.find(isSecure);
+      const kind = { isSecure: secure !== undefined, isProbe: isForProbes };
+      const admit = (socket: Socket): boolean => {
+        this.acceptedCount++;
+        return connections?.admit(socket, side, kind) ?? true;
+      };
       const listener = await listenClient(
         target,
         plain && this.#handlersOf(plain),
@@ -183,13 +187,14 @@ export class HeldListeners {
   }
 
   #tlsOf(url: MemberUrl): TlsAcceptorOptions {
-    const { tls, answersAllByHttp2, side } = this.#options;
+    const { tls, answersAllByHttp2, side, connections } = this.#options;
     const traffic = this.#trafficOf(url);
     const isHttp2First = traffic === 'grpc' || answersAllByHttp2 === true;
     const both = isHttp2First ? ['h2', 'http/1.1'] : ['http/1.1', 'h2'];
     return {
       files: must(tls, 'a secure URL was checked to have a certificate'),
       protocols: traffic === 'http' ? ['http/1.1'] : both,
+      handshakesMax: connections && (() => handshakesMaxFor(connections.plan())),
       onRejected: (rejection) => this.#noteRejected(rejection),
       // Peers log this reason. gRPC clients would take it for a successful connection and reconnect immediately.
       ...(side === 'peer' ? { closingBytes } : { hasSmallBuffers: true }),

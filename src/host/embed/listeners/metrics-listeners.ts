@@ -26,6 +26,7 @@ export class MetricsListeners extends HeldListeners {
       tls,
       side: 'client',
       connections,
+      isForProbes: true,
       note: 'serving metrics',
       maxConcurrentStreams: 1,
       keepalive: { minTimeMs: 0, permitWithoutStream: false, intervalMs: 0, timeoutMs: 0 },

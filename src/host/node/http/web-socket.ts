@@ -1,7 +1,7 @@
 /** WebSockets through `ws`, on connections that the HTTP server has upgraded. */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { type RawData, type WebSocket, WebSocketServer } from 'ws';
+import type { RawData, WebSocket, WebSocketServer } from 'ws';
 import { noteActivity } from '../../../base/stdx/index.js';
 
 /** Waiting writers resume when fewer bytes than this are unsent. */
@@ -75,22 +75,36 @@ export class NodeWebSocket {
   }
 }
 
-/** Answers handshakes. */
+/** Answers handshakes. The library is loaded for the first, because most members never get one. */
 export class WebSocketAcceptor {
-  readonly #server: WebSocketServer;
+  readonly #messageBytesMax: number;
+  #server: WebSocketServer | undefined;
 
   /** `messageBytesMax`: a longer message ends the connection. */
   constructor(messageBytesMax: number) {
-    this.#server = new WebSocketServer({
-      noServer: true,
-      clientTracking: false,
-      perMessageDeflate: false,
-      maxPayload: messageBytesMax,
-      handleProtocols: (protocols) => (protocols.has(BEARER) ? BEARER : false),
-    });
+    this.#messageBytesMax = messageBytesMax;
   }
 
   accept(request: IncomingMessage, socket: Socket, head: Buffer, use: (socket: NodeWebSocket) => void): void {
-    this.#server.handleUpgrade(request, socket, head, (opened) => use(new NodeWebSocket(opened, socket)));
+    // Node.js has removed its own listener, and the library adds one only later.
+    socket.on('error', () => {});
+    this.#load().then(
+      (server) =>
+        server.handleUpgrade(request, socket, head, (opened) => use(new NodeWebSocket(opened, socket))),
+      // There may be no descriptor to read it with. The next handshake tries again.
+      () => socket.destroy(),
+    );
+  }
+
+  async #load(): Promise<WebSocketServer> {
+    const { WebSocketServer } = await import('ws');
+    this.#server ??= new WebSocketServer({
+      noServer: true,
+      clientTracking: false,
+      perMessageDeflate: false,
+      maxPayload: this.#messageBytesMax,
+      handleProtocols: (protocols) => (protocols.has(BEARER) ? BEARER : false),
+    });
+    return this.#server;
   }
 }

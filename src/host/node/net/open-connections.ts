@@ -2,9 +2,10 @@
  * Limits accepted connections across all ports, to leave descriptors for the log, the database and peer
  * connections. Like etcd, we accept clients up to the open file limit minus 150; peers may use some of those
  * 150. Connections above the limit are closed, and may retry. The connections that forward requests to the leader
- * count too.
+ * count too. Clients' connections are also limited by the memory, which never keeps a peer out.
  */
 import type { Socket } from 'node:net';
+import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
 import type { LogSink } from '../../../base/platform/index.js';
 
 /** Descriptors that connections from each side leave free. */
@@ -17,9 +18,34 @@ const KEPT_FREE_BY_FORWARDING = 120;
 const FORWARDING_SHARE = 0.4;
 const NOTE_INTERVAL_MS = 60_000;
 
+/** What an idle connection adds to the RSS without TLS and with it. The first is also taken for its part of the heap. */
+const PLAIN_BYTES = 19_000;
+const SECURE_BYTES = 72_000;
+/** So many connections to the metrics ports are not counted, so that probes pass when clients have used up the memory. */
+const PROBES_MAX = 32;
+
 export type ConnectionSide = keyof typeof KEPT_FREE;
 
+export interface ConnectionKind {
+  readonly isSecure?: boolean;
+  readonly isProbe?: boolean | undefined;
+}
+
 export class OpenConnections {
+  readonly plan: () => MemoryPlan;
+  /** The memory of the clients' connections. */
+  bytes = 0;
+  /** A member replaces this, because its data and its watchers share the room. */
+  hasRoom = (bytes: number, heapBytes: number): boolean => {
+    const { dataBytes, burstBytes, leaseBytes, heapBurstBytes } = this.plan();
+    return (
+      this.bytes + bytes <= dataBytes + burstBytes &&
+      this.heapBytes + heapBytes <= leaseBytes + heapBurstBytes
+    );
+  };
+  /** The clients' connections with their sizes, oldest first. */
+  readonly #counted = new Map<Socket, number>();
+  #probes = 0;
   readonly #descriptorsMax: number;
   readonly #log: LogSink;
   #open = 0;
@@ -27,21 +53,45 @@ export class OpenConnections {
   #notedAt = Number.NEGATIVE_INFINITY;
 
   /** `descriptorsMax`: the process's limit of open files; 0 if it is not known. */
-  constructor(descriptorsMax: number, log: LogSink) {
+  constructor(descriptorsMax: number, log: LogSink, plan = (): MemoryPlan => UNLIMITED_PLAN) {
+    this.plan = plan;
     this.#descriptorsMax = descriptorsMax === 0 ? Number.POSITIVE_INFINITY : descriptorsMax;
     this.#log = log;
   }
 
+  /** The part of {@link bytes} that is in the heap. */
+  get heapBytes(): number {
+    return this.#counted.size * PLAIN_BYTES;
+  }
+
   /** Counts a connection until it is closed, or closes it at once. Returns whether it may stay. */
-  admit(socket: Socket, side: ConnectionSide): boolean {
-    if (this.#open >= this.#maxFor(side)) {
-      socket.destroy();
-      this.#noteRefused(side);
-      return false;
+  admit(socket: Socket, side: ConnectionSide, { isSecure, isProbe }: ConnectionKind = {}): boolean {
+    if (this.#open >= this.#maxFor(side)) return this.#refuse(socket, side, 'limit of open files');
+    const isFreeProbe = isProbe === true && this.#probes < PROBES_MAX;
+    if (isFreeProbe) this.#probes++;
+    else if (side === 'client') {
+      const bytes = isSecure === true ? SECURE_BYTES : PLAIN_BYTES;
+      if (!this.hasRoom(bytes, PLAIN_BYTES)) return this.#refuse(socket, side, 'memory');
+      this.#counted.set(socket, bytes);
+      this.bytes += bytes;
     }
     this.#open++;
-    socket.once('close', () => this.#open--);
+    socket.once('close', () => {
+      this.#open--;
+      if (isFreeProbe) this.#probes--;
+      else this.#uncount(socket);
+    });
     return true;
+  }
+
+  /** Closes the newest connections of clients. */
+  shed(bytes: number): void {
+    const wantedBytes = this.bytes - bytes;
+    for (const socket of [...this.#counted.keys()].reverse()) {
+      if (this.bytes <= wantedBytes) return;
+      this.#uncount(socket);
+      socket.destroy();
+    }
   }
 
   /** Counts an outgoing connection for forwarded requests until {@link release}. Returns false if none can be spared. */
@@ -62,14 +112,21 @@ export class OpenConnections {
     return Math.max(this.#descriptorsMax - KEPT_FREE[side], this.#descriptorsMax * SHARE_MIN);
   }
 
-  #noteRefused(side: ConnectionSide): void {
+  #uncount(socket: Socket): void {
+    this.bytes -= this.#counted.get(socket) ?? 0;
+    this.#counted.delete(socket);
+  }
+
+  #refuse(socket: Socket, side: ConnectionSide, limit: 'limit of open files' | 'memory'): false {
+    socket.destroy();
     const now = performance.now();
-    if (now - this.#notedAt < NOTE_INTERVAL_MS) return;
+    if (now - this.#notedAt < NOTE_INTERVAL_MS) return false;
     this.#notedAt = now;
     this.#log.log('warn', `rejected connection on ${side} endpoint`, {
-      error: 'too many open connections for the limit of open files',
+      error: `too many open connections for the ${limit}`,
       'open-connections': this.#open,
-      'open-files-limit': this.#descriptorsMax,
+      ...(limit !== 'memory' && { 'open-files-limit': this.#descriptorsMax }),
     });
+    return false;
   }
 }

@@ -2,26 +2,33 @@
  * Keeps garbage from exhausting a small container. V8 lets 64 MiB of dead buffers pile up before it collects them, whatever
  * the limit is, and the C library keeps the memory that they had (docs/decisions/0013-fair-shares.md).
  */
+
 import { openSync, readSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import type { MemoryPlan } from '../../../base/memory/index.js';
 import { limitFreeBlocks, listenToActivity } from '../../../base/stdx/index.js';
-import { cacheBytes, memoryBytes } from './memory-limit.js';
+import { anonymousBytes } from './memory-limit.js';
 
 const MIB = 1024 * 1024;
-/** With more memory than this, V8's own limits are low enough. */
+/** With more memory than this, the pace of V8's own collections is enough (`old-generation.ts`). */
 const GUARDED_BYTES_MAX = 1024 * MIB;
-/** The rest is left for the kernel, and for the pages of the program and the database. */
-const USABLE_SHARE = 0.8;
+/** This is left for the kernel, and for the pages of the program and the database. */
+const KEPT_SHARE = 0.2;
+const KEPT_BYTES_MAX = 128 * MIB;
+/** The least growth between two collections. */
 const GROWTH_BYTES_MIN = 6 * MIB;
-/** Above this share, a collection is repeated thoroughly if the last such one left this much less. */
-const THOROUGH_SHARE = 0.65;
+const GROWTH_SHARE_MIN = 1 / 50;
+/** Within this multiple of the kept memory from the limit, a collection is repeated thoroughly if the last such one left this much less. */
+const THOROUGH_KEPT_FACTOR = 1.75;
 const THOROUGH_GROWTH_BYTES = 24 * MIB;
 /** A byte of activity may allocate this many. */
 const BYTES_PER_ACTIVITY = 8;
 /** glibc's parameter, and its initial value. Setting it keeps it from growing, so that large buffers are unmapped when freed. */
 const M_MMAP_THRESHOLD = -3;
 const MMAP_BYTES_MIN = 128 * 1024;
+/** How often the guard follows the plan. */
+const FOLLOW_MS = 10_000;
 
 export interface GuardedProcess {
   usedBytes(): number;
@@ -31,10 +38,12 @@ export interface GuardedProcess {
 
 /** Returns the check, which collects whenever half of the room that the last collection left has been used. */
 export function guardOf(process: GuardedProcess, memory: number): () => number {
+  const kept = Math.min(KEPT_BYTES_MAX, memory * KEPT_SHARE);
   const limitAfter = (used: number): number =>
-    used + Math.max(GROWTH_BYTES_MIN, (memory * USABLE_SHARE - used) / 2);
+    used + Math.max(GROWTH_BYTES_MIN, memory * GROWTH_SHARE_MIN, (memory - kept - used) / 2);
+  const thoroughMin = memory - kept * THOROUGH_KEPT_FACTOR;
   let limit = limitAfter(process.usedBytes());
-  let thoroughAt = memory * THOROUGH_SHARE;
+  let thoroughAt = thoroughMin;
   return () => {
     let used = process.usedBytes();
     if (used >= limit) {
@@ -43,7 +52,7 @@ export function guardOf(process: GuardedProcess, memory: number): () => number {
       if (used >= thoroughAt) {
         process.collect(true);
         used = process.usedBytes();
-        thoroughAt = Math.max(memory * THOROUGH_SHARE, used + THOROUGH_GROWTH_BYTES);
+        thoroughAt = Math.max(thoroughMin, used + THOROUGH_GROWTH_BYTES);
       }
       limit = limitAfter(used);
     }
@@ -64,21 +73,35 @@ async function tuneAllocator(): Promise<() => void> {
 }
 
 /** Takes effect for the life of the process. */
-export async function guardMemory(memory = memoryBytes()): Promise<void> {
-  limitFreeBlocks(cacheBytes(Number.POSITIVE_INFINITY, 1 / 2, memory));
-  if (process.platform !== 'linux' || memory > GUARDED_BYTES_MAX) return;
+export async function guardMemory(plan: () => MemoryPlan): Promise<void> {
+  let guarded: Promise<GuardedProcess | undefined> | undefined;
+  let guardedBytes = 0;
+  const follow = async (): Promise<void> => {
+    const { memoryBytes, blockPoolBytes } = plan();
+    limitFreeBlocks(blockPoolBytes);
+    if (memoryBytes === guardedBytes) return;
+    guardedBytes = memoryBytes;
+    if (memoryBytes > GUARDED_BYTES_MAX) return listenToActivity(() => Number.POSITIVE_INFINITY);
+    guarded ??= prepareProcess();
+    const prepared = await guarded;
+    if (prepared !== undefined) listenToActivity(guardOf(prepared, memoryBytes));
+  };
+  setInterval(follow, FOLLOW_MS).unref();
+  await follow();
+}
+
+async function prepareProcess(): Promise<GuardedProcess | undefined> {
+  if (process.platform !== 'linux') return undefined;
   let fd: number;
   try {
     fd = openSync('/proc/self/status', 'r');
   } catch {
     // A chroot may lack /proc.
-    return;
+    return undefined;
   }
   const text = Buffer.alloc(4096);
-  const usedBytes = (): number => {
-    const status = text.toString('latin1', 0, readSync(fd, text, 0, text.length, 0));
-    return Number(/^RssAnon:\s+(\d+)/m.exec(status)?.[1] ?? 0) * 1024;
-  };
+  const usedBytes = (): number =>
+    anonymousBytes(text.toString('latin1', 0, readSync(fd, text, 0, text.length, 0)));
   setFlagsFromString('--expose-gc');
   // Otherwise dead buffers would be freed only some time after the collection.
   setFlagsFromString('--no-concurrent-array-buffer-sweeping');
@@ -89,5 +112,5 @@ export async function guardMemory(memory = memoryBytes()): Promise<void> {
     else gc();
     trim();
   };
-  listenToActivity(guardOf({ usedBytes, collect }, memory));
+  return { usedBytes, collect };
 }

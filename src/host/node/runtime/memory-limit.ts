@@ -1,64 +1,71 @@
-/**
- * The available memory, and the shares that requests, responses and caches may use. The rest is left for the program, the
- * store's index and garbage (docs/decisions/0013-fair-shares.md).
- */
+/** Reads how much memory and heap this process may use. `base/memory` derives every budget from that. */
 import { totalmem } from 'node:os';
+import { type Memory, type MemoryPlan, memoryPlan } from '../../../base/memory/index.js';
+import { type ControlGroup, controlGroups, readSystemFile } from './control-groups.js';
+import { heapLimitBytes } from './heap-limit.js';
 
-const MIB = 1024 * 1024;
-/** The limit applies separately to the requests that are being received and to each queue in which they wait. */
-const REQUEST_BYTES_MAX = 256 * MIB;
-const REQUEST_SHARE = 1 / 16;
-/** Enough for a few requests of the default maximum size. */
-const REQUEST_BYTES_MIN = 8 * MIB;
-/** The shares are of what exceeds this, which is for the program, its garbage, and the copies of the writes in progress. */
-const BASE_BYTES = 192 * MIB;
-const SPARE_BYTES_MIN = 64 * MIB;
-const RESPONSE_SHARE = 1 / 2;
-/** Responses and waiting requests borrow what the data has not taken yet. With the minimum they still move. */
-const BORROWED_RESPONSE_SHARE = 0.65;
-const RESPONSE_BYTES_MIN = 12 * MIB;
-/** A larger member keeps up to this much more for its responses. */
-const RESPONSE_BYTES_KEPT_MAX = 512 * MIB;
-const BORROWED_WAITING_SHARE = 1 / 4;
-const WAITING_BYTES_MIN = 12 * MIB;
-const CACHE_SHARE = 1 / 16;
+/** A container can be resized while it runs. Reading its limit takes several system calls. */
+const READ_MS = 10_000;
 
-/** The machine's memory, or the limit of the process's control group. */
-export function memoryBytes(): number {
-  // Without a limit this is 0, or more than the machine has.
-  const limit = process.constrainedMemory();
-  return limit > 0 ? Math.min(limit, totalmem()) : totalmem();
+type Limit = Pick<Memory, 'bytes' | 'source'>;
+
+/** The smallest of these texts that is a number. */
+function least(...texts: string[]): number {
+  return Math.min(...texts.map((text) => Number(text) || Number.POSITIVE_INFINITY));
 }
 
-function spareBytes(memory: number): number {
-  return Math.max(SPARE_BYTES_MIN, memory - BASE_BYTES);
+/**
+ * Above `memory.high` the kernel stalls a process that cannot swap. Reservations (`memory.low`, `memory.min` and the soft limit
+ * of version 1) stop nobody, so they do not count.
+ */
+function limitOf({ version, read }: ControlGroup): number {
+  return version === 1
+    ? least(read('memory.limit_in_bytes'))
+    : least(read('memory.max'), read('memory.high'));
 }
 
-export function requestBytesMax(memory = memoryBytes()): number {
-  const share = Math.floor(spareBytes(memory) * REQUEST_SHARE);
-  return Math.max(REQUEST_BYTES_MIN, Math.min(REQUEST_BYTES_MAX, share));
+/** Version 1 also reports the limit of the groups that a container cannot see. */
+function inheritedLimitOf({ version, read }: ControlGroup): number {
+  const stat = version === 1 ? read('memory.stat') : '';
+  return least(/^hierarchical_memory_limit (\d+)/m.exec(stat)?.[1] ?? '');
 }
 
-/** The memory of all responses together. */
-export function responseBytesMax(memory = memoryBytes()): number {
-  return Math.floor(spareBytes(memory) * RESPONSE_SHARE);
-}
-
-/** The memory of all responses while the data is `freeBytes` below its limit. */
-export function responseBytesBeside(freeBytes: number, memory: number): number {
-  return (
-    RESPONSE_BYTES_MIN +
-    cacheBytes(RESPONSE_BYTES_KEPT_MAX, 1, memory) +
-    Math.floor(freeBytes * BORROWED_RESPONSE_SHARE)
+/** The smallest of the machine's memory and the limits of the process's control groups. */
+export function systemLimit(read = readSystemFile, machineBytes = totalmem()): Limit {
+  const groups = controlGroups('memory', read);
+  const own = groups.find((group) =>
+    group.read(group.version === 1 ? 'memory.limit_in_bytes' : 'memory.max'),
   );
+  const limits: Limit[] = [
+    { bytes: machineBytes, source: 'machine' },
+    ...groups.map(
+      (group): Limit => ({ bytes: limitOf(group), source: group === own ? 'cgroup' : 'parent-cgroup' }),
+    ),
+    { bytes: own === undefined ? machineBytes : inheritedLimitOf(own), source: 'parent-cgroup' },
+  ];
+  return limits.reduce((smallest, limit) => (limit.bytes < smallest.bytes ? limit : smallest));
 }
 
-/** The same for requests that have been received and wait. */
-export function waitingBytesBeside(freeBytes: number): number {
-  return WAITING_BYTES_MIN + Math.floor(freeBytes * BORROWED_WAITING_SHARE);
+/** `statedBytes` is the value of `--memory-limit`, which replaces what the system says. */
+export function readMemory(statedBytes?: number): Memory {
+  const limit: Limit = statedBytes === undefined ? systemLimit() : { bytes: statedBytes, source: 'flag' };
+  return { ...limit, heapBytes: heapLimitBytes() };
 }
 
-/** The size of a cache or buffer that has `bytesMax` if there is plenty of memory. `weight` is its relative claim. */
-export function cacheBytes(bytesMax: number, weight = 1, memory = memoryBytes()): number {
-  return Math.min(bytesMax, Math.floor(spareBytes(memory) * CACHE_SHARE * weight));
+/** The current plan of a process that counts no data, such as a proxy or a member that has not opened yet. */
+export function followPlan(statedBytes?: number): () => MemoryPlan {
+  let plan: MemoryPlan;
+  let readAt = Number.NEGATIVE_INFINITY;
+  return () => {
+    const now = performance.now();
+    if (now - readAt < READ_MS) return plan;
+    readAt = now;
+    plan = memoryPlan(readMemory(statedBytes));
+    return plan;
+  };
+}
+
+/** The resident memory that belongs to no file, from the text of `/proc/self/status`. It is 0 if the text does not say. */
+export function anonymousBytes(status = readSystemFile('/proc/self/status')): number {
+  return Number(/^RssAnon:\s+(\d+)/m.exec(status)?.[1] ?? 0) * 1024;
 }

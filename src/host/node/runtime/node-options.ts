@@ -1,4 +1,4 @@
-/** The options that Node.js was started with, on its command line and by its variable, as one text. */
+/** The options that Node.js was started with, as one text. Those of the command line come last, because they win. */
 export function nodeOptions(): string {
-  return [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' ');
+  return [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
 }

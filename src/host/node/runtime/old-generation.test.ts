@@ -17,7 +17,7 @@ function flagsSet(memoryBytes: number, nodeOptions: readonly string[] = []): str
       console.log(flag);
     };
     syncBuiltinESMExports();
-    (await import('${MODULE}')).widenOldGeneration(${memoryBytes});
+    (await import('${MODULE}')).paceOldGeneration(() => ${memoryBytes});
     globalThis.kept = new Array(12_000_000).fill(0);
     gc();
     await new Promise((resolve) => setTimeout(resolve, 100));`;
@@ -29,8 +29,15 @@ function flagsSet(memoryBytes: number, nodeOptions: readonly string[] = []): str
 
 test('the room is the same for all small heaps', () => {
   assert.deepEqual(
-    [4, 16, 32, 64, 100].map((mib) => growthPercent(mib * MIB)),
+    [4, 16, 32, 64, 100].map((mib) => growthPercent(mib * MIB, 1024 * MIB)),
     [300, 200, 100, 50, 0],
+  );
+});
+
+test('a heap grows into no more than half of the memory that is free', () => {
+  assert.deepEqual(
+    [4000, 2000, 200, 0].map((mib) => growthPercent(500 * MIB, mib * MIB)),
+    [0, 50, 20, 5],
   );
 });
 
@@ -39,7 +46,7 @@ test('a heap that has become large is left to V8 again', () => {
   assert.deepEqual([flags[0], flags.at(-1)], ['--heap-growing-percent=300', '--heap-growing-percent=0']);
 });
 
-test('with little memory, or a size chosen on the command line, nothing is changed', () => {
+test('with little memory, or a growth chosen on the command line, nothing is changed', () => {
   assert.deepEqual(flagsSet(512 * MIB), []);
-  assert.deepEqual(flagsSet(4096 * MIB, ['--max-old-space-size=500']), []);
+  assert.deepEqual(flagsSet(4096 * MIB, ['--heap-growing-percent=20']), []);
 });

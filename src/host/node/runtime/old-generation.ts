@@ -1,30 +1,41 @@
 /**
- * Lets a small heap grow further between two markings. V8 allows it about 10 MiB, buffers included, so a
- * member under load marked its heap every 40,000 log entries (docs/decisions/0003-young-generation.md).
+ * Sets how far the heap grows between two markings. V8 allows a small heap about 10 MiB, buffers included, so a member under
+ * load would mark it every 40,000 log entries. It allows a large one four times its size, whatever else is in the memory
+ * (docs/decisions/0003-young-generation.md).
  */
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { memoryBytes } from './memory-limit.js';
+import { anonymousBytes } from './memory-limit.js';
 import { nodeOptions } from './node-options.js';
 
 const ROOM_BYTES = 32 * 1024 * 1024;
-/** With less memory than this, saving memory matters more than saving CPU time. */
+/** With less memory than this, saving memory matters more than saving CPU time, and the memory guard collects. */
 const MEMORY_BYTES_MIN = 1024 ** 3;
 /** Below the minimum, V8 allows as much growth by itself. It never allows more than the maximum. */
 const PERCENT_MIN = 50;
 const PERCENT_MAX = 300;
+/** When memory is short, the heap may grow into half of what is free, within these limits. */
+const SHORT_PERCENT_MIN = 5;
+const SHORT_PERCENT_MAX = 50;
 
 /** By how much a heap may grow before it is marked again; 0 leaves it to V8. */
-export function growthPercent(heapBytes: number): number {
+export function growthPercent(heapBytes: number, freeBytes: number): number {
+  const fitting = Math.floor((100 * freeBytes) / 2 / heapBytes);
+  if (fitting < PERCENT_MAX) return Math.max(SHORT_PERCENT_MIN, Math.min(SHORT_PERCENT_MAX, fitting));
   const percent = Math.round((100 * ROOM_BYTES) / heapBytes);
   return percent < PERCENT_MIN ? 0 : Math.min(percent, PERCENT_MAX);
 }
 
-/** Takes effect for the life of the process, unless heap options were given at startup. */
-export function widenOldGeneration(memory = memoryBytes()): void {
-  if (memory < MEMORY_BYTES_MIN || /heap[-_]growing|old[-_]space/.test(nodeOptions())) return;
+/** Takes effect for the life of the process, unless the growth was set at startup. */
+export function paceOldGeneration(memoryBytes: () => number): void {
+  if (/heap[-_]growing/.test(nodeOptions())) return;
+  let percent = 0;
   const look = (): void => {
-    setFlagsFromString(`--heap-growing-percent=${growthPercent(getHeapStatistics().used_heap_size)}`);
+    const memory = memoryBytes();
+    const heapBytes = getHeapStatistics().used_heap_size;
+    const wanted = memory < MEMORY_BYTES_MIN ? 0 : growthPercent(heapBytes, memory - anonymousBytes());
+    if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`);
+    percent = wanted;
   };
   const collections = new PerformanceObserver((list) => {
     const entries = list.getEntries() as readonly { readonly detail?: { readonly kind?: number } }[];

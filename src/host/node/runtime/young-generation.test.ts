@@ -30,10 +30,10 @@ function largestHalf(prepare: string, nodeOptions: readonly string[] = []): numb
 test('the young generation grows to its bound and hardly further', () => {
   assert.ok(largestHalf('') >= 16 * MIB, 'without a bound it grows');
   // It may double once more before the process has had a turn to stop it.
-  const half = largestHalf(`boundYoungGeneration(${4 * MIB});`);
+  const half = largestHalf(`boundYoungGeneration(() => ${4 * MIB});`);
   assert.ok(half >= 4 * MIB && half <= 8 * MIB, `with a bound of 4 MiB it is ${half} bytes`);
 });
 
 test('a size that was chosen on the command line is kept', () => {
-  assert.ok(largestHalf(`boundYoungGeneration(${MIB});`, ['--max-semi-space-size=8']) >= 8 * MIB);
+  assert.ok(largestHalf(`boundYoungGeneration(() => ${MIB});`, ['--max-semi-space-size=8']) >= 8 * MIB);
 });

@@ -6,11 +6,7 @@
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
-import { memoryBytes } from './memory-limit.js';
 import { nodeOptions } from './node-options.js';
-
-export const YOUNG_HALF_BYTES = 8 * 1024 * 1024;
-const MEMORY_SHARE_MAX = 1 / 128;
 
 const GROW = '--semi-space-growth-factor=2';
 const STAY = '--semi-space-growth-factor=1';
@@ -27,15 +23,13 @@ export function youngHalfBytes(): number {
  * Lets each half grow to `bytes`, and further only within one event-loop iteration. A size given at startup
  * is left alone.
  */
-export function boundYoungGeneration(
-  bytes = Math.min(YOUNG_HALF_BYTES, memoryBytes() * MEMORY_SHARE_MAX),
-): void {
+export function boundYoungGeneration(bytes: () => number): void {
   setFlagsFromString(GROW);
   if (/semi[-_]space/.test(nodeOptions())) return;
   let mayGrow = true;
   // V8 also shrinks it when little happens, so that it may have to grow again.
   const look = (): void => {
-    const shouldGrow = youngHalfBytes() < bytes;
+    const shouldGrow = youngHalfBytes() < bytes();
     if (shouldGrow === mayGrow) return;
     mayGrow = shouldGrow;
     setFlagsFromString(shouldGrow ? GROW : STAY);

@@ -40,7 +40,7 @@ interface Accepting {
 
 async function accepting(bounds: {
   handshakeTimeoutMs?: number;
-  handshakesMax?: number;
+  handshakesMax?: () => number;
   hasSmallBuffers?: boolean;
 }): Promise<Accepting> {
   const rejections: Rejection[] = [];
@@ -95,7 +95,7 @@ test('a silent client is disconnected after a timeout, and reported', async () =
 });
 
 test('above the limit, the oldest pending handshake is dropped for a new one', async () => {
-  const { port, rejections, accepted, acceptor } = await accepting({ handshakesMax: 3 });
+  const { port, rejections, accepted, acceptor } = await accepting({ handshakesMax: () => 3 });
   const silent: Socket[] = [];
   for (let i = 0; i < 5; i++) {
     silent.push(await silentSocket(port));
@@ -120,7 +120,7 @@ test('above the limit, the oldest pending handshake is dropped for a new one', a
 });
 
 test('with small buffers, TLS begins with the first bytes, and failures before them are reported', async () => {
-  const { port, rejections, accepted } = await accepting({ hasSmallBuffers: true, handshakesMax: 1 });
+  const { port, rejections, accepted } = await accepting({ hasSmallBuffers: true, handshakesMax: () => 1 });
   const silent = await silentSocket(port);
   const leaving = await silentSocket(port);
   await eventually(() => silent.destroyed, { details: () => 'the oldest is dropped' });

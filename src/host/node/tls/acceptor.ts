@@ -8,12 +8,11 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { must } from '../../../base/stdx/index.js';
 import { addressOf } from '../net/socket-address.js';
-import { memoryBytes } from '../runtime/memory-limit.js';
 import { type AlternativeNames, alternativeNames, commonNameOf } from './certificate-names.js';
 import { exclusionOf, foreignAddress, revocationOf } from './client-checks.js';
 import { canonicalAddress } from './general-names.js';
 import { handshakeErrorText } from './go-errors.js';
-import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS, handshakesMaxFor } from './limits.js';
+import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS } from './limits.js';
 import { closeWith } from './rejection.js';
 import type { ReloadingFiles, TlsMaterial } from './reloading-files.js';
 import { asksForCertificate } from './settings.js';
@@ -40,9 +39,10 @@ export interface TlsAcceptorOptions {
    * costs up to 0.2 ms of CPU time per megabyte received.
    */
   readonly hasSmallBuffers?: boolean;
-  /** Default: {@link HANDSHAKE_TIMEOUT_MS} and {@link HANDSHAKES_MAX}. */
+  /** Default: {@link HANDSHAKE_TIMEOUT_MS}. */
   readonly handshakeTimeoutMs?: number;
-  readonly handshakesMax?: number;
+  /** By default there is no limit. */
+  readonly handshakesMax?: (() => number) | undefined;
 }
 
 /** `certifiedName` is the common name of the certificate that was asked for, if client certificates are. */
@@ -65,7 +65,6 @@ export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
   readonly #onSecure: OnSecure;
   readonly #asks: boolean;
-  readonly #handshakesMax: number;
   /** Oldest first. */
   readonly #handshakes = new Set<Handshake>();
   /** Connections that wait for the check of the files. */
@@ -76,7 +75,6 @@ export class TlsAcceptor {
     this.#options = options;
     this.#onSecure = onSecure;
     this.#asks = asksForCertificate(options.files.settings);
-    this.#handshakesMax = options.handshakesMax ?? handshakesMaxFor(memoryBytes());
     this.#checks = setInterval(() => void options.files.refresh(), FILES_CHECK_INTERVAL_MS).unref();
   }
 
@@ -93,9 +91,9 @@ export class TlsAcceptor {
   }
 
   #admit(raw: Socket, remoteAddress: string): void {
-    const { files, handshakeTimeoutMs, hasSmallBuffers } = this.#options;
+    const { files, handshakeTimeoutMs, handshakesMax, hasSmallBuffers } = this.#options;
     const material = files.current();
-    if (this.#handshakes.size >= this.#handshakesMax) this.#dropOldest();
+    if (handshakesMax !== undefined && this.#handshakes.size >= handshakesMax()) this.#dropOldest();
     const host = raw.remoteAddress;
     const late = setTimeout(
       () => this.#reject(handshake, 'i/o timeout'),

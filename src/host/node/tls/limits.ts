@@ -1,4 +1,5 @@
 /** Limits on connections before their certificate is checked. */
+import type { MemoryPlan } from '../../../base/memory/index.js';
 
 /** etcd's bound for a handshake; an honest one takes milliseconds. */
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -7,11 +8,9 @@ export const HANDSHAKE_TIMEOUT_MS = 10_000;
  * The most concurrent handshakes at one address. The oldest is dropped first, so that silent connections cannot keep others
  * out. That also drops honest ones in a crowd, whose retries make it worse, so the limit is as high as memory allows.
  */
-export function handshakesMaxFor(memoryBytes: number): number {
-  return Math.max(HANDSHAKES_MIN, Math.floor((memoryBytes * HANDSHAKE_SHARE) / HANDSHAKE_BYTES));
+export function handshakesMaxFor({ handshakeBytes }: MemoryPlan): number {
+  return Math.floor(handshakeBytes / HANDSHAKE_BYTES);
 }
-const HANDSHAKES_MIN = 1000;
-const HANDSHAKE_SHARE = 1 / 8;
 /** What OpenSSL holds for each. */
 const HANDSHAKE_BYTES = 50_000;
 

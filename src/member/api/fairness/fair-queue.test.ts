@@ -12,7 +12,7 @@ function setUp({ bytesMax = Number.POSITIVE_INFINITY, bytesNow = () => Number.PO
   const queue = new FairQueue({
     clock: fixture.clock,
     shares,
-    bytesMax,
+    bytesMax: () => bytesMax,
     bytesNow,
     waitMsMax: 3000,
     standstillMsMax: 1000,

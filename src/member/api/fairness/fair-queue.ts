@@ -20,7 +20,7 @@ export interface FairQueueOptions {
   readonly clock: Clock;
   readonly shares: Shares;
   /** Above this, the newest request of the client with most bytes waiting is refused. */
-  readonly bytesMax: number;
+  readonly bytesMax: () => number;
   /** Lowers that limit while memory is needed elsewhere. */
   readonly bytesNow?: (() => number) | undefined;
   /** A request is refused when its client has not been served for this long, or nobody for the second time. */
@@ -85,7 +85,8 @@ export class FairQueue<T extends Waiting = Waiting> {
     line.entries.push(entry);
     this.#account(line, entry, 1);
     this.#options.shares.noteDelayed(share);
-    const { bytesMax, bytesNow } = this.#options;
+    const { bytesNow } = this.#options;
+    const bytesMax = this.#options.bytesMax();
     // If the limit has shrunk, those that wait already may stay.
     const limit = Math.min(bytesMax, Math.max(bytesNow?.() ?? bytesMax, this.#bytes - entry.bytes));
     while (this.#bytes > limit) this.#shed(line);
@@ -150,7 +151,7 @@ export class FairQueue<T extends Waiting = Waiting> {
   /** The intake forgets a request when its call is cancelled, so the queue must not keep many of those. */
   #sweep(addedBytes: number): void {
     this.#unsweptBytes += addedBytes;
-    if (this.#unsweptBytes < this.#options.bytesMax * UNSWEPT_SHARE) return;
+    if (this.#unsweptBytes < this.#options.bytesMax() * UNSWEPT_SHARE) return;
     this.#unsweptBytes = 0;
     for (const line of this.#lines.values()) {
       const ended = line.entries.filter((entry) => entry?.item.call.finished === true);

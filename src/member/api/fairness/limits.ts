@@ -55,8 +55,6 @@ export const QUANTUM_COST = 250;
 export const WAITING_CALL_BYTES = 512;
 /** A queue drops its cancelled requests whenever large ones of this share of its size have been added. */
 export const UNSWEPT_SHARE = 1 / 4;
-/** The least room for waiting writes: several hundred connections may each send their first window of 64 KiB. */
-export const WAITING_WRITE_BYTES_MIN = 36 * 1024 * 1024;
 /** A waiting request is refused if its client has not been served for this long. */
 export const WRITE_WAIT_MS_MAX = 30_000;
 export const READ_WAIT_MS_MAX = 10_000;

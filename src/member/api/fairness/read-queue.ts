@@ -47,7 +47,7 @@ export interface ReadQueueParts {
   readonly clock: Clock;
   readonly shares: Shares;
   readonly room: Pick<ResponseBudget, 'waitingCount' | 'isLargest'>;
-  readonly requestBytesMax: number;
+  readonly requestBytesMax: () => number;
 }
 
 export class ReadQueue {
@@ -73,7 +73,7 @@ export class ReadQueue {
     const options = {
       clock,
       shares,
-      bytesMax: requestBytesMax / 2,
+      bytesMax: () => requestBytesMax() / 2,
       waitMsMax: READ_WAIT_MS_MAX,
     };
     this.#keys = new FairQueue(options);

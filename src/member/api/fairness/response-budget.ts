@@ -27,7 +27,7 @@ export interface ResponseBudgetParts {
   readonly shares: Shares;
   readonly unsent: UnsentBytes;
   readonly bytesMax: () => number;
-  readonly requestBytesMax: number;
+  readonly requestBytesMax: () => number;
 }
 
 /** A call that waits until it can {@link ResponseBudget.claim} so many bytes. It has them when it runs. */

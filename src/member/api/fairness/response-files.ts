@@ -24,8 +24,8 @@ export interface ResponseFilesParts {
   readonly shares: Shares;
   readonly disk: TemporaryFiles;
   /** The limit of all files together. */
-  readonly bytesMax: number;
-  readonly requestBytesMax: number;
+  readonly bytesMax: () => number;
+  readonly requestBytesMax: () => number;
 }
 
 export interface FileTerms {
@@ -112,7 +112,6 @@ interface WaitingForRoom extends Waiting {
 }
 
 export class ResponseFiles {
-  readonly bytesMax: number;
   usedBytes = 0;
   readonly #parts: ResponseFilesParts;
   readonly #open = new Set<ResponseFile>();
@@ -128,8 +127,11 @@ export class ResponseFiles {
   constructor(parts: ResponseFilesParts) {
     const { clock, shares, requestBytesMax: bytesMax } = parts;
     this.#parts = parts;
-    this.bytesMax = parts.bytesMax;
     this.#queue = new FairQueue({ clock, shares, bytesMax, waitMsMax: READ_WAIT_MS_MAX });
+  }
+
+  get bytesMax(): number {
+    return this.#parts.bytesMax();
   }
 
   get waitingCount(): number {

@@ -2,6 +2,7 @@
  * Shares a member fairly among its clients, and bounds the memory that they can make it hold
  * (docs/decisions/0013-fair-shares.md). Raft's messages, lease renewals and health checks pass none of these gates.
  */
+import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
 import type { Clock, TemporaryFiles } from '../../../base/platform/index.js';
 import type { PieceFile } from '../../../base/stdx/index.js';
 import { Intake, type ServerCall, UnsentBytes } from '../../../rpc/transport/index.js';
@@ -13,20 +14,6 @@ import { ResponseBudget } from './response-budget.js';
 import { countingFile, ResponseFile, ResponseFiles } from './response-files.js';
 import { Shares } from './shares.js';
 import { type LeaderView, WriteGate } from './write-gate.js';
-
-/** By default memory is not limited. */
-export interface TrafficLimits {
-  /** The most bytes of requests that may wait in each queue. */
-  readonly requestBytesMax?: number;
-  /** The most bytes of all responses together in memory. */
-  readonly responseBytesMax?: number;
-  /** A lower limit that may change. It is asked for each response, so it must be cheap. */
-  readonly responseBytesNow?: (() => number) | undefined;
-  /** The same for the writes that wait, and for what clients have sent before their turn. */
-  readonly waitingBytesNow?: (() => number) | undefined;
-  /** Where responses go when memory is short, and the most bytes of all of them there. */
-  readonly files?: { readonly disk: TemporaryFiles; readonly bytesMax: number } | undefined;
-}
 
 /** The response to a transaction may be held this many times while it is built. */
 export const TXN_COPIES = 3;
@@ -42,36 +29,49 @@ export class Traffic {
   readonly intake: Intake;
   /** Undefined without a disk. */
   readonly files: ResponseFiles | undefined;
-  /** {@link txnBytesMax} at its highest. It limits a write that is being applied, which was admitted under an earlier limit. */
-  readonly appliedBytesMax: number;
-  /** The most compares and operations of a transaction, with those that are nested. */
-  readonly txnItemsMax: number;
+  readonly #plan: () => MemoryPlan;
 
-  constructor(member: LeaderView & { readonly clock: Clock }, limits: TrafficLimits = {}) {
-    const { requestBytesMax = Number.POSITIVE_INFINITY, responseBytesMax = Number.POSITIVE_INFINITY } =
-      limits;
-    const parts = { clock: member.clock, shares: this.shares, requestBytesMax };
-    const bytesMax = limits.responseBytesNow ?? (() => responseBytesMax);
-    this.room = new ResponseBudget({ ...parts, unsent: this.unsent, bytesMax });
-    this.files = limits.files && new ResponseFiles({ ...parts, ...limits.files });
-    // A large request counts until it is answered, so this has room for those that arrive and for those that wait.
-    const intakeBytes = requestBytesMax * 1.5;
+  /** `plan` is asked for each request, so it must be cheap. Responses go to `disk` when memory is short. */
+  constructor(
+    member: LeaderView & { readonly clock: Clock },
+    plan = (): MemoryPlan => UNLIMITED_PLAN,
+    disk?: TemporaryFiles,
+  ) {
+    this.#plan = plan;
+    const parts = { clock: member.clock, shares: this.shares, requestBytesMax: () => plan().queueBytes };
+    const waitingBytesNow = (): number => plan().waitingBytes;
+    this.room = new ResponseBudget({ ...parts, unsent: this.unsent, bytesMax: () => plan().responseBytes });
+    this.files = disk && new ResponseFiles({ ...parts, disk, bytesMax: () => plan().responseFileBytes });
     this.intake = new Intake({
       clock: member.clock,
-      bytesMax: intakeBytes,
-      overdraftBytesNow: limits.waitingBytesNow,
+      get bytesMax(): number {
+        return plan().intakeBytes;
+      },
+      get overdraftBytes(): number {
+        return plan().waitingBytesMax;
+      },
+      overdraftBytesNow: waitingBytesNow,
       refusal: Reason.TOO_MANY_REQUESTS,
       outage: () => (member.hasLeader ? undefined : Reason.TIMEOUT),
     });
     this.reads = new ReadQueue({ ...parts, room: this.room });
     this.writes = new WriteGate({
       ...parts,
-      waitingBytesNow: limits.waitingBytesNow,
+      waitingBytesMax: () => plan().waitingBytesMax,
+      waitingBytesNow,
       room: this.room,
       member,
     });
-    this.appliedBytesMax = largestResponse(responseBytesMax, TXN_COPIES);
-    this.txnItemsMax = this.appliedBytesMax / TXN_ITEM_BYTES;
+  }
+
+  /** {@link txnBytesMax} at its highest. It limits a write that is being applied, which was admitted under an earlier limit. */
+  get appliedBytesMax(): number {
+    return largestResponse(this.#plan().responseBytesMax, TXN_COPIES);
+  }
+
+  /** The most compares and operations of a transaction, with those that are nested. */
+  get txnItemsMax(): number {
+    return Math.min(this.appliedBytesMax, this.#plan().txnHeapBytes) / TXN_ITEM_BYTES;
   }
 
   /** The most memory that the response to a range or a watch may hold. */

@@ -13,7 +13,6 @@ import {
   LIGHT_WRITE_LOAD_MAX,
   PROTECTED_LATENCY_SHARE,
   PROTECTED_WRITE_LOAD_MIN,
-  WAITING_WRITE_BYTES_MIN,
   WRITE_LATENCY_MS_MAX,
   WRITE_LOAD_MAX,
   WRITE_STANDSTILL_MS_MAX,
@@ -34,8 +33,10 @@ export interface WriteGateParts {
   readonly shares: Shares;
   readonly room: ResponseBudget;
   /** The most bytes of requests that may wait, if that is above the minimum. Half as many may be in progress. */
-  readonly requestBytesMax: number;
-  readonly waitingBytesNow?: (() => number) | undefined;
+  readonly requestBytesMax: () => number;
+  /** The limit of the waiting writes, at most and now. */
+  readonly waitingBytesMax: () => number;
+  readonly waitingBytesNow: () => number;
   readonly member: LeaderView;
 }
 
@@ -81,7 +82,6 @@ class Passed implements Waiter {
 export class WriteGate {
   readonly #parts: WriteGateParts;
   readonly #queue: FairQueue;
-  readonly #loadMax: number;
   /** The wide limit, which shrinks while writes are slow, and the narrow one. */
   #wide: number;
   #narrow = PROTECTED_WRITE_LOAD_MIN;
@@ -94,10 +94,9 @@ export class WriteGate {
   #isScheduled = false;
 
   constructor(parts: WriteGateParts) {
-    const { clock, shares, requestBytesMax: bytesMax } = parts;
+    const { clock, shares } = parts;
     this.#parts = parts;
     this.#term = parts.member.term;
-    this.#loadMax = Math.min(WRITE_LOAD_MAX, bytesMax / 2 / WRITTEN_BYTES_PER_COST);
     this.#wide = this.#loadMax;
     // Without a leader another member may do better, and this error makes clients try one.
     const lateRefusal = () => (parts.member.hasLeader ? Reason.TOO_MANY_REQUESTS : Reason.TIMEOUT);
@@ -105,11 +104,15 @@ export class WriteGate {
     this.#queue = new FairQueue({
       clock,
       shares,
-      bytesMax: Math.max(bytesMax, WAITING_WRITE_BYTES_MIN),
+      bytesMax: parts.waitingBytesMax,
       bytesNow: parts.waitingBytesNow,
       onCheck: () => this.#noteTerm(),
       ...waiting,
     });
+  }
+
+  get #loadMax(): number {
+    return Math.min(WRITE_LOAD_MAX, this.#parts.requestBytesMax() / 2 / WRITTEN_BYTES_PER_COST);
   }
 
   get waitingCount(): number {

@@ -24,7 +24,7 @@ export interface RequestLimits {
   /** Accounts for all incoming requests, including gRPC's. By default each request is limited separately. */
   readonly intake?: Intake;
   /** The most compares and operations of a transaction. */
-  readonly txnItemsMax?: number;
+  readonly txnItemsMax?: () => number;
 }
 
 export class JsonRequests implements BodyReader {
@@ -52,7 +52,7 @@ export class JsonRequests implements BodyReader {
     { maxRecvMessageBytes: messageBytesMax, intake, txnItemsMax }: RequestLimits,
     refuse: (code: number, message: string) => void,
   ) {
-    this.#itemsMax = txnItemsMax;
+    this.#itemsMax = txnItemsMax?.();
     this.#intake = intake;
     this.#call = call;
     this.#method = method;

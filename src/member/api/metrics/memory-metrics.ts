@@ -1,11 +1,10 @@
 /** The metrics of the memory that a member's data needs, which etcd does not have. */
-import { type MemoryBudget, memoryNeededFor } from '../../server/index.js';
+import { memoryNeededFor } from '../../../base/memory/index.js';
+import type { MemoryBudget } from '../../server/index.js';
 import type { Exposition } from './exposition.js';
 
-export function writeMemoryMetrics(
-  out: Exposition,
-  { dataBytes, usedBytes, limitBytes, memoryBytes }: MemoryBudget,
-): void {
+export function writeMemoryMetrics(out: Exposition, budget: MemoryBudget): void {
+  const { dataBytes, usedBytes, limitBytes, memoryBytes, plan, reading } = budget;
   out.gauge(
     'quoin_data_memory_bytes',
     'The memory of keys, revisions and leases, with the room to delete all keys.',
@@ -16,11 +15,32 @@ export function writeMemoryMetrics(
     'The value of quoin_data_memory_bytes above which a voter raises NOSPACE.',
     limitBytes,
   );
-  out.gauge('quoin_watcher_memory_bytes', 'The memory of the watchers.', usedBytes - dataBytes);
-  out.gauge('quoin_memory_bytes', 'The memory of the container, or else of the machine.', memoryBytes);
+  out.gauge('quoin_watcher_memory_bytes', 'The memory of the watchers.', budget.watchers.watcherBytes);
+  out.gauge(
+    'quoin_connection_memory_bytes',
+    "The memory of the clients' connections and open-ended calls.",
+    budget.connectionBytes,
+  );
+  out.gauge('quoin_memory_bytes', 'The memory with which the member plans.', memoryBytes);
+  out.series(
+    'quoin_memory_source',
+    'gauge',
+    'Where quoin_memory_bytes comes from: "flag", "cgroup", "parent-cgroup" or "machine".',
+    reading === undefined ? [] : [[{ source: reading.source }, 1]],
+  );
+  out.gauge(
+    'quoin_heap_limit_bytes',
+    'The limit of the JavaScript heap, which is fixed at the start.',
+    plan.heapBytes,
+  );
+  out.gauge(
+    'quoin_heap_needed_bytes',
+    'The heap with which the member would hold its leases, watchers and connections without a warning.',
+    budget.heapNeededBytes,
+  );
   out.gauge(
     'quoin_memory_needed_bytes',
-    'The memory with which the member would hold its data and watchers without a warning.',
+    'The memory with which the member would hold its data, watchers and connections without a warning.',
     memoryNeededFor(usedBytes),
   );
 }

@@ -1,12 +1,13 @@
 /**
  * Tracks calls that last as long as their clients want: watches, keep-alives, and waits for a lock or an election. A
  * shutdown cannot wait for them, so it ends them. etcd lets them run for its grace period of 7 s and then disconnects.
- * Either way clients get UNAVAILABLE and continue with another member.
+ * Either way clients get UNAVAILABLE and continue with another member. A client can leak such calls, so they count against the
+ * memory.
  */
 
 import { must } from '../../../base/stdx/index.js';
 import type { MethodHandler, ServerCall, ServiceTable } from '../../../rpc/transport/index.js';
-import { Reason } from '../../../rpc/wire/index.js';
+import { Reason, type Refusal } from '../../../rpc/wire/index.js';
 import { refuse } from './context.js';
 
 export const OPEN_ENDED_METHODS: readonly string[] = [
@@ -20,11 +21,26 @@ export const OPEN_ENDED_METHODS: readonly string[] = [
 
 /** Finished calls are pruned when this many are tracked, or twice as many as survived the last pruning. */
 const FORGET_AT_MIN = 64;
+/** A recount checks this many calls, and the next one goes on from there. */
+const RECOUNTED_MAX = 2000;
+/** What an idle call adds to the RSS, in the transport and in its service. */
+const CALL_BYTES = 3000;
 
 export class OpenEndedCalls {
   readonly #calls = new Set<ServerCall>();
   #forgetAt = FORGET_AT_MIN;
   #isOver = false;
+  #recounted = this.#calls.values();
+  readonly #hasRoom: (bytes: number) => boolean;
+
+  /** `hasRoom` is asked before each new call. */
+  constructor(hasRoom: (bytes: number) => boolean = () => true) {
+    this.#hasRoom = hasRoom;
+  }
+
+  get bytes(): number {
+    return this.#calls.size * CALL_BYTES;
+  }
 
   /** The number of open calls, plus a limited number of finished ones. */
   get rememberedCount(): number {
@@ -43,14 +59,36 @@ export class OpenEndedCalls {
   /** Ends all open calls, and every call that begins afterwards. */
   end(): void {
     this.#isOver = true;
-    const calls = [...this.#calls];
-    this.#calls.clear();
+    this.#end([...this.#calls], Reason.STOPPED);
+  }
+
+  /** Forgets some of the calls that have finished. */
+  recount(): void {
+    for (let i = 0; i < RECOUNTED_MAX; i++) {
+      const next = this.#recounted.next();
+      if (next.done === true) {
+        this.#recounted = this.#calls.values();
+        return;
+      }
+      if (next.value.finished) this.#calls.delete(next.value);
+    }
+  }
+
+  /** Ends the newest calls. */
+  shed(bytes: number): void {
+    const keptCount = Math.max(0, this.#calls.size - Math.ceil(bytes / CALL_BYTES));
+    this.#forgetEnded();
+    this.#end([...this.#calls].slice(keptCount), Reason.TOO_MANY_REQUESTS);
+  }
+
+  #end(calls: readonly ServerCall[], reason: Refusal): void {
     for (const call of calls) {
+      this.#calls.delete(call);
       if (call.finished) continue;
       // A service is not normally notified when its call is finished, but it did not finish this one itself.
       const { onCancel } = call;
       call.onCancel = undefined;
-      refuse(call, Reason.STOPPED);
+      refuse(call, reason);
       onCancel?.();
     }
   }
@@ -68,17 +106,19 @@ export class OpenEndedCalls {
   }
 
   #isTaken(call: ServerCall): boolean {
-    if (this.#isOver) {
-      refuse(call, Reason.STOPPED);
+    if (this.#calls.size >= this.#forgetAt) this.#forgetEnded();
+    if (this.#isOver || !this.#hasRoom(CALL_BYTES)) {
+      refuse(call, this.#isOver ? Reason.STOPPED : Reason.TOO_MANY_REQUESTS);
       return false;
     }
-    if (this.#calls.size >= this.#forgetAt) this.#forgetEnded();
     this.#calls.add(call);
     return true;
   }
 
   #forgetEnded(): void {
     for (const call of this.#calls) if (call.finished) this.#calls.delete(call);
+    // An iterator that is not advanced keeps the set's former tables alive.
+    this.#recounted = this.#calls.values();
     this.#forgetAt = Math.max(FORGET_AT_MIN, 2 * this.#calls.size);
   }
 }

@@ -40,7 +40,13 @@ export class Source {
     this.writer = member.options.memberId.toString(16);
     this.#leaseTtlMin = leaseTtlMin(member.options);
     this.#background = new BackgroundWork(clock, member.maintenance.pacing.paceOf('backup'));
-    const parts = { clock, rules: () => this.#currentRules(), bytesMax: bufferBytes };
+    const parts = {
+      clock,
+      rules: () => this.#currentRules(),
+      get bytesMax(): number {
+        return Math.min(bufferBytes, member.guard.memory.plan.backupBytes);
+      },
+    };
     const recorder = new Recorder(parts, machine.appliedIndex, machine.store.revision);
     this.recorder = recorder;
     const { protocol } = machine;

@@ -26,7 +26,7 @@ function entries(from: number, to: number, bytes = 10): Entry[] {
   }));
 }
 
-function setUp(last: number, bufferBytesMax?: number) {
+function setUp(last: number, logBytes = Number.POSITIVE_INFINITY) {
   const log = new MemoryStorage();
   log.append(entries(1, last));
   const calls: string[] = [];
@@ -49,7 +49,7 @@ function setUp(last: number, bufferBytesMax?: number) {
     () => followers.have,
     () => {},
     () => followers.stateBytes,
-    bufferBytesMax,
+    () => ({ logBytes, followerLogBytes: 4 * logBytes }),
   );
   const durable = (index: number, confState = ALONE): void =>
     retention.noteDurable({ index, term: 1, confState });

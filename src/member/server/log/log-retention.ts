@@ -3,15 +3,11 @@
  * Entries are released once their effects are durable in the backend.
  */
 
+import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
 import { assert } from '../../../base/stdx/index.js';
 import type { Entry, MemoryStorage } from '../../../raft/index.js';
 import type { SnapshotMarker, Wal } from '../../../store/storage/index.js';
-import {
-  FOLLOWER_LOG_BUFFERS,
-  FOLLOWER_LOG_BYTES_MAX,
-  FOLLOWER_LOG_SHARE_MAX,
-  LOG_BYTES_MAX,
-} from '../limits.js';
+import { FOLLOWER_LOG_BYTES_MAX, FOLLOWER_LOG_SHARE_MAX, LOG_BYTES_MAX } from '../limits.js';
 
 /** The bytes between two milestones, which is the precision of the memory accounting. */
 const MILE_BYTES = 64 * 1024;
@@ -26,8 +22,7 @@ export class LogRetention {
   readonly #wal: Pick<Wal, 'saveSnapshotMarker' | 'releaseTo'>;
   readonly #options: RetentionOptions;
   readonly #followersHave: () => number;
-  readonly #bytesMax: number;
-  readonly #followerBytesMax: number;
+  readonly #plan: () => Pick<MemoryPlan, 'logBytes' | 'followerLogBytes'>;
   readonly #stateBytes: () => number;
   readonly #onCut: (index: number, compactIndex: number) => void;
   /** The bytes of entries applied since the log was last compacted. */
@@ -46,7 +41,7 @@ export class LogRetention {
   /**
    * `followersHave` returns the index up to which every reachable follower has the log, or Infinity without followers.
    * `onCut` reports that a restart needs no entry up to `index` and that memory holds none up to `compactIndex`.
-   * `stateBytes` returns the size of a snapshot. For `bufferBytesMax` see `MemberOptions`.
+   * `stateBytes` returns the size of a snapshot. `plan` lowers the limits if memory is short.
    */
   constructor(
     log: MemoryStorage,
@@ -55,10 +50,9 @@ export class LogRetention {
     followersHave: () => number,
     onCut: (index: number, compactIndex: number) => void = () => {},
     stateBytes: () => number = () => 0,
-    bufferBytesMax = Number.POSITIVE_INFINITY,
+    plan: () => Pick<MemoryPlan, 'logBytes' | 'followerLogBytes'> = () => UNLIMITED_PLAN,
   ) {
-    this.#bytesMax = Math.min(LOG_BYTES_MAX, bufferBytesMax);
-    this.#followerBytesMax = bufferBytesMax * FOLLOWER_LOG_BUFFERS;
+    this.#plan = plan;
     this.#stateBytes = stateBytes;
     this.#onCut = onCut;
     this.#log = log;
@@ -67,6 +61,10 @@ export class LogRetention {
     this.#followersHave = followersHave;
     this.#markedIndex = log.firstIndex() - 1;
     this.#milestones = [{ index: this.#markedIndex, totalBytes: 0 }];
+  }
+
+  get #bytesMax(): number {
+    return Math.min(LOG_BYTES_MAX, this.#plan().logBytes);
   }
 
   /** Bytes of applied entries that are kept in memory, to the nearest milestone. */
@@ -148,7 +146,7 @@ export class LogRetention {
     const cut = Math.min(index, Math.max(wanted, this.#firstCutWithin(this.#bytesMax)));
     const lacking = this.#followersHave();
     const wantedBytes = Math.max(FOLLOWER_LOG_BYTES_MAX, this.#stateBytes() * FOLLOWER_LOG_SHARE_MAX);
-    const followerBytes = Math.min(wantedBytes, this.#followerBytesMax);
+    const followerBytes = Math.min(wantedBytes, this.#plan().followerLogBytes);
     return lacking < cut ? Math.min(cut, Math.max(lacking, this.#firstCutWithin(followerBytes))) : cut;
   }
 

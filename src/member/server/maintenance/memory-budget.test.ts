@@ -1,43 +1,37 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { dataBytesMax, MemoryBudget, memoryNeededFor } from './memory-budget.js';
+import { MemoryBudget } from './memory-budget.js';
 
 const MIB = 2 ** 20;
 
 /** A member of 256 MiB, whose data may take 100 MiB. */
-function smallMember() {
+function smallMember(heapBytes = 256 * MIB) {
   const clock = new ManualClock();
   const store = { neededBytes: 0, lingeringBytes: 0, compactedRevision: 1, finishedCompactRevision: 1 };
   const lessor = { count: 0, attachedCount: 0 };
-  const machine = { memory: 256 * MIB };
+  const machine = { memory: 256 * MIB, resizes: 0 };
   const warnings: unknown[] = [];
   const sink = { log: (_level: string, _message: string, fields: unknown) => void warnings.push(fields) };
   const watchers = { watcherBytes: 0, shed: (bytes: number) => void (watchers.watcherBytes -= bytes) };
+  const connections = { bytes: 0, heapBytes: 0, shed: (bytes: number) => void (connections.bytes -= bytes) };
   const budget = new MemoryBudget({
     store,
     lessor,
     watchers,
     clock,
     sink,
-    memoryBytes: () => machine.memory,
+    connections,
+    readMemory: () => ({ bytes: machine.memory, heapBytes, source: 'cgroup' }),
+    onResize: () => machine.resizes++,
   });
   const isFullAt = (mebibytes: number): boolean => {
     store.neededBytes = mebibytes * MIB;
     budget.update();
     return budget.isFull;
   };
-  return { budget, clock, store, lessor, watchers, machine, warnings, isFullAt };
+  return { budget, clock, store, lessor, watchers, connections, machine, warnings, isFullAt };
 }
-
-test('the advised memory is the least step that holds the data without a warning', () => {
-  for (let data = 60 * MIB; data < 100_000 * MIB; data *= 1.07) {
-    const memory = memoryNeededFor(data);
-    assert.ok(data <= dataBytesMax(memory) * 0.75 + 1, `${data}`);
-    assert.ok(memory === 256 * MIB || data > dataBytesMax(memory - 64 * MIB) * 0.75, `${data}`);
-  }
-  assert.equal(dataBytesMax(128 * MIB), 32 * MIB);
-});
 
 test('a member warns well before it is full, and seldom', () => {
   const { isFullAt, warnings, clock } = smallMember();
@@ -74,6 +68,45 @@ test('a container that is enlarged has room at once', () => {
   assert.equal(isFullAt(101), false);
 });
 
+test('every budget follows a resize, but not beyond the heap', () => {
+  const { budget, clock, machine } = smallMember();
+  const before = budget.plan;
+  machine.memory = 4096 * MIB;
+  clock.advance(10_000);
+  budget.update();
+  assert.ok(budget.plan.responseBytes > 1024 * MIB && budget.plan.recordCacheBytes > before.recordCacheBytes);
+  assert.deepEqual([budget.plan.leaseBytes < 256 * MIB, machine.resizes], [true, 1]);
+});
+
+test('in a small heap, leases fill the member and watchers are refused long before the memory is used', () => {
+  const { budget, isFullAt, lessor, watchers, warnings } = smallMember(112 * MIB);
+  lessor.count = 90_000;
+  assert.deepEqual([isFullAt(10), budget.hasRoomFor('watchers', 1000)], [false, true]);
+  assert.match(JSON.stringify(warnings), /"heap-limit":"112 MiB","heap-needed":"126 MiB"/);
+  watchers.watcherBytes = 30 * MIB;
+  assert.deepEqual([isFullAt(10), budget.hasRoomFor('watchers', 1000)], [false, false]);
+  assert.equal(Math.round(watchers.watcherBytes / MIB), 15);
+  lessor.count = 100_000;
+  assert.deepEqual([isFullAt(10), budget.dataBytes > budget.limitBytes], [true, true]);
+});
+
+test('leaked watchers leave room for connections, and the largest holder gives way to the data', () => {
+  const { budget, isFullAt, watchers, connections } = smallMember();
+  Object.assign(connections, { bytes: 90 * MIB, heapBytes: 20 * MIB });
+  watchers.watcherBytes = 32 * MIB;
+  isFullAt(0);
+  assert.deepEqual(
+    [budget.hasRoomFor('watchers', 1000), budget.hasRoomFor('connections', 1000)],
+    [false, true],
+  );
+  const sizesAt = (data: number) => [
+    isFullAt(data),
+    ...[watchers.watcherBytes, connections.bytes].map((n) => Math.round(n / MIB)),
+  ];
+  assert.deepEqual(sizesAt(40), [false, 32, 59]);
+  assert.deepEqual(sizesAt(99), [false, 22, 10]);
+});
+
 test('leases count', () => {
   const { isFullAt, lessor } = smallMember();
   lessor.count = 300_000;
@@ -85,7 +118,7 @@ test('watchers raise no alarm: new ones are refused, and then old ones cancelled
   watchers.watcherBytes = 100 * MIB;
   const stateAt = (mebibytes: number) => [
     isFullAt(mebibytes),
-    budget.hasRoomForWatcher(1000),
+    budget.hasRoomFor('watchers', 1000),
     Math.round(watchers.watcherBytes / MIB),
   ];
   assert.deepEqual(stateAt(20), [false, true, 100]);

@@ -14,13 +14,13 @@ import type { MemberCounters } from '../member-counters.js';
 import { BackendFlusher } from './backend-flusher.js';
 import { type CompactionContinuation, Compactor, type CompactorOptions } from './compactor.js';
 import { MaintenanceLog, type MaintenanceLogParts } from './maintenance-log.js';
+import type { MemoryBudget } from './memory-budget.js';
 import type { Pacing } from './pacing.js';
 
 export interface StateMaintenanceOptions extends RetentionOptions, CompactorOptions {
   readonly backendBatchMs: number;
   readonly backendTrickleMs?: number | undefined;
   readonly backendBatchLimit: number;
-  readonly bufferBytesMax?: number | undefined;
   readonly retention?: RetentionOptions;
 }
 
@@ -30,6 +30,7 @@ export interface MaintenanceParts extends MaintenanceLogParts {
   readonly wal: MarkedLog & Pick<Wal, 'changeProtocol'>;
   readonly counters: MemberCounters;
   readonly pacing: Pacing;
+  readonly memory: Pick<MemoryBudget, 'plan'>;
   readonly history?: MemberHistory | undefined;
 }
 
@@ -74,13 +75,15 @@ export class StateMaintenance {
       () => owner.followersHave(),
       (index, compactIndex) => maintenanceLog.logCut(index, compactIndex),
       () => machine.store.sizeBytes,
-      options.bufferBytesMax,
+      () => parts.memory.plan,
     );
     const flush = {
       batchLimit: options.backendBatchLimit,
       batchMs: options.backendBatchMs,
       trickleMs: options.backendTrickleMs,
-      backlogBytesMax: options.bufferBytesMax,
+      get backlogBytesMax(): number {
+        return parts.memory.plan.backlogBytes;
+      },
     };
     this.#flusher = new BackendFlusher(
       machine,

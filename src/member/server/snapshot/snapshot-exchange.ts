@@ -28,18 +28,18 @@ export class SnapshotExchange {
   constructor(
     options: Pick<
       MemberOptions,
-      'clusterId' | 'memberId' | 'bufferBytesMax' | 'retriesSnapshotsSteadily' | 'behavesAsRelease04'
+      'clusterId' | 'memberId' | 'retriesSnapshotsSteadily' | 'behavesAsRelease04'
     >,
     parts: ExchangeParts,
     step: (event: RaftEvent) => void,
   ) {
-    const { clusterId, memberId, bufferBytesMax, retriesSnapshotsSteadily: retriesSteadily } = options;
+    const { clusterId, memberId, retriesSnapshotsSteadily: retriesSteadily } = options;
     this.#parts = parts;
     this.#memberId = memberId;
     this.#sender = new SnapshotSender({
       ...parts,
       clusterId,
-      bufferBytesMax,
+      followerLogBytes: () => parts.memory.plan.followerLogBytes,
       retriesSteadily,
       pace: parts.maintenance.pacing.paceOf('snapshot'),
       keptLogBytes: () => parts.maintenance.keptLogBytes,

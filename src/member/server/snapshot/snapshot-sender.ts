@@ -10,7 +10,6 @@ import type { Snapshot, SnapshotMessage } from '../../../raft/index.js';
 import type { BackendSnapshot } from '../../../store/mvcc/index.js';
 import { readStatePoint, type StateMachine } from '../../../store/state-machine/index.js';
 import {
-  FOLLOWER_LOG_BUFFERS,
   FOLLOWER_LOG_BYTES_MAX,
   SNAPSHOT_QUICK_RETRIES,
   SNAPSHOT_RETRY_MS,
@@ -32,8 +31,8 @@ export interface SnapshotSenderParts {
   readonly pace: Pace;
   /** Bytes of the log in memory. */
   keptLogBytes(): number;
-  /** See `MemberOptions`. */
-  readonly bufferBytesMax?: number | undefined;
+  /** The most that the memory allows it to have. */
+  readonly followerLogBytes?: () => number;
   /** See `MemberOptions.retriesSnapshotsSteadily`. */
   readonly retriesSteadily?: boolean | undefined;
   /** Reports the outcome of the snapshot to a peer. May be called from within {@link SnapshotSender.send}. */
@@ -98,9 +97,9 @@ export class SnapshotSender {
 
   /** A snapshot is useless if the entries after it are gone when it arrives, so it does not rest once they pile up. */
   readonly #pace: Pace = (workedMs, bytes) => {
-    const { pace, keptLogBytes, bufferBytesMax = Number.POSITIVE_INFINITY } = this.#parts;
+    const { pace, keptLogBytes, followerLogBytes } = this.#parts;
     const restMs = pace(workedMs, bytes);
-    const keptBytesMax = Math.min(FOLLOWER_LOG_BYTES_MAX, bufferBytesMax * FOLLOWER_LOG_BUFFERS);
+    const keptBytesMax = Math.min(FOLLOWER_LOG_BYTES_MAX, followerLogBytes?.() ?? Number.POSITIVE_INFINITY);
     return keptLogBytes() > keptBytesMax / 2 ? 0 : restMs;
   };
 

@@ -4,6 +4,7 @@ import type { LogSink } from '../../../base/platform/index.js';
 import { type MemberUrl, parseMemberUrl } from '../../../host/config/urls.js';
 import { HeldListeners, type Serving } from '../../../host/embed/listeners/held-listeners.js';
 import { OpenConnections } from '../../../host/node/net/open-connections.js';
+import { followPlan } from '../../../host/node/runtime/memory-limit.js';
 import { fileDescriptorLimit } from '../../../host/node/runtime/runtime-metrics.js';
 import type { ReloadingFiles } from '../../../host/node/tls/reloading-files.js';
 import { CommandLineError, type Settings } from './command-line.js';
@@ -37,7 +38,7 @@ export class ProxyListeners {
         intervalMs: settings.number('grpc-keepalive-interval'),
         timeoutMs: settings.number('grpc-keepalive-timeout'),
       },
-      connections: new OpenConnections(fileDescriptorLimit(), log),
+      connections: new OpenConnections(fileDescriptorLimit(), log, followPlan()),
       maxConcurrentStreams: settings.number('max-concurrent-streams') || UINT32_MAX,
     } as const;
     this.#callers = new HeldListeners({

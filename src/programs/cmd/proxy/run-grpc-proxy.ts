@@ -15,7 +15,7 @@ import { answerHttp2 } from '../../../host/embed/listeners/http2-exchange.js';
 import { systemClock } from '../../../host/node/clock.js';
 import { gunzip } from '../../../host/node/gunzip.js';
 import { createHttpServer } from '../../../host/node/http/http-server.js';
-import { requestBytesMax } from '../../../host/node/runtime/memory-limit.js';
+import { followPlan } from '../../../host/node/runtime/memory-limit.js';
 import { HttpRouter, OpenEndedCalls } from '../../../member/api/index.js';
 import { CallCounters, Intake, type ServiceTable } from '../../../rpc/transport/index.js';
 import { Reason } from '../../../rpc/wire/index.js';
@@ -88,6 +88,7 @@ function servingOf(
 ): Serving {
   const calls = new CallCounters();
   const router = new HttpRouter(undefined, proxyEndpoints({ members, counters, calls, services }));
+  const plan = followPlan();
   const sendBytesMax = settings.number('max-send-bytes');
   return {
     options: {
@@ -96,7 +97,12 @@ function servingOf(
       maxRecvMessageBytes: Math.max(RECEIVE_BYTES, sendBytesMax + RECEIVE_OVERHEAD_BYTES),
       intake: new Intake({
         clock: systemClock,
-        bytesMax: requestBytesMax(),
+        get bytesMax(): number {
+          return plan().queueBytes;
+        },
+        get overdraftBytes(): number {
+          return plan().waitingBytesMax;
+        },
         refusal: Reason.TOO_MANY_REQUESTS,
       }),
       gunzip,

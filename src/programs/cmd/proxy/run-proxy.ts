@@ -4,6 +4,7 @@
  */
 
 import type { LogSink } from '../../../base/platform/index.js';
+import { followPlan } from '../../../host/node/runtime/memory-limit.js';
 import { boundYoungGeneration } from '../../../host/node/runtime/young-generation.js';
 import { notifyServiceManager } from '../../../host/node/service-manager.js';
 import { openReadableLog } from '../../tool/terminal-log.js';
@@ -43,7 +44,8 @@ export async function runProxy([name, ...argv]: readonly string[]): Promise<void
 }
 
 async function start(settings: Settings, run: Program['run']): Promise<void> {
-  boundYoungGeneration();
+  const plan = followPlan();
+  boundYoungGeneration(() => plan().youngHalfBytes);
   const level = settings.isOn('debug') ? 'debug' : 'info';
   const { log } = openReadableLog({ level, format: 'json', outputs: ['stderr'] }, true);
   const close = await run(settings, log);

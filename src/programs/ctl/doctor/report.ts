@@ -20,7 +20,18 @@ import { humanBytes } from '../../tool/size.js';
 import { renderTable } from '../../tool/table.js';
 import type { View } from '../print/view.js';
 
-const HEADERS = ['MEMBER', 'ID', 'ROLE', 'VERSION', 'BEHIND', 'CLOCK', 'DB SIZE', 'IN USE', 'QUOTA'];
+const HEADERS = [
+  'MEMBER',
+  'ID',
+  'ROLE',
+  'VERSION',
+  'BEHIND',
+  'CLOCK',
+  'DB SIZE',
+  'IN USE',
+  'QUOTA',
+  'MEMORY',
+];
 const UNKNOWN = '-';
 
 export interface Report {
@@ -113,6 +124,7 @@ function summaryOf(findings: readonly Finding[]): string {
 
 function rowOf(facts: Facts, member: MemberFacts): string[] {
   const { id, status, lag, clockAheadMs } = member;
+  const { memory, memorySource } = memoryOf(member);
   const seconds = Math.round((clockAheadMs ?? 0) / 1000);
   return [
     nameOf(member),
@@ -124,7 +136,19 @@ function rowOf(facts: Facts, member: MemberFacts): string[] {
     status === undefined ? UNKNOWN : humanBytes(status.dbSize),
     status === undefined ? UNKNOWN : humanBytes(status.dbSizeInUse),
     quotaOf(member) === 0 ? UNKNOWN : humanBytes(quotaOf(member)),
+    memory === undefined
+      ? UNKNOWN
+      : `${Math.round(memory / 2 ** 20)} MiB${memorySource === undefined ? '' : ` (${memorySource})`}`,
   ];
+}
+
+/** etcd reports none of these, and release 0.4 only the first. */
+function memoryOf({ metrics }: MemberFacts) {
+  return {
+    memory: metrics?.sum('quoin_memory_bytes'),
+    memorySource: metrics?.samples('quoin_memory_source')[0]?.labels['source'],
+    heapLimit: metrics?.sum('quoin_heap_limit_bytes'),
+  };
 }
 
 function roleOf(facts: Facts, member: MemberFacts): string {
@@ -146,6 +170,7 @@ function reportJson({ facts, findings, gaps, lineOf }: Report): string {
     dbSize: member.status?.dbSize,
     dbSizeInUse: member.status?.dbSizeInUse,
     dbSizeQuota: quotaOf(member) || undefined,
+    ...memoryOf(member),
     clientURLs: member.clientUrls,
     peerURLs: member.peerUrls,
   }));

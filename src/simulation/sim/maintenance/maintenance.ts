@@ -21,10 +21,12 @@ import { downloadSnapshot, newChecksum } from './snapshot-client.js';
 
 const KIB = 1024;
 const PLENTY = 1024 * 1024 * KIB;
-/** An empty store needs 288 KiB and may have a quarter of the memory, so the first size is too small, and the second barely enough. */
-const MEMORY_SIZES = [512 * KIB, 1024 * KIB, 2048 * KIB, 2048 * KIB, 4096 * KIB, PLENTY];
-/** The responses of a run are small, so only a small share moves them to files. */
-const RESPONSE_SHARES = [1 / 4, 1 / 32];
+/** The plan runs at one of these scales, where 512 KiB stand for 128 to 512 MiB. */
+const SCALES = [1 / 256, 1 / 512, 1 / 1024];
+/** An empty store needs 288 KiB, so at most scales the first size is too small, and the second barely enough. */
+const MEMORY_SIZES = [512 * KIB, 640 * KIB, 1024 * KIB, 1024 * KIB, 2048 * KIB, PLENTY];
+/** With the small heap, watchers meet its limit before that of the memory. */
+const HEAP_SIZES = [512 * KIB, PLENTY];
 /** Enough watchers to fill what the data leaves of a small memory. */
 const CROWD_WATCHERS = 500;
 const SNAPSHOTS_MAX = 5;
@@ -95,15 +97,18 @@ export class Maintenance {
 
   #smallLimits(host: SimHost): Partial<MemberLimits> {
     const { prng } = this.#parts;
-    const memoryBytes = (): number => this.#memory.get(host) ?? PLENTY;
     this.#memory.set(host, prng.pick(MEMORY_SIZES));
-    const responseShare = prng.pick(RESPONSE_SHARES);
+    const [scale, heapBytes] = [prng.pick(SCALES), prng.pick(HEAP_SIZES)];
     return {
-      memoryBytes,
-      requestBytesMax: prng.pick([256, 2048]) * KIB,
-      responseBytesBeside: () => memoryBytes() * responseShare,
-      waitingBytesBeside: (freeBytes) => 256 * KIB + freeBytes,
-      bufferBytesMax: prng.pick([16, 256]) * KIB,
+      readMemory: () => {
+        const bytes = this.#memory.get(host);
+        return {
+          bytes: bytes ?? PLENTY,
+          heapBytes: bytes === undefined ? PLENTY : heapBytes,
+          source: 'flag',
+          scale,
+        };
+      },
     };
   }
 

@@ -160,6 +160,11 @@ export class WatchClient {
     this.#call = undefined;
     // A learner serves no watches, and a member that leaves the cluster ends them.
     if (code === Status.FAILED_PRECONDITION || code === Status.UNAVAILABLE) return this.#resumeSoon();
+    const { shortMemory } = this.#parts.session;
+    if (shortMemory !== undefined && NO_MEMORY.test(message)) {
+      shortMemory.watchersRefused++;
+      return this.#resumeSoon();
+    }
     this.#parts.fail(new Error(`a watch stream ended with status ${code}: ${message}`));
   }
 

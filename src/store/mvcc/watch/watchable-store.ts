@@ -41,7 +41,9 @@ export interface WatchableStoreOptions {
   /** Runs a slice of catch-up work at low priority. The default is `defer`. */
   readonly background?: (slice: () => void, isUrgent: boolean) => void;
   /** Bytes that the event log may hold for readers that fall behind a little. */
-  readonly logBytes?: number;
+  readonly logBytes?: number | undefined;
+  /** Lowers that size while memory is short. */
+  readonly logBytesNow?: () => number;
   /** The memory for the events of a very large revision that watchers share. The default is no limit. */
   readonly batchBytesMax?: () => number;
   /** Released links of the Raft Lab replay with another order. */
@@ -52,7 +54,7 @@ export class WatchableStore implements CommitListener {
   readonly #history: WatchHistory;
   readonly #defer: (fn: () => void) => void;
   readonly #background: (slice: () => void, isUrgent: boolean) => void;
-  readonly #logBytes: number;
+  readonly #logBytes: () => number;
   readonly #log = new EventLog();
   readonly #previous: PreviousValues;
   readonly #catchUp: CatchUp;
@@ -83,7 +85,8 @@ export class WatchableStore implements CommitListener {
     this.#history = history;
     this.#defer = options.defer;
     this.#background = options.background ?? options.defer;
-    this.#logBytes = options.logBytes ?? LOG_BYTES_DEFAULT;
+    const { logBytes = LOG_BYTES_DEFAULT, logBytesNow } = options;
+    this.#logBytes = () => Math.min(logBytes, logBytesNow?.() ?? logBytes);
     this.#previous = new PreviousValues(history);
     this.#nextLive = history.revision + 1;
     this.#catchUp = new CatchUp(
@@ -226,10 +229,10 @@ export class WatchableStore implements CommitListener {
     if (this.#watchers.size === 0) return;
     if (committed.count > LOGGED_EVENTS_MAX) return this.#leaveLog();
     const bytesMax =
-      this.slowWatcherCount > 0 ? this.#logBytes : Math.min(this.#logBytes, LOG_BYTES_AT_THE_FRONT);
+      this.slowWatcherCount > 0 ? this.#logBytes() : Math.min(this.#logBytes(), LOG_BYTES_AT_THE_FRONT);
     this.#backlogBytes += this.#log.append(committed, this.#nextLive, bytesMax);
     // A burst of large writes in one event-loop iteration must not outgrow the log.
-    if (this.#backlogBytes > this.#logBytes / 2) this.flush();
+    if (this.#backlogBytes > this.#logBytes() / 2) this.flush();
     this.#schedule();
   }
 

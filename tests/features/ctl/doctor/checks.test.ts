@@ -413,3 +413,12 @@ test('no compaction is advised if it is the watchers that take the memory', () =
   const [finding] = diagnose(withCounters({ ...memoryUse(13), quoin_watcher_memory_bytes: 90 * 2 ** 20 }));
   assert.deepEqual([finding?.code, finding?.commands], ['memory-nearly-used', []]);
 });
+
+test('a larger heap is advised if it is the heap that watchers fill', () => {
+  const heap = { quoin_heap_limit_bytes: 100 * MIB, quoin_heap_needed_bytes: 130 * MIB };
+  const [finding] = diagnose(
+    withCounters({ ...memoryUse(5), quoin_memory_needed_bytes: 256 * MIB, ...heap }),
+  );
+  assert.equal(finding?.code, 'memory-nearly-used');
+  assert.match(finding.remedy, /--max-old-space-size=130 /);
+});

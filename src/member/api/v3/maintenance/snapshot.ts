@@ -23,9 +23,7 @@ const sizeFields = (bytes: number): Readonly<Record<string, unknown>> => ({
 
 export function snapshotService(context: ApiContext, parts: SnapshotServiceParts): [string, MethodHandler][] {
   const { clock, counters } = context.member;
-  const turns = new SnapshotTurns(clock, () =>
-    Math.min(SNAPSHOT_STREAMS_MAX, Math.max(1, context.traffic.room.bytesMax / RESPONSE_BYTES_PER_SNAPSHOT)),
-  );
+  const turns = new SnapshotTurns(clock, () => snapshotStreamsFor(context.traffic.room.bytesMax));
   /** All writes acknowledged before the call are in the file: waits until the backend has committed that much. */
   const begin = (call: StreamCall, index: number): void => {
     if (call.finished) return turns.end();
@@ -68,4 +66,9 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
     };
   };
   return [['/etcdserverpb.Maintenance/Snapshot', { kind: 'stream', handle }]];
+}
+
+/** How many snapshots may be downloaded at once, if responses have this much memory. */
+export function snapshotStreamsFor(responseBytes: number): number {
+  return Math.min(SNAPSHOT_STREAMS_MAX, Math.max(1, responseBytes / RESPONSE_BYTES_PER_SNAPSHOT));
 }

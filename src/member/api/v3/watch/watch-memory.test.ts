@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeTemporaryFiles } from '../../../../../tests/support/fixtures/api/fake-temporary-files.js';
-import { FakeConnection } from '../../../../../tests/support/fixtures/api/traffic-fixture.js';
+import { FakeConnection, limitedTraffic } from '../../../../../tests/support/fixtures/api/traffic-fixture.js';
 import { key, WatchFixture } from '../../../../../tests/support/fixtures/api/watch-fixture.js';
-import { Traffic } from '../../fairness/traffic.js';
 
 const MB = 1_000_000;
 
@@ -12,7 +11,7 @@ function setUp(fileBytes?: number) {
   const fixture = new WatchFixture();
   const disk = new FakeTemporaryFiles();
   const files = fileBytes === undefined ? {} : { files: { disk, bytesMax: fileBytes } };
-  const traffic = new Traffic(fixture, { responseBytesMax: 8 * MB, ...files });
+  const traffic = limitedTraffic(fixture, { responseBytesMax: 8 * MB, ...files });
   Object.assign(fixture.parts, { traffic });
   const watch = (prefix: string, prevKv: boolean, fragment = false) => {
     const call = fixture.open();

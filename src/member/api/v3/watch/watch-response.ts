@@ -3,7 +3,7 @@
  * 11 events. Written by hand into one scratch buffer for all streams; events are copied as they were encoded once.
  */
 
-import { ByteWriter, copyOf } from '../../../../base/stdx/index.js';
+import { ByteWriter } from '../../../../base/stdx/index.js';
 import type { ServerCall, StreamCall } from '../../../../rpc/transport/index.js';
 import type { EventPieces, LongEvents } from '../../../../store/mvcc/index.js';
 import type { WatchTimes } from './watch-times.js';
@@ -26,15 +26,12 @@ const SCRATCH_BYTES_INITIAL = 64 * 1024;
 /** The id in responses that concern no single watcher: errors and the stream's progress. */
 export const NO_WATCH_ID = -1n;
 
-/** The encoded `watch_id` field; empty for id 0. */
-export function encodeWatchIdField(watchId: bigint): Uint8Array {
-  const out = new ByteWriter(16);
-  out.int64Field(FIELD_WATCH_ID, watchId);
-  // A small array stays on V8's heap, whereas a view would give each watcher a buffer outside it.
-  return copyOf(out.buf, 0, out.len);
-}
+/** An ID is a number if it is small, which takes no memory and is quicker to encode. */
+export type WatchId = number | bigint;
 
-const NO_WATCH_ID_FIELD = encodeWatchIdField(NO_WATCH_ID);
+export function compactWatchId(id: bigint): WatchId {
+  return id >= 0n && id < 2n ** 30n ? Number(id) : id;
+}
 
 /** Sends responses. Each method returns the result of `call.send`, which is false once the client is congested. */
 export class WatchResponses {
@@ -57,15 +54,15 @@ export class WatchResponses {
     this.#fragmentBytes = fragmentBytes;
   }
 
-  created(call: ServerCall, watchIdField: Uint8Array, revision: number): boolean {
-    const out = this.#begin(watchIdField, revision);
+  created(call: ServerCall, watchId: WatchId, revision: number): boolean {
+    const out = this.#begin(watchId, revision);
     out.boolField(FIELD_CREATED, true);
     this.#times?.noteControl();
     return this.#send(call);
   }
 
   refused(call: ServerCall, revision: number, reason: string): boolean {
-    const out = this.#begin(NO_WATCH_ID_FIELD, revision);
+    const out = this.#begin(NO_WATCH_ID, revision);
     out.boolField(FIELD_CREATED, true);
     out.boolField(FIELD_CANCELED, true);
     out.stringField(FIELD_CANCEL_REASON, reason);
@@ -73,16 +70,16 @@ export class WatchResponses {
     return this.#send(call);
   }
 
-  canceled(call: ServerCall, watchIdField: Uint8Array, revision: number): boolean {
-    const out = this.#begin(watchIdField, revision);
+  canceled(call: ServerCall, watchId: WatchId, revision: number): boolean {
+    const out = this.#begin(watchId, revision);
     out.boolField(FIELD_CANCELED, true);
     this.#times?.noteControl();
     return this.#send(call);
   }
 
   /** Reports that the watcher needs compacted revisions. As in etcd, the header carries no revision. */
-  compacted(call: ServerCall, watchIdField: Uint8Array, compactRevision: number, reason = ''): boolean {
-    const out = this.#begin(watchIdField, 0);
+  compacted(call: ServerCall, watchId: WatchId, compactRevision: number, reason = ''): boolean {
+    const out = this.#begin(watchId, 0);
     out.boolField(FIELD_CANCELED, true);
     out.intField(FIELD_COMPACT_REVISION, compactRevision);
     out.stringField(FIELD_CANCEL_REASON, reason);
@@ -91,28 +88,28 @@ export class WatchResponses {
   }
 
   /** All events up to `revision` have been sent. */
-  progress(call: ServerCall, watchIdField: Uint8Array, revision: number): boolean {
-    this.#begin(watchIdField, revision);
+  progress(call: ServerCall, watchId: WatchId, revision: number): boolean {
+    this.#begin(watchId, revision);
     this.#times?.noteProgress();
     return this.#send(call);
   }
 
   /** As `progress`, for all watchers of the stream. */
   streamProgress(call: ServerCall, revision: number): boolean {
-    return this.progress(call, NO_WATCH_ID_FIELD, revision);
+    return this.progress(call, NO_WATCH_ID, revision);
   }
 
   events(
     call: ServerCall,
-    watchIdField: Uint8Array,
+    watchId: WatchId,
     revision: number,
     events: EventPieces,
     mayFragment: boolean,
   ): boolean {
-    const out = this.#begin(watchIdField, revision);
+    const out = this.#begin(watchId, revision);
     this.#times?.noteEvents(events.count);
     if (mayFragment && events.count > 1 && out.len + events.bytes >= this.#fragmentBytes) {
-      return this.#sendFragments(call, watchIdField, revision, events);
+      return this.#sendFragments(call, watchId, revision, events);
     }
     events.writeTo(out);
     return this.#send(call);
@@ -124,23 +121,18 @@ export class WatchResponses {
   }
 
   /** Like {@link events}, for events that were assembled in pieces. */
-  longEvents(
-    call: StreamCall,
-    watchIdField: Uint8Array,
-    revision: number,
-    { count, parts }: LongEvents,
-  ): boolean {
+  longEvents(call: StreamCall, watchId: WatchId, revision: number, { count, parts }: LongEvents): boolean {
     let hasRoom = true;
     this.#times?.noteEvents(count);
     for (const [index, part] of parts.entries()) {
-      const out = this.#begin(watchIdField, revision);
+      const out = this.#begin(watchId, revision);
       out.boolField(FIELD_FRAGMENT, index < parts.length - 1);
       hasRoom = call.sendPieces([{ bytes: out.finish(), block: undefined }, ...part]);
     }
     return hasRoom;
   }
 
-  #sendFragments(call: ServerCall, watchIdField: Uint8Array, revision: number, events: EventPieces): boolean {
+  #sendFragments(call: ServerCall, watchId: WatchId, revision: number, events: EventPieces): boolean {
     const prefixBytes = this.#out.len + FRAGMENT_FIELD_BYTES;
     let hasRoom = true;
     for (let from = 0; from < events.count; ) {
@@ -149,7 +141,7 @@ export class WatchResponses {
       while (to < events.count && bytes + events.bytesAt(to) < this.#fragmentBytes) {
         bytes += events.bytesAt(to++);
       }
-      const out = this.#begin(watchIdField, revision);
+      const out = this.#begin(watchId, revision);
       out.boolField(FIELD_FRAGMENT, to < events.count);
       events.writeTo(out, from, to);
       hasRoom = this.#send(call);
@@ -158,12 +150,13 @@ export class WatchResponses {
     return hasRoom;
   }
 
-  #begin(watchIdField: Uint8Array, revision: number): ByteWriter {
+  #begin(watchId: WatchId, revision: number): ByteWriter {
     this.#times?.begin();
     const out = this.#out;
     out.reset();
     this.#writeHeader(out, revision);
-    out.raw(watchIdField);
+    if (typeof watchId === 'number') out.intField(FIELD_WATCH_ID, watchId);
+    else out.int64Field(FIELD_WATCH_ID, watchId);
     return out;
   }
 

@@ -33,7 +33,7 @@ import { WATCH_QUEUE_BYTES_HIGH } from '../limits.js';
 import { WatchMemory } from './watch-memory.js';
 import { decodeWatchRequest } from './watch-request.js';
 import type { WatchResponses } from './watch-response.js';
-import { encodeWatchIdField } from './watch-response.js';
+import { compactWatchId, type WatchId } from './watch-response.js';
 
 const PROGRESS_STEP_MS_MAX = 500;
 
@@ -68,7 +68,7 @@ export interface WatchStreamParts {
 /** A watcher as its client knows it. */
 class StreamWatcher implements WatchSink {
   readonly reader: WatchStream;
-  readonly idField: Uint8Array;
+  readonly id: WatchId;
   readonly mayFragment: boolean;
   readonly progressNotify: boolean;
   /** Has had no events since the last progress tick. */
@@ -82,7 +82,7 @@ class StreamWatcher implements WatchSink {
 
   constructor(reader: WatchStream, id: bigint, request: WatchCreateRequest) {
     this.reader = reader;
-    this.idField = encodeWatchIdField(id);
+    this.id = compactWatchId(id);
     this.mayFragment = request.fragment;
     this.progressNotify = request.progressNotify;
   }
@@ -178,7 +178,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
 
   sendEvents(watcher: StreamWatcher, revision: number, events: EventPieces): void {
     const { responses } = this.#parts;
-    this.#sent(responses.events(this.#call, watcher.idField, revision, events, watcher.mayFragment));
+    this.#sent(responses.events(this.#call, watcher.id, revision, events, watcher.mayFragment));
     this.#memory.noteSent();
   }
 
@@ -206,7 +206,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     const { store, responses } = this.#parts;
     store.cancel(watcher.watcher!);
     watcher.watcher = undefined;
-    this.#sent(responses.compacted(this.#call, watcher.idField, revision + 1, reason));
+    this.#sent(responses.compacted(this.#call, watcher.id, revision + 1, reason));
   }
 
   get partBytes(): number {
@@ -214,17 +214,17 @@ export class WatchStream implements WatchReader, LeaderDependent {
   }
 
   sendLongEvents(watcher: StreamWatcher, revision: number, events: LongEvents): void {
-    this.#sent(this.#parts.responses.longEvents(this.#call, watcher.idField, revision, events));
+    this.#sent(this.#parts.responses.longEvents(this.#call, watcher.id, revision, events));
     this.#memory.noteSent();
   }
 
   /** The watcher stays registered: until its client cancels it, it is one that has not caught up. */
   sendCompacted(watcher: StreamWatcher, compactRevision: number): void {
-    this.#sent(this.#parts.responses.compacted(this.#call, watcher.idField, compactRevision));
+    this.#sent(this.#parts.responses.compacted(this.#call, watcher.id, compactRevision));
   }
 
   sendProgress(watcher: StreamWatcher, revision: number): void {
-    if (this.#ready) this.#sent(this.#parts.responses.progress(this.#call, watcher.idField, revision));
+    if (this.#ready) this.#sent(this.#parts.responses.progress(this.#call, watcher.id, revision));
   }
 
   #onMessage(buf: Uint8Array, start: number, end: number): void {
@@ -275,7 +275,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
       watcher,
     );
     if (watcher.progressNotify && this.#progressTimer === undefined) this.#armProgress();
-    this.#sent(responses.created(this.#call, watcher.idField, store.revision));
+    this.#sent(responses.created(this.#call, watcher.id, store.revision));
   }
 
   /** In etcd's order of checks. */
@@ -307,7 +307,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     this.#watchers.delete(id);
     watcher.endSpan?.();
     if (watcher.watcher !== undefined) this.#parts.store.cancel(watcher.watcher);
-    this.#sent(this.#parts.responses.canceled(this.#call, watcher.idField, this.#parts.store.revision));
+    this.#sent(this.#parts.responses.canceled(this.#call, watcher.id, this.#parts.store.revision));
   }
 
   /** Responds only if every watcher of the stream is caught up. Otherwise the client must ask again. */

@@ -1,0 +1,90 @@
+/** Fills the manual's tables of memory limits from the plan, for `npm run reference`. Their headings name the sizes. */
+import { heapWantedFor, type MemoryPlan, memoryPlan } from '../src/base/memory/index.js';
+import { systemClock } from '../src/host/node/clock.js';
+import { Traffic } from '../src/member/api/index.js';
+import { snapshotStreamsFor } from '../src/member/api/v3/maintenance/snapshot.js';
+import { LEASE_BYTES } from '../src/member/server/maintenance/memory-budget.js';
+
+export const MANUAL = 'docs/OPERATING.md';
+
+const MIB = 2 ** 20;
+const GIB = 2 ** 30;
+/** An estimate for a key of 35 bytes, with the room to delete it. */
+const KEY_BYTES = 178;
+
+const size = (bytes: number): string =>
+  bytes >= GIB ? `${Number((bytes / GIB).toFixed(1))} GiB` : `${Math.round(bytes / MIB)} MiB`;
+const exact = (count: number): string => Math.floor(count).toLocaleString('en-US');
+const about = (count: number): string =>
+  count >= 1e6 ? `${Number((count / 1e6).toPrecision(2))} million` : exact(Number(count.toPrecision(2)));
+
+interface Column {
+  /** The plans of an empty member, of a full one, and of one that has kept the heap that Node.js chooses. */
+  readonly plan: MemoryPlan;
+  readonly full: MemoryPlan;
+  readonly unsized: MemoryPlan;
+  readonly traffic: Traffic;
+}
+
+const leasesOf = ({ dataBytes, leaseBytes }: MemoryPlan): string =>
+  about(Math.min(dataBytes, leaseBytes) / LEASE_BYTES);
+
+/** By the first words of each row. */
+const ROWS: Readonly<Record<string, (column: Column) => string>> = {
+  'Limit for keys, revisions and leases': ({ plan }) => size(plan.dataBytes),
+  'Keys of 35 bytes': ({ plan }) => about(plan.dataBytes / KEY_BYTES),
+  'Leases without keys': ({ plan }) => leasesOf(plan),
+  'Leases with the heap that Node.js chooses': ({ unsized }) => leasesOf(unsized),
+  'Further room for watchers': ({ plan }) => size(plan.burstBytes),
+  'Heap that the member wants': ({ plan }) => size(plan.heapBytes),
+  'All responses in memory, when': ({ full }) => size(full.responseBytes),
+  'All responses in memory': ({ plan }) => size(plan.responseBytes),
+  'All responses in files': ({ plan }) => size(plan.responseFileBytes),
+  'One response in a file': ({ traffic }) => size(traffic.fileBytesMax),
+  'A range or one revision in memory': ({ traffic }) => size(traffic.rangeBytesMax),
+  'A transaction or a delete in memory': ({ traffic }) => size(traffic.txnBytesMax),
+  'Values that a transaction keeps': ({ traffic }) => size(traffic.txnBytesMax / 2),
+  'Compares and operations': ({ traffic }) => exact(traffic.txnItemsMax),
+  'Large requests that are being received': ({ plan }) => size(plan.intakeBytes),
+  'Parts of requests that were sent': ({ plan }) => size(plan.waitingBytes),
+  'Snapshots that are being downloaded': ({ plan }) =>
+    exact(Math.ceil(snapshotStreamsFor(plan.responseBytes))),
+  'The log that a leader keeps': ({ plan }) => size(plan.followerLogBytes),
+};
+
+function columnOf(heading: string): Column | undefined {
+  const [, number, unit] = /^(\d+) ([MG])iB$/.exec(heading) ?? [];
+  if (number === undefined) return undefined;
+  const bytes = Number(number) * (unit === 'M' ? MIB : GIB);
+  const memory = { bytes, heapBytes: heapWantedFor(bytes), source: 'cgroup' } as const;
+  const plan = memoryPlan(memory);
+  const disk = { open: () => undefined, freeBytes: () => 0 };
+  return {
+    plan,
+    full: memoryPlan(memory, { heldBytes: plan.dataBytes, heapBytes: 0, logBytes: 0 }),
+    // Node.js takes half of the memory, and between 4 and 16 GiB it stays at 2 GiB.
+    unsized: memoryPlan({ ...memory, heapBytes: Math.min(2 * GIB, Math.max(256 * MIB, bytes / 2)) }),
+    traffic: new Traffic({ clock: systemClock, hasLeader: true }, () => plan, disk),
+  };
+}
+
+/** Throws if the manual has lost a row, or has one that the plan does not give. */
+export function withMemoryTables(manual: string): string {
+  const unused = new Set(Object.keys(ROWS));
+  const filled = manual.replace(/^\|.*\| 256 MiB \| 512 MiB \|.*\n\| ---.*\n(?:\|.*\n)+/gm, (table) => {
+    const [heading, rule, ...rows] = table
+      .trimEnd()
+      .split('\n')
+      .map((line) => line.slice(2, -2).split(' | '));
+    const columns = heading!.map(columnOf);
+    const fill = (cells: string[]): string[] => {
+      const name = Object.keys(ROWS).find((each) => cells[0]!.startsWith(each));
+      if (name === undefined) throw new Error(`the plan has no figure for "${cells[0]}"`);
+      unused.delete(name);
+      return cells.map((cell, i) => (columns[i] === undefined ? cell : ROWS[name]!(columns[i])));
+    };
+    return [heading!, rule!, ...rows.map(fill)].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+  });
+  if (unused.size > 0) throw new Error(`${MANUAL} has no row for ${[...unused].join('; ')}`);
+  return filled;
+}

@@ -1,0 +1,47 @@
+/** Sizes a member's heap to its memory. `bin/quoin.cjs` calls this before it loads the member, which is then loaded only once. */
+import { readFileSync, statSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
+import { parseFlags } from '../../base/flags/go-flags.js';
+import { heapWantedFor } from '../../base/memory/index.js';
+import { KNOWN_FLAGS } from '../../host/config/flags/flag-aliases.js';
+import { parseMemoryLimit } from '../../host/config/memory-limit.js';
+import { configFileOf, variableValue } from '../../host/config/resolved-flags.js';
+import { enlargeHeap, mayEnlargeHeap } from '../../host/node/runtime/enlarge-heap.js';
+import { heapLimitBytes } from '../../host/node/runtime/heap-limit.js';
+import { readMemory } from '../../host/node/runtime/memory-limit.js';
+import { decodeText } from '../../host/node/text.js';
+
+const FLAG = 'memory-limit';
+
+/** Resolves with the text of `--memory-limit`, or with undefined if the command runs no member. */
+async function statedLimit(): Promise<string | undefined> {
+  const parsed = parseFlags(KNOWN_FLAGS, process.argv.slice(2));
+  if (parsed.help || parsed.rest.length > 0 || parsed.given.has('version')) return undefined;
+  const path = configFileOf(parsed, process.env);
+  if (path === undefined) return String(parsed.given.get(FLAG) ?? variableValue(process.env, FLAG) ?? '');
+  // A pipe can be read only once.
+  if (!statSync(path).isFile()) return '';
+  const text = decodeText(readFileSync(path));
+  if (!text.toLowerCase().includes(FLAG)) return '';
+  const { parseConfigFile } = await import('../../host/config/config-file.js');
+  return String(parseConfigFile(text, path).values.get(FLAG) ?? '');
+}
+
+/** Resolves if the heap stays as it is. Otherwise the process starts again. */
+export async function sizeHeap(): Promise<void> {
+  if (!mayEnlargeHeap() || heapLimitBytes() >= heapWantedFor(Number.MAX_SAFE_INTEGER)) return;
+  let statedBytes: number | undefined;
+  try {
+    const text = await statedLimit();
+    if (text === undefined) return;
+    statedBytes = parseMemoryLimit(text);
+  } catch {
+    // The member reports what is wrong with its configuration.
+    return;
+  }
+  const wantedBytes = heapWantedFor(readMemory(statedBytes).bytes);
+  if (wantedBytes <= heapLimitBytes()) return;
+  // A signal that has been caught would be lost, so its handler runs first.
+  await setImmediate();
+  enlargeHeap(wantedBytes);
+}

@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { MANUAL, withMemoryTables } from '../../../scripts/memory-tables.js';
+import { REPOSITORY_ROOT } from '../harness/repository.js';
+
+test("the manual's tables of memory limits are those of the plan (npm run reference writes them)", () => {
+  const manual = readFileSync(join(REPOSITORY_ROOT, MANUAL), 'utf8');
+  const lines = new Set(manual.split('\n'));
+  const missing = withMemoryTables(manual)
+    .split('\n')
+    .filter((line) => !lines.has(line));
+  assert.deepEqual(missing, []);
+});
