@@ -1,5 +1,6 @@
 /** A cluster in which each member has a cgroup with a memory limit. */
 import { rmdirSync } from 'node:fs';
+import { ANY_CERTIFICATE } from '../../../bench/leaks.js';
 import { memoryOf } from '../../../bench/process-usage.js';
 import { call, type LoadConnection, parseEndpoint, RANGE } from '../../../src/clients/bench/index.js';
 import { connectForLoad } from '../../../src/programs/cmd/bench-connect.js';
@@ -31,6 +32,8 @@ export interface Setting {
   readonly mebibytes: number;
   readonly members: number;
   readonly flags?: readonly string[];
+  /** Clients use TLS. */
+  readonly isSecure?: boolean;
 }
 
 export interface Outcome {
@@ -64,7 +67,12 @@ export class LimitedCluster {
       size: setting.members,
       ...(setting.path === undefined ? {} : { path: setting.path }),
       // Memory must run out first.
-      flags: ['--quota-backend-bytes=100000000000', ...(setting.flags ?? [])],
+      flags: [
+        '--quota-backend-bytes=100000000000',
+        ...(setting.isSecure ? ['--auto-tls'] : []),
+        ...(setting.flags ?? []),
+      ],
+      ...(setting.isSecure && { tls: { clients: {} } }),
       launcherOf: (name) => {
         const group = makeMemoryGroup(`quoin-limits-${process.pid}-${name}`, setting.mebibytes);
         groups.push(group.path);
@@ -95,7 +103,7 @@ export class LimitedCluster {
   }
 
   async connect(member: MemberProcess): Promise<LoadConnection> {
-    const connection = await connectForLoad(parseEndpoint(member.endpoint)!);
+    const connection = await connectForLoad(parseEndpoint(member.endpoint)!, member.tls && ANY_CERTIFICATE);
     this.#connections.push(connection);
     return connection;
   }

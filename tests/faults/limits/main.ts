@@ -9,6 +9,7 @@ import { findEtcdProgram, versionOf } from '../../support/harness/index.js';
 import { makeMemoryGroup } from '../../support/harness/memory-group.js';
 import { compare, type Result } from './comparison.js';
 import { fill, SHAPES } from './filling.js';
+import { LEAKS, leakEach } from './leaking.js';
 import type { Outcome, Setting } from './limited-cluster.js';
 import { KINDS } from './trials.js';
 
@@ -46,7 +47,7 @@ function report({ kind, details, quoin, etcd, hasFailed }: Result): void {
 }
 
 const kinds = new RegExp(flags.kinds);
-const names = [...KINDS, ...SHAPES].map(({ name }) => name);
+const names = [...KINDS, ...SHAPES, ...LEAKS].map(({ name }) => name);
 if (!names.some((name) => kinds.test(name))) exitWith(2, `--kinds matches none of ${names.join(', ')}`);
 try {
   rmdirSync(makeMemoryGroup(`quoin-limits-${process.pid}`, 256).path);
@@ -71,7 +72,8 @@ for (const mebibytes of numbersOf('mebibytes')) {
   for (const members of numbersOf('members')) {
     console.log(`\n${mebibytes} MiB, ${members} ${members === 1 ? 'member' : 'members'}`);
     const setting: Setting = { program: 'quoin', mebibytes, members };
-    for (const results of [compare(setting, options), fill(setting, options)]) {
+    const leaks = members === 1 ? [leakEach(setting, kinds)] : [];
+    for (const results of [compare(setting, options), fill(setting, options), ...leaks]) {
       for await (const result of results) {
         report(result);
         trials++;
