@@ -36,13 +36,7 @@ const ROWS: readonly Row[] = [
     'Shorten the first election timeout after a start; requires --pre-vote.',
   ],
   ['quota-backend-bytes', 'int', '0', 'works', 'Storage quota in bytes; 0 means 2 GiB.'],
-  [
-    'memory-limit',
-    'string',
-    '',
-    'works',
-    'Memory to plan with, such as 512MiB; by default the limit of the cgroup or the machine. Quoin only.',
-  ],
+  ['memory-limit', 'string', '', 'works', 'Memory to use, such as 2GiB; detected if empty. Quoin only.'],
   ['backend-bbolt-freelist-type', 'string', '', 'accepted', "Quoin's backend is not bbolt."],
   [
     'backend-batch-interval',
