@@ -64,7 +64,7 @@ const ROWS: readonly Row[] = [
     'proposals are bound for a member of release 0.3',
     'a leader of release 0.3 is killed',
     LINK,
-    'this.#knowsFailover = knowsFailover',
+    'this.#knowsFailover = features.includes(FAILOVER_FEATURE)',
     'this.#knowsFailover = true',
   ],
   [

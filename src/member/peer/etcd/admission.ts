@@ -18,6 +18,8 @@ export const INSTANCE_HEADER = 'x-quoin-instance';
 /** The reader of a stream lists what it understands beyond etcd's protocol. The list holds for that stream alone. */
 export const FEATURES_HEADER = 'x-quoin-features';
 export const FAILOVER_FEATURE = 'failover';
+/** The reader also understands the notices `health` and `handover`. Release 0.4 announces only `failover`. */
+export const PRIORITY_FEATURE = 'priority';
 /** The leader priority of a stream's reader. It is left out if it is the default. */
 export const PRIORITY_HEADER = 'x-quoin-leader-priority';
 export const HISTORY_MISMATCH = 'history mismatch';

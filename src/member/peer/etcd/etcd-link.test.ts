@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { heartbeat } from '../../../../tests/support/fixtures/peer/recorders.js';
 import type { Message } from '../../../raft/index.js';
+import type { PeerNotice } from '../../server/index.js';
 import { HISTORY_HEADER } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { EtcdLink, type LinkOwner } from './etcd-link.js';
@@ -14,6 +15,7 @@ function linkOf(differsFrom: (other: string | undefined) => boolean, onForeign =
     urlsOf: () => [LISTED, ANNOUNCED],
     isVouchedFor: (_, url) => url === LISTED,
     onConnected: () => {},
+    onUnreachable: () => {},
     onForeign,
   };
   return new EtcdLink(2n, { history: { differsFrom } } as EtcdPeerEnvironment, owner as LinkOwner);
@@ -36,9 +38,29 @@ test('an open stream carries nothing more once this member has another history t
   );
   const sent: Message[] = [];
   link.onOpen(LISTED, (name) => (name === HISTORY_HEADER ? 'b'.repeat(16) : undefined));
-  link.attach({ kind: 'message', send: (message) => sent.push(message) > 0 } as StreamSender, false);
+  link.attach({ kind: 'message', send: (message) => sent.push(message) > 0 } as StreamSender, []);
   link.send(heartbeat(1n, 2n, 1));
   own = 'a'.repeat(16);
   assert.equal(link.send(heartbeat(1n, 2n, 2)), false);
   assert.deepEqual([sent, ends], [[heartbeat(1n, 2n, 1)], 1]);
+});
+
+test('a stream carries only the notices that its reader has announced, also after a rollback', () => {
+  const link = linkOf(() => false);
+  const envelope = { from: 1n, to: 2n, term: 1 };
+  const notices: PeerNotice[] = [
+    { kind: 'cpu-request', ...envelope },
+    { kind: 'health', ...envelope, health: 'healthy', writeMs: 0, connectedVoters: 2, attempts: 0 },
+    { kind: 'handover', ...envelope, reason: 'priority', transferee: 2n },
+  ];
+  const sentWith = (features: string[]): string[] => {
+    const sent: string[] = [];
+    const notify = ({ kind }: PeerNotice): void => void sent.push(kind);
+    link.attach({ kind: 'message', notify, close() {} } as StreamSender, features);
+    for (const notice of notices) link.notify(notice);
+    return sent;
+  };
+  assert.deepEqual(sentWith(['failover', 'priority']), ['cpu-request', 'health', 'handover']);
+  assert.deepEqual(sentWith(['failover']), ['cpu-request']);
+  assert.deepEqual(sentWith([]), []);
 });

@@ -4,7 +4,7 @@
  */
 import type { Message, MessageKind } from '../../../raft/index.js';
 import type { FailoverReceiver, PeerNotice, ProposalRoute } from '../../server/index.js';
-import { FEATURES_HEADER, historyIn } from './admission.js';
+import { FAILOVER_FEATURE, FEATURES_HEADER, historyIn, PRIORITY_FEATURE } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { REOPEN_MS } from './limits.js';
 import { PostLane, type PostLaneOwner } from './post-lane.js';
@@ -51,6 +51,8 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   #wasActive = false;
   /** True if the reader of the latest `message` stream understands bound proposals and notices. */
   #knowsFailover = false;
+  /** True if it also understands the notices of leader priorities. */
+  #knowsPriorities = false;
   /** Defined from the end of such a stream until the next one. Posts reach the peer if it has responded since. */
   #outage: { readonly closedAt: number; peer: 'unknown' | 'asked' | 'reached' } | undefined;
 
@@ -102,6 +104,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   }
 
   notify(notice: PeerNotice): void {
+    if ((notice.kind === 'health' || notice.kind === 'handover') && !this.#knowsPriorities) return;
     if (this.route === 'bound' && !this.#endIfForeign()) this.#senders.message!.notify(notice);
   }
 
@@ -115,12 +118,13 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   }
 
   /** Attaches a stream that the peer opened. It replaces any earlier one, whose last messages may be lost. */
-  attach(sender: StreamSender, knowsFailover: boolean): void {
+  attach(sender: StreamSender, features: readonly string[]): void {
     const replaced = this.#senders[sender.kind];
     replaced?.close();
     this.#senders[sender.kind] = sender;
     if (sender.kind === 'message') {
-      this.#knowsFailover = knowsFailover;
+      this.#knowsFailover = features.includes(FAILOVER_FEATURE);
+      this.#knowsPriorities = features.includes(PRIORITY_FEATURE);
       if (this.#outage !== undefined) this.#owner.failover?.rerouted();
       this.#outage = undefined;
     }

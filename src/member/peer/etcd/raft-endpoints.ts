@@ -3,7 +3,6 @@ import { ByteReader, MalformedError } from '../../../base/stdx/index.js';
 import {
   announcedUrls,
   clusterRefusal,
-  FAILOVER_FEATURE,
   FEATURES_HEADER,
   INSTANCE_HEADER,
   idOf,
@@ -57,7 +56,7 @@ export function serveStream(
         link.detach(sender, 'the peer has stopped reading'),
       );
       request.onGone = () => link.detach(sender, 'the peer closed the stream');
-      link.attach(sender, (request.header(FEATURES_HEADER) ?? '').split(',').includes(FAILOVER_FEATURE));
+      link.attach(sender, (request.header(FEATURES_HEADER) ?? '').split(','));
     },
   });
 }

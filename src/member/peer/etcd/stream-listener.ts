@@ -17,6 +17,7 @@ import {
   INSTANCE_HEADER,
   idOf,
   otherHistoryText,
+  PRIORITY_FEATURE,
   PRIORITY_HEADER,
   requestHeaders,
 } from './admission.js';
@@ -120,7 +121,7 @@ export class StreamListener {
           ...requestHeaders(this.#env),
           'X-Raft-To': this.#peer.toString(16),
           'X-Server-Program': 'quoin',
-          ...(this.#owner.wantsFailover && { [FEATURES_HEADER]: FAILOVER_FEATURE }),
+          ...(this.#owner.wantsFailover && { [FEATURES_HEADER]: `${FAILOVER_FEATURE},${PRIORITY_FEATURE}` }),
           ...(priority !== DEFAULT_LEADER_PRIORITY && { [PRIORITY_HEADER]: `${priority}` }),
         },
         body: new Uint8Array(0),
