@@ -204,3 +204,21 @@ scenario('move-leader to the leader itself keeps the leadership there', async (c
   transfer(second, second);
   await assertStays(cluster, second, 'move-leader', 20_000);
 });
+
+/** The site of both favourites shuts down, so the leader must not hand over to its neighbour. */
+const DEPARTURES: Record<string, (neighbour: Machine) => void> = {
+  'has just died': (neighbour) => neighbour.die('kill'),
+  'has just begun to stop': (neighbour) => void neighbour.process!.member.handOver(),
+};
+
+for (const [name, depart] of Object.entries(DEPARTURES)) {
+  scenario(`a leader that stops passes over a favourite that ${name}`, async (cluster) => {
+    const [first, second, third] = await launchWith(cluster, [3, 3, 2, 1, 0]);
+    await cluster.until(() => leads(first) || leads(second));
+    await cluster.sleep(3000);
+    const [leader, neighbour] = leads(first) ? [first, second] : [second, first];
+    depart(neighbour);
+    await cluster.sleep(20);
+    await Promise.all([cluster.stop(leader), leadsWithin(cluster, third, 500)]);
+  });
+}

@@ -40,7 +40,10 @@ export class FollowerHealth {
 
   noteReport(notice: HealthNotice, now: number): void {
     const follower = this.#followers.get(notice.from);
-    if (follower !== undefined) follower.report = { notice, at: now };
+    if (follower === undefined) return;
+    follower.report = { notice, at: now };
+    // A handover may begin before the next review.
+    if (notice.health !== 'healthy') follower.obstacle ??= notice.health;
   }
 
   isHeard(id: NodeId, now: number): boolean {
@@ -56,7 +59,7 @@ export class FollowerHealth {
     );
   }
 
-  /** The verdict of the last review, unless the follower has fallen silent since. */
+  /** The verdict of the last review, unless the follower has fallen silent or reported a trouble since. */
   verdictOn(id: NodeId, now: number): { obstacle: Obstacle | undefined; healthyMs: number } {
     const follower = this.#followers.get(id);
     if (follower === undefined || !this.isHeard(id, now)) return { obstacle: 'unreachable', healthyMs: 0 };

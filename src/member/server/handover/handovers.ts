@@ -140,8 +140,11 @@ export class Handovers {
       this.#arrival = { by: node.id, term: node.term, at: clock.now(), reason: 'move-leader' };
   }
 
+  /** A follower reports this at once, because its leader may be about to stop too. */
   noteStopping(): void {
-    this.#stoppingAt = this.#parts.clock.now();
+    const { node, clock } = this.#parts;
+    this.#stoppingAt = clock.now();
+    if (node.role !== 'leader' && differIn(this.priorities)) this.#report(this.#stoppingAt, false);
   }
 
   noteHandover(notice: HandoverNotice): void {
@@ -235,11 +238,13 @@ export class Handovers {
     // Without a review in this term nobody counts as healthy, so the longest log decides.
     const followers = this.#followers?.term === node.term ? this.#followers : undefined;
     const others = node.status().progress.filter(({ id }) => id !== node.id);
+    const verdictOn = (id: NodeId) =>
+      network.connectedSince(id) === undefined ? undefined : followers?.verdictOn(id, now);
     const candidates = others
       .filter((each) => !each.learner && isEligible(each))
       .map(({ id, match }) => ({
         ...{ id, match, priority: priorities.get(id) ?? 0 },
-        ...(followers?.verdictOn(id, now) ?? { obstacle: 'unreachable' as const, healthyMs: 0 }),
+        ...(verdictOn(id) ?? { obstacle: 'unreachable' as const, healthyMs: 0 }),
         attemptAgesMs: attempts.filter(({ to }) => to === id).map(({ ageMs }) => ageMs),
       }));
     const isOlder = ({ id }: ProgressStatus): boolean =>
