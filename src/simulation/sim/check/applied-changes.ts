@@ -32,7 +32,11 @@ export class AppliedChanges {
   note(store: Store): void {
     const { revision, compactedRevision } = store;
     if (compactedRevision > this.#parts.session.compactedCeiling) this.#noteCompaction(compactedRevision);
-    if (revision < this.#madeAt.length) return;
+    // One entry of the legacy protocol may expire several leases, each in its own revision.
+    while (this.#madeAt.length <= revision) this.#noteRevision(store, this.#madeAt.length);
+  }
+
+  #noteRevision(store: Store, revision: number): void {
     this.#madeAt[revision] = this.#parts.now();
     const events: Event[] = [];
     store.scanRevisions(revision, revision, ALL, ALL, ({ isDelete, buf, start, end }) => {
