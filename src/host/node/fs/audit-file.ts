@@ -45,10 +45,10 @@ export function openAuditFile(given: string, bytesMax: number): AuditDestination
     const descriptor = openSync(given, constants.O_WRONLY | constants.O_NONBLOCK);
     return { descriptor, isNonBlocking: stats.isFIFO(), close: () => close(descriptor, () => {}) };
   }
+  const isCut = prepare(given);
   // Rotation renames the file, not a link to it, and creates another.
-  const path = stats === undefined ? given : realpathSync(given);
+  const path = realpathSync(given);
   accessSync(dirname(path), constants.W_OK);
-  const isCut = prepare(path);
   const rotation = { daysMax: 0, backupsMax: AUDIT_FILES - 1, isLocalTime: false, isCompressed: false };
   const file = new RotatingFile(path, { ...rotation, bytesMax: bytesMax / AUDIT_FILES, use: 'audit' });
   return {
