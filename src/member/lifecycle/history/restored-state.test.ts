@@ -7,7 +7,7 @@ test('a log that begins within term 1 is a restored one only if the member has k
   const memberAt = (revision: number) =>
     ({
       beginsRestored: true,
-      logOutline: () => ({ applied: 3, terms: [{ index: 3, term: 1 }] }),
+      describe: () => ({ outline: { applied: 3, terms: [{ index: 3, term: 1 }] } }),
       raftStatus: () => ({ lastIndex: 3 }),
       machine: { store: { revision } },
     }) as unknown as Member;

@@ -42,7 +42,12 @@ const CASES: readonly (readonly [string, readonly MemberFacts[], ...string[]])[]
     'defrag',
     'alarm disarm',
   ],
-  ['NOSPACE with nothing left to compact', three({ errors: [NOSPACE], ...FULL }, compacted)],
+  [
+    "NOSPACE with nothing left to compact in etcd's file",
+    three({ errors: [NOSPACE], ...FULL }, compacted),
+    'defrag',
+    'alarm disarm',
+  ],
   ['CORRUPT although the hashes are equal', three({ errors: [corrupt(2)] }), 'alarm disarm'],
   ['CORRUPT for a former member', three({ errors: [corrupt(9)] }), 'alarm disarm'],
   [
