@@ -125,6 +125,15 @@ groups:
           summary: Data and watchers are outgrowing the memory of {{ $labels.instance }}, which needs {{ $value | humanize1024 }}B.
           description: Writes stop when the data no longer fits. Give the members that much memory, or delete keys and compact.
           runbook: See "Memory" in Quoin's operating manual.
+      - alert: QuoinMemberWithdrawn
+        expr: quoin_withdrawn_memory_needed_bytes > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The member {{ $labels.instance }} has withdrawn for lack of memory, and needs {{ $value | humanize1024 }}B.
+          description: It does not vote and uploads no backup, so another failure may stop the cluster. Give it that much memory, and it returns by itself.
+          runbook: See "A member has withdrawn" in Quoin's operating manual.
       - alert: QuoinFilesRepaired
         expr: time() - quoin_automatic_action_last_timestamp_seconds{action=~"repair-.+"} < 3600
         labels:

@@ -25,6 +25,7 @@ import { serverClock } from '../node/clock.js';
 import { gunzip } from '../node/gunzip.js';
 import { createHttpServer } from '../node/http/http-server.js';
 import type { OpenConnections } from '../node/net/open-connections.js';
+import { readMemory } from '../node/runtime/memory-limit.js';
 import type { Profiling } from '../profiling/index.js';
 import type { Tracing } from '../tracing/index.js';
 import type { Audit } from './audit.js';
@@ -192,6 +193,7 @@ export class Server {
       ...SYSTEM,
       clock: serverClock,
       sink: log,
+      readMemory: () => readMemory(config.memoryLimitBytes),
       onFailure,
       openFiles: async (closing) => {
         const storage = await openStorage(this.#config, log, closing);
@@ -316,6 +318,10 @@ export class Server {
     };
     const api = openApi(config, open, setup);
     this.#context = api.context;
+    // The index of a closed member must be garbage before the next one is built.
+    closing.add(() => {
+      this.#context = undefined;
+    });
     servePeers(open, api, peerListeners, opening);
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));

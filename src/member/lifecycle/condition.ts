@@ -31,4 +31,6 @@ export interface Condition {
   readonly copies: { readonly count: number; readonly bytes: number };
   /** How many repairs and new IDs the member has needed in short succession. Each makes the pause before the next longer. */
   readonly recoveries: number;
+  /** The memory that the member needs to return. Undefined unless it has withdrawn. */
+  readonly memoryNeededBytes?: number | undefined;
 }

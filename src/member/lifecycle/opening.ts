@@ -20,6 +20,7 @@ import { AbandonedError, CancellableWait } from './start/cancellable-wait.js';
 import { type OwnReport, parseReport, REPORT_HEADER } from './start/member-report.js';
 import { PeerPoller, REACH_PATH, responseAt, withoutForeign } from './start/peer-poller.js';
 import { setAsideText } from './ways-out.js';
+import { ShortageWatch, type ShortageWatchParts } from './withdrawal/shortage-watch.js';
 
 /** The member's files are another member's. It takes no part, and the message says what a person can do. */
 export class TwinError extends Error {
@@ -27,6 +28,9 @@ export class TwinError extends Error {
 }
 
 export type StartPorts = Pick<BootstrapPorts, 'events' | 'history' | 'waiting' | 'enrol' | 'listedUrls'>;
+
+type SupervisorEvents = Pick<MemberEvents, 'onFatal' | 'onRemoved'> &
+  Pick<ShortageWatchParts, 'onWithdrawal'>;
 
 function isAloneIn({ machine, options }: Member): boolean {
   const { voters } = machine.confState;
@@ -41,17 +45,24 @@ export class Opening {
   readonly events: MemberEvents;
   readonly #shared: Shared;
   readonly #waits: CancellableWait;
+  readonly #onWithdrawal: SupervisorEvents['onWithdrawal'];
+  #shortage: ShortageWatch | undefined;
   #client: PeerClient | undefined;
   #autopilot: Autopilot | undefined;
   #hasWaited = false;
 
-  constructor(shared: Shared, events: Pick<MemberEvents, 'onFatal' | 'onRemoved'>) {
+  constructor(shared: Shared, { onWithdrawal, ...events }: SupervisorEvents) {
     const { clock, sink, closing, report } = shared;
     this.#shared = shared;
     this.closing = closing;
     this.report = report;
     this.isForced = shared.isForced;
-    this.events = { ...events, doubtsRemoval: () => this.#doubtsRemoval() };
+    this.#onWithdrawal = onWithdrawal;
+    this.events = {
+      ...events,
+      doubtsRemoval: () => this.#doubtsRemoval(),
+      shortageJudge: () => this.#shortage,
+    };
     this.#waits = new CancellableWait(clock, sink, (reason) => this.noteWaiting(reason));
     this.#stopAtClosing();
   }
@@ -88,7 +99,7 @@ export class Opening {
   /** Called when the member is open, before it starts. Rejects if it must not start. */
   async attach(member: Member, backend: SpaceKeeperParts['backend']): Promise<void> {
     const { report } = this;
-    const { intention, room, history } = this.#shared;
+    const { intention, room, history, files, readMemory } = this.#shared;
     this.#stopAtClosing();
     // A sole voter would elect itself, and serve again before the other leader could contradict it.
     if (history.wasContradicted && !this.isForced && isAloneIn(member)) {
@@ -112,6 +123,15 @@ export class Opening {
     }
     report.member = member;
     if (this.#hasWaited) report.note('starting');
+    // A member in memory would lose its data by withdrawing.
+    if (readMemory !== undefined && files.copies !== undefined) {
+      this.#shortage = new ShortageWatch({
+        ...parts,
+        poller: this.#newCursor(),
+        follow: (work) => this.#follow(work),
+        onWithdrawal: this.#onWithdrawal,
+      });
+    }
     if (intention === undefined) return;
     this.#autopilot = new Autopilot(intention, {
       ...parts,
@@ -129,6 +149,7 @@ export class Opening {
     const { report } = this;
     const member = must(report.member, 'a member is attached before it serves');
     const waits = this.#waits;
+    this.#shortage?.noteServing();
     history.endVetting();
     history.noteCaughtUp();
     this.#follow(seekHistory({ member, history, report, waits, poller: this.#newCursor() }));

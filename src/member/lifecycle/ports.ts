@@ -1,5 +1,6 @@
 /** What the supervisor needs from the server or the simulator that runs it. */
 
+import type { Memory } from '../../base/memory/index.js';
 import type { Clock, Disk, HttpClient, LogSink, Random } from '../../base/platform/index.js';
 import type { Sha1 } from '../../store/membership/index.js';
 import type { ReplaceableBackend } from '../../store/mvcc/index.js';
@@ -51,6 +52,8 @@ export interface Environment {
   readonly sha1: Sha1;
   readonly checksum: Checksum;
   readonly legacyProtocol?: LegacyProtocol | undefined;
+  /** The memory and the heap. Without it the member never withdraws. */
+  readonly readMemory?: (() => Memory) | undefined;
 }
 
 /** What one opening of the files shares with the supervisor. */
@@ -65,4 +68,8 @@ export interface Shared extends Environment {
   readonly room: Room | undefined;
   /** True if `--force-new-cluster` applies to this opening. */
   readonly isForced: boolean;
+  /** True if the member had withdrawn for lack of memory, and has not served since. */
+  readonly isReturning: boolean;
+  /** The peer URLs of the other members according to the settings. */
+  readonly listedUrls: readonly string[];
 }

@@ -5,7 +5,7 @@
 import { DiskError, durationText } from '../../base/platform/index.js';
 import { assert, DamageError, must } from '../../base/stdx/index.js';
 import { DataDirError } from '../../store/storage/index.js';
-import { DivergedError } from '../server/index.js';
+import { DivergedError, type Withdrawal } from '../server/index.js';
 import { lackOfConsent } from './autopilot/consent.js';
 import { Backoff } from './backoff.js';
 import type { CopyNote } from './copies.js';
@@ -18,11 +18,10 @@ import { Repair } from './repair/repair.js';
 import { CancellableWait } from './start/cancellable-wait.js';
 import { PeerPoller } from './start/peer-poller.js';
 import { salvageText, setAsideText } from './ways-out.js';
+import { ReturnWatch } from './withdrawal/return-watch.js';
 
 export interface RecoveryParts extends Shared, IdlePorts {
   readonly electionMs: number;
-  /** The peer URLs of the other members according to the settings. */
-  readonly listedUrls: readonly string[];
   /** Counts the repairs and new IDs of this process. */
   readonly recoveries: Backoff;
 }
@@ -55,6 +54,26 @@ export class Recovery {
     this.#parts.report.note('waiting', reason);
     this.#log('the member keeps its files and waits', { reason });
     await this.#waits.within(ms);
+  }
+
+  /** Resolves when a member that has withdrawn for lack of memory is to return. */
+  async awaitReturn(withdrawal: Withdrawal): Promise<void> {
+    const { history, report, actions, electionMs } = this.#parts;
+    const readMemory = must(this.#parts.readMemory, 'only a limited memory runs short');
+    const watch = new ReturnWatch(withdrawal, { ...this.#parts, poller: this.#poller, readMemory });
+    if (history.identity === undefined) history.bind(withdrawal);
+    report.note('waiting', watch.reason);
+    report.memoryNeededBytes = watch.memoryNeededBytes;
+    for (;;) {
+      const cause = await watch.look();
+      if (cause !== undefined) {
+        report.memoryNeededBytes = undefined;
+        report.note('starting');
+        return actions.record('return', `takes part again, because ${cause}`);
+      }
+      report.memoryNeededBytes = watch.memoryNeededBytes;
+      await this.wait(watch.reason, electionMs);
+    }
   }
 
   /** Rejects with {@link DataDirError}, whose message has the remedy, if the member can neither repair itself nor get a new ID. */

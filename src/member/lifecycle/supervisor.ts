@@ -4,7 +4,7 @@
  */
 
 import { assert, DamageError, encodeUtf8, toHex } from '../../base/stdx/index.js';
-import { AutomaticActions, ContradictionError } from '../server/index.js';
+import { AutomaticActions, ContradictionError, WithdrawalError } from '../server/index.js';
 import { Intention } from './autopilot/intention.js';
 import { type AutopilotSettings, type MemberList, urlsOf } from './autopilot/settings.js';
 import { Backoff } from './backoff.js';
@@ -20,6 +20,11 @@ import { Room } from './room.js';
 import { AbandonedError } from './start/cancellable-wait.js';
 import { OwnReport } from './start/member-report.js';
 import { choiceText } from './ways-out.js';
+import {
+  clearWithdrawalMark,
+  readWithdrawalMark,
+  writeWithdrawalMark,
+} from './withdrawal/withdrawal-mark.js';
 
 export interface SupervisorSettings {
   readonly name: string;
@@ -53,7 +58,7 @@ export type ServerEnd =
   | { readonly kind: 'failed'; readonly error: Error };
 
 /** Why the member is closed and opened again. */
-type Cause = DamageError | ContradictionError | TwinError | 'removed';
+type Cause = DamageError | ContradictionError | TwinError | WithdrawalError | 'removed';
 
 export class Supervisor<Files extends MemberFiles> {
   /** Resolves when the member has stopped for good, whatever the cause. */
@@ -71,6 +76,7 @@ export class Supervisor<Files extends MemberFiles> {
   #closing = new Closing();
   #cause: Cause | undefined;
   #isForced: boolean;
+  #isReturning = false;
   #keepsFiles = true;
   #isServing = false;
   #isClosed = false;
@@ -174,6 +180,7 @@ export class Supervisor<Files extends MemberFiles> {
     report.history = history;
     const room = copies && new Room({ copies, actions, report, folderFlags });
     await room?.list();
+    const { name, initialCluster, autopilot } = this.#settings;
     return {
       ...this.#ports,
       files,
@@ -184,7 +191,23 @@ export class Supervisor<Files extends MemberFiles> {
       room,
       intention: this.#intention,
       isForced: this.#isForced,
+      isReturning: this.#isReturning,
+      listedUrls: [...(autopilot?.candidates ?? initialCluster)].flatMap(([each, urls]) =>
+        each === name ? [] : urls,
+      ),
     };
+  }
+
+  /** Throws the cause that an earlier opening has left in the files. A forced start uses the data as it is. */
+  async #checkMarks({ disk, folders: { memberDir } }: MemberFiles): Promise<void> {
+    if (this.#ports.readMemory !== undefined && !this.#isReturning) {
+      if (this.#isForced) await clearWithdrawalMark(disk, memberDir);
+      const withdrawal = this.#isForced ? undefined : await readWithdrawalMark(disk, memberDir);
+      if (withdrawal !== undefined) throw new WithdrawalError(withdrawal);
+    }
+    if (this.#isForced) await clearDamageMark(disk, memberDir);
+    const damage = await readDamageMark(disk, memberDir);
+    if (damage !== undefined) throw damage;
   }
 
   async #open(): Promise<void> {
@@ -192,10 +215,14 @@ export class Supervisor<Files extends MemberFiles> {
     const { files, closing } = shared;
     const { disk, folders } = files;
     if (closing.hasBegun) return;
-    // A forced start uses the data as it is.
-    if (this.#isForced) await clearDamageMark(disk, folders.memberDir);
-    const marked = await readDamageMark(disk, folders.memberDir);
-    if (marked !== undefined) throw marked;
+    await this.#checkMarks(files);
+    // This runs after the member has stopped, when the size of its data is final.
+    closing.add(() => {
+      const cause = this.#cause;
+      return cause instanceof WithdrawalError
+        ? writeWithdrawalMark(disk, folders.memberDir, cause.withdrawal)
+        : undefined;
+    });
     let failure: Error | undefined;
     const onFatal = (error: Error): void => {
       // A recoverable failure ends whatever was in progress, which may cause further errors.
@@ -204,14 +231,24 @@ export class Supervisor<Files extends MemberFiles> {
       if (error instanceof DamageError) this.report.member?.fail(error);
       this.#onFatal(error, shared);
     };
-    const opening = new Opening(shared, { onFatal, onRemoved: () => this.#onRemoved(folders.path) });
+    const opening = new Opening(shared, {
+      onFatal,
+      onRemoved: () => this.#onRemoved(folders.path),
+      onWithdrawal: (error) => this.#onFatal(error, shared),
+    });
     try {
       await this.#ports.serve(files, opening);
     } finally {
       this.#isForced &&= this.report.member === undefined;
     }
+    const isOver = (): boolean => failure !== undefined || closing.hasBegun || this.#cause !== undefined;
+    // The mark outlasts the catching up, so that a member that is killed by it does not simply try again.
+    if (this.#isReturning && !isOver()) {
+      await clearWithdrawalMark(disk, folders.memberDir);
+      this.#isReturning = false;
+    }
     if (failure !== undefined) throw failure;
-    if (closing.hasBegun || this.#cause !== undefined) return;
+    if (isOver()) return;
     this.#isServing = true;
     this.report.note('serving');
     opening.noteServing();
@@ -220,7 +257,9 @@ export class Supervisor<Files extends MemberFiles> {
   /** Resolves with true if the member is to be opened again. */
   async #recover(cause: Cause): Promise<boolean> {
     if (!(await this.#closeForNext())) return false;
-    const { name, electionMs, initialCluster, autopilot } = this.#settings;
+    // Until its stack is text, an error refers to the closed member, and there may be no memory for two indexes.
+    if (cause !== 'removed') cause.stack = String(cause.stack);
+    const { electionMs } = this.#settings;
     this.report.note(
       cause instanceof DamageError ? 'repairing' : 'starting',
       cause instanceof DamageError ? cause.message : '',
@@ -229,16 +268,7 @@ export class Supervisor<Files extends MemberFiles> {
     if (!this.#keepsFiles) return true;
     const shared = await this.#openFiles();
     const idle = await this.#ports.listen(shared.files, shared.closing);
-    const listedUrls = [...(autopilot?.candidates ?? initialCluster)].flatMap(([each, urls]) =>
-      each === name ? [] : urls,
-    );
-    const recovery = new Recovery({
-      ...shared,
-      ...idle,
-      electionMs,
-      listedUrls,
-      recoveries: this.#recoveries,
-    });
+    const recovery = new Recovery({ ...shared, ...idle, electionMs, recoveries: this.#recoveries });
     try {
       if (cause instanceof DamageError) {
         this.#ports.sink.log('error', 'the member stops serving to repair its files', {
@@ -246,6 +276,9 @@ export class Supervisor<Files extends MemberFiles> {
         });
         await recovery.repair(cause);
         this.report.note('starting');
+      } else if (cause instanceof WithdrawalError) {
+        await recovery.awaitReturn(cause.withdrawal);
+        this.#isReturning = true;
       } else if (cause !== 'removed') {
         this.#waits.note();
         const reason = cause instanceof TwinError ? cause.message : `${cause.message}. ${this.report.choice}`;
@@ -277,9 +310,8 @@ export class Supervisor<Files extends MemberFiles> {
   }
 
   #isRecoverable(error: unknown): error is Exclude<Cause, 'removed'> {
-    const isKnown =
-      error instanceof DamageError || error instanceof ContradictionError || error instanceof TwinError;
-    return isKnown && this.#keepsFiles;
+    const kinds = [DamageError, ContradictionError, TwinError, WithdrawalError];
+    return kinds.some((kind) => error instanceof kind) && this.#keepsFiles;
   }
 
   #fail(error: Error): void {
@@ -292,7 +324,8 @@ export class Supervisor<Files extends MemberFiles> {
     assert(!(error instanceof TwinError), 'a twin never starts');
     if (error instanceof ContradictionError) history.noteContradiction(error.leaderHistory);
     // If the mark cannot be written, the damage is found again after a restart.
-    else closing.add(() => writeDamageMark(disk, folders.memberDir, error).catch(() => {}));
+    else if (error instanceof DamageError)
+      closing.add(() => writeDamageMark(disk, folders.memberDir, error).catch(() => {}));
     if (!closing.hasBegun) this.#reopen(error);
   }
 

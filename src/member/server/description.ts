@@ -5,6 +5,7 @@
 import type { RaftNode } from '../../raft/index.js';
 import type { StateMachine } from '../../store/state-machine/index.js';
 import { type LogOutline, outlineOf } from './history/log-outline.js';
+import { type Capacity, capacityOf, type DataSize } from './maintenance/memory-shortage.js';
 import type { MemberParts } from './member-parts.js';
 import { beginsRestored } from './membership/publication.js';
 import type { PeerNetwork } from './peer-network.js';
@@ -20,6 +21,8 @@ export interface MemberDescription {
   readonly outline: LogOutline;
   /** Zero once the member has stopped. */
   readonly databaseBytes: number;
+  /** The memory that the data needs, and its limit. Undefined if there is no limit, and once the member has stopped. */
+  readonly memory: (DataSize & Pick<Capacity, 'limitBytes'>) | undefined;
   readonly revision: number;
   /** True if the member holds more than the first entries of a new cluster. */
   readonly hasHistory: boolean;
@@ -33,11 +36,17 @@ export interface MemberDescription {
   readonly followers: readonly { readonly id: bigint; readonly behind: number }[];
 }
 
-export interface DescribedParts extends Pick<MemberParts, 'backend' | 'history'> {
+export interface DescribedParts extends Pick<MemberParts, 'backend' | 'history' | 'memory'> {
   readonly node: RaftNode;
   readonly machine: StateMachine;
   readonly network: Pick<PeerNetwork, 'connectedSince'>;
   isStopped(): boolean;
+}
+
+function describeMemory(memory: MemberParts['memory']): MemberDescription['memory'] {
+  if (memory.reading === undefined) return undefined;
+  const { dataBytes, leaseBytes, plan } = memory;
+  return { dataBytes, leaseBytes, limitBytes: capacityOf(plan, memory).limitBytes };
 }
 
 export function describeMember(parts: DescribedParts, heardFrom: Iterable<bigint>): MemberDescription {
@@ -58,6 +67,7 @@ export function describeMember(parts: DescribedParts, heardFrom: Iterable<bigint
     history: parts.history?.id,
     outline: outlineOf(node),
     databaseBytes: parts.isStopped() ? 0 : parts.backend.size().inUseBytes,
+    memory: parts.isStopped() ? undefined : describeMemory(parts.memory),
     revision: store.revision,
     // A restored snapshot has keys in the first term.
     hasHistory: appliedTerm > 1 || lastIndex > appliedIndex || store.revision > 1 || isRestored,

@@ -29,6 +29,14 @@ export { BackgroundWork } from './maintenance/background-work.js';
 export { FormatConverter } from './maintenance/format-converter.js';
 export { IndexImageKeeper } from './maintenance/index-image-keeper.js';
 export { limitFields, MemoryBudget, type MemoryHolder, memoryFields } from './maintenance/memory-budget.js';
+export {
+  type Capacity,
+  capacityOf,
+  type DataSize,
+  type ShortageJudge,
+  type Withdrawal,
+  WithdrawalError,
+} from './maintenance/memory-shortage.js';
 export { type BackgroundTask, type Pace, Pacing } from './maintenance/pacing.js';
 export { Pauses } from './maintenance/pauses.js';
 export { DivergedError } from './maintenance/peer-comparison.js';

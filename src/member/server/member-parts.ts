@@ -9,6 +9,7 @@ import type { Wal } from '../../store/storage/index.js';
 import type { MemberHistory } from './history/member-history.js';
 import type { RetentionOptions } from './log/log-retention.js';
 import type { MemoryBudget } from './maintenance/memory-budget.js';
+import type { ShortageJudge } from './maintenance/memory-shortage.js';
 import type { Pacing } from './maintenance/pacing.js';
 import type { MemberCounters } from './member-counters.js';
 import type { ReconfigurationOptions } from './membership/reconfiguration.js';
@@ -69,6 +70,8 @@ export interface MemberEvents {
   onRemoved(): void;
   /** A peer says that the member was removed. Returns true if the member keeps running until that is proved. */
   doubtsRemoval?(): boolean;
+  /** Without one, a voter that is short of memory always raises NOSPACE. */
+  shortageJudge?(): ShortageJudge | undefined;
 }
 
 /** Lets a simulator or a backup observe a member without changing it. */

@@ -29,6 +29,7 @@ import { LeaseKeeper } from './lease/lease-keeper.js';
 import { READ_RETRY_MS, REQUEST_TIMEOUT_BASE_MS } from './limits.js';
 import { LogWriter, type WriteOrder } from './log/log-writer.js';
 import { StorageGuard } from './log/storage-guard.js';
+import { WithdrawalError } from './maintenance/memory-shortage.js';
 import { StateMaintenance } from './maintenance/state-maintenance.js';
 import type { MemberCounters } from './member-counters.js';
 import type { MemberEvents, MemberObserver, MemberOptions, MemberParts } from './member-parts.js';
@@ -416,14 +417,16 @@ export class Member {
   fail(error: Error): void {
     if (this.#failed) return;
     this.#failed = true;
-    if (error instanceof DamageError) this.#leadership.abdicate();
+    if (error instanceof DamageError || error instanceof WithdrawalError) this.#leadership.abdicate();
     this.#quiesce();
     this.maintenance.abandon();
     this.#network.stop();
     void this.#snapshots.stop();
     void this.#writer.stop();
     this.#giveUp(Reason.STOPPED);
-    const isRecoverable = error instanceof DamageError || error instanceof ContradictionError;
+    const isRecoverable = [DamageError, ContradictionError, WithdrawalError].some(
+      (kind) => error instanceof kind,
+    );
     this.#sink.log(isRecoverable ? 'error' : 'fatal', 'member stopped', { error: error.message });
     this.#events.onFatal(error);
   }

@@ -20,7 +20,7 @@ import type { RepairResponder } from './repair/repair-responder.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 import type { Ticker } from './ticker.js';
 
-export interface PeerIntakeParts extends Pick<MemberParts, 'backend' | 'events' | 'history'> {
+export interface PeerIntakeParts extends Pick<MemberParts, 'backend' | 'events' | 'history' | 'memory'> {
   readonly network: PeerNetwork;
   readonly node: RaftNode;
   readonly clock: Clock;

@@ -12,7 +12,7 @@ export interface PreflightReport {
   readonly facts: readonly string[];
   readonly blockers: readonly Remark[];
   readonly warnings: readonly Remark[];
-  /** Disk space, time and flags. */
+  /** Disk space, memory, time and flags. */
   readonly needs: readonly Remark[];
 }
 

@@ -30,6 +30,8 @@ export interface MemberCondition {
   readonly copyBytes: number;
   /** How many repairs and new IDs it has needed in short succession. */
   readonly recoveries: number;
+  /** The memory that it needs to return. 0 unless it has withdrawn. */
+  readonly memoryNeededBytes: number;
 }
 export const MemberCondition: MessageType<MemberCondition> = new MessageType('quoinpb.MemberCondition', {
   name: string(1),
@@ -46,6 +48,7 @@ export const MemberCondition: MessageType<MemberCondition> = new MessageType('qu
   copies: int64(12),
   copyBytes: int64(13, 'copy_bytes'),
   recoveries: int64(14),
+  memoryNeededBytes: int64(15, 'memory_needed_bytes'),
 });
 
 /** Another process with which a member must not work. */
@@ -68,8 +71,9 @@ export function asCondition(value: unknown): MemberCondition | undefined {
       if (typeof zero === 'number') return Number.isSafeInteger(field);
       return Array.isArray(zero) ? Array.isArray(field) : typeof field === typeof zero;
     });
-  if (!isLike(MemberCondition.create({}), value)) return undefined;
-  const condition = value as MemberCondition;
+  // Release 0.4 does not send the last field.
+  const condition = { memoryNeededBytes: 0, ...(value as object) } as MemberCondition;
+  if (!isLike(MemberCondition.create({}), condition)) return undefined;
   const isValid =
     condition.wanted.every((each) => typeof each === 'string') &&
     condition.conflicts.every((each) => isLike(MemberConflict.create({}), each));

@@ -61,6 +61,8 @@ export interface FaultCounts {
   /** What small memory and maintenance have led to. */
   autoCompactions: number;
   alarmsDisarmed: number;
+  withdrawals: number;
+  returns: number;
   responseFiles: number;
   watchersRefused: number;
   defragmentations: number;
@@ -117,6 +119,8 @@ export function noFaults(): FaultCounts {
     snapshotsDelivered: 0,
     autoCompactions: 0,
     alarmsDisarmed: 0,
+    withdrawals: 0,
+    returns: 0,
     responseFiles: 0,
     watchersRefused: 0,
     defragmentations: 0,

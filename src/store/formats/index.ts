@@ -1,5 +1,6 @@
 export { refuseContestedTail } from './data-dir/contested-tail.js';
 export { EtcdDataError } from './data-dir/errors.js';
+export { countContents, type StoreCounts } from './data-dir/etcd-contents.js';
 export { type EtcdDatabase, readEtcdDatabase, writeAgreement } from './data-dir/etcd-database.js';
 export { changedConfState } from './data-dir/membership.js';
 export {

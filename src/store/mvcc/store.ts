@@ -101,6 +101,7 @@ export class Store extends ReadableStore {
       this.#state.index.dispose();
       this.#state.log.dispose();
       const rebuilt = this.builder();
+      rebuilt.onGrowth = builder.onGrowth;
       rebuilt.addRest();
       this.#adopt(rebuilt);
     } else {

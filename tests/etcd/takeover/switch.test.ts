@@ -199,6 +199,16 @@ describe('an inspection', () => {
     assert.ok(made.reduce((sum, path) => sum + fs.statSync(path).size, 0) < etcd!.space[0]!.neededBytes);
   });
 
+  test('counts the keys, revisions and leases that will need memory', async () => {
+    const { dataDir, walDir } = etcdSite(APART).layout;
+    assert.deepEqual((await inspectTakeover(dataDir, walDir)).etcd!.counts, {
+      keys: 127,
+      keyBytes: 492,
+      revisions: 230,
+      leases: 5,
+    });
+  });
+
   test('names a missing --wal-dir, and two logs in one directory', async () => {
     const site = etcdSite(APART);
     const { dataDir, walDir } = site.layout;

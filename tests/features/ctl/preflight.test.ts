@@ -54,3 +54,14 @@ test('an endpoint that demands a login is not reported as unreachable', () => {
   const endpoints = silentMember(1).endpoints.map((each) => ({ ...each, state: 'denied' as const }));
   assert.deepEqual(blockersOf(factsOf([], { endpoints })), ['login-needed']);
 });
+
+test('the memory is estimated from the keys of etcd, or taken from a Quoin member', () => {
+  const memoryWith = (metrics: Record<string, number>): string => {
+    const facts = withThird(memberWith(3, { metrics: metricsWith(metrics) }));
+    return assess(facts, undefined).needs.find(({ code }) => code === 'memory')!.message;
+  };
+  assert.match(memoryWith({ etcd_debugging_mvcc_keys_total: 10 }), /at least 256 MiB.*10 keys/);
+  assert.match(memoryWith({ etcd_debugging_mvcc_keys_total: 1e6 }), /at least 576 MiB/);
+  assert.match(memoryWith({ quoin_data_memory_bytes: 100 * 2 ** 20 }), /at least 320 MiB.*present data/);
+  assert.match(memoryWith({}), /unknown/);
+});

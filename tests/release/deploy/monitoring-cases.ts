@@ -158,6 +158,13 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
       'Data and watchers are outgrowing the memory of a, which needs 512MiB.',
     ),
   ],
+  QuoinMemberWithdrawn: [
+    one(
+      { quoin_withdrawn_memory_needed_bytes: steady(0, GIB / 2) },
+      A,
+      'The member a has withdrawn for lack of memory, and needs 512MiB.',
+    ),
+  ],
   QuoinFilesRepaired: [
     one(
       { 'quoin_automatic_action_last_timestamp_seconds,action="repair-log"': steady(-4000, 600) },

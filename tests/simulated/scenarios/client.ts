@@ -50,6 +50,11 @@ export class Client {
     return kvs[0] && decodeLossless(kvs[0].value);
   }
 
+  deleteAll() {
+    const fields = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+    return this.#call('KV/DeleteRange', wire.DeleteRangeRequest, wire.DeleteRangeResponse, fields);
+  }
+
   async count(): Promise<number> {
     const fields = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), countOnly: true };
     return (await this.#call('KV/Range', wire.RangeRequest, wire.RangeResponse, fields)).count;

@@ -5,6 +5,11 @@ function mutant(name: string, file: string, find: string, replace: string, light
   return { name: `limits: ${name}`, patches: [{ file, find, replace }], clients: { limits: true, light } };
 }
 
+function withdrawing(name: string, file: string, find: string, replace: string): ClusterMutant {
+  const patches = [{ file: `member/lifecycle/withdrawal/${file}`, find, replace }];
+  return { name: `limits: ${name}`, patches, scenarios: 'small-member' };
+}
+
 export const LIMIT_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'auto-compaction keeps no period',
@@ -30,5 +35,17 @@ export const LIMIT_MUTANTS: readonly ClusterMutant[] = [
     'next = { file, start, length: piece.bytes.length };',
     'next = { file, start: 0, length: piece.bytes.length };',
     false,
+  ),
+  withdrawing(
+    'a member withdraws and leaves its alarm raised',
+    'shortage-watch',
+    'return this.#liftAlarm();',
+    ';',
+  ),
+  withdrawing(
+    'a member that has withdrawn ignores a lost quorum',
+    'decisions',
+    "absence.isNeeded ? 'needed' : undefined",
+    'undefined',
   ),
 ];

@@ -64,6 +64,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '正在运行，但在等待',
     '原因消除后它会自行继续，否则请选择它给出的一种处理办法。重启没有帮助；它的数据可能是唯一的副本，请不要删除任何文件。',
   ],
+  'member-withdrawn': [
+    '内存容纳不下数据，已暂停参与集群',
+    '它保留自己的文件，但不服务客户端、不投票，也不上传备份，集群因此少了一个最新的副本。请按指标 quoin_withdrawn_memory_needed_bytes 为它增加内存，之后它会自行恢复。内存不变时，重启或替换都没有帮助。',
+  ],
   'member-repairing': [
     '正在修复文件',
     '修复需要一个健康的成员和足够的磁盘空间。两者都具备时请等待，不要重启它；否则请选择它给出的一种处理办法。',
@@ -161,7 +165,7 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   ],
   'memory-nearly-used': [
     '数据即将达到内存上限',
-    '达到上限后，投票成员会触发 NOSPACE 告警。请按指标 quoin_memory_needed_bytes 为成员增加内存，或删除不需要的键并压缩。如果不足的是 JavaScript 堆，请按指标 quoin_heap_needed_bytes 增大 --max-old-space-size。',
+    '达到上限后，投票成员会触发 NOSPACE 告警；如果多数成员的内存大得多，它会改为暂停参与集群。请按指标 quoin_memory_needed_bytes 为成员增加内存，或删除不需要的键并压缩。如果不足的是 JavaScript 堆，请按指标 quoin_heap_needed_bytes 增大 --max-old-space-size。',
   ],
   'quota-nearly-used': [
     '配额即将用完',

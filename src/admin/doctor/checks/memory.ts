@@ -80,7 +80,7 @@ export function nearMemoryLimit(facts: Facts, reported: readonly string[]): Find
   );
   if (members.length === 0) return [];
   const reason = members.every(({ isLearner }) => isLearner)
-    ? 'A learner raises no alarm, and may be killed for lack of memory. Do not promote it as it is.'
-    : 'When the data takes 100%, a voter raises NOSPACE and the cluster refuses writes. Watchers that do not fit are cancelled.';
+    ? 'A learner raises no alarm, but withdraws or may be killed for lack of memory. Do not promote it as it is.'
+    : 'When the data takes 100%, a voter raises NOSPACE and the cluster refuses writes, or it withdraws if a majority has much more memory. Watchers that do not fit are cancelled.';
   return [{ severity: 'warning', code: 'memory-nearly-used', reason, ...memoryAdvice(facts, members) }];
 }

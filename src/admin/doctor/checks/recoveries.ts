@@ -32,6 +32,17 @@ export function keepsRecovering(member: MemberFacts): boolean {
 export function notServing(subject: string, condition: MemberCondition | undefined): Finding {
   const finding = { subjects: [subject], commands: [] };
   const why = condition?.reason ? `: ${condition.reason}` : '';
+  if (condition !== undefined && condition.memoryNeededBytes > 0) {
+    return {
+      ...finding,
+      severity: 'error',
+      code: 'member-withdrawn',
+      problem: 'has withdrawn, because the data does not fit into its memory',
+      reason:
+        'It keeps its files, but serves no clients, does not vote and uploads no backup. The cluster has one current replica fewer.',
+      remedy: `Give it at least ${Math.round(condition.memoryNeededBytes / 2 ** 20)} MiB of memory, and it returns by itself. A restart or a replacement with the same memory does not help.`,
+    };
+  }
   if (condition?.phase === 'waiting') {
     return {
       ...finding,

@@ -2,7 +2,9 @@
 import { statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DiskError } from '../../../base/platform/index.js';
-import { EtcdDataError, v2KeysOf } from '../../../store/formats/index.js';
+import { MalformedError } from '../../../base/stdx/index.js';
+import { CorruptBoltError } from '../../../store/bolt/index.js';
+import { countContents, EtcdDataError, type StoreCounts, v2KeysOf } from '../../../store/formats/index.js';
 import { DATABASE_DIR_IN_SNAP, DataDirError } from '../../../store/storage/index.js';
 import { SEGMENT_BYTES_FIRST, SEGMENT_GROWTH } from '../../../store/storage/wal/limits.js';
 import { type Contents, contentsOf, isOnOwnDisk } from './contents.js';
@@ -36,7 +38,8 @@ export interface Inspection {
   /** etcd holds the directory. That is one of the blockers, and its files were not read, since they change. */
   readonly isEtcdRunning: boolean;
   /** Present if etcd's files were read and belong together. */
-  readonly etcd?: Outlook & Pick<EtcdFiles, 'database' | 'etcdLog' | 'taken'>;
+  readonly etcd?: Outlook &
+    Pick<EtcdFiles, 'database' | 'etcdLog' | 'taken'> & { readonly counts: StoreCounts };
 }
 
 /** lmdb's pages are filled less tightly than bbolt's can be, and a commit copies those it changes. */
@@ -60,13 +63,24 @@ export async function inspectTakeover(
     isEtcdRunning = isLockedByEtcd(layout);
     if (isEtcdRunning) throw new DataDirError(`etcd is running on ${layout.dataDir}: stop it first`);
     const files = await openEtcdFiles(layout, hasAutopilot);
-    files.source.close();
+    const counts = countAndClose(files);
     const { database, etcdLog, taken } = files;
-    const etcd = { ...outlookOf(layout, files), database, etcdLog, taken };
+    const etcd = { ...outlookOf(layout, files), database, etcdLog, taken, counts };
     return { layout, contents, blockers: [], isEtcdRunning, etcd };
   } catch (error) {
     if (!isFileProblem(error)) throw error;
     return { layout, contents, blockers: [error.message], isEtcdRunning };
+  }
+}
+
+function countAndClose({ file, source, path }: EtcdFiles): StoreCounts {
+  try {
+    return countContents(file);
+  } catch (error) {
+    if (!(error instanceof CorruptBoltError || error instanceof MalformedError)) throw error;
+    throw new EtcdDataError(path, error.message);
+  } finally {
+    source.close();
   }
 }
 

@@ -40,7 +40,7 @@ export class MemberConsole {
   readonly #console: Console;
   #urls: readonly MemberUrl[];
   #listeners: HeldListeners | undefined;
-  #usesCode: () => boolean = () => false;
+  #usesCode: (() => boolean) | undefined;
 
   constructor(config: ServerConfig, log: LogSink) {
     const { urls, mayWrite, masks } = config.console;
@@ -63,7 +63,7 @@ export class MemberConsole {
 
   /** The address to open. Without users it has a code, which works once. */
   get link(): string {
-    return `${this.url}/${this.#usesCode() ? `#code=${this.#console.sessions.code}` : ''}`;
+    return `${this.url}/${this.#usesCode?.() ? `#code=${this.#console.sessions.code}` : ''}`;
   }
 
   async bind(connections: OpenConnections, closing: Closing): Promise<void> {
@@ -106,6 +106,11 @@ export class MemberConsole {
     closing.add(() => listeners.close(0));
     closing.add(console.follow(source));
     this.#usesCode = () => console.sessions.loginKind(source.users) === 'code';
+    // The console outlives the member, and must not keep its index in memory.
+    closing.add(() => {
+      this.#usesCode = undefined;
+      this.#listeners = undefined;
+    });
     if (console.sessions.loginKind(source.users) !== 'impossible') this.#logLink();
     else
       this.#log.log('warn', 'the console admits nobody until authentication is enabled', { url: this.url });

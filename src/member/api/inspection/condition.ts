@@ -24,6 +24,7 @@ export function conditionMessage(condition: Condition): MemberCondition {
     copies: copies.count,
     copyBytes: copies.bytes,
     recoveries: condition.recoveries,
+    memoryNeededBytes: condition.memoryNeededBytes ?? 0,
   };
 }
 

@@ -43,6 +43,11 @@ export function writeConditionMetrics(
     condition.recoveries,
   );
   out.gauge(
+    'quoin_withdrawn_memory_needed_bytes',
+    'The memory that this member needs to return, if it has withdrawn for lack of memory, and otherwise 0.',
+    condition.memoryNeededBytes ?? 0,
+  );
+  out.gauge(
     'quoin_forced_start',
     '1 if this process was started with --force-new-cluster.',
     Number(condition.isForced),

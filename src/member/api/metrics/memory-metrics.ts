@@ -12,7 +12,7 @@ export function writeMemoryMetrics(out: Exposition, budget: MemoryBudget): void 
   );
   out.gauge(
     'quoin_data_memory_limit_bytes',
-    'The value of quoin_data_memory_bytes above which a voter raises NOSPACE.',
+    'The value of quoin_data_memory_bytes above which a member raises NOSPACE or withdraws.',
     limitBytes,
   );
   out.gauge('quoin_watcher_memory_bytes', 'The memory of the watchers.', budget.watchers.watcherBytes);

@@ -1,7 +1,7 @@
 /** Shrinks the database file when it is mostly free, and lifts NOSPACE when there is room again. It never compacts. */
 
 import { bytesText, type LogSink, type Random } from '../../../base/platform/index.js';
-import { AlarmAction, AlarmRequest, AlarmType, RequestKind } from '../../../rpc/wire/index.js';
+import { AlarmType } from '../../../rpc/wire/index.js';
 import type { Backend } from '../../../store/mvcc/index.js';
 import type { AutomaticActions, Member } from '../../server/index.js';
 import { Backoff } from '../backoff.js';
@@ -73,11 +73,7 @@ export class SpaceKeeper {
     const { inUseBytes } = backend.size();
     if (quotaBytes >= 0 && inUseBytes >= quotaBytes * ROOM_SHARE) return;
     if (!member.guard.memory.isBelow(ROOM_SHARE)) return;
-    const body = AlarmRequest.toBytes({ ...alarm, action: AlarmAction.DEACTIVATE });
-    const request = new Promise<boolean>((resolve) => {
-      const waiter = { reply: () => resolve(true), finish: () => resolve(false) };
-      member.propose(RequestKind.ALARM, body, 0, body.length, waiter);
-    });
+    const request = new Promise<boolean>((resolve) => member.guard.liftNoSpace(alarm.memberId, resolve));
     if ((await this.#waits.within(member.requestTimeoutMs, request)) !== true) return;
     this.#disarming.note();
     const quota = quotaBytes < 0 ? 'there is no quota' : `the quota is ${bytesText(quotaBytes)}`;

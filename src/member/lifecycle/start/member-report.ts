@@ -47,6 +47,8 @@ export interface MemberReport {
   readonly outline?: LogOutline;
   readonly revision?: number;
   readonly databaseBytes?: number;
+  /** The memory that the data needs, and its limit. Release 0.4 does not report it. */
+  readonly memory?: Readonly<Record<'dataBytes' | 'leaseBytes' | 'limitBytes', number>> | undefined;
   /** How far the member has uploaded its backup. */
   readonly backup?: unknown;
 }
@@ -77,6 +79,7 @@ export class OwnReport {
   obstacle = '';
   /** What a person can do about a member that has no leader because its peers have another history. */
   choice = '';
+  memoryNeededBytes: number | undefined;
   claimsDefragmentation = false;
   claimsHistory = false;
   #openings = 0;
@@ -100,6 +103,7 @@ export class OwnReport {
     this.member = undefined;
     this.backup = undefined;
     this.obstacle = '';
+    this.memoryNeededBytes = undefined;
     this.claimsDefragmentation = false;
     this.claimsHistory = false;
   }
@@ -132,6 +136,7 @@ export class OwnReport {
       conflicts,
       copies,
       recoveries: recoveries(),
+      memoryNeededBytes: this.memoryNeededBytes,
     };
   }
 
@@ -152,7 +157,7 @@ export class OwnReport {
     const { token, wanted, trusted } = this.settings;
     const always = { instance, token, condition: this.condition() };
     if (member === undefined) return { ...always, founds: this.founds?.toString(16) };
-    const { id, leader, hasHistory, heardFrom, hears, isRestored, outline, revision, databaseBytes } =
+    const { id, leader, hasHistory, heardFrom, hears, isRestored, outline, revision, databaseBytes, memory } =
       member.describe();
     const list = wanted();
     return {
@@ -173,21 +178,29 @@ export class OwnReport {
       outline,
       revision,
       databaseBytes,
+      memory,
       backup: this.backup?.(),
     };
   }
+}
+
+/** etcd and release 0.3 do not say, and count as serving whenever they run. */
+export function isServing(report: MemberReport | undefined): boolean {
+  return (report?.condition?.phase ?? 'serving') === 'serving';
 }
 
 /** Returns undefined if the header is missing or malformed. */
 export function parseReport(header: string | undefined): MemberReport | undefined {
   try {
     const report = JSON.parse(decodeURIComponent(header ?? '')) as MemberReport;
-    const { history, outline, restore } = report;
+    const { history, outline, restore, memory } = report;
     const lists = [report.heardFrom, report.foundedWith, report.wanted, report.admits, report.hears];
     const isValid =
       typeof report.instance === 'string' &&
       lists.every((list) => list === undefined || Array.isArray(list)) &&
       (restore === undefined || isRestore(restore)) &&
+      (memory === undefined ||
+        [memory.dataBytes, memory.leaseBytes, memory.limitBytes].every(Number.isFinite)) &&
       (outline === undefined || isLogOutline(outline)) &&
       (history === undefined || [history.id, ...history.splitOff].every((id) => /^[0-9a-f]{1,64}$/.test(id)));
     return isValid ? report : undefined;

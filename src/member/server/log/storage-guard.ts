@@ -10,6 +10,7 @@ import type { MemoryBudget } from '../maintenance/memory-budget.js';
 import { PeerComparison } from '../maintenance/peer-comparison.js';
 import { Quota } from '../maintenance/quota.js';
 import { StateComparison } from '../maintenance/state-comparison.js';
+import type { MemberEvents } from '../member-parts.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { Proposals } from '../proposals.js';
 
@@ -27,6 +28,7 @@ export interface StorageGuardParts {
   readonly sink: LogSink;
   readonly clock: Clock;
   readonly history?: MemberHistory | undefined;
+  readonly events?: Pick<MemberEvents, 'shortageJudge'>;
   readonly proposals: Pick<Proposals, 'add'>;
   readonly network: Pick<PeerNetwork, 'questions' | 'connectedSince'>;
   readonly node: Pick<RaftNode, 'leader'>;
@@ -47,6 +49,8 @@ export class StorageGuard {
   readonly #raising = new Map<string, (() => void)[]>();
   /** The number of puts and grants at the last check of the memory, or undefined until the member serves. */
   #additions: number | undefined;
+  /** False while the member withdraws instead, or may be about to. */
+  #raisesForMemory = true;
 
   constructor(options: StorageGuardOptions, parts: StorageGuardParts) {
     this.#memberId = options.memberId;
@@ -98,14 +102,16 @@ export class StorageGuard {
     return this.quota.hasRoomFor(costBytes) && (costBytes === 0 || !this.#lacksMemory);
   }
 
-  /** A learner only warns, so that a small one cannot stop the cluster. */
+  /** A learner raises no alarm, so that a small one cannot stop the cluster. */
   get #lacksMemory(): boolean {
-    return this.memory.isFull && this.#parts.machine.confState.voters.includes(this.#memberId);
+    const { voters } = this.#parts.machine.confState;
+    return this.memory.isFull && this.#raisesForMemory && voters.includes(this.#memberId);
   }
 
   /** The data also grows by writes through other members. As with the quota, it is a write that raises the alarm. */
   #checkMemory(): void {
     this.memory.update();
+    this.#raisesForMemory = this.#parts.events?.shortageJudge?.()?.check() ?? true;
     if (this.#additions === undefined) return;
     const before = this.#additions;
     this.#additions = this.#countAdditions();
@@ -135,6 +141,22 @@ export class StorageGuard {
       const fields = { 'quota-size-bytes': this.quota.bytes, 'quota-size': bytesText(this.quota.bytes) };
       this.#parts.sink.log('warn', 'message exceeded backend quota; raising alarm', fields);
     });
+  }
+
+  /** True while this member's proposal of NOSPACE is under way. */
+  get isRaisingNoSpace(): boolean {
+    return this.#raising.has(`${this.#memberId} ${AlarmType.NOSPACE}`);
+  }
+
+  /** Disarms the NOSPACE alarm of a member. Calls back when that is applied or its proposal fails. */
+  liftNoSpace(memberId: bigint, done: (isLifted: boolean) => void): void {
+    const { proposals, schedule } = this.#parts;
+    const body = AlarmRequest.toBytes({ action: AlarmAction.DEACTIVATE, memberId, alarm: AlarmType.NOSPACE });
+    proposals.add(RequestKind.ALARM, body, 0, body.length, {
+      reply: () => done(true),
+      finish: () => done(false),
+    });
+    schedule();
   }
 
   #raiseCorrupt(memberId: bigint, hashes: object): void {

@@ -149,7 +149,7 @@ export class MemoryBudget {
 
   /** The index and the leases. */
   get dataBytes(): number {
-    return this.#parts.store.neededBytes + this.#leaseBytes;
+    return this.#parts.store.neededBytes + this.leaseBytes;
   }
 
   /** The open calls and the connections. */
@@ -165,7 +165,7 @@ export class MemoryBudget {
   /** The part of {@link usedBytes} that is in the heap. */
   get usedHeapBytes(): number {
     const { watchers, calls, connections } = this.#holders;
-    return this.#leaseBytes + watchers.bytes + heapBytesOf(calls) + heapBytesOf(connections);
+    return this.leaseBytes + watchers.bytes + heapBytesOf(calls) + heapBytesOf(connections);
   }
 
   /** The heap with which the member would hold all that without a warning. */
@@ -180,7 +180,8 @@ export class MemoryBudget {
     return { ...fields, 'heap-limit': heap, 'heap-needed': mebibytesText(this.heapNeededBytes) };
   }
 
-  get #leaseBytes(): number {
+  /** The part of {@link dataBytes} that is in the heap. */
+  get leaseBytes(): number {
     const { count, attachedCount } = this.#parts.lessor;
     return (
       count * LEASE_BYTES + Math.min(count, attachedCount) * KEY_SET_BYTES + attachedCount * LEASED_KEY_BYTES
@@ -237,7 +238,7 @@ export class MemoryBudget {
     if (store.finishedCompactRevision !== this.#compacted.revision)
       this.#compacted = { revision: store.finishedCompactRevision, dataBytes };
     const limitBytes = this.#toleratedBytes();
-    const heapShare = this.#leaseBytes / plan.leaseBytes;
+    const heapShare = this.leaseBytes / plan.leaseBytes;
     this.limitBytes = heapShare > 0 ? Math.min(limitBytes, Math.floor(dataBytes / heapShare)) : limitBytes;
     this.isFull = heapShare > 1 || (dataBytes > limitBytes && !this.#isExcused(dataBytes, limitBytes));
     if (this.#room(1) < 0 || this.#heapRoom(1) < 0) this.#shed();

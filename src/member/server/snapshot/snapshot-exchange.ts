@@ -10,7 +10,7 @@ import { SnapshotReceiver } from './snapshot-receiver.js';
 import { SnapshotSender } from './snapshot-sender.js';
 
 export interface ExchangeParts
-  extends Pick<MemberParts, 'node' | 'log' | 'machine' | 'backend' | 'clock' | 'sink'> {
+  extends Pick<MemberParts, 'node' | 'log' | 'machine' | 'backend' | 'clock' | 'sink' | 'events'> {
   readonly network: PeerNetwork;
   readonly snapshots: SnapshotFormat;
   readonly counters: Pick<MemberCounters, 'receivedStateSeconds' | 'receivedStateSyncSeconds'>;

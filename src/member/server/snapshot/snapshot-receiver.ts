@@ -14,6 +14,7 @@ import type { SnapshotMarker } from '../../../store/storage/index.js';
 import { SNAPSHOT_REST_MS, SNAPSHOT_REST_MS_MAX } from '../limits.js';
 import type { MemoryBudget } from '../maintenance/memory-budget.js';
 import type { MemberCounters } from '../member-counters.js';
+import type { MemberEvents } from '../member-parts.js';
 import type { SnapshotWriter } from '../peer-network.js';
 import type { SnapshotFormat, SnapshotSink } from '../protocol.js';
 import type { StagedState } from './state-staging.js';
@@ -27,6 +28,7 @@ export interface SnapshotReceiverParts {
   readonly sink: LogSink;
   readonly counters: Pick<MemberCounters, 'receivedStateSeconds' | 'receivedStateSyncSeconds'>;
   readonly memory?: Pick<MemoryBudget, 'freeBytes'> | undefined;
+  readonly events?: Pick<MemberEvents, 'shortageJudge'>;
   /** See `MemberOptions.retriesSnapshotsSteadily`. */
   readonly retriesSteadily?: boolean | undefined;
   /** See `MemberOptions`. */
@@ -118,11 +120,12 @@ export class SnapshotReceiver {
 
   /** Without memory for two indexes, the new one is built during the installation, and the member pauses for that time. */
   #newBuilder(): StoreBuilder {
-    const { machine, memory, sink } = this.#parts;
+    const { machine, memory, sink, events } = this.#parts;
     const builder = machine.store.builder();
     builder.onGrowth = (neededBytes) => {
       if (memory === undefined || neededBytes <= memory.freeBytes) return;
       builder.postpone();
+      events?.shortageJudge?.()?.expectSnapshot();
       sink.log(
         'info',
         'memory is short, so the index of the snapshot will be built when it is installed',
@@ -150,8 +153,12 @@ export class SnapshotReceiver {
   install(): void {
     const state = this.#state;
     assert(state !== undefined && this.#isAccepted, 'only an accepted snapshot is installed');
-    const { machine, backend, sink } = this.#parts;
+    const { machine, backend, sink, events } = this.#parts;
     state.staged.promote();
+    state.builder.onGrowth = (bytes, records) => {
+      const totalBytes = bytes * Math.max(1, (backend.integrity?.revisionCount() ?? 0) / records);
+      events?.shortageJudge?.()?.checkSnapshot(bytes, totalBytes);
+    };
     machine.store.replace(state.builder);
     machine.restore(backend);
     assert(machine.appliedIndex === state.snapshot.index, 'the announced snapshot was installed');

@@ -11,12 +11,16 @@ import {
 } from '../../../admin/doctor/index.js';
 import { refusalOf } from '../../../base/flags/retired-flags.js';
 import { hasQuirk, QUIRKS, releaseProblem } from '../../../store/membership/index.js';
+import { dataBytesOf, memoryRemark } from '../../tool/preflight-memory.js';
 import { type PreflightReport, type Remark, takeoverSeconds } from '../../tool/preflight-report.js';
 import { humanBytes } from '../../tool/size.js';
 
 /** Quoin's database can be this much larger than the part of etcd's that is in use. */
 const DATABASE_GROWTH = 1.5;
 const LOG_BYTES = 64e6;
+/** etcd does not report the length of its keys. Those of Kubernetes are shorter on average. */
+const ASSUMED_KEY_BYTES = 100;
+const RECORD_BYTES_MIN = 40;
 
 /** A new member must share these with the others. */
 const SHARED_FLAGS = [
@@ -210,6 +214,29 @@ function gaps({ members }: Facts): Remark[] {
   ];
 }
 
+/** A Quoin member has counted its data. etcd reports only its keys and revisions. */
+function memory({ members }: Facts): Remark {
+  const most = (read: (member: MemberFacts) => number | undefined): number =>
+    Math.max(0, ...members.map((member) => read(member) ?? 0));
+  const metric = (name: string): number => most(({ metrics }) => metrics?.sum(name));
+  const counted = metric('quoin_data_memory_bytes');
+  if (counted > 0) return memoryRemark(counted, 'with the present data');
+  if (members.every(({ metrics }) => metrics?.sum('etcd_debugging_mvcc_keys_total') === undefined)) {
+    const message =
+      'Memory: unknown, because /metrics cannot be read. Check a stopped member with --data-dir.';
+    return { code: 'memory', message };
+  }
+  const keys = metric('etcd_debugging_mvcc_keys_total');
+  const later =
+    most(({ status }) => status?.header?.revision) - metric('etcd_debugging_mvcc_compact_revision');
+  // The size of the database bounds the revisions, in case the compaction is not reported.
+  const revisions = Math.min(keys + later, most(({ status }) => status?.dbSizeInUse) / RECORD_BYTES_MIN);
+  return memoryRemark(
+    dataBytesOf({ keys, keyBytes: keys * ASSUMED_KEY_BYTES, revisions, leases: 0 }),
+    `with ${keys} keys of up to ${ASSUMED_KEY_BYTES} bytes and their revisions. Longer keys and leases need more`,
+  );
+}
+
 function needs(facts: Facts): Remark[] {
   const [largest] = facts.members
     .filter(({ status }) => status !== undefined)
@@ -227,6 +254,7 @@ function needs(facts: Facts): Remark[] {
       code: 'disk',
       message: `Free disk space: ${humanBytes(converted)} for a swap, ${humanBytes(converted + largest.status!.dbSize)} for a join.`,
     },
+    memory(facts),
     { code: 'time', message: `Time: a swapped member is down for about ${takeoverSeconds(bytes)} s.` },
     {
       code: 'flags',

@@ -1,5 +1,6 @@
 /** `preflight`: whether Quoin can take over the data directory of a stopped etcd member. It changes nothing. */
 import { type Inspection, inspectTakeover } from '../../../host/data-dir/takeover/inspect.js';
+import { dataBytesOf, memoryRemark } from '../../tool/preflight-memory.js';
 import {
   checkPreflightFormat,
   concludePreflight,
@@ -70,6 +71,7 @@ function reportOf(inspection: Inspection, walDir: string): PreflightReport {
         code: 'disk',
         message: `Free disk space: up to ${humanBytes(neededBytes)} in ${dirs[0]}, which has ${humanBytes(freeBytes)}.`,
       })),
+      memoryRemark(dataBytesOf(etcd.counts), 'with the present data'),
       { code: 'time', message: `Time: about ${takeoverSeconds(etcd.databaseBytes)} s.` },
       {
         code: 'flags',

@@ -33,6 +33,8 @@ const SNAPSHOTS_MAX = 5;
 /** Mean times between the administrator's actions. */
 const ALARM_MS = 1000;
 const ACTION_MS = 3000;
+/** A member that has withdrawn stays small for long enough to be restarted, or to be needed for a quorum. */
+const ENLARGING_CHANCE = 0.1;
 
 export interface MaintenanceOptions {
   readonly hasSmallMemory: boolean;
@@ -147,11 +149,14 @@ export class Maintenance {
     });
   }
 
-  /** Gives more memory to the members that have raised the alarm, and disarms it. */
+  /** Gives more memory to the members that have raised the alarm or have withdrawn, and disarms the alarm. */
   #disarm(): void {
     const { queue, prng, hosts } = this.#parts;
     queue.after(2 * ALARM_MS * prng.float(), 'administrator', () => {
       this.#disarm();
+      for (const each of hosts)
+        if (each.report?.memoryNeededBytes !== undefined && prng.chance(ENLARGING_CHANCE))
+          this.#memory.delete(each);
       const host = pickServing(this.#parts);
       if (host === undefined) return;
       for (const { memberId } of host.process!.member.machine.alarms.list(AlarmType.NOSPACE)) {

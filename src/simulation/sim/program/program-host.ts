@@ -3,7 +3,7 @@ import type { LogSink, Random } from '../../../base/platform/index.js';
 import type { DamageError } from '../../../base/stdx/index.js';
 import type { RaftStatus } from '../../../raft/index.js';
 import type { MemoryBackend, MemoryDisk } from '../../../store/storage/index.js';
-import type { FirstStart, SharedParts } from '../host-parts.js';
+import type { Extras, FirstStart, SharedParts } from '../host-parts.js';
 import type { MemberProcess } from '../member-process.js';
 import type { MemoryCopies } from '../memory-copies.js';
 import type { Machine } from '../network/machine.js';
@@ -27,6 +27,7 @@ export interface DamageCheck {
 export interface ProgramHost extends Machine {
   readonly name: string;
   readonly parts: SharedParts;
+  readonly extras: Extras;
   readonly clock: SimClock;
   readonly random: Random;
   readonly sink: LogSink;

@@ -82,6 +82,7 @@ export class SupervisedProgram implements Program {
       sha1,
       checksum: CRC32C,
       legacyProtocol: legacyProtocolOf(protocol),
+      readMemory: host.extras.limits?.readMemory,
       openFiles: () => this.#whileAlive(() => this.#openFiles()),
       serve: (_files, opening) => this.#whileAlive(() => this.#serve(opening)),
       listen: (_files, closing) => this.#whileAlive(async () => this.#listen(closing)),
@@ -131,6 +132,8 @@ export class SupervisedProgram implements Program {
       const action = String(fields['action']);
       const { counts } = host.parts;
       if (action === 'set-data-aside') counts.dataSetAside++;
+      if (action === 'withdraw') counts.withdrawals++;
+      if (action === 'return') counts.returns++;
       if (action === 'delete-copy') counts.copiesDeleted++;
       if (action.startsWith('repair-')) {
         counts.repairs++;

@@ -133,7 +133,7 @@ function cursorOf(file: BoltFile, bucket: string): BoltCursor | undefined {
 }
 
 /** Returns the records of a small bucket, indexed by the text of their keys. */
-function recordsOf(file: BoltFile, bucket: string): Map<string, Uint8Array> {
+export function recordsOf(file: BoltFile, bucket: string): Map<string, Uint8Array> {
   const records = new Map<string, Uint8Array>();
   const cursor = cursorOf(file, bucket);
   while (cursor?.next() === true) {

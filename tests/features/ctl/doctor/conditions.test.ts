@@ -93,6 +93,12 @@ const CASES: readonly (readonly [string, Facts, ...codes: string[]])[] = [
   ['repairs in a row', withC({ recoveries: 5 }, repeated('repair-log', 5, 1)), 'repairs-repeat'],
   ['an action every minute', withC({}, repeated('remove-member', 5, 1)), 'action-repeats'],
   ['large copies', withC({ copies: 2, copyBytes: 1e9 }), 'copies-take-room'],
+  [
+    'a member that has withdrawn',
+    factsOf([a, b, relayed(3, { ...WAITING, memoryNeededBytes: 2 ** 29 })]),
+    'quorum-at-risk',
+    'member-withdrawn',
+  ],
   ['a waiting member', factsOf([a, b, relayed(3, WAITING)]), 'quorum-at-risk', 'member-waiting'],
   [
     'a repairing member without an ID',
@@ -161,7 +167,9 @@ test('the wanted members that do not vote are named', () => {
 
 test('a page that is no condition is ignored', () => {
   const good = JSON.parse(JSON.stringify(conditionWith(1, { conflicts: [{ kind: 'twin', text: '' }] })));
-  assert.equal(asCondition(good), good);
+  assert.deepEqual(asCondition(good), good);
+  const { memoryNeededBytes: _, ...ofRelease04 } = good;
+  assert.deepEqual(asCondition(ofRelease04), good);
   const changes = [{ name: 1 }, { copies: 0.5 }, { wanted: 'a' }, { wanted: [1] }, { conflicts: [null] }];
   for (const bad of [null, 'text', {}, ...changes.map((change) => ({ ...good, ...change }))])
     assert.equal(asCondition(bad), undefined);

@@ -1,0 +1,60 @@
+/** When a member withdraws for lack of memory, and when it returns (docs/decisions/0016-memory-for-data.md). */
+import type { Capacity } from '../../server/index.js';
+import { quorumOf } from '../start/never-ran.js';
+import { LARGE_FACTOR, RETURN_SHARE } from './limits.js';
+
+/** Another voter, as a member that is short of memory sees it. */
+export interface Voter {
+  readonly id: string;
+  /** An older release of Quoin does not report its limit. Undefined if the voter is not connected, or has not responded. */
+  readonly limitBytes: number | 'etcd' | 'unreported' | undefined;
+  readonly isServing: boolean;
+  /** The members with which it is in touch. etcd does not say. */
+  readonly hears?: readonly string[] | undefined;
+}
+
+export interface Shortage {
+  /**
+   * `returning`: the member had withdrawn, and does not serve yet. `starting`: any other member that does not serve yet.
+   * `unsure`: it serves, but a silent peer may be about to respond. `sure`: it has waited long enough.
+   */
+  readonly stage: 'returning' | 'starting' | 'unsure' | 'sure';
+  readonly limitBytes: number;
+  readonly isAboveCeiling: boolean;
+  readonly isVoter: boolean;
+  readonly otherVoters: readonly Voter[];
+}
+
+/** With `alarm` the member stays, and the next write makes a voter raise NOSPACE. With `wait` it stays and lets the data grow. */
+export function decideOnShortage(shortage: Shortage): 'withdraw' | 'alarm' | 'wait' {
+  const { stage, isAboveCeiling, otherVoters } = shortage;
+  if (stage === 'returning') return isAboveCeiling ? 'withdraw' : 'wait';
+  const quorum = quorumOf(otherVoters.length + Number(shortage.isVoter));
+  const isLarge = ({ limitBytes }: Voter): boolean =>
+    limitBytes === 'etcd' ||
+    (typeof limitBytes === 'number' && limitBytes >= shortage.limitBytes * LARGE_FACTOR);
+  const large = otherVoters.filter((voter) => voter.isServing && isLarge(voter));
+  // This member may be the only link between them.
+  const couldLead = ({ id, hears }: Voter): boolean =>
+    large.filter((other) => other.id === id || (hears?.includes(other.id) ?? true)).length >= quorum;
+  // The entries that a starting member has yet to apply may be a clean-up.
+  if (large.some(couldLead)) return stage === 'starting' && !isAboveCeiling ? 'wait' : 'withdraw';
+  const possible = otherVoters.filter((voter) => voter.limitBytes === undefined || isLarge(voter));
+  return possible.length >= quorum && stage !== 'sure' && !isAboveCeiling ? 'wait' : 'alarm';
+}
+
+export interface Absence extends Capacity {
+  readonly canLoadOwnData: boolean;
+  /** The memory for the cluster's data as far as it is known. */
+  readonly clusterBytes: number;
+  /** True if the member is a voter, and the others have been without a quorum for some time. */
+  readonly isNeeded: boolean;
+}
+
+/** Returns why the member returns, or undefined if it does not. It never takes on data that would get it killed. */
+export function decideOnReturn(absence: Absence): 'fits' | 'needed' | undefined {
+  const { limitBytes, ceilingBytes, clusterBytes } = absence;
+  if (!absence.canLoadOwnData || clusterBytes > ceilingBytes) return undefined;
+  if (clusterBytes < limitBytes * RETURN_SHARE) return 'fits';
+  return absence.isNeeded ? 'needed' : undefined;
+}

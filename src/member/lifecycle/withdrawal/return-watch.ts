@@ -1,0 +1,119 @@
+/** What a member that has withdrawn learns from its peers, and what it tells its operator, until it can return. */
+import { type Memory, memoryNeededFor, memoryPlan } from '../../../base/memory/index.js';
+import type { Clock } from '../../../base/platform/index.js';
+import { capacityOf, type DataSize, type MemberHistory, type Withdrawal } from '../../server/index.js';
+import type { MemberFiles } from '../ports.js';
+import { isServing } from '../start/member-report.js';
+import { isRunning, type PeerPoller, type RunningResponse, withoutForeign } from '../start/peer-poller.js';
+import { decideOnReturn } from './decisions.js';
+import { PATIENCE_ELECTIONS } from './limits.js';
+import { WITHDRAWAL_MARK_NAME } from './withdrawal-mark.js';
+
+export interface ReturnWatchParts {
+  readonly clock: Clock;
+  readonly files: Pick<MemberFiles, 'folders'>;
+  readonly history: MemberHistory;
+  readonly poller: PeerPoller;
+  readonly electionMs: number;
+  readonly listedUrls: readonly string[];
+  readonly readMemory: () => Memory;
+}
+
+const mebibytesText = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
+
+function largestOf(sizes: readonly DataSize[]): DataSize {
+  const most = (name: keyof DataSize): number => Math.max(...sizes.map((size) => size[name]));
+  return { dataBytes: most('dataBytes'), leaseBytes: most('leaseBytes') };
+}
+
+export class ReturnWatch {
+  readonly #withdrawal: Withdrawal;
+  readonly #parts: ReturnWatchParts;
+  #peerUrls: readonly string[];
+  /** etcd members do not report it. */
+  #cluster: DataSize;
+  #memory: Memory;
+  #isMember = true;
+  #lacksQuorumSince: number | undefined;
+
+  constructor(withdrawal: Withdrawal, parts: ReturnWatchParts) {
+    this.#withdrawal = withdrawal;
+    this.#parts = parts;
+    this.#peerUrls = withdrawal.peerUrls;
+    this.#cluster = withdrawal.own;
+    this.#memory = parts.readMemory();
+  }
+
+  get memoryNeededBytes(): number {
+    return memoryNeededFor(this.#toHold().dataBytes);
+  }
+
+  get reason(): string {
+    const { files } = this.#parts;
+    const sizes = `it has ${mebibytesText(this.#memory.bytes)}, and needs at least ${mebibytesText(this.memoryNeededBytes)}`;
+    const standing = !this.#isMember
+      ? ' The cluster has removed it since.'
+      : this.#lacksQuorumSince === undefined
+        ? ''
+        : ' The others have no quorum without it: start the members that are down.';
+    return (
+      `this member has withdrawn, because it has too little memory for the data: ${sizes}.${standing} It returns by itself when it has that memory. ` +
+      `To let it try with less, delete ${files.folders.memberDir}/${WITHDRAWAL_MARK_NAME} and restart it`
+    );
+  }
+
+  /** Asks the peers once. Resolves with why the member returns, or with undefined if it does not. */
+  async look(): Promise<string | undefined> {
+    const { clock, history, poller, electionMs, listedUrls, readMemory } = this.#parts;
+    const withdrawal = this.#withdrawal;
+    const responses = withoutForeign(await poller.explore([...this.#peerUrls, ...listedUrls]), history);
+    const peers = [...responses.values()]
+      .filter(isRunning)
+      .filter(({ cluster }) => cluster.clusterId === withdrawal.clusterId);
+    this.#noteSizes(peers);
+    await this.#noteQuorum(peers);
+    this.#memory = readMemory();
+    const since = this.#lacksQuorumSince;
+    const decision = decideOnReturn({
+      ...capacityOf(memoryPlan(this.#memory), this.#cluster),
+      canLoadOwnData: this.#canLoadOwnData(),
+      clusterBytes: this.#cluster.dataBytes,
+      isNeeded: since !== undefined && clock.now() - since >= PATIENCE_ELECTIONS * electionMs,
+    });
+    if (decision === 'needed') return 'the other members have no quorum without it';
+    return decision && `the data fits into its memory of ${mebibytesText(this.#memory.bytes)}`;
+  }
+
+  #canLoadOwnData(): boolean {
+    const { own } = this.#withdrawal;
+    return own.dataBytes <= capacityOf(memoryPlan(this.#memory), own).ceilingBytes;
+  }
+
+  #toHold(): DataSize {
+    return this.#canLoadOwnData() ? this.#cluster : largestOf([this.#cluster, this.#withdrawal.own]);
+  }
+
+  /** A peer that does not serve may have only part of the data. */
+  #noteSizes(peers: readonly RunningResponse[]): void {
+    const reports = peers.flatMap(({ report }) => (report?.memory === undefined ? [] : [report]));
+    const sizes = reports.map(({ memory }) => memory!);
+    this.#cluster = largestOf(reports.some(isServing) ? sizes : [this.#cluster, ...sizes]);
+  }
+
+  /** If no peer runs, this member would not make a quorum either. */
+  async #noteQuorum(peers: readonly RunningResponse[]): Promise<void> {
+    const { clock, poller } = this.#parts;
+    const { memberId } = this.#withdrawal;
+    const askedAt = clock.now();
+    const view = await poller.current(peers);
+    if (view !== undefined) {
+      const { members } = view.cluster;
+      this.#isMember = members.some(({ id }) => id === memberId);
+      this.#peerUrls = members.flatMap(({ id, peerUrls }) => (id === memberId ? [] : peerUrls));
+    }
+    const isVoter = peers.some(({ cluster }) =>
+      cluster.members.some(({ id, isLearner }) => id === memberId && !isLearner),
+    );
+    this.#lacksQuorumSince = view === undefined && isVoter ? (this.#lacksQuorumSince ?? askedAt) : undefined;
+  }
+}

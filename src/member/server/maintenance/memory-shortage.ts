@@ -1,0 +1,55 @@
+/** What a member whose data outgrows its memory needs from its supervisor (docs/decisions/0016-memory-for-data.md). */
+import type { MemoryPlan } from '../../../base/memory/index.js';
+
+/** The memory that some data needs, and the part of that which is in the heap. */
+export interface DataSize {
+  readonly dataBytes: number;
+  readonly leaseBytes: number;
+}
+
+export interface Capacity {
+  /** The limit of the data, without what is tolerated after a start. */
+  readonly limitBytes: number;
+  /** The most data with which a member can still start and catch up. */
+  readonly ceilingBytes: number;
+}
+
+/** The capacity for data that has the same share of leases as `size`. These may fill the heap first. */
+export function capacityOf(plan: MemoryPlan, { dataBytes, leaseBytes }: DataSize): Capacity {
+  const within = (bytes: number, heapBytes: number): number =>
+    leaseBytes > 0 ? Math.min(bytes, Math.floor((heapBytes * dataBytes) / leaseBytes)) : bytes;
+  return {
+    limitBytes: within(plan.dataBytes, plan.leaseBytes),
+    ceilingBytes: within(plan.dataBytes + plan.burstBytes, plan.leaseBytes + plan.heapBurstBytes),
+  };
+}
+
+/** Decides whether a member that is short of memory raises NOSPACE or withdraws. */
+export interface ShortageJudge {
+  /** Is called whenever the data has been counted. Returns true if a lack of memory is to raise the alarm. */
+  check(): boolean;
+  /** A snapshot is arriving whose index may not fit. */
+  expectSnapshot(): void;
+  /** The index of that snapshot has reached `bytes`, of about `totalBytes`. Throws {@link WithdrawalError} to end the build. */
+  checkSnapshot(bytes: number, totalBytes: number): void;
+}
+
+/** What a member knew when it withdrew. */
+export interface Withdrawal {
+  readonly clusterId: bigint;
+  readonly memberId: bigint;
+  readonly peerUrls: readonly string[];
+  /** The data in its files. It grows until the member has stopped. */
+  own: DataSize;
+}
+
+/** The member stops taking part, because its data does not fit into its memory. */
+export class WithdrawalError extends Error {
+  override readonly name = 'WithdrawalError';
+  readonly withdrawal: Withdrawal;
+
+  constructor(withdrawal: Withdrawal) {
+    super('the data does not fit into the memory of this member');
+    this.withdrawal = withdrawal;
+  }
+}

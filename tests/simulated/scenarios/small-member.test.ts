@@ -1,0 +1,228 @@
+/** Members with unequal memory. The data may take a quarter of these small sizes. */
+import assert from 'node:assert/strict';
+import type { Memory } from '../../../src/base/memory/index.js';
+import type { FirstStart } from '../../../src/simulation/sim/index.js';
+import { type Cluster, type Machine, scenario, type Three } from './cluster.js';
+
+const MIB = 2 ** 20;
+const [SMALL, LARGE] = [4 * MIB, 64 * MIB];
+/** So many keys take a small member just over its limit, and far over its ceiling. */
+const [OVER_LIMIT, OVER_CEILING] = [55, 150];
+const KEY_BYTES = 16_000;
+const MINUTE = 60_000;
+
+const memories = new WeakMap<Machine, Memory>();
+
+function resize(machine: Machine, bytes: number, heapBytes = 1024 * MIB): void {
+  memories.set(machine, { bytes, heapBytes, source: 'cgroup' });
+  machine.extras = { limits: { readMemory: () => memories.get(machine)! } };
+}
+
+async function launch(cluster: Cluster, sizes: number[], flags: Partial<FirstStart> = {}): Promise<Three> {
+  const machines = cluster.prepare(
+    sizes.map((_, i) => `m${i + 1}`),
+    flags,
+  );
+  for (const [i, each] of machines.entries()) resize(each, sizes[i]!);
+  // Here the kernel would kill it.
+  cluster.onEvent = () => {
+    for (const each of cluster.machines) {
+      if (each.state !== 'up' || each.process!.member.isStopped) continue;
+      if (each.process!.member.guard.memory.dataBytes > memories.get(each)!.bytes / 2)
+        cluster.failure ??= new Error(`${each.name} is out of memory`);
+    }
+  };
+  await cluster.start(...machines);
+  return machines as Three;
+}
+
+let lastKey = 0;
+
+/** Rejects if a write is refused for lack of space. */
+async function fill(
+  cluster: Cluster,
+  { client }: Machine,
+  count: number,
+  keyBytes = KEY_BYTES,
+): Promise<void> {
+  for (let i = 0; i < count; i++) {
+    await client.put(`${lastKey++}`.padEnd(keyBytes, 'x'), '').catch((error: Error) => {
+      if (!/timed out|leader changed/.test(error.message)) throw error;
+    });
+    await cluster.sleep(keyBytes / 1000);
+  }
+}
+
+const hasWithdrawn = ({ report }: Machine): boolean => report?.condition().memoryNeededBytes !== undefined;
+const count = ({ output }: Machine, text: string): number => output.split(text).length - 1;
+const alarmsOf = ({ process }: Machine): number => process!.member.machine.alarms.list(1).length;
+
+/** Two large members, and a small one that has withdrawn. */
+async function withdrawn(cluster: Cluster, keys: number, flags: Partial<FirstStart> = {}): Promise<Three> {
+  const [a, b, small] = await launch(cluster, [LARGE, LARGE, SMALL], flags);
+  await fill(cluster, a, keys);
+  await cluster.until(() => hasWithdrawn(small));
+  return [a, b, small];
+}
+
+scenario('a small member withdraws, stays a member, and returns when it is enlarged', async (cluster) => {
+  const [a, b, small] = await withdrawn(cluster, OVER_CEILING, { autopilot: {} });
+  const ids = (await a.client.members()).map(({ id }) => id);
+  await cluster.sleep(MINUTE);
+  assert.match(small.report!.condition().reason, /it has 4 MiB, and needs at least 256 MiB/);
+  // This holds what the member has, but not what the cluster has.
+  resize(small, 2 * SMALL);
+  await cluster.sleep(10_000);
+  assert.equal(count(small, 'action=return'), 0);
+  resize(small, LARGE);
+  await cluster.agree([a, b, small]);
+  assert.deepEqual(new Set(await cluster.settled([a, b, small])), new Set(ids));
+  assert.deepEqual([count(small, 'action=withdraw'), count(small, 'raising alarm')], [1, 0]);
+  await cluster.stop(small);
+  await cluster.start(small);
+  assert.equal(count(small, 'action=return'), 1, 'the mark is gone');
+});
+
+scenario('a restart loads nothing until the member has more memory', async (cluster) => {
+  const [a, b, small] = await withdrawn(cluster, OVER_CEILING);
+  for (const each of [a, b, small]) each.die('power-failure');
+  small.start();
+  await cluster.sleep(MINUTE);
+  await cluster.start(a, b);
+  await fill(cluster, a, 1);
+  await cluster.sleep(10_000);
+  assert.deepEqual([hasWithdrawn(small), count(small, 'kvstore restored')], [true, 1]);
+  await cluster.stop(small);
+  resize(small, LARGE);
+  await cluster.start(small);
+  await cluster.agree([a, b, small]);
+});
+
+scenario('a small leader hands over, and its own clients meet no alarm', async (cluster) => {
+  await launch(cluster, [LARGE, LARGE, LARGE]);
+  const small = await cluster.leader();
+  const other = cluster.machines.find((each) => each !== small)!;
+  resize(small, SMALL);
+  await cluster.sleep(11_000);
+  await assert.rejects(fill(cluster, small, OVER_CEILING), /is starting|connection was lost|server stopped/);
+  assert.match(small.output, /leadership transfer finished/);
+  await fill(cluster, other, 1);
+  assert.equal(count(small, 'raising alarm'), 0);
+});
+
+scenario('members of about the same size raise the alarm', async (cluster) => {
+  const [a, , small] = await launch(cluster, [LARGE, 1.4 * SMALL, SMALL]);
+  await assert.rejects(fill(cluster, a, OVER_CEILING), /database space exceeded/);
+  await cluster.sleep(10_000);
+  assert.deepEqual([small.state, alarmsOf(a)], ['up', 1]);
+});
+
+scenario('two small members of five withdraw together, but three do not', async (cluster) => {
+  const [a, b, c] = await launch(cluster, [LARGE, LARGE, LARGE, SMALL, SMALL]);
+  await fill(cluster, a, OVER_LIMIT);
+  await cluster.until(() => cluster.machines.slice(3).every(hasWithdrawn));
+  resize(c, 1.5 * SMALL);
+  await cluster.sleep(11_000);
+  await assert.rejects(fill(cluster, b, OVER_CEILING), /database space exceeded/);
+  assert.equal(c.state, 'up');
+});
+
+scenario(
+  'a small member returns for a quorum, and lifts its alarm when it withdraws again',
+  async (cluster) => {
+    const [a, b, small] = await withdrawn(cluster, OVER_LIMIT);
+    // An ordinary restart does not bring it back.
+    await cluster.stop(b);
+    await cluster.sleep(3000);
+    await cluster.start(b);
+    assert.equal(count(small, 'action=return'), 0);
+    b.die('power-failure');
+    await cluster.until(() => small.state === 'up');
+    assert.ok((await a.client.count()) > 0);
+    await cluster.sleep(11_000);
+    await assert.rejects(fill(cluster, a, OVER_CEILING), /database space exceeded/);
+    await cluster.start(b);
+    await cluster.until(() => hasWithdrawn(small));
+    await fill(cluster, a, 10);
+  },
+);
+
+scenario('a member that the data would kill stays out although the quorum is lost', async (cluster) => {
+  const [a, b, small] = await withdrawn(cluster, OVER_CEILING);
+  b.die('power-failure');
+  await cluster.sleep(MINUTE);
+  assert.match(small.report!.condition().reason, /no quorum without it/);
+  assert.equal(count(small, 'action=return'), 0);
+  resize(small, LARGE);
+  await cluster.agree([a, small]);
+  await cluster.until(() => a.client.put('key', 'value'));
+});
+
+scenario(
+  'a small member returns after a clean-up',
+  async (cluster) => {
+    const [a, b, small] = await launch(cluster, [LARGE, LARGE, 2 * SMALL]);
+    await fill(cluster, a, 2 * OVER_CEILING);
+    assert.ok(hasWithdrawn(small));
+    await a.client.deleteAll();
+    await a.client.compact((await a.client.put('key', 'value')).header!.revision);
+    await cluster.until(() => small.state === 'up');
+    await cluster.agree([a, b, small]);
+    await cluster.sleep(10_000);
+    assert.deepEqual([small.state, count(small, 'action=withdraw')], ['up', 1]);
+  },
+  { snapshotCount: 20 },
+);
+
+scenario('in a rolling resize, the last small member does not keep the alarm raised', async (cluster) => {
+  const [a, b, small] = await launch(cluster, [SMALL, SMALL, SMALL], { autopilot: {} });
+  await assert.rejects(fill(cluster, small, OVER_CEILING), /database space exceeded/);
+  for (const each of [a, b]) {
+    assert.equal(small.state, 'up');
+    await cluster.stop(each);
+    resize(each, LARGE);
+    await cluster.start(each);
+  }
+  await cluster.until(() => hasWithdrawn(small) && alarmsOf(a) === 0);
+  await fill(cluster, a, 10);
+});
+
+scenario('a member that has just started waits for its peers before it raises the alarm', async (cluster) => {
+  const [a, b, small] = await launch(cluster, [LARGE, LARGE, SMALL]);
+  await cluster.stop(a, b, small);
+  await cluster.start(a, small);
+  await fill(cluster, a, OVER_LIMIT);
+  assert.ok(small.process!.member.guard.memory.isFull);
+  await cluster.start(b);
+  await cluster.until(() => hasWithdrawn(small));
+  assert.equal(count(small, 'raising alarm'), 0);
+});
+
+scenario(
+  'a small learner gives up a snapshot that does not fit, and is not replaced in a loop',
+  async (cluster) => {
+    const members = await launch(cluster, [LARGE, LARGE, LARGE], { autopilot: {} });
+    await fill(cluster, members[0], 800, 4000);
+    const learners = cluster.prepare(['m4', 'm5'], { autopilot: {} }, members);
+    for (const each of learners) {
+      resize(each, SMALL);
+      each.start();
+    }
+    await cluster.until(() => learners.every(hasWithdrawn));
+    await cluster.sleep(MINUTE);
+    for (const each of learners)
+      assert.deepEqual([count(each, 'action=add-member'), count(each, 'applied snapshot')], [1, 0]);
+    assert.ok(learners.some(({ report }) => /has removed it/.test(report!.condition().reason)));
+    for (const each of learners) resize(each, LARGE);
+    await cluster.settled([...members, ...learners]);
+  },
+  { snapshotCount: 100 },
+);
+
+scenario('a forced start ignores the mark', async (cluster) => {
+  const [a, b, small] = await withdrawn(cluster, OVER_LIMIT);
+  for (const each of [a, b, small]) each.die('kill');
+  small.flags = { ...small.flags, forceNewCluster: true };
+  await cluster.start(small);
+  assert.ok((await small.client.count()) > 0);
+});
