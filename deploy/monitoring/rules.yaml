@@ -117,13 +117,13 @@ groups:
           description: Writes stop at 100%. Delete keys and compact, set --auto-compaction-retention, or raise --quota-backend-bytes.
           runbook: See "Alarms" in Quoin's operating manual.
       - alert: QuoinMemoryNearlyUsed
-        expr: quoin_memory_needed_bytes and (quoin_data_memory_bytes + quoin_watcher_memory_bytes) / quoin_data_memory_limit_bytes > 0.75
+        expr: quoin_memory_needed_bytes and (quoin_data_memory_bytes + quoin_watcher_memory_bytes + (quoin_connection_memory_bytes or 0 * quoin_data_memory_bytes)) / quoin_data_memory_limit_bytes > 0.75
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: Data and watchers are outgrowing the memory of {{ $labels.instance }}, which needs {{ $value | humanize1024 }}B.
-          description: Writes stop when the data no longer fits. Give the members that much memory, or delete keys and compact.
+          description: Writes stop when the data no longer fits. Give the members that much memory, or delete keys and compact. If they have that much, doctor gives the heap that they need.
           runbook: See "Memory" in Quoin's operating manual.
       - alert: QuoinMemberWithdrawn
         expr: quoin_withdrawn_memory_needed_bytes > 0
@@ -132,7 +132,7 @@ groups:
           severity: critical
         annotations:
           summary: The member {{ $labels.instance }} has withdrawn for lack of memory, and needs {{ $value | humanize1024 }}B.
-          description: It does not vote and uploads no backup, so another failure may stop the cluster. Give it that much memory, and it returns by itself.
+          description: It does not vote and uploads no backup, so another failure may stop the cluster. Give it that much memory, and it returns by itself. Its log and doctor say if it needs a larger heap.
           runbook: See "A member has withdrawn" in Quoin's operating manual.
       - alert: QuoinFilesRepaired
         expr: time() - quoin_automatic_action_last_timestamp_seconds{action=~"repair-.+"} < 3600

@@ -108,6 +108,14 @@ describe('copies', { skip: skipWithoutServer('quoin') }, () => {
     });
   }
 
+  test('a withdrawal is set aside with the data that it describes', async () => {
+    const dir = await withCopy((dir) => {
+      writeFileSync(join(dir, 'member/withdrawn'), `1 1 ${2 ** 50} 0\n`);
+      return copies(dir, 'set-aside');
+    });
+    assert.equal(readdirSync(join(dir, 'member')).includes('withdrawn'), false);
+  });
+
   test('a restore that is killed at any step loses neither the copy nor the data in use', async () => {
     const dir = await withCopy((_, store) => store.setAside(NOTE));
     const store = new FileCopies(memberFolders(dir));

@@ -151,6 +151,17 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
       {
         quoin_memory_needed_bytes: steady(GIB / 2),
         quoin_data_memory_bytes: steady(70),
+        quoin_watcher_memory_bytes: steady(0),
+        quoin_connection_memory_bytes: steady(0, 10),
+        quoin_data_memory_limit_bytes: steady(100),
+      },
+      A,
+      'Data and watchers are outgrowing the memory of a, which needs 512MiB.',
+    ),
+    one(
+      {
+        quoin_memory_needed_bytes: steady(GIB / 2),
+        quoin_data_memory_bytes: steady(70),
         quoin_watcher_memory_bytes: steady(0, 10),
         quoin_data_memory_limit_bytes: steady(100),
       },

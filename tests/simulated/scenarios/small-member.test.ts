@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import type { Memory } from '../../../src/base/memory/index.js';
 import type { FirstStart } from '../../../src/simulation/sim/index.js';
 import { type Cluster, type Machine, scenario, type Three } from './cluster.js';
+import { leads } from './prioritized.js';
 
 const MIB = 2 ** 20;
 const [SMALL, LARGE] = [4 * MIB, 64 * MIB];
@@ -226,3 +227,55 @@ scenario('a forced start ignores the mark', async (cluster) => {
   await cluster.start(small);
   assert.ok((await small.client.count()) > 0);
 });
+
+scenario(
+  'a member whose heap is full says so, and returns when it starts with a larger one',
+  async (cluster) => {
+    const [a, b, small] = await launch(cluster, [LARGE, LARGE, LARGE]);
+    resize(small, 256 * MIB, MIB);
+    await cluster.sleep(11_000);
+    for (let id = 1n; !hasWithdrawn(small); id++) {
+      await a.client.grant(id, 3600).catch((error: Error) => assert.match(error.message, /timed out|leader/));
+      await cluster.sleep(20);
+    }
+    await cluster.sleep(10_000);
+    assert.match(
+      small.report!.condition().reason,
+      /data: its JavaScript heap has 1 MiB.*--max-old-space-size=49 /,
+    );
+    assert.deepEqual([count(small, 'action=return'), alarmsOf(a)], [0, 0]);
+    await cluster.stop(small);
+    resize(small, 256 * MIB, 49 * MIB);
+    await cluster.start(small);
+    await cluster.agree([a, b, small]);
+  },
+);
+
+scenario('a member whose own files are too large says when a replacement would fit', async (cluster) => {
+  const [a, , small] = await launch(cluster, [LARGE, LARGE, 4 * SMALL]);
+  await fill(cluster, a, 2 * OVER_CEILING);
+  resize(small, 2.5 * SMALL);
+  await cluster.until(() => hasWithdrawn(small));
+  await cluster.sleep(5000);
+  assert.doesNotMatch(small.report!.condition().reason, /replace/);
+  await a.client.deleteAll();
+  await a.client.compact((await a.client.put('key', 'value')).header!.revision);
+  await cluster.until(() => /you can also replace/.test(small.report!.condition().reason));
+});
+
+scenario(
+  'the member with the highest priority withdraws, and leads again when it is back',
+  async (cluster) => {
+    const [a, b, small] = cluster.prepare(['m1', 'm2', 'm3']) as Three;
+    small.overrides = { leaderPriority: 100 };
+    for (const each of [a, b, small]) resize(each, each === small ? SMALL : LARGE);
+    await cluster.start(a, b, small);
+    await cluster.until(() => leads(small));
+    await fill(cluster, a, OVER_CEILING);
+    const { term } = a.process!.member;
+    await cluster.sleep(MINUTE);
+    assert.deepEqual([hasWithdrawn(small), a.process!.member.term], [true, term]);
+    resize(small, LARGE);
+    await cluster.until(() => small.state === 'up' && leads(small));
+  },
+);

@@ -66,7 +66,7 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   ],
   'member-withdrawn': [
     '内存容纳不下数据，已暂停参与集群',
-    '它保留自己的文件，但不服务客户端、不投票，也不上传备份，集群因此少了一个最新的副本。请按指标 quoin_withdrawn_memory_needed_bytes 为它增加内存，之后它会自行恢复。内存不变时，重启或替换都没有帮助。',
+    '它保留自己的文件，但不服务客户端、不投票，也不上传备份，集群因此少了一个最新的副本。请按指标 quoin_withdrawn_memory_needed_bytes 为它增加内存，之后它会自行恢复。如果不足的是 JavaScript 堆，它的日志会给出所需的大小。在它恢复之前，请不要重启其他成员。',
   ],
   'member-repairing': [
     '正在修复文件',

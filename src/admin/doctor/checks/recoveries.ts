@@ -37,10 +37,10 @@ export function notServing(subject: string, condition: MemberCondition | undefin
       ...finding,
       severity: 'error',
       code: 'member-withdrawn',
-      problem: 'has withdrawn, because the data does not fit into its memory',
+      problem: `takes no part${why}`,
       reason:
         'It keeps its files, but serves no clients, does not vote and uploads no backup. The cluster has one current replica fewer.',
-      remedy: `Give it at least ${Math.round(condition.memoryNeededBytes / 2 ** 20)} MiB of memory, and it returns by itself. A restart or a replacement with the same memory does not help.`,
+      remedy: 'Give it the memory or the heap that it names, before you restart any other member.',
     };
   }
   if (condition?.phase === 'waiting') {

@@ -38,6 +38,15 @@ test('in version 1, so do the groups that a container cannot see', () => {
   assert.equal(limitWith(groups, container(300)), '300 parent-cgroup');
 });
 
+test('a limit stays while its files cannot be read', () => {
+  const before = { bytes: 500, source: 'cgroup' } as const;
+  assert.deepEqual(
+    systemLimit(() => '', 1000, before),
+    before,
+  );
+  assert.equal(systemLimit((path) => (path.startsWith('/proc') ? '0::/' : 'max'), 1000, before).bytes, 1000);
+});
+
 test('a reservation is not a limit', () => {
   assert.equal(
     limitWith('0::/', { 'memory.max': '500', 'memory.low': '9', 'memory.min': '9' }),

@@ -31,7 +31,9 @@ function inheritedLimitOf({ version, read }: ControlGroup): number {
 }
 
 /** The smallest of the machine's memory and the limits of the process's control groups. */
-export function systemLimit(read = readSystemFile, machineBytes = totalmem()): Limit {
+export function systemLimit(read = readSystemFile, machineBytes = totalmem(), before?: Limit): Limit {
+  // Without a free descriptor no file can be read, which must not look like a resize.
+  if (before !== undefined && before.source !== 'machine' && read('/proc/self/cgroup') === '') return before;
   const groups = controlGroups('memory', read);
   const own = groups.find((group) =>
     group.read(group.version === 1 ? 'memory.limit_in_bytes' : 'memory.max'),
@@ -46,10 +48,14 @@ export function systemLimit(read = readSystemFile, machineBytes = totalmem()): L
   return limits.reduce((smallest, limit) => (limit.bytes < smallest.bytes ? limit : smallest));
 }
 
+let lastLimit: Limit | undefined;
+
 /** `statedBytes` is the value of `--memory-limit`, which replaces what the system says. */
 export function readMemory(statedBytes?: number): Memory {
-  const limit: Limit = statedBytes === undefined ? systemLimit() : { bytes: statedBytes, source: 'flag' };
-  return { ...limit, heapBytes: heapLimitBytes() };
+  const heapBytes = heapLimitBytes();
+  if (statedBytes !== undefined) return { bytes: statedBytes, source: 'flag', heapBytes };
+  lastLimit = systemLimit(readSystemFile, totalmem(), lastLimit);
+  return { ...lastLimit, heapBytes };
 }
 
 /** The current plan of a process that counts no data, such as a proxy or a member that has not opened yet. */

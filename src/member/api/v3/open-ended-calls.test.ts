@@ -74,3 +74,22 @@ test('a thousand calls one after the other are forgotten as they end, those that
   openEnded.end();
   assert.deepEqual([told, new Set(lasting.map(({ status }) => status))], [200, new Set([STOPPED])]);
 });
+
+test('when leaked calls have used up the memory, each connection can still renew its leases', () => {
+  const openEnded = new OpenEndedCalls(() => false);
+  const services = openEnded.follow(idleServices([]));
+  const source = {};
+  const open = (path: string): FakeCall => {
+    const call = Object.assign(new FakeCall(), { source });
+    services.get(`/etcdserverpb.${path}`)!.handle(call, NOTHING, 0, 0);
+    return call;
+  };
+  const calls = ['Watch/Watch', 'Lease/LeaseKeepAlive', 'Lease/LeaseKeepAlive'].map(open);
+  openEnded.shed(openEnded.bytes);
+  assert.deepEqual(
+    calls.map(({ finished }) => finished),
+    [true, false, true],
+  );
+  calls[1]!.finish(0, '');
+  assert.equal(open('Lease/LeaseKeepAlive').finished, false);
+});

@@ -2,7 +2,7 @@
  * Tracks calls that last as long as their clients want: watches, keep-alives, and waits for a lock or an election. A
  * shutdown cannot wait for them, so it ends them. etcd lets them run for its grace period of 7 s and then disconnects.
  * Either way clients get UNAVAILABLE and continue with another member. A client can leak such calls, so they count against the
- * memory.
+ * memory. One keep-alive call of each connection is never refused or ended for that, because its leases would expire.
  */
 
 import { must } from '../../../base/stdx/index.js';
@@ -10,9 +10,11 @@ import type { MethodHandler, ServerCall, ServiceTable } from '../../../rpc/trans
 import { Reason, type Refusal } from '../../../rpc/wire/index.js';
 import { refuse } from './context.js';
 
+const KEEP_ALIVE = '/etcdserverpb.Lease/LeaseKeepAlive';
+
 export const OPEN_ENDED_METHODS: readonly string[] = [
   '/etcdserverpb.Watch/Watch',
-  '/etcdserverpb.Lease/LeaseKeepAlive',
+  KEEP_ALIVE,
   '/v3lockpb.Lock/Lock',
   '/v3electionpb.Election/Campaign',
   '/v3electionpb.Election/Observe',
@@ -28,6 +30,8 @@ const CALL_BYTES = 3000;
 
 export class OpenEndedCalls {
   readonly #calls = new Set<ServerCall>();
+  /** The keep-alive call that each connection may have whatever the memory. */
+  readonly #assured = new WeakMap<object, ServerCall>();
   #forgetAt = FORGET_AT_MIN;
   #isOver = false;
   #recounted = this.#calls.values();
@@ -51,7 +55,7 @@ export class OpenEndedCalls {
   follow(services: ServiceTable): ServiceTable {
     const followed = new Map(services);
     for (const path of OPEN_ENDED_METHODS) {
-      followed.set(path, this.#followed(must(services.get(path), 'open-ended methods are served')));
+      followed.set(path, this.#followed(path, must(services.get(path), 'open-ended methods are served')));
     }
     return followed;
   }
@@ -78,7 +82,9 @@ export class OpenEndedCalls {
   shed(bytes: number): void {
     const keptCount = Math.max(0, this.#calls.size - Math.ceil(bytes / CALL_BYTES));
     this.#forgetEnded();
-    this.#end([...this.#calls].slice(keptCount), Reason.TOO_MANY_REQUESTS);
+    const others = [...this.#calls].filter((call) => !this.#isAssured(call));
+    const assuredCount = this.#calls.size - others.length;
+    this.#end(others.slice(Math.max(0, keptCount - assuredCount)), Reason.TOO_MANY_REQUESTS);
   }
 
   #end(calls: readonly ServerCall[], reason: Refusal): void {
@@ -93,21 +99,28 @@ export class OpenEndedCalls {
     }
   }
 
-  #followed(handler: MethodHandler): MethodHandler {
+  #followed(path: string, handler: MethodHandler): MethodHandler {
     if (handler.kind === 'stream') {
       const { kind, handle } = handler;
-      return { kind, handle: (call) => this.#isTaken(call) && handle(call) };
+      return { kind, handle: (call) => this.#isTaken(path, call) && handle(call) };
     }
     const { kind, handle } = handler;
     return {
       kind,
-      handle: (call, message, start, end) => this.#isTaken(call) && handle(call, message, start, end),
+      handle: (call, message, start, end) => this.#isTaken(path, call) && handle(call, message, start, end),
     };
   }
 
-  #isTaken(call: ServerCall): boolean {
+  #isAssured(call: ServerCall): boolean {
+    return call.source !== undefined && this.#assured.get(call.source) === call;
+  }
+
+  #isTaken(path: string, call: ServerCall): boolean {
+    const { source } = call;
+    if (path === KEEP_ALIVE && source !== undefined && this.#assured.get(source)?.finished !== false)
+      this.#assured.set(source, call);
     if (this.#calls.size >= this.#forgetAt) this.#forgetEnded();
-    if (this.#isOver || !this.#hasRoom(CALL_BYTES)) {
+    if (this.#isOver || !(this.#isAssured(call) || this.#hasRoom(CALL_BYTES))) {
       refuse(call, this.#isOver ? Reason.STOPPED : Reason.TOO_MANY_REQUESTS);
       return false;
     }

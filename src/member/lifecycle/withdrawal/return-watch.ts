@@ -1,12 +1,12 @@
 /** What a member that has withdrawn learns from its peers, and what it tells its operator, until it can return. */
-import { type Memory, memoryNeededFor, memoryPlan } from '../../../base/memory/index.js';
+import { heapNeededFor, type Memory, memoryNeededFor, memoryPlan } from '../../../base/memory/index.js';
 import type { Clock } from '../../../base/platform/index.js';
 import { capacityOf, type DataSize, type MemberHistory, type Withdrawal } from '../../server/index.js';
 import type { MemberFiles } from '../ports.js';
 import { isServing } from '../start/member-report.js';
 import { isRunning, type PeerPoller, type RunningResponse, withoutForeign } from '../start/peer-poller.js';
 import { decideOnReturn } from './decisions.js';
-import { PATIENCE_ELECTIONS } from './limits.js';
+import { PATIENCE_ELECTIONS, RETURN_SHARE } from './limits.js';
 import { WITHDRAWAL_MARK_NAME } from './withdrawal-mark.js';
 
 export interface ReturnWatchParts {
@@ -50,14 +50,19 @@ export class ReturnWatch {
 
   get reason(): string {
     const { files } = this.#parts;
-    const sizes = `it has ${mebibytesText(this.#memory.bytes)}, and needs at least ${mebibytesText(this.memoryNeededBytes)}`;
     const standing = !this.#isMember
       ? ' The cluster has removed it since.'
       : this.#lacksQuorumSince === undefined
         ? ''
         : ' The others have no quorum without it: start the members that are down.';
+    const wouldFit =
+      this.#cluster.dataBytes < capacityOf(memoryPlan(this.#memory), this.#cluster).limitBytes * RETURN_SHARE;
+    const replacing =
+      wouldFit && !this.#canLoadOwnData()
+        ? " The cluster's data fits by now, so you can also replace this member."
+        : '';
     return (
-      `this member has withdrawn, because it has too little memory for the data: ${sizes}.${standing} It returns by itself when it has that memory. ` +
+      `this member has withdrawn, because it has too little memory for the data: ${this.#needs()}.${standing} It returns by itself when it has that.${replacing} ` +
       `To let it try with less, delete ${files.folders.memberDir}/${WITHDRAWAL_MARK_NAME} and restart it`
     );
   }
@@ -82,6 +87,19 @@ export class ReturnWatch {
     });
     if (decision === 'needed') return 'the other members have no quorum without it';
     return decision && `the data fits into its memory of ${mebibytesText(this.#memory.bytes)}`;
+  }
+
+  /** The heap does not grow while the process runs, so more memory may not be enough. */
+  #needs(): string {
+    const { bytes, heapBytes, source } = this.#memory;
+    const neededBytes = this.memoryNeededBytes;
+    const { leaseBytes } = this.#toHold();
+    const plan = memoryPlan({ ...this.#memory, bytes: Math.max(bytes, neededBytes) });
+    const memory = `it has ${mebibytesText(bytes)}${source === 'flag' ? ' by --memory-limit' : ''}, and needs at least ${mebibytesText(neededBytes)}`;
+    if (leaseBytes < plan.leaseBytes * RETURN_SHARE) return memory;
+    const option = `--max-old-space-size=${heapNeededFor(leaseBytes, plan.burstBytes) / 2 ** 20}`;
+    const heap = `its JavaScript heap has ${mebibytesText(heapBytes)}, and needs a restart with NODE_OPTIONS=${option} or more`;
+    return neededBytes > bytes ? `${memory}; ${heap}` : heap;
   }
 
   #canLoadOwnData(): boolean {
