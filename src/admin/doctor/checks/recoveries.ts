@@ -40,7 +40,7 @@ export function notServing(subject: string, condition: MemberCondition | undefin
       problem: `takes no part${why}`,
       reason:
         'It keeps its files, but serves no clients, does not vote and uploads no backup. The cluster has one current replica fewer.',
-      remedy: 'Give it the memory or the heap that it names, before you restart any other member.',
+      remedy: 'Give it the memory or the heap that it names, before you stop any other member.',
     };
   }
   if (condition?.phase === 'waiting') {
