@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -12,7 +12,7 @@ test('the target of a link is rotated, also if it did not exist at the start', a
   mkdirSync(volume);
   symlinkSync(join(volume, 'audit.log'), link);
   const file = openAuditFile(link, 100 * AUDIT_FILES);
-  file.noteWritten?.(100);
+  writeSync(file.descriptor, 'line\n');
   await file.makeRoom?.(100);
   await file.close?.();
   assert.ok(lstatSync(link).isSymbolicLink());
