@@ -122,8 +122,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Data and watchers are outgrowing the memory of {{ $labels.instance }}, which needs {{ $value | humanize1024 }}B.
-          description: Writes stop when the data no longer fits. Give the members that much memory, or delete keys and compact. If they have that much, doctor gives the heap that they need.
+          summary: Data and clients are outgrowing the memory of {{ $labels.instance }}, which needs {{ $value | humanize1024 }}B.
+          description: Writes stop when the data no longer fits. Give the members that much memory, delete keys and compact, or find the client that leaks watchers or connections. If they have that much, doctor gives the heap that they need.
           runbook: See "Memory" in Quoin's operating manual.
       - alert: QuoinMemberWithdrawn
         expr: quoin_withdrawn_memory_needed_bytes > 0

@@ -156,7 +156,7 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
         quoin_data_memory_limit_bytes: steady(100),
       },
       A,
-      'Data and watchers are outgrowing the memory of a, which needs 512MiB.',
+      'Data and clients are outgrowing the memory of a, which needs 512MiB.',
     ),
     one(
       {
@@ -166,7 +166,7 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
         quoin_data_memory_limit_bytes: steady(100),
       },
       A,
-      'Data and watchers are outgrowing the memory of a, which needs 512MiB.',
+      'Data and clients are outgrowing the memory of a, which needs 512MiB.',
     ),
   ],
   QuoinMemberWithdrawn: [

@@ -118,6 +118,32 @@ scenario('members of about the same size raise the alarm', async (cluster) => {
   assert.deepEqual([small.state, alarmsOf(a)], ['up', 1]);
 });
 
+scenario('a member does not rely on the limits that its peers had before a resize', async (cluster) => {
+  const [a, b, small] = await launch(cluster, [LARGE, LARGE, SMALL]);
+  await cluster.sleep(11_000);
+  const { memory } = small.process!.member.guard;
+  while (memory.dataBytes < 0.8 * memory.limitBytes) await fill(cluster, a, 1);
+  for (const each of [a, b]) resize(each, 1.4 * SMALL);
+  await cluster.until(() => [a, b].every((each) => count(each, 'the memory limit has changed') > 0));
+  while (!memory.isFull) await fill(cluster, a, 1);
+  await cluster.sleep(5000);
+  assert.equal(count(small, 'action=withdraw'), 0);
+});
+
+scenario(
+  'a member does not load the leases of a snapshot into a heap that cannot hold them',
+  async (cluster) => {
+    const [a, , small] = await launch(cluster, [LARGE, LARGE, LARGE]);
+    await cluster.stop(small);
+    resize(small, 256 * MIB, MIB);
+    for (let id = 1n; id <= 1000n; id++) await a.client.grant(id, 3600);
+    small.start();
+    await cluster.until(() => hasWithdrawn(small));
+    assert.deepEqual([count(small, 'action=withdraw'), count(small, 'applied snapshot')], [1, 0]);
+  },
+  { snapshotCount: 20 },
+);
+
 scenario('two small members of five withdraw together, but three do not', async (cluster) => {
   const [a, b, c] = await launch(cluster, [LARGE, LARGE, LARGE, SMALL, SMALL]);
   await fill(cluster, a, OVER_LIMIT);
@@ -241,7 +267,7 @@ scenario(
     await cluster.sleep(10_000);
     assert.match(
       small.report!.condition().reason,
-      /data: its JavaScript heap has 1 MiB.*--max-old-space-size=49 /,
+      /data: its JavaScript heap has 1 MiB.*--max-old-space-size=237\)/,
     );
     assert.deepEqual([count(small, 'action=return'), alarmsOf(a)], [0, 0]);
     await cluster.stop(small);
@@ -261,6 +287,9 @@ scenario('a member whose own files are too large says when a replacement would f
   await a.client.deleteAll();
   await a.client.compact((await a.client.put('key', 'value')).header!.revision);
   await cluster.until(() => /you can also replace/.test(small.report!.condition().reason));
+  a.die('power-failure');
+  await cluster.until(() => /no quorum/.test(small.report!.condition().reason));
+  assert.doesNotMatch(small.report!.condition().reason, /replace/);
 });
 
 scenario(

@@ -2,7 +2,7 @@
  * Tracks calls that last as long as their clients want: watches, keep-alives, and waits for a lock or an election. A
  * shutdown cannot wait for them, so it ends them. etcd lets them run for its grace period of 7 s and then disconnects.
  * Either way clients get UNAVAILABLE and continue with another member. A client can leak such calls, so they count against the
- * memory. One keep-alive call of each connection is never refused or ended for that, because its leases would expire.
+ * memory. Each connection can always open one keep-alive call that is not ended for that, because its leases would expire.
  */
 
 import { must } from '../../../base/stdx/index.js';

@@ -1,5 +1,11 @@
 /** What a member that has withdrawn learns from its peers, and what it tells its operator, until it can return. */
-import { heapNeededFor, type Memory, memoryNeededFor, memoryPlan } from '../../../base/memory/index.js';
+import {
+  heapNeededFor,
+  heapWantedFor,
+  type Memory,
+  memoryNeededFor,
+  memoryPlan,
+} from '../../../base/memory/index.js';
 import type { Clock } from '../../../base/platform/index.js';
 import { capacityOf, type DataSize, type MemberHistory, type Withdrawal } from '../../server/index.js';
 import type { MemberFiles } from '../ports.js';
@@ -34,6 +40,7 @@ export class ReturnWatch {
   #cluster: DataSize;
   #memory: Memory;
   #isMember = true;
+  #hasQuorum = false;
   #lacksQuorumSince: number | undefined;
 
   constructor(withdrawal: Withdrawal, parts: ReturnWatchParts) {
@@ -50,19 +57,22 @@ export class ReturnWatch {
 
   get reason(): string {
     const { files } = this.#parts;
-    const standing = !this.#isMember
-      ? ' The cluster has removed it since.'
-      : this.#lacksQuorumSince === undefined
+    const quorum =
+      this.#lacksQuorumSince === undefined
         ? ''
         : ' The others have no quorum without it: start the members that are down.';
+    const standing = this.#isMember
+      ? ` It returns by itself when it has that.${quorum}`
+      : ' The cluster has removed it since.';
     const wouldFit =
       this.#cluster.dataBytes < capacityOf(memoryPlan(this.#memory), this.#cluster).limitBytes * RETURN_SHARE;
+    // Without a quorum, a replacement would destroy the vote that can restore it.
     const replacing =
-      wouldFit && !this.#canLoadOwnData()
+      this.#hasQuorum && wouldFit && !this.#canLoadOwnData()
         ? " The cluster's data fits by now, so you can also replace this member."
         : '';
     return (
-      `this member has withdrawn, because it has too little memory for the data: ${this.#needs()}.${standing} It returns by itself when it has that.${replacing} ` +
+      `this member has withdrawn, because it has too little memory for the data: ${this.#needs()}.${standing}${replacing} ` +
       `To let it try with less, delete ${files.folders.memberDir}/${WITHDRAWAL_MARK_NAME} and restart it`
     );
   }
@@ -94,11 +104,12 @@ export class ReturnWatch {
     const { bytes, heapBytes, source } = this.#memory;
     const neededBytes = this.memoryNeededBytes;
     const { leaseBytes } = this.#toHold();
-    const plan = memoryPlan({ ...this.#memory, bytes: Math.max(bytes, neededBytes) });
+    const enlargedBytes = Math.max(bytes, neededBytes);
+    const plan = memoryPlan({ ...this.#memory, bytes: enlargedBytes });
     const memory = `it has ${mebibytesText(bytes)}${source === 'flag' ? ' by --memory-limit' : ''}, and needs at least ${mebibytesText(neededBytes)}`;
     if (leaseBytes < plan.leaseBytes * RETURN_SHARE) return memory;
-    const option = `--max-old-space-size=${heapNeededFor(leaseBytes, plan.burstBytes) / 2 ** 20}`;
-    const heap = `its JavaScript heap has ${mebibytesText(heapBytes)}, and needs a restart with NODE_OPTIONS=${option} or more`;
+    const wantedBytes = Math.max(heapNeededFor(leaseBytes, plan.burstBytes), heapWantedFor(enlargedBytes));
+    const heap = `its JavaScript heap has ${mebibytesText(heapBytes)}, and needs a restart with ${mebibytesText(wantedBytes)} (if quoin does not choose that by itself, set NODE_OPTIONS=--max-old-space-size=${wantedBytes / 2 ** 20})`;
     return neededBytes > bytes ? `${memory}; ${heap}` : heap;
   }
 
@@ -124,6 +135,7 @@ export class ReturnWatch {
     const { memberId } = this.#withdrawal;
     const askedAt = clock.now();
     const view = await poller.current(peers);
+    this.#hasQuorum = view !== undefined;
     if (view !== undefined) {
       const { members } = view.cluster;
       this.#isMember = members.some(({ id }) => id === memberId);

@@ -42,7 +42,7 @@ export class ShortageWatch implements ShortageJudge {
   readonly #parts: ShortageWatchParts;
   #responses: PeerResponses = new Map();
   #askedAt = Number.NEGATIVE_INFINITY;
-  #isAsking = false;
+  #asking: Promise<void> | undefined;
   /** True if the responses were asked for since the member has been full. */
   #areResponsesFresh = false;
   #servingSince: number | undefined;
@@ -73,17 +73,18 @@ export class ShortageWatch implements ShortageJudge {
     if (!memory.isFull) return true;
     const size = this.#size();
     const decision = this.#decide(size);
-    if (decision === 'withdraw') this.#withdraw(size);
+    // The peers may have been shrunk since their last responses.
+    if (decision === 'withdraw' && (this.#areResponsesFresh || this.#isAboveCeiling(size)))
+      this.#withdraw(size);
     return decision === 'alarm';
   }
 
-  expectSnapshot(): void {
+  expectSnapshot(): Promise<void> {
     this.#ask();
+    return this.#asking!;
   }
 
-  checkSnapshot(bytes: number, totalBytes: number): void {
-    // The leases are loaded after the index.
-    const built = { dataBytes: bytes, leaseBytes: 0 };
+  checkSnapshot(built: DataSize, totalBytes: number): void {
     if (!this.#isAboveCeiling(built)) return;
     if (this.#leaving === undefined && this.#decide(built) !== 'withdraw') return;
     const total = { ...built, dataBytes: totalBytes };
@@ -108,8 +109,7 @@ export class ShortageWatch implements ShortageJudge {
 
   #ask(): void {
     const { member, history, poller, listedUrls, follow } = this.#parts;
-    if (this.#isAsking) return;
-    this.#isAsking = true;
+    if (this.#asking !== undefined) return;
     this.#askedAt = member.clock.now();
     const wasFull = member.guard.memory.isFull;
     const urls = member.machine.cluster
@@ -118,11 +118,12 @@ export class ShortageWatch implements ShortageJudge {
     const asking =
       this.#servingSince === undefined ? poller.explore([...urls, ...listedUrls]) : poller.ask(urls);
     const note = (responses: PeerResponses): void => {
-      this.#isAsking = false;
+      this.#asking = undefined;
       this.#responses = withoutForeign(responses, history);
       this.#areResponsesFresh = wasFull;
     };
-    follow(asking.then(note));
+    this.#asking = asking.then(note);
+    follow(this.#asking);
   }
 
   /** A member that is catching up may not have the current list yet. */
@@ -171,7 +172,7 @@ export class ShortageWatch implements ShortageJudge {
   #withdraw(size: DataSize): void {
     const { member, onWithdrawal } = this.#parts;
     if (member.machine.alarms.has(member.options.memberId, AlarmType.NOSPACE)) return this.#liftAlarm();
-    if (member.guard.isRaisingNoSpace && !this.#isAboveCeiling(size)) return;
+    if (member.guard.isRaisingNoSpace) return;
     this.#leaving = this.#newWithdrawal(size);
     onWithdrawal(this.#leaving);
   }

@@ -28,10 +28,10 @@ export function capacityOf(plan: MemoryPlan, { dataBytes, leaseBytes }: DataSize
 export interface ShortageJudge {
   /** Is called whenever the data has been counted. Returns true if a lack of memory is to raise the alarm. */
   check(): boolean;
-  /** A snapshot is arriving whose index may not fit. */
-  expectSnapshot(): void;
-  /** The index of that snapshot has reached `bytes`, of about `totalBytes`. Throws {@link WithdrawalError} to end the build. */
-  checkSnapshot(bytes: number, totalBytes: number): void;
+  /** A snapshot is arriving that may not fit. Resolves when the judge is ready for it. */
+  expectSnapshot(): Promise<void>;
+  /** Loading that snapshot reaches the size `built`, of about `totalBytes`. Throws {@link WithdrawalError} to end that. */
+  checkSnapshot(built: DataSize, totalBytes: number): void;
 }
 
 /** What a member knew when it withdrew. */

@@ -6,13 +6,13 @@
  */
 
 import { type Clock, durationText, type LogSink } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
+import { assert, EMPTY_BYTES } from '../../../base/stdx/index.js';
 import type { Snapshot, SnapshotMessage } from '../../../raft/index.js';
-import type { ReplaceableBackend, StoreBuilder } from '../../../store/mvcc/index.js';
+import type { BackendReader, ReplaceableBackend, StoreBuilder } from '../../../store/mvcc/index.js';
 import { type Identity, readStatePoint, type StateMachine } from '../../../store/state-machine/index.js';
 import type { SnapshotMarker } from '../../../store/storage/index.js';
 import { SNAPSHOT_REST_MS, SNAPSHOT_REST_MS_MAX } from '../limits.js';
-import type { MemoryBudget } from '../maintenance/memory-budget.js';
+import { LEASE_BYTES, type MemoryBudget } from '../maintenance/memory-budget.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { MemberEvents } from '../member-parts.js';
 import type { SnapshotWriter } from '../peer-network.js';
@@ -27,7 +27,7 @@ export interface SnapshotReceiverParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly counters: Pick<MemberCounters, 'receivedStateSeconds' | 'receivedStateSyncSeconds'>;
-  readonly memory?: Pick<MemoryBudget, 'freeBytes'> | undefined;
+  readonly memory?: Pick<MemoryBudget, 'freeBytes' | 'plan'> | undefined;
   readonly events?: Pick<MemberEvents, 'shortageJudge'>;
   /** See `MemberOptions.retriesSnapshotsSteadily`. */
   readonly retriesSteadily?: boolean | undefined;
@@ -125,7 +125,7 @@ export class SnapshotReceiver {
     builder.onGrowth = (neededBytes) => {
       if (memory === undefined || neededBytes <= memory.freeBytes) return;
       builder.postpone();
-      events?.shortageJudge?.()?.expectSnapshot();
+      void events?.shortageJudge?.()?.expectSnapshot();
       sink.log(
         'info',
         'memory is short, so the index of the snapshot will be built when it is installed',
@@ -157,9 +157,12 @@ export class SnapshotReceiver {
     state.staged.promote();
     state.builder.onGrowth = (bytes, records) => {
       const totalBytes = bytes * Math.max(1, (backend.integrity?.revisionCount() ?? 0) / records);
-      events?.shortageJudge?.()?.checkSnapshot(bytes, totalBytes);
+      events?.shortageJudge?.()?.checkSnapshot({ dataBytes: bytes, leaseBytes: 0 }, totalBytes);
     };
     machine.store.replace(state.builder);
+    const leaseBytes = leaseBytesIn(backend);
+    const dataBytes = machine.store.neededBytes + leaseBytes;
+    events?.shortageJudge?.()?.checkSnapshot({ dataBytes, leaseBytes }, dataBytes);
     machine.restore(backend);
     assert(machine.appliedIndex === state.snapshot.index, 'the announced snapshot was installed');
     this.#state = undefined;
@@ -181,6 +184,9 @@ export class SnapshotReceiver {
   async #handOver(message: SnapshotMessage, state: StagedState): Promise<void> {
     assert(this.#state === undefined && !this.#isAccepted, 'one snapshot is staged at a time');
     this.#state = state;
+    const { memory, events } = this.#parts;
+    if (memory !== undefined && leaseBytesIn(state.staged) > memory.plan.leaseBytes)
+      await events?.shortageJudge?.()?.expectSnapshot();
     if (!this.#stopped) this.#parts.receive({ ...message, snapshot: state.snapshot });
     if (this.#isAccepted) return;
     this.#parts.sink.log('info', 'a snapshot has come too late', { index: state.snapshot.index });
@@ -192,6 +198,16 @@ export class SnapshotReceiver {
       this.#parts.sink.log('warn', 'a snapshot could not be removed', { error: (error as Error).message });
     }
   }
+}
+
+/** The heap that the stored leases will take, without their keys. */
+function leaseBytesIn(backend: BackendReader): number {
+  let bytes = 0;
+  backend.scan('lease', EMPTY_BYTES, undefined, () => {
+    bytes += LEASE_BYTES;
+    return true;
+  });
+  return bytes;
 }
 
 /**
