@@ -7,7 +7,7 @@ import type { Clock, TemporaryFiles } from '../../../base/platform/index.js';
 import type { PieceFile } from '../../../base/stdx/index.js';
 import { Intake, type ServerCall, UnsentBytes } from '../../../rpc/transport/index.js';
 import { Reason } from '../../../rpc/wire/index.js';
-import { RESPONSE_BYTES_MAX, TXN_ITEM_BYTES } from '../v3/limits.js';
+import { RESPONSE_BYTES_MAX, TXN_ITEM_BYTES, TXN_ITEMS_MIN } from '../v3/limits.js';
 import { COMMON_ROOM_SHARE, FILE_BYTES_MIN } from './limits.js';
 import { ReadQueue } from './read-queue.js';
 import { ResponseBudget } from './response-budget.js';
@@ -71,7 +71,10 @@ export class Traffic {
 
   /** The most compares and operations of a transaction, with those that are nested. */
   get txnItemsMax(): number {
-    return Math.min(this.appliedBytesMax, this.#plan().txnHeapBytes) / TXN_ITEM_BYTES;
+    return Math.max(
+      TXN_ITEMS_MIN,
+      Math.min(this.appliedBytesMax, this.#plan().txnHeapBytes) / TXN_ITEM_BYTES,
+    );
   }
 
   /** The most memory that the response to a range or a watch may hold. */

@@ -58,6 +58,8 @@ export const RANGE_SLICE_VISITS = 512;
 /** The memory that a long transaction claims at first, and that each compare and operation takes in all its decoded forms. */
 export const TXN_START_BYTES = 64 * 1024;
 export const TXN_ITEM_BYTES = 1024;
+/** So many are always accepted, which is more than etcd's default allows without nesting. */
+export const TXN_ITEMS_MIN = 512;
 
 /** A watch stream gives up memory that it has claimed if no response follows within this time. */
 export const WATCH_CLAIM_MS = 500;
