@@ -36,6 +36,19 @@ test('every released link replays to the event and the fingerprint it names', as
   }
 });
 
+test('the links of "How it works" name steps and scenarios that exist', () => {
+  const known = [...LESSON_IDS.map((id) => `lesson=${id}`), ...SCENARIOS.map(({ id }) => `gallery=${id}`)];
+  for (const page of ['how-it-works.md', 'how-it-works.zh-CN.md']) {
+    const text = readFileSync(join(REPOSITORY_ROOT, 'docs/concepts', page), 'utf8');
+    const named = Array.from(text.matchAll(/\/lab\/#([^)]+)/g), ([, fragment]) => fragment!);
+    assert.ok(named.length > 0, page);
+    assert.deepEqual(
+      named.filter((fragment) => !known.includes(fragment)),
+      [],
+    );
+  }
+});
+
 test('#sim= replays a seed as the release that printed the link ran it', async () => {
   for (const [fragment, hash] of [
     ['sim=1,0.1,f4694fac,0,0,etcd', 'dcf90a8604e263be'],
