@@ -1,0 +1,49 @@
+/** Every relative link in the repository's Markdown files leads to a file, and to a heading if it names one. */
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+
+const root = join(dirname(fileURLToPath(import.meta.url)), '../../../..');
+const FOLDERS = ['bench', 'deploy', 'docs', 'src', 'tests', 'web'];
+
+function pagesIn(folder: string, recursive: boolean): string[] {
+  return readdirSync(join(root, folder), { recursive, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.md') && !path.includes('node_modules'))
+    .map((path) => join(folder, path));
+}
+
+function proseOf(page: string): string {
+  return readFileSync(join(root, page), 'utf8').replace(/^ *```.*?^ *```/gms, '');
+}
+
+/** The anchors that GitHub gives to the headings. */
+function anchorsOf(page: string): string[] {
+  const names = Array.from(proseOf(page).matchAll(/^#+ (.*)$/gm), ([, heading]) =>
+    heading!
+      .toLowerCase()
+      .replace(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+  return names.map((name, at) => {
+    const earlier = names.slice(0, at).filter((other) => other === name).length;
+    return earlier === 0 ? name : `${name}-${earlier}`;
+  });
+}
+
+test('every link in the documents resolves', () => {
+  const pages = [...pagesIn('.', false), ...FOLDERS.flatMap((folder) => pagesIn(folder, true))];
+  assert.ok(pages.includes('README.md') && pages.includes(join('docs', 'OPERATING.md')));
+  const broken = pages.flatMap((page) => {
+    const text = proseOf(page).replace(/`[^`\n]*`/g, '');
+    const links = Array.from(text.matchAll(/\]\((?![a-z]+:)([^)\s]+)\)/g), ([, link]) => link!);
+    const isBroken = (link: string): boolean => {
+      const [path, anchor] = link.split('#');
+      const target = path === '' ? page : join(dirname(page), path!);
+      return !existsSync(join(root, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
+    };
+    return links.filter(isBroken).map((link) => `${page}: ${link}`);
+  });
+  assert.deepEqual(broken, []);
+});
