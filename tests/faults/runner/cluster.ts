@@ -33,7 +33,7 @@ export interface LaunchOptions {
 }
 
 /** Log lines that a member must never write. An "unhandled http status" is how etcd logs the 503 of a member that is stopping. */
-const BAD_LOG =
+export const BAD_LOG =
   /"level":"(?:dpanic|panic|fatal)"|^panic:|^fatal error:|AssertionError|unhandled(?! http status)|uncaught/im;
 
 export class FaultCluster {

@@ -7,6 +7,7 @@ const PRESETS: Record<string, () => Promise<Preset>> = {
   kill9: async () => (await import('./presets/kill9.js')).kill9,
   chaos: async () => (await import('./presets/chaos.js')).chaos,
   damage: async () => (await import('./presets/damage.js')).damage,
+  soak: async () => (await import('./presets/soak.js')).soak,
   'backup:chaos': async () => (await import('./presets/backup.js')).backup,
   'client:chaos': async () => (await import('./presets/client.js')).client,
   'proxy:chaos': async () => (await import('./presets/proxy.js')).proxy,

@@ -1,0 +1,170 @@
+/** `npm run soak`: a cluster with every feature under a steady load, whose use of resources must stay within bounds. */
+import { readdirSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Panel, plot } from '../../../../bench/plot.js';
+import { memoryOf } from '../../../../bench/process-usage.js';
+import { Prng } from '../../../../src/base/stdx/index.js';
+import { connect } from '../../../../src/programs/exports/client.js';
+import {
+  ClusterProcess,
+  type MemberProcess,
+  removeDir,
+  sleep,
+  TestAuthority,
+  tempDir,
+} from '../../../support/harness/index.js';
+import { BAD_LOG } from '../cluster.js';
+import { preset } from '../preset.js';
+import { checkLogs } from '../verdict.js';
+import { SoakLoad } from './soak-load.js';
+
+const MIB = 2 ** 20;
+const MINUTE_MS = 60_000;
+const SAMPLE_MS = 5000;
+const PASSWORD = 'soak';
+/** The bounds hold after this share of the run. */
+const WARM_UP_SHARE = 0.1;
+/** The requests that were in progress at a killed member fail. */
+const FAILED_SHARE_MAX = 0.01;
+
+const BOUNDS = {
+  'Anonymous memory, MiB': 256,
+  Descriptors: 100,
+  'Data directory, MiB': 512,
+  'Backup and audit logs, MiB': 256,
+  'Updates, ms': undefined,
+};
+
+class Samples {
+  readonly #panels = new Map<string, Map<string, [number, number][]>>();
+
+  note(title: keyof typeof BOUNDS, name: string, minute: number, value: number): void {
+    const lines = this.#panels.get(title) ?? new Map<string, [number, number][]>();
+    this.#panels.set(title, lines);
+    if (!lines.has(name)) lines.set(name, []);
+    lines.get(name)!.push([minute, value]);
+  }
+
+  get panels(): Panel[] {
+    return Object.entries(BOUNDS).map(([title, bound]) => ({
+      title,
+      bound,
+      lines: Array.from(this.#panels.get(title) ?? [], ([name, points]) => ({ name, points })),
+    }));
+  }
+}
+
+/** Returns the peaks from that minute on, and those of them that are above their bounds. */
+export function judge(panels: readonly Panel[], from: number): { report: string[]; problems: string[] } {
+  const peaks = panels.flatMap(({ title, bound, lines }) =>
+    lines.map(({ name, points }) => {
+      const peak = points.reduce(
+        (most, [minute, value]) => (minute < from ? most : Math.max(most, value)),
+        0,
+      );
+      const text = `${title}: ${name} up to ${peak.toFixed(0)}${bound === undefined ? '' : ` of ${bound}`}`;
+      return { text, isOver: peak > (bound ?? peak) };
+    }),
+  );
+  return {
+    report: peaks.map(({ text }) => text),
+    problems: peaks.filter(({ isOver }) => isOver).map(({ text }) => text),
+  };
+}
+
+/** Files and folders may vanish while they are counted. */
+function mebibytesIn(path: string): number {
+  try {
+    const stats = statSync(path);
+    if (!stats.isDirectory()) return stats.size / MIB;
+    return readdirSync(path).reduce((sum, name) => sum + mebibytesIn(join(path, name)), 0);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return 0;
+    throw error;
+  }
+}
+
+async function launch(folder: string, flags: readonly string[]): Promise<ClusterProcess> {
+  const authority = await TestAuthority.make('soak');
+  const { cert, key } = await authority.issue();
+  writeFileSync(join(folder, 'password'), PASSWORD);
+  const cluster = await ClusterProcess.prepare('quoin', {
+    tls: { peers: true, clients: { ca: authority.ca } },
+    readyTimeoutMs: MINUTE_MS,
+    flags: [
+      ...(await authority.peerFlags()),
+      ...[`--cert-file=${cert}`, `--key-file=${key}`],
+      ...[`--root-password-file=${join(folder, 'password')}`, '--bcrypt-cost=4', '--autopilot'],
+      ...[`--backup-url=${join(folder, 'backup')}`, '--backup-retention=2m', '--backup-base-interval=1m'],
+      ...['--audit-reads=/registry/secrets/', '--audit-log-max-size=5', '--log-level=warn'],
+      ...flags,
+    ],
+  });
+  for (const member of cluster.members) member.addFlags(`--audit-log=${join(folder, `${member.name}.log`)}`);
+  await cluster.start();
+  return cluster;
+}
+
+function sample(
+  samples: Samples,
+  minute: number,
+  members: MemberProcess[],
+  folder: string,
+  load: SoakLoad,
+): void {
+  for (const { name, pid, dataDir } of members) {
+    samples.note('Anonymous memory, MiB', name, minute, memoryOf([pid]).anonymousBytes / MIB);
+    samples.note('Descriptors', name, minute, readdirSync(`/proc/${pid}/fd`).length);
+    samples.note('Data directory, MiB', name, minute, mebibytesIn(dataDir));
+  }
+  samples.note('Backup and audit logs, MiB', 'all', minute, mebibytesIn(folder));
+  const latencies = load.takeLatencies().sort((a, b) => a - b);
+  if (latencies.length === 0) return;
+  samples.note('Updates, ms', 'median', minute, latencies[latencies.length >> 1]!);
+  samples.note('Updates, ms', 'p99', minute, latencies[Math.floor(latencies.length * 0.99)]!);
+}
+
+export const soak = preset({
+  defaults: { minutes: 120, 'restart-seconds': 300, plot: 'soak.svg', flag: [] as string[], quiet: false },
+  async run(flags, seed, log) {
+    const [prng, samples, folder] = [new Prng(seed), new Samples(), tempDir('soak')];
+    const cluster = await launch(folder, flags.flag);
+    const { members } = cluster;
+    const access = { tls: { caFile: members[0]!.tls!.ca! }, user: { name: 'root', password: PASSWORD } };
+    const load = new SoakLoad(() => connect(cluster.endpoints, access), new Prng(seed + 1));
+    const loading = load.run();
+    const began = performance.now();
+    const minute = (): number => (performance.now() - began) / MINUTE_MS;
+    try {
+      for (let restarts = 0; minute() < flags.minutes && load.problems.length === 0; ) {
+        await sleep(SAMPLE_MS);
+        const ended = members.find(({ isRunning }) => !isRunning);
+        if (ended !== undefined) throw new Error(`${ended.name} has ended:\n${ended.log.slice(-2000)}`);
+        sample(samples, minute(), members, folder, load);
+        if (minute() * 60 < (restarts + 1) * flags['restart-seconds']) continue;
+        // The first member is never restarted, so that a slow leak adds up.
+        const [victim, signal] = [prng.pick(members.slice(1)), prng.pick(['SIGKILL', 'SIGTERM'] as const)];
+        checkLogs(members, BAD_LOG);
+        await victim.stop(signal);
+        await victim.start();
+        log(`restart ${++restarts}: ${victim.name} after ${signal}; ${load.updates} updates`);
+        writeFileSync(flags.plot, plot(samples.panels, 'minutes'));
+      }
+      checkLogs(members, BAD_LOG);
+    } finally {
+      load.stop();
+      await loading;
+      writeFileSync(flags.plot, plot(samples.panels, 'minutes'));
+      await cluster.stop();
+      for (const path of [folder, ...members.map(({ dataDir }) => dataDir)]) removeDir(path);
+    }
+    const { report, problems } = judge(samples.panels, flags.minutes * WARM_UP_SHARE);
+    const failed = [...load.errors.values()].reduce((sum, count) => sum + count, 0);
+    const summary = `${load.updates} updates; ${failed} failed requests ${JSON.stringify(Object.fromEntries(load.errors))}`;
+    if (failed >= load.updates * FAILED_SHARE_MAX) problems.push(summary);
+    return {
+      problems: [...load.problems, ...problems],
+      report: [summary, ...report, `the plot is ${flags.plot}`],
+    };
+  },
+});
