@@ -42,6 +42,15 @@ test('a large response waits until others have been read, and a small one does n
   assert.deepEqual([waiting.hasRun, room.maySend(waiting.call, MB), room.usedBytes], [true, true, 35 * MB]);
 });
 
+test('a response that is larger than the limit is sent once it has all the memory', () => {
+  const { fixture, room, waitFor } = setUp();
+  const client = fixture.client();
+  assert.equal(room.maySend(client.call(), 50 * MB), false);
+  const waiting = waitFor(client, 50 * MB);
+  fixture.pass(100);
+  assert.deepEqual([waiting.hasRun, room.maySend(waiting.call, 50 * MB)], [true, true]);
+});
+
 test('a client that does not read is evicted, but only when memory is short, and a slow one is not', () => {
   const { fixture, leaveUnread, waitFor } = setUp();
   const [stalled, slow] = [fixture.client(), fixture.client()];

@@ -89,7 +89,8 @@ export class ResponseBudget {
 
   /** True if a finished response may be sent now. This ends the call's claim. */
   maySend(call: ServerCall, bytes: number): boolean {
-    if (this.#claims.size > 0 && this.release(call) >= bytes) return true;
+    // No claim is larger than the limit, so a larger response would wait for ever.
+    if (this.#claims.size > 0 && this.release(call) >= Math.min(bytes, this.bytesMax)) return true;
     const isAwaited = this.waitingCount > 0;
     if (!isAwaited && this.#parts.unsent.bound + this.#claimedBytes + bytes <= this.bytesMax) return true;
     return isSmall(call, bytes) || (!isAwaited && this.#fits(bytes));
