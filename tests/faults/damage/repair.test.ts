@@ -273,15 +273,14 @@ describe('repair', { concurrency: 2 }, () => {
     const log = (_: unknown, message: string, fields: Record<string, unknown>): void => {
       if (message === 'automatic action') reasons.push(String(fields['action']));
     };
-    const server = await startServer({
-      dataDir,
-      listen: 'http://127.0.0.1:0',
-      flags: { 'corrupt-check-time': '100ms' },
-      log,
-    });
+    const options = { dataDir, listen: 'http://127.0.0.1:0', flags: { 'corrupt-check-time': '100ms' }, log };
+    // Unused parts of pages can hold the text before the record is stored, so only a stop shows that it is.
+    const first = await startServer(options);
+    const endpoint = new URL(first.endpoints[0]!).host;
+    await using({ endpoint }, (client) => put(client, 'k', 'AMOUNT=1000')).finally(() => first.close());
+    const server = await startServer(options);
     t.after(() => server.close().then(() => removeDir(dataDir)));
     const member = { dataDir, endpoint: new URL(server.endpoints[0]!).host };
-    await using(member, (client) => put(client, 'k', 'AMOUNT=1000'));
     for (const [part, action] of [
       ['db', 'repair-database'],
       ['wal', 'release-damaged-log'],
