@@ -274,7 +274,7 @@ describe('repair', { concurrency: 2 }, () => {
       if (message === 'automatic action') reasons.push(String(fields['action']));
     };
     const options = { dataDir, listen: 'http://127.0.0.1:0', flags: { 'corrupt-check-time': '100ms' }, log };
-    // Unused parts of pages can hold the text before the record is stored, so only a stop shows that it is.
+    // After a stop, the record is surely in the database.
     const first = await startServer(options);
     const endpoint = new URL(first.endpoints[0]!).host;
     await using({ endpoint }, (client) => put(client, 'k', 'AMOUNT=1000')).finally(() => first.close());

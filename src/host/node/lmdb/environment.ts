@@ -83,7 +83,8 @@ const ROOT_OPTIONS = {
   ...STORE_OPTIONS,
   noSubdir: true,
   overlappingSync: false,
-  noMemInit: true,
+  // Otherwise the unused parts of pages take freed memory to the disk, which may hold passwords.
+  noMemInit: false,
   // See `disk.ts`.
   noReadAhead: true,
   maxReaders: MAX_READERS,
