@@ -144,6 +144,27 @@ scenario(
   { snapshotCount: 20 },
 );
 
+scenario(
+  'a member can be stopped while it asks its peers about such a snapshot',
+  async (cluster) => {
+    const [a, , small] = await launch(cluster, [LARGE, LARGE, LARGE]);
+    await cluster.stop(small);
+    resize(small, 256 * MIB, MIB);
+    for (let id = 1n; id <= 1000n; id++) await a.client.grant(id, 3600);
+    const { onEvent } = cluster;
+    let stopping: Promise<unknown> | undefined;
+    cluster.onEvent = () => {
+      onEvent?.();
+      if (count(small, 'received and saved database snapshot') > 0) stopping ??= cluster.stop(small);
+    };
+    small.start();
+    await cluster.until(() => stopping !== undefined);
+    await stopping;
+    assert.equal(count(small, 'applied snapshot'), 0);
+  },
+  { snapshotCount: 20 },
+);
+
 scenario('two small members of five withdraw together, but three do not', async (cluster) => {
   const [a, b, c] = await launch(cluster, [LARGE, LARGE, LARGE, SMALL, SMALL]);
   await fill(cluster, a, OVER_LIMIT);

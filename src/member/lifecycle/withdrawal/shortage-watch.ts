@@ -79,9 +79,12 @@ export class ShortageWatch implements ShortageJudge {
     return decision === 'alarm';
   }
 
-  expectSnapshot(): Promise<void> {
+  expectSnapshot(): Promise<boolean> {
     this.#ask();
-    return this.#asking!;
+    return this.#asking!.then(
+      () => true,
+      () => false,
+    );
   }
 
   checkSnapshot(built: DataSize, totalBytes: number): void {

@@ -23,6 +23,12 @@ export const LEASE_BYTES = 380;
 const KEY_SET_BYTES = 200;
 const LEASED_KEY_BYTES = 32;
 
+export function leaseBytesFor(count: number, attachedCount: number): number {
+  return (
+    count * LEASE_BYTES + Math.min(count, attachedCount) * KEY_SET_BYTES + attachedCount * LEASED_KEY_BYTES
+  );
+}
+
 /** A container can be resized while it runs. Reading its limit takes several system calls. */
 const MEMORY_READ_MS = 10_000;
 const WARNING_MS = 10 * 60_000;
@@ -183,9 +189,7 @@ export class MemoryBudget {
   /** The part of {@link dataBytes} that is in the heap. */
   get leaseBytes(): number {
     const { count, attachedCount } = this.#parts.lessor;
-    return (
-      count * LEASE_BYTES + Math.min(count, attachedCount) * KEY_SET_BYTES + attachedCount * LEASED_KEY_BYTES
-    );
+    return leaseBytesFor(count, attachedCount);
   }
 
   /** True if the heap is nearly used, and is smaller than the memory would allow. */

@@ -28,8 +28,8 @@ export function capacityOf(plan: MemoryPlan, { dataBytes, leaseBytes }: DataSize
 export interface ShortageJudge {
   /** Is called whenever the data has been counted. Returns true if a lack of memory is to raise the alarm. */
   check(): boolean;
-  /** A snapshot is arriving that may not fit. Resolves when the judge is ready for it. */
-  expectSnapshot(): Promise<void>;
+  /** A snapshot is arriving that may not fit. Resolves with true when the judge is ready for it, or with false if the member is closing. */
+  expectSnapshot(): Promise<boolean>;
   /** Loading that snapshot reaches the size `built`, of about `totalBytes`. Throws {@link WithdrawalError} to end that. */
   checkSnapshot(built: DataSize, totalBytes: number): void;
 }

@@ -6,13 +6,13 @@
  */
 
 import { type Clock, durationText, type LogSink } from '../../../base/platform/index.js';
-import { assert, EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { assert } from '../../../base/stdx/index.js';
 import type { Snapshot, SnapshotMessage } from '../../../raft/index.js';
-import type { BackendReader, ReplaceableBackend, StoreBuilder } from '../../../store/mvcc/index.js';
+import type { ReplaceableBackend, StoreBuilder } from '../../../store/mvcc/index.js';
 import { type Identity, readStatePoint, type StateMachine } from '../../../store/state-machine/index.js';
 import type { SnapshotMarker } from '../../../store/storage/index.js';
 import { SNAPSHOT_REST_MS, SNAPSHOT_REST_MS_MAX } from '../limits.js';
-import { LEASE_BYTES, type MemoryBudget } from '../maintenance/memory-budget.js';
+import { leaseBytesFor, type MemoryBudget } from '../maintenance/memory-budget.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { MemberEvents } from '../member-parts.js';
 import type { SnapshotWriter } from '../peer-network.js';
@@ -49,6 +49,10 @@ export class SnapshotReceiver {
   #restMs = SNAPSHOT_REST_MS;
   /** The complete snapshot that was offered to Raft, until it is installed or discarded. */
   #state: StagedState | undefined;
+  /** How much of the snapshot's index has been built. */
+  #indexBytes = 0;
+  /** True if the leases of the staged snapshot may be too many for the memory. */
+  #mayNotFit = false;
   #isAccepted = false;
   #stopped = false;
   /** Resolves when the current intake has ended. */
@@ -122,7 +126,9 @@ export class SnapshotReceiver {
   #newBuilder(): StoreBuilder {
     const { machine, memory, sink, events } = this.#parts;
     const builder = machine.store.builder();
+    this.#indexBytes = 0;
     builder.onGrowth = (neededBytes) => {
+      this.#indexBytes = neededBytes;
       if (memory === undefined || neededBytes <= memory.freeBytes) return;
       builder.postpone();
       void events?.shortageJudge?.()?.expectSnapshot();
@@ -160,9 +166,7 @@ export class SnapshotReceiver {
       events?.shortageJudge?.()?.checkSnapshot({ dataBytes: bytes, leaseBytes: 0 }, totalBytes);
     };
     machine.store.replace(state.builder);
-    const leaseBytes = leaseBytesIn(backend);
-    const dataBytes = machine.store.neededBytes + leaseBytes;
-    events?.shortageJudge?.()?.checkSnapshot({ dataBytes, leaseBytes }, dataBytes);
+    if (this.#mayNotFit) this.#checkLeases(state.leaseCount);
     machine.restore(backend);
     assert(machine.appliedIndex === state.snapshot.index, 'the announced snapshot was installed');
     this.#state = undefined;
@@ -171,6 +175,15 @@ export class SnapshotReceiver {
     const { index, term } = state.snapshot;
     const revision = machine.store.revision;
     sink.log('info', 'applied snapshot', { 'snapshot-index': index, term, 'current-rev': revision });
+  }
+
+  #checkLeases(count: number): void {
+    const { machine, events } = this.#parts;
+    let attachedCount = 0;
+    machine.store.forEachLeased(() => void attachedCount++);
+    const leaseBytes = leaseBytesFor(count, attachedCount);
+    const dataBytes = machine.store.neededBytes + leaseBytes;
+    events?.shortageJudge?.()?.checkSnapshot({ dataBytes, leaseBytes }, dataBytes);
   }
 
   /** Aborts the current transfer. A snapshot that Raft has accepted stays staged for the next start. */
@@ -185,9 +198,13 @@ export class SnapshotReceiver {
     assert(this.#state === undefined && !this.#isAccepted, 'one snapshot is staged at a time');
     this.#state = state;
     const { memory, events } = this.#parts;
-    if (memory !== undefined && leaseBytesIn(state.staged) > memory.plan.leaseBytes)
-      await events?.shortageJudge?.()?.expectSnapshot();
-    if (!this.#stopped) this.#parts.receive({ ...message, snapshot: state.snapshot });
+    const leaseBytes = leaseBytesFor(state.leaseCount, state.leaseCount);
+    this.#mayNotFit =
+      memory !== undefined &&
+      leaseBytes > 0 &&
+      leaseBytes > Math.min(memory.plan.leaseBytes, memory.freeBytes - this.#indexBytes);
+    const isReady = !this.#mayNotFit || ((await events?.shortageJudge?.()?.expectSnapshot()) ?? true);
+    if (isReady && !this.#stopped) this.#parts.receive({ ...message, snapshot: state.snapshot });
     if (this.#isAccepted) return;
     this.#parts.sink.log('info', 'a snapshot has come too late', { index: state.snapshot.index });
     try {
@@ -198,16 +215,6 @@ export class SnapshotReceiver {
       this.#parts.sink.log('warn', 'a snapshot could not be removed', { error: (error as Error).message });
     }
   }
-}
-
-/** The heap that the stored leases will take, without their keys. */
-function leaseBytesIn(backend: BackendReader): number {
-  let bytes = 0;
-  backend.scan('lease', EMPTY_BYTES, undefined, () => {
-    bytes += LEASE_BYTES;
-    return true;
-  });
-  return bytes;
 }
 
 /**

@@ -29,6 +29,7 @@ export interface StagedState {
   readonly snapshot: Snapshot;
   readonly staged: StagedBackend;
   readonly builder: StoreBuilder;
+  readonly leaseCount: number;
 }
 
 export interface SnapshotIntakeParts {
@@ -52,6 +53,7 @@ export class StateStaging {
   readonly #staging: Promise<StagedBackend>;
   #batch: StagedRecord[] = [];
   #batchBytes = 0;
+  #leaseCount = 0;
   readonly #commits: Promise<void>[] = [];
   #state: 'open' | 'complete' | 'dropped' = 'open';
 
@@ -75,6 +77,7 @@ export class StateStaging {
   /** Adds a record for the backend. The caller must not modify it afterwards. */
   put(table: Table, key: Uint8Array, value: Uint8Array): void {
     this.#batch.push({ table, key, value });
+    if (table === 'lease') this.#leaseCount++;
     this.#batchBytes += key.length + value.length;
   }
 
@@ -121,7 +124,7 @@ export class StateStaging {
       throw new MalformedError('the records of the snapshot do not match its header');
     }
     this.#state = 'complete';
-    this.#parts.onComplete({ snapshot, staged, builder: this.#parts.builder });
+    this.#parts.onComplete({ snapshot, staged, builder: this.#parts.builder, leaseCount: this.#leaseCount });
   }
 
   abort(): void {

@@ -99,7 +99,7 @@ export class WatchMemory {
     room.wait(this.#share, {
       call: this.#call,
       requestBytes: undefined,
-      bytes: Math.min(2 * bytes, rangeBytesMax),
+      bytes: Math.max(bytes, Math.min(2 * bytes, rangeBytesMax)),
       run,
     });
     return false;
