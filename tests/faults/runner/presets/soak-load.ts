@@ -13,8 +13,8 @@ const EVENT_SECONDS = 30;
 const [UPDATE_MS, EVENT_MS, VISIT_MS, LIST_MS, COMPACTION_MS] = [50, 200, 1000, 2000, 30_000];
 
 export class SoakLoad {
-  /** The requests that failed because a member did, by reason. */
-  readonly errors = new Map<string, number>();
+  /** By the name of the task. Only the errors of the client count as failures. */
+  readonly tallies = new Map<string, { runs: number; failures: number; lastError: string }>();
   readonly problems: string[] = [];
   updates = 0;
   readonly #connect: () => Client;
@@ -50,12 +50,14 @@ export class SoakLoad {
       const cache = await pods.follow();
       await Promise.all([
         ...Array.from({ length: WRITERS }, (_, writer) =>
-          this.#repeat(UPDATE_MS, () => this.#update(writer)),
+          this.#repeat('updates', UPDATE_MS, () => this.#update(writer)),
         ),
-        this.#repeat(EVENT_MS, (n) => this.#client.put(`/registry/events/${n}`, 'e', { ttl: EVENT_SECONDS })),
-        this.#repeat(VISIT_MS, (n) => this.#visit(n)),
-        this.#repeat(LIST_MS, () => pods.list().toArray()),
-        this.#repeat(COMPACTION_MS, () => this.#compact()),
+        this.#repeat('events', EVENT_MS, (n) =>
+          this.#client.put(`/registry/events/${n}`, 'e', { ttl: EVENT_SECONDS }),
+        ),
+        this.#repeat('visits', VISIT_MS, (n) => this.#visit(n)),
+        this.#repeat('lists', LIST_MS, () => pods.list().toArray()),
+        this.#repeat('compactions', COMPACTION_MS, () => this.#compact()),
       ]);
       await eventually(async () => {
         const stored = await pods.list().toMap();
@@ -73,8 +75,10 @@ export class SoakLoad {
     }
   }
 
-  async #repeat(periodMs: number, task: (round: number) => Promise<unknown>): Promise<void> {
+  async #repeat(name: string, periodMs: number, task: (round: number) => Promise<unknown>): Promise<void> {
     const { signal } = this.#stopping;
+    const tally = this.tallies.get(name) ?? { runs: 0, failures: 0, lastError: 'none' };
+    this.tallies.set(name, tally);
     for (let round = 0, dueAt = 0; !signal.aborted; ) {
       const waitMs = dueAt - performance.now();
       if (waitMs > 0) {
@@ -82,9 +86,10 @@ export class SoakLoad {
         continue;
       }
       dueAt = performance.now() + periodMs;
+      tally.runs++;
       await task(round++).catch((error: Error) => {
         if (error instanceof EtcdError)
-          this.errors.set(error.reason, (this.errors.get(error.reason) ?? 0) + 1);
+          [tally.failures, tally.lastError] = [tally.failures + 1, error.message];
         else if (this.problems.length < 10) this.problems.push(`${error.stack}`);
       });
     }

@@ -1,4 +1,5 @@
 /** `npm run soak`: a cluster with every feature under a steady load, whose use of resources must stay within bounds. */
+import assert from 'node:assert/strict';
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Panel, plot } from '../../../../bench/plot.js';
@@ -137,15 +138,21 @@ export const soak = preset({
     const minute = (): number => (performance.now() - began) / MINUTE_MS;
     try {
       for (let restarts = 0; minute() < flags.minutes && load.problems.length === 0; ) {
+        const { updates } = load;
         await sleep(SAMPLE_MS);
+        assert.ok(load.updates > updates, `no update succeeded for ${SAMPLE_MS} ms`);
         const ended = members.find(({ isRunning }) => !isRunning);
         if (ended !== undefined) throw new Error(`${ended.name} has ended:\n${ended.log.slice(-2000)}`);
         sample(samples, minute(), members, folder, load);
         if (minute() * 60 < (restarts + 1) * flags['restart-seconds']) continue;
         // The first member is never restarted, so that a slow leak adds up.
         const [victim, signal] = [prng.pick(members.slice(1)), prng.pick(['SIGKILL', 'SIGTERM'] as const)];
+        assert.equal(
+          (await victim.stop(signal)).signal,
+          signal,
+          `${victim.name}:\n${victim.log.slice(-2000)}`,
+        );
         checkLogs(members, BAD_LOG);
-        await victim.stop(signal);
         await victim.start();
         log(`restart ${++restarts}: ${victim.name} after ${signal}; ${load.updates} updates`);
         writeFileSync(flags.plot, plot(samples.panels, 'minutes'));
@@ -159,12 +166,10 @@ export const soak = preset({
       for (const path of [folder, ...members.map(({ dataDir }) => dataDir)]) removeDir(path);
     }
     const { report, problems } = judge(samples.panels, flags.minutes * WARM_UP_SHARE);
-    const failed = [...load.errors.values()].reduce((sum, count) => sum + count, 0);
-    const summary = `${load.updates} updates; ${failed} failed requests ${JSON.stringify(Object.fromEntries(load.errors))}`;
-    if (failed >= load.updates * FAILED_SHARE_MAX) problems.push(summary);
-    return {
-      problems: [...load.problems, ...problems],
-      report: [summary, ...report, `the plot is ${flags.plot}`],
-    };
+    for (const [name, { runs, failures, lastError }] of load.tallies) {
+      report.push(`${failures} of ${runs} ${name} failed; the last error: ${lastError}`);
+      if (failures > 1 + runs * FAILED_SHARE_MAX) problems.push(report.at(-1)!);
+    }
+    return { problems: [...load.problems, ...problems], report: [...report, `the plot is ${flags.plot}`] };
   },
 });
