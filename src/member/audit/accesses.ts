@@ -1,6 +1,12 @@
 /** The keys and ranges that a request names. They are turned into text at once, so that a waiting call keeps no request alive. */
 import { compareBytes, EMPTY_BYTES, equalBytes } from '../../base/stdx/index.js';
-import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from '../../rpc/wire/index.js';
+import {
+  type DeleteRangeRequest,
+  GuardedPutView,
+  type PutRequest,
+  type RequestOp,
+  type TxnRequest,
+} from '../../rpc/wire/index.js';
 import { bytesField, idField } from './fields.js';
 import type { ResponseReader } from './response-reader.js';
 
@@ -27,8 +33,12 @@ const FIELD_SUCCEEDED = 2;
 const FIELD_RESPONSES = 3;
 const FIELD_RESPONSE_TXN = 4;
 
-const startsWith = (bytes: Uint8Array, prefix: Uint8Array): boolean =>
-  equalBytes(bytes.subarray(0, prefix.length), prefix);
+const guarded = new GuardedPutView();
+
+function startsWith(bytes: Uint8Array, prefix: Uint8Array): boolean {
+  for (let at = 0; at < prefix.length; at++) if (bytes[at] !== prefix[at]) return false;
+  return true;
+}
 
 const rangeFields = ({ key, rangeEnd = EMPTY_BYTES }: Range): string =>
   bytesField('key', key) + (rangeEnd.length === 0 ? '' : bytesField('end', rangeEnd));
@@ -73,6 +83,23 @@ export class Coverage {
     return { text: `{"op":"${op}"${bytesField('prefix', prefix)}}`, kind: isCovered ? 'covered' : 'read' };
   }
 
+  /** Describes Kubernetes' write of one key without decoding it, or returns undefined for any other transaction. */
+  guardedPutOf(request: Uint8Array): Branches | undefined {
+    if (!guarded.decode(request, 0, request.length)) return undefined;
+    const { put, readStart } = guarded;
+    const key = request.subarray(guarded.keyStart, guarded.keyEnd);
+    const hasRead = readStart < request.length;
+    if (!equalBytes(key, request.subarray(put.keyStart, put.keyEnd))) return undefined;
+    if (hasRead && !equalBytes(key, request.subarray(readStart))) return undefined;
+    const field = bytesField('key', key);
+    const kind = this.#prefixes.some((prefix) => startsWith(key, prefix)) ? 'covered' : 'read';
+    return {
+      compares: [{ text: `{"op":"compare"${field}}`, kind }],
+      success: [writeOf('put', field + idField('lease', put.lease))],
+      failure: hasRead ? [{ text: `{"op":"range"${field}}`, kind }] : [],
+    };
+  }
+
   branchesOf({ compare, success, failure }: TxnRequest): Branches {
     const ofOp = ({
       requestRange,
@@ -102,17 +129,17 @@ export function addTaken(
 ): void {
   if ('text' in each) return void taken.push(each);
   const { compares, success, failure } = each;
-  for (const compare of compares) taken.push(compare);
+  for (let i = 0; i < compares.length; i++) taken.push(compares[i]!);
   const ops =
     response === undefined ? [...success, ...failure] : response.integer(FIELD_SUCCEEDED) ? success : failure;
   const responses = ops.every((op) => 'text' in op) ? undefined : response?.messages(FIELD_RESPONSES);
-  for (const [i, op] of ops.entries()) addTaken(taken, op, responses?.[i]?.message(FIELD_RESPONSE_TXN));
+  for (let i = 0; i < ops.length; i++) addTaken(taken, ops[i]!, responses?.[i]?.message(FIELD_RESPONSE_TXN));
 }
 
 /** If not all accesses fit, the reads that are not audited are left out first, and the line counts what is missing. */
 export function keysField(accesses: readonly Access[], lengthMax: number): string {
   let text = '';
-  for (const each of accesses) text += text === '' ? each.text : `,${each.text}`;
+  for (let i = 0; i < accesses.length; i++) text += i === 0 ? accesses[i]!.text : `,${accesses[i]!.text}`;
   if (text.length <= lengthMax) return text === '' ? '' : `,"keys":[${text}]`;
   const kept: string[] = [];
   let length = 0;

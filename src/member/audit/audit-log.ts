@@ -38,6 +38,7 @@ export class AuditLog {
   #chunk = '';
   #pendingLength = 0;
   #timer: Timer | undefined;
+  #caller: (Caller & { readonly text: string }) | undefined;
   #time = { at: Number.NaN, text: '' };
 
   constructor(parts: AuditLogParts) {
@@ -54,17 +55,35 @@ export class AuditLog {
 
   /** `subject` and `result` are further fields. */
   record(caller: Caller, operation: string, subject: string, outcome: Outcome, result = ''): void {
-    const { user, address, certificateName, via } = caller;
+    const { user, address, certificateName } = caller;
     // A request is validated before its caller is, so a failure needs no credentials either.
     const isAnonymous = operation === 'Authenticate' || (user === undefined && !certificateName);
     const hasNoEffect = outcome === 'failed' || (outcome === 'unknown' && operation === 'Authenticate');
     const isRefusal = outcome === 'denied' || (isAnonymous && hasNoEffect);
     if (isRefusal && !this.#denials.admit(address, user, operation, outcome)) return;
-    const who =
-      textField('user', user) + textField('certificate', certificateName) + textField('address', address);
     this.#add(
-      `${who}${textField('via', via)},"operation":"${operation}"${subject},"outcome":"${outcome}"${result}`,
+      `${this.#callerText(caller)},"operation":"${operation}"${subject},"outcome":"${outcome}"${result}`,
     );
+  }
+
+  /** Most lines have the same caller as the line before. */
+  #callerText(caller: Caller): string {
+    const { user, address, certificateName, via } = caller;
+    const last = this.#caller;
+    if (
+      last?.address === address &&
+      last.user === user &&
+      last.certificateName === certificateName &&
+      last.via === via
+    )
+      return last.text;
+    const text =
+      textField('user', user) +
+      textField('certificate', certificateName) +
+      textField('address', address) +
+      textField('via', via);
+    this.#caller = { user, address, certificateName, via, text };
+    return text;
   }
 
   /** The line that stands for dropped ones. */

@@ -7,8 +7,8 @@ export const KEYS_LENGTH_MAX = 48 * 1024;
 /** The same for a call that was denied or has failed. */
 export const REFUSED_KEYS_LENGTH_MAX = 2560;
 
-/** Lines are collected for this long, or up to this many characters, because each write to a file costs a thread's wake-up. */
-export const FLUSH_MS = 50;
+/** Lines are collected for this long, or up to this many characters, because each write to a file costs as much CPU time as a request. */
+export const FLUSH_MS = 1000;
 export const PENDING_LENGTH_MAX = 256 * 1024;
 /** They are passed on in chunks of about this size, which a pipe takes whole. */
 export const CHUNK_LENGTH = 4000;

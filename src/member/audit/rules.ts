@@ -105,6 +105,8 @@ const KV: Readonly<Record<string, Rule>> = {
   Txn: {
     kind: 'action',
     describe(bytes, { coverage, txnItemsMax }) {
+      const access = coverage.guardedPutOf(bytes);
+      if (access !== undefined) return { access };
       const request = wire.decodeTxnRequestWithin(bytes, 0, bytes.length, txnItemsMax);
       return { access: request && coverage.branchesOf(request) };
     },

@@ -29,6 +29,7 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 const COMPRESSED = '.gz';
 const STAMP = /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}$/;
 const MODE = 0o600;
+const fstatOf = promisify(fstat);
 
 const compress = promisify(gzip);
 
@@ -86,12 +87,12 @@ export class RotatingFile implements LogDestination {
   /** Opens the path again if the file was deleted or moved. Rejects if that fails. */
   async followPath(): Promise<void> {
     const named = await stat(this.#path).catch(() => undefined);
-    let file = await promisify(fstat)(this.#descriptor);
+    let file = await fstatOf(this.#descriptor);
     if (named?.ino !== file.ino || named.dev !== file.dev) {
       const former = this.#descriptor;
       this.#descriptor = await promisify(open)(this.#path, 'a', MODE);
       await promisify(close)(former);
-      file = await promisify(fstat)(this.#descriptor);
+      file = await fstatOf(this.#descriptor);
       if ((file.mode & 0o077) !== 0) await promisify(fchmod)(this.#descriptor, MODE);
     }
     this.#bytes = file.size;
