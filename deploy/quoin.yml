@@ -2,7 +2,7 @@
 # Use it with `quoin --config-file FILE`, or with ETCD_CONFIG_FILE=FILE in /etc/default/quoin. Other flags and variables
 # are then ignored, except for the root password. Each key is a flag of `quoin --help`. As in etcd, a flag of the type
 # duration takes nanoseconds here, but those of the backup may have a unit.
-# TUTORIAL.md in the manual creates the files that are named here.
+# tutorials/three-hosts.md in the manual creates the files that are named here.
 
 # These differ on each host. The certificate must name the advertised addresses.
 name: a

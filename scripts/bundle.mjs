@@ -173,7 +173,7 @@ export async function bundleClientPackage(root) {
     await bundleTypes(root, fresh, CLIENT_FACES);
     copyTypesForCommonJs(fresh);
     copyFileSync(join(root, 'LICENSE'), join(fresh, 'LICENSE'));
-    const guide = readFileSync(join(root, 'docs/CLIENT.md'), 'utf8');
+    const guide = readFileSync(join(root, 'docs/tutorials/client.md'), 'utf8');
     const readme = guide.replaceAll("from 'quoin/client'", "from 'quoin-client'");
     // The other pages are not in this package.
     writeFileSync(join(fresh, 'README.md'), readme.replace(/\[([^\]]+)\]\((?!#|https:)[^)]+\)/g, '$1'));

@@ -5,7 +5,7 @@ import { Traffic } from '../src/member/api/index.js';
 import { snapshotStreamsFor } from '../src/member/api/v3/maintenance/snapshot.js';
 import { LEASE_BYTES } from '../src/member/server/maintenance/memory-budget.js';
 
-export const MANUAL = 'docs/OPERATING.md';
+export const MANUAL = 'docs/reference/limits.md';
 
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;

@@ -51,7 +51,7 @@ export function flagsPage(): string {
     '# Server flags',
     GENERATED,
     'Each flag is also a variable and a key of the configuration file: `--data-dir` is `ETCD_DATA_DIR` or `QUOIN_DATA_DIR`, and\n' +
-      '`data-dir` in a file like [this sample](../../deploy/quoin.yml). [COMPATIBILITY.md](../COMPATIBILITY.md#server-flags) has the\n' +
+      '`data-dir` in a file like [this sample](../../deploy/quoin.yml). [Server flags](compatibility.md#server-flags) has the\n' +
       'rules, and the flags of older etcd releases. In a file, a duration is a number of nanoseconds, as in etcd. Only those of\n' +
       '`backup-*` may also have a unit. For the proxies and the tools, use `--help`.',
     "## Quoin's own flags",
@@ -138,7 +138,7 @@ export function metricsPage(): string {
     'These need `--backup-url` or `--standby`. A standby reports only its own, its disks and its certificates.',
     section(/^quoin_(backup|standby)_/),
     "## etcd's metrics",
-    '[COMPATIBILITY.md](../COMPATIBILITY.md#metrics-and-log) lists the differences.',
+    '[Metrics and log](compatibility.md#metrics-and-log) lists the differences.',
     section(/^(?!quoin_)/),
     '## The process',
     "Members and standbys also have the usual metrics of Prometheus' client libraries: `process_*`, `os_fd_*`, `promhttp_*`, and\n" +

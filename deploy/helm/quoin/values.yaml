@@ -87,7 +87,7 @@ auth:
     certManager:
       issuerRef: {}
 
-# The audit log (docs/AUDIT.md), if log is set.
+# The audit log (docs/guides/audit.md), if log is set.
 audit:
   # stdout, or a path on a volume that the member can write to.
   log: ""

@@ -1,4 +1,4 @@
-/** The steps in which a request spends its time. docs/SLOW-REQUESTS.md explains each. */
+/** The steps in which a request spends its time. docs/guides/slow-requests.md explains each. */
 export type Step =
   | 'receive'
   | 'queue'

@@ -1,4 +1,4 @@
-/** The memory that `preflight` says a store will need. The sizes are those of "Memory" in docs/OPERATING.md. */
+/** The memory that `preflight` says a store will need. The sizes are those of docs/reference/limits.md. */
 import { memoryNeededFor } from '../../base/memory/index.js';
 import type { Remark } from './preflight-report.js';
 

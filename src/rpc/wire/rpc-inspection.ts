@@ -1,4 +1,4 @@
-/** quoinpb.Inspection: Quoin's own service for looking into a cluster. docs/INSPECTION.md describes it. */
+/** quoinpb.Inspection: Quoin's own service for looking into a cluster. docs/reference/inspection.md describes it. */
 import type { Empty } from './empty.js';
 import { bool, bytes, int64, int64Id, message, repeated, string, uint64Id } from './field.js';
 import { ResponseHeader } from './header.js';

@@ -158,7 +158,7 @@ test(
 
     await t.test('the recipes', { skip: findInPath('jq') === undefined && 'needs jq' }, async () => {
       writeFileSync(join(folder, 'audit-cut.log'), '{"time\n');
-      const guide = readFileSync(join(REPOSITORY_ROOT, 'docs/AUDIT.md'), 'utf8');
+      const guide = readFileSync(join(REPOSITORY_ROOT, 'docs/guides/audit.md'), 'utf8');
       const [deleters, readers, logins] = [...guide.matchAll(/^```sh\n(jq [^`]*)```/gm)].map(([, recipe]) =>
         execFileSync('sh', ['-c', recipe!], { cwd: folder, encoding: 'utf8' })
           .trim()

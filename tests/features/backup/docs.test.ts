@@ -1,4 +1,4 @@
-/** Runs the commands of BACKUP.md and BUCKETS.md in order, with temporary directories and loopback addresses. */
+/** Runs the commands of the backup guides in order, with temporary directories and loopback addresses. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -17,8 +17,8 @@ import {
 import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.js';
 import { bytes, clientOf, FAST_ELECTIONS, logs } from './support.js';
 
-const page = ['BACKUP', 'BUCKETS']
-  .map((name) => readFileSync(join(REPOSITORY_ROOT, `docs/${name}.md`), 'utf8'))
+const page = ['backup', 'undo', 'restore', 'standby', 'back-up-etcd', 'archive', 'buckets']
+  .map((name) => readFileSync(join(REPOSITORY_ROOT, `docs/guides/${name}.md`), 'utf8'))
   .join('');
 const commands = [...page.matchAll(/```sh\n([^`]+)```/g)].flatMap(([, block]) =>
   block!.replaceAll('\\\n', '').trim().split('\n'),
@@ -38,7 +38,7 @@ const EXPECTED: readonly (readonly [command: RegExp, output: RegExp])[] = [
 
 const skip = skipUnless(findInPath('openssl') !== undefined, 'openssl is not installed');
 
-test('the commands of BACKUP.md and BUCKETS.md work', { skip }, async (t) => {
+test('the commands of the backup guides work', { skip }, async (t) => {
   const root = tempDir('docs');
   mkdirSync(join(root, 'etc/quoin'), { recursive: true });
   const bucket = await FakeBucket.open();

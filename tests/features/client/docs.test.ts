@@ -1,4 +1,4 @@
-/** The examples in docs/CLIENT.md: they compile, they run, and they print what their comments say. */
+/** The examples in docs/tutorials/client.md: they compile, they run, and they print what their comments say. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ interface Example {
 
 const FACE = join(REPOSITORY_ROOT, 'dist/src/programs/exports/client.js');
 const skip = skipWithoutServer('quoin');
-const page = readFileSync(join(REPOSITORY_ROOT, 'docs/CLIENT.md'), 'utf8');
+const page = readFileSync(join(REPOSITORY_ROOT, 'docs/tutorials/client.md'), 'utf8');
 
 function examplesOf(text: string): Example[] {
   const examples: Example[] = [];

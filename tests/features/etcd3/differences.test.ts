@@ -1,4 +1,4 @@
-/** Each difference in docs/ETCD3.md is one, with the original's outcome first: a row that is outdated fails here. */
+/** Each difference in docs/guides/etcd3.md is one, with the original's outcome first: a row that is outdated fails here. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as original from 'etcd3';

@@ -57,7 +57,7 @@ test("the links of the npm package's READMEs lead to its own files", { skip }, (
   ]);
   const text = read(folder, 'README.md') + read(folder, 'README.zh-CN.md');
   const paths = [...text.matchAll(/\]\((?!https?:)([^)#]+)/g)].map(([, path]) => path);
-  assert.ok(paths.includes('docs/DEPLOYING.md'));
+  assert.ok(paths.includes('docs/guides/deploy.md'));
   assert.deepEqual(
     paths.filter((path) => !existsSync(join(folder, path))),
     [],

@@ -1,5 +1,5 @@
 /**
- * Runs the commands of TUTORIAL.md, and compares their output with the page. The machines are namespaces with the page's
+ * Runs the commands of tutorials/three-hosts.md, and compares their output with the page. The machines are namespaces with the page's
  * addresses, paths and users. Only the bucket's URL and Prometheus' intervals are changed, and the programs of
  * tutorial-stand-in.sh are replaced.
  */
@@ -24,7 +24,7 @@ const BLOCK_TIMEOUT_MS = 180_000;
 const REPEATABLE = /^quoinctl doctor$|^quoinutl backup list /m;
 const CONTINUE = 'cd ~/quoin-admin; source settings';
 
-const page = readFileSync(join(REPOSITORY_ROOT, 'docs/TUTORIAL.md'), 'utf8');
+const page = readFileSync(join(REPOSITORY_ROOT, 'docs/tutorials/three-hosts.md'), 'utf8');
 const blocks = [...page.matchAll(/```sh\n([^`]+)```(?:\n\n```text\n([^`]+)```)?/g)];
 
 /** Each line of the page must be there in order, with any text for `...`. */

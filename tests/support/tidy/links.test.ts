@@ -47,3 +47,14 @@ test('every link in the documents resolves', () => {
   });
   assert.deepEqual(broken, []);
 });
+
+test("the manual's index links every page of its four parts", () => {
+  const index = proseOf('docs/README.md');
+  const pages = ['tutorials', 'guides', 'concepts', 'reference'].flatMap((part) =>
+    readdirSync(join(root, 'docs', part)).map((name) => `${part}/${name}`),
+  );
+  assert.deepEqual(
+    pages.filter((page) => !index.includes(`](${page})`)),
+    [],
+  );
+});

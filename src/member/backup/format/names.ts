@@ -1,5 +1,5 @@
 /**
- * The names of an archive's objects (docs/BACKUP.md, "The archive format"). Names carry positions and times, so that a
+ * The names of an archive's objects (docs/reference/archive.md). Names carry positions and times, so that a
  * listing is enough to plan a restore. They sort by log index.
  */
 

@@ -1,5 +1,5 @@
 /**
- * The differences that are no fault. Each names the row of docs/COMPATIBILITY.md that says why,
+ * The differences that are no fault. Each names the row of docs/reference/compatibility.md that says why,
  * and lets through no more than that row names.
  */
 

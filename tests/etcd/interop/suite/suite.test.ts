@@ -31,8 +31,8 @@ test('every error row has a case, or a reason why it cannot have one', () => {
   }
 });
 
-test('every accepted difference has its row in COMPATIBILITY.md', () => {
-  const page = readFileSync(join(REPOSITORY_ROOT, 'docs', 'COMPATIBILITY.md'), 'utf8');
+test('every accepted difference has its row in compatibility.md', () => {
+  const page = readFileSync(join(REPOSITORY_ROOT, 'docs/reference/compatibility.md'), 'utf8');
   const differences = page.slice(page.indexOf('\n## Where 3.7 differs from 3.5\n'));
   const rows = new Set(differences.split('\n').map((line) => line.split(' | ')[0]!.replace(/^\| /, '')));
   const missing = ACCEPTED_DIFFERENCES.filter(({ row }) => !rows.has(row)).map(({ row }) => row);

@@ -1,4 +1,4 @@
-/** The commands of docs/MIGRATING.md, run as they stand there: only folders and ports are others. */
+/** The commands of docs/guides/migrate.md, run as they stand there: only folders and ports are others. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync } from 'node:fs';
@@ -30,7 +30,7 @@ interface Block {
 
 /** The commands below a heading. */
 function blocksOf(heading: string): Block[] {
-  const text = readFileSync(join(REPOSITORY_ROOT, 'docs/MIGRATING.md'), 'utf8');
+  const text = readFileSync(join(REPOSITORY_ROOT, 'docs/guides/migrate.md'), 'utf8');
   const section = text.split(/^## /m).find((part) => part.startsWith(`${heading}\n`));
   assert.ok(section !== undefined, heading);
   return [...section.matchAll(/^```sh ?(.*)\n([^`]*)```/gm)].map(([, note, body]) => ({
@@ -121,7 +121,7 @@ class Host {
   }
 }
 
-describe('docs/MIGRATING.md', { skip }, () => {
+describe('docs/guides/migrate.md', { skip }, () => {
   const hosts: Host[] = [];
   after(() => Promise.all(hosts.map((host) => host.stop())));
 

@@ -2,7 +2,7 @@
 
 /** The share of seeds that may use each exemption: about three times the measured one, and at least 1 %. */
 const SHARES_MAX = {
-  // Wrong or lost data without a warning, because nothing shows the doubt. docs/BACKUP.md states these limits.
+  // Wrong or lost data without a warning, because nothing shows the doubt. docs/concepts/timelines.md states these limits.
   'unseen wrong clock': 0.01,
   'copy taken for the past': 0.01,
   'unseen shared timeline': 0.01,
