@@ -31,6 +31,12 @@ export function readAudit(flags: ResolvedFlags): AuditConfig | undefined {
       1,
     );
   if (megabytes < 1) throw new ConfigError('--audit-log-max-size must be at least 1', 1);
+  const pattern = prefixes.find((prefix) => prefix !== ALL_KEYS && prefix.includes(ALL_KEYS));
+  if (pattern !== undefined)
+    throw new ConfigError(
+      `--audit-reads takes prefixes, not patterns: end ${JSON.stringify(pattern)} before its *`,
+      1,
+    );
   const reads = prefixes.map((prefix) => encodeUtf8(prefix === ALL_KEYS ? '' : prefix));
   return { destination, bytesMax: megabytes * MIB, reads };
 }

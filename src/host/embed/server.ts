@@ -92,7 +92,7 @@ function openApi(config: ServerConfig, open: OpenMember, setup: InspectionSetup)
   const { context } = open;
   const { audit } = setup;
   const all = new Map([...open.services, ...inspection.methods]);
-  const { txnItemsMax } = context.traffic;
+  const txnItemsMax = (): number => context.traffic.txnItemsMax;
   const services = audit?.wrap(all, { userOf: (call) => knownUser(context, call), txnItemsMax }) ?? all;
   return { context, services, audit, monitoring, inspection };
 }

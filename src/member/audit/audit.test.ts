@@ -45,7 +45,7 @@ class Fixture {
       request === undefined ? { kind: 'stream', handle } : { kind: 'unary', handle };
     const wrapped = audited(new Map([[path, handler]]), this.log, {
       userOf: () => this.user,
-      txnItemsMax: 1000,
+      txnItemsMax: () => 1000,
     }).get(path)!;
     const outer = Object.assign(new FakeCall(), { remoteAddress: address });
     if (wrapped.kind === 'stream') wrapped.handle(outer);
@@ -71,7 +71,7 @@ test('every RPC has a rule, and one without a rule is not served', () => {
   assert.deepEqual([...RULES.keys()].sort(), paths.sort());
   const services = new Map([['/new.Service/Method', { kind: 'unary', handle() {} } as const]]);
   assert.throws(
-    () => audited(services, new Fixture().log, { userOf: () => '', txnItemsMax: 1 }),
+    () => audited(services, new Fixture().log, { userOf: () => '', txnItemsMax: () => 1 }),
     /has a rule/,
   );
 });
@@ -289,7 +289,7 @@ test('a call whose handler throws gets its line, and logins count as anonymous',
   const fixture = new Fixture();
   const path = '/etcdserverpb.KV/Put';
   const services = new Map([[path, { kind: 'unary', handle: () => assert.fail('damage') } as const]]);
-  const handler = audited(services, fixture.log, { userOf: () => 'ann', txnItemsMax: 1 }).get(path)!;
+  const handler = audited(services, fixture.log, { userOf: () => 'ann', txnItemsMax: () => 1 }).get(path)!;
   assert.throws(() => handler.handle(new FakeCall(), EMPTY_BYTES, 0, 0), /damage/);
   assert.deepEqual(
     fixture.take().map(({ operation, outcome }) => `${operation} ${outcome}`),
@@ -298,4 +298,21 @@ test('a call whose handler throws gets its line, and logins count as anonymous',
   const { code, message } = Reason.AUTH_NOT_ENABLED;
   for (let i = 0; i < 100; i++) fixture.begin('Authenticate', EMPTY_BYTES).call.finish(code, message);
   assert.equal(fixture.take().length, DENIALS_PER_HOST_MAX + 1);
+});
+
+test('a transaction is served only if its line can name its keys, whenever the limit changes', () => {
+  const [fixture, path] = [new Fixture(), '/etcdserverpb.KV/Txn'];
+  const handle = (call: ServerCall): void => call.reply(EMPTY_BYTES, 0, 0);
+  let limit = 1;
+  const member = { userOf: () => 'ann', txnItemsMax: () => limit };
+  const handler = audited(new Map([[path, { kind: 'unary', handle }]]), fixture.log, member).get(path)!;
+  const request = encode(wire.TxnRequest, { failure: [get('s/a'), put('b')] });
+  for (limit of [1, 100]) handler.handle(new FakeCall(), request, 0, request.length);
+  assert.deepEqual(
+    fixture.take().map(({ outcome, keys }) => [outcome, keys?.length]),
+    [
+      ['failed', undefined],
+      ['ok', 2],
+    ],
+  );
 });

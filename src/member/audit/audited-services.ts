@@ -1,6 +1,7 @@
 /** Puts the audit log in front of a table of services, which every way in for clients uses. */
 import { assert, decodeUtf8, MalformedError } from '../../base/stdx/index.js';
 import { type MethodHandler, type ServerCall, type ServiceTable, Status } from '../../rpc/transport/index.js';
+import { Reason } from '../../rpc/wire/index.js';
 import { type Access, addTaken, hasWrite, keysField } from './accesses.js';
 import type { AuditLog, Caller } from './audit-log.js';
 import { idField, textField } from './fields.js';
@@ -13,7 +14,7 @@ import { RULES, type Rule, type RuleContext, type Subject } from './rules.js';
 export interface AuditedMember {
   /** Returns undefined while authentication is off, or if the caller is not known without waiting. */
   userOf(call: ServerCall): string | undefined;
-  readonly txnItemsMax: number;
+  readonly txnItemsMax: () => number;
 }
 
 interface Method extends RuleContext {
@@ -46,6 +47,10 @@ class CallRecord implements CallObserver {
     this.method = method;
     this.#call = call;
     this.#user = method.member.userOf(call);
+  }
+
+  get isTooLarge(): boolean {
+    return this.#subject?.isTooLarge === true;
   }
 
   onPut(lease: bigint): void {
@@ -179,8 +184,11 @@ function auditedHandler(method: Method, handler: MethodHandler, Recorder: typeof
     handle(call, message, start, end) {
       const record = new CallRecord(method, call);
       record.onRequest(message.subarray(start, end));
+      const observed = new ObservedCall(call, record);
+      // The limit may rise while the call is queued, and the handler would then serve keys that the line does not name.
+      if (record.isTooLarge) return observed.finish(Reason.TOO_MANY_OPS.code, Reason.TOO_MANY_OPS.message);
       try {
-        handler.handle(new ObservedCall(call, record), message, start, end);
+        handler.handle(observed, message, start, end);
       } catch (error) {
         rethrow(record, error);
       }

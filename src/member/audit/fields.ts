@@ -1,5 +1,5 @@
 /** Writes the fields of a line as JSON. Each begins with a comma. */
-import { decodeLatin1, decodeLossless, encodeBase64 } from '../../base/stdx/index.js';
+import { decodeLossless, encodeBase64 } from '../../base/stdx/index.js';
 import { TEXT_BYTES_MAX } from './limits.js';
 
 const PLAIN = /^[ !#-[\]-~]*$/;
@@ -30,7 +30,8 @@ export function bytesField(name: string, whole: Uint8Array): string {
   while (isCut && end > TEXT_BYTES_MAX - 3 && (whole[end]! & 0xc0) === 0x80) end--;
   const bytes = isCut ? whole.subarray(0, end) : whole;
   const cut = isCut ? `,"${name}_cut":true` : '';
-  const plain = decodeLatin1(bytes);
+  // One call is much cheaper than a loop in code that is not optimized yet, and the cut bounds its arguments.
+  const plain: string = Reflect.apply(String.fromCharCode, undefined, bytes);
   if (PLAIN.test(plain)) return `,"${name}":"${plain}"${cut}`;
   const text = decodeLossless(bytes);
   return NOT_UTF8.test(text)

@@ -15,12 +15,14 @@ export interface Subject {
   readonly user?: string;
   /** True if this request only asks, although others of its method make changes. */
   readonly isQuery?: boolean;
+  /** True for a transaction above {@link RuleContext.txnItemsMax}. */
+  readonly isTooLarge?: true;
 }
 
 export interface RuleContext {
   readonly coverage: Coverage;
   /** A larger transaction is refused, and is not decoded. */
-  readonly txnItemsMax: number;
+  readonly txnItemsMax: () => number;
 }
 
 export interface Rule {
@@ -60,6 +62,7 @@ const read = <T>(type: wire.MessageType<T>, accessOf: (request: T, coverage: Cov
 const ACTION: Rule = { kind: 'action' };
 const QUERY: Rule = { kind: 'query' };
 
+const FIELD_DELETED = 2;
 const SLASH = 0x2f;
 const queueOf = (name: Uint8Array): Uint8Array => {
   const prefix = new Uint8Array(name.length + 1).fill(SLASH);
@@ -101,14 +104,17 @@ const KV: Readonly<Record<string, Rule>> = {
   Range: RANGE,
   RangeStream: { ...RANGE, lacksHeader: true },
   Put: write(wire.PutRequest, putOf),
-  DeleteRange: write(wire.DeleteRangeRequest, deleteOf),
+  DeleteRange: {
+    ...write(wire.DeleteRangeRequest, deleteOf),
+    result: (response) => `,"deleted":${response.integer(FIELD_DELETED)}`,
+  },
   Txn: {
     kind: 'action',
     describe(bytes, { coverage, txnItemsMax }) {
       const access = coverage.guardedPutOf(bytes);
       if (access !== undefined) return { access };
-      const request = wire.decodeTxnRequestWithin(bytes, 0, bytes.length, txnItemsMax);
-      return { access: request && coverage.branchesOf(request) };
+      const request = wire.decodeTxnRequestWithin(bytes, 0, bytes.length, txnItemsMax());
+      return request === undefined ? { isTooLarge: true } : { access: coverage.branchesOf(request) };
     },
     // Before etcd 3.7, a transaction changes its keys although one of its ranges names a revision that does not exist.
     failsLate: (code) => code === wire.Reason.COMPACTED.code,

@@ -72,6 +72,7 @@ test(
       'get /app/config',
       'get /registry/ --prefix',
       'del /app/ --prefix',
+      'del /app/config',
       'lock mutex true',
       'find hush --values',
       `snapshot save ${folder}/snapshot`,
@@ -223,6 +224,7 @@ test('bad settings stop the start', options, async () => {
   for (const [flags, message] of [
     [[`--audit-log=${folder}/missing/audit.log`], /cannot open --audit-log: ENOENT/],
     [[`--audit-log=${folder}`], /cannot open --audit-log: EISDIR/],
+    [['--audit-log=stdout', '--audit-reads=/a/*'], /takes prefixes, not patterns/],
     [['--audit-reads=/a'], /--audit-reads needs --audit-log/],
     [['--audit-log=stdout', '--log-outputs=stdout'], /both name stdout/],
   ] as const) {

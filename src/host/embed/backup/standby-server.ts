@@ -89,7 +89,7 @@ export class StandbyServer {
     metrics.serveHttp(createHttpServer(handle));
     clients.serve({
       options: {
-        services: audit?.wrap(table, { userOf, txnItemsMax: this.#traffic.txnItemsMax }) ?? table,
+        services: audit?.wrap(table, { userOf, txnItemsMax: () => this.#traffic.txnItemsMax }) ?? table,
         maxRecvMessageBytes: config.maxRequestBytes,
         intake: this.#traffic.intake,
         unsent: this.#traffic.unsent,

@@ -51,6 +51,8 @@ export class RotatingFile implements LogDestination {
   readonly #rotation: LogRotation;
   readonly #now: () => number;
   #descriptor: number;
+  /** The file of the descriptor, once {@link followPath} has asked. */
+  #identity: { readonly ino: number; readonly dev: number } | undefined;
   #bytes: number;
   #tending: Promise<void> = Promise.resolve();
   #lastStamp = '';
@@ -87,14 +89,17 @@ export class RotatingFile implements LogDestination {
   /** Opens the path again if the file was deleted or moved. Rejects if that fails. */
   async followPath(): Promise<void> {
     const named = await stat(this.#path).catch(() => undefined);
-    let file = await fstatOf(this.#descriptor);
-    if (named?.ino !== file.ino || named.dev !== file.dev) {
-      const former = this.#descriptor;
-      this.#descriptor = await promisify(open)(this.#path, 'a', MODE);
-      await promisify(close)(former);
-      file = await fstatOf(this.#descriptor);
-      if ((file.mode & 0o077) !== 0) await promisify(fchmod)(this.#descriptor, MODE);
+    this.#identity ??= await fstatOf(this.#descriptor);
+    if (named?.ino === this.#identity.ino && named.dev === this.#identity.dev) {
+      this.#bytes = named.size;
+      return;
     }
+    const former = this.#descriptor;
+    this.#descriptor = await promisify(open)(this.#path, 'a', MODE);
+    this.#identity = undefined;
+    await promisify(close)(former);
+    const file = await fstatOf(this.#descriptor);
+    if ((file.mode & 0o077) !== 0) await promisify(fchmod)(this.#descriptor, MODE);
     this.#bytes = file.size;
   }
 
@@ -125,6 +130,7 @@ export class RotatingFile implements LogDestination {
     }
     const full = this.#descriptor;
     this.#descriptor = fresh;
+    this.#identity = undefined;
     this.#bytes = 0;
     await promisify(close)(full);
     this.#tend();
