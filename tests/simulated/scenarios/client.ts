@@ -43,11 +43,29 @@ export class Client {
     return this.#call('KV/Put', wire.PutRequest, wire.PutResponse, fields);
   }
 
-  async get(key: string): Promise<string | undefined> {
+  async get(key: string, revision = 0): Promise<string | undefined> {
     const { kvs } = await this.#call('KV/Range', wire.RangeRequest, wire.RangeResponse, {
       key: encodeUtf8(key),
+      revision,
     });
     return kvs[0] && decodeLossless(kvs[0].value);
+  }
+
+  /** Returns a list that grows by the revision of each event. */
+  watch(key: string, startRevision: number): number[] {
+    const revisions: number[] = [];
+    const call = this.#host.call('/etcdserverpb.Watch/Watch', undefined, {
+      message: (bytes) => {
+        for (const { kv } of wire.WatchResponse.decode(bytes).events) revisions.push(kv!.modRevision);
+        return true;
+      },
+      end: () => {},
+      lost: () => {},
+    });
+    const createRequest = wire.WatchCreateRequest.create({ key: encodeUtf8(key), startRevision });
+    const request = wire.WatchRequest.toBytes(wire.WatchRequest.create({ createRequest }));
+    this.#host.parts.queue.after(1, 'timer', () => call.write(request));
+    return revisions;
   }
 
   deleteAll() {

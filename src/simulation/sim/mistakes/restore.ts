@@ -25,13 +25,13 @@ export async function restoredImage(
   flags: Pick<Flags, 'name' | 'initialCluster' | 'token'>,
   prng: Prng,
   sha1: Sha1,
+  index = flags.initialCluster.size,
 ): Promise<Image> {
   const { name, initialCluster, token } = flags;
   const { metadata, founders } = await firstStart(
     { name, initialCluster, initialClusterState: 'new', initialClusterToken: token },
     { sha1, clock: host.clock, sink: { log: () => {} } },
   );
-  const index = founders.length;
   const confState = { ...EMPTY_CONF_STATE, voters: founders.map(({ id }) => id) };
   const cluster = new Cluster();
   for (const founder of founders) cluster.add(founder);
