@@ -5,7 +5,7 @@ import { EntryKind, type Message } from '../../raft/index.js';
 import { PeerIntake, type PeerIntakeParts } from './peer-intake.js';
 
 /** Returns the steps that the intake takes synchronously for a forwarded proposal. */
-function stepsOfProposal(role: 'leader' | 'follower'): string[] {
+function stepsOfProposal(role: 'leader' | 'follower', history?: object): string[] {
   const steps: string[] = [];
   const parts = {
     node: { role, step: () => (steps.push('step') ? 'ok' : undefined) },
@@ -14,6 +14,8 @@ function stepsOfProposal(role: 'leader' | 'follower'): string[] {
     guard: (work: () => void) => work(),
     schedule: () => steps.push('schedule'),
     machine: {},
+    network: {},
+    history,
     process: () => steps.push('process'),
   };
   const entries = [{ kind: EntryKind.NORMAL, data: new Uint8Array([1]) }];
@@ -25,6 +27,12 @@ function stepsOfProposal(role: 'leader' | 'follower'): string[] {
 test('a follower forwards a proposal before an entry can change the protocol, and a leader batches them', () => {
   assert.deepEqual(stepsOfProposal('follower'), ['step', 'process', 'schedule']);
   assert.deepEqual(stepsOfProposal('leader'), ['step', 'schedule']);
+});
+
+test('a restored leader takes a proposal from an unlisted ID, as a member without data sends it', () => {
+  const history = { admits: () => true, isStranger: () => true };
+  assert.deepEqual(stepsOfProposal('leader', history), ['step', 'schedule']);
+  assert.deepEqual(stepsOfProposal('leader', { ...history, admits: () => false }), []);
 });
 
 /** Member 1 in term 3. It has only the parts that the checks of a peer's process and of its own log read. */
