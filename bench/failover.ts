@@ -3,15 +3,17 @@
  * bench/README.md describes the method.
  *
  * usage: npm run bench:failover -- [--members 3] [--tls] [--rounds 5] [--etcd-rounds N] [--quoin-only] [--only REGEXP]
- *                                  [--etcd PATH] [--quoin PATH] [--json FILE]
+ *                                  [--etcd PATH] [--quoin PATH] [--json FILE] [--plots FOLDER]
  */
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { findServer } from '../tests/support/harness/index.js';
 import { INCIDENT_ROWS } from './failover/incidents.js';
+import { plotLatency } from './failover/latency-plot.js';
 import { formatTable, hasMissed, type Result, summarize } from './failover/report.js';
 import { ROLLING_RESTART } from './failover/rolling-restart.js';
-import type { Figures, Row } from './failover/row.js';
+import type { Figures, Row, Trace } from './failover/row.js';
 import { STABILITY_ROWS } from './failover/stability.js';
 import { type Entrant, type Layout, withTestbeds } from './failover/testbed.js';
 import { findPrograms } from './paired-loads.js';
@@ -26,6 +28,7 @@ const { values: flags } = parseArgs({
     only: { type: 'string', default: '' },
     etcd: { type: 'string' },
     quoin: { type: 'string' },
+    plots: { type: 'string' },
     json: { type: 'string' },
   },
 });
@@ -52,6 +55,7 @@ async function measure(row: Row, entrants: readonly Entrant[], layout: Layout): 
   const skipped = row.whyNot?.();
   if (skipped !== undefined) return { name: row.name, skipped };
   const samples = { etcd: [] as Figures[], quoin: [] as Figures[] };
+  const traces = new Map<string, Trace>();
   await withTestbeds(entrants, layout, row.wiring ?? {}, async (testbeds) => {
     const rounds = row.isOneRun ? 1 : Math.max(...entrants.map((entrant) => entrant.rounds));
     const settling = testbeds.map(() => Promise.resolve());
@@ -60,13 +64,21 @@ async function measure(row: Row, entrants: readonly Entrant[], layout: Layout): 
         if (round >= testbed.entrant.rounds) continue;
         await settling[i];
         await testbed.repair();
-        const { figures } = await row.run(testbed);
+        const { figures, trace } = await row.run(testbed);
         // Lost requests wait seconds for their timeout, which costs no CPU time, so the other program goes on meanwhile.
-        settling[i] = figures.then((settled) => void samples[testbed.entrant.program].push(settled));
+        settling[i] = figures.then(async (settled) => {
+          const { program } = testbed.entrant;
+          samples[program].push(settled);
+          if (round === 0 && trace !== undefined)
+            traces.set(program === 'quoin' ? 'Quoin' : program, await trace);
+        });
       }
     }
     await Promise.all(settling);
   });
+  if (flags.plots !== undefined && traces.size > 0) {
+    writeFileSync(join(flags.plots, `${row.name.replace('/', '-')}.svg`), plotLatency(row.name, traces));
+  }
   return summarize(row, samples);
 }
 
@@ -76,6 +88,7 @@ async function main(): Promise<void> {
   const only = new RegExp(flags.only);
   const rows = [...INCIDENT_ROWS, ROLLING_RESTART, ...STABILITY_ROWS].filter(({ name }) => only.test(name));
   if (rows.length === 0) throw new Error(`no row matches ${flags.only}`);
+  if (flags.plots !== undefined) mkdirSync(flags.plots, { recursive: true });
   const results: Result[] = [];
   for (const row of rows) {
     const began = performance.now();

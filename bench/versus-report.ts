@@ -3,6 +3,7 @@ import { cpus, totalmem } from 'node:os';
 import { call, STATUS } from '../src/clients/bench/index.js';
 import type { Contender } from './contender.js';
 import type { LoadResult } from './loads.js';
+import { plotBars } from './plot.js';
 import { memoryOf } from './process-usage.js';
 import { formatColumns, formatRatio, median, pairedRatio } from './samples.js';
 
@@ -72,6 +73,15 @@ export function formatVersus({ members, rounds, samples, processes }: VersusRepo
     table +
     processes.map(formatProcess).join('\n')
   );
+}
+
+export function plotVersus({ members, samples }: VersusReport): string {
+  const groups = samples.map(({ name, results }) => ({
+    name,
+    values: results.map((side) => median(side.map(perSecondOf))),
+  }));
+  const cluster = members === 1 ? 'one member' : `${members} members`;
+  return plotBars(`Requests per second: ${cluster}, ${cpus().length} cores`, ['etcd', 'Quoin'], groups);
 }
 
 function cellsOf({ name, results }: LoadSamples): string[] {

@@ -2,6 +2,7 @@
  * Real etcd and Quoin side by side on this machine, under the same load, one right after the other, round by round.
  *
  * usage: npm run bench:versus -- [--members N] [--tls] [--rounds N] [--seconds N] [--only REGEXP] [--debian] [--etcd PATH] [--json FILE]
+ *                                [--plot FILE]
  *
  * `--debian` loads this machine's package index into both first, and tells memory and start time with it. `--etcd` is
  * etcd's program or its folder (else QUOIN_ETCD, else PATH). `--seconds` is about how long a load takes against etcd.
@@ -26,6 +27,7 @@ import {
   formatVersus,
   type LoadSamples,
   type ProcessFigures,
+  plotVersus,
   processFigures,
   toJson,
 } from './versus-report.js';
@@ -44,6 +46,7 @@ const { values: flags } = parseArgs({
     debian: { type: 'boolean', default: false },
     etcd: { type: 'string' },
     quoin: { type: 'string' },
+    plot: { type: 'string' },
     json: { type: 'string' },
   },
 });
@@ -91,6 +94,7 @@ async function main(): Promise<void> {
     samples.push(...(await measure(pair, [LARGE_PUTS], rounds, work)));
     const report = { members, rounds, samples, processes };
     console.log(formatVersus(report));
+    if (flags.plot !== undefined) writeFileSync(flags.plot, plotVersus(report));
     if (flags.json !== undefined)
       writeFileSync(flags.json, `${JSON.stringify(toJson(report), undefined, 2)}\n`);
   } finally {

@@ -60,7 +60,8 @@ async function play(testbed: Testbed, incident: Incident): Promise<Round> {
     throw error;
   }
   const to = performance.now();
-  const figures = client.stop().then((all) => {
+  const stopped = client.stop();
+  const figures = stopped.then((all) => {
     const requests = all.filter(({ ended }) => ended >= from);
     return {
       'failed requests': countFailed(requests),
@@ -70,7 +71,7 @@ async function play(testbed: Testbed, incident: Incident): Promise<Round> {
       ...incident.more?.(requests, from, to),
     };
   });
-  return { figures };
+  return { figures, trace: stopped.then((requests) => ({ requests, faultAt: from })) };
 }
 
 function row(name: string, must: Figures, incident: Incident, rest: Partial<Row> = {}): Row {
