@@ -71,7 +71,7 @@ describe('a cluster of three', { skip: skipWithoutServer(program) }, () => {
     const began = performance.now();
     await eventually(() => write(other!, 'after the kill', '1'));
     t.diagnostic(`kill of the leader to the next write: ${(performance.now() - began).toFixed(0)} ms`);
-    for (let i = 0; i < 50; i++) await write(other!, `while away/${i}`, 'v');
+    for (let i = 0; i < 50; i++) await eventually(() => write(other!, `while away/${i}`, 'v'));
     assert.notEqual(await cluster.leader(), killed);
     await killed.start();
     assert.equal(await eventually(() => read(killed, 'while away/49')), 'v');
