@@ -32,7 +32,8 @@ test(
       const health = await httpGet(`${url}/health`, 5000);
       assert.equal(health.status, 503);
       assert.deepEqual(JSON.parse(health.body), { health: 'false', reason: 'RAFT NO LEADER' });
-      assert.equal((await httpGet(`${url}/livez`, 5000)).status, 200);
+      // It counts as alive only once it has opened its files.
+      await eventually(async () => assert.equal((await httpGet(`${url}/livez`, 5000)).status, 200));
       assert.deepEqual(await member.stop('SIGTERM'), { code: null, signal: 'SIGTERM' });
     } finally {
       await member.stop('SIGKILL');

@@ -69,15 +69,17 @@ test('invalid options give the same errors as on the command line', async () => 
   await assert.rejects(startServer({ memory: true, flags: { 'auto-tls': true } }), ConfigError);
 });
 
-test('a hundred servers side by side keep their data apart', async () => {
+test('a hundred servers side by side keep their data apart', async (t) => {
   const servers = await Promise.all(Array.from({ length: 100 }, () => startServer({ memory: true })));
   const clients = servers.map((server) => connect(server.endpoints));
-  await Promise.all(clients.map((client, i) => client.put('number', String(i))));
+  t.after(async () => {
+    await Promise.all(clients.map((client) => client.close()));
+    await Promise.all(servers.map((server) => server.close()));
+  });
+  for (const [i, client] of clients.entries()) await client.put('number', String(i));
   const found = await Promise.all(clients.map(async (client) => (await client.get('number'))?.value));
   assert.deepEqual(
     found,
     clients.map((_, i) => String(i)),
   );
-  await Promise.all(clients.map((client) => client.close()));
-  await Promise.all(servers.map((server) => server.close()));
 });
