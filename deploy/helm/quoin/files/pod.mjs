@@ -26,6 +26,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const PAUSE_MS = 250;
 const REQUEST_MS = 2000;
+/** A peer that is only slow must not be taken for lost. */
+const BEFORE_FORCE_MS = 10_000;
 
 const [, script, command, file] = process.argv;
 const { env } = process;
@@ -38,13 +40,13 @@ const onLoopback = (urls) => urls.replaceAll('//0.0.0.0:', '//127.0.0.1:');
 const ownUrl = () => onLoopback(env.ETCD_LISTEN_METRICS_URLS).split(',')[0];
 
 /** Resolves with undefined unless the request succeeds. */
-function get(url) {
-  return fetch(url, { signal: AbortSignal.timeout(REQUEST_MS) })
+function get(url, timeoutMs = REQUEST_MS) {
+  return fetch(url, { signal: AbortSignal.timeout(timeoutMs) })
     .then((response) => response.text().then((text) => (response.ok ? text : undefined)))
     .catch(() => undefined);
 }
 
-const isReady = async (url) => (await get(`${url}/readyz`)) !== undefined;
+const isReady = async (url, timeoutMs) => (await get(`${url}/readyz`, timeoutMs)) !== undefined;
 
 async function hold() {
   const isHeld = () => settings().hold.includes(pod);
@@ -75,7 +77,8 @@ async function waitUntilSetAside(atStart) {
 
 /** Every write, election and forced start raises the index. So values that are left over match no later state before a restore. */
 async function reasonNotToForce(index) {
-  for (const [name, url] of others()) if (await isReady(url)) return `${name} has a working majority`;
+  for (const [name, url] of others())
+    if (await isReady(url, BEFORE_FORCE_MS)) return `${name} has a working majority`;
   const words = ['copies', 'list', '--write-out=json', `--data-dir=${env.ETCD_DATA_DIR}`];
   if (env.ETCD_WAL_DIR) words.push(`--wal-dir=${env.ETCD_WAL_DIR}`);
   try {
