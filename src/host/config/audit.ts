@@ -34,7 +34,7 @@ export function readAudit(flags: ResolvedFlags): AuditConfig | undefined {
   const pattern = prefixes.find((prefix) => prefix !== ALL_KEYS && prefix.includes(ALL_KEYS));
   if (pattern !== undefined)
     throw new ConfigError(
-      `--audit-reads takes prefixes, not patterns: end ${JSON.stringify(pattern)} before its *`,
+      `--audit-reads takes prefixes, not patterns: ${JSON.stringify(pattern)} must not contain *`,
       1,
     );
   const reads = prefixes.map((prefix) => encodeUtf8(prefix === ALL_KEYS ? '' : prefix));
