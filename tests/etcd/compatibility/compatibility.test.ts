@@ -30,8 +30,12 @@ function rowsUnder(heading: string): string[][] {
     );
 }
 
-/** `` `x` `` without the quotes. */
-const bare = (cell: string): string => cell.replaceAll('`', '');
+/** "NAME STATUS" for each name in the first cells under a heading. */
+function statusesUnder(heading: string): string[] {
+  return rowsUnder(heading).flatMap(([names, status]) =>
+    names!.split(', ').map((name) => `${name.replaceAll('`', '')} ${status}`),
+  );
+}
 
 /** The RPCs that some file of the API names as one it serves. */
 function servedPaths(folder = join(REPOSITORY_ROOT, 'src/member/api')): Set<string> {
@@ -49,8 +53,7 @@ function servedPaths(folder = join(REPOSITORY_ROOT, 'src/member/api')): Set<stri
 test('every RPC has a row, and works exactly if the API serves it', () => {
   const served = servedPaths();
   const expected = RPC_METHODS.map(({ path }) => `${path} ${served.has(path) ? 'works' : 'not yet'}`);
-  const rows = rowsUnder('RPCs').map(([path, status]) => `${bare(path!)} ${status}`);
-  assert.deepEqual(rows.sort(), expected.sort());
+  assert.deepEqual(statusesUnder('RPCs').sort(), expected.sort());
 });
 
 test('every flag has a row with the status the program has for it', () => {
@@ -61,8 +64,7 @@ test('every flag has a row with the status the program has for it', () => {
     retired: 'accepted, with a note',
   };
   const expected = [...SERVER_FLAGS.values()].map(({ name, status }) => `--${name} ${wording[status]}`);
-  const rows = rowsUnder('Server flags').map(([name, status]) => `${bare(name!)} ${status}`);
-  assert.deepEqual(rows.sort(), expected.sort());
+  assert.deepEqual(statusesUnder('Server flags').sort(), expected.sort());
 });
 
 test('the tests that the page names exist, and nothing works without one', () => {
