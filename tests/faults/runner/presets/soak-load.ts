@@ -10,7 +10,7 @@ const OBJECTS_PER_WRITER = 100;
 const OBJECT_BYTES = 1000;
 const EVENT_SECONDS = 30;
 /** The periods of the tasks. */
-const [UPDATE_MS, EVENT_MS, VISIT_MS, LIST_MS, COMPACTION_MS] = [50, 200, 1000, 2000, 30_000];
+const [EVENT_MS, VISIT_MS, LIST_MS, COMPACTION_MS] = [200, 1000, 2000, 30_000];
 
 export class SoakLoad {
   /** By the name of the task. Only the errors of the client count as failures. */
@@ -44,13 +44,13 @@ export class SoakLoad {
   }
 
   /** Resolves after {@link stop}, once a cache that has watched all the time has been compared with the store. */
-  async run(): Promise<void> {
+  async run(updatesPerSecond: number): Promise<void> {
     const pods = this.#client.prefix(PODS);
     try {
       const cache = await pods.follow();
       await Promise.all([
         ...Array.from({ length: WRITERS }, (_, writer) =>
-          this.#repeat('updates', UPDATE_MS, () => this.#update(writer)),
+          this.#repeat('updates', (1000 * WRITERS) / updatesPerSecond, () => this.#update(writer)),
         ),
         this.#repeat('events', EVENT_MS, (n) =>
           this.#client.put(`/registry/events/${n}`, 'e', { ttl: EVENT_SECONDS }),

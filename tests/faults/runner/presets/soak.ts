@@ -126,14 +126,22 @@ function sample(
 }
 
 export const soak = preset({
-  defaults: { minutes: 120, 'restart-seconds': 300, plot: 'soak.svg', flag: [] as string[], quiet: false },
+  defaults: {
+    minutes: 120,
+    rate: 200,
+    'restart-seconds': 300,
+    plot: 'soak.svg',
+    flag: [] as string[],
+    quiet: false,
+  },
   async run(flags, seed, log) {
+    assert.ok(flags.minutes > 0 && flags.rate >= 5, '--minutes must be positive, and --rate at least 5');
     const [prng, samples, folder] = [new Prng(seed), new Samples(), tempDir('soak')];
     const cluster = await launch(folder, flags.flag);
     const { members } = cluster;
     const access = { tls: { caFile: members[0]!.tls!.ca! }, user: { name: 'root', password: PASSWORD } };
     const load = new SoakLoad(() => connect(cluster.endpoints, access), new Prng(seed + 1));
-    const loading = load.run();
+    const loading = load.run(flags.rate);
     const began = performance.now();
     const minute = (): number => (performance.now() - began) / MINUTE_MS;
     try {
