@@ -13,7 +13,7 @@ test(
     const { code, stdout, stderr } = await runCommand(
       process.execPath,
       [program, '--program', 'quoin', ...size],
-      { timeoutMs: 120_000 },
+      { timeoutMs: 120_000, env: { QUOIN_BENCH_YIELD: '0' } },
     );
     assert.equal(code, 0, stdout + stderr);
     assert.match(stdout, /history: 2\d{4} events up to revision 2\d{4} in .* no gap, none twice/);
