@@ -85,7 +85,7 @@ function keepFollowing(testbed: Testbed, follower: MemberProcess): Promise<boole
     await call(from, MAINTENANCE_METHODS.moveLeader, { targetId: header!.memberId }).finally(() =>
       from.close(),
     );
-    return true;
+    throw new Error('the member that renews the leases still leads');
   });
 }
 
@@ -129,6 +129,8 @@ async function measure(testbed: Testbed, killsLeader: boolean, options: Options)
       all,
       loadMeter(),
     ];
+    if ((await testbed.roles()).leader === follower)
+      throw new Error('the follower became the leader, so the renewals were not forwarded');
     const { leases } = await call(connections[0]!, LEASE_METHODS.leases, {});
     return [options.leases - leases.length, ...figures];
   } finally {
