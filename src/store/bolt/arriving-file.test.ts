@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { concatBytes, copyOf, encodeUtf8, Prng, toHex } from '../../base/stdx/index.js';
+import { concatBytes, copyOf, encodeUtf8, Prng } from '../../base/stdx/index.js';
 import { BoltWriter } from './bolt-writer.js';
 import { ArrivingFile, BoltFile, BoltLayout, bytesSource, CorruptBoltError } from './index.js';
 
 const PAGE_BYTES = 512;
 const NAMES = ['before', 'key', 'later'].map(encodeUtf8);
 const KEY = NAMES[1]!;
+
+const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 function fileOf(prng: Prng, keyCount: number, announced: Uint8Array | 'none' = KEY): Uint8Array {
   const newValue = () => new Uint8Array(prng.pick([0, 10, 10, 100, 480, 2000])).fill(prng.pick([1, 2, 3]));

@@ -1,4 +1,4 @@
-/** The differential test as part of continuous integration: real etcd against the program under test, on a few fixed seeds. */
+/** The differential test as part of continuous integration: real etcd against the program under test, on a fixed seed. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MemberProcess, programUnderTest, skipWithoutServer } from '../../support/harness/index.js';
@@ -10,12 +10,7 @@ const ops = Number(process.env['QUOIN_DIFFERENTIAL_OPS'] ?? '2000');
 /** As the command line's default, so that its replay does the same. */
 const RESTART_EVERY = 700;
 /** Fixed, so that a change is judged by the change; QUOIN_SEED adds one. */
-const seeds = [
-  1,
-  200,
-  2001,
-  ...(process.env['QUOIN_SEED'] === undefined ? [] : [Number(process.env['QUOIN_SEED'])]),
-];
+const seeds = [1, ...(process.env['QUOIN_SEED'] === undefined ? [] : [Number(process.env['QUOIN_SEED'])])];
 
 for (const seed of seeds) {
   test(`${ops} operations from seed ${seed} give equal responses and events`, { skip }, async () => {

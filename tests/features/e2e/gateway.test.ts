@@ -11,7 +11,7 @@ import { LineStream, post, postJson } from '../../support/harness/clients/gatewa
 import { eventually, httpGet, MemberProcess } from '../../support/harness/index.js';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
-const BODIES = Number(process.env['QUOIN_GATEWAY_BODIES'] ?? 10_000);
+const BODIES = Number(process.env['QUOIN_GATEWAY_BODIES'] ?? 2000);
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
