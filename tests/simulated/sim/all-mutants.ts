@@ -16,9 +16,10 @@ import { RENEWAL_MUTANTS } from './renewal-mutants.js';
 /** The simulated time of each seed. */
 export const MUTANT_MINUTES = 0.5;
 
-/** The seed that last revealed each mutant. Trying it first keeps the gate short. */
+/** The seed, or the title of the scenario, that last revealed each mutant. Trying it first keeps the gate short. */
 export const RECORD = new URL('../../../../tests/simulated/sim/mutant-seeds.json', import.meta.url);
-export const readRecordedSeeds = (): Record<string, number> => JSON.parse(readFileSync(RECORD, 'utf8'));
+export const readRecordedSeeds = (): Record<string, number | string> =>
+  JSON.parse(readFileSync(RECORD, 'utf8'));
 
 /** The mutants that patch the product. */
 export const PATCHING_MUTANTS: Readonly<Record<'etcd' | 'legacy', readonly ClusterMutant[]>> = {
@@ -45,7 +46,7 @@ export function recordedRuns() {
     mutants
       .filter(({ name, scenarios }) => scenarios === undefined && name in seeds)
       .map(({ name, clients }) => ({
-        seed: seeds[name]!,
+        seed: Number(seeds[name]),
         minutes: MUTANT_MINUTES,
         protocol,
         impatient: false,

@@ -17,8 +17,8 @@ export interface Search {
   /** Simulated, for each seed. */
   readonly minutes: number;
   readonly seedsMax: number;
-  /** A seed to try before the others. */
-  readonly recorded?: number | undefined;
+  /** A seed or the title of a scenario, to try before the others. */
+  readonly recorded?: number | string | undefined;
   readonly leaseClients?: number;
   readonly guests?: number;
   readonly autopilot?: boolean;
@@ -33,6 +33,8 @@ export interface Search {
 
 export interface Finding {
   readonly seed: number;
+  /** The title of the scenario that failed. */
+  readonly scenario?: string;
   /** The number of seeds that were tried. */
   readonly seeds: number;
   readonly message: string;
@@ -47,7 +49,7 @@ function isAlike(seed: number, recorded: number): boolean {
 }
 
 function* seedsOf({ first, recorded, mistakes, failover }: Search): Generator<number> {
-  if (recorded !== undefined) yield recorded;
+  if (typeof recorded === 'number') yield recorded;
   for (let seed = first; ; seed++) {
     if (mistakes && !isAlike(seed, first)) continue;
     if (failover && (seed - first) % INCIDENT_NAMES.length !== 0) continue;
@@ -98,12 +100,14 @@ export function findMutant(mutant: Mutant, options: Search): Promise<Finding | u
   return search({ simulate }, options, mutant);
 }
 
-function playScenarios(file: string): Finding | undefined {
-  const { stdout } = spawnSync(process.execPath, ['--test-reporter=tap', file], { encoding: 'utf8' });
+function playScenarios(file: string, title = ''): Finding | undefined {
+  const only = `--test-name-pattern=^${title.replace(/[^\w ]/g, '.')}`;
+  const { stdout } = spawnSync(process.execPath, ['--test-reporter=tap', only, file], { encoding: 'utf8' });
   const stale = STALE_PATCH.exec(stdout)?.[0];
   if (stale !== undefined) throw new Error(`the mutant no longer fits the product: ${stale}`);
   const failed = /^not ok \d+ - (.*)/m.exec(stdout)?.[1];
-  return failed === undefined ? undefined : { seed: 1, seeds: 1, message: `this scenario fails: ${failed}` };
+  if (failed === undefined) return title === '' ? undefined : playScenarios(file);
+  return { seed: 1, seeds: 1, scenario: failed, message: `this scenario fails: ${failed}` };
 }
 
 export async function findClusterMutant(
@@ -113,7 +117,7 @@ export async function findClusterMutant(
   const { patches, scenarios } = mutant;
   if (scenarios !== undefined)
     return withPatches(patches, `tests/simulated/scenarios/${scenarios}.test.js`, async (file) =>
-      playScenarios(file),
+      playScenarios(file, typeof options.recorded === 'string' ? options.recorded : ''),
     );
   const own = { ...options, ...mutant.clients, first: options.first + (mutant.seed ?? 1) - 1 };
   return search(await patchedSimulator(patches, own), own, undefined);

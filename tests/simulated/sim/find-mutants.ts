@@ -47,6 +47,7 @@ async function main(): Promise<void> {
   const all = [...(kind === 'consensus' ? [] : ports), ...(kind === 'ports' ? [] : consensus)];
   const selected = all.filter(([name]) => name.includes(values.only));
   const missed: string[] = [];
+  let extraSeeds = 0;
   for (const [name, find] of selected) {
     const seeds: number[] = [];
     let message = 'not found';
@@ -58,9 +59,10 @@ async function main(): Promise<void> {
         return undefined;
       });
       if (found !== undefined && values.record) {
-        recordedSeeds[name] = found.seed;
+        recordedSeeds[name] = found.scenario ?? found.seed;
         writeFileSync(RECORD, `${JSON.stringify(recordedSeeds, undefined, 2)}\n`);
       }
+      extraSeeds += (found?.seeds ?? 1) - 1;
       seeds.push(found?.seeds ?? Number.POSITIVE_INFINITY);
       message = found?.message ?? message;
     }
@@ -70,6 +72,10 @@ async function main(): Promise<void> {
     console.log(`| ${name} | ${median} | ${seeds[seeds.length - 1]} | ${message.slice(0, 120)} |`);
   }
   console.log(`The simulator noticed ${selected.length - missed.length} of ${selected.length} mutants.`);
+  if (rounds === 1 && extraSeeds > 0 && !values.record)
+    console.log(
+      `Outdated seeds cost ${extraSeeds} extra runs. Run this with --record to keep the gate short.`,
+    );
   for (const name of missed) console.log(`Missed: ${name}`);
   if (missed.length > 0 || selected.length === 0) process.exitCode = 1;
 }
