@@ -1,6 +1,6 @@
 /** `npm run soak`: a cluster with every feature under a steady load, whose use of resources must stay within bounds. */
 import assert from 'node:assert/strict';
-import { readdirSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Panel, plot } from '../../../../bench/plot.js';
 import { memoryOf } from '../../../../bench/process-usage.js';
@@ -17,6 +17,7 @@ import {
 import { BAD_LOG } from '../cluster.js';
 import { preset } from '../preset.js';
 import { checkLogs } from '../verdict.js';
+import { checkFeatures, verifyBackup } from './soak-checks.js';
 import { SoakLoad } from './soak-load.js';
 
 const MIB = 2 ** 20;
@@ -32,7 +33,8 @@ const BOUNDS = {
   'Anonymous memory, MiB': 256,
   Descriptors: 100,
   'Data directory, MiB': 512,
-  'Backup and audit logs, MiB': 256,
+  'Database, MiB': 64,
+  'Backup and audit logs, MiB': 16,
   'Updates, ms': undefined,
 };
 
@@ -101,7 +103,9 @@ async function launch(folder: string, flags: readonly string[]): Promise<Cluster
       ...flags,
     ],
   });
-  for (const member of cluster.members) member.addFlags(`--audit-log=${join(folder, `${member.name}.log`)}`);
+  mkdirSync(join(folder, 'audit'));
+  for (const member of cluster.members)
+    member.addFlags(`--audit-log=${join(folder, 'audit', `${member.name}.log`)}`);
   await cluster.start();
   return cluster;
 }
@@ -117,8 +121,10 @@ function sample(
     samples.note('Anonymous memory, MiB', name, minute, memoryOf([pid]).anonymousBytes / MIB);
     samples.note('Descriptors', name, minute, readdirSync(`/proc/${pid}/fd`).length);
     samples.note('Data directory, MiB', name, minute, mebibytesIn(dataDir));
+    samples.note('Database, MiB', name, minute, mebibytesIn(join(dataDir, 'member/db')));
   }
-  samples.note('Backup and audit logs, MiB', 'all', minute, mebibytesIn(folder));
+  for (const name of ['backup', 'audit'])
+    samples.note('Backup and audit logs, MiB', name, minute, mebibytesIn(join(folder, name)));
   const latencies = load.takeLatencies().sort((a, b) => a - b);
   if (latencies.length === 0) return;
   samples.note('Updates, ms', 'median', minute, latencies[latencies.length >> 1]!);
@@ -142,6 +148,7 @@ export const soak = preset({
     const access = { tls: { caFile: members[0]!.tls!.ca! }, user: { name: 'root', password: PASSWORD } };
     const load = new SoakLoad(() => connect(cluster.endpoints, access), new Prng(seed + 1));
     const loading = load.run(flags.rate);
+    const clients = members.map(({ endpoint }) => connect(endpoint, access));
     const began = performance.now();
     const minute = (): number => (performance.now() - began) / MINUTE_MS;
     try {
@@ -165,8 +172,14 @@ export const soak = preset({
         log(`restart ${++restarts}: ${victim.name} after ${signal}; ${load.updates} updates`);
         writeFileSync(flags.plot, plot(samples.panels, 'minutes'));
       }
+      load.stop();
+      await loading;
+      await checkFeatures(clients, join(folder, 'backup'), join(folder, 'audit'));
       checkLogs(members, BAD_LOG);
+      await cluster.stop();
+      await verifyBackup(join(folder, 'backup'));
     } finally {
+      await Promise.all(clients.map((client) => client.close()));
       load.stop();
       await loading;
       writeFileSync(flags.plot, plot(samples.panels, 'minutes'));
@@ -174,6 +187,7 @@ export const soak = preset({
       for (const path of [folder, ...members.map(({ dataDir }) => dataDir)]) removeDir(path);
     }
     const { report, problems } = judge(samples.panels, flags.minutes * WARM_UP_SHARE);
+    report.push(`${(load.updates / flags.minutes / 60).toFixed(0)} of ${flags.rate} updates a second`);
     for (const [name, { runs, failures, lastError }] of load.tallies) {
       report.push(`${failures} of ${runs} ${name} failed; the last error: ${lastError}`);
       if (failures > 1 + runs * FAILED_SHARE_MAX) problems.push(report.at(-1)!);
