@@ -1,4 +1,4 @@
-/** The limits of the audit log, each with its reason. docs/guides/audit.md states them. */
+/** The limits of the audit log, each with its reason. docs/guides/audit.md and docs/reference/audit.md state them. */
 
 /** A longer key, name or error is cut. Kubernetes' keys have a few hundred bytes at most. */
 export const TEXT_BYTES_MAX = 1024;

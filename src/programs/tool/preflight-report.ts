@@ -16,7 +16,7 @@ export interface PreflightReport {
   readonly needs: readonly Remark[];
 }
 
-/** A cautious estimate for two cores. docs/guides/migrate.md has the measurement. */
+/** A cautious estimate for two cores. bench/README.md has the measurement. */
 const CONVERTED_BYTES_PER_SECOND = 30e6;
 const START_SECONDS = 2;
 
