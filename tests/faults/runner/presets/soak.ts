@@ -174,10 +174,11 @@ export const soak = preset({
       }
       load.stop();
       await loading;
-      await checkFeatures(clients, join(folder, 'backup'), join(folder, 'audit'));
+      const note = (error: Error): number => load.problems.push(`${error.stack}`);
+      await checkFeatures(clients, join(folder, 'backup'), join(folder, 'audit')).catch(note);
       checkLogs(members, BAD_LOG);
       await cluster.stop();
-      await verifyBackup(join(folder, 'backup'));
+      await verifyBackup(join(folder, 'backup')).catch(note);
     } finally {
       await Promise.all(clients.map((client) => client.close()));
       load.stop();
