@@ -101,8 +101,8 @@ export function findMutant(mutant: Mutant, options: Search): Promise<Finding | u
 }
 
 function playScenarios(file: string, title = ''): Finding | undefined {
-  const only = `--test-name-pattern=^${title.replace(/[^\w ]/g, '.')}`;
-  const { stdout } = spawnSync(process.execPath, ['--test-reporter=tap', only, file], { encoding: 'utf8' });
+  const env = { ...process.env, QUOIN_ONLY_TEST: title };
+  const { stdout } = spawnSync(process.execPath, ['--test-reporter=tap', file], { env, encoding: 'utf8' });
   const stale = STALE_PATCH.exec(stdout)?.[0];
   if (stale !== undefined) throw new Error(`the mutant no longer fits the product: ${stale}`);
   const failed = /^not ok \d+ - (.*)/m.exec(stdout)?.[1];
