@@ -1,6 +1,6 @@
 /**
  * Certificate authorities for tests, made by a library and written as PEM files that programs take. Certificates are for
- * server and client alike, and last an hour.
+ * server and client alike, and last an hour by default.
  */
 import { KeyObject, randomBytes, webcrypto } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
@@ -49,6 +49,8 @@ export interface AuthorityOptions {
   readonly onlyFor?: string;
   /** Default: another one for each. */
   readonly keys?: Keys;
+  /** How long it and its certificates last. */
+  readonly lifetimeMs?: number;
 }
 
 const EXTENDED_USAGES: Readonly<Record<ExtendedUsage, string>> = {
@@ -93,9 +95,11 @@ export class TestAuthority {
   readonly ca: string;
   readonly #certificate: X509Certificate;
   readonly keys: Keys;
+  readonly #lifetimeMs: number;
   #issued = 0;
 
-  private constructor(folder: string, certificate: X509Certificate, keys: Keys) {
+  private constructor(folder: string, certificate: X509Certificate, keys: Keys, lifetimeMs: number) {
+    this.#lifetimeMs = lifetimeMs;
     this.folder = folder;
     this.#certificate = certificate;
     this.keys = keys;
@@ -107,13 +111,14 @@ export class TestAuthority {
   static async make(name: string, options: AuthorityOptions = {}): Promise<TestAuthority> {
     const x509 = await loadX509Library();
     const keys = options.keys ?? (await newKeys());
+    const { lifetimeMs = HOUR_MS } = options;
     const subject = name.includes('=') ? name : `CN=${name}`;
     const certificate = await x509.X509CertificateGenerator.create({
       serialNumber: newSerial(),
       subject,
       issuer: options.issuer?.name ?? subject,
       notBefore: aWhileAgo(),
-      notAfter: new Date(Date.now() + HOUR_MS),
+      notAfter: new Date(Date.now() + lifetimeMs),
       signingKey: (options.issuer?.keys ?? keys).privateKey,
       publicKey: keys.publicKey,
       signingAlgorithm: ALGORITHM,
@@ -123,7 +128,7 @@ export class TestAuthority {
         ...(options.onlyFor === undefined ? [] : [await permittedHost(options.onlyFor)]),
       ],
     });
-    return new TestAuthority(tempDir('pki'), certificate, keys);
+    return new TestAuthority(tempDir('pki'), certificate, keys, lifetimeMs);
   }
 
   /** The authority's own certificate. */
@@ -149,7 +154,7 @@ export class TestAuthority {
         options.subject ?? (options.commonName === undefined ? 'O=test' : `O=test, CN=${options.commonName}`),
       issuer: this.#certificate.subject,
       notBefore: options.notBefore ?? aWhileAgo(),
-      notAfter: options.notAfter ?? new Date(Date.now() + HOUR_MS),
+      notAfter: options.notAfter ?? new Date(Date.now() + this.#lifetimeMs),
       signingKey: this.keys.privateKey,
       publicKey: keys.publicKey,
       signingAlgorithm: ALGORITHM,

@@ -22,6 +22,7 @@ import { SoakLoad } from './soak-load.js';
 
 const MIB = 2 ** 20;
 const MINUTE_MS = 60_000;
+const YEAR_MS = 365 * 24 * 60 * MINUTE_MS;
 const SAMPLE_MS = 5000;
 const PASSWORD = 'soak';
 /** The bounds hold after this share of the run. */
@@ -88,7 +89,7 @@ function mebibytesIn(path: string): number {
 }
 
 async function launch(folder: string, flags: readonly string[]): Promise<ClusterProcess> {
-  const authority = await TestAuthority.make('soak');
+  const authority = await TestAuthority.make('soak', { lifetimeMs: YEAR_MS });
   const { cert, key } = await authority.issue();
   writeFileSync(join(folder, 'password'), PASSWORD);
   const cluster = await ClusterProcess.prepare('quoin', {
