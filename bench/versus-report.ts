@@ -76,7 +76,10 @@ export function formatVersus({ members, rounds, samples, processes }: VersusRepo
 }
 
 export function plotVersus({ members, samples }: VersusReport): string {
-  const groups = samples.map(({ name, results }) => ({
+  const headlines = samples.filter(
+    ({ name }) => / (put|linearizable range)$/.test(name) && !/1000|compare/.test(name),
+  );
+  const groups = (headlines.length > 0 ? headlines : samples).map(({ name, results }) => ({
     name,
     values: results.map((side) => median(side.map(perSecondOf))),
   }));
