@@ -46,6 +46,9 @@ const BOUNDS: readonly Bound[] = [
   { load: LARGE_PUTS.name, responder: 12, etcd: 1.6 },
 ];
 
+/** A round has only 100 large puts, and single ratios differ by half. */
+const LARGE_ROUNDS_MIN = 9;
+
 const KEY = encodeUtf8('abcdefgh');
 const VALUE = new Uint8Array(256).fill(0x76);
 
@@ -110,7 +113,8 @@ async function judge(
 ): Promise<string[]> {
   const load = [...LOADS, LARGE_PUTS].find((candidate) => candidate.name === name)!;
   const micros: number[][] = targets.map(() => []);
-  for (let round = 0; round <= Number(flags.rounds); round++) {
+  const rounds = Math.max(Number(flags.rounds), load === LARGE_PUTS ? LARGE_ROUNDS_MIN : 1);
+  for (let round = 0; round <= rounds; round++) {
     for (const [i, contender] of targets.entries()) {
       const seconds = Number(flags.seconds);
       const { cpuMicros } = await load.run({ contender, key: KEY, value: VALUE, work, seconds });
@@ -118,6 +122,8 @@ async function judge(
       if (round > 0) micros[i]!.push(cpuMicros);
     }
   }
+  for (const [i, { label }] of targets.entries())
+    console.log(`${name}, ${label}: ${micros[i]!.map((each) => each.toFixed(1)).join(', ')} us`);
   const [reference, cost] = micros.map(median) as [number, number];
   const ratio = cost / reference;
   const verdict = ratio <= ratioMax ? 'ok' : 'TOO MUCH';
