@@ -43,7 +43,8 @@ const BOUNDS: readonly Bound[] = [
   { load: 'h2load serializable range', responder: 4, etcd: 0.24 },
   { load: 'h2load linearizable range', responder: 4, etcd: 0.19 },
   { load: 'h2load put', responder: 12, etcd: 0.4 },
-  { load: LARGE_PUTS.name, responder: 12, etcd: 1.6 },
+  // Unchanged code gives 1.0 to 1.7 on a slow machine, mostly because etcd's time varies.
+  { load: LARGE_PUTS.name, responder: 12, etcd: 2.2 },
 ];
 
 /** A round has only 100 large puts, and single ratios differ by half. */
