@@ -8,6 +8,7 @@ const PAGE_BYTES = 512;
 const NAMES = ['before', 'key', 'later'].map(encodeUtf8);
 const KEY = NAMES[1]!;
 
+/** The portable `toHex` of stdx is too slow for this many records. */
 const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 function fileOf(prng: Prng, keyCount: number, announced: Uint8Array | 'none' = KEY): Uint8Array {
