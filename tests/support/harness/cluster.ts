@@ -101,6 +101,7 @@ export class ClusterProcess {
     const down = this.members.filter((member) => !member.isRunning);
     try {
       await Promise.all(down.map((member) => member.start()));
+      await Promise.all(down.map((member) => member.waitJoinable()));
     } catch (error) {
       await this.stop('SIGKILL');
       throw error;

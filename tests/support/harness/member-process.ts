@@ -113,6 +113,7 @@ export class MemberProcess {
     const member = await MemberProcess.prepare(program, options);
     try {
       await member.start();
+      await member.waitJoinable();
     } catch (error) {
       // The test alone knows of it; a process that runs on would keep the tests from ending.
       if (member.isRunning) await member.kill9();
@@ -224,6 +225,18 @@ export class MemberProcess {
     };
     const details = (): string => `${this.program} does not serve:\n${tail(this.log)}`;
     await eventually(serves, { timeoutMs, pollMs: 15, details });
+  }
+
+  /**
+   * etcd can serve for seconds before it has a cluster version. No member can join until then, and a single member that
+   * adds a voter meanwhile loses the quorum to decide one.
+   */
+  async waitJoinable(): Promise<void> {
+    if (this.program !== 'etcd') return;
+    await eventually(async () => {
+      const { body } = await httpGet(`${this.clientUrl}/version`, 3000, this.tls);
+      return !body.includes('not_decided');
+    });
   }
 
   async isHealthy(): Promise<boolean> {
