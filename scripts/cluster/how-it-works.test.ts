@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import {
   eventually,
-  freePort,
+  freeBasePort,
   get,
   RawClient,
   REPOSITORY_ROOT,
@@ -118,7 +118,7 @@ test('both languages have the same commands', () => {
 test('the commands print what the page shows', { skip: skipWithoutServer('quoin') }, async () => {
   const steps = stepsOf('how-it-works.md');
   assert.ok(steps.length > 10);
-  const basePort = await freePort();
+  const basePort = await freeBasePort();
   const cluster = new Cluster(basePort);
   try {
     await cluster.press([...'1r2r3r']);

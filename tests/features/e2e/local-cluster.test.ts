@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import {
   eventually,
-  freePort,
+  freeBasePort,
   get,
   put,
   RawClient,
@@ -38,7 +38,7 @@ function run(args: readonly string[]): Run {
 
 test('a cluster on this machine, twice on the same data', { skip: skipWithoutServer('quoin') }, async () => {
   const dataDir = tempDir('local-cluster');
-  const basePort = await freePort();
+  const basePort = await freeBasePort();
   for (const round of [0, 1]) {
     const cluster = run([`--data-dir=${dataDir}`, `--base-port=${basePort}`, '--size=3']);
     try {

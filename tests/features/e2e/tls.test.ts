@@ -15,6 +15,7 @@ import {
   type CertificateFiles,
   channelCredentials,
   eventually,
+  freePort,
   httpGet,
   MemberProcess,
   programUnderTest,
@@ -324,7 +325,7 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     const path = join(tempDir('socket'), 's');
     const member = await launch({ ca: authority.ca }, []);
     await member.stop();
-    const plainPort = member.peerPort + 40_000 > 65_535 ? member.peerPort - 10_000 : member.peerPort + 10_000;
+    const plainPort = await freePort();
     const urls = `${member.clientUrl},http://127.0.0.1:${plainPort},unixs://${path}`;
     const both = await MemberProcess.launch(program, {
       dataDir: member.dataDir,

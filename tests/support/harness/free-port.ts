@@ -17,9 +17,11 @@ export async function freePort(): Promise<number> {
   for (;;) {
     const port = owned.shift();
     if (port === undefined) {
-      claiming ??= claimBlock().finally(() => {
-        claiming = undefined;
-      });
+      claiming ??= claimBlock()
+        .then((ports) => void owned.push(...ports))
+        .finally(() => {
+          claiming = undefined;
+        });
       await claiming;
       continue;
     }
@@ -28,7 +30,12 @@ export async function freePort(): Promise<number> {
   }
 }
 
-async function claimBlock(): Promise<void> {
+/** Returns the first port of a block of its own, for a program that derives its other ports from that one. */
+export async function freeBasePort(): Promise<number> {
+  return (await claimBlock())[0]!;
+}
+
+async function claimBlock(): Promise<number[]> {
   const range = process.env['QUOIN_TEST_PORTS'] || RANGE_DEFAULT;
   const [low, high] = range.split('-').map(Number) as [number, number];
   const size = Math.min(BLOCK_PORTS, high - low + 1);
@@ -36,8 +43,7 @@ async function claimBlock(): Promise<void> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const first = low + size * Math.floor(Math.random() * blocks);
     if ((await listen(first))?.unref() === undefined) continue;
-    for (let port = first + 1; port < first + size; port++) owned.push(port);
-    return;
+    return Array.from({ length: size - 1 }, (_, i) => first + 1 + i);
   }
   throw new Error(`no free port found in ${range}`);
 }
