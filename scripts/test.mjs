@@ -6,11 +6,10 @@
 //   --all                        every test unless a PART is given; also builds the pages
 //   --skip-slow                  leaves out the slow tier
 //   --list                       prints the files instead of running them
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { buildStalePages, ensureBuilt, ensureInstalled, root } from './prepare.mjs';
+import { isUnhooked, runBatches } from './test-batches.mjs';
 
 const FLAGS = ['--quick', '--slow', '--all', '--skip-slow', '--list'];
 const flags = new Set(process.argv.slice(2).filter((word) => word.startsWith('-')));
@@ -68,72 +67,33 @@ if (flags.has('--list')) {
   process.exit(0);
 }
 
-/** A test that hangs is a failure, not a standstill: the longest one takes a few minutes. */
-const TIMEOUT_MS = 15 * 60_000;
-
-/** Many tests wait for clocks and disks: three at a time keep two processors busy. */
-const CONCURRENCY = 3;
-
 /** Starting a process and loading the modules takes longer than most quick tests, so this many files share one. */
 const QUICK_BATCH_FILES = 30;
 /** Other files share less, and only if there are so many that no processor becomes idle early. */
 const BATCH_FILES_MAX = 4;
 const BATCHES_MIN = 12;
 
-/** Simulations must run before the runner has started a test in their process. */
-const canShare = (path) =>
-  !isInTier(sourceOf(path), 'ownProcess') && !readFileSync(path, 'utf8').includes('unhooked-test');
+const canShare = (path) => !isInTier(sourceOf(path), 'ownProcess') && !isUnhooked(path);
 
-/** Writes test files that each run `size` of the given ones, and returns their paths, which begin with `prefix`. */
-function writeBatches(paths, size, prefix) {
-  if (size <= 1) return paths;
+function batchesOf(paths, size) {
   const batches = [];
-  for (let at = 0; at < paths.length; at += size) {
-    const suites = paths
-      .slice(at, at + size)
-      .map(
-        (path) => `describe(${JSON.stringify(sourceOf(path))}, () => void require(${JSON.stringify(path)}));`,
-      );
-    batches.push(`${prefix}-${String(at).padStart(3, '0')}.test.cjs`);
-    writeFileSync(batches.at(-1), ["const { describe } = require('node:test');", ...suites].join('\n'));
-  }
+  for (let at = 0; at < paths.length; at += size)
+    batches.push(paths.slice(at, at + size).map((path) => ({ name: sourceOf(path), path })));
   return batches;
 }
 
-/** Returns the files to run, with those that can share a process replaced by batches in the folder. */
-function batched(paths, folder) {
-  const shared = paths.filter(canShare);
-  const quick = shared.filter((path) => isQuick(sourceOf(path)));
-  const others = shared.filter((path) => !quick.includes(path));
-  const size = Math.min(BATCH_FILES_MAX, Math.ceil(others.length / BATCHES_MIN));
-  return [
-    ...writeBatches(others, size, join(folder, 'other')),
-    ...writeBatches(quick, QUICK_BATCH_FILES, join(folder, 'quick')),
-    ...paths.filter((path) => !shared.includes(path)),
-  ];
-}
-
-const REPORTERS = [
-  'spec',
-  ...(process.env.QUOIN_LISTED_SKIPS_ONLY === '1' ? ['./scripts/skipped-tests.mjs'] : []),
+const alone = files.filter((path) => !canShare(path));
+const quick = files.filter((path) => !alone.includes(path) && isQuick(sourceOf(path)));
+const others = files.filter((path) => !alone.includes(path) && !quick.includes(path));
+const batches = [
+  ...batchesOf(alone, 1),
+  ...batchesOf(others, Math.min(BATCH_FILES_MAX, Math.ceil(others.length / BATCHES_MIN))),
+  ...batchesOf(quick, QUICK_BATCH_FILES),
 ];
+
+const checksSkips = process.env.QUOIN_LISTED_SKIPS_ONLY === '1';
+const retries = process.env.QUOIN_RETRY_TESTS === '1';
 // Tests start test runs of their own, in other folders.
 delete process.env.QUOIN_LISTED_SKIPS_ONLY;
-
-const batchFolder = mkdtempSync(join(tmpdir(), 'quoin-tests-'));
-const result = spawnSync(
-  process.execPath,
-  [
-    '--test',
-    `--test-concurrency=${CONCURRENCY}`,
-    `--test-timeout=${TIMEOUT_MS}`,
-    ...REPORTERS.flatMap((name) => [`--test-reporter=${name}`, '--test-reporter-destination=stdout']),
-    ...batched(files, batchFolder),
-  ],
-  {
-    cwd: root,
-    stdio: 'inherit',
-  },
-);
-rmSync(batchFolder, { recursive: true });
-process.exit(result.status ?? 1);
+delete process.env.QUOIN_RETRY_TESTS;
+process.exitCode = runBatches(batches, { cwd: root, checksSkips, retries }) ? 0 : 1;

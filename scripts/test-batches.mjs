@@ -1,0 +1,93 @@
+// Runs batches of test files, each in one process. A batch is a list of `{ name, path }`.
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+/** A test that hangs is a failure, not a standstill: the longest one takes a few minutes. */
+const TIMEOUT_MS = 15 * 60_000;
+
+/** The runner's timeout does not cover a process that a leaked server or socket keeps alive after its tests. */
+const EXIT_TIMEOUT_MS = 120_000;
+
+/** Many tests wait for clocks and disks: three at a time keep two processors busy. */
+const CONCURRENCY = 3;
+
+/** More failed batches than this are no coincidence. */
+const RETRIES_MAX = 2;
+
+const { skips } = JSON.parse(readFileSync(new URL('../tests/skips.json', import.meta.url), 'utf8'));
+const quote = JSON.stringify;
+const namesOf = (batch) => batch.map(({ name }) => name).join(', ');
+
+/** Simulations must run before the runner has started a test in their process. */
+export const isUnhooked = (path) => readFileSync(path, 'utf8').includes('unhooked-test');
+
+function programOf(batch, exitTimeoutMs) {
+  const alone = `await import(${quote(pathToFileURL(batch[0].path))});`;
+  if (isUnhooked(batch[0].path)) return alone;
+  const suites = batch.map(
+    ({ name, path }) => `describe(${quote(name)}, () => void require(${quote(path)}));`,
+  );
+  return `import { createRequire } from 'node:module';
+import { after, describe } from 'node:test';
+const require = createRequire(import.meta.url);
+let isLoaded = false;
+after(() => {
+  if (!isLoaded) return;
+  setTimeout(() => {
+    console.error('%s left these open: %s', ${quote(namesOf(batch))}, process.getActiveResourcesInfo().join());
+    process.exit(1);
+  }, ${exitTimeoutMs}).unref();
+});
+${batch.length === 1 ? alone : suites.join('\n')}
+isLoaded = true;
+`;
+}
+
+function runOnce(batches, { cwd, exitTimeoutMs = EXIT_TIMEOUT_MS }) {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'quoin-tests-')));
+  try {
+    const files = batches.map((batch, i) => {
+      const file = join(folder, `${String(i).padStart(3, '0')}-${basename(batch[0].path)}.mjs`);
+      writeFileSync(file, programOf(batch, exitTimeoutMs));
+      return file;
+    });
+    const report = join(folder, 'outcomes.json');
+    writeFileSync(report, '');
+    const flags = [
+      `--test-concurrency=${CONCURRENCY}`,
+      `--test-timeout=${TIMEOUT_MS}`,
+      '--test-reporter=spec',
+      '--test-reporter-destination=stdout',
+      `--test-reporter=${new URL('./test-outcomes.mjs', import.meta.url)}`,
+      `--test-reporter-destination=${report}`,
+    ];
+    const { status } = spawnSync(process.execPath, ['--test', ...flags, ...files], { cwd, stdio: 'inherit' });
+    // A runner that was killed writes no report.
+    const { failed = [], skipped = [] } = JSON.parse(readFileSync(report, 'utf8') || '{}');
+    return { hasPassed: status === 0, failed: batches.filter((_, i) => failed.includes(files[i])), skipped };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+function hasUnlistedSkips({ skipped }) {
+  const unlisted = skipped.filter((each) => !skips.some(({ reason }) => each.reason.includes(reason)));
+  for (const { name, reason } of unlisted)
+    console.log(`Skipped, but not listed in tests/skips.json: "${name}" (${reason})`);
+  return unlisted.length > 0;
+}
+
+/** Returns true if all tests pass. tests/README.md describes the gate's `checksSkips` and `retries`. */
+export function runBatches(batches, options) {
+  const first = runOnce(batches, options);
+  if (options.checksSkips && hasUnlistedSkips(first)) return false;
+  if (!options.retries || first.failed.length === 0 || first.failed.length > RETRIES_MAX)
+    return first.hasPassed;
+  const second = runOnce(first.failed, options);
+  if ((options.checksSkips && hasUnlistedSkips(second)) || !second.hasPassed) return false;
+  for (const batch of first.failed) console.log(`Flaky, passed on retry: ${namesOf(batch)}`);
+  return true;
+}
