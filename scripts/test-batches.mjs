@@ -2,10 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-/** A test that hangs is a failure, not a standstill: the longest one takes a few minutes. */
+/** A test that waits this long fails. The longest one takes a few minutes. */
 const TIMEOUT_MS = 15 * 60_000;
 
 /** The runner's timeout does not cover a process that a leaked server or socket keeps alive after its tests. */
@@ -21,8 +21,9 @@ const { skips } = JSON.parse(readFileSync(new URL('../tests/skips.json', import.
 const quote = JSON.stringify;
 const namesOf = (batch) => batch.map(({ name }) => name).join(', ');
 
-/** Simulations must run before the runner has started a test in their process. */
-export const isUnhooked = (path) => readFileSync(path, 'utf8').includes('unhooked-test');
+/** Simulations must run before the runner has started a test in their process. Scenarios do so through a fixture. */
+export const isUnhooked = (path) =>
+  basename(dirname(path)) === 'scenarios' || readFileSync(path, 'utf8').includes('unhooked-test');
 
 function programOf(batch, exitTimeoutMs) {
   const alone = `await import(${quote(pathToFileURL(batch[0].path))});`;

@@ -45,6 +45,8 @@ test('only the gate retries a batch, and it names that batch', () => {
 
 for (const [what, others] of Object.entries({
   'a failure': [[FAILS]],
+  'a failed hook': [[`${PASSES} test.after(() => { throw new Error(); });`]],
+  'a late error': [[`test('late', () => void setTimeout(() => { throw new Error(); }, 100));`]],
   'a crash': [[`process.kill(process.pid, 'SIGKILL');`]],
   'an unlisted skip': [[`test('skipped', { skip: 'too hard' });`]],
   'two more flaky batches': [[FAILS_ONCE], [FAILS_ONCE]],
