@@ -298,7 +298,7 @@ function rowsOf(results: Readonly<Record<string, Figures>>): string[][] {
     row(`at ${gigabytes} GB: puts/s`, ({ atSizes }) => atSizes[i]!.closedLoop.perSecond.toFixed(0)),
     row('  their p99, ms', ({ atSizes }) => atSizes[i]!.closedLoop.p99Ms.toFixed(1)),
     row(`  p99 at ${STEADY_RATE} puts/s, ms`, ({ atSizes }) => atSizes[i]!.steady.p99Ms.toFixed(1)),
-    row('  memory of no file, MiB', ({ atSizes }) => mebibytes(atSizes[i]!.anonymousBytes)),
+    row('  anonymous memory, MiB', ({ atSizes }) => mebibytes(atSizes[i]!.anonymousBytes)),
   ]);
   return [
     ['', ...Object.keys(results)],
