@@ -11,6 +11,7 @@ export const RELEASES: ReadonlyMap<string, string> = new Map([
   ['0.2', '06c63e9'],
   ['0.3', 'f4694fa'],
   ['0.4', '29843ae'],
+  ['0.5', 'ebe3b32'],
 ]);
 
 /** Its server's executable; made once for a machine. Throws if the history or npm's packages are not at hand. */
