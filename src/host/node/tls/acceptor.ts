@@ -12,6 +12,7 @@ import { type AlternativeNames, alternativeNames, commonNameOf } from './certifi
 import { exclusionOf, foreignAddress, revocationOf } from './client-checks.js';
 import { canonicalAddress } from './general-names.js';
 import { handshakeErrorText } from './go-errors.js';
+import { type HandshakeTap, tapHandshake } from './handshake-tap.js';
 import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS } from './limits.js';
 import { closeWith } from './rejection.js';
 import type { ReloadingFiles, TlsMaterial } from './reloading-files.js';
@@ -131,9 +132,10 @@ export class TlsAcceptor {
       ALPNCallback: ({ protocols: offered }) => protocols.find((protocol) => offered.includes(protocol)),
     });
     handshake.socket = socket;
+    const tap = this.#asks ? tapHandshake(raw, socket, 'CLIENT') : undefined;
     socket.on('error', (error) => this.#reject(handshake, handshakeErrorText(error)));
     socket.once('close', () => this.#reject(handshake, 'EOF'));
-    socket.once('secure', () => void this.#check(handshake, socket));
+    socket.once('secure', () => void this.#check(handshake, socket, tap));
   }
 
   /** Drops connections in their handshake. */
@@ -158,12 +160,12 @@ export class TlsAcceptor {
     return this.#handshakes.delete(handshake);
   }
 
-  async #check(handshake: Handshake, socket: TLSSocket): Promise<void> {
+  async #check(handshake: Handshake, socket: TLSSocket, tap: HandshakeTap | undefined): Promise<void> {
     let shown: ShownCertificates = [];
-    if (this.#asks) {
+    if (tap !== undefined) {
       let problem: string | undefined;
       try {
-        shown = shownCertificates(socket);
+        shown = shownCertificates(socket, tap);
         problem = await this.#problemOf(shown, handshake);
       } catch (error) {
         // A certificate that cannot be parsed is rejected.

@@ -3,9 +3,10 @@ import { isIP, type Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { domainToASCII } from 'node:url';
 import { exclusionOf } from './client-checks.js';
+import { tapHandshake } from './handshake-tap.js';
 import { closeWith } from './rejection.js';
 import type { TlsSource } from './reloading-files.js';
-import { distrustOf, shownCertificates } from './shown-certificates.js';
+import { distrustOf, type ShownCertificates, shownCertificates } from './shown-certificates.js';
 
 /** The name that the server must have. An internationalised name is converted to its DNS form. */
 function asciiName(serverName: string): string {
@@ -18,8 +19,7 @@ function greetedName(name: string): string {
 }
 
 /** Why the other side is not the one that was asked for; undefined if it is. */
-function problemOf(socket: TLSSocket, name: string, files: TlsSource): string | undefined {
-  const shown = shownCertificates(socket);
+function problemOf(shown: ShownCertificates, name: string, files: TlsSource): string | undefined {
   const [certificate] = shown;
   if (certificate === undefined) return 'tls: received empty certificates message';
   const { settings } = files;
@@ -64,16 +64,17 @@ export async function secure(
       rejectUnauthorized: false,
       ALPNProtocols: [...protocols],
     });
+    const tap = tapHandshake(socket, secured, 'SERVER');
     const fail = (error: Error): void => {
       secured.destroy();
       reject(error);
     };
     giveUp = () => fail(signal!.reason as Error);
     signal?.addEventListener('abort', giveUp, { once: true });
-    secured.once('error', fail);
+    secured.on('error', fail);
     secured.once('secureConnect', () => {
       try {
-        const problem = problemOf(secured, name, files);
+        const problem = problemOf(shownCertificates(secured, tap), name, files);
         if (problem !== undefined && closingBytes !== undefined) {
           secured.off('error', fail).on('error', () => {});
           closeWith(secured, closingBytes(problem));
@@ -85,7 +86,8 @@ export async function secure(
         fail(error as Error);
         return;
       }
-      secured.off('error', fail);
+      // The rest of this input is processed before the caller has the socket, and may be faulty.
+      queueMicrotask(() => secured.off('error', fail));
       resolve(secured);
     });
   }).finally(() => signal?.removeEventListener('abort', giveUp));

@@ -14,6 +14,9 @@ export function handshakesMaxFor({ handshakeBytes }: MemoryPlan): number {
 /** What OpenSSL holds for each. */
 const HANDSHAKE_BYTES = 50_000;
 
+/** What a peer may send before its handshake is complete. OpenSSL accepts 100 KiB of certificates. */
+export const HANDSHAKE_INPUT_BYTES_MAX = 256 * 1024;
+
 /** A handshake waits this long for the check of the certificate files. Members give up a connection after two seconds. */
 export const FILES_WAIT_MS_MAX = 500;
 /** Without handshakes the files are checked this often, so that an overdue check falls back on recent content. */

@@ -20,6 +20,7 @@ import { certificateBlocks } from './pem.js';
 import { RevocationList } from './revocation-list.js';
 import { asksForCertificate, hasCertificate, type TlsSettings } from './settings.js';
 import { SharedCheck } from './shared-check.js';
+import { NO_CERTIFICATE_COMPRESSION } from './shown-certificates.js';
 import { systemAuthorities } from './system-authorities.js';
 import { earliestValidity, type Validity } from './validity.js';
 
@@ -128,7 +129,7 @@ export class ReloadingFiles implements TlsSource {
     const base: SecureContextOptions = {
       minVersion: versions.min,
       maxVersion: versions.max,
-      secureOptions: SECURE_OPTIONS,
+      secureOptions: SECURE_OPTIONS + NO_CERTIFICATE_COMPRESSION,
       ...(versions.ciphers === undefined ? {} : { ciphers: versions.ciphers }),
       // Named to clients who are asked for a certificate. Without any Node.js would load a list of its own.
       ca: trusted?.blocks ?? [],

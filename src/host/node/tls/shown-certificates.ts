@@ -1,32 +1,55 @@
 /** The certificates that a peer has presented, and their verification. */
 
+import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { realWallTime } from '../clock.js';
 import type { AuthorityPool } from './authority-pool.js';
+import { certificatesIn } from './certificate-message.js';
 import { type Expectation, keyProblem, verificationProblem } from './chain.js';
+import { CAN_TAP, type HandshakeTap } from './handshake-tap.js';
 import { SHOWN_RSA_BITS_MAX } from './limits.js';
 import { type ParsedCertificate, parseCertificate } from './parsed-certificate.js';
 
 /** The leaf comes first. Empty if the peer presented none. */
 export type ShownCertificates = readonly ParsedCertificate[];
 
-/** To be called once for each connection: Node.js forgets the others as it returns them. Throws for unreadable ones. */
-export function shownCertificates(socket: TLSSocket): ShownCertificates {
-  const shown: ParsedCertificate[] = [];
-  let each = socket.getPeerX509Certificate();
-  while (each !== undefined) {
+/** OpenSSL's option that asks the peer not to compress its certificates, which Go never does. */
+export const NO_CERTIFICATE_COMPRESSION = CAN_TAP ? 2 ** 34 : 0;
+
+/** To be called once, when the handshake is complete. Throws for unreadable certificates. */
+export function shownCertificates(socket: TLSSocket, tap: HandshakeTap): ShownCertificates {
+  return chainOf(socket, tap).map((each) => {
     const bits = each.publicKey.asymmetricKeyDetails?.modulusLength ?? 0;
     if (bits > SHOWN_RSA_BITS_MAX) {
       throw new Error(`tls: certificate contains an RSA key larger than ${SHOWN_RSA_BITS_MAX} bits`);
     }
     try {
-      shown.push(parseCertificate(each));
+      return parseCertificate(each);
     } catch (error) {
       throw new Error(`tls: failed to parse certificate: ${(error as Error).message}`);
     }
-    each = each.issuerCertificate;
-  }
-  return shown;
+  });
+}
+
+/**
+ * `getPeerX509Certificate()` leaks every certificate after the first, and `getPeerCertificate(true)` omits some, so those are
+ * read from the handshake (decision 4). The leaf always comes from OpenSSL, which has checked that the peer has its key.
+ */
+function chainOf(socket: TLSSocket, tap: HandshakeTap): X509Certificate[] {
+  const input = tap();
+  const others = input && certificatesIn(input, socket.getCipher().standardName)?.slice(1);
+  if (others !== undefined && others.length > 0)
+    return [socket.getPeerCertificate().raw, ...others].map((der) => new X509Certificate(pemOf(der)));
+  const chain: X509Certificate[] = [];
+  for (let each = socket.getPeerX509Certificate(); each !== undefined; each = each.issuerCertificate)
+    chain.push(each);
+  return chain;
+}
+
+/** Node.js searches its input for PEM first. Given DER, it would return another certificate that the peer had embedded in it. */
+function pemOf(der: Buffer): string {
+  const lines = der.toString('base64').replace(/.{1,64}/g, '$&\n');
+  return `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`;
 }
 
 /** Returns Go's error text for an untrusted peer certificate, or undefined if it is trusted. */

@@ -4,6 +4,7 @@ import { poolOf } from './authority-pool.js';
 import { certificateBlocks } from './pem.js';
 import type { TlsMaterial, TlsSource } from './reloading-files.js';
 import { settingsToConnect, type TlsSettings } from './settings.js';
+import { NO_CERTIFICATE_COMPRESSION } from './shown-certificates.js';
 import { systemAuthorities } from './system-authorities.js';
 
 export interface Pems {
@@ -29,6 +30,7 @@ export class TlsPems implements TlsSource {
     const trusted = blocks && poolOf(blocks);
     const context = createSecureContext({
       minVersion: 'TLSv1.2',
+      secureOptions: NO_CERTIFICATE_COMPRESSION,
       // Without any Node.js would load a list of its own.
       ca: [...(blocks ?? [])],
       ...(key && { key, passphrase }),

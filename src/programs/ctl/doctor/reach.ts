@@ -65,13 +65,17 @@ function shakeHands(socket: Socket, { name, address }: Endpoint): Promise<Reache
       resolve({ state: 'refused', problem: message, certificate: undefined }),
     );
     secured.once('secureConnect', () => {
-      const shown = secured.getPeerX509Certificate();
-      const certificate = shown === undefined ? undefined : factsOf(shown, name);
+      // `getPeerX509Certificate()` would leak the rest of the chain.
+      const { valid_from: validFrom, valid_to: validTo } = secured.getPeerCertificate();
+      const certificate = validTo === undefined ? undefined : factsOf({ validFrom, validTo }, name);
       resolve({ state: 'answers', problem: '', certificate });
     });
   });
 }
 
-export function factsOf({ validFrom, validTo }: X509Certificate, source: string): CertificateFacts {
+export function factsOf(
+  { validFrom, validTo }: Pick<X509Certificate, 'validFrom' | 'validTo'>,
+  source: string,
+): CertificateFacts {
   return { source, fromMs: Date.parse(validFrom), untilMs: Date.parse(validTo) };
 }
