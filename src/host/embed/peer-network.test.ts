@@ -12,7 +12,7 @@ import { freePort } from '../../../tests/support/harness/index.js';
 import { Prng } from '../../base/stdx/index.js';
 import { EMPTY_CONF_STATE } from '../../raft/index.js';
 import { encodeLeaseKeys } from '../../rpc/wire/index.js';
-import { openPeerNetwork, peerQueries } from './peer-network.js';
+import { openPeerNetwork, peerPolls, peerQueries } from './peer-network.js';
 
 const closing: (() => Promise<void>)[] = [];
 after(async () => {
@@ -208,4 +208,19 @@ test('a peer that accepts the connection gets no more time than the timeout', as
     response.end('[]');
   });
   await assert.rejects(peerQueries(undefined).get(`${url}/members`, 1000), /no response in time/);
+});
+
+test('a poll reuses its connection, and discards it after a timeout', async (t) => {
+  const sockets = new Set<{ readonly destroyed: boolean }>();
+  const url = await serve(t, ({ url, socket }, response) => {
+    sockets.add(socket);
+    if (url === '/members') response.end('[]');
+  });
+  const client = peerPolls(undefined);
+  t.after(() => client.close());
+  for (let i = 0; i < 3; i++) await client.get(`${url}/members`, 60_000);
+  assert.equal(sockets.size, 1);
+  await assert.rejects(client.get(`${url}/version`, 50), /no response in time/);
+  await client.get(`${url}/members`, 60_000);
+  assert.equal(sockets.size, 2);
 });

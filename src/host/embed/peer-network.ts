@@ -21,6 +21,7 @@ import { serverClock, systemClock } from '../node/clock.js';
 import { GrowingPool } from '../node/http/growing-pool.js';
 import { NodeHttpCaller } from '../node/http/http-caller.js';
 import type { HttpReply } from '../node/http/http-exchange.js';
+import { POLL_IDLE_MS } from '../node/http/limits.js';
 import { type ConnectTarget, connect, connectByTls } from '../node/net/connector.js';
 import { dial } from '../node/net/dial.js';
 import { OpenConnections } from '../node/net/open-connections.js';
@@ -100,14 +101,27 @@ export async function dialTo(
   );
 }
 
-export function peerCaller(tls: ReloadingFiles | undefined): NodeHttpCaller {
-  return new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, tls, signal, onAccepted));
+export function peerCaller(tls: ReloadingFiles | undefined, idleMs?: number): NodeHttpCaller {
+  return new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, tls, signal, onAccepted), idleMs);
 }
 
 /** For single queries to peer ports. Each ends within its timeout, so the client needs no closing. */
 export function peerQueries(tls: ReloadingFiles | undefined): HttpClient {
   const limits = { isStrict: true, responseBytesMax: QUERY_BYTES_MAX };
   return new OutsideClient({ http: peerCaller(tls), clock: systemClock }, limits);
+}
+
+/** For queries that repeat for as long as the member runs. A timeout discards the connection. */
+export function peerPolls(tls: ReloadingFiles | undefined): HttpClient & { close(): void } {
+  const http = peerCaller(tls, POLL_IDLE_MS);
+  const client = new OutsideClient({ http, clock: systemClock }, { sharesConnection: true });
+  return {
+    get: (url, timeoutMs) => client.get(url, timeoutMs),
+    close() {
+      client.stop();
+      http.close();
+    },
+  };
 }
 
 /** The return type makes the compiler check that the network satisfies the member's port. */

@@ -1,6 +1,6 @@
 /** Wires a member's continuous backup. This file is loaded only if `--backup-url` is set. */
 
-import type { HttpClient, LogSink } from '../../../base/platform/index.js';
+import type { LogSink } from '../../../base/platform/index.js';
 import type { Exposition } from '../../../member/api/index.js';
 import { type BackupStatus, Source, Uploader } from '../../../member/backup/index.js';
 import type { Closing, OwnReport } from '../../../member/lifecycle/index.js';
@@ -9,13 +9,15 @@ import type { BackupConfig } from '../../config/backup.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 import { systemRandom } from '../../node/random.js';
+import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
+import { peerPolls } from '../peer-network.js';
 import { askLeader, askPeers, type PeerReport } from './peer-reports.js';
 import { verifyInProcess } from './verify-process.js';
 
 export interface BackupParts {
   readonly member: Member;
   readonly report: OwnReport;
-  readonly peerClient: HttpClient;
+  readonly peerTls: ReloadingFiles;
   readonly log: LogSink;
   readonly closing: Closing;
 }
@@ -33,11 +35,12 @@ export interface MemberBackup {
 export async function openBackup(
   config: NonNullable<BackupConfig['backup']>,
   memberDir: string | undefined,
-  { member, report, peerClient, log, closing }: BackupParts,
+  { member, report, peerTls, log, closing }: BackupParts,
 ): Promise<MemberBackup> {
   const archive = await openArchive(config.location, config.keyFile, { isPatient: false });
   const local = new FileLocalState(memberDir);
   const stopping = new AbortController();
+  const peerClient = peerPolls(peerTls);
   const uploader = new Uploader({
     archive,
     source: new Source(member, local.progress),
@@ -54,6 +57,7 @@ export async function openBackup(
   closing.add(async () => {
     await uploader.stop();
     stopping.abort();
+    peerClient.close();
   });
   return {
     start: () => uploader.start(),

@@ -33,8 +33,8 @@ const REPLACE_MS = 10_000;
 
 /** Keeps connections by the server's URL, which `node:http` would not know how to dial. */
 class DiallingAgent extends Agent {
-  constructor() {
-    super({ keepAlive: true, maxSockets: SHARED_CONNECTIONS_MAX, timeout: REST_MS });
+  constructor(idleMs: number) {
+    super({ keepAlive: true, maxSockets: SHARED_CONNECTIONS_MAX, timeout: idleMs });
   }
 
   override createConnection(
@@ -54,10 +54,12 @@ export function hostOf(server: string): string {
 
 export class NodeHttpCaller implements HttpCaller {
   readonly #dial: HttpDialler;
-  readonly #agent = new DiallingAgent();
+  readonly #agent: DiallingAgent;
 
-  constructor(dial: HttpDialler) {
+  /** A shared connection is closed after `idleMs` without a request. */
+  constructor(dial: HttpDialler, idleMs = REST_MS) {
     this.#dial = dial;
+    this.#agent = new DiallingAgent(idleMs);
   }
 
   call(outgoing: OutgoingRequest, handlers: HttpCallHandlers): HttpCall {

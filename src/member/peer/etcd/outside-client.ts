@@ -17,12 +17,19 @@ const SENDER_VERSION = '3.5.0';
 const SERVER_AND_PATH =
   /^(.*)(\/members|\/version|\/downgrade\/enabled|\/raft\/probing|\/quoin\/peer-protocol|\/quoin\/format|\/quoin\/reach\/[^/]+)$/s;
 
+export interface OutsideOptions extends RequestLimits {
+  /** Reuses connections. By default each request dials, and so reaches whoever has the address now. */
+  readonly sharesConnection?: boolean;
+}
+
 export class OutsideClient implements PeerClient {
   readonly #requests: Requests;
+  readonly #sharesConnection: boolean;
   #isStopped = false;
 
-  constructor(ports: RequestPorts, limits?: RequestLimits) {
-    this.#requests = new Requests(ports, limits);
+  constructor(ports: RequestPorts, options: OutsideOptions = {}) {
+    this.#requests = new Requests(ports, options);
+    this.#sharesConnection = options.sharesConnection === true;
   }
 
   async get(url: string, timeoutMs: number): Promise<HttpClientResponse> {
@@ -67,7 +74,7 @@ export class OutsideClient implements PeerClient {
   ): Promise<WholeResponse | string> {
     return new Promise((resolve) => {
       if (this.#isStopped) resolve('the server is closing');
-      else this.#requests.send({ ...request, sharesConnection: false }, timeoutMs, resolve);
+      else this.#requests.send({ ...request, sharesConnection: this.#sharesConnection }, timeoutMs, resolve);
     });
   }
 }
