@@ -9,7 +9,7 @@
  */
 import { assert, noteActivity } from '../../../base/stdx/index.js';
 
-export const CHUNK_ENTRIES_LOG2 = 11;
+const CHUNK_ENTRIES_LOG2 = 11;
 export const CHUNK_ENTRIES = 1 << CHUNK_ENTRIES_LOG2;
 export const WIDE_WORDS_LOG2 = 3;
 const NARROW_WORDS_LOG2 = 2;
@@ -43,15 +43,15 @@ export class LogChunk {
   dropped = 0;
   isNarrow = false;
   /** The sequence number of slot 0, and the main revision of the entry that was appended there. */
-  readonly #firstSeq: number;
-  readonly #firstMain: number;
+  readonly firstSeq: number;
+  readonly firstMain: number;
   /** The bits of a narrow entry's word 2 that hold the sub revision. */
   #subBits = 0;
 
   /** `words` may be an earlier chunk's, and need not be cleared. */
   constructor(firstSeq: number, firstMain: number, words?: Uint32Array) {
-    this.#firstSeq = firstSeq;
-    this.#firstMain = firstMain;
+    this.firstSeq = firstSeq;
+    this.firstMain = firstMain;
     this.words = words ?? allocateWords(CHUNK_ENTRIES << WIDE_WORDS_LOG2);
   }
 
@@ -65,7 +65,7 @@ export class LogChunk {
 
   mainAt(index: number): number {
     if (!this.isNarrow) return mainOfWide(this.words, index << WIDE_WORDS_LOG2);
-    return this.#firstMain + ((this.words[(index << NARROW_WORDS_LOG2) + 2]! & SUB_MASK) >>> this.#subBits);
+    return this.firstMain + ((this.words[(index << NARROW_WORDS_LOG2) + 2]! & SUB_MASK) >>> this.#subBits);
   }
 
   /** Writes a narrow entry to `wide` in the wide layout. Its slab and offset stay 0. */
@@ -78,7 +78,7 @@ export class LogChunk {
       wide,
       0,
       this.mainAt(index),
-      distance === 0 ? -1 : this.#firstSeq + this.slotAt(index) - distance,
+      distance === 0 ? -1 : this.firstSeq + this.slotAt(index) - distance,
     );
     wide[4] = words[at + 2]! & (DROPPED | ~(-1 << this.#subBits));
     wide[7] = words[at + 3]!;
@@ -97,18 +97,18 @@ export class LogChunk {
   narrow(): void {
     if (this.isNarrow) return;
     const { words, count } = this;
-    const subBits = Math.clz32(Math.min(this.mainAt(count - 1) - this.#firstMain, TWO_32 - 1)) - 1;
+    const subBits = Math.clz32(Math.min(this.mainAt(count - 1) - this.firstMain, TWO_32 - 1)) - 1;
     if (subBits < 0) return;
     const narrow = allocateWords(count << NARROW_WORDS_LOG2);
     for (let index = 0; index < count; index++) {
       const from = index << WIDE_WORDS_LOG2;
       const to = index << NARROW_WORDS_LOG2;
       const previous = previousOfWide(words, from);
-      const distance = previous < 0 ? 0 : this.#firstSeq + this.slotAt(index) - previous;
+      const distance = previous < 0 ? 0 : this.firstSeq + this.slotAt(index) - previous;
       if (distance >= TWO_32 || (words[from + 4]! & SUB_MASK) >>> subBits !== 0) return;
       narrow[to] = words[from]!;
       narrow[to + 1] = distance;
-      narrow[to + 2] = ((mainOfWide(words, from) - this.#firstMain) << subBits) | words[from + 4]!;
+      narrow[to + 2] = ((mainOfWide(words, from) - this.firstMain) << subBits) | words[from + 4]!;
       narrow[to + 3] = words[from + 7]!;
     }
     this.words = narrow;

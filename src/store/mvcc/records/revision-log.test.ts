@@ -59,10 +59,11 @@ test('revisions may not descend', () => {
   assert.throws(() => log.append(1, false, 4, 0, 0, 1, 0, 1), /revisions ascend/);
 });
 
-test('random drops and purges match a plain list', () => {
+test('random drops and purges match a plain list, also beyond 32 bits', () => {
   for (let seed = 1; seed <= 8; seed++) {
     const rng = new Prng(seed);
-    const log = new RevisionLog();
+    const firstSeq = [0, 2 ** 31 - 4096, 2 ** 32 - 4096, 2 ** 40 + 2 ** 31][seed % 4]!;
+    const log = new RevisionLog(firstSeq);
     let kept: Entry[] = [];
     let main = 1;
     const check = (): void => {
@@ -78,7 +79,7 @@ test('random drops and purges match a plain list', () => {
         const wanted = rng.below(main + 3);
         const first = kept.find((e) => e.main >= wanted)?.seq ?? log.end;
         assert.equal(log.seekFrom(log.firstFrom(wanted)), first, `seed ${seed}, main ${wanted}`);
-        const seq = rng.below(log.end);
+        const seq = firstSeq + rng.below(log.end - firstSeq);
         assert.equal(
           log.seek(seq),
           kept.some((e) => e.seq === seq),
@@ -92,11 +93,12 @@ test('random drops and purges match a plain list', () => {
         kept.push({ seq: log.append(id, false, main, 0, -1, 0, 0, 1), id, main });
       }
       check();
-      const bound = rng.below(log.end + 1);
+      const bound = firstSeq + rng.below(log.end - firstSeq + 1);
+      const spared = seed > 4 ? firstSeq + 100 : 0;
       const share = rng.pick([0.1, 0.9, 1]);
       const left: Entry[] = [];
       for (const entry of kept) {
-        if (entry.seq >= bound || !rng.chance(share)) left.push(entry);
+        if (entry.seq >= bound || entry.seq < spared || !rng.chance(share)) left.push(entry);
         else {
           log.seek(entry.seq);
           log.drop(entry.seq);
@@ -127,6 +129,20 @@ test('a log that is emptied repeatedly frees its chunks and continues its number
     }
     assert.equal(log.entries, 1);
   }
+});
+
+test('one old entry does not make the log remember the chunks that were purged after it', () => {
+  const log = new RevisionLog();
+  log.append(0, false, 1, 0, -1, 0, 0, 1);
+  for (let seq = 1; seq < 100 * 2048; seq++) {
+    log.seek(log.append(1, false, seq + 1, 0, -1, 0, 0, 1));
+    log.drop(seq);
+    if (seq % 2048 === 2047) log.purge(seq);
+  }
+  const last = log.append(1, false, 2 ** 20, 0, -1, 0, 0, 1);
+  assert.equal(log.chunkCount, 2);
+  assert.deepEqual([...sequence(log), ...sequenceBack(log)], [0, last, 0, last]);
+  assert.deepEqual([log.seek(5000), log.seekFrom(log.firstFrom(5000))], [false, last]);
 });
 
 test('entries read the same after their chunk has become narrow, or has stayed wide because one does not fit', () => {

@@ -10,11 +10,10 @@
  * dropped and then purges one chunk at a time. The remaining entries are packed, and the chunk keeps a sorted list of
  * their slots. A chain ends at a purged entry. `log-chunk.ts` has the layout of the entries.
  */
-import { assert } from '../../../base/stdx/index.js';
+import { assert, partitionPoint } from '../../../base/stdx/index.js';
 import { REVISION_MAX } from '../limits.js';
 import {
   CHUNK_ENTRIES,
-  CHUNK_ENTRIES_LOG2,
   DELETED,
   DROPPED,
   LogChunk,
@@ -25,20 +24,17 @@ import {
   WIDE_WORDS_LOG2,
 } from './log-chunk.js';
 
-/** Empty chunks at the front are released in runs of this many. */
-const CHUNKS_TRIMMED = 256;
-
 export class RevisionLog {
-  #chunks: (LogChunk | undefined)[] = [];
-  /** Main revision of each chunk's first entry as it was appended. */
-  #firstMains: number[] = [];
-  #chunkBase = 0;
-  #end = 0;
+  /** The chunks that have entries or can still get some. One old key must not keep a place for every later chunk. */
+  #chunks: LogChunk[] = [];
+  /** The position of the last chunk that had to be searched for. */
+  #chunkHint = 0;
+  #end: number;
   #entries = 0;
   #lastMain = 0;
   /** The memory of all chunks. */
   bytes = 0;
-  /** The number of the first chunk that may still refer to the ring. */
+  /** The first sequence number whose chunk may still refer to the ring. */
   #wideFrom = 0;
 
   /** Set by {@link seek}: the entry in the wide layout, its first word, and its position in its chunk. */
@@ -49,6 +45,11 @@ export class RevisionLog {
   /** The position of the last slot found in a packed chunk. The next search starts there. */
   #slotHint = 0;
 
+  constructor(firstSeq = 0) {
+    assert(firstSeq % CHUNK_ENTRIES === 0, 'the log begins with a chunk');
+    this.#end = firstSeq;
+  }
+
   /** The sequence number of the next entry. */
   get end(): number {
     return this.#end;
@@ -57,6 +58,10 @@ export class RevisionLog {
   /** Entries not purged, dropped ones included. */
   get entries(): number {
     return this.#entries;
+  }
+
+  get chunkCount(): number {
+    return this.#chunks.length;
   }
 
   /** Appends an entry and returns its sequence number; `previous` is −1 for the first of its key. */
@@ -93,7 +98,7 @@ export class RevisionLog {
   /** Makes `seq` the current entry; false if it is purged. */
   seek(seq: number): boolean {
     assert(seq >= 0 && seq < this.#end, 'the entry was appended');
-    const chunk = this.#chunks[this.#chunkOf(seq)];
+    const chunk = this.#chunkOf(seq);
     if (chunk === undefined) return false;
     const slot = seq & (CHUNK_ENTRIES - 1);
     const index = chunk.slots === undefined ? slot : lowerBound(chunk.slots, chunk.count, slot);
@@ -147,12 +152,9 @@ export class RevisionLog {
   /** Makes the first entry from `seq` on the current one and returns its number; {@link end} if there is none. */
   seekFrom(seq: number): number {
     if (seq >= this.#end) return this.#end;
-    const first = this.#chunkBase << CHUNK_ENTRIES_LOG2;
-    let index = seq < first ? 0 : this.#chunkOf(seq);
-    let slot = seq < first ? 0 : seq & (CHUNK_ENTRIES - 1);
-    for (; index < this.#chunks.length; index++, slot = 0) {
-      const chunk = this.#chunks[index];
-      if (chunk === undefined) continue;
+    for (let index = this.#indexFrom(seq); index < this.#chunks.length; index++) {
+      const chunk = this.#chunks[index]!;
+      const slot = seq < chunk.firstSeq ? 0 : seq & (CHUNK_ENTRIES - 1);
       let at = slot;
       if (chunk.slots !== undefined) {
         at = this.#slotFrom(chunk.slots, chunk.count, slot);
@@ -160,25 +162,24 @@ export class RevisionLog {
       }
       if (at >= chunk.count) continue;
       this.#select(chunk, at);
-      return (this.#chunkBase + index) * CHUNK_ENTRIES + chunk.slotAt(at);
+      return chunk.firstSeq + chunk.slotAt(at);
     }
     return this.#end;
   }
 
   /** Makes the last entry up to `seq` the current one and returns its number; −1 if there is none. */
   seekBack(seq: number): number {
-    let index = Math.min(this.#chunkOf(seq), this.#chunks.length - 1);
-    let slot = seq >= this.#end ? CHUNK_ENTRIES - 1 : seq & (CHUNK_ENTRIES - 1);
-    for (; index >= 0; index--, slot = CHUNK_ENTRIES - 1) {
-      const chunk = this.#chunks[index];
-      if (chunk === undefined) continue;
+    for (let index = Math.min(this.#indexFrom(seq), this.#chunks.length - 1); index >= 0; index--) {
+      const chunk = this.#chunks[index]!;
+      if (chunk.firstSeq > seq) continue;
+      const slot = Math.min(seq - chunk.firstSeq, CHUNK_ENTRIES - 1);
       let at = Math.min(slot, chunk.count - 1);
       if (chunk.slots !== undefined) {
         at = lowerBound(chunk.slots, chunk.count, slot + 1) - 1;
       }
       if (at < 0) continue;
       this.#select(chunk, at);
-      return (this.#chunkBase + index) * CHUNK_ENTRIES + chunk.slotAt(at);
+      return chunk.firstSeq + chunk.slotAt(at);
     }
     return -1;
   }
@@ -186,17 +187,10 @@ export class RevisionLog {
   /** Returns the sequence number of the first entry whose main revision is at least `main`. It may be purged. */
   firstFrom(main: number): number {
     // The last chunk that begins below `main` has it, or the next one begins with it.
-    let low = 0;
-    let high = this.#firstMains.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#firstMains[middle]! < main) low = middle + 1;
-      else high = middle;
-    }
-    if (low === 0) return this.#chunkBase * CHUNK_ENTRIES;
-    const chunk = this.#chunks[low - 1];
-    const base = (this.#chunkBase + low - 1) * CHUNK_ENTRIES;
-    if (chunk === undefined) return Math.min(base + CHUNK_ENTRIES, this.#end);
+    const chunks = this.#chunks;
+    const low = partitionPoint(chunks, ({ firstMain }) => firstMain < main);
+    if (low === 0) return chunks[0]?.firstSeq ?? this.#end;
+    const chunk = chunks[low - 1]!;
     let from = 0;
     let to = chunk.count;
     while (from < to) {
@@ -204,14 +198,14 @@ export class RevisionLog {
       if (chunk.mainAt(middle) < main) from = middle + 1;
       else to = middle;
     }
-    if (from === chunk.count) return Math.min(base + CHUNK_ENTRIES, this.#end);
-    return base + chunk.slotAt(from);
+    if (from === chunk.count) return chunks[low]?.firstSeq ?? this.#end;
+    return chunk.firstSeq + chunk.slotAt(from);
   }
 
   /** Marks the current entry as one that compaction removes. */
   drop(seq: number): void {
     assert(!this.isDropped, 'an entry is dropped once');
-    const chunk = this.#chunks[this.#chunkOf(seq)]!;
+    const chunk = this.#chunkOf(seq)!;
     chunk.drop(this.#index);
     this.#select(chunk, this.#index);
   }
@@ -223,20 +217,18 @@ export class RevisionLog {
 
   /** Dropped entries in the chunk of `seq`. */
   droppedInChunk(seq: number): number {
-    return this.#chunks[this.#chunkOf(seq)]?.dropped ?? 0;
+    return this.#chunkOf(seq)?.dropped ?? 0;
   }
 
   /** Takes the dropped entries out of the chunk of `seq`. */
   purge(seq: number): void {
-    const index = this.#chunkOf(seq);
-    const chunk = this.#chunks[index];
+    const chunk = this.#chunkOf(seq);
     if (chunk === undefined || chunk.dropped === 0) return;
-    const isOpen = index === this.#chunks.length - 1 && (this.#end & (CHUNK_ENTRIES - 1)) !== 0;
+    const isOpen = this.#end < chunk.firstSeq + CHUNK_ENTRIES;
     this.#entries -= chunk.dropped;
     this.bytes -= chunk.bytes;
     if (chunk.dropped === chunk.count && !isOpen) {
-      this.#chunks[index] = undefined;
-      this.#trim();
+      this.#chunks.splice(this.#indexFrom(seq), 1);
       return;
     }
     chunk.purge(isOpen ? CHUNK_ENTRIES - (this.#end & (CHUNK_ENTRIES - 1)) : 0);
@@ -245,13 +237,12 @@ export class RevisionLog {
 
   /** Halves the memory of the chunks whose records have left the ring, which now begins at `firstSlab`. */
   narrowBelow(firstSlab: number): void {
-    let index = Math.max(0, this.#wideFrom - this.#chunkBase);
-    for (; index < this.#chunks.length - 1; index++) {
-      const chunk = this.#chunks[index];
-      if (chunk?.refersFrom(firstSlab)) break;
-      if (chunk !== undefined) this.#narrow(chunk);
+    for (let index = this.#indexFrom(this.#wideFrom); index < this.#chunks.length - 1; index++) {
+      const chunk = this.#chunks[index]!;
+      if (chunk.refersFrom(firstSlab)) break;
+      this.#narrow(chunk);
+      this.#wideFrom = chunk.firstSeq + CHUNK_ENTRIES;
     }
-    this.#wideFrom = this.#chunkBase + index;
   }
 
   /** Drops all entries. Scans that are in progress find no more. */
@@ -269,7 +260,7 @@ export class RevisionLog {
   #addChunk(seq: number, main: number): void {
     const full = this.#chunks[this.#chunks.length - 1];
     let spare: Uint32Array | undefined;
-    if (full !== undefined && !full.refersFrom(1)) {
+    if (full?.firstSeq === seq - CHUNK_ENTRIES && !full.refersFrom(1)) {
       const { words, slots } = full;
       this.#narrow(full);
       if (full.words !== words && slots === undefined) spare = words;
@@ -277,11 +268,26 @@ export class RevisionLog {
     const chunk = new LogChunk(seq, main, spare);
     this.bytes += chunk.bytes;
     this.#chunks.push(chunk);
-    this.#firstMains.push(main);
   }
 
-  #chunkOf(seq: number): number {
-    return Math.floor(seq / CHUNK_ENTRIES) - this.#chunkBase;
+  #chunkOf(seq: number): LogChunk | undefined {
+    const chunk = this.#chunks[this.#indexFrom(seq)];
+    return chunk !== undefined && chunk.firstSeq <= seq ? chunk : undefined;
+  }
+
+  /** Returns the position of the chunk of `seq`, or of the next one if that is gone. */
+  #indexFrom(seq: number): number {
+    const chunks = this.#chunks;
+    const first = seq - (seq & (CHUNK_ENTRIES - 1));
+    // No chunk is missing after the last compaction, so a recent one is found by its distance from the end.
+    const recent = chunks.length - Math.ceil((this.#end - first) / CHUNK_ENTRIES);
+    if (recent >= 0 && chunks[recent]?.firstSeq === first) return recent;
+    if (chunks[this.#chunkHint]?.firstSeq !== first) this.#chunkHint = this.#search(first);
+    return this.#chunkHint;
+  }
+
+  #search(first: number): number {
+    return partitionPoint(this.#chunks, ({ firstSeq }) => firstSeq < first);
   }
 
   #slotFrom(slots: Uint16Array, count: number, slot: number): number {
@@ -289,16 +295,6 @@ export class RevisionLog {
     if (hint < count && slots[hint]! < slot && (hint + 1 >= count || slots[hint + 1]! >= slot))
       return hint + 1;
     return lowerBound(slots, count, slot);
-  }
-
-  /** Releases the empty chunks at the front, which no chain reaches any more. */
-  #trim(): void {
-    let empty = 0;
-    while (empty < this.#chunks.length && this.#chunks[empty] === undefined) empty++;
-    if (empty < CHUNKS_TRIMMED && empty < this.#chunks.length) return;
-    this.#chunks.splice(0, empty);
-    this.#firstMains.splice(0, empty);
-    this.#chunkBase += empty;
   }
 }
 
