@@ -107,7 +107,7 @@ const inputsOf = (root, table, extension) =>
 /** Where the bundles are, below the repository's root. */
 export const PACKAGE_FOLDER = 'dist/package';
 
-/** Programs and library as ES modules, from what tsc has built: a second's work, done with every build. */
+/** Programs and library as ES modules, from what tsc has built. */
 export async function bundlePrograms(root) {
   await replaceFolder(root, async (fresh) => {
     const input = { ...inputsOf(root, PROGRAMS, 'js'), ...inputsOf(root, FACES, 'js') };

@@ -1,8 +1,7 @@
 // npm's `prepare` script: what `npm pack`, `npm publish` and an install from git need to have been built.
-import { ensureBuilt, ensureInstalled, ensurePackage } from './prepare.mjs';
+import { ensureInstalled, ensurePackage } from './prepare.mjs';
 
 if (process.env.QUOIN_PREPARE !== 'no') {
   ensureInstalled();
-  ensureBuilt();
   ensurePackage();
 }

@@ -1,7 +1,15 @@
 // The preparation of `npm start`, `npm test` and `npm run check` on a fresh clone: installed packages and a current
 // build. Plain JavaScript, because it runs before anything is built.
 import { spawnSync } from 'node:child_process';
-import { existsSync, lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -57,34 +65,56 @@ export function ensureInstalled() {
   writeFileSync(mark, lock);
 }
 
+export const SOURCE_FOLDERS = ['src', 'tests', 'bench', 'scripts', 'web'];
+
 /** The newest modification time below a directory, for files that the build reads. */
 function newestSource(folder) {
-  let newest = statSync(folder).mtimeMs;
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) newest = Math.max(newest, newestSource(path));
-    else if (/\.(tsx?|css|html|mjs|svg|txt)$/.test(entry.name))
-      newest = Math.max(newest, statSync(path).mtimeMs);
+  let newest = 0;
+  try {
+    newest = statSync(folder).mtimeMs;
+    for (const entry of readdirSync(folder, { withFileTypes: true })) {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory()) newest = Math.max(newest, newestSource(path));
+      else if (/\.(tsx?|css|html|mjs|svg|txt)$/.test(entry.name))
+        newest = Math.max(newest, statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0);
+    }
+  } catch (error) {
+    // git may be removing the directory.
+    if (error.code !== 'ENOENT') throw error;
   }
   return newest;
 }
 
-/**
- * Builds unless the last build is newer than every source and used this Node.js, since V8 accepts only its
- * own code cache.
- */
-export function ensureBuilt() {
-  const mark = join(root, 'dist', '.built');
-  const folders = ['src', 'tests', 'bench', 'scripts', 'web']
-    .map((name) => join(root, name))
-    .filter(existsSync);
-  const newest = Math.max(...folders.map(newestSource), statSync(join(root, 'package-lock.json')).mtimeMs);
-  const isCurrent = existsSync(mark) && statSync(mark).mtimeMs >= newest;
-  if (isCurrent && readFileSync(mark, 'utf8') === process.version) return;
-  console.error('Building (tsc -b)...');
-  run(process.execPath, [join(root, 'node_modules', 'typescript', 'bin', 'tsc'), '-b']);
-  run(process.execPath, [join(root, 'scripts', 'bundle.mjs')]);
-  writeFileSync(mark, process.version);
+export function lastEditMs(folders = SOURCE_FOLDERS) {
+  const lockedAt = statSync(join(root, 'package-lock.json')).mtimeMs;
+  return Math.max(lockedAt, ...folders.map((name) => newestSource(join(root, name))));
+}
+
+/** Calls `build` unless the mark in dist has this text, and is newer than every source in the folders. */
+function buildIfStale(name, text, folders, build) {
+  const mark = join(root, 'dist', name);
+  const began = new Date();
+  const isCurrent = existsSync(mark) && statSync(mark).mtimeMs >= lastEditMs(folders);
+  if (isCurrent && readFileSync(mark, 'utf8') === text) return;
+  build();
+  writeFileSync(mark, text);
+  // The build may have missed an edit that was made while it ran.
+  utimesSync(mark, began, began);
+}
+
+export function ensureCompiled() {
+  buildIfStale('.compiled', '', SOURCE_FOLDERS, () => {
+    console.error('Building (tsc -b)...');
+    run(process.execPath, [join(root, 'node_modules', 'typescript', 'bin', 'tsc'), '-b']);
+  });
+}
+
+const bundle = (...flags) => run(process.execPath, [join(root, 'scripts/bundle.mjs'), ...flags]);
+
+/** Compiles and bundles. The bundles depend on the version of Node.js, since V8 accepts only its own code cache. */
+export function ensureBuilt(...bundleFlags) {
+  ensureCompiled();
+  buildIfStale('.built', process.version, ['src', 'scripts'], () => bundle(...bundleFlags));
 }
 
 /** It takes seconds; a start of the server must not wait for one that hangs. */
@@ -100,8 +130,7 @@ export function buildPages(names = Object.keys(PAGES)) {
 
 /** Builds the pages that are older than their sources. Returns false if that fails. */
 export function buildStalePages(names = Object.keys(PAGES)) {
-  const lockedAt = statSync(join(root, 'package-lock.json')).mtimeMs;
-  const newest = Math.max(newestSource(join(root, 'web')), newestSource(join(root, 'src')), lockedAt);
+  const newest = lastEditMs(['web', 'src']);
   const stale = names.filter((name) => {
     const built = statSync(join(root, 'dist', name, 'index.html'), { throwIfNoEntry: false });
     return built === undefined || built.mtimeMs < newest;
@@ -116,11 +145,11 @@ export function ensurePages() {
 
 /** Builds everything that is published, unless it is current. */
 export function ensurePackage() {
+  ensureBuilt('--whole');
   if (!buildStalePages()) {
     console.error('The package was not built: the build of its pages failed or ran out of time.');
     process.exit(1);
   }
   // Every other build removes this file.
-  if (!existsSync(join(root, 'dist/package/THIRD-PARTY-LICENSES.txt')))
-    run(process.execPath, [join(root, 'scripts/bundle.mjs'), '--whole']);
+  if (!existsSync(join(root, 'dist/package/THIRD-PARTY-LICENSES.txt'))) bundle('--whole');
 }

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { ensureBuilt, ensureInstalled, ensurePackage, root, run } from './prepare.mjs';
 
 ensureInstalled();
-ensureBuilt();
 const words = process.argv.slice(2);
-if (!words.includes('--help')) ensurePackage();
+if (words.includes('--help')) ensureBuilt();
+else ensurePackage();
 // npm runs scripts in the repository, but relative paths are meant from where the user is.
 run(process.execPath, [join(root, 'dist/scripts/release/main.js'), ...words], {
   cwd: process.env.INIT_CWD ?? process.cwd(),

@@ -1,7 +1,7 @@
 // Runs batches of test files, each in one process. A batch is a list of `{ name, path }`.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
@@ -11,11 +11,13 @@ const TIMEOUT_MS = 15 * 60_000;
 /** The runner's timeout does not cover a process that a leaked server or socket keeps alive after its tests. */
 const EXIT_TIMEOUT_MS = 120_000;
 
-/** Many tests wait for clocks and disks: three at a time keep two processors busy. */
-const CONCURRENCY = 3;
+const GIBIBYTES = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY) / 2 ** 30;
 
-/** More failed batches than this are no coincidence. */
-const RETRIES_MAX = 2;
+/**
+ * Many tests wait for clocks and disks, so three batches keep two processors busy. Each may need a gibibyte for its
+ * members, and several of the harness's blocks of ports.
+ */
+export const CONCURRENCY = Math.ceil(Math.min(1.5 * availableParallelism(), GIBIBYTES, 24));
 
 const { skips } = JSON.parse(readFileSync(new URL('../tests/skips.json', import.meta.url), 'utf8'));
 const quote = JSON.stringify;
@@ -27,11 +29,14 @@ export const isUnhooked = (path) =>
 
 function programOf(batch, exitTimeoutMs) {
   const alone = `await import(${quote(pathToFileURL(batch[0].path))});`;
-  if (isUnhooked(batch[0].path)) return alone;
+  const timed = `import { printCpuTimeAtExit } from ${quote(new URL('./test-cpu-time.mjs', import.meta.url))};
+printCpuTimeAtExit(${quote(batch.map(({ name }) => name))});
+`;
+  if (isUnhooked(batch[0].path)) return timed + alone;
   const suites = batch.map(
     ({ name, path }) => `describe(${quote(name)}, () => void require(${quote(path)}));`,
   );
-  return `import { createRequire } from 'node:module';
+  return `${timed}import { createRequire } from 'node:module';
 import { after, describe } from 'node:test';
 const require = createRequire(import.meta.url);
 let isLoaded = false;
@@ -47,7 +52,7 @@ isLoaded = true;
 `;
 }
 
-function runOnce(batches, { cwd, exitTimeoutMs = EXIT_TIMEOUT_MS }) {
+function run(batches, { cwd, namePattern, exitTimeoutMs = EXIT_TIMEOUT_MS }) {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'quoin-tests-')));
   try {
     const files = batches.map((batch, i) => {
@@ -60,6 +65,7 @@ function runOnce(batches, { cwd, exitTimeoutMs = EXIT_TIMEOUT_MS }) {
     const flags = [
       `--test-concurrency=${CONCURRENCY}`,
       `--test-timeout=${TIMEOUT_MS}`,
+      ...(namePattern === undefined ? [] : [`--test-name-pattern=${namePattern}`]),
       '--test-reporter=spec',
       '--test-reporter-destination=stdout',
       `--test-reporter=${new URL('./test-outcomes.mjs', import.meta.url)}`,
@@ -67,8 +73,8 @@ function runOnce(batches, { cwd, exitTimeoutMs = EXIT_TIMEOUT_MS }) {
     ];
     const { status } = spawnSync(process.execPath, ['--test', ...flags, ...files], { cwd, stdio: 'inherit' });
     // A runner that was killed writes no report.
-    const { failed = [], skipped = [] } = JSON.parse(readFileSync(report, 'utf8') || '{}');
-    return { hasPassed: status === 0, failed: batches.filter((_, i) => failed.includes(files[i])), skipped };
+    const { passed = 0, skipped = [] } = JSON.parse(readFileSync(report, 'utf8') || '{}');
+    return { hasPassed: status === 0, passed, skipped };
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -81,14 +87,13 @@ function hasUnlistedSkips({ skipped }) {
   return unlisted.length > 0;
 }
 
-/** Returns true if all tests pass. tests/README.md describes the gate's `checksSkips` and `retries`. */
+/** Returns true if all tests pass. With `checksSkips`, each skipped test needs a reason from tests/skips.json. */
 export function runBatches(batches, options) {
-  const first = runOnce(batches, options);
-  if (options.checksSkips && hasUnlistedSkips(first)) return false;
-  if (!options.retries || first.failed.length === 0 || first.failed.length > RETRIES_MAX)
-    return first.hasPassed;
-  const second = runOnce(first.failed, options);
-  if ((options.checksSkips && hasUnlistedSkips(second)) || !second.hasPassed) return false;
-  for (const batch of first.failed) console.log(`Flaky, passed on retry: ${namesOf(batch)}`);
-  return true;
+  const result = run(batches, options);
+  if (options.checksSkips && hasUnlistedSkips(result)) return false;
+  if (result.hasPassed && options.namePattern !== undefined && result.passed === 0) {
+    console.error(`No test with a name like "${options.namePattern}" has run.`);
+    return false;
+  }
+  return result.hasPassed;
 }

@@ -1,99 +1,109 @@
-// Installs and builds if needed, then runs tests. tests/tiers.json assigns them to tiers.
-//
-//   npm test                     the tests that need only Node.js, without the slow ones
-//   npm test -- PART...          the tests of any tier whose path contains one of the strings
-//   --quick, --slow              that tier, in addition to any PART
-//   --all                        every test unless a PART is given; also builds the pages
-//   --skip-slow                  leaves out the slow tier
-//   --list                       prints the files instead of running them
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { buildStalePages, ensureBuilt, ensureInstalled, root } from './prepare.mjs';
-import { isUnhooked, runBatches } from './test-batches.mjs';
+// Installs and builds what the selected tests need, then runs them. tests/README.md describes the tiers.
+import { spawnSync } from 'node:child_process';
+import module from 'node:module';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import {
+  buildStalePages,
+  ensureBuilt,
+  ensureCompiled,
+  ensureInstalled,
+  lastEditMs,
+  root,
+} from './prepare.mjs';
+import { CONCURRENCY, isUnhooked, runBatches } from './test-batches.mjs';
+import { isUnitTest, needsBundles, needsOwnProcess, selectTests, tierOf } from './test-files.mjs';
 
-const FLAGS = ['--quick', '--slow', '--all', '--skip-slow', '--list'];
-const flags = new Set(process.argv.slice(2).filter((word) => word.startsWith('-')));
-const parts = process.argv.slice(2).filter((word) => !flags.has(word));
-const unknown = [...flags].find((flag) => !FLAGS.includes(flag));
-if (unknown !== undefined) {
-  console.error(`Unknown flag ${unknown}. The flags are ${FLAGS.join(', ')}.`);
-  process.exit(2);
-}
-
-ensureInstalled();
-ensureBuilt();
-if (flags.has('--all') && !buildStalePages()) process.exit(1);
-
-const tiers = JSON.parse(readFileSync(join(root, 'tests', 'tiers.json'), 'utf8'));
-
-const isInTier = (source, tier) => tiers[tier].some((start) => source.startsWith(start));
-const isQuick = (source) => isInTier(source, 'quick') && !isInTier(source, 'notQuick');
-
-function isSelected(source) {
-  const isIn = (tier) => isInTier(source, tier);
-  if (flags.has('--skip-slow') && isIn('slow')) return false;
-  // A filter may leave out the group: `tests/lab` is `tests/features/lab`.
-  const withoutGroup = source.replace(/^(src|tests)\/\w+\//, '$1/');
-  if (parts.some((part) => source.includes(part) || withoutGroup.includes(part))) return true;
-  if (flags.has('--slow') && isIn('slow')) return true;
-  if (flags.has('--quick') && isQuick(source)) return true;
-  if (parts.length > 0 || flags.has('--slow') || flags.has('--quick')) return false;
-  return flags.has('--all') || !(isIn('slow') || isIn('system'));
-}
-
-function testsBelow(folder) {
-  const found = [];
-  if (!existsSync(folder)) return found;
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) found.push(...testsBelow(path));
-    else if (entry.name.endsWith('.test.js')) found.push(path);
-  }
-  return found;
-}
-
-const sourceOf = (path) => relative(join(root, 'dist'), path).replace(/\\/g, '/').replace(/\.js$/, '.ts');
-const files = ['src', 'tests', 'bench', 'scripts', 'web']
-  .flatMap((name) => testsBelow(join(root, 'dist', name)))
-  // A test whose source was deleted must not run from the build directory.
-  .filter((path) => existsSync(join(root, sourceOf(path))))
-  .filter((path) => isSelected(sourceOf(path)));
-if (files.length === 0) {
-  console.error('No test matches.');
-  process.exit(1);
-}
-if (flags.has('--list')) {
-  console.log(files.map(sourceOf).join('\n'));
-  process.exit(0);
-}
+const USAGE = `npm test              the quick and smoke tiers
+npm test -- PART...   the tests of any tier whose path contains one of the strings
+  --quick, --slow     that tier, in addition to any PART
+  --all               every test unless a PART or a tier is given; also builds the pages
+  --skip-slow         leaves out the slow tier
+  --except PART       leaves out the files whose path contains the string
+  --name REGEXP       only the tests with such a name
+  --watch             runs again after each edit
+  --list              prints the files instead of running them`;
 
 /** Starting a process and loading the modules takes longer than most quick tests, so this many files share one. */
-const QUICK_BATCH_FILES = 30;
+const QUICK_BATCH_FILES_MAX = 30;
 /** Other files share less, and only if there are so many that no processor becomes idle early. */
 const BATCH_FILES_MAX = 4;
-const BATCHES_MIN = 12;
+const BATCHES_MIN = 4 * CONCURRENCY;
+const WATCH_POLL_MS = 300;
 
-const canShare = (path) => !isInTier(sourceOf(path), 'ownProcess') && !isUnhooked(path);
+function readArguments() {
+  const options = { except: { type: 'string', multiple: true }, name: { type: 'string' } };
+  for (const flag of ['quick', 'slow', 'all', 'skip-slow', 'watch', 'list'])
+    options[flag] = { type: 'boolean' };
+  try {
+    return parseArgs({ options, allowPositionals: true });
+  } catch (error) {
+    console.error(`${error.message.split('. ')[0]}.\n\n${USAGE}`);
+    process.exit(2);
+  }
+}
 
-function batchesOf(paths, size) {
+/** Polls, because fs.watch loses track of a file that an editor replaces. */
+async function watch() {
+  const words = process.argv.slice(1).filter((word) => word !== '--watch');
+  for (;;) {
+    const testedMs = lastEditMs();
+    spawnSync(process.execPath, words, { stdio: 'inherit' });
+    console.log('Waiting for an edit. Press Ctrl-C to stop.');
+    while (lastEditMs() === testedMs) await sleep(WATCH_POLL_MS);
+  }
+}
+
+/** Builds as little as the files need, and returns each with the path to run. */
+function prepare(files, flags) {
+  ensureInstalled();
+  const readsTypeScript =
+    Number.parseInt(process.versions.node, 10) >= 24 && process.features.typescript && module.registerHooks;
+  if (readsTypeScript && !flags.all && files.every(isUnitTest)) {
+    // The variables also reach the processes that a test starts. The cache keeps the sources without their types.
+    const hook = new URL('./test-source.mjs', import.meta.url);
+    process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import=${hook}`;
+    process.env.NODE_COMPILE_CACHE ??= join(root, 'dist/.compile-cache');
+    return files.map((name) => ({ name, path: join(root, name) }));
+  }
+  if (files.some(needsBundles)) ensureBuilt();
+  else ensureCompiled();
+  if (flags.all && !buildStalePages()) process.exit(1);
+  return files.map((name) => ({ name, path: join(root, 'dist', name.replace(/\.ts$/, '.js')) }));
+}
+
+function split(tests, sizeMax, countMin) {
+  const size = Math.min(sizeMax, Math.ceil(tests.length / countMin));
   const batches = [];
-  for (let at = 0; at < paths.length; at += size)
-    batches.push(paths.slice(at, at + size).map((path) => ({ name: sourceOf(path), path })));
+  for (let at = 0; at < tests.length; at += size) batches.push(tests.slice(at, at + size));
   return batches;
 }
 
-const alone = files.filter((path) => !canShare(path));
-const quick = files.filter((path) => !alone.includes(path) && isQuick(sourceOf(path)));
-const others = files.filter((path) => !alone.includes(path) && !quick.includes(path));
-const batches = [
-  ...batchesOf(alone, 1),
-  ...batchesOf(others, Math.min(BATCH_FILES_MAX, Math.ceil(others.length / BATCHES_MIN))),
-  ...batchesOf(quick, QUICK_BATCH_FILES),
-];
+function batchesOf(tests) {
+  const alone = tests.filter(({ name, path }) => needsOwnProcess(name) || isUnhooked(path));
+  const quick = tests.filter((test) => !alone.includes(test) && tierOf(test.name) === 'quick');
+  const others = tests.filter((test) => !alone.includes(test) && !quick.includes(test));
+  return [
+    ...alone.map((test) => [test]),
+    ...split(others, BATCH_FILES_MAX, BATCHES_MIN),
+    ...split(quick, QUICK_BATCH_FILES_MAX, CONCURRENCY),
+  ];
+}
 
-const checksSkips = process.env.QUOIN_LISTED_SKIPS_ONLY === '1';
-const retries = process.env.QUOIN_RETRY_TESTS === '1';
-// Tests start test runs of their own, in other folders.
-delete process.env.QUOIN_LISTED_SKIPS_ONLY;
-delete process.env.QUOIN_RETRY_TESTS;
-process.exitCode = runBatches(batches, { cwd: root, checksSkips, retries }) ? 0 : 1;
+const { values: flags, positionals: parts } = readArguments();
+const files = selectTests(parts, flags);
+if (files.length === 0) {
+  console.error('No test matches.');
+  process.exitCode = 1;
+} else if (flags.list) {
+  console.log(files.join('\n'));
+} else if (flags.watch) {
+  await watch();
+} else {
+  const checksSkips = process.env.QUOIN_LISTED_SKIPS_ONLY === '1';
+  // Tests start test runs of their own, in other folders.
+  delete process.env.QUOIN_LISTED_SKIPS_ONLY;
+  const options = { cwd: root, checksSkips, namePattern: flags.name };
+  process.exitCode = runBatches(batchesOf(prepare(files, flags)), options) ? 0 : 1;
+}

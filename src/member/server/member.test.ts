@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import {
   MEMBER_OPTIONS,
   MemberFixture,
-  Outcome,
+  type Outcome,
 } from '../../../tests/support/fixtures/server/member-fixture.js';
 import { Prng } from '../../base/stdx/index.js';
 import { Reason, type Refusal, RequestKind } from '../../rpc/wire/index.js';
@@ -86,16 +86,17 @@ test('a request that is too large is refused; the limit does not keep the member
 test('a request on a disk that hangs times out, and may still happen', async () => {
   const fixture = await started();
   const outcome = fixture.put('a', '1');
-  const queued = new Outcome();
   fixture.clock.runDeferred();
+  const queued = fixture.put('b', '2');
   for (let now = 0; now < fixture.member.requestTimeoutMs; now += 100) {
-    assert.ok(outcome.isPending);
+    assert.ok(outcome.isPending && queued.isPending);
     fixture.clock.advance(100);
   }
   fixture.clock.advance(200);
   assert.deepEqual(outcome.refusals, [Reason.TIMEOUT.message]);
   await fixture.until(() => fixture.get('a') !== undefined);
-  assert.deepEqual([outcome.answers, queued.isPending], [[], true]);
+  for (const { answers, refusals } of [outcome, queued])
+    assert.deepEqual([answers, refusals], [[], [Reason.TIMEOUT.message]]);
   await fixture.close();
 });
 

@@ -3,9 +3,8 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { REPOSITORY_ROOT as root } from '../harness/repository.js';
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '../../../..');
 const FOLDERS = ['bench', 'deploy', 'docs', 'src', 'tests', 'web'];
 
 function pagesIn(folder: string, recursive: boolean): string[] {

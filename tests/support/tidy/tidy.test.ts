@@ -7,10 +7,9 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
+import { REPOSITORY_ROOT as root } from '../harness/repository.js';
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '../../../..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const layers = JSON.parse(read('layers.json')) as {
   groups: Record<string, Record<string, string[]>>;
@@ -383,25 +382,26 @@ test('the package, the programs and the changelog name the same version', () => 
   assert.equal(/^## (\d\S+)/m.exec(read('CHANGELOG.md'))?.[1], version);
 });
 
-test('every entry of tiers.json matches a test, and the gate runs what npm test leaves out', () => {
-  const text = read('tests/tiers.json');
-  const tiers = JSON.parse(text) as Record<'quick' | 'notQuick' | 'slow' | 'system' | 'ownProcess', string[]>;
+test('every entry of tiers.json matches a test, and only folders have a tier', () => {
+  const { folders, ownProcess } = JSON.parse(read('tests/tiers.json')) as {
+    folders: object;
+    ownProcess: string[];
+  };
   const tests = everything.map(({ path }) => path).filter((path) => path.endsWith('.test.ts'));
-  const starts = [...tiers.quick, ...tiers.notQuick, ...tiers.slow, ...tiers.system, ...tiers.ownProcess];
+  const starts = [...Object.keys(folders).map((folder) => `${folder}/`), ...ownProcess];
   assert.deepEqual(
     starts.filter((start) => !tests.some((path) => path.startsWith(start))),
     [],
   );
+});
+
+test('every step of .ci/run is in GATE or EXPLORATIONS', () => {
   const gate = read('.ci/run');
-  assert.deepEqual(
-    [' --slow', ...tiers.system].filter((word) => !gate.includes(word)),
-    [],
-  );
   const listed = [...gate.matchAll(/^(?:GATE|EXPLORATIONS)=\((.*)\)$/gm)].flatMap(([, names]) =>
     names!.split(' '),
   );
   const defined = [...gate.matchAll(/^step_([\w-]+)\(\)/gm)].map(([, name]) => name);
-  assert.deepEqual(listed.sort(), defined.sort(), 'every step of .ci/run is in GATE or EXPLORATIONS');
+  assert.deepEqual(listed.sort(), defined.sort());
 });
 
 test('tests/README.md explains every folder under tests', () => {

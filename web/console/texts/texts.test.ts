@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { REPOSITORY_ROOT } from '../../../tests/support/harness/repository.js';
 import { ADMIN_TEXTS } from './admin.js';
 import { CLUSTER_TEXTS } from './cluster.js';
 import { FINDINGS } from './findings.js';
@@ -24,9 +26,9 @@ test('both languages name the same values', () => {
 });
 
 test("every code of doctor's findings has a Chinese text", () => {
-  const folder = new URL('../../../../src/admin/doctor/checks/', import.meta.url);
+  const folder = join(REPOSITORY_ROOT, 'src/admin/doctor/checks/');
   const source = readdirSync(folder)
-    .map((name) => readFileSync(new URL(name, folder), 'utf8'))
+    .map((name) => readFileSync(join(folder, name), 'utf8'))
     .join('');
   const codes = [...source.matchAll(/\bcode: '([\w-]+)'/g)].map(([, code]) => code!);
   assert.ok(codes.length > 20);

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { mock, test } from 'node:test';
 import { kubernetesObject } from '../../../tests/features/console/sample-data.js';
+import { REPOSITORY_ROOT } from '../../../tests/support/harness/repository.js';
 import { compare, piecesOf } from './compare.js';
 import { parseExactly } from './exact-json.js';
 import { foldManagedFields, indentedJson, kindOf } from './formats.js';
@@ -9,10 +11,7 @@ import { decodeKubernetes } from './kubernetes.js';
 import { layoutOf, merge } from './layout.js';
 import { toYaml } from './yaml-text.js';
 
-const FIELDS = readFileSync(
-  new URL('../../../../web/console/values/kubernetes-fields.txt', import.meta.url),
-  'utf8',
-);
+const FIELDS = readFileSync(join(REPOSITORY_ROOT, 'web/console/values/kubernetes-fields.txt'), 'utf8');
 
 // A comparison that runs out of time gives a coarser result, so the clock stands still.
 mock.timers.enable({ apis: ['Date'] });

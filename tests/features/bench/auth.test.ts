@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { findInPath, runCommand, skipUnless, skipWithoutServer } from '../tests/support/harness/index.js';
+import { findInPath, runCommand, skipUnless, skipWithoutServer } from '../../support/harness/index.js';
 
 const skip =
   skipWithoutServer('quoin') || skipUnless(findInPath('h2load') !== undefined, 'h2load is not installed');
 
 test('puts and ranges with auth off and on', { skip }, async () => {
-  const program = fileURLToPath(new URL('./auth.js', import.meta.url));
+  const program = fileURLToPath(new URL('../../../bench/auth.js', import.meta.url));
   const { code, stdout, stderr } = await runCommand(
     process.execPath,
     [program, '--rounds', '1', '--seconds', '1'],

@@ -5,14 +5,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { REPOSITORY_ROOT, tempDir } from './index.js';
+import { REPOSITORY_ROOT, tempDir } from '../harness/index.js';
 
 const PASSES = `test('passes', () => {});`;
 const FAILS = `test('fails', () => { throw new Error(); });`;
 const FAILS_ONCE = `test('fails once', () => { if (mkdirSync(__filename + '.ran', { recursive: true })) throw new Error(); });`;
 const LEAKS = `test('leaks', () => void setTimeout(() => {}, 30_000));`;
 
-const GATE = { checksSkips: true, retries: true };
+const GATE = { checksSkips: true };
 
 function run(bodies: string[][], options: object) {
   const cwd = tempDir('batches');
@@ -36,11 +36,16 @@ test('a process that outlives its tests fails', () => {
   assert.match(stdout, /file00 left these open.*file10, file11 left these open/s);
 });
 
-test('only the gate retries a batch, and it names that batch', () => {
-  assert.equal(run([[FAILS_ONCE]], {}).status, 3);
-  const { status, stdout } = run([[PASSES], [PASSES, FAILS_ONCE]], GATE);
+test('passing batches pass, and each prints its CPU time', () => {
+  const { status, stdout } = run([[PASSES], [PASSES, PASSES]], GATE);
   assert.equal(status, 0, stdout);
-  assert.deepEqual(stdout.match(/^Flaky.*/gm), ['Flaky, passed on retry: file10, file11']);
+  assert.match(stdout, /\d s of CPU time: file00\n.*\d s of CPU time: file10, file11\n/s);
+});
+
+test('a name selects tests, and fails if it selects none', () => {
+  const batches = [[FAILS], [PASSES, FAILS]];
+  assert.equal(run(batches, { namePattern: '^pass' }).status, 0);
+  assert.equal(run(batches, { namePattern: 'misspelled' }).status, 3);
 });
 
 for (const [what, others] of Object.entries({
@@ -49,9 +54,9 @@ for (const [what, others] of Object.entries({
   'a late error': [[`test('late', () => void setTimeout(() => { throw new Error(); }, 100));`]],
   'a crash': [[`process.kill(process.pid, 'SIGKILL');`]],
   'an unlisted skip': [[`test('skipped', { skip: 'too hard' });`]],
-  'two more flaky batches': [[FAILS_ONCE], [FAILS_ONCE]],
+  'a failure that would not happen again': [[FAILS_ONCE]],
 })) {
-  test(`a successful retry does not hide ${what}`, () => {
-    assert.equal(run([[FAILS_ONCE], ...others], GATE).status, 3);
+  test(`${what} fails the run`, () => {
+    assert.equal(run([[PASSES], ...others], GATE).status, 3);
   });
 }

@@ -1,13 +1,13 @@
 /** Damage by outside hands: every flipped bit, cut file and missing file is named, or provably harmless. */
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
-import { Prng } from '../../../base/stdx/index.js';
-import type { Entry } from '../../../raft/index.js';
-import { MemoryDisk } from '../memory-disk.js';
-import { CRC32C } from './checksum.js';
-import { CorruptWalError } from './errors.js';
-import { FRAME_HEADER_BYTES } from './frame.js';
-import { type RecoveredWal, Wal } from './wal.js';
+import { Prng } from '../../../../base/stdx/index.js';
+import type { Entry } from '../../../../raft/index.js';
+import { MemoryDisk } from '../../memory-disk.js';
+import { CRC32C } from '../checksum.js';
+import { CorruptWalError } from '../errors.js';
+import { FRAME_HEADER_BYTES } from '../frame.js';
+import { type RecoveredWal, Wal } from '../wal.js';
 
 const DIR = 'wal';
 const METADATA = { clusterId: 11n, memberId: 22n };

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { currentOf, summarizeAll } from '../../../src/member/backup/index.js';
+import { RELEASES, releasedProgram } from '../../faults/robustness/released-program.js';
 import {
   archiveAt,
   archived,
@@ -20,7 +21,6 @@ import {
   runCommand,
   tempDir,
 } from '../../support/harness/index.js';
-import { RELEASES, releasedProgram } from './released-program.js';
 
 test('a backup continues through a rolling upgrade from 0.3 and back', async (t) => {
   const released = releasedProgram(RELEASES.get('0.3')!);

@@ -5,6 +5,10 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { Controls } from '../../../scripts/cluster/controls.js';
+import { LocalMember } from '../../../scripts/cluster/local-member.js';
+import { readLogLine } from '../../../scripts/cluster/log-line.js';
+import { addressesOf, flagsOf, readOptions } from '../../../scripts/cluster/options.js';
 import {
   eventually,
   freeBasePort,
@@ -13,11 +17,7 @@ import {
   REPOSITORY_ROOT,
   skipWithoutServer,
   tempDir,
-} from '../../tests/support/harness/index.js';
-import { Controls } from './controls.js';
-import { LocalMember } from './local-member.js';
-import { readLogLine } from './log-line.js';
-import { addressesOf, flagsOf, readOptions } from './options.js';
+} from '../../support/harness/index.js';
 
 const DEFAULT_PORT = 2379;
 const KEYS = '# keys: ';
