@@ -105,10 +105,20 @@ export class Logins implements LoginListener {
     const login = await signer.verify(token);
     if (login === undefined) return done(undefined);
     const { user, authRevision, expiresAt } = login;
+    this.#forgetExpired();
     if (this.#signed.size >= SIGNED_LOGINS_MAX) this.#makeRoom();
     const known = { user, revision: authRevision, expiresAt, isUsed: false };
     this.#signed.set(token, known);
     done(known);
+  }
+
+  /** Tokens expire roughly in the order in which they were first seen. */
+  #forgetExpired(): void {
+    const now = this.#clock.wallTime();
+    for (const [token, { expiresAt }] of this.#signed) {
+      if (expiresAt > now) return;
+      this.#signed.delete(token);
+    }
   }
 
   /**
