@@ -8,6 +8,7 @@ import { writeBackupMetrics } from '../src/host/embed/backup/member-backup.js';
 import { writeStandbyMetrics } from '../src/host/embed/backup/standby-server.js';
 import {
   CallMetrics,
+  writeAnonymousMemoryMetrics,
   writeConditionMetrics,
   writeHostMetrics,
   writeMemberMetrics,
@@ -118,6 +119,7 @@ export function metricsPage(): string {
   writeMemberMetrics(out, Object.create(ANYTHING, { calls: { value: calls } }));
   writeConditionMetrics(out, CONDITION, ANYTHING);
   writeHostMetrics(out, ANYTHING);
+  writeAnonymousMemoryMetrics(out, ANYTHING);
   writeAuditMetrics(out, ANYTHING, ANYTHING);
   writeBackupMetrics(out, ANYTHING, 1);
   writeStandbyMetrics(out, ANYTHING);

@@ -125,6 +125,15 @@ groups:
           summary: Data and clients are outgrowing the memory of {{ $labels.instance }}, which needs {{ $value | humanize1024 }}B.
           description: Writes stop when the data no longer fits. Give the members that much memory, delete keys and compact, or find the client that leaks watchers or connections. If they have that much, doctor gives the heap that they need.
           runbook: See "Memory" in Quoin's operating manual.
+      - alert: QuoinMemoryStaysHigh
+        expr: quoin_anonymous_memory_bytes / quoin_memory_bytes > 0.85
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The process of {{ $labels.instance }} holds {{ $value | humanizePercentage }} of its memory.
+          description: The kernel may kill it at the limit. Give it more memory. If "quoinctl doctor" shows that data and clients account for little of it, restart it while the others are healthy, and look for a leak.
+          runbook: See "Memory stays high" in Quoin's operating manual.
       - alert: QuoinMemberWithdrawn
         expr: quoin_withdrawn_memory_needed_bytes > 0
         for: 1m

@@ -11,6 +11,7 @@ import { checkCorruption, checkHashes } from './checks/hashes.js';
 import { checkHistories, isSplit } from './checks/histories.js';
 import { checkLimits } from './checks/limits.js';
 import { checkEndpoints, checkMembers } from './checks/members.js';
+import { checkAnonymousMemory } from './checks/memory.js';
 import { checkPlacement } from './checks/placement.js';
 import { checkProgress } from './checks/progress.js';
 import { checkQuorum } from './checks/quorum.js';
@@ -28,6 +29,7 @@ const CHECKS: readonly Check[] = [
   checkQuorum,
   checkCorruption,
   checkSpace,
+  checkAnonymousMemory,
   checkEndpoints,
   checkMembers,
   checkAutopilot,

@@ -11,6 +11,7 @@ import {
   metricsEndpoint,
   raftVariables,
   whyNotReady,
+  writeAnonymousMemoryMetrics,
   writeConditionMetrics,
   writeHostMetrics,
   writeMemberMetrics,
@@ -19,6 +20,7 @@ import { CallCounters } from '../../rpc/transport/index.js';
 import { API_VERSION } from '../../rpc/wire/index.js';
 import { shownCommandLine } from '../config/secrets.js';
 import type { ServerConfig } from '../config/server-config.js';
+import { AnonymousMemory } from '../node/runtime/anonymous-memory.js';
 import { fileDescriptorLimit, RuntimeMetrics } from '../node/runtime/runtime-metrics.js';
 import type { InspectionSetup } from './inspection.js';
 import type { OpenMember } from './open-member.js';
@@ -36,7 +38,7 @@ export interface Monitoring {
 
 export function openMonitoring(
   open: OpenMember,
-  { actions, condition, host, refreshHost, backup, audit }: InspectionSetup,
+  { actions, condition, host, refreshHost, backup, audit, closing }: InspectionSetup,
   { hasExtensiveMetrics, featureGates }: Pick<ServerConfig, 'hasExtensiveMetrics' | 'featureGates'>,
 ): Monitoring {
   const { member, backend, watchable, network, wal, context, services, watchTimes } = open;
@@ -55,10 +57,13 @@ export function openMonitoring(
     featureGates,
   };
   const runtime = new RuntimeMetrics();
+  const anonymous = new AnonymousMemory();
+  closing.add(() => anonymous.close());
   const writeMetrics = (out: Exposition): void => {
     writeMemberMetrics(out, measured);
     writeConditionMetrics(out, condition(), member);
     writeHostMetrics(out, host());
+    writeAnonymousMemoryMetrics(out, anonymous);
     backup?.writeMetrics(out);
     audit?.writeMetrics(out);
   };

@@ -26,6 +26,7 @@ export {
   type CertificateValidity,
   type HostFacts,
   type VolumeSpace,
+  writeAnonymousMemoryMetrics,
   writeHostMetrics,
 } from './metrics/host-metrics.js';
 export { type MeasuredMember, writeMemberMetrics } from './metrics/member-metrics.js';

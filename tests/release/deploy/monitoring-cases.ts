@@ -169,6 +169,19 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
       'Data and clients are outgrowing the memory of a, which needs 512MiB.',
     ),
   ],
+  // Healthy: cached pages fill the rest; a short peak; peaks between collections; a member without the metric.
+  QuoinMemoryStaysHigh: ['84x40', '40x22 99x17', '95x24 60 95x14', '_x40'].map((good) =>
+    one(
+      {
+        quoin_anonymous_memory_bytes: [good, '90x40'],
+        process_resident_memory_bytes: steady(99),
+        quoin_data_memory_bytes: steady(1),
+        quoin_memory_bytes: steady(100),
+      },
+      A,
+      'The process of a holds 90% of its memory.',
+    ),
+  ),
   QuoinMemberWithdrawn: [
     one(
       { quoin_withdrawn_memory_needed_bytes: steady(0, GIB / 2) },

@@ -167,6 +167,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '数据即将达到内存上限',
     '达到上限后，投票成员会触发 NOSPACE 告警；如果多数成员的内存大得多，它会改为暂停参与集群。请按指标 quoin_memory_needed_bytes 为成员增加内存，或删除不需要的键并压缩。如果不足的是 JavaScript 堆，请按指标 quoin_heap_needed_bytes 增大 --max-old-space-size。',
   ],
+  'memory-stays-high': [
+    '进程占用的内存持续接近上限',
+    '内核无法回收这部分内存，达到上限时可能会终止该成员。请为它增加内存；如果数据、监听和连接占用不多，也可以在其他成员健康时重启它。如果数据量和负载不变，而指标 quoin_anonymous_memory_bytes 持续上升，请报告内存泄漏。',
+  ],
   'quota-nearly-used': [
     '配额即将用完',
     '用完后集群将拒绝写入。请删除不需要的键、提高 --quota-backend-bytes，或释放空间。',

@@ -1,4 +1,4 @@
-/** Members whose data is about to outgrow their memory, or has. */
+/** Members whose data is about to outgrow their memory, or has, and those whose process stays near its limit. */
 import { compaction } from '../commands.js';
 import { type Facts, type MemberFacts, nameOf, responding } from '../facts.js';
 import type { Finding } from '../finding.js';
@@ -6,6 +6,8 @@ import type { Finding } from '../finding.js';
 const MIB = 2 ** 20;
 /** Members log a warning from the same share on. */
 const MEMORY_PART_MAX = 0.75;
+/** The kernel and the program's own pages need much of the rest. deploy/monitoring/rules.yaml has the same limit. */
+const ANONYMOUS_PART_MAX = 0.85;
 
 const DATA = ['quoin_data_memory_bytes'];
 const ALL = [...DATA, 'quoin_watcher_memory_bytes', 'quoin_connection_memory_bytes'];
@@ -83,4 +85,29 @@ export function nearMemoryLimit(facts: Facts, reported: readonly string[]): Find
     ? 'A learner raises no alarm, but withdraws or may be killed for lack of memory. Do not promote it as it is.'
     : 'When the data takes 100%, a voter raises NOSPACE and the cluster refuses writes, or it withdraws if a majority has much more memory. Watchers that do not fit are cancelled.';
   return [{ severity: 'warning', code: 'memory-nearly-used', reason, ...memoryAdvice(facts, members) }];
+}
+
+/** A member without these metrics is not judged: its resident size includes cached pages of the database. */
+export function checkAnonymousMemory(facts: Facts): Finding[] {
+  return responding(facts).flatMap((member): Finding[] => {
+    const mebibytes = (name: string): number => (member.metrics?.sum(name) ?? 0) / MIB;
+    const used = mebibytes('quoin_anonymous_memory_sustained_bytes');
+    const limit = mebibytes('quoin_memory_bytes');
+    if (limit === 0 || used <= limit * ANONYMOUS_PART_MAX) return [];
+    const counted = ALL.reduce((sum, name) => sum + mebibytes(name), 0);
+    return [
+      {
+        severity: 'warning',
+        code: 'memory-stays-high',
+        subjects: [nameOf(member)],
+        problem: `the process has held at least ${Math.round(used)} of its ${Math.round(limit)} MiB of memory for five minutes; data, watchers and connections account for ${Math.round(counted)} MiB`,
+        reason: 'The kernel cannot reclaim this memory, and may kill the member when it reaches its limit.',
+        remedy:
+          partOf(member, ALL) >= MEMORY_PART_MAX
+            ? 'Give the member more memory, or reduce its data, watchers and connections.'
+            : 'Give the member more memory, or restart it while the others are healthy. If quoin_anonymous_memory_bytes keeps rising while the data and the load do not, report it as a leak.',
+        commands: [],
+      },
+    ];
+  });
 }

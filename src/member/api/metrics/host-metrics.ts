@@ -1,4 +1,4 @@
-/** The metrics of a member's disks, certificates and log output, which etcd does not have. */
+/** The metrics of a member's disks, certificates, log output and measured memory, which etcd does not have. */
 import type { Exposition, Labels } from './exposition.js';
 
 export interface VolumeSpace {
@@ -54,4 +54,23 @@ export function writeHostMetrics(
     'The Unix time from which the certificate that expires first is valid.',
     certificates.map(({ flag, fromMs }): [Labels, number] => [{ flag }, fromMs / 1000]),
   );
+}
+
+/** A figure that is not known has no sample. */
+export function writeAnonymousMemoryMetrics(
+  out: Exposition,
+  { bytes, sustainedBytes }: Readonly<Record<'bytes' | 'sustainedBytes', number | undefined>>,
+): void {
+  if (bytes !== undefined)
+    out.gauge(
+      'quoin_anonymous_memory_bytes',
+      "The process's memory that belongs to no file, resident or swapped. Only on Linux.",
+      bytes,
+    );
+  if (sustainedBytes !== undefined)
+    out.gauge(
+      'quoin_anonymous_memory_sustained_bytes',
+      'The least value of quoin_anonymous_memory_bytes in the last five minutes, once the member has run that long.',
+      sustainedBytes,
+    );
 }

@@ -64,6 +64,7 @@ const memoryUse = (percent: number) => ({
   quoin_memory_needed_bytes: 320 * 2 ** 20,
 });
 const MIB = 2 ** 20;
+const sustained = (mebibytes: number) => ({ quoin_anonymous_memory_sustained_bytes: mebibytes * MIB });
 const withDisk = (freeMib: number, sizeMib: number): Facts =>
   withCounters({
     'quoin_disk_free_bytes{volume="data"}': freeMib * MIB,
@@ -332,6 +333,7 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
     'member-closed',
   ],
   ['two voters and a learner', factsOf([a, b, learner]), 'learner-not-promoted'],
+  ['a leak', withCounters({ ...memoryUse(5), ...sustained(220) }), 'memory-stays-high'],
   ['data near the limit of the memory', withCounters(memoryUse(80)), 'memory-nearly-used'],
   ['a disk that is nearly full', withDisk(900, 8000), 'disk-nearly-full'],
   [
@@ -421,4 +423,20 @@ test('a larger heap is advised if it is the heap that watchers fill', () => {
   );
   assert.equal(finding?.code, 'memory-nearly-used');
   assert.match(finding.remedy, /--max-old-space-size=130 /);
+});
+
+test('a peak, cached pages and an unknown limit are not memory that stays high', () => {
+  const resident = { process_resident_memory_bytes: 255 * MIB };
+  const peak = { ...memoryUse(5), ...resident, quoin_anonymous_memory_bytes: 250 * MIB };
+  for (const metrics of [resident, peak, { ...peak, ...sustained(215) }, sustained(250)])
+    assert.deepEqual(diagnose(withCounters(metrics)), []);
+});
+
+test('no restart is advised if it is the data that keeps the memory high', () => {
+  const remedyAt = (percent: number): string =>
+    diagnose(withCounters({ ...memoryUse(percent), ...sustained(230) })).find(
+      ({ code }) => code === 'memory-stays-high',
+    )!.remedy;
+  assert.match(remedyAt(5), /restart/);
+  assert.doesNotMatch(remedyAt(90), /restart/);
 });
