@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DEFAULT_LAB_OPTIONS, decodeFragment, LabRun, SimRun } from '../../../src/simulation/lab/index.js';
+import { decodeFragment, LabRun, SimRun } from '../../../src/simulation/lab/index.js';
 import { test } from '../../../tests/support/fixtures/unhooked-test.js';
 import { REPOSITORY_ROOT } from '../../../tests/support/harness/index.js';
 import { SCENARIOS } from '../gallery/scenarios.js';
@@ -27,7 +27,7 @@ function linkOf(name: string) {
 }
 
 test('every released link replays to the event and the fingerprint it names', async () => {
-  assert.ok(LINKS.size >= 65);
+  assert.ok(LINKS.size >= 76);
   for (const name of LINKS.keys()) {
     const { script, end } = linkOf(name);
     const run = await LabRun.create(script);
@@ -62,6 +62,12 @@ test('#sim= replays a seed as the release that printed the link ran it', async (
     ['sim=3,0.2,29843ae1,4,2,etcd,3', '1530ac73cd27b01f'],
     ['sim=21,0.3,29843ae1,2,0,etcd,3', '6d4f81d69a5d66ae'],
     ['sim=10,0.1,29843ae1,2,0,legacy,3', 'f704d204775539aa'],
+    ['sim=1,0.1,ebe3b324,0,0,etcd,4', 'ea8b6b9afba58703'],
+    ['sim=4,0.1,ebe3b324,0,0,etcd,4', 'e3735d1aae9c6140'],
+    ['sim=7,0.2,ebe3b324,0,0,etcd,4', '1a617e736456cef5'],
+    ['sim=3,0.2,ebe3b324,4,2,etcd,4', '5de5fc75b21b09d9'],
+    ['sim=12,0.1,ebe3b324,2,0,etcd,4', 'd8ad4649975d9e67'],
+    ['sim=10,0.1,ebe3b324,2,0,legacy,4', '4b770016ef231940'],
   ] as const) {
     const link = decodeFragment(fragment);
     assert.ok(link.kind === 'sim');
@@ -82,8 +88,6 @@ test('#lesson= opens the run that it opened when it was released', async () => {
 
 test('#gallery= opens the run that it opened when it was released, with its rule and without', () => {
   for (const { id, script, broken } of SCENARIOS) {
-    // The current version of links is not released, so its runs may still change.
-    if (script.options.linkVersion === DEFAULT_LAB_OPTIONS.linkVersion) continue;
     assert.deepEqual(linkOf(`gallery=${id}`).script, script, id);
     if (broken !== undefined) assert.deepEqual(linkOf(`gallery=${id}!`).script, broken.script, id);
   }
