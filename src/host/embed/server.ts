@@ -33,7 +33,7 @@ import { backupOf, standBy, startPortsOf } from './backup/hooks.js';
 import type { MemberConsole } from './console/member-console.js';
 import { startProfiling, startTracing } from './diagnostics.js';
 import { type InspectionSetup, type OpenInspection, openInspection } from './inspection.js';
-import { type ClientHttpParts, clientHttp, readLab } from './listeners/client-http.js';
+import { type ClientHttpParts, clientHttp } from './listeners/client-http.js';
 import type { ClientListeners } from './listeners/client-listeners.js';
 import type { MetricsListeners } from './listeners/metrics-listeners.js';
 import type { PeerListeners } from './listeners/peer-listener.js';
@@ -103,7 +103,7 @@ function serveMetrics(listeners: MetricsListeners, { monitoring }: Api): void {
 }
 
 /** The parts of the client port that may be off. */
-interface Extras extends Pick<ClientHttpParts, 'lab' | 'consoleUrl'> {
+interface Extras extends Pick<ClientHttpParts, 'consoleUrl'> {
   readonly tracing: Tracing | undefined;
   readonly profiling: Profiling | undefined;
 }
@@ -326,7 +326,6 @@ export class Server {
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));
     this.#console?.serve(api, fatal, closing);
-    const lab = await readLab(config);
     await open.start();
     await requireRootPassword(config, member, log, closing);
     if (closing.hasBegun || member.hasFailed) return;
@@ -336,7 +335,7 @@ export class Server {
       profiling?.close();
       return clientListeners.close(member.hasFailed ? 0 : member.requestTimeoutMs, endOpenCalls);
     });
-    serveClients(config, log, api, clientListeners, { lab, consoleUrl, tracing, profiling }, fatal);
+    serveClients(config, log, api, clientListeners, { consoleUrl, tracing, profiling }, fatal);
     closing.add(() => log.log('info', 'closing etcd server', closingFields(config, folders)));
     noteServing(config, member.options.memberId, log);
     log.log('info', 'ready to serve client requests', {});

@@ -24,16 +24,8 @@ export interface ClientHttpParts {
   readonly gateway: GatewayOptions;
   /** Health, metrics and the like. */
   readonly monitoring: readonly Endpoint[];
-  readonly lab: LabFiles;
   /** Undefined if the console is off. */
   readonly consoleUrl: string | undefined;
-}
-
-/** Undefined if the Lab was not built, or is not wanted. */
-export type LabFiles = ReadonlyMap<string, Uint8Array> | undefined;
-
-export async function readLab(config: ServerConfig): Promise<LabFiles> {
-  return config.enableLab ? readPage('lab') : undefined;
 }
 
 export interface ClientHttp {
@@ -47,7 +39,7 @@ export interface ClientHttp {
 export function clientHttp(config: ServerConfig, parts: ClientHttpParts): ClientHttp {
   const endpoints = [versionEndpoint(API_VERSION, parts.clusterVersion), ...parts.monitoring];
   if (config.enableGrpcGateway) endpoints.push(...gatewayEndpoints(parts.gateway));
-  if (config.enableLab) endpoints.push(labEndpoint(parts.lab));
+  if (config.enableLab) endpoints.push(labEndpoint(() => readPage('lab')));
   const options = { cors: config.cors, hostWhitelist: config.hostWhitelist };
   const router = new HttpRouter(options, endpoints);
   const messageBytesMax = parts.gateway.maxRecvMessageBytes * JSON_BYTES_PER_MESSAGE_BYTE;

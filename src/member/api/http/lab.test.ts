@@ -11,19 +11,16 @@ const ASSETS: Assets = new Map([
   ['assets/odd.bin', encodeUtf8('2')],
 ]);
 
-function ask(path: string, method = 'GET'): HttpResponse {
-  return responseOf(ASSETS, path, method);
+function ask(
+  path: string,
+  method = 'GET',
+  endpoint = labEndpoint(async () => ASSETS),
+): Promise<HttpResponse> {
+  return new Promise((respond) => endpoint[1]({ path, method } as HttpRequest, respond));
 }
 
-function responseOf(assets: Assets | undefined, path: string, method: string): HttpResponse {
-  const responses: HttpResponse[] = [];
-  labEndpoint(assets)[1]({ path, method } as HttpRequest, (response) => responses.push(response));
-  assert.equal(responses.length, 1);
-  return responses[0]!;
-}
-
-test('the page and its files are served with types, caching and a policy that allows no other origin', () => {
-  const page = ask('/lab/');
+test('the page and its files are served with types, caching and a policy that allows no other origin', async () => {
+  const page = await ask('/lab/');
   assert.deepEqual([page.status, page.body], [200, ASSETS.get('index.html')]);
   assert.equal(page.headers['Content-Type'], 'text/html; charset=utf-8');
   assert.equal(page.headers['Cache-Control'], 'no-cache');
@@ -31,15 +28,15 @@ test('the page and its files are served with types, caching and a policy that al
   // Only exported files may be part of another page.
   assert.match(page.headers['Content-Security-Policy']!, /frame-ancestors 'none'/);
   assert.doesNotMatch(page.headers['Content-Security-Policy']!, /unsafe|https?:|\*/);
-  const script = ask('/lab/assets/main-1a2b.js');
+  const script = await ask('/lab/assets/main-1a2b.js');
   assert.equal(script.headers['Content-Type'], 'text/javascript; charset=utf-8');
   assert.equal(script.headers['Cache-Control'], 'public, max-age=31536000, immutable');
-  assert.equal(ask('/lab/mark.svg').headers['Content-Type'], 'image/svg+xml');
-  assert.equal(ask('/lab/assets/odd.bin').headers['Content-Type'], 'application/octet-stream');
-  assert.equal(ask('/lab/index.html', 'HEAD').status, 200);
+  assert.equal((await ask('/lab/mark.svg')).headers['Content-Type'], 'image/svg+xml');
+  assert.equal((await ask('/lab/assets/odd.bin')).headers['Content-Type'], 'application/octet-stream');
+  assert.equal((await ask('/lab/index.html', 'HEAD')).status, 200);
 });
 
-test('nothing else is there, and nothing can be sent', () => {
+test('nothing else is there, and nothing can be sent', async () => {
   for (const path of [
     '/lab/../package.json',
     '/lab/%2e%2e/x',
@@ -47,14 +44,29 @@ test('nothing else is there, and nothing can be sent', () => {
     '/lab//index.html',
     '/lab/constructor',
   ]) {
-    assert.equal(ask(path).status, 404, path);
+    assert.equal((await ask(path)).status, 404, path);
   }
-  const sent = ask('/lab/', 'POST');
+  const sent = await ask('/lab/', 'POST');
   assert.deepEqual([sent.status, sent.headers['Allow']], [405, 'GET, HEAD']);
 });
 
-test('a page that was not built says how to build it', () => {
-  const { status, body } = responseOf(undefined, '/lab/', 'GET');
+test('a page that was not built says how to build it', async () => {
+  const { status, body } = await ask(
+    '/lab/',
+    'GET',
+    labEndpoint(async () => undefined),
+  );
   assert.equal(status, 404);
   assert.match(String(body), /npm run build/);
+});
+
+test('the files are read at the first request, and again only after a failure', async () => {
+  let reads = 0;
+  const endpoint = labEndpoint(async () => {
+    if (++reads === 1) throw new Error('EMFILE');
+    return ASSETS;
+  });
+  assert.equal(reads, 0);
+  for (const status of [503, 200, 200]) assert.equal((await ask('/lab/', 'GET', endpoint)).status, status);
+  assert.equal(reads, 2);
 });

@@ -43,6 +43,12 @@ const NOT_BUILT: HttpResponse = {
   body: 'The Raft Lab was not built with this installation. Run `npm run build` to build it.\n',
 };
 
+const UNREADABLE: HttpResponse = {
+  status: 503,
+  headers: TEXT_HEADERS,
+  body: 'The files of the Raft Lab could not be read.\n',
+};
+
 const ONLY_READ: HttpResponse = {
   status: 405,
   headers: { ...TEXT_HEADERS, Allow: 'GET, HEAD' },
@@ -64,16 +70,30 @@ function fileResponse(name: string, body: Uint8Array): HttpResponse {
   };
 }
 
-/** `assets` is undefined if the page was not built. Only what is in there is served, whatever a path looks like. */
-export function labEndpoint(assets: Assets | undefined): Endpoint {
+/**
+ * `read` resolves with undefined if the page was not built. It is first called for a request, because most members never serve
+ * the page. Only its files are served, whatever a path looks like.
+ */
+export function labEndpoint(read: () => Promise<Assets | undefined>): Endpoint {
+  let reading: Promise<Assets | undefined> | undefined;
   return [
     ROOT,
     (request: HttpRequest, respond: Respond) => {
       if (request.method !== 'GET' && request.method !== 'HEAD') return respond(ONLY_READ);
-      if (assets === undefined) return respond(NOT_BUILT);
       const name = request.path.slice(ROOT.length) || INDEX;
-      const body = assets.get(name);
-      respond(body === undefined ? NOT_FOUND : fileResponse(name, body));
+      const fail = (response: HttpResponse): void => {
+        reading = undefined;
+        respond(response);
+      };
+      reading ??= read();
+      void reading.then(
+        (assets) => {
+          if (assets === undefined) return fail(NOT_BUILT);
+          const body = assets.get(name);
+          respond(body === undefined ? NOT_FOUND : fileResponse(name, body));
+        },
+        () => fail(UNREADABLE),
+      );
     },
   ];
 }
