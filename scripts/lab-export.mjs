@@ -14,7 +14,14 @@ In another page:
 `;
 
 /** Files of an earlier export may be replaced; other people's may not. */
-const OWN = new Set(['README.txt', 'THIRD-PARTY-LICENSES.txt', 'assets', 'index.html', 'mark.svg']);
+const OWN = new Set([
+  'README.txt',
+  'THIRD-PARTY-LICENSES.txt',
+  'assets',
+  'index.html',
+  'mark.svg',
+  'release-0.5',
+]);
 
 ensureInstalled();
 const [folder = join(root, 'dist', 'raft-lab'), ...rest] = process.argv.slice(2);

@@ -50,7 +50,7 @@ function sourceVersion(): string {
   }
 }
 
-function printReplay(job: Job): void {
+function printReplay(job: Job, hash?: string): void {
   if (job.backup) return console.log(`replay: npm run sim -- --seed ${job.seed} --backup`);
   if (job.failover) return console.log(`replay: npm run sim -- --seed ${job.seed} --failover`);
   if (job.mistakes) return console.log(`replay: npm run sim -- --seed ${job.seed} --mistakes`);
@@ -69,7 +69,7 @@ function printReplay(job: Job): void {
   );
   const isForced = job.impatient || job.limits || job.priorities;
   if (protocol === 'migrating' || sliceKeys > 0 || job.autopilot || job.light || isForced) return;
-  const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests, protocol });
+  const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests, protocol, hash });
   console.log(`in the Raft Lab: npm run lab, then open its address with #${link}`);
 }
 
@@ -82,7 +82,7 @@ function printFailure(job: Job, result: SimulationResult): void {
   for (const line of result.log) console.log(`  | ${line}`);
   console.log(`seed ${job.seed}: ${result.violation?.stack ?? 'two runs differed'}`);
   console.log(`after ${Math.round(result.simulatedMs)} simulated ms and ${result.events} events`);
-  printReplay(job);
+  printReplay(job, result.hash);
 }
 
 async function main(): Promise<number> {
@@ -134,7 +134,7 @@ async function main(): Promise<number> {
     count(totals, result);
     if (jobs.length > 1) continue;
     console.log(`seed ${job.seed}: hash ${result.hash}`);
-    printReplay(job);
+    printReplay(job, result.hash);
   }
   if (!process.argv.includes('--quiet')) return reportTotals(totals, kind, Date.now() - started);
   process.send!(totals);

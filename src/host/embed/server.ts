@@ -139,7 +139,7 @@ function serveClients(
     monitoring: [...monitoring.endpoints, ...monitoring.debugEndpoints, ...(profiling?.endpoints ?? [])],
     ...pages,
   });
-  context.member.departures?.follow(clients);
+  context.member.departures.follow(clients);
   clients.serve({
     options: {
       ...shared,

@@ -43,7 +43,7 @@ export interface AssembledMember<B extends ReplaceableBackend, N extends PeerNet
    * Starts the background tasks of a member that is ready. At closing, a leader first hands over. Then `closeClientPort` is
    * called, with a function that ends the calls that would never finish.
    */
-  serve(closeClientPort?: (endOpenCalls: () => void) => void | Promise<void>): void;
+  serve(closeClientPort: (endOpenCalls: () => void) => void | Promise<void>): void;
 }
 
 /** Opens or creates the member's data. The member takes no part in its cluster until it is started. */
@@ -52,7 +52,7 @@ export async function assembleMember<B extends ReplaceableBackend, N extends Pee
   limits: MemberLimits,
   ports: AssemblyPorts<B, N>,
 ): Promise<AssembledMember<B, N>> {
-  const { closing, sink, random, standIns = {} } = ports;
+  const { closing, sink, random } = ports;
   let running: Member | undefined;
   const { backend, store } = await openStore(
     settings,
@@ -80,7 +80,7 @@ export async function assembleMember<B extends ReplaceableBackend, N extends Pee
   const { member, watchable, traffic, openEnded } = newMember(restored, limits, ports);
   running = member;
   // This must exist before any entry is applied, because the log contains logins.
-  const logins = new (standIns.Logins ?? Logins)(member, { ...ports.logins, random });
+  const logins = new (ports.Logins ?? Logins)(member, { ...ports.logins, random });
   keepIndexImage(member, ports);
   closing.add(() => {
     traffic.files?.close();
@@ -129,7 +129,7 @@ function withServices<B extends ReplaceableBackend, N extends PeerNetwork>(
         if (!member.hasFailed) watchable.announceProgress();
         openEnded.end();
       };
-      if (closeClientPort !== undefined) closing.add(() => closeClientPort(endOpenCalls));
+      closing.add(() => closeClientPort(endOpenCalls));
       closing.add(() => handOver(member));
     },
   };
@@ -146,14 +146,14 @@ interface MemoryUsers {
 function newMember(
   { options, parts }: Bootstrapped,
   limits: MemberLimits,
-  { temporaryFiles, connections, standIns = {} }: AssemblyPorts<ReplaceableBackend, PeerNetwork>,
+  { temporaryFiles, connections }: AssemblyPorts<ReplaceableBackend, PeerNetwork>,
 ): MemoryUsers {
   const { node, machine, clock, sink } = parts;
   const { store, lessor } = machine;
   const counters = new MemberCounters();
-  const pacing = standIns.newPacing?.(clock, counters) ?? new Pacing(clock);
+  const pacing = new Pacing(clock);
   const background = new BackgroundWork(clock, pacing.paceOf('watchers'));
-  const watchable: WatchableStore = new (standIns.WatchableStore ?? WatchableStore)(store, {
+  const watchable: WatchableStore = new WatchableStore(store, {
     defer: (fn) => clock.defer(fn),
     batchBytesMax: () => traffic.room.bytesMax * WATCH_BATCH_SHARE,
     logBytes: limits.eventLogBytes,

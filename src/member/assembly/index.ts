@@ -1,2 +1,2 @@
 export { type AssembledMember, assembleMember } from './assemble.js';
-export type { AssemblyPorts, BackendHooks, MemberLimits, MemberSettings, StandIns } from './inputs.js';
+export type { AssemblyPorts, BackendHooks, MemberLimits, MemberSettings } from './inputs.js';

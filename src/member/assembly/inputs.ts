@@ -1,9 +1,9 @@
 /** What a member is assembled from. An optional port or limit that is absent leaves out the part that needs it. */
 import type { Memory } from '../../base/memory/index.js';
-import type { Clock, HttpClient, TemporaryFiles } from '../../base/platform/index.js';
+import type { HttpClient, TemporaryFiles } from '../../base/platform/index.js';
 import type { DamageError } from '../../base/stdx/index.js';
 import type { Member as ClusterMember } from '../../store/membership/index.js';
-import type { ReplaceableBackend, WatchableStore } from '../../store/mvcc/index.js';
+import type { ReplaceableBackend } from '../../store/mvcc/index.js';
 import type { IndexImageFile } from '../../store/storage/index.js';
 import type { Digest, RateLimits } from '../api/index.js';
 import type { BootstrapOptions, BootstrapPorts, Closing, NetworkIdentity } from '../lifecycle/index.js';
@@ -12,9 +12,7 @@ import type {
   AutomaticActions,
   LoginOptions,
   Logins,
-  MemberCounters,
   MemoryHolder,
-  Pacing,
   PeerNetwork,
 } from '../server/index.js';
 
@@ -54,13 +52,6 @@ export interface BackendHooks {
   readonly mayPack: () => boolean;
 }
 
-/** The simulator replaces these parts, to identify callers by name and to replay released links of the Raft Lab. */
-export interface StandIns {
-  readonly Logins?: typeof Logins;
-  readonly WatchableStore?: typeof WatchableStore;
-  readonly newPacing?: (clock: Clock, counters: MemberCounters) => Pacing;
-}
-
 export interface AssemblyPorts<B extends ReplaceableBackend, N extends PeerNetwork>
   extends Omit<BootstrapPorts, 'backend' | 'store' | 'openNetwork' | 'onLogOpened'> {
   /** The assembly adds what it opens. */
@@ -84,5 +75,6 @@ export interface AssemblyPorts<B extends ReplaceableBackend, N extends PeerNetwo
   readonly peerHttp?: HttpClient | undefined;
   /** For the conversion of an old database. Resolves with true if the peer runs a release that knows the current format. */
   readonly knowsFormat?: ((peer: ClusterMember) => Promise<boolean>) | undefined;
-  readonly standIns?: StandIns;
+  /** The simulator replaces this class, to identify callers by name. */
+  readonly Logins?: typeof Logins;
 }

@@ -10,7 +10,7 @@ import { isProtocolChange, LegacyTranscoder } from './migration/legacy-transcode
 import { usesLegacyProtocol } from './migration/protocol-probe.js';
 import { QUOIN_SNAPSHOTS } from './snapshot/quoin-snapshots.js';
 
-/** The protocol exactly as release 0.1 runs it. It cannot migrate; released links to the Raft Lab replay with it. */
+/** The protocol exactly as release 0.1 runs it. It cannot migrate; `npm run sim -- --legacy` simulates it. */
 export const FROZEN_LEGACY_PROTOCOL: LegacyProtocol = {
   isUsedAt: async () => true,
   encodeFounder: (member) => {

@@ -86,9 +86,6 @@ export const SNAPSHOT_SLICE_RECORDS = 256;
 export const SNAPSHOT_COMMIT_BYTES = 4 * 1024 * 1024;
 export const SNAPSHOT_COMMIT_RECORDS = 4096;
 
-/** The size up to release 0.4, with which released links of the Raft Lab replay. */
-export const OLD_SNAPSHOT_COMMIT_BYTES = 256 * 1024;
-
 /** The most staging transactions in progress. More would only hold memory while they wait for the same disk. */
 export const SNAPSHOT_COMMITS_MAX = 2;
 

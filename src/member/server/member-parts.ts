@@ -47,19 +47,8 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly applyPauseMs?: number | undefined;
   /** The interval of the leader's hash comparison, which runs only if there were changes. */
   readonly stateComparisonMs?: number | undefined;
-  /**
-   * Makes every acknowledgement wait for a log write, even for a commit index alone. This is correct but slower.
-   * Release 0.1 behaved this way, and its Raft Lab links must replay event by event.
-   */
-  readonly writesEachAcknowledgement?: boolean;
-  /** A follower takes every tick, and heartbeats wait for the end of the iteration. Links of the Raft Lab replay that. */
-  readonly savesNoWakeUps?: boolean;
-  /** The pauses after failed snapshots do not grow. Links of the Raft Lab replay that. */
-  readonly retriesSnapshotsSteadily?: boolean;
-  /** Leaves failures to the timeouts, as release 0.3 did. Links of the Raft Lab and simulated rollbacks need that. */
+  /** Leaves failures to the timeouts, as release 0.3 did. It simulates older peers, and plain Raft in the Lab. */
   readonly waitsForTimeouts?: boolean;
-  /** Leaves out what was added after release 0.4, so that older links of the Raft Lab replay. */
-  readonly behavesAsRelease04?: boolean;
 }
 
 /** Reports why a member has to stop. */

@@ -62,7 +62,7 @@ export class Member {
   readonly guard: StorageGuard;
   readonly maintenance: StateMaintenance;
   readonly handovers: Handovers;
-  readonly departures: Departures | undefined;
+  readonly departures: Departures;
   readonly #node: RaftNode;
   readonly #log: MemoryStorage;
   readonly #sink: LogSink;
@@ -140,8 +140,7 @@ export class Member {
     );
     if (options.waitsForTimeouts !== true)
       this.#failover = new Failover(options, { ...shared, writer, advance });
-    if (options.behavesAsRelease04 !== true)
-      this.departures = new Departures(this.clock, this.requestTimeoutMs);
+    this.departures = new Departures(this.clock, this.requestTimeoutMs);
     this.#ticker = this.#newTicker();
     this.#intake = this.#newIntake(parts);
     this.#updates = this.#newUpdateHandler(parts);
@@ -313,6 +312,11 @@ export class Member {
     return ready;
   }
 
+  /** For a simulation that has made the Raft node campaign. A quiet follower would notice only at its next tick. */
+  wake(): void {
+    if (this.#ticker.isStarted) this.#batcher.schedule();
+  }
+
   /**
    * Replicates a request. The waiter gets the response after the request is applied locally, or else an error.
    * `body[start, end)` is copied before the call returns.
@@ -451,7 +455,7 @@ export class Member {
   #tick(count: number, lateMs: number): void {
     for (let i = 0; i < count; i++) this.#node.step({ kind: 'tick' });
     const now = this.clock.now();
-    this.departures?.noteTick(now, lateMs);
+    this.departures.noteTick(now, lateMs);
     this.#proposals.expire(now, this.requestTimeoutMs, (since) => this.#leadership.timeoutReason(since));
     this.#reads.expire(now, this.requestTimeoutMs);
     this.#reads.reask(now - READ_RETRY_MS);

@@ -59,9 +59,8 @@ export class PeerIntake implements PeerReceiver {
   readonly #check: LeaderCheck;
   /** How long a forwarded proposal is kept for relaying, which is about as long as a leader change takes. */
   readonly #adoptedMs: number;
-  readonly #savesWakeUps: boolean;
 
-  constructor(options: Pick<MemberOptions, 'electionMs' | 'savesNoWakeUps'>, parts: PeerIntakeParts) {
+  constructor(options: Pick<MemberOptions, 'electionMs'>, parts: PeerIntakeParts) {
     this.leases = parts.leases;
     this.answers = new PeerResponder(parts);
     this.repairs = new RepairDonor({
@@ -76,7 +75,6 @@ export class PeerIntake implements PeerReceiver {
     this.#check = new LeaderCheck(parts);
     this.#entries = parts.history && new EntryComparison({ ...parts, receive: (held) => this.receive(held) });
     this.#adoptedMs = 2 * options.electionMs;
-    this.#savesWakeUps = options.savesNoWakeUps !== true;
   }
 
   describe(): MemberDescription {
@@ -99,13 +97,12 @@ export class PeerIntake implements PeerReceiver {
         return this.#receiveBound(message, message.boundTerm);
       const taken = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
       const result = node.step({ kind: 'receive', message: taken });
-      if (this.#savesWakeUps) this.#tellTicker(message);
+      this.#tellTicker(message);
       if (message.kind !== 'propose') return;
       if (result !== 'ok') this.#adopt(message, usesEtcdFormat);
       // A relayed proposal is encoded in the current entry format, which the next applied entry may change.
       else if (node.role !== 'leader') process();
     });
-    if (!this.#savesWakeUps) return schedule();
     // Heartbeats are all that an idle member handles, so they do without the deferred call.
     if (message.kind === 'heartbeat') flushIfIdle();
     else if (message.kind !== 'heartbeat-response' || node.hasUpdate()) schedule();

@@ -47,9 +47,8 @@ export class Proposals {
   #marks: AgeMark[] = [];
   /** True if the queue may hold a proposal that is restricted to one term. */
   #hasTerms = false;
-  /** True if it may hold a bound proposal of another member, or a repeated one. Both last until the queue is empty. */
+  /** True if it may hold a bound proposal of another member. It lasts until the queue is empty. */
   #hasHeld = false;
-  #hasRepeated = false;
   /** True if it may hold a proposal that is relayed, or can become stale. */
   #hasImpatient = false;
 
@@ -157,16 +156,13 @@ export class Proposals {
   /** Returns proposals that were lost for good to the front of the queue. */
   repeat(batch: readonly QueuedProposal[]): void {
     this.#counters.repeatedProposals += batch.length;
-    this.#hasRepeated = true;
     this.putBack(batch);
   }
 
   /** Returns the next batch in order, which may be empty. `leadingTerm` is 0 while this member does not lead. */
   takeBatch(leadingTerm = 0): QueuedProposal[] {
-    // `dropAbandoned` covers this, except in the Raft Lab's links of release 0.4.
-    if (this.#hasRepeated) this.#forgetQueued(0, Number.NEGATIVE_INFINITY);
     const batch = this.#takeAny();
-    if (this.queuedCount === 0) this.#hasHeld = this.#hasRepeated = this.#hasImpatient = false;
+    if (this.queuedCount === 0) this.#hasHeld = this.#hasImpatient = false;
     if (!this.#hasTerms) return batch;
     this.#hasTerms = this.queuedCount > 0;
     return batch.filter(({ term }) => term === undefined || term === leadingTerm);

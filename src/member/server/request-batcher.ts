@@ -17,7 +17,7 @@ export interface RequestBatcherParts {
   readonly node: RaftNode;
   readonly clock: Clock;
   readonly proposals: Proposals;
-  readonly departures: Departures | undefined;
+  readonly departures: Departures;
   readonly retries: ProposalRetries | undefined;
   readonly reads: ReadBarrier;
   readonly reconfiguration: Reconfiguration;
@@ -74,14 +74,12 @@ export class RequestBatcher {
     const route = retries?.route() ?? 'unbound';
     if (route === 'wait') return this.#relay();
     const now = clock.now();
-    if (departures?.isCaughtUp(now, this.#retry) === false) return;
+    if (!departures.isCaughtUp(now, this.#retry)) return;
     const isBound = route === 'bound';
     const batch = proposals.takeBatch(node.role === 'leader' ? node.term : 0);
-    if (departures !== undefined) {
-      proposals.dropAbandoned(batch, departures, now);
-      // No log write or response follows an empty batch, so nothing else would flush the rest.
-      if (batch.length === 0 && proposals.queuedCount > 0) this.schedule();
-    }
+    proposals.dropAbandoned(batch, departures, now);
+    // No log write or response follows an empty batch, so nothing else would flush the rest.
+    if (batch.length === 0 && proposals.queuedCount > 0) this.schedule();
     const entries = reconfiguration.judge(batch);
     // A rejected batch had no effect, so it waits here for a leader or for room.
     const result = node.step({ kind: 'propose', entries, isBound });

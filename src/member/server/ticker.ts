@@ -15,7 +15,7 @@ export interface TickerParts {
   /** Receives the periods in which a tick was overdue. */
   readonly stalls?: Periods;
   /** Learns how late a tick was that is left out, because input came first after a pause. */
-  readonly departures?: Pick<Departures, 'noteTick'> | undefined;
+  readonly departures: Pick<Departures, 'noteTick'>;
   /** True for a member without peers during a trickle of writes, when it need not seal its log. */
   isQuietAndAlone(): boolean;
   /** True for a follower that has no requests and no writes in progress. */
@@ -39,6 +39,10 @@ export class Ticker {
     this.#heartbeatMs = heartbeatMs;
     this.#restTicks = Math.max(1, Math.floor(Math.min(TICK_MS_MAX, electionMs / 2) / heartbeatMs));
     this.#parts = parts;
+  }
+
+  get isStarted(): boolean {
+    return this.#timer !== undefined;
   }
 
   start(): void {
@@ -65,7 +69,7 @@ export class Ticker {
   endRest(): void {
     if (this.#dueTicks === 1) return;
     const now = this.#parts.clock.now();
-    this.#parts.departures?.noteTick(now, now - this.#dueAt);
+    this.#parts.departures.noteTick(now, now - this.#dueAt);
     this.stop();
     this.#sleep(1);
   }

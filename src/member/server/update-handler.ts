@@ -130,7 +130,7 @@ export class UpdateHandler {
     }
     const isAcknowledging = append !== null && (append.responses.length > 0 || append.ack !== null);
     const mustWrite = update.mustSync || entries.length > 0 || snapshot !== null;
-    if (mustWrite || (isAcknowledging && this.#mustWriteFor(append))) {
+    if (mustWrite) {
       this.#parts.writer.write({ hardState, entries, snapshot, append });
       return;
     }
@@ -138,12 +138,6 @@ export class UpdateHandler {
     if (append === null) return;
     if (isAcknowledging && this.#parts.writer.busy) this.#parts.writer.follow(append);
     else this.#acknowledge(append);
-  }
-
-  #mustWriteFor({ responses }: AppendWork): boolean {
-    return (
-      this.#options.writesEachAcknowledgement === true && (responses.length > 0 || this.#parts.writer.busy)
-    );
   }
 
   #acknowledge(append: AppendWork): void {

@@ -1,3 +1,4 @@
+export { QUOIN_VERSION } from '../../rpc/wire/index.js';
 export { Operator } from './act/operator.js';
 export {
   EVENTS_KEPT_MAX,

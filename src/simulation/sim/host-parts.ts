@@ -11,7 +11,6 @@ import type { EventQueue } from './event-queue.js';
 import type { FaultCounts } from './fault-counts.js';
 import type { Responder } from './network/sim-http.js';
 import type { SimNetwork } from './network/sim-network.js';
-import type { OldBehaviour } from './old-behaviour.js';
 import type { SimulationOptions } from './options.js';
 import type { PortWrappers } from './port-wrappers.js';
 import type { SimProtocol } from './protocol.js';
@@ -43,7 +42,6 @@ export interface SharedParts {
   readonly sha1: Sha1;
   readonly protocol: SimProtocol;
   readonly wrappers: PortWrappers;
-  readonly oldBehaviour: OldBehaviour | undefined;
   /** The interval of the scrub. Default: a server's. */
   readonly scrubMs?: number | undefined;
   /** Default: yes. */

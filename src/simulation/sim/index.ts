@@ -9,7 +9,6 @@ export type { Death, FirstStart } from './host-parts.js';
 export type { MemberProcess } from './member-process.js';
 export { messageIn } from './network/parcel.js';
 export { type Flight, type FlightObserver, SimNetwork } from './network/sim-network.js';
-export { LINK_VERSION, type LinkVersion, oldBehaviourOf } from './old-behaviour.js';
 export type { MemberTuning } from './options.js';
 export type { PortWrappers } from './port-wrappers.js';
 export { legacyEntryFormat, type SimProtocol } from './protocol.js';

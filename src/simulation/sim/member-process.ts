@@ -22,12 +22,11 @@ import type { RaftChoices } from '../../member/lifecycle/index.js';
 import { type MemberObserver, MemorySpool, type PeerNetwork } from '../../member/server/index.js';
 import type { Sha1 } from '../../store/membership/index.js';
 import type { ReplaceableBackend, Store } from '../../store/mvcc/index.js';
-import { CRC32C, IndexImageFile, openDataDir, VerifiedBackend } from '../../store/storage/index.js';
+import { CRC32C, IndexImageFile, VerifiedBackend } from '../../store/storage/index.js';
 import type { Extras, FirstStart } from './host-parts.js';
 import { KnownCallers } from './known-callers.js';
-import type { OldBehaviour } from './old-behaviour.js';
 import type { MemberTuning } from './options.js';
-import type { OpeningPorts } from './program/program.js';
+import type { OpeningPorts } from './program/opening-ports.js';
 import { legacyProtocolOf, type SimProtocol } from './protocol.js';
 import { simProcessor } from './sim-processor.js';
 import { WrappedNode } from './wrapped-node.js';
@@ -75,7 +74,6 @@ export interface ProcessSettings extends FirstStart {
   /** Fails over as release 0.3 did. */
   readonly waitsForTimeouts?: boolean;
   readonly leaderPriority?: number | undefined;
-  readonly oldBehaviour?: OldBehaviour | undefined;
 }
 
 export type Overrides = Pick<ProcessSettings, 'waitsForTimeouts' | 'leaderPriority'> &
@@ -89,14 +87,12 @@ export interface MemberProcess extends AssembledMember<ReplaceableBackend, PeerN
 }
 
 function settingsOf(settings: ProcessSettings, protocol: SimProtocol): MemberSettings {
-  const { name, tuning, extras, oldBehaviour: old } = settings;
+  const { name, tuning, extras } = settings;
   return {
     ...tuning,
     ...extras.settings,
     waitsForTimeouts: settings.waitsForTimeouts === true,
     leaderPriority: settings.leaderPriority,
-    ...old,
-    ...(old?.leavesUnmarked && { segments: { ...tuning.segments, leavesUnmarked: true } }),
     name,
     clientUrls: [`http://${name}:2379`],
     maxRequestBytes: MAX_REQUEST_BYTES,
@@ -105,7 +101,7 @@ function settingsOf(settings: ProcessSettings, protocol: SimProtocol): MemberSet
     walDir: `${DATA_DIR}/member/wal`,
     backendPath: BACKEND_PATH,
     hashSeed: settings.hashSeed,
-    scrub: old?.isUnsupervised ? undefined : { intervalMs: settings.scrubMs },
+    scrub: { intervalMs: settings.scrubMs },
     initialCluster: settings.initialCluster,
     initialClusterState: settings.initialClusterState,
     initialClusterToken: settings.token ?? DEFAULT_TOKEN,
@@ -131,10 +127,8 @@ function backendOf(
 
 /** Opens what the machine's disk holds. The member takes part once it is started. */
 export async function openProcess(settings: ProcessSettings, ports: ProcessPorts): Promise<MemberProcess> {
-  const { tuning, extras, oldBehaviour: old } = settings;
-  const { disk, clock, sink, protocol } = ports;
-  // Otherwise the supervisor has opened it.
-  if (old?.isUnsupervised) await openDataDir(disk, DATA_DIR, { log: sink });
+  const { tuning, extras } = settings;
+  const { disk, clock, protocol } = ports;
   const { snapshotCount, snapshotCatchupEntries, ringBytes, sliceKeys } = tuning;
   const retention = { snapshotCount, snapshotCatchupEntries };
   const limits: MemberLimits = {
@@ -153,7 +147,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     checksum: CRC32C,
     processor: ports.processor ?? simProcessor(clock),
     logins: { hasher: PLAIN_TEXT, signer: undefined, simpleTokenTtlMs: TOKEN_TTL_MS },
-    standIns: { Logins: KnownCallers, ...old?.standIns },
+    Logins: KnownCallers,
     legacyProtocol: legacyProtocolOf(protocol),
     openBackend: async (hooks) => backendOf(settings, ports, hooks),
     openSpool: async () => new MemorySpool(),

@@ -20,10 +20,9 @@ import type { Death, Extras, FirstStart, HostSettings, SharedParts } from './hos
 import { type MemberProcess, type Overrides, openProcess } from './member-process.js';
 import { MemoryCopies, type Volume } from './memory-copies.js';
 import { SimPeerNetwork } from './network/peer-network.js';
-import type { OpeningPorts, Program } from './program/program.js';
+import type { OpeningPorts } from './program/opening-ports.js';
 import type { DamageCheck, ProgramHost } from './program/program-host.js';
 import { isExpectedFailure, SupervisedProgram } from './program/supervised-program.js';
-import { UnsupervisedProgram } from './program/unsupervised-program.js';
 import { SimCall, type SimCallListener } from './sim-call.js';
 import { SimClock } from './sim-clock.js';
 import { SimEtcdNetwork } from './web/sim-etcd-network.js';
@@ -92,7 +91,7 @@ export class SimHost implements ProgramHost {
   readonly copies: MemoryCopies;
   readonly parts: HostParts;
   readonly random: Random;
-  #program: Program | undefined;
+  #program: SupervisedProgram | undefined;
   readonly #calls = new Set<SimCall>();
   #process: MemberProcess | undefined;
   /** The settings with which a process started on these disks. */
@@ -243,13 +242,12 @@ export class SimHost implements ProgramHost {
     this.startError = undefined;
     this.#lives++;
     this.#life++;
-    const Running = this.parts.oldBehaviour?.isUnsupervised ? UnsupervisedProgram : SupervisedProgram;
-    this.#program = new Running(this, firstStart);
+    this.#program = new SupervisedProgram(this, firstStart);
     this.#program.start();
   }
 
   async openMember(flags: FirstStart, ports: OpeningPorts): Promise<MemberProcess | undefined> {
-    const { options, prng, wrappers, sha1, checks, observer, protocol, oldBehaviour } = this.parts;
+    const { options, prng, wrappers, sha1, checks, observer, protocol } = this.parts;
     const life = this.#life;
     const trace = observer?.trace === undefined ? null : (event: TraceEvent) => observer.trace!(this, event);
     const later = (fn: () => void): void => this.later(0, 'wrapper', fn);
@@ -258,7 +256,6 @@ export class SimHost implements ProgramHost {
       ...flags,
       name,
       tuning: options.member,
-      oldBehaviour,
       ...this.overrides,
       hashSeed: prng.uint32(),
       scrubMs: this.parts.scrubMs ?? SCRUB_MS,
@@ -297,8 +294,7 @@ export class SimHost implements ProgramHost {
 
   serve(): void {
     if (this.state !== 'joining') return;
-    // The calls of released links stay open until the process exits.
-    this.#process!.serve(this.parts.oldBehaviour ? undefined : (endOpenCalls) => endOpenCalls());
+    this.#process!.serve((endOpenCalls) => endOpenCalls());
     this.state = 'up';
     this.onUp?.();
   }
@@ -308,7 +304,7 @@ export class SimHost implements ProgramHost {
     this.#leaveNetwork(true);
     this.fatal = undefined;
     // As when a connection closes, a snapshot that is being sent must release its view of the backend.
-    const cancels = this.parts.oldBehaviour ? [] : [...this.#calls].filter((call) => !call.finished);
+    const cancels = [...this.#calls].filter((call) => !call.finished);
     this.#cutCalls();
     for (const call of cancels) call.onCancel?.();
   }
@@ -354,7 +350,7 @@ export class SimHost implements ProgramHost {
       random: this.random,
       log: this.sink,
       electionMs: options.member.electionMs,
-      hasForwardingPool: !this.parts.oldBehaviour?.behavesAsRelease04 && !this.overrides.waitsForTimeouts,
+      hasForwardingPool: !this.overrides.waitsForTimeouts,
       eavesdrop,
       others,
     });

@@ -6,7 +6,6 @@ import type { EventHash } from './event-hash.js';
 import type { EventQueue } from './event-queue.js';
 import type { FaultCounts } from './fault-counts.js';
 import type { SimNetwork } from './network/sim-network.js';
-import type { LinkVersion } from './old-behaviour.js';
 import type { PortWrappers } from './port-wrappers.js';
 import type { SimProtocol } from './protocol.js';
 import type { HostObserver, SimHost } from './sim-host.js';
@@ -24,7 +23,7 @@ export interface SimulationInput {
   readonly wrappers?: PortWrappers;
   /** Clients that hold leases, beside the others; default: none. */
   readonly leaseClients?: number;
-  /** Adds clients that give up and retry locks, elections and writes. Default: in every fourth seed, except for released links. */
+  /** Adds clients that give up and retry locks, elections and writes. Default: in every fourth seed. */
   readonly impatient?: boolean | undefined;
   /** Users whose rights come and go, beside the others; default: none, and no auth. */
   readonly guests?: number;
@@ -37,14 +36,12 @@ export interface SimulationInput {
   readonly autopilot?: boolean;
   /** Operators make mistakes. This is a run of its own kind, which uses only `seed`, `sha1` and `settle`. */
   readonly mistakes?: boolean;
-  /** Gives the members little memory, and draws their maintenance. Default: in two seeds of five, except for released links. */
+  /** Gives the members little memory, and draws their maintenance. Default: in two seeds of five. */
   readonly limits?: boolean | undefined;
-  /** Gives the members leader priorities. Default: in one seed of three, except for released links. */
+  /** Gives the members leader priorities. Default: in one seed of three. */
   readonly priorities?: boolean | undefined;
   /** Runs few clients with small values, so that more seeds fit into the same time. */
   readonly light?: boolean;
-  /** The version of the Raft Lab link that is replayed. Default: the current one. */
-  readonly linkVersion?: LinkVersion;
   readonly observer?: SimulationObserver;
 }
 

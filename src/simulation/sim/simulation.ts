@@ -27,7 +27,6 @@ import { ClusterNemesis } from './nemesis/cluster-nemesis.js';
 import { FailoverNemesis } from './nemesis/failover-nemesis.js';
 import { HostNemesis } from './nemesis/host-nemesis.js';
 import { SimNetwork } from './network/sim-network.js';
-import { LINK_VERSION, oldBehaviourOf } from './old-behaviour.js';
 import { drawOptions, lightened, SCRUB_MS, type SimulationOptions, withSlices } from './options.js';
 import type { SimProtocol } from './protocol.js';
 import { settle } from './settle.js';
@@ -116,9 +115,8 @@ export class Simulation {
     const network = new SimNetwork({ queue, prng, counts, options: this.#options.network, fail });
     // A migration uses both protocols, so there the simulated network passes whole messages of either form.
     this.#web = this.#protocol === 'etcd' ? new SimWeb(network) : undefined;
-    const { seed, limits, linkVersion = LINK_VERSION } = input;
-    const maintained =
-      linkVersion < 4 || limits === false ? undefined : drawMaintenance(seed, limits === true);
+    const { seed, limits, priorities } = input;
+    const maintained = limits === false ? undefined : drawMaintenance(seed, limits === true);
     this.#changes = maintained && this.#newChanges(maintained);
     this.#hosts = this.#makeHosts(network);
     input.observer?.begins({
@@ -134,8 +132,7 @@ export class Simulation {
     const { members, membershipMs: changeMs } = this.#options;
     this.#nemeses = this.#hosts.map((host) => new HostNemesis(nemesis, host, members));
     this.#clusterNemesis = new ClusterNemesis(nemesis, network, this.#hosts);
-    const web = linkVersion >= 3 ? this.#web : undefined;
-    const priorities = linkVersion >= 4 && input.priorities;
+    const web = this.#web;
     this.#failoverNemesis =
       web && new FailoverNemesis({ seed, queue, counts, web, hosts: this.#hosts, fail, priorities });
     this.#generator = new RequestGenerator(prng, this.#options.workload);
@@ -215,7 +212,6 @@ export class Simulation {
       protocol: this.#protocol,
       wrappers: this.#input.wrappers ?? {},
       scrubMs: this.#input.autopilot ? SCRUB_MS : undefined,
-      oldBehaviour: oldBehaviourOf('sim', this.#input.linkVersion ?? LINK_VERSION),
       observer: this.#input.observer,
       fail: this.fail,
     };
@@ -300,8 +296,8 @@ export class Simulation {
   }
 
   #addImpatientClients(): void {
-    const { seed, impatient, linkVersion = LINK_VERSION } = this.#input;
-    if (!(impatient ?? (linkVersion >= 4 && seed % 4 === 0))) return;
+    const { seed, impatient } = this.#input;
+    if (!(impatient ?? seed % 4 === 0)) return;
     for (let left = this.#prng.between(2, 4); left > 0; left--) {
       const firstLease = BigInt((this.#leaseClients.length + 1) * LEASES_PER_CLIENT_MAX);
       this.#leaseClients.push(

@@ -61,4 +61,3 @@ export type {
   WatchSpec,
 } from './watch/index.js';
 export { bytesOfWatcher, EVENT_DELETE, EVENT_PUT, WatchableStore } from './watch/index.js';
-export { WatcherState } from './watch/watcher.js';

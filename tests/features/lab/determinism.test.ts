@@ -23,7 +23,7 @@ after(() => browser?.stop());
 async function share(seed: number): Promise<string> {
   const run = await LabRun.create(randomScript(seed));
   await run.runUntil({ ms: SHARED_MS });
-  return encodeScript(run.script(), { event: run.eventCount, hash: run.hash });
+  return encodeScript(run.script(), { event: run.eventCount, hash: run.hash, timeMs: run.view().timeMs });
 }
 
 /** In the page, from the link alone: the bundle's own decoder and engine. */
@@ -33,7 +33,7 @@ function replayInPage(lab: LabPage, link: string): Promise<unknown> {
     const link = decodeFragment(${JSON.stringify(link)});
     const run = await LabRun.create(link.script);
     await run.runUntil({ event: link.end.event });
-    return { event: run.eventCount, hash: run.hash };
+    return { event: run.eventCount, hash: run.hash, timeMs: run.view().timeMs };
   })()`);
 }
 

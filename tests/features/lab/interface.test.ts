@@ -5,6 +5,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { encodeSimLink } from '../../../src/simulation/lab/index.js';
 import { REPOSITORY_ROOT } from '../../support/harness/index.js';
 import { LabBrowser, type LabPage, labObstacle } from './page.js';
 
@@ -39,8 +40,8 @@ async function makeTrouble(lab: LabPage): Promise<void> {
 
 test('the bundle is small', { skip }, () => {
   const folder = join(REPOSITORY_ROOT, 'dist', 'lab');
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) =>
-    entry.isFile(),
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter(
+    (entry) => entry.isFile() && !entry.parentPath.endsWith('release-0.5'),
   );
   const sizes = files.map((file) => gzipSync(readFileSync(join(file.parentPath, file.name))).length);
   const bytes = sizes.reduce((sum, size) => sum + size, 0);
@@ -206,7 +207,7 @@ test('acting in the past forks, and the old branch stays', { skip }, async () =>
 });
 
 test('a new cluster follows a replayed simulation', { skip }, async () => {
-  const lab = await browser.open({ hash: '#sim=7,0.02,test' });
+  const lab = await browser.open({ hash: `#${encodeSimLink(7, 0.02, 'test')}` });
   await lab.page.waitForFunction('!__lab.session.run().canAct');
   await lab.click('open-new');
   await lab.page.getByTestId('new-cluster').locator('button[type="submit"]').click();

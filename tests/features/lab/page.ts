@@ -44,6 +44,8 @@ export function labObstacle(): string | undefined {
 }
 
 export interface LabOptions {
+  /** The page's address on another server, without the last slash. */
+  readonly base?: string;
   readonly language?: Language;
   /** The end of the page's address, with its `#` or `?`. */
   readonly hash?: string;
@@ -96,12 +98,13 @@ export class LabBrowser {
       colorScheme: options.theme ?? 'light',
       acceptDownloads: true,
     });
+    const { base = this.origin } = options;
     const page = await context.newPage();
     page.on('request', (request) => {
-      if (!request.url().startsWith(this.origin)) this.foreign.push(request.url());
+      if (!request.url().startsWith(base)) this.foreign.push(request.url());
     });
     page.on('pageerror', (error) => this.errors.push(String(error)));
-    await page.goto(`${this.origin}/${options.hash ?? ''}`);
+    await page.goto(`${base}/${options.hash ?? ''}`);
     await page.getByTestId('stage').waitFor();
     return new LabPage(page, context);
   }

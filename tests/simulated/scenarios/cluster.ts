@@ -76,7 +76,6 @@ export class Cluster {
         protocol: 'etcd',
         scrubMs: tuning.scrubMs ?? TUNING.scrubMs,
         wrappers: {},
-        oldBehaviour: undefined,
       },
       hostAt: (address) => this.machines[address],
       options: { member: { ...TUNING, ...tuning }, writeMsMax: 2 },

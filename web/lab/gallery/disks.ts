@@ -7,7 +7,7 @@ const each = (atMs: number, cue: (member: number) => Cue[1]): Cue[] =>
   [1, 2, 3].map((member) => [atMs, cue(member)]);
 
 /** The power goes while a write is on its way to the disks. */
-const POWER_CUT = script(14, 3, {}, [
+const POWER_CUT = script(7, 3, {}, [
   FIRST_CAMPAIGN,
   [1200, { kind: 'put', via: 1, key: 'x', value: 'kept' }],
   ...each(1800, (member) => ({ kind: 'slow-disk', member, writeMs: 400 })),

@@ -19,7 +19,7 @@ import {
 
 export const SPLIT_VOTE: Scenario = {
   id: 'splitVote',
-  script: script(22, 4, { ...PLAIN, messageMs: 20, messageJitterMs: 40 }, [
+  script: script(13, 4, { ...PLAIN, messageMs: 20, messageJitterMs: 40 }, [
     FIRST_CAMPAIGN,
     [800, { kind: 'campaign', member: 2 }],
   ]),
@@ -71,7 +71,7 @@ export const PRE_VOTE: Scenario = {
 
 export const DISRUPTIVE: Scenario = {
   id: 'disruptive',
-  script: awayAndBack(3, PLAIN),
+  script: awayAndBack(1, PLAIN),
   startMs: STARTED_MS,
   endMs: 7100,
   speed: 1,

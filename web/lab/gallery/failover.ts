@@ -6,11 +6,11 @@ import { leads, missing, operation, wasIn } from './staging.js';
 
 const CRASH_MS = 2010;
 
-/** The leader is killed while a write is on its way to it. The older protocol of the other scenarios has no failover. */
+/** The leader is killed while a write is on its way to it. */
 export const FAILOVER: Scenario = {
   id: 'failover',
   script: {
-    ...labScript(1, 3, { linkVersion: 3 }),
+    ...labScript(1, 3),
     actions: [
       { atMs: 800, action: { kind: 'campaign', member: 1 } },
       { atMs: CRASH_MS - 10, action: { kind: 'put', via: 2, key: 'x', value: '1' } },

@@ -65,7 +65,8 @@ const PICTURE_MS = DIRECTED_MS + 4400;
 
 export const FIGURE_7: Scenario = {
   id: 'figure7',
-  script: directed(8, 7, SIX_LOGS),
+  // Failover would propose the overwritten writes again, which the figure does not show.
+  script: directed(8, 7, SIX_LOGS, { failover: false }),
   startMs: DIRECTED_MS + 400,
   endMs: DIRECTED_MS + 5900,
   pausesMs: [PICTURE_MS],

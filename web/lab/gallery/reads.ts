@@ -89,7 +89,7 @@ export const LEASE_CLOCK: Scenario = {
     [1200, { kind: 'put', via: 1, key: 'x', value: 'old' }],
     [1500, { kind: 'clock-rate', member: 1, rate: 0.1 }],
     [1600, { kind: 'partition', groups: [[1], [2, 3]] }],
-    [5000, { kind: 'put', via: 2, key: 'x', value: 'new' }],
+    [5000, { kind: 'put', via: 3, key: 'x', value: 'new' }],
     [5600, { kind: 'read', via: 1, key: 'x', serializable: false }],
   ]),
   startMs: 1400,

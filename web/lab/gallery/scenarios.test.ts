@@ -26,7 +26,9 @@ async function play(script: LabScript, endMs: number): Promise<LabRun> {
 
 /** The same from the link that is shared at its end. */
 async function replay(run: LabRun): Promise<LabRun> {
-  const link = decodeFragment(encodeScript(run.script(), { event: run.eventCount, hash: run.hash }));
+  const link = decodeFragment(
+    encodeScript(run.script(), { event: run.eventCount, hash: run.hash, timeMs: run.view().timeMs }),
+  );
   assert.ok(link.kind === 'script' && link.end !== undefined);
   const again = await LabRun.create(link.script);
   await again.runUntil({ event: link.end.event });

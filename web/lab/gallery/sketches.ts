@@ -3,10 +3,10 @@ import type { Sketch } from './sketch.js';
 
 export const SKETCHES: Readonly<Record<string, Sketch & { readonly atMs: number }>> = {
   splitVote: {
-    atMs: 900,
+    atMs: 840,
     members: ['1 candidate 2 1', '2 candidate 2 1', '3 follower 2 1', '4 follower 1 1'],
     cuts: '',
-    messages: '12 14 24',
+    messages: '12 14 21 24',
     client: '',
   },
   preVote: {
@@ -94,13 +94,13 @@ export const SKETCHES: Readonly<Record<string, Sketch & { readonly atMs: number 
   },
   leaseClock: {
     atMs: 5700,
-    members: ['1 leader 2 2 2', '2 leader 3 2 2 3 3', '3 follower 3 2 2 3 3'],
+    members: ['1 leader 2 2 2', '2 follower 3 2 2 3 3', '3 leader 3 2 2 3 3'],
     cuts: '12 13 21 31',
     messages: '',
     client: '1 stale',
   },
   learner: {
-    atMs: 2400,
+    atMs: 3000,
     members: [
       '1 leader 2 2 2 2 2 2',
       '2 follower 2 2 2 2 2 2',

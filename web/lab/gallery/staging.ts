@@ -19,7 +19,6 @@ export const FIRST_CAMPAIGN: Cue = [800, { kind: 'campaign', member: 1 }];
 /** By then all members have published themselves and serve clients. */
 export const STARTED_MS = 1000;
 
-/** Released `#gallery=` links open these runs event by event, so they keep the protocol they were recorded with. */
 export function script(
   seed: number,
   size: number,
@@ -27,7 +26,7 @@ export function script(
   cues: readonly Cue[],
 ): LabScript {
   return {
-    ...labScript(seed, size, { ...options, linkVersion: 1 }),
+    ...labScript(seed, size, options),
     actions: cues.map(([atMs, action]) => ({ atMs, action })),
   };
 }

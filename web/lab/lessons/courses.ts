@@ -7,9 +7,6 @@ import { PARTITION } from './partition.js';
 import { LINEARIZABLE, SERIALIZABLE } from './reads.js';
 import { WRITE } from './write.js';
 
-/** Released `#lesson=` links open these runs event by event, so they keep the behaviour that they were recorded with. */
-const AS_RELEASED = { linkVersion: 1 } as const;
-
 /**
  * Raft as the paper has it: without pre-vote each campaign is one round, and without check-quorum a leader that is cut off
  * goes on believing in itself, which step 6 is about.
@@ -22,14 +19,13 @@ const STEPS: Course = {
     messageMs: 40,
     messageJitterMs: 20,
     diskMs: 15,
-    ...AS_RELEASED,
   }),
   lessons: [ELECTION, WRITE, CRASH, REMAIN, RETURN, PARTITION],
 };
 
 const READS: Course = {
   id: 'reads',
-  script: labScript(11, 3, { messageMs: 40, messageJitterMs: 20, diskMs: 15, ...AS_RELEASED }),
+  script: labScript(11, 3, { messageMs: 40, messageJitterMs: 20, diskMs: 15 }),
   lessons: [SERIALIZABLE, LINEARIZABLE],
 };
 

@@ -200,8 +200,8 @@ export class Session {
   }
 
   /**
-   * A seed of the simulator, up to where a rule was broken, or to its end. It may take long, so the page is let draw
-   * now and then.
+   * Runs a seed of the simulator to its end, and shows the first violation if there is one. It may take long, so it
+   * yields to the page now and then.
    */
   loadSimulation(options: SimRunOptions): Promise<void> {
     this.pause();
@@ -209,14 +209,16 @@ export class Session {
       this.#setBusy(true);
       const run = SimRun.create(options);
       let end = 'paused';
-      while (end === 'paused' && run.view().violations.length === 0) {
+      while (end === 'paused') {
         const sliceEnd = performance.now() + SLICE_MS;
         end = await run.runUntil({
-          pauseWhen: (view) => view.violations.length > 0 || performance.now() > sliceEnd,
+          pauseWhen: () => performance.now() > sliceEnd,
         });
         this.#begin(run, { seed: options.seed, mutants: [] }, run.view().timeMs);
         await new Promise((drawn) => setTimeout(drawn));
       }
+      const [violation] = run.view().violations;
+      if (violation !== undefined) this.seek(violation.event);
     });
   }
 

@@ -36,10 +36,18 @@ export function keepAddress(story: Story): void {
 }
 
 export function runFragment(session: Session, fromEvent: number, title: string): string {
-  const { event, hash } = session.view();
+  const { event, hash, timeMs } = session.view();
   // A simulation is a link already, and no script.
   if (!session.run().canAct) return location.hash.slice(1);
-  return encodeScript(session.script(), { event, hash, fromEvent: Math.min(fromEvent, event), title });
+  const from = session.run().viewAt(Math.max(session.run().firstEvent, Math.min(fromEvent, event)));
+  return encodeScript(session.script(), {
+    event,
+    hash,
+    timeMs,
+    fromEvent: from.event,
+    fromMs: from.timeMs,
+    title,
+  });
 }
 
 export function linkTo(fragment: string): string {

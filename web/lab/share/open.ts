@@ -5,11 +5,10 @@ import { t } from '../i18n/index.js';
 import { LESSON_IDS } from '../lessons/courses.js';
 import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';
+import { loadShared, noticeOf } from './replay.js';
 
 /** `#gallery=` and `#lesson=` with a name; a scenario with its rule broken has `!` behind the name. */
 const NAMED = /^(gallery|lesson)=([A-Za-z0-9]+)(!?)$/;
-/** A link that does not say from where it is played shows so much of its end, simulated. */
-const SHOWN_MS = 2000;
 
 /** Returns false without anything to open; an error is shown on the page, and the run stays as it is. */
 export async function openFragment(session: Session, hash: string): Promise<boolean> {
@@ -32,19 +31,17 @@ async function openRun(session: Session, link: LabLink): Promise<void> {
   story.leave();
   if (link.kind === 'sim') {
     story.openLab();
-    return session.loadSimulation(link);
-  }
-  const { script, end } = link;
-  await session.load(script, end === undefined ? {} : { untilEvent: end.event });
-  if (end === undefined) {
+    await session.loadSimulation(link);
+    story.setNotice(noticeOf(link, session.run().hash));
+  } else if (link.end === undefined) {
+    await session.load(link.script);
     story.openLab();
-    return session.play();
-  }
-  const { event, hash, timeMs } = session.view();
-  const fromEvent = end.fromEvent ?? session.run().eventAt(Math.max(0, timeMs - SHOWN_MS));
-  story.playShared({ title: end.title ?? '', fromEvent, end });
-  if (event !== end.event || hash !== end.hash) {
-    story.setNotice(t('share.differs', { event, hash, expected: end.hash }));
+    session.play();
+    story.setNotice(noticeOf(link));
+  } else {
+    const shared = await loadShared(session, link.script, link.end);
+    story.playShared(shared);
+    story.setNotice(noticeOf(link, shared.end.hash));
   }
 }
 

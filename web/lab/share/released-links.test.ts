@@ -1,35 +1,34 @@
-/**
- * Links that are out in the world open the runs they were made of: `released-links.txt` holds one for the beginning of
- * each guided step, for each scenario and for some runs of random actions. A change of what consensus sends or decides
- * changes runs, and needs new links here and a word in the notes of the release.
- */
+/** Released links keep working: runs replay in the frozen build of release 0.5, and names open today's lessons and scenarios. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeFragment, LabRun, SimRun } from '../../../src/simulation/lab/index.js';
+import { pathToFileURL } from 'node:url';
+import * as current from '../../../src/simulation/lab/index.js';
+import { fragmentOf, payloadOf, RELEASED_LINKS } from '../../../tests/support/fixtures/lab-links.js';
 import { test } from '../../../tests/support/fixtures/unhooked-test.js';
 import { REPOSITORY_ROOT } from '../../../tests/support/harness/index.js';
 import { SCENARIOS } from '../gallery/scenarios.js';
-import { LESSON_IDS, placeOf } from '../lessons/courses.js';
-import { rehearse } from '../lessons/rehearse.js';
+import { LESSON_IDS } from '../lessons/courses.js';
+import { isOldLink } from './old-link.js';
 
-const LINKS = new Map(
-  readFileSync(join(REPOSITORY_ROOT, 'web/lab/share/released-links.txt'), 'utf8')
-    .trimEnd()
-    .split('\n')
-    .map((line) => line.split(' ') as [string, string]),
-);
+const NAMES = [
+  ...LESSON_IDS.map((id) => `lesson=${id}`),
+  ...SCENARIOS.flatMap(({ id, broken }) =>
+    broken ? [`gallery=${id}`, `gallery=${id}!`] : [`gallery=${id}`],
+  ),
+];
 
-function linkOf(name: string) {
-  const link = decodeFragment(LINKS.get(name) ?? '');
-  assert.ok(link.kind === 'script' && link.end !== undefined, name);
-  return { script: link.script, end: link.end };
-}
+/** The calls below are the same in both engines. */
+const frozenEngine = (): Promise<typeof current> =>
+  import(pathToFileURL(join(REPOSITORY_ROOT, 'web/lab/release-0.5/engine.js')).href);
 
 test('every released link replays to the event and the fingerprint it names', async () => {
-  assert.ok(LINKS.size >= 76);
-  for (const name of LINKS.keys()) {
-    const { script, end } = linkOf(name);
+  const { decodeFragment, LabRun } = await frozenEngine();
+  assert.ok(RELEASED_LINKS.size >= 76);
+  for (const [name, fragment] of RELEASED_LINKS) {
+    const link = decodeFragment(fragment);
+    assert.ok(isOldLink(`#${fragment}`) && link.kind === 'script' && link.end !== undefined, name);
+    const { script, end } = link;
     const run = await LabRun.create(script);
     await run.runUntil({ event: end.event });
     assert.deepEqual({ event: run.eventCount, hash: run.hash }, end, name);
@@ -37,19 +36,19 @@ test('every released link replays to the event and the fingerprint it names', as
 });
 
 test('the links of "How it works" name steps and scenarios that exist', () => {
-  const known = [...LESSON_IDS.map((id) => `lesson=${id}`), ...SCENARIOS.map(({ id }) => `gallery=${id}`)];
   for (const page of ['how-it-works.md', 'how-it-works.zh-CN.md']) {
     const text = readFileSync(join(REPOSITORY_ROOT, 'docs/concepts', page), 'utf8');
     const named = Array.from(text.matchAll(/\/lab\/#([^)]+)/g), ([, fragment]) => fragment!);
     assert.ok(named.length > 0, page);
     assert.deepEqual(
-      named.filter((fragment) => !known.includes(fragment)),
+      named.filter((fragment) => !NAMES.includes(fragment)),
       [],
     );
   }
 });
 
 test('#sim= replays a seed as the release that printed the link ran it', async () => {
+  const { decodeFragment, SimRun } = await frozenEngine();
   for (const [fragment, hash] of [
     ['sim=1,0.1,f4694fac,0,0,etcd', 'dcf90a8604e263be'],
     ['sim=7,0.1,f4694fac,0,0,etcd', '29f922c8cd4941c0'],
@@ -70,25 +69,34 @@ test('#sim= replays a seed as the release that printed the link ran it', async (
     ['sim=10,0.1,ebe3b324,2,0,legacy,4', '4b770016ef231940'],
   ] as const) {
     const link = decodeFragment(fragment);
-    assert.ok(link.kind === 'sim');
+    assert.ok(isOldLink(`#${fragment}`) && link.kind === 'sim');
     const run = SimRun.create(link);
     await run.runUntil({});
     assert.equal(run.hash, hash, fragment);
   }
 });
 
-test('#lesson= opens the run that it opened when it was released', async () => {
-  for (const id of LESSON_IDS) {
-    const { course, index } = placeOf(id)!;
-    const { bookmark } = await rehearse(course, index);
-    const { script, end } = linkOf(`lesson=${id}`);
-    assert.deepEqual(bookmark, { script, event: end.event }, id);
-  }
+test('every released name of a lesson or scenario still exists', () => {
+  const released = [...RELEASED_LINKS.keys()].filter((name) => /^(lesson|gallery)=/.test(name));
+  assert.deepEqual(
+    released.filter((name) => !NAMES.includes(name)),
+    [],
+  );
 });
 
-test('#gallery= opens the run that it opened when it was released, with its rule and without', () => {
-  for (const { id, script, broken } of SCENARIOS) {
-    assert.deepEqual(linkOf(`gallery=${id}`).script, script, id);
-    if (broken !== undefined) assert.deepEqual(linkOf(`gallery=${id}!`).script, broken.script, id);
+test('names and new links do not open the frozen build', () => {
+  const made = [current.encodeScript(current.labScript(1, 3)), current.encodeSimLink(1, 1, 'abc')];
+  for (const fragment of ['', 'lab=10.', ...NAMES, ...made]) assert.ok(!isOldLink(`#${fragment}`), fragment);
+});
+
+test('version 5 keeps the default options and the numbers of the actions that were released', async () => {
+  const frozen = await frozenEngine();
+  for (const [name, fragment] of RELEASED_LINKS) {
+    const old = frozen.decodeFragment(fragment);
+    const link = current.decodeFragment(fragmentOf({ ...payloadOf(fragment), r: '0.6.0', e: undefined }));
+    assert.ok(old.kind === 'script' && link.kind === 'script');
+    assert.deepEqual(link.script.actions, old.script.actions, name);
+    const [options, released] = [link.script.options, old.script.options];
+    assert.deepEqual({ ...released, ...options }, { ...options, ...released }, name);
   }
 });

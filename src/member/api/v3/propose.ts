@@ -57,7 +57,7 @@ export function propose(
 ): void {
   const { machine } = context;
   const write = { call, kind, buf, start, end, terms };
-  context.member.departures?.noteRequest(call, end - start);
+  context.member.departures.noteRequest(call, end - start);
   if (machine.auth.enabled) return proposeAsCaller(context, write);
   const refusal = contestedProposal(machine, kind, undefined, buf, start, end);
   if (refusal === undefined) proposeInTurn(context, write, undefined);
@@ -130,7 +130,7 @@ function waitForTurn(
   writes.wait(call, share, end - start, () => {
     const waiter = writes.pass(call, share, cost);
     // Unlike a timeout, this error tells the client that the write is safe to repeat.
-    if (member.hasLeader && member.departures?.refusalOf(call, member.clock.now()) === Reason.TIMEOUT)
+    if (member.hasLeader && member.departures.refusalOf(call, member.clock.now()) === Reason.TIMEOUT)
       waiter.finish(Reason.TOO_MANY_REQUESTS.code, Reason.TOO_MANY_REQUESTS.message);
     else member.propose(kind, buf, start, end, waiter, caller);
   });

@@ -62,7 +62,7 @@ export interface BootstrapOptions extends Omit<MemberOptions, 'clusterId' | 'mem
   /** Overrides the server's Raft settings, for simulators. */
   readonly raft?: RaftChoices;
   /** Sizes of the log's segments; for simulators. */
-  readonly segments?: Pick<WalOptions, 'segmentBytesFirst' | 'segmentBytesMax' | 'leavesUnmarked'>;
+  readonly segments?: Pick<WalOptions, 'segmentBytesFirst' | 'segmentBytesMax'>;
   /** The protocol of a new cluster, etcd's by default. A joiner learns the protocol from its peers. */
   readonly peerProtocol?: ProtocolName;
   /** The etcd version that the cluster may upgrade to, such as `3.6`. The default is its current version. */

@@ -57,8 +57,8 @@ export interface FirstStartPorts {
   /** Undefined if there is no member to ask. */
   readonly http?: HttpClient | undefined;
   /**
-   * Without it the peers are asked once and their silence is accepted. That is safe only where no disk is lost, as in
-   * the simulated runs behind released Raft Lab links, which must replay event by event.
+   * Without it the peers are asked once and their silence is accepted. That is safe only where no disk is lost, as when
+   * a restore founds a new cluster.
    */
   readonly waiting?: Waiting | undefined;
   /** Undefined if URLs are compared as text only. */

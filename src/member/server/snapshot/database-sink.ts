@@ -71,7 +71,6 @@ export class DatabaseSink implements SnapshotSink {
   async write(chunk: Uint8Array): Promise<void> {
     await this.#staging.attempt(async () => {
       this.#bytes += chunk.length;
-      if (this.#parts.behavesAsRelease04) return await (await this.#spool).write(chunk);
       for (let rest = chunk; rest.length > 0; ) {
         const slice = this.#file.isStreamed ? rest.subarray(0, SLICE_BYTES) : rest;
         rest = rest.subarray(slice.length);

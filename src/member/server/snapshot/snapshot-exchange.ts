@@ -26,21 +26,17 @@ export class SnapshotExchange {
 
   /** `step` passes an event to Raft and processes the resulting updates immediately. */
   constructor(
-    options: Pick<
-      MemberOptions,
-      'clusterId' | 'memberId' | 'retriesSnapshotsSteadily' | 'behavesAsRelease04'
-    >,
+    options: Pick<MemberOptions, 'clusterId' | 'memberId'>,
     parts: ExchangeParts,
     step: (event: RaftEvent) => void,
   ) {
-    const { clusterId, memberId, retriesSnapshotsSteadily: retriesSteadily } = options;
+    const { clusterId, memberId } = options;
     this.#parts = parts;
     this.#memberId = memberId;
     this.#sender = new SnapshotSender({
       ...parts,
       clusterId,
       followerLogBytes: () => parts.memory.plan.followerLogBytes,
-      retriesSteadily,
       pace: parts.maintenance.pacing.paceOf('snapshot'),
       keptLogBytes: () => parts.maintenance.keptLogBytes,
       // The report is deferred because Raft may still be emitting this very message.
@@ -49,8 +45,6 @@ export class SnapshotExchange {
     this.#receiver = new SnapshotReceiver({
       ...parts,
       identity: { clusterId, memberId },
-      retriesSteadily,
-      behavesAsRelease04: options.behavesAsRelease04,
       commitIndex: () => parts.node.commitIndex,
       receive: (message) => step({ kind: 'receive', message }),
     });

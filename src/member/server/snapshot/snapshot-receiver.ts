@@ -29,10 +29,6 @@ export interface SnapshotReceiverParts {
   readonly counters: Pick<MemberCounters, 'receivedStateSeconds' | 'receivedStateSyncSeconds'>;
   readonly memory?: Pick<MemoryBudget, 'freeBytes' | 'plan'> | undefined;
   readonly events?: Pick<MemberEvents, 'shortageJudge'>;
-  /** See `MemberOptions.retriesSnapshotsSteadily`. */
-  readonly retriesSteadily?: boolean | undefined;
-  /** See `MemberOptions`. */
-  readonly behavesAsRelease04?: boolean | undefined;
   /** Raft's commit index. */
   commitIndex(): number;
   /** Steps the message and processes the updates immediately, which may call {@link SnapshotReceiver.accept}. */
@@ -94,7 +90,6 @@ export class SnapshotReceiver {
       snapshot,
       identity,
       clock,
-      behavesAsRelease04: this.#parts.behavesAsRelease04,
       builder: this.#newBuilder(),
       stage: () => backend.stage(),
       onComplete: (state) => {
@@ -142,10 +137,10 @@ export class SnapshotReceiver {
   }
 
   #rest(error: Error): void {
-    const { clock, retriesSteadily } = this.#parts;
+    const { clock } = this.#parts;
     this.problem = error.message;
     this.#restUntil = clock.now() + this.#restMs;
-    if (retriesSteadily !== true) this.#restMs = Math.min(2 * this.#restMs, SNAPSHOT_REST_MS_MAX);
+    this.#restMs = Math.min(2 * this.#restMs, SNAPSHOT_REST_MS_MAX);
   }
 
   /** Records that Raft has accepted the announced snapshot. */

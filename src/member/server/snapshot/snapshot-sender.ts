@@ -33,8 +33,6 @@ export interface SnapshotSenderParts {
   keptLogBytes(): number;
   /** The most that the memory allows it to have. */
   readonly followerLogBytes?: () => number;
-  /** See `MemberOptions.retriesSnapshotsSteadily`. */
-  readonly retriesSteadily?: boolean | undefined;
   /** Reports the outcome of the snapshot to a peer. May be called from within {@link SnapshotSender.send}. */
   report(peer: bigint, ok: boolean): void;
 }
@@ -104,9 +102,9 @@ export class SnapshotSender {
   };
 
   #noteFailure(peer: bigint): void {
-    const { clock, retriesSteadily } = this.#parts;
+    const { clock } = this.#parts;
     const count = (this.#failures.get(peer)?.count ?? 0) + 1;
-    const doublings = retriesSteadily === true ? 0 : Math.max(0, count - SNAPSHOT_QUICK_RETRIES);
+    const doublings = Math.max(0, count - SNAPSHOT_QUICK_RETRIES);
     const pauseMs = Math.min(SNAPSHOT_RETRY_MS * 2 ** doublings, SNAPSHOT_RETRY_MS_MAX);
     this.#failures.set(peer, { count, retryAt: clock.now() + pauseMs });
   }

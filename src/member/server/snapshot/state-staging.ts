@@ -10,7 +10,6 @@ import { type Snapshot, sameConfState } from '../../../raft/index.js';
 import type { BackendTransaction, StagedBackend, StoreBuilder, Table } from '../../../store/mvcc/index.js';
 import { type Identity, readStatePoint } from '../../../store/state-machine/index.js';
 import {
-  OLD_SNAPSHOT_COMMIT_BYTES,
   SNAPSHOT_COMMIT_BYTES,
   SNAPSHOT_COMMIT_RECORDS,
   SNAPSHOT_COMMITS_MAX,
@@ -37,8 +36,6 @@ export interface SnapshotIntakeParts {
   readonly snapshot: Snapshot;
   readonly identity: Identity;
   readonly clock: Clock;
-  /** See `MemberOptions`. */
-  readonly behavesAsRelease04?: boolean | undefined;
   /** Creates the staged backend. It is called once. */
   stage(): Promise<StagedBackend>;
   readonly builder: StoreBuilder;
@@ -83,8 +80,7 @@ export class StateStaging {
 
   /** Commits the buffered records if they fill a transaction. Waits while too many commits are in progress. */
   commitGathered(): Promise<void> {
-    const bytesMax = this.#parts.behavesAsRelease04 ? OLD_SNAPSHOT_COMMIT_BYTES : SNAPSHOT_COMMIT_BYTES;
-    return this.#commitAbove(bytesMax, SNAPSHOT_COMMIT_RECORDS);
+    return this.#commitAbove(SNAPSHOT_COMMIT_BYTES, SNAPSHOT_COMMIT_RECORDS);
   }
 
   /** Commits the rest; all records are durable, and can be read, when it resolves. */

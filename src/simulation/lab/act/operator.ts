@@ -11,7 +11,6 @@ import {
 } from '../../../rpc/wire/index.js';
 import { encodeMemberJson } from '../../../store/formats/index.js';
 import { foundingStart, joiningStart, type SimHost } from '../../sim/index.js';
-import { usesLegacyProtocol } from '../script/script.js';
 import type { LabWorld } from '../world/lab-world.js';
 
 const PATHS = {
@@ -91,11 +90,10 @@ export class Operator {
     const id = this.#idOf(host);
     const isPromotion = change === 'promote';
     const context = MemberChange.create({ id, isPromotion });
-    const legacyProtocol = usesLegacyProtocol(this.#world.script.options);
     this.#propose({
       transition: stay ? 'explicit' : 'implicit',
       changes: [{ type: isPromotion ? 'add-voter' : 'remove', nodeId: id }],
-      context: legacyProtocol ? MemberChange.toBytes(context) : encodeUtf8(encodeMemberJson(context)),
+      context: encodeUtf8(encodeMemberJson(context)),
     });
     if (!isPromotion) this.#retired.add(host);
   }

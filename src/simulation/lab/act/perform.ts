@@ -95,7 +95,7 @@ function performOnMachine(stage: Stage, host: SimHost, action: MachineAction): v
       return stage.world.cutLog(host);
     case 'campaign':
       host.process?.node.step(FORCED_CAMPAIGN);
-      return;
+      return host.process?.member.wake();
     case 'clock-rate':
       return host.clock.setRate(action.rate);
   }

@@ -11,8 +11,8 @@ interface Scenario {
   /** Switched off in the healthy run, on in the other. */
   readonly mutants: readonly MutantName[];
   readonly size?: number;
-  /** Where chance must help: which half of a write a crash leaves. Default: 1. */
-  readonly seed?: number;
+  /** How many seeds are tried where chance must help, as with the half of a write that a crash leaves. Default: 1. */
+  readonly seeds?: number;
   readonly options?: Partial<LabOptions>;
   readonly actions: readonly TimedAction[];
   readonly ms: number;
@@ -90,8 +90,8 @@ const SCENARIOS: readonly Scenario[] = [
   },
   {
     mutants: ['leader-counts-itself-early'],
-    // With this seed, the power failure loses the unfinished write.
-    seed: 4,
+    // The power failure must lose the unfinished write.
+    seeds: 20,
     options: BY_HAND,
     actions: [
       ...at(600, campaign(1)),
@@ -155,7 +155,7 @@ const SCENARIOS: readonly Scenario[] = [
   },
   {
     mutants: ['split-apply'],
-    seed: 2,
+    seeds: 20,
     actions: [
       ...at(600, campaign(1)),
       ...[0, 1, 2, 3, 4, 5].flatMap((round) => [
@@ -170,19 +170,22 @@ const SCENARIOS: readonly Scenario[] = [
   },
 ];
 
-async function endOf(scenario: Scenario, mutants: readonly MutantName[]): Promise<LabView> {
-  const { seed = 1, size = 3, options, actions, ms } = scenario;
+async function endOf(scenario: Scenario, mutants: readonly MutantName[], seed: number): Promise<LabView> {
+  const { size = 3, options, actions, ms } = scenario;
   const run = await LabRun.create({ ...labScript(seed, size, { ...options, mutants }), actions });
   await run.runUntil({ ms });
   return run.view();
 }
 
 for (const scenario of SCENARIOS) {
-  const { mutants, invariant } = scenario;
+  const { mutants, invariant, seeds = 1 } = scenario;
   test(`${mutants.join(' and ')} breaks ${invariant}`, async () => {
-    const healthy = await endOf(scenario, []);
-    assert.deepEqual(healthy.violations, [], 'the rule in force');
-    const broken = await endOf(scenario, mutants);
+    let seed = 1;
+    let broken = await endOf(scenario, mutants, seed);
+    while (seed < seeds && !broken.violations.some((each) => each.invariant === invariant))
+      broken = await endOf(scenario, mutants, ++seed);
+    const healthy = await endOf(scenario, [], seed);
+    assert.deepEqual(healthy.violations, [], `the rule in force, seed ${seed}`);
     const found = broken.violations.map((each) => each.invariant);
     const told = broken.violations.map(({ message }) => message).join('\n');
     assert.ok(found.includes(invariant), `found ${found.join()}\n${told}`);

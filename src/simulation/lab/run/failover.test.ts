@@ -135,12 +135,16 @@ test('an election that the visitor starts is not called early', async () => {
   assert.deepEqual(linesOf(run, 'election-started-early'), []);
 });
 
-for (const options of [{ failover: false }, { linkVersion: 2 }] as const) {
-  test(`with ${JSON.stringify(options)} a timer starts the election, and the write fails`, async () => {
-    const run = await after(KILL, options);
-    assert.ok(linesOf(run, 'election-started').length > 0);
-    assert.ok(run.history().messages.every(({ kind }) => kind !== 'leader-lost'));
-    const { status, repeats } = run.view().operations[0]!;
-    assert.deepEqual([status, repeats], ['refused', 0]);
-  });
-}
+test('a quiet follower that is told to campaign sends its requests at once', async () => {
+  const run = await withWaitingWrite();
+  await run.act({ kind: 'campaign', member: 3 });
+  assert.ok(run.view().messages.some(({ kind, from }) => kind === 'pre-vote' && from === 3));
+});
+
+test('without failover a timer starts the election, and the write fails', async () => {
+  const run = await after(KILL, { failover: false });
+  assert.ok(linesOf(run, 'election-started').length > 0);
+  assert.ok(run.history().messages.every(({ kind }) => kind !== 'leader-lost'));
+  const { status, repeats } = run.view().operations[0]!;
+  assert.deepEqual([status, repeats], ['refused', 0]);
+});

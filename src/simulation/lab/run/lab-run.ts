@@ -10,7 +10,7 @@ import { LabClient } from '../client/lab-client.js';
 import { breakConsensus } from '../mutant/broken-consensus.js';
 import { Recorder } from '../record/recorder.js';
 import type { LabAction } from '../script/action.js';
-import { type LabScript, type TimedAction, usesLegacyProtocol } from '../script/script.js';
+import type { LabScript, TimedAction } from '../script/script.js';
 import { assertScript } from '../script/validate.js';
 import { LabWorld } from '../world/lab-world.js';
 import { describeAction } from './describe-action.js';
@@ -41,7 +41,7 @@ export class LabRun extends RecordedRun {
 
   private constructor(script: LabScript) {
     const { mutants } = script.options;
-    const recorder = new Recorder({ ...script.options, legacyProtocol: usesLegacyProtocol(script.options) });
+    const recorder = new Recorder({ ...script.options, legacyProtocol: false });
     super(recorder);
     this.#script = script;
     this.#pending = [...script.actions];
@@ -123,9 +123,7 @@ export class LabRun extends RecordedRun {
     try {
       // Drop the actions that were tied to later events, because those events will now be different.
       this.#pending = this.#pending.filter(({ afterEvent }) => afterEvent === undefined);
-      const isLater = this.#timeMs > this.view().timeMs;
-      const afterEvent = this.eventCount;
-      const timed = { afterEvent, ...(isLater && { atMs: this.#timeMs }), action };
+      const timed = { afterEvent: this.eventCount, atMs: this.#timeMs, action };
       assertScript({ ...this.#script, actions: [timed] });
       this.#pending.unshift(timed);
       await this.#perform(timed);
@@ -151,7 +149,8 @@ export class LabRun extends RecordedRun {
     const { afterEvent, atMs } = action;
     if (afterEvent === undefined) return nextTime > atMs ? action : undefined;
     if (this.eventCount < afterEvent) return undefined;
-    return atMs === undefined || nextTime > atMs ? action : undefined;
+    // An action at the time of its event comes before other events of that time.
+    return atMs === undefined || atMs <= this.view().timeMs || nextTime > atMs ? action : undefined;
   }
 
   async #perform(timed: TimedAction): Promise<void> {

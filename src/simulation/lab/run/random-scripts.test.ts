@@ -17,7 +17,9 @@ test('random scripts replay from their links to the same hash, and break nothing
     const script = randomScript(seed);
     const run = await LabRun.create(script);
     await run.runUntil({ ms: END_MS });
-    const link = decodeFragment(encodeScript(script, { event: run.eventCount, hash: run.hash }));
+    const link = decodeFragment(
+      encodeScript(script, { event: run.eventCount, hash: run.hash, timeMs: run.view().timeMs }),
+    );
     assert.ok(link.kind === 'script');
     const replayed = await LabRun.create(link.script);
     await replayed.runUntil({ event: link.end!.event });

@@ -3,7 +3,6 @@
  * no actions. It can be stepped, rewound and read event by event, and ends with the simulator's own hash.
  */
 import {
-  type LinkVersion,
   type ObservedWorld,
   type PortWrappers,
   Simulation,
@@ -24,8 +23,6 @@ export interface SimRunOptions {
   readonly guests?: number;
   /** Default: etcd's. */
   readonly protocol?: 'etcd' | 'legacy';
-  /** Default: the current one. */
-  readonly linkVersion?: LinkVersion;
   /** Puts something broken between members and their surroundings. */
   readonly wrappers?: PortWrappers;
 }

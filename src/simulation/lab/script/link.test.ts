@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Prng } from '../../../base/stdx/index.js';
+import { QUOIN_VERSION as release } from '../../../rpc/wire/index.js';
 import type { LabAction } from './action.js';
 import { ACTION_FIELDS, ACTION_KINDS, type FieldType } from './action-fields.js';
 import { decodeFragment, encodeScript, encodeSimLink, LinkError } from './link.js';
@@ -29,18 +30,31 @@ test('a script comes back from its link as it was, with every kind of action and
   const places = [{ afterEvent: 12 }, { afterEvent: 12, atMs: 1234.5678 }, { atMs: 99 }] as const;
   const actions = EACH.map((action, i) => ({ ...places[i % 3]!, action }));
   const script = { ...labScript(4_294_967_295, 7, { preVote: false, mutants: ['vote-twice'] }), actions };
-  const end = { event: 1234, hash: '0123456789abcdef' };
+  const end = { event: 1234, hash: '0123456789abcdef', timeMs: 1500.25 };
   const fragment = encodeScript(script, end);
-  assert.match(fragment, /^lab=4\.[0-9a-f]{8}\.[A-Za-z0-9_-]+$/, 'nothing in it needs escaping');
-  assert.deepEqual(decodeFragment(`#${fragment}`), { kind: 'script', script, end });
-  assert.deepEqual(decodeFragment(fragment), { kind: 'script', script, end });
+  assert.match(fragment, /^lab=5\.[0-9a-f]{8}\.[A-Za-z0-9_-]+$/, 'nothing in it needs escaping');
+  assert.deepEqual(decodeFragment(`#${fragment}`), { kind: 'script', release, script, end });
+  assert.deepEqual(decodeFragment(fragment), { kind: 'script', release, script, end });
 });
 
 test('a link keeps its title and the event from which it is played, and damaged ones are refused', () => {
   const script = labScript(7, 5);
-  const end = { event: 90, hash: '0123456789abcdef', fromEvent: 40, title: 'Wer führt? 谁是领导者 <b>&' };
-  assert.deepEqual(decodeFragment(encodeScript(script, end)), { kind: 'script', script, end });
-  for (const wrong of [{ fromEvent: 91 }, { fromEvent: -1 }, { fromEvent: 1.5 }]) {
+  const end = {
+    event: 90,
+    hash: '0123456789abcdef',
+    timeMs: 900,
+    fromEvent: 40,
+    fromMs: 400.5,
+    title: 'Wer führt? 谁是领导者 <b>&',
+  };
+  assert.deepEqual(decodeFragment(encodeScript(script, end)), { kind: 'script', release, script, end });
+  for (const wrong of [
+    { fromEvent: 91 },
+    { fromEvent: -1 },
+    { fromEvent: 1.5 },
+    { fromMs: 901 },
+    { timeMs: Number.NaN },
+  ]) {
     assert.throws(() => decodeFragment(encodeScript(script, { ...end, ...wrong })), LinkError);
   }
 });
@@ -50,12 +64,12 @@ test('random scripts come back as they were', () => {
     const script = randomScript(seed);
     assertScript(script);
     const link = decodeFragment(encodeScript(script));
-    assert.deepEqual(link, { kind: 'script', script, end: undefined }, `seed ${seed}`);
+    assert.deepEqual(link, { kind: 'script', release, script, end: undefined }, `seed ${seed}`);
   }
 });
 
 test('a damaged link is refused with a reason, whatever was done to it', () => {
-  const fragment = encodeScript(randomScript(5), { event: 1, hash: '00000000000000ff' });
+  const fragment = encodeScript(randomScript(5), { event: 1, hash: '00000000000000ff', timeMs: 1 });
   const seed = 20;
   const prng = new Prng(seed);
   for (let n = 0; n < 500; n++) {
@@ -77,61 +91,41 @@ test('a damaged link is refused with a reason, whatever was done to it', () => {
 });
 
 test('links of other versions, of unknown kind, or with invalid content give a specific error', () => {
-  assert.throws(() => decodeFragment('lab=5.00000000.abc'), /of version 5; this Lab reads versions 1 to 4/);
+  assert.throws(() => decodeFragment('lab=6.00000000.abc'), /of version 6; this Lab reads version 5/);
   assert.throws(() => decodeFragment('lab='), /of version \(none\)/);
-  assert.throws(() => decodeFragment('lab=1.00000000'), /incomplete/);
+  assert.throws(() => decodeFragment('lab=5.00000000'), /incomplete/);
   assert.throws(() => decodeFragment('lesson=1'), /no link of the Lab/);
   assert.throws(() => decodeFragment(''), /no link of the Lab/);
   assert.throws(() => decodeFragment(`lab=${'x'.repeat(300_000)}`), /too long/);
 });
 
-test('seeds of the simulator have links, too', () => {
-  const fragment = encodeSimLink(1001, 0.5, '1a2b3c');
-  assert.deepEqual(decodeFragment(`#${fragment}`), {
+test('the link of a seed names its release and its fingerprint', () => {
+  const plain = {
     kind: 'sim',
+    release,
+    commit: '1a2b3c',
+    hash: undefined,
     seed: 1001,
     minutes: 0.5,
     leaseClients: 0,
     guests: 0,
     protocol: 'etcd',
-    linkVersion: 4,
-    version: '1a2b3c',
-  });
-  assert.deepEqual(decodeFragment(encodeSimLink(7, 1, 'v', { leaseClients: 3, guests: 2 })), {
-    kind: 'sim',
-    seed: 7,
-    minutes: 1,
-    leaseClients: 3,
-    guests: 2,
-    protocol: 'etcd',
-    linkVersion: 4,
-    version: 'v',
-  });
-  assert.throws(() => decodeFragment('sim=x,1,v'), /no seed/);
-  assert.throws(() => decodeFragment('sim=1,0,v'), /no simulated time/);
-  assert.throws(() => decodeFragment('sim=1,100,v'), /no simulated time/);
-  assert.throws(() => decodeFragment('sim=1,1,v,-1'), /number of clients/);
-});
-
-test('links in the released forms keep their version', () => {
-  for (const linkVersion of [1, 2, 3] as const) {
-    const script = labScript(7, 5, { linkVersion });
-    assert.ok(encodeScript(script).startsWith(`lab=${linkVersion}.`));
-    assert.deepEqual(decodeFragment(encodeScript(script)), { kind: 'script', script, end: undefined });
-  }
-  for (const [fragment, protocol, linkVersion] of [
-    ['sim=7,1,v', 'legacy', 1],
-    ['sim=7,1,v,3,2', 'legacy', 1],
-    ['sim=7,1,v,0,0,etcd', 'etcd', 2],
-    ['sim=7,1,v,0,0,etcd,3', 'etcd', 3],
-    [encodeSimLink(7, 1, 'v', { protocol: 'legacy' }), 'legacy', 4],
+  };
+  assert.deepEqual(decodeFragment(`#${encodeSimLink(1001, 0.5, '1a2b3c')}`), plain);
+  const more = { leaseClients: 3, guests: 2, protocol: 'legacy', hash: '0123456789abcdef' } as const;
+  assert.deepEqual(decodeFragment(encodeSimLink(1001, 0.5, '1a2b3c', more)), { ...plain, ...more });
+  for (const [fields, reason] of [
+    ['x,1,v,0,0,etcd,5,0.6.0', /no seed/],
+    ['1,0,v,0,0,etcd,5,0.6.0', /no simulated time/],
+    ['1,100,v,0,0,etcd,5,0.6.0', /no simulated time/],
+    ['1,1,v,-1,0,etcd,5,0.6.0', /number of clients/],
+    ['1,1,v,0,0,other,5,0.6.0', /unknown protocol/],
+    ['1,1,v,0,0,etcd,6,0.6.0', /of version 6/],
+    ['1,1,v,0,0,etcd,5', /no release/],
+    ['1,1,v,0,0,etcd,5,0.6.0,0123', /incomplete/],
   ] as const) {
-    const link = decodeFragment(fragment);
-    assert.ok(link.kind === 'sim');
-    assert.deepEqual([link.protocol, link.linkVersion], [protocol, linkVersion], fragment);
+    assert.throws(() => decodeFragment(`sim=${fields}`), reason);
   }
-  assert.throws(() => decodeFragment('sim=7,1,v,0,0,etcd,5'), /of version 5/);
-  assert.throws(() => decodeFragment('sim=7,1,v,0,0,other'), /unknown protocol/);
 });
 
 test('a script that is none is refused with the reason', () => {

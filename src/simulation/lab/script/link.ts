@@ -1,15 +1,16 @@
 /**
  * Scripts and simulator seeds as URL fragments.
  *
- * A script is `lab=4.CHECKSUM.PAYLOAD`. The payload is compact JSON in base64url: defaults are left out, and an action is an
- * array. Versions 1 to 3 have the same layout and select the behaviour of older releases (`sim/old-behaviour.ts`).
+ * A script is `lab=5.CHECKSUM.PAYLOAD`. The payload is compact JSON in base64url: defaults are left out, and an action is an
+ * array. A seed is `sim=SEED,MINUTES,COMMIT,LEASE_CLIENTS,GUESTS,PROTOCOL,5,RELEASE,FINGERPRINT`.
  *
- * A seed is `sim=SEED,MINUTES,VERSION,LEASE_CLIENTS,GUESTS,PROTOCOL,4`, where VERSION names the sources. Version 2 of the link
- * lacks the last field. Version 1 also lacks the protocol, which is the legacy one, and its two counts are optional.
+ * The version names only the layout, and does not change with the member's order of events (decision 19). The frozen build of
+ * release 0.5 reads versions 1 to 4.
  */
 
 import { crc32c, decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../../base/stdx/index.js';
-import { LINK_VERSION, type LinkVersion, type SimProtocol } from '../../sim/index.js';
+import { QUOIN_VERSION } from '../../../rpc/wire/index.js';
+import type { SimProtocol } from '../../sim/index.js';
 import { LINK_CHARS_MAX, TITLE_CHARS_MAX } from '../limits.js';
 import type { LabAction } from './action.js';
 import { ACTION_FIELDS, ACTION_KINDS } from './action-fields.js';
@@ -20,25 +21,38 @@ import { assertScript, ScriptError } from './validate.js';
 export interface RunEnd {
   readonly event: number;
   readonly hash: string;
-  /** The event from which it is played; undefined: the viewer decides. */
+  /** Other code numbers its events differently, and stops at this time. */
+  readonly timeMs: number;
+  /** The event from which it is played, and its time; undefined: the viewer decides. */
   readonly fromEvent?: number;
+  readonly fromMs?: number;
   /** The sender's title. */
   readonly title?: string;
 }
 
-export type LabLink =
-  | { readonly kind: 'script'; readonly script: LabScript; readonly end: RunEnd | undefined }
-  | {
-      readonly kind: 'sim';
-      readonly seed: number;
-      readonly minutes: number;
-      readonly leaseClients: number;
-      readonly guests: number;
-      readonly protocol: LinkedProtocol;
-      readonly linkVersion: LinkVersion;
-      /** The version of the sources that produced the run. */
-      readonly version: string;
-    };
+interface ScriptLink {
+  readonly kind: 'script';
+  /** The release that made the link. */
+  readonly release: string;
+  readonly script: LabScript;
+  readonly end: RunEnd | undefined;
+}
+
+interface SimLink {
+  readonly kind: 'sim';
+  readonly release: string;
+  /** The commit that produced the run. */
+  readonly commit: string;
+  /** The fingerprint of the whole run; undefined if it was interrupted. */
+  readonly hash: string | undefined;
+  readonly seed: number;
+  readonly minutes: number;
+  readonly leaseClients: number;
+  readonly guests: number;
+  readonly protocol: LinkedProtocol;
+}
+
+export type LabLink = ScriptLink | SimLink;
 
 /** The fragment is not a link, or is damaged. */
 export class LinkError extends Error {
@@ -47,21 +61,24 @@ export class LinkError extends Error {
 
 type LinkedProtocol = Exclude<SimProtocol, 'migrating'>;
 
-const VERSIONS: readonly LinkVersion[] = [1, 2, 3, LINK_VERSION];
+const LINK_VERSION = '5';
 const CHECKSUM_DIGITS = 8;
 const HASH = /^[0-9a-f]{16}$/;
+const RELEASE = /^\d[\w.+-]{0,39}$/;
 
 /** `[place, kind, fields]`; a place is an event, a time in brackets, or both. */
 type PackedPlace = number | readonly [atMs: number] | readonly [atMs: number, afterEvent: number];
 type PackedAction = readonly [place: PackedPlace, kind: number, ...fields: unknown[]];
 
 interface Packed {
+  readonly r: string;
   readonly s: number;
   readonly n: number;
   readonly o?: Partial<LabOptions>;
   readonly a?: readonly PackedAction[];
-  readonly e?: readonly [event: number, hash: string];
+  readonly e?: readonly [event: number, hash: string, timeMs: number];
   readonly f?: number;
+  readonly m?: number;
   readonly t?: string;
 }
 
@@ -100,35 +117,38 @@ function checksumOf(payload: string): string {
 export function encodeScript(script: LabScript, end?: RunEnd): string {
   assertScript(script);
   const { seed, size, options, actions } = script;
-  const changed = changedOptions({ ...options, linkVersion: LINK_VERSION });
+  const changed = changedOptions(options);
   const packed: Packed = {
+    r: QUOIN_VERSION,
     s: seed,
     n: size,
     ...(Object.keys(changed).length > 0 && { o: changed }),
     ...(actions.length > 0 && { a: actions.map(packAction) }),
-    ...(end !== undefined && { e: [end.event, end.hash] as const }),
+    ...(end !== undefined && { e: [end.event, end.hash, end.timeMs] as const }),
     ...(end?.fromEvent !== undefined && { f: end.fromEvent }),
+    ...(end?.fromMs !== undefined && { m: end.fromMs }),
     ...(end?.title !== undefined && end.title !== '' && { t: end.title.slice(0, TITLE_CHARS_MAX) }),
   };
   const base64 = encodeBase64(encodeUtf8(JSON.stringify(packed)));
   const payload = base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
-  return `lab=${options.linkVersion}.${checksumOf(payload)}.${payload}`;
+  return `lab=${LINK_VERSION}.${checksumOf(payload)}.${payload}`;
 }
 
 /** The fragment that replays a seed of the simulator. */
 export function encodeSimLink(
   seed: number,
   minutes: number,
-  version: string,
-  { leaseClients = 0, guests = 0, protocol = 'etcd' }: SimLinkOptions = {},
+  commit: string,
+  { leaseClients = 0, guests = 0, protocol = 'etcd', hash = '' }: SimLinkOptions = {},
 ): string {
-  return `sim=${seed},${minutes},${version},${leaseClients},${guests},${protocol},${LINK_VERSION}`;
+  return `sim=${[seed, minutes, commit, leaseClients, guests, protocol, LINK_VERSION, QUOIN_VERSION, hash].join()}`;
 }
 
 export interface SimLinkOptions {
   readonly protocol?: LinkedProtocol;
   readonly leaseClients?: number;
   readonly guests?: number;
+  readonly hash?: string | undefined;
 }
 
 function parsePayload(payload: string): Packed {
@@ -141,10 +161,11 @@ function parsePayload(payload: string): Packed {
   return packed as Packed;
 }
 
-function unpack(packed: Packed, linkVersion: LinkVersion): LabLink {
-  const { s: seed, n: size, o = {}, a = [], e, f: fromEvent, t: title } = packed;
+function unpack(packed: Packed): LabLink {
+  const { s: seed, n: size, o = {}, a = [], e, f: fromEvent, m: fromMs, t: title } = packed;
+  const release = parseRelease(packed.r);
   if (!Array.isArray(a) || !a.every(Array.isArray)) throw new LinkError('the link holds no list of actions');
-  const options = { ...DEFAULT_LAB_OPTIONS, ...o, linkVersion };
+  const options = { ...DEFAULT_LAB_OPTIONS, ...o };
   const script = {
     seed,
     size,
@@ -152,32 +173,42 @@ function unpack(packed: Packed, linkVersion: LinkVersion): LabLink {
     actions: (a as unknown as readonly PackedAction[]).map(unpackAction),
   };
   assertScript(script);
-  if (e === undefined) return { kind: 'script', script, end: undefined };
-  const [event, hash] = e;
-  if (!Number.isInteger(event) || event < 0 || !HASH.test(hash)) {
+  if (e === undefined) return { kind: 'script', release, script, end: undefined };
+  const [event, hash, timeMs] = e;
+  if (!Number.isInteger(event) || event < 0 || !HASH.test(hash) || !isUpTo(timeMs, Number.MAX_SAFE_INTEGER)) {
     throw new LinkError('the link does not say where its run stood');
   }
-  if (fromEvent !== undefined && !(Number.isInteger(fromEvent) && fromEvent >= 0 && fromEvent <= event)) {
+  if (!Number.isInteger(fromEvent ?? 0) || !isUpTo(fromEvent ?? 0, event) || !isUpTo(fromMs ?? 0, timeMs)) {
     throw new LinkError('the link does not say from where it is played');
   }
   if (title !== undefined && (typeof title !== 'string' || title.length > TITLE_CHARS_MAX)) {
     throw new LinkError('the link has no good title');
   }
-  const playback = { ...(fromEvent !== undefined && { fromEvent }), ...(title !== undefined && { title }) };
-  return { kind: 'script', script, end: { event, hash, ...playback } };
+  const playback = {
+    ...(fromEvent !== undefined && { fromEvent }),
+    ...(fromMs !== undefined && { fromMs }),
+    ...(title !== undefined && { title }),
+  };
+  return { kind: 'script', release, script, end: { event, hash, timeMs, ...playback } };
 }
 
-function parseVersion(text: string | undefined): LinkVersion {
-  const version = VERSIONS.find((each) => `${each}` === text);
-  if (version !== undefined) return version;
-  throw new LinkError(
-    `the link is of version ${text || '(none)'}; this Lab reads versions 1 to ${LINK_VERSION}`,
-  );
+function isUpTo(value: unknown, max: number): boolean {
+  return typeof value === 'number' && value >= 0 && value <= max;
+}
+
+function parseRelease(text: unknown): string {
+  if (typeof text === 'string' && RELEASE.test(text)) return text;
+  throw new LinkError('the link names no release');
+}
+
+function checkVersion(text: string | undefined): void {
+  if (text === LINK_VERSION) return;
+  throw new LinkError(`the link is of version ${text || '(none)'}; this Lab reads version ${LINK_VERSION}`);
 }
 
 function decodeScript(text: string): LabLink {
   const [versionText, checksum, payload, ...rest] = text.split('.');
-  const version = parseVersion(versionText);
+  checkVersion(versionText);
   if (checksum === undefined || payload === undefined || rest.length > 0) {
     throw new LinkError('the link is incomplete');
   }
@@ -185,7 +216,7 @@ function decodeScript(text: string): LabLink {
     throw new LinkError('the link is damaged: a part of it is missing or changed');
   }
   try {
-    return unpack(parsePayload(payload), version);
+    return unpack(parsePayload(payload));
   } catch (error) {
     if (error instanceof LinkError) throw error;
     const reason = error instanceof ScriptError ? error.message : 'it cannot be read';
@@ -194,9 +225,11 @@ function decodeScript(text: string): LabLink {
 }
 
 function decodeSim(text: string): LabLink {
-  const fields = text.split(',');
-  const [seedText, minutesText, version = '', leaseText = '0', userText = '0', protocol = 'legacy'] = fields;
-  const linkVersion = parseVersion(fields[6] ?? (protocol === 'legacy' ? '1' : '2'));
+  const [seedText, minutesText, commit = '', leaseText, userText, protocol, version, releaseText, hash] =
+    text.split(',');
+  checkVersion(version);
+  const release = parseRelease(releaseText);
+  if (hash && !HASH.test(hash)) throw new LinkError('the link is incomplete');
   const seed = Number(seedText);
   const minutes = Number(minutesText);
   if (!Number.isSafeInteger(seed) || seed < 0) throw new LinkError('the link names no seed of the simulator');
@@ -207,7 +240,17 @@ function decodeSim(text: string): LabLink {
     throw new LinkError('the link names no number of clients');
   }
   if (protocol !== 'etcd' && protocol !== 'legacy') throw new LinkError('the link names an unknown protocol');
-  return { kind: 'sim', seed, minutes, leaseClients, guests, protocol, linkVersion, version };
+  return {
+    kind: 'sim',
+    release,
+    commit,
+    hash: hash || undefined,
+    seed,
+    minutes,
+    leaseClients,
+    guests,
+    protocol,
+  };
 }
 
 /** Reads a fragment (with or without `#`). @throws LinkError */

@@ -1,8 +1,7 @@
 /**
- * A run of the Lab as a value: seed, options and what was done when. Equal scripts give equal runs, on every platform,
- * so a script is all that a link carries.
+ * A run of the Lab as a value: seed, options and what was done when. Equal scripts give equal runs, on every platform
+ * of one release, so a script is all that a link carries.
  */
-import { LINK_VERSION, type LinkVersion } from '../../sim/index.js';
 import type { LabAction } from './action.js';
 import type { MutantName } from './mutant-name.js';
 
@@ -13,7 +12,7 @@ export interface LabOptions {
   readonly checkQuorum: boolean;
   /** Linearizable reads trust the leader's lease (thesis 6.4.1); needs `checkQuorum`. */
   readonly leaseReads: boolean;
-  /** Lost writes are proposed again and, with `preVote`, elections begin early. Links before version 3 ignore it. */
+  /** Lost writes are proposed again and, with `preVote`, elections begin early. */
   readonly failover: boolean;
   /** The leader priorities of members 1, 2 and so on. The others have 1. They need `failover`. */
   readonly priorities: readonly number[];
@@ -33,8 +32,6 @@ export interface LabOptions {
   readonly snapshotCount: number;
   /** The number of entries kept after a compaction, for followers that lag a little. */
   readonly keptEntries: number;
-  /** Older versions select the behaviour of older releases. Version 1 also uses the formats of release 0.1. */
-  readonly linkVersion: LinkVersion;
   readonly mutants: readonly MutantName[];
 }
 
@@ -70,13 +67,8 @@ export const DEFAULT_LAB_OPTIONS: LabOptions = {
   smallAppends: false,
   snapshotCount: 10_000,
   keptEntries: 5000,
-  linkVersion: LINK_VERSION,
   mutants: [],
 };
-
-export function usesLegacyProtocol({ linkVersion }: LabOptions): boolean {
-  return linkVersion === 1;
-}
 
 /** A script without actions. */
 export function labScript(seed: number, size: number, options: Partial<LabOptions> = {}): LabScript {

@@ -1,6 +1,5 @@
 /** Validates a script: it may come out of a mistyped link. */
 import { LEADER_PRIORITY_MAX } from '../../../member/server/index.js';
-import { LINK_VERSION } from '../../sim/index.js';
 import { ACTIONS_MAX, MEMBERS_MAX, SIZE_MAX, SIZE_MIN, TEXT_CHARS_MAX } from '../limits.js';
 import type { LabAction } from './action.js';
 import { ACTION_FIELDS, type FieldType } from './action-fields.js';
@@ -80,7 +79,6 @@ const OPTION_CHECKS: Readonly<Record<keyof LabOptions, OptionCheck>> = {
   smallAppends: CHECKS.boolean,
   snapshotCount: (value) => isInteger(value, 1, 1_000_000),
   keptEntries: (value) => isInteger(value, 0, 1_000_000),
-  linkVersion: (value) => isInteger(value, 1, LINK_VERSION),
   mutants: (value) => Array.isArray(value) && value.every((name) => MUTANT_NAMES.includes(name)),
 };
 

@@ -10,14 +10,13 @@ import {
   type MemberTuning,
   noFaults,
   type ObservedWorld,
-  oldBehaviourOf,
   RaftTraffic,
   SimHost,
   SimNetwork,
 } from '../../sim/index.js';
 import { MEMBERS_MAX } from '../limits.js';
 import { wrappersOf } from '../mutant/wrappers.js';
-import { type LabOptions, type LabScript, usesLegacyProtocol } from '../script/script.js';
+import type { LabOptions, LabScript } from '../script/script.js';
 import { LinkCuts } from './link-cuts.js';
 import { sha1 } from './sha1.js';
 
@@ -42,7 +41,7 @@ function tuningOf(options: LabOptions): MemberTuning {
     ringBytes: 1 << 20,
     watchLogBytes: 1 << 18,
     progressNotifyMs: 5000,
-    ...(options.linkVersion >= 3 && { segments: SMALL_SEGMENTS }),
+    segments: SMALL_SEGMENTS,
   };
 }
 
@@ -98,8 +97,7 @@ export class LabWorld implements ObservedWorld {
       options: { member: tuningOf(options), writeMsMax: options.diskMs },
       counts,
       sha1,
-      protocol: usesLegacyProtocol(options) ? 'legacy' : 'etcd',
-      oldBehaviour: oldBehaviourOf('script', options.linkVersion),
+      protocol: 'etcd',
       wrappers: wrappersOf(options.mutants),
       preVote: options.preVote,
       raft: {

@@ -69,7 +69,7 @@ export class ProposalCheck {
   #noteProposed(entry: ProposedEntry, isBound: boolean): void {
     const { kind, data } = entry;
     if (kind !== EntryKind.NORMAL) return;
-    if (this.#member.options.behavesAsRelease04 !== true) this.#checkWanted(entry);
+    this.#checkWanted(entry);
     const { term } = this.#node;
     const identity = identityOf(data);
     const known = this.#proposals.get(identity);

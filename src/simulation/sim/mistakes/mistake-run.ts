@@ -88,7 +88,6 @@ export class MistakeRun {
       protocol: 'etcd',
       scrubMs: SCRUB_MS,
       wrappers: {},
-      oldBehaviour: undefined,
       observer: {
         opened: (host, { member }) => this.#guard(() => this.#histories.opened(machineOf(host), member)),
       },

@@ -1,4 +1,4 @@
-/** The faults that aim at failover. They have their own random numbers, so that released links of the Raft Lab replay. */
+/** The faults that aim at failover. They have their own random numbers, so that they do not shift the other faults of a seed. */
 
 import { Prng } from '../../../base/stdx/index.js';
 import type { RaftEvent } from '../../../raft/index.js';

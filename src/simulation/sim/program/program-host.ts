@@ -8,7 +8,7 @@ import type { MemberProcess } from '../member-process.js';
 import type { MemoryCopies } from '../memory-copies.js';
 import type { Machine } from '../network/machine.js';
 import type { SimClock } from '../sim-clock.js';
-import type { OpeningPorts } from './program.js';
+import type { OpeningPorts } from './opening-ports.js';
 
 /** Reported beside the member's own actions when a snapshot for a repair begins to arrive. */
 export const REPAIR_TRANSFER = 'receive-repair';

@@ -28,7 +28,6 @@ import { DATA_DIR, DEFAULT_TOKEN, type MemberProcess } from '../member-process.j
 import { SimHttp } from '../network/sim-http.js';
 import { legacyProtocolOf } from '../protocol.js';
 import { PeerPort } from './peer-port.js';
-import type { Program } from './program.js';
 import { type ProgramHost, REPAIR_TRANSFER } from './program-host.js';
 
 /** True for the errors with which a server exits because of its settings or its disk. Any other is a bug. */
@@ -52,7 +51,7 @@ function autopilotOf(flags: FirstStart, name: string, electionMs: number): Autop
   };
 }
 
-export class SupervisedProgram implements Program {
+export class SupervisedProgram {
   readonly #host: ProgramHost;
   readonly #flags: FirstStart;
   readonly #supervisor: Supervisor<MemberFiles>;
@@ -216,10 +215,7 @@ export class SupervisedProgram implements Program {
       defragment: async () => (await backend.defragment?.()) ?? false,
     });
     if (closing.hasBegun) return;
-    // Released links replay without the timer that reports a slow start.
-    await (host.parts.oldBehaviour === undefined
-      ? opened.start()
-      : Promise.race([member.start(), new Promise<void>((resolve) => closing.add(resolve))]));
+    await opened.start();
     if (closing.hasBegun || this.#isDead || host.fatal !== undefined) return;
     host.damage?.noteServing();
     host.serve();

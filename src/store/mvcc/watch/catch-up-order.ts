@@ -9,25 +9,16 @@
  * - Of those that the sweep has passed, one is served that has waited longest. A client that reads slowly drops out of every
  *   sweep, and would otherwise get one response from each.
  */
-import { SCAN_RECORDS_PER_BATCH_MAX, SWEEP_DISTANCE_FACTOR } from './limits.js';
+import { SWEEP_DISTANCE_FACTOR } from './limits.js';
 import type { Watcher } from './watcher.js';
 
-export interface CatchUpOrder {
-  /** A batch from the history ends after about this many records, even if no watcher wants them. */
-  readonly batchRecordsMax: number;
-  /** Reads the records of keys that nobody watches too, as release 0.4 did. */
-  readonly readsEveryRecord?: boolean;
-  /** `queue` is not empty, and begins with the watcher that has waited longest. The log begins at `firstLogged`. */
-  pick(queue: ReadonlySet<Watcher>, firstLogged: number, revision: number): Watcher;
-}
-
-export class Lanes implements CatchUpOrder {
-  readonly batchRecordsMax = SCAN_RECORDS_PER_BATCH_MAX;
+export class Lanes {
   #turn = 0;
   /** Where the sweep's last batch began, and the revision that was the newest when the sweep began. */
   #sweptFrom = 0;
   #sweepEnd = 0;
 
+  /** `queue` is not empty, and begins with the watcher that has waited longest. The log begins at `firstLogged`. */
   pick(queue: ReadonlySet<Watcher>, firstLogged: number, revision: number): Watcher {
     let logged: Watcher | undefined;
     let oldest: Watcher | undefined;

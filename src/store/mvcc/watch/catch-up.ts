@@ -12,7 +12,7 @@ import { assert } from '../../../base/stdx/index.js';
 import type { RevisionRecord } from '../commit-listener.js';
 import { SKIPPED_RECORD_WEIGHT } from '../limits.js';
 import type { ScanPlace } from '../scan-log.js';
-import type { CatchUpOrder } from './catch-up-order.js';
+import { Lanes } from './catch-up-order.js';
 import type { EventLog } from './event-log.js';
 import { EventPieces } from './event-pieces.js';
 import { EVENT_DELETE, EVENT_PUT, EventSegment } from './event-segment.js';
@@ -33,6 +33,7 @@ import {
   RESPONSE_ENVELOPE_BYTES,
   RESPONSE_REVISIONS_MAX,
   SCAN_BYTES_PER_STEP_MAX,
+  SCAN_RECORDS_PER_BATCH_MAX,
   SCAN_RECORDS_PER_STEP_MAX,
   SEGMENT_BYTES,
   SEGMENT_SLACK_BYTES,
@@ -65,7 +66,7 @@ export class CatchUp {
   readonly #previous: PreviousValues;
   readonly #exits: CatchUpExits;
   readonly #batchBytesMax: () => number;
-  readonly #order: CatchUpOrder;
+  readonly #lanes = new Lanes();
   /** The lagging watchers, beginning with the one that has waited longest. */
   readonly #queue = new Set<Watcher>();
   readonly #index = new WatcherIndex();
@@ -110,12 +111,10 @@ export class CatchUp {
     previous: PreviousValues,
     exits: CatchUpExits,
     batchBytesMax: () => number,
-    order: CatchUpOrder,
   ) {
-    this.#order = order;
     this.#place = {
       seq: 0,
-      wants: order.readsEveryRecord ? undefined : (buf, start, end) => this.#isWatched(buf, start, end),
+      wants: (buf, start, end) => this.#isWatched(buf, start, end),
     };
     this.#batchBytesMax = batchBytesMax;
     this.#history = history;
@@ -191,7 +190,7 @@ export class CatchUp {
   #begin(): void {
     if (!this.#dismiss()) return;
     if (this.#queue.size === 0) return;
-    const from = this.#order.pick(this.#queue, this.#log.firstRevision, this.#history.revision).next;
+    const from = this.#lanes.pick(this.#queue, this.#log.firstRevision, this.#history.revision).next;
     this.#batch++;
     for (const watcher of this.#queue) if (watcher.next >= from) watcher.cohort = this.#batch;
     this.#keptRevisions = 0;
@@ -284,7 +283,7 @@ export class CatchUp {
       this.#place,
     );
     if (this.#place.seq > 0) return;
-    if (this.#cursor <= this.#to && !this.#full && this.#scannedRecords < this.#order.batchRecordsMax) return;
+    if (this.#cursor <= this.#to && !this.#full && this.#scannedRecords < SCAN_RECORDS_PER_BATCH_MAX) return;
     this.#to = this.#cursor - 1;
     this.#startServing();
   }

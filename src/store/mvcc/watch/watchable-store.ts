@@ -14,7 +14,6 @@
 import { assert } from '../../../base/stdx/index.js';
 import type { CommitListener, CommittedRevision } from '../commit-listener.js';
 import { CatchUp } from './catch-up.js';
-import { type CatchUpOrder, Lanes } from './catch-up-order.js';
 import { EventLog } from './event-log.js';
 import { EventPieces } from './event-pieces.js';
 import type { EventSegment } from './event-segment.js';
@@ -46,8 +45,6 @@ export interface WatchableStoreOptions {
   readonly logBytesNow?: () => number;
   /** The memory for the events of a very large revision that watchers share. The default is no limit. */
   readonly batchBytesMax?: () => number;
-  /** Released links of the Raft Lab replay with another order. */
-  readonly order?: CatchUpOrder;
 }
 
 export class WatchableStore implements CommitListener {
@@ -99,7 +96,6 @@ export class WatchableStore implements CommitListener {
         stalled: (watcher) => this.#park(watcher),
       },
       options.batchBytesMax ?? (() => Number.POSITIVE_INFINITY),
-      options.order ?? new Lanes(),
     );
     history.listenToCommits(this);
   }

@@ -12,7 +12,7 @@ import { SEGMENT_BYTES_FIRST } from './limits.js';
 import type { WalOptions } from './options.js';
 import { encodeHeader, encodeRecords, type SnapshotMarker, type WalMetadata } from './record.js';
 import { EMPTY_MARKER } from './replay.js';
-import { fillSlice, PREPARING_NAME, segmentName, ZEROS } from './segment-file.js';
+import { fillSlice, PREPARING_NAME, segmentName } from './segment-file.js';
 import { UnwrittenPattern } from './unwritten.js';
 
 export interface WalCreateOptions extends WalOptions {
@@ -35,14 +35,14 @@ export async function createFirstSegment(
   await removePreparing(disk, dir);
   const segmentBytes = options.segmentBytesFirst ?? SEGMENT_BYTES_FIRST;
   const salt = saltFrom(options.random);
-  const filler = options.leavesUnmarked === true ? ZEROS : new UnwrittenPattern(salt, 1).slice(segmentBytes);
+  const filler = new UnwrittenPattern(salt, 1).slice(segmentBytes);
   const writer = new ByteWriter();
   writer.len = FRAME_HEADER_BYTES;
   encodeHeader(writer, {
     salt,
     segmentBytes,
     segmentBytesMin: segmentBytes,
-    isFilled: options.leavesUnmarked !== true,
+    isFilled: true,
     metadata,
   });
   encodeRecords(writer, options.hardState ?? EMPTY_HARD_STATE, options.marker ?? EMPTY_MARKER, []);

@@ -24,12 +24,6 @@ export const PREPARE_FROM_FRACTION = 0.5;
 /** The next segment is ready when the current one is this full, so that a burst cannot easily overtake it. */
 export const PREPARE_UNTIL_FRACTION = 0.9;
 
-/** With `leavesUnmarked`, a released segment is reused if it has at least this share of the current one's size. */
-export const RECYCLE_FRACTION_MIN = 0.5;
-
-/** Segments kept ready. More than one because releases come in bursts after a snapshot. */
-export const SPARES_MAX = 2;
-
 /** The largest frame. Its length field has 32 bits, and typed arrays and single writes are limited to about 2 GiB. */
 export const FRAME_BYTES_MAX = 1024 * 1024 * 1024;
 

@@ -66,9 +66,8 @@ export async function recoverWal(
   dir: string,
   checksum: Checksum,
   visit?: FrameVisitor,
-  leavesUnmarked = false,
 ): Promise<Recovery> {
-  const reader = new LogReader(checksum, visit, leavesUnmarked);
+  const reader = new LogReader(checksum, visit);
   try {
     return await readSegments(disk, dir, reader);
   } catch (error) {
@@ -101,8 +100,6 @@ async function readSegments(disk: Disk, dir: string, reader: LogReader): Promise
 class LogReader {
   readonly #checksum: Checksum;
   readonly #visit: FrameVisitor | undefined;
-  /** See `WalOptions.leavesUnmarked`. Each read is an event in the Raft Lab, so their order must stay as it was released. */
-  readonly #leavesUnmarked: boolean;
   readonly replay = new Replay();
   readonly #unmarked = new Set<number>();
   readonly #used: UsedSegment[] = [];
@@ -114,8 +111,7 @@ class LogReader {
   /** The last segment whose header says that it was filled with the pattern. */
   #filled = 0;
 
-  constructor(checksum: Checksum, visit: FrameVisitor | undefined, leavesUnmarked: boolean) {
-    this.#leavesUnmarked = leavesUnmarked;
+  constructor(checksum: Checksum, visit: FrameVisitor | undefined) {
     this.#checksum = checksum;
     this.#visit = visit;
   }
@@ -178,8 +174,7 @@ class LogReader {
       throw new CorruptWalError(segment.path, 0, 'the first segment does not begin with a valid frame');
     }
     const isNext = first !== undefined && this.#isUnfinishedFirstFrame(segment, first);
-    if (this.#leavesUnmarked) await this.#refuseFramesAfter(reader, segment, 0);
-    else await this.#checkRest(reader, segment, 0, isNext ? first : undefined);
+    await this.#checkRest(reader, segment, 0, isNext ? first : undefined);
     this.#refuseShortSpare(segment);
     if (isNext) {
       const frameBytes = FRAME_HEADER_BYTES + first.payloadBytes;
@@ -218,10 +213,9 @@ class LogReader {
       header = await this.#frameAt(reader, segment, at);
     }
     used.endOffset = at;
-    if (this.#leavesUnmarked) await this.#refuseFramesAfter(reader, segment, at);
     const last = await this.#headerAt(reader, at);
     const next = last !== undefined && this.#follows(segment, last) ? last : undefined;
-    if (!this.#leavesUnmarked) await this.#checkRest(reader, segment, at, next);
+    await this.#checkRest(reader, segment, at, next);
     this.#bytesCut =
       next === undefined ? 0 : Math.min(FRAME_HEADER_BYTES + next.payloadBytes, segment.bytes - at);
   }

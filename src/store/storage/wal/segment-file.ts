@@ -1,6 +1,5 @@
 /** Names of segment files, and filling them. */
 import type { DiskError, DiskFile } from '../../../base/platform/index.js';
-import { PREPARE_SLICE_BYTES } from './limits.js';
 
 const NAME = /^([0-9a-f]{16})\.wal$/;
 
@@ -24,8 +23,6 @@ export interface Segment {
   /** Bytes allocated. */
   readonly bytes: number;
 }
-
-export const ZEROS = new Uint8Array(PREPARE_SLICE_BYTES);
 
 /** Writes `filler`, or as much of it as fits between `from` and `to`. Resolves to where it ended. */
 export function fillSlice(file: DiskFile, from: number, to: number, filler: Uint8Array): Promise<number> {

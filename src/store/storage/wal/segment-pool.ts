@@ -7,14 +7,8 @@
 import type { Disk, DiskFile, LogSink } from '../../../base/platform/index.js';
 import { DiskError } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
-import {
-  PREPARE_FROM_FRACTION,
-  PREPARE_SYNC_BYTES,
-  PREPARE_UNTIL_FRACTION,
-  RECYCLE_FRACTION_MIN,
-  SPARES_MAX,
-} from './limits.js';
-import { fillAtOnce, fillSlice, PREPARING_NAME, type Segment, segmentName, ZEROS } from './segment-file.js';
+import { PREPARE_FROM_FRACTION, PREPARE_SYNC_BYTES, PREPARE_UNTIL_FRACTION } from './limits.js';
+import { fillAtOnce, fillSlice, PREPARING_NAME, type Segment, segmentName } from './segment-file.js';
 import { UnwrittenPattern } from './unwritten.js';
 
 interface Preparation {
@@ -28,7 +22,7 @@ export class SegmentPool {
   readonly #disk: Disk;
   readonly #dir: string;
   readonly #log: LogSink | undefined;
-  readonly #salt: number | undefined;
+  readonly #salt: number;
   /** Ready segments, numbered consecutively after the active one. */
   readonly #spares: Segment[];
   #nextNumber: number;
@@ -45,13 +39,12 @@ export class SegmentPool {
   /** A name change failed half-way: numbers are uncertain, so no further change may be made. */
   #failure: unknown;
 
-  /** Without `salt`, segments are filled with zeros and recycled. */
   constructor(
     disk: Disk,
     dir: string,
     spares: readonly Segment[],
     nextNumber: number,
-    salt: number | undefined,
+    salt: number,
     log?: LogSink,
   ) {
     this.#salt = salt;
@@ -106,18 +99,12 @@ export class SegmentPool {
     }
   }
 
-  /** Releases the oldest segment, which becomes a spare or is removed. */
-  recycle(segment: Segment, bytesActive: number): void {
+  /** Removes the oldest segment. */
+  release(segment: Segment): void {
     this.#change(async () => {
       if (this.#closing) return;
-      const isWanted =
-        this.#spares.length < SPARES_MAX && segment.bytes >= bytesActive * RECYCLE_FRACTION_MIN;
-      if (isWanted && this.#salt === undefined) {
-        await this.#admit(segment.path, segment.bytes);
-      } else {
-        await this.#disk.remove(segment.path);
-        await this.#disk.syncDir(this.#dir);
-      }
+      await this.#disk.remove(segment.path);
+      await this.#disk.syncDir(this.#dir);
     }).catch((error: unknown) => this.#report('recycling a WAL segment failed', error));
   }
 
@@ -160,7 +147,7 @@ export class SegmentPool {
    * preparation that is far behind writes all slices up to its next sync at once.
    */
   #fillMore({ file, bytes, filler, prepared }: Preparation): Promise<number> {
-    const isBehind = this.#salt !== undefined && this.#targetBytes - prepared > PREPARE_SYNC_BYTES;
+    const isBehind = this.#targetBytes - prepared > PREPARE_SYNC_BYTES;
     if (!isBehind) return fillSlice(file, prepared, bytes, filler);
     const nextSync = prepared - (prepared % PREPARE_SYNC_BYTES) + PREPARE_SYNC_BYTES;
     return fillAtOnce(file, prepared, Math.min(nextSync, bytes), filler);
@@ -172,7 +159,7 @@ export class SegmentPool {
   }
 
   #fillerOf(number: number, bytes: number): Uint8Array {
-    return this.#salt === undefined ? ZEROS : new UnwrittenPattern(this.#salt, number).slice(bytes);
+    return new UnwrittenPattern(this.#salt, number).slice(bytes);
   }
 
   async #discardPreparation(): Promise<void> {

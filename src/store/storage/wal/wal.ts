@@ -76,8 +76,6 @@ export class Wal {
   /** Oldest first; the last is the active one. */
   readonly #segments: UsedSegment[];
   #file: DiskFile;
-  /** The bytes at the end of a segment that no frame may cover. */
-  readonly #reservedBytes: number;
   #mustRoll = false;
   #chain: number;
   #nextSequence: number;
@@ -109,10 +107,15 @@ export class Wal {
     this.#salt = replay.salt;
     this.#segmentBytesMin = replay.segmentBytesMin;
     this.#segments = [...used];
-    const salt = options.leavesUnmarked === true ? undefined : replay.salt;
-    this.#pool = new SegmentPool(disk, dir, spares, active.number + spares.length + 1, salt, options.log);
+    this.#pool = new SegmentPool(
+      disk,
+      dir,
+      spares,
+      active.number + spares.length + 1,
+      replay.salt,
+      options.log,
+    );
     this.#file = file;
-    this.#reservedBytes = salt === undefined ? 0 : PATTERN_BYTES;
     this.#chain = recovery.chain;
     this.#nextSequence = recovery.nextSequence;
     this.#hardState = replay.hardState;
@@ -148,9 +151,9 @@ export class Wal {
     dir: string,
     options: WalOptions,
   ): Promise<{ readonly wal: Wal; readonly recovered: RecoveredWal }> {
-    const found = await recoverWal(disk, dir, options.checksum, undefined, options.leavesUnmarked);
+    const found = await recoverWal(disk, dir, options.checksum);
     await removePreparing(disk, dir);
-    const recovery = options.leavesUnmarked === true ? found : await markUnwritten(disk, dir, found);
+    const recovery = await markUnwritten(disk, dir, found);
     const { replay, used } = recovery;
     const file = await disk.open(used[used.length - 1]!.path, 'durable');
     const wal = new Wal(disk, dir, options, recovery, file);
@@ -268,9 +271,8 @@ export class Wal {
   /** Releases, in the background, the segments that have no entry above `index` or above the snapshot marker. */
   releaseTo(index: number): void {
     const limit = Math.min(index, this.#marker.index);
-    const bytesMin = Math.min(this.#segmentBytesMax, this.#segments[this.#segments.length - 1]!.bytes);
     while (this.#segments.length > 1 && this.#segments[0]!.entryIndexMax <= limit) {
-      this.#pool.recycle(this.#segments.shift()!, Math.max(bytesMin, this.#segmentBytesMin));
+      this.#pool.release(this.#segments.shift()!);
     }
   }
 
@@ -309,7 +311,8 @@ export class Wal {
     const writer = this.#writer;
     writer.len = FRAME_HEADER_BYTES;
     encodeRecords(writer, batch?.hardState, marker, batch?.entries ?? NO_ENTRIES);
-    if (this.#mustRoll || active.endOffset + writer.len > active.bytes - this.#reservedBytes) {
+    // No frame may cover the pattern at the end of a segment.
+    if (this.#mustRoll || active.endOffset + writer.len > active.bytes - PATTERN_BYTES) {
       void this.#roll(work);
       return;
     }
@@ -323,7 +326,7 @@ export class Wal {
     const active = this.#segments[this.#segments.length - 1]!;
     // The header and a repeated marker come on top of what was encoded.
     const headerBytesMax = 128 + 16 * countIds(marker);
-    const bytesMin = Math.ceil((this.#writer.len + headerBytesMax) / 8) * 8 + this.#reservedBytes;
+    const bytesMin = Math.ceil((this.#writer.len + headerBytesMax) / 8) * 8 + PATTERN_BYTES;
     const bytesWanted = Math.max(bytesMin, this.#nextSegmentBytes(active));
     let file: DiskFile;
     let next: UsedSegment;
@@ -345,11 +348,11 @@ export class Wal {
       salt: this.#salt,
       segmentBytes: next.bytes,
       segmentBytesMin: this.#segmentBytesMin,
-      isFilled: this.#reservedBytes > 0,
+      isFilled: true,
       metadata: this.#metadata,
     });
     encodeRecords(writer, batch?.hardState ?? this.#hardState, marker, batch?.entries ?? NO_ENTRIES);
-    assert(writer.len <= next.bytes - this.#reservedBytes, 'a frame never grows its segment');
+    assert(writer.len <= next.bytes - PATTERN_BYTES, 'a frame never grows its segment');
     this.#write(work, next, file, 0, FIRST_FRAME_TAG);
   }
 

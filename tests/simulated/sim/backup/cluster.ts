@@ -91,7 +91,6 @@ export class Cluster {
       options: { member: { ...TUNING, snapshotCount: plan.snapshotCount }, writeMsMax: 2 },
       protocol: 'etcd',
       wrappers: {},
-      oldBehaviour: undefined,
       observer: { opened: (host, { member }) => this.machines[host.address]!.open(member) },
     };
     const names = Array.from({ length: size }, (_, i) => `m${i + 1}`);

@@ -92,7 +92,6 @@ export class Cluster {
       raft: appendBytesMax === undefined ? {} : { bytesPerMessageMax: appendBytesMax },
       protocol: 'etcd',
       wrappers: {},
-      oldBehaviour: undefined,
     };
     const names = Array.from({ length: size }, (_, i) => `m${i + 1}`);
     const initialCluster = new Map(names.map((name) => [name, [urlOf(name)]]));

@@ -138,7 +138,13 @@ export const galleryTexts = {
     'This server does not let other pages frame it. Host the Lab as files (npm run lab:export), and take the code there.',
   'share.what-if': 'Simulation: a cluster of {size} loses one member. This is not your cluster.',
   'share.damaged': 'This link cannot be opened: {reason}',
-  'share.differs':
-    'This link was made by another version of the code: the run ends differently (event {event}, hash {hash}, the link says {expected}).',
+  'share.other-release':
+    'This link was made by Quoin {made}. Quoin {running} runs the same actions, but the events and the outcome may differ.',
+  'share.other-release-same':
+    'This link was made by Quoin {made}. Quoin {running} runs the same actions, and the fingerprints match.',
+  'share.other-build':
+    'This link was made by another build of Quoin {made}. This build runs the same actions, but the events and the outcome may differ.',
+  'share.unchecked':
+    'This link has no fingerprint. The actions are the same, but the events may differ from the original run.',
   'share.close': 'Close',
 } as const;

@@ -139,7 +139,11 @@ export const galleryTexts: Record<keyof typeof english, string> = {
     '本服务器不允许其他网页嵌入。请用 npm run lab:export 导出静态文件，另行托管，再从那里复制代码。',
   'share.what-if': '模拟：{size} 个成员的集群失去一个成员。这不是你的集群。',
   'share.damaged': '无法打开这个链接：{reason}',
-  'share.differs':
-    '这个链接由另一版本的代码生成：运行结果不同（事件 {event}，哈希 {hash}，链接中为 {expected}）。',
+  'share.other-release':
+    '这个链接由 Quoin {made} 生成。Quoin {running} 会执行相同的操作，但事件和结果可能不同。',
+  'share.other-release-same': '这个链接由 Quoin {made} 生成。Quoin {running} 会执行相同的操作，且指纹一致。',
+  'share.other-build':
+    '这个链接由 Quoin {made} 的另一个构建生成。当前构建会执行相同的操作，但事件和结果可能不同。',
+  'share.unchecked': '这个链接不含指纹。操作相同，但事件可能与原来的运行不同。',
   'share.close': '关闭',
 };

@@ -1,6 +1,9 @@
 /** Damage by outside hands: every flipped bit, cut file and missing file is named, or provably harmless. */
 import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { before, test } from 'node:test';
+import { REPOSITORY_ROOT } from '../../../../../tests/support/harness/index.js';
 import { Prng } from '../../../../base/stdx/index.js';
 import type { Entry } from '../../../../raft/index.js';
 import { MemoryDisk } from '../../memory-disk.js';
@@ -25,11 +28,11 @@ interface Image {
 const describe = (entry: Entry): string => `${entry.index}/${entry.term} ${entry.data.join()}`;
 
 /** A log of four segments and two spares. */
-async function makeImage(sealed: boolean, leavesUnmarked = false): Promise<Image> {
+async function makeImage(sealed: boolean): Promise<Image> {
   const prng = new Prng(42);
   const random = { float: () => prng.float(), bytes: (length: number) => prng.bytes(length) };
   const disk = new MemoryDisk();
-  const wal = await Wal.create(disk, DIR, METADATA, { ...OPTIONS, random, leavesUnmarked });
+  const wal = await Wal.create(disk, DIR, METADATA, { ...OPTIONS, random });
   const entries: string[] = [];
   const writes: { path: string; offset: number; end: number }[] = [];
   for (let index = 1; index <= 22; index++) {
@@ -187,11 +190,22 @@ test('a last frame of which a part was never written is cut, and so is the next 
 });
 
 test('a log of an older release gets the pattern when it is opened', async () => {
-  const { files, lastFile: path, end } = await makeImage(false, true);
+  // The entries of `makeImage` in the format of release 0.2, which filled its segments with zeros.
+  const folder = join(REPOSITORY_ROOT, 'src/store/storage/wal/testdata/zero-filled');
+  const files = new Map(
+    readdirSync(folder).map((name) => [`${DIR}/${name}`, new Uint8Array(readFileSync(join(folder, name)))]),
+  );
+  const { lastFile: path, end } = unsealed;
+  assert.ok(
+    files
+      .get(path)!
+      .subarray(end)
+      .every((byte) => byte === 0),
+  );
   const disk = await diskOf({ ...unsealed, files });
-  await Wal.open(disk, DIR, OPTIONS);
+  const { recovered } = await Wal.open(disk, DIR, OPTIONS);
+  assert.deepEqual(recovered.entries.map(describe), unsealed.entries);
   const filled = unsealed.files.get(unsealed.lastFile)!;
-  assert.equal(path, unsealed.lastFile);
   assert.deepEqual(disk.contentOf(path).subarray(end, end + 8), filled.subarray(-8));
   assert.deepEqual(disk.contentOf(path).subarray(-8), filled.subarray(-8));
 });

@@ -1,16 +1,6 @@
 import type { AssemblyPorts } from '../../../member/assembly/index.js';
-import type { OwnReport, StartPorts } from '../../../member/lifecycle/index.js';
+import type { StartPorts } from '../../../member/lifecycle/index.js';
 import type { WebProcess } from '../web/connection-end.js';
-
-/** One process on a simulated machine. It opens and closes its member through the machine. */
-export interface Program {
-  readonly report?: OwnReport;
-  start(): void;
-  /** Handles SIGTERM. The process exits when this settles. */
-  stop(): Promise<void>;
-  /** The process is gone. Without power, its operating system is gone too. */
-  die(hasPower: boolean): void;
-}
 
 /** What a program adds to the ports of the machine when it opens the member. */
 export interface OpeningPorts {
