@@ -21,7 +21,14 @@ for (const seed of seeds) {
         await Promise.all([etcd.start(), other.start()]);
       };
       const endpoints = { a: etcd.endpoint, b: other.endpoint };
-      const result = await new Run({ seed, ops, ...endpoints, restart, restartEvery: RESTART_EVERY }).run();
+      const result = await new Run({
+        seed,
+        ops,
+        ...endpoints,
+        programs: ['etcd', program],
+        restart,
+        restartEvery: RESTART_EVERY,
+      }).run();
       const texts = result.differences.map(
         (difference) => `at ${difference.at}: ${difference.text}\n  ${difference.operation}`,
       );

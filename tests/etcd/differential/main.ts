@@ -97,7 +97,8 @@ async function compareOnce(
       await Promise.all(started.map((member) => member.start()));
     };
     const restarts = started.length === 2 ? { restart, restartEvery: Number(values['restart-every']) } : {};
-    const result = await new Run({ seed, ops, a, b, ...scenarios, ...restarts, ...options }).run();
+    const programs = [values['a-program'], values['b-program']] as [Program, Program];
+    const result = await new Run({ seed, ops, a, b, programs, ...scenarios, ...restarts, ...options }).run();
     const dead = started.filter((member) => member.exited !== undefined);
     for (const member of dead)
       console.log(`${member.program} DIED during the run:\n${member.log.slice(-2000)}`);

@@ -4,6 +4,7 @@ import { Status } from '../../../src/rpc/transport/index.js';
 import {
   decode,
   eventually,
+  type Program,
   RawClient,
   type RawClientOptions,
   render,
@@ -22,6 +23,7 @@ export interface RunOptions {
   /** host:port of the oracle and of the other. */
   readonly a: string;
   readonly b: string;
+  readonly programs: readonly [Program, Program];
   /** Names of the scenarios that follow the random part; undefined runs all. */
   readonly scenarios?: readonly string[];
   readonly differencesMax?: number;
@@ -89,7 +91,7 @@ export class Run {
     this.#options = options;
     this.clients = this.#connect();
     this.#gzipClients = this.#connect({ gzip: true });
-    this.fleet = new WatchFleet(...this.clients, this.state, (text) => this.report(text));
+    this.fleet = new WatchFleet(...this.clients, options.programs, this.state, (text) => this.report(text));
   }
 
   async run(): Promise<RunResult> {

@@ -5,7 +5,14 @@
  * says a watcher must have got is awaited, then both sides' events are compared. A barrier stands before each compaction
  * (a watcher that still reads history would be canceled, or not, by timing) and before each cancel.
  */
-import { encode, eventually, type Message, type RawClient, sleep } from '../../support/harness/index.js';
+import {
+  encode,
+  eventually,
+  type Message,
+  type Program,
+  type RawClient,
+  sleep,
+} from '../../support/harness/index.js';
 import type {
   StoreState,
   WatchCancelOperation,
@@ -44,9 +51,17 @@ export class WatchFleet {
   #pairs: Pair[] = [];
   #log: ReceivedEvent[] = [];
   #state: StoreState;
+  readonly #programs: readonly [Program, Program];
 
-  constructor(a: RawClient, b: RawClient, state: StoreState, report: (difference: string) => void) {
+  constructor(
+    a: RawClient,
+    b: RawClient,
+    programs: readonly [Program, Program],
+    state: StoreState,
+    report: (difference: string) => void,
+  ) {
     this.#clients = [a, b];
+    this.#programs = programs;
     this.#state = state;
     this.#report = report;
   }
@@ -163,9 +178,9 @@ export class WatchFleet {
     }
     for (const [index, model] of this.#alive(true)) await this.#compareWatcher(index, model);
     for (const [index, pair] of this.#pairs.entries()) {
+      pair.a.caughtUp(revision);
+      pair.b.caughtUp(revision);
       this.#compareControls(index, pair);
-      pair.a.caughtUp();
-      pair.b.caughtUp();
     }
   }
 
@@ -194,8 +209,8 @@ export class WatchFleet {
   #newPair(onEvent?: (event: ReceivedEvent) => void): Pair {
     const [a, b] = this.#clients;
     return {
-      a: new WatchSide(a, onEvent),
-      b: new WatchSide(b),
+      a: new WatchSide(a, this.#programs[0], onEvent),
+      b: new WatchSide(b, this.#programs[1]),
       models: new Map(),
       controlsCompared: 0,
       faultsTold: 0,

@@ -1,5 +1,12 @@
 /** One endpoint's half of a watch stream: what came, sorted by watcher, with the promises checked that hold on each side alone. */
-import { decode, type Message, type RawClient, type RawStream, render } from '../../support/harness/index.js';
+import {
+  decode,
+  type Message,
+  type Program,
+  type RawClient,
+  type RawStream,
+  render,
+} from '../../support/harness/index.js';
 import { withoutIds } from './comparable-response.js';
 
 const WATCH_PATH = '/etcdserverpb.Watch/Watch';
@@ -9,17 +16,21 @@ const BURST_BYTES_MAX = 40_000;
 
 export interface ReceivedWatcher {
   readonly id: number;
-  /** Every response must carry one revision and name it in its header: the watcher never had to catch up. */
+  /** Every response must carry one revision: the watcher never had to catch up. */
   readonly live: boolean;
   /** In order. */
   readonly events: ReceivedEvent[];
   /** `mod_revision` of the last event. */
   lastRevision: number;
+  /** A client that reconnects now continues after this revision, so it would miss a later event that is not above it. */
+  resumesAfter: number;
   /** Text of the response that ended it because of a compaction. */
   compacted: string | undefined;
   canceled: boolean;
   /** A series of fragments is open. */
   inFragments: boolean;
+  /** The number of revisions in that series. */
+  unfinishedRevisions: number;
   fragments: number;
 }
 
@@ -30,6 +41,9 @@ export interface ReceivedEvent {
   readonly modRevision: number;
   readonly isDelete: boolean;
 }
+
+const revisionOf = (response: Message): number =>
+  Number((response['header'] as Message | undefined)?.['revision'] ?? 0);
 
 export class WatchSide {
   /** Answers to control requests, in order. */
@@ -47,8 +61,10 @@ export class WatchSide {
   #nextIsLive = false;
   #burstBytes = 0;
   #onEvent: ((event: ReceivedEvent) => void) | undefined;
+  readonly #isEtcd: boolean;
 
-  constructor(client: RawClient, onEvent?: (event: ReceivedEvent) => void) {
+  constructor(client: Pick<RawClient, 'stream'>, program: Program, onEvent?: (event: ReceivedEvent) => void) {
+    this.#isEtcd = program === 'etcd';
     this.#onEvent = onEvent;
     this.#stream = client.stream(WATCH_PATH, (body) => this.#receive(body));
   }
@@ -63,8 +79,12 @@ export class WatchSide {
     this.#stream.send(body);
   }
 
-  /** Everything sent so far has arrived. */
-  caughtUp(): void {
+  /** Everything sent so far has arrived, and the store is at this revision. */
+  caughtUp(revision: number): void {
+    for (const { id, resumesAfter } of this.watchers.values()) {
+      if (resumesAfter > revision)
+        this.faults.push(`watcher ${id}: header revision ${resumesAfter} is above the store's ${revision}`);
+    }
     this.#burstBytes = 0;
   }
 
@@ -87,15 +107,23 @@ export class WatchSide {
     if (response['created'] === true) this.#created(response, id, text);
     else if (response['canceled'] === true) this.#canceled(response, id, text);
     else if (events.length > 0) this.#events(response, id, events, body.length);
-    else if (id === -1) this.progress.push(text);
+    else this.#progress(response, id, text);
+  }
+
+  #progress(response: Message, id: number, text: string): void {
+    if (id === -1) this.progress.push(text);
     else if (!this.watchers.has(id)) this.faults.push(`progress of no watcher: ${text}`);
+    for (const watcher of this.watchers.values()) {
+      if (id === -1 || id === watcher.id)
+        watcher.resumesAfter = Math.max(watcher.resumesAfter, revisionOf(response));
+    }
   }
 
   #created(response: Message, id: number, text: string): void {
     this.controls.push(text);
     this.lastWasRefused = response['canceled'] === true;
     this.lastCreatedId = id;
-    this.lastCreatedRevision = Number((response['header'] as Message | undefined)?.['revision'] ?? 0);
+    this.lastCreatedRevision = revisionOf(response);
     if (this.lastWasRefused) return;
     if (this.watchers.get(id)?.canceled === false)
       this.faults.push(`second watcher with the same id: ${text}`);
@@ -104,9 +132,11 @@ export class WatchSide {
       live: this.#nextIsLive,
       events: [],
       lastRevision: 0,
+      resumesAfter: 0,
       compacted: undefined,
       canceled: false,
       inFragments: false,
+      unfinishedRevisions: 0,
       fragments: 0,
     });
   }
@@ -132,7 +162,7 @@ export class WatchSide {
       this.faults.push(`${events.length} events for watcher ${id}, which is not alive`);
       return;
     }
-    const headerRevision = Number((response['header'] as Message | undefined)?.['revision'] ?? 0);
+    const headerRevision = revisionOf(response);
     const revisions = new Set<number>();
     for (const event of events) {
       const kv = event['kv'] as Message;
@@ -147,10 +177,18 @@ export class WatchSide {
       watcher.events.push(received);
       this.#onEvent?.(received);
     }
+    const before = watcher.lastRevision;
     this.#checkOrder(watcher, [...revisions], headerRevision, bytes);
     const more = response['fragment'] === true;
     if (more || watcher.inFragments) watcher.fragments++;
     watcher.inFragments = more;
+    watcher.unfinishedRevisions += [...revisions].filter((each) => each > before).length;
+    if (more) return;
+    // The header may be above the last event, because it names the end of what was scanned. Only etcd puts its current
+    // revision on a full batch, although more events follow.
+    const isExempt = this.#isEtcd && watcher.unfinishedRevisions === REVISIONS_PER_RESPONSE_MAX;
+    if (!isExempt) watcher.resumesAfter = Math.max(watcher.resumesAfter, headerRevision);
+    watcher.unfinishedRevisions = 0;
   }
 
   #checkOrder(
@@ -160,6 +198,11 @@ export class WatchSide {
     bytes: number,
   ): void {
     const where = `watcher ${watcher.id}, revisions ${revisions.slice(0, 5).join(',')}${revisions.length > 5 ? '…' : ''}`;
+    if (revisions[0]! <= watcher.resumesAfter) {
+      this.faults.push(
+        `${where}: missed by a client that resumes after header revision ${watcher.resumesAfter}`,
+      );
+    }
     for (const revision of revisions) {
       const isContinued = watcher.inFragments && revision === watcher.lastRevision;
       if (revision <= watcher.lastRevision && !isContinued) {
@@ -178,10 +221,8 @@ export class WatchSide {
     // A stream whose window is full falls behind, and then catches up as one that reads history: large responses may do that.
     this.#burstBytes += bytes;
     const mayLag = this.#burstBytes > BURST_BYTES_MAX;
-    if (watcher.live && !mayLag && (revisions.length !== 1 || headerRevision !== revisions[0])) {
-      this.faults.push(
-        `${where}: live, but header revision ${headerRevision} of ${revisions.length} revisions`,
-      );
+    if (watcher.live && !mayLag && revisions.length !== 1) {
+      this.faults.push(`${where}: live, but ${revisions.length} revisions in one response`);
     }
   }
 }
