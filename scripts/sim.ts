@@ -96,7 +96,7 @@ async function main(): Promise<number> {
   if (options.workers > 1) {
     const totals = await runWorkers(fileURLToPath(import.meta.url), options);
     if (totals === undefined) return 1;
-    return reportTotals(totals, kind, Date.now() - started);
+    return reportTotals(totals, first, kind, Date.now() - started);
   }
   const jobs: readonly Job[] = options.regressions
     ? recordedRuns()
@@ -136,7 +136,7 @@ async function main(): Promise<number> {
     console.log(`seed ${job.seed}: hash ${result.hash}`);
     printReplay(job, result.hash);
   }
-  if (!process.argv.includes('--quiet')) return reportTotals(totals, kind, Date.now() - started);
+  if (!process.argv.includes('--quiet')) return reportTotals(totals, first, kind, Date.now() - started);
   process.send!(totals);
   return 0;
 }

@@ -60,7 +60,7 @@ export function merge(into: Totals, from: Totals): void {
 }
 
 /** Returns the exit code, which is 1 if the seeds have used an exemption implausibly often. */
-export function reportTotals(totals: Totals, kind: string, ms: number): number {
+export function reportTotals(totals: Totals, firstSeed: number, kind: string, ms: number): number {
   const seconds = ms / 1000;
   console.log(`${totals.seeds} seeds ${kind}, no violation`);
   console.log(`${seconds.toFixed(1)} s, ${Math.round((totals.seeds * 3600) / seconds)} seeds an hour`);
@@ -69,7 +69,9 @@ export function reportTotals(totals: Totals, kind: string, ms: number): number {
   if (Object.keys(backup).length > 0)
     console.log({ members, lives, events, revisions, recoveryMsMax, ...backup, exemptions });
   else console.log({ ...sums, leases, recoveryMsMax, faults });
-  const overused = overusedExemptions(exemptions, totals.seeds);
+  const overused = overusedExemptions(exemptions, firstSeed, totals.seeds);
   for (const line of overused) console.log(line);
-  return overused.length > 0 ? 1 : 0;
+  if (overused.length === 0) return 0;
+  console.log(`replay: npm run sim -- --seed ${firstSeed} --seeds ${totals.seeds} --backup`);
+  return 1;
 }

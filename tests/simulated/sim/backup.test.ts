@@ -16,9 +16,15 @@ test('restores equal the model under faults, and the runs are deterministic', as
 });
 
 test('an exemption fails a run only if implausibly many seeds use it', () => {
-  assert.deepEqual(overusedExemptions({ 'unseen shared timeline': 1 }, 1), []);
-  assert.deepEqual(overusedExemptions({ 'unseen shared timeline': 10 }, 80), []);
-  assert.deepEqual(overusedExemptions({ 'unseen shared timeline': 11 }, 80), [
+  assert.deepEqual(overusedExemptions({ 'unseen shared timeline': 1 }, 41, 1), []);
+  assert.deepEqual(overusedExemptions({ 'unseen shared timeline': 10 }, 1, 80), []);
+  assert.deepEqual(overusedExemptions({ 'unseen shared timeline': 11 }, 1, 80), [
     '11 of 80 seeds use the exemption "unseen shared timeline", and at most 10 may',
+  ]);
+});
+
+test("none of the gate's seeds may lose data without a warning", () => {
+  assert.deepEqual(overusedExemptions({ 'expired branch': 1, 'standby in a fork': 1 }, 1, 40), [
+    '1 of 40 seeds use the exemption "expired branch", and at most 0 may',
   ]);
 });

@@ -24,16 +24,34 @@ export type Exemption = keyof typeof SHARES_MAX;
 
 export const EXEMPTIONS = Object.keys(SHARES_MAX) as Exemption[];
 
-/** Even at the highest share, chance exceeds a cap in fewer than one of a million runs. */
-function capOf(exemption: Exemption, seeds: number): number {
+/** The gate runs the seeds from 1 to this one. */
+const FIXED_SEEDS = 40;
+
+/**
+ * Fixed seeds need no allowance for chance. The three common exemptions may occur once more than they do, because any change
+ * to the member reorders events. The others may not occur at all.
+ */
+const FIXED_COUNTS_MAX: Partial<Record<Exemption, number>> = {
+  'warned wrong clock': 1,
+  'standby in a fork': 1,
+  'time refused beside a wrong clock': 3,
+};
+
+function capOf(exemption: Exemption, firstSeed: number, seeds: number): number {
+  if (firstSeed >= 1 && firstSeed + seeds - 1 <= FIXED_SEEDS) return FIXED_COUNTS_MAX[exemption] ?? 0;
+  // Even at the highest share, chance exceeds this in fewer than one of a million runs.
   const expected = SHARES_MAX[exemption] * seeds;
   return Math.ceil(expected + 5 * Math.sqrt(expected) + 4);
 }
 
 /** `used` has the number of seeds that have used each exemption. Returns a sentence for each one that exceeds its cap. */
-export function overusedExemptions(used: Readonly<Record<string, number>>, seeds: number): string[] {
-  return EXEMPTIONS.filter((each) => (used[each] ?? 0) > capOf(each, seeds)).map(
+export function overusedExemptions(
+  used: Readonly<Record<string, number>>,
+  firstSeed: number,
+  seeds: number,
+): string[] {
+  return EXEMPTIONS.filter((each) => (used[each] ?? 0) > capOf(each, firstSeed, seeds)).map(
     (each) =>
-      `${used[each]} of ${seeds} seeds use the exemption "${each}", and at most ${capOf(each, seeds)} may`,
+      `${used[each]} of ${seeds} seeds use the exemption "${each}", and at most ${capOf(each, firstSeed, seeds)} may`,
   );
 }
