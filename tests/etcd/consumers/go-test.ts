@@ -28,7 +28,11 @@ export async function buildGoTest(
 ): Promise<GoTest> {
   const folder = await built(path, isLatest, async (cwd) => {
     if (isLatest) await upgrade(cwd, libraries);
-    await tool('go', ['test', '-c', '-buildvcs=false', '-vet=off', '-o', 'tests'], { cwd });
+    // The compiler is faster if it collects less garbage.
+    await tool('go', ['test', '-c', '-buildvcs=false', '-vet=off', '-o', 'tests'], {
+      cwd,
+      env: { GOGC: '400' },
+    });
   });
   const version = await tool('go', ['list', '-m', '-f', '{{.Version}}', libraries[0]!], { cwd: folder });
   return { program: join(folder, 'tests'), version: version.replace(/^v/, '') };

@@ -14,6 +14,15 @@ export const RELEASES: ReadonlyMap<string, string> = new Map([
   ['0.5', 'ebe3b32'],
 ]);
 
+/** Leaves out the release's tests and pages, which take most of the time of its own build. */
+function buildServer(cwd: string): void {
+  const node = (...args: string[]) => execFileSync(process.execPath, args, { cwd, stdio: 'pipe' });
+  node('--eval', "import('./scripts/prepare.mjs').then((prepare) => prepare.ensureInstalled())");
+  node('node_modules/typescript/bin/tsc', '-b', 'tsconfig.node.json');
+  // Release 0.1 has no bundles.
+  if (existsSync(join(cwd, 'scripts/bundle.mjs'))) node('scripts/bundle.mjs');
+}
+
 /** Its server's executable; made once for a machine. Throws if the history or npm's packages are not at hand. */
 export function releasedProgram(commit: string): string {
   const folder = join(tmpdir(), `quoin-released-${commit}`);
@@ -25,7 +34,7 @@ export function releasedProgram(commit: string): string {
     const git = ['-c', 'safe.directory=*', '-C', REPOSITORY_ROOT];
     const archive = execFileSync('git', [...git, 'archive', commit], { maxBuffer: 1 << 30 });
     execFileSync('tar', ['-x', '-C', making], { input: archive });
-    execFileSync(process.execPath, [join(making, 'scripts', 'build.mjs')], { cwd: making, stdio: 'ignore' });
+    buildServer(making);
     renameSync(making, folder);
   } finally {
     rmSync(making, { recursive: true, force: true });
