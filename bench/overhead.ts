@@ -3,9 +3,10 @@
  * same time on one core, so that they see the same machine, and each round starts new processes. For the quiet rows, the
  * processes of all rounds run at once and get their puts in rotation.
  *
- * usage: npm run bench:overhead -- [--base PATH] [--sampling-rate N] [--members 1] [--rounds 8] [--only REGEXP]
+ * usage: npm run bench:overhead -- [--base PATH] [--ratio-max X] [--sampling-rate N] [--members 1] [--rounds 8] [--only REGEXP]
  *
- * `--base` is the other build, by default this one. With `--sampling-rate`, this build traces that many calls per million.
+ * `--base` is the other build, by default this one. `--base previous` builds the previous release. With `--ratio-max`, it
+ * exits with 1 if the median of a row's pairs reaches that ratio. With `--sampling-rate`, this build traces that many calls per million.
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -13,6 +14,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { encodeUtf8 } from '../src/base/stdx/index.js';
 import { call, PUT } from '../src/clients/bench/index.js';
+import { RELEASES, releasedProgram } from '../tests/faults/robustness/released-program.js';
 import { Collector } from '../tests/features/diagnostics/collector.js';
 import { findServer, sleep, tempDir } from '../tests/support/harness/index.js';
 import { Contender } from './contender.js';
@@ -24,6 +26,7 @@ import { formatColumns, formatRatio, median, pairedRatio } from './samples.js';
 const { values: flags } = parseArgs({
   options: {
     base: { type: 'string' },
+    'ratio-max': { type: 'string', default: 'Infinity' },
     'sampling-rate': { type: 'string' },
     members: { type: 'string', default: '1' },
     rounds: { type: 'string', default: '8' },
@@ -113,12 +116,21 @@ function meanRatioText(base: readonly number[], quoin: readonly number[]): strin
   return `${mean.toFixed(3)} ± ${Math.sqrt(variance / ratios.length).toFixed(3)}`;
 }
 
+const ratioMax = Number(flags['ratio-max']);
+const hasQuietRows = new RegExp(flags.only).test('quiet');
+if (!(ratioMax > 0 && Number(flags.rounds) >= 1 && (LOADS.length > 0 || hasQuietRows))) {
+  console.error('--ratio-max must be positive, --rounds at least 1, and --only must match a load.');
+  process.exit(2);
+}
+const [release, commit] = [...RELEASES].at(-1)!;
+if (flags.base === 'previous') console.log(`The base is release ${release}.`);
+const other = flags.base === 'previous' ? releasedProgram(commit) : flags.base;
 const collector = await Collector.start();
 const rate = flags['sampling-rate'];
 const tracing = rate === undefined ? [] : [...collector.flags, `--distributed-tracing-sampling-rate=${rate}`];
 const own = findServer('quoin')!;
 const samples = LOADS.map((): [number[], number[]] => [[], []]);
-const launchPair = () => Promise.all([launch('base', flags.base ?? own, []), launch('quoin', own, tracing)]);
+const launchPair = () => Promise.all([launch('base', other ?? own, []), launch('quoin', own, tracing)]);
 for (let round = 0; round < Number(flags.rounds) && LOADS.length > 0; round++) {
   const pair = await launchPair();
   for (const pid of pair.flatMap(({ pids }) => pids))
@@ -134,7 +146,7 @@ for (let round = 0; round < Number(flags.rounds) && LOADS.length > 0; round++) {
   collector.exports.length = 0;
 }
 const names: string[] = LOADS.map(([kind]) => kind);
-if (new RegExp(flags.only).test('quiet')) {
+if (hasQuietRows) {
   const all: Contender[] = [];
   for (let round = 0; round < Number(flags.rounds); round++) all.push(...(await launchPair()));
   for (const figures of await runQuietly(all))
@@ -156,3 +168,11 @@ console.log(
     ...rows,
   ]),
 );
+for (const [at, [base, quoin]] of samples.entries()) {
+  const ratio = median(quoin.map((each, round) => each / base[round]!));
+  if (ratio < ratioMax) continue;
+  console.log(
+    `FAILED: ${names[at]} takes ${ratio.toFixed(2)} times the base's CPU time. The limit is ${ratioMax}.`,
+  );
+  process.exitCode = 1;
+}
