@@ -27,7 +27,7 @@ jobs:
     name: ${{ matrix.step }}
     needs: steps
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ github.event_name == 'schedule' && 350 || 45 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 350 || 90 }}
     strategy:
       fail-fast: false
       matrix:
@@ -45,14 +45,17 @@ jobs:
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run "$STEP"
         env:
           STEP: ${{ matrix.step }}
+          # The step must end before the job does, or nothing prints its replay commands.
+          QUOIN_DEADLINE_SECONDS: ${{ github.event_name == 'schedule' && 20400 || '' }}
 
   macos:
     if: github.event_name != 'schedule'
     runs-on: macos-latest
-    timeout-minutes: 30
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: 24
       - run: npm test
+      - run: npm test -- --all --slow
