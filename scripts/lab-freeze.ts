@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { REPOSITORY_ROOT } from '../tests/support/harness/index.js';
+import { REPOSITORY_ROOT } from '../tests/support/harness/repository.js';
 
 const COMMIT = 'ebe3b324a2b1cd420bf7190d8114f50c6aec03dd';
 const TARGET = join(REPOSITORY_ROOT, 'web/lab/release-0.5');

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import * as current from '../../../src/simulation/lab/index.js';
 import { fragmentOf, payloadOf, RELEASED_LINKS } from '../../../tests/support/fixtures/lab-links.js';
 import { test } from '../../../tests/support/fixtures/unhooked-test.js';
-import { REPOSITORY_ROOT } from '../../../tests/support/harness/index.js';
+import { REPOSITORY_ROOT } from '../../../tests/support/harness/repository.js';
 import { SCENARIOS } from '../gallery/scenarios.js';
 import { LESSON_IDS } from '../lessons/courses.js';
 import { isOldLink } from './old-link.js';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import {
   decodeFragment,
+  encodeScript,
   encodeSimLink,
   labScript,
   QUOIN_VERSION,
@@ -64,6 +65,10 @@ test('code with another order of events runs the actions at their times, and say
 test('a seed counts as replayed only with an equal fingerprint', () => {
   const link = decodeFragment(encodeSimLink(1, 1, 'abc', { hash: HASH }));
   assert.equal(noticeOf(link, HASH), '');
-  assert.match(noticeOf(link, 'f'.repeat(16)), /another build/);
-  assert.match(noticeOf(decodeFragment(encodeSimLink(1, 1, 'abc')), HASH), /no fingerprint/);
+  assert.match(noticeOf(link, 'f'.repeat(16)), /same seed.*may differ/);
+  assert.match(noticeOf(decodeFragment(encodeSimLink(1, 1, 'abc')), HASH), /same seed.*may differ/);
+});
+
+test('a script without a fingerprint claims no exact replay', () => {
+  assert.match(noticeOf(decodeFragment(encodeScript(labScript(1, 3)))), /no fingerprint/);
 });

@@ -40,6 +40,7 @@ export function noticeOf(link: LabLink, hash?: string): string {
   const expected = link.kind === 'sim' ? link.hash : link.end?.hash;
   const isExact = expected !== undefined && hash === expected;
   const releases = { made: link.release, running: QUOIN_VERSION };
+  if (link.kind === 'sim' && !isExact) return t('share.seed-only', releases);
   if (link.release !== QUOIN_VERSION)
     return t(isExact ? 'share.other-release-same' : 'share.other-release', releases);
   if (isExact) return '';

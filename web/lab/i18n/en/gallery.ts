@@ -144,6 +144,8 @@ export const galleryTexts = {
     'This link was made by Quoin {made}. Quoin {running} runs the same actions, and the fingerprints match.',
   'share.other-build':
     'This link was made by another build of Quoin {made}. This build runs the same actions, but the events and the outcome may differ.',
+  'share.seed-only':
+    'This link was made by a build of Quoin {made}. This build of {running} runs the same seed, but the faults and the outcome may differ.',
   'share.unchecked':
     'This link has no fingerprint. The actions are the same, but the events may differ from the original run.',
   'share.close': 'Close',

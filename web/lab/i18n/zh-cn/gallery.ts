@@ -144,6 +144,8 @@ export const galleryTexts: Record<keyof typeof english, string> = {
   'share.other-release-same': '这个链接由 Quoin {made} 生成。Quoin {running} 会执行相同的操作，且指纹一致。',
   'share.other-build':
     '这个链接由 Quoin {made} 的另一个构建生成。当前构建会执行相同的操作，但事件和结果可能不同。',
+  'share.seed-only':
+    '这个链接由 Quoin {made} 的某个构建生成。当前的 {running} 构建会运行相同的种子，但故障和结果可能不同。',
   'share.unchecked': '这个链接不含指纹。操作相同，但事件可能与原来的运行不同。',
   'share.close': '关闭',
 };

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import { REPOSITORY_ROOT } from '../../../../../tests/support/harness/index.js';
+import { REPOSITORY_ROOT } from '../../../../../tests/support/harness/repository.js';
 import { Prng } from '../../../../base/stdx/index.js';
 import type { Entry } from '../../../../raft/index.js';
 import { MemoryDisk } from '../../memory-disk.js';
