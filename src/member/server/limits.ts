@@ -170,6 +170,13 @@ export const RECORDS_PER_STEP = 32;
  */
 export const COMPACTION_READING_PAUSE_SHARE = 0.25;
 
+/** A leader holds proposals back while the writes have earned a compaction this many batches that it has not done yet. */
+export const COMPACTION_OWED_BATCHES_MAX = 8;
+/** It holds them for at most this long, so that a compaction that waits for a slow disk causes no timeouts. */
+export const COMPACTION_HOLD_MS_MAX = 250;
+/** A member that is this far behind compacts for up to this many slices in a row. Heartbeats are 100 ms apart by default. */
+export const COMPACTION_SLICES_MAX = 4;
+
 /** The minimum time between two comparisons, for example when a difference is rechecked. */
 export const COMPARISON_RECHECK_MS = 1000;
 

@@ -117,7 +117,7 @@ export class Member {
       this.#advance(() => this.#updates.noteApplied(this.#applier.resume())),
     );
     this.#publication = new Publication(options, { ...parts, proposals, schedule });
-    this.leases = new LeaseKeeper(options, { ...parts, proposals, schedule, readBarrier });
+    this.leases = new LeaseKeeper(options, { ...shared, schedule: () => this.#batcher.hurry() });
     const fail = (error: Error): void => this.fail(error);
     this.guard = new StorageGuard(options, { ...parts, proposals, schedule, fail });
     const writer = new LogWriter({
@@ -127,6 +127,7 @@ export class Member {
     });
     this.#writer = writer;
     this.maintenance = new StateMaintenance(options, parts, {
+      onCompacted: () => this.#batcher.noteCompacted(),
       followersHave: () => this.#snapshots.followersHave(),
       onDurable: (index) => {
         this.#snapshots.noteDurable(index);

@@ -33,6 +33,8 @@ export interface RequestBatcherParts {
 export class RequestBatcher {
   readonly #parts: RequestBatcherParts;
   #isScheduled = false;
+  #isUrgent = false;
+  #waitsForCompaction = false;
   /** Why the leader holds proposals back, unless it is for its log. */
   #hold: Periods | undefined;
 
@@ -45,6 +47,16 @@ export class RequestBatcher {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     this.#parts.clock.defer(this.#run);
+  }
+
+  /** Like {@link schedule}, for the entries of leases. Renewals may wait for those, so no compaction holds them back. */
+  hurry(): void {
+    this.#isUrgent = true;
+    this.schedule();
+  }
+
+  noteCompacted(): void {
+    if (this.#waitsForCompaction) this.schedule();
   }
 
   /** Flushes now, unless a flush is scheduled already. */
@@ -85,6 +97,7 @@ export class RequestBatcher {
     const result = node.step({ kind: 'propose', entries, isBound });
     if (result === 'ok') retries?.noteSent(batch, isBound);
     else proposals.putBack(batch);
+    if (result === 'ok') this.#isUrgent = false;
     if (result === 'transferring') this.#noteHold(times.transfers);
     else this.#noteHold(result === 'ok' ? undefined : times.quorumWaits);
   }
@@ -98,7 +111,12 @@ export class RequestBatcher {
 
   #waitsForBackend(): boolean {
     const { node, proposals, writer, maintenance } = this.#parts;
-    return proposals.queuedCount > 0 && node.role === 'leader' && !writer.busy && maintenance.isBehind;
+    return (
+      proposals.queuedCount > 0 &&
+      node.role === 'leader' &&
+      !writer.busy &&
+      (maintenance.isBehind || this.#waitsForCompaction)
+    );
   }
 
   #relay(): void {
@@ -112,8 +130,12 @@ export class RequestBatcher {
   /** A leader collects the proposals that arrive during a log write for the next write. A follower need not wait. */
   #mayPropose(): boolean {
     const { node, proposals, writer, maintenance } = this.#parts;
+    this.#waitsForCompaction = false;
     if (proposals.queuedCount === 0 || node.leader === NOBODY) return false;
-    return node.role !== 'leader' || (!writer.busy && !maintenance.isBehind);
+    if (node.role !== 'leader') return true;
+    if (writer.busy || maintenance.isBehind) return false;
+    this.#waitsForCompaction = !this.#isUrgent && maintenance.holdsProposals();
+    return !this.#waitsForCompaction;
   }
 
   #askForReads(): void {

@@ -41,7 +41,10 @@ export class CompactionHashes {
   step(recordsMax: number): boolean {
     const pass = this.#pass ?? this.#begin();
     if (pass === undefined) return true;
-    if (!pass.step(recordsMax)) return false;
+    const { work } = pass;
+    const isComplete = pass.step(recordsMax);
+    this.#state.counters.compactionWork += pass.work - work;
+    if (!isComplete) return false;
     const { revision, compactRevision, hash } = pass;
     this.#kept.push({ revision, compactRevision, hash });
     if (this.#kept.length > COMPACTION_HASHES_MAX) this.#kept.shift();

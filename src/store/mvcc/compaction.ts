@@ -13,9 +13,14 @@
  * r is written to the backend as scheduled with or before the first delete, as finished with the last one: a restart
  * in between begins the pass again.
  */
-import { assert } from '../../base/stdx/index.js';
+import { assert, ByteWriter } from '../../base/stdx/index.js';
 import { type BackendTransaction, OUTLINED_BYTES_MAX } from './backend.js';
-import { PENDING_DELETES_MAX, SCANS_PER_DELETE } from './limits.js';
+import {
+  PENDING_DELETES_MAX,
+  PENDING_DELETES_MIN,
+  PENDING_DELETES_PER_PUT,
+  SCANS_PER_DELETE,
+} from './limits.js';
 import {
   mainOfRevisionKey,
   putRevisionKey,
@@ -47,7 +52,7 @@ export class Compaction {
   /** The size of the arena before the current round of the evacuation. */
   #arenaBytes = 0;
   /** Revision keys to delete, in slots of 18 bytes, and the length of each. */
-  #deletes = new Uint8Array(0);
+  #deletes = new ByteWriter(TOMBSTONE_KEY_BYTES);
   readonly #deleteLengths = new Uint8Array(PENDING_DELETES_MAX);
   readonly #deleteValueBytes = new Uint32Array(PENDING_DELETES_MAX);
   #deleteCount = 0;
@@ -70,7 +75,7 @@ export class Compaction {
 
   /** True if the pass is blocked until the next flush, or soon will be. */
   get needsFlush(): boolean {
-    return this.#isBlocked || this.#deleteCount > PENDING_DELETES_MAX / 2;
+    return this.#isBlocked || this.#deleteCount > PENDING_DELETES_MIN / 2;
   }
 
   get isIdle(): boolean {
@@ -100,43 +105,35 @@ export class Compaction {
   /** Processes about `recordsMax` records and returns true while work remains. A new pass goes up to `target`. */
   step(recordsMax: number, target: number): boolean {
     if (this.isIdle) return false;
-    let budget = recordsMax * SCANS_PER_DELETE;
-    while (budget > 0) {
-      switch (this.#phase) {
-        case 'idle':
-          this.#start(target);
-          break;
-        case 'mark':
-          budget -= this.#mark(budget);
-          break;
-        case 'purge': {
-          const work = this.#purgeChunk();
-          if (work === 0) return true;
-          budget -= work;
-          break;
-        }
-        case 'forget':
-        case 'evacuate':
-          budget -= this.#phase === 'forget' ? this.#forget(budget) : this.#evacuate(budget);
-          if (this.isBetweenPasses) return !this.isIdle;
-          break;
-      }
+    if (this.isBetweenPasses) this.#start(target);
+    for (let budget = recordsMax * SCANS_PER_DELETE; budget > 0 && !this.isBetweenPasses; ) {
+      const scans = this.#advance(budget);
+      if (scans === 0) break;
+      budget -= scans;
+      this.#state.counters.compactionWork += scans / SCANS_PER_DELETE;
     }
     return !this.isIdle;
+  }
+
+  /** Returns the work in scanned entries, or 0 if a flush must come first. */
+  #advance(budget: number): number {
+    if (this.#phase === 'mark') return this.#mark(budget);
+    if (this.#phase === 'purge') return this.#purgeChunk();
+    return this.#phase === 'forget' ? this.#forget(budget) : this.#evacuate(budget);
   }
 
   /** Adds the deletes and marks to a transaction. Returns a callback to run once it has committed. */
   flush(tx: BackendTransaction): () => void {
     for (let i = 0; i < this.#deleteCount; i++) {
       const at = i * TOMBSTONE_KEY_BYTES;
-      const key = this.#deletes.subarray(at, at + this.#deleteLengths[i]!);
+      const key = this.#deletes.buf.subarray(at, at + this.#deleteLengths[i]!);
       const valueBytes = this.#deleteValueBytes[i]!;
       // Deleting a short value reads it, because it is stored with its neighbours.
       if (valueBytes <= OUTLINED_BYTES_MAX)
         this.#state.cold.willPass(mainOfRevisionKey(key), subOfRevisionKey(key), valueBytes);
       tx.delete('key', key, valueBytes);
     }
-    if (this.#deleteCount > 0) this.#deletes = new Uint8Array(0);
+    if (this.#deleteCount > 0) this.#deletes = new ByteWriter(TOMBSTONE_KEY_BYTES);
     this.#deleteCount = 0;
     this.#isBlocked = false;
     if (this.#isScheduleDirty) {
@@ -210,11 +207,10 @@ export class Compaction {
     const dropped = log.droppedInChunk(first);
     const end = Math.min(log.chunkEnd(first), log.end);
     if (dropped > 0) {
-      this.#isBlocked = this.#deleteCount + dropped > PENDING_DELETES_MAX;
+      const allowed = PENDING_DELETES_MIN + PENDING_DELETES_PER_PUT * state.pendingRecords;
+      this.#isBlocked = this.#deleteCount + dropped > Math.min(allowed, PENDING_DELETES_MAX);
       if (this.#isBlocked) return 0;
-      if (this.#deletes.length === 0) {
-        this.#deletes = new Uint8Array(PENDING_DELETES_MAX * TOMBSTONE_KEY_BYTES);
-      }
+      this.#deletes.reserve(dropped * TOMBSTONE_KEY_BYTES);
       for (let seq = first; seq < end; seq = log.seekFrom(seq + 1)) {
         if (log.isDropped) this.#discard(seq);
       }
@@ -237,7 +233,8 @@ export class Compaction {
       return;
     }
     const at = this.#deleteCount * TOMBSTONE_KEY_BYTES;
-    const end = putRevisionKey(this.#deletes, at, log.main, log.sub, log.isDelete);
+    const end = putRevisionKey(this.#deletes.buf, at, log.main, log.sub, log.isDelete);
+    this.#deletes.len += TOMBSTONE_KEY_BYTES;
     this.#deleteValueBytes[this.#deleteCount] = log.isDelete ? 0 : log.kvLength;
     this.#deleteLengths[this.#deleteCount++] = end - at;
   }

@@ -1,5 +1,10 @@
 import { crc32c } from '../../base/stdx/index.js';
-import { HASHED_AT_ONCE_BYTES, SCANS_PER_DELETE } from './limits.js';
+import {
+  HASHED_AT_ONCE_BYTES,
+  HASHED_BYTES_PER_DELETE,
+  HASHED_PER_DELETE,
+  SCANS_PER_DELETE,
+} from './limits.js';
 import { keyFieldBytes } from './records/key-value.js';
 import { LogRecord } from './records/log-record.js';
 import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
@@ -31,6 +36,8 @@ export class HashPass {
   #seq = 0;
   /** Valid once {@link step} has returned true. */
   hash = crc32c(TABLE_NAME);
+  /** The work so far, in deletions. */
+  work = 0;
 
   constructor(state: StoreState, revision: number, compactRevision: number) {
     this.#state = state;
@@ -49,6 +56,7 @@ export class HashPass {
     const from = this.#searchedId;
     if (from === Number.POSITIVE_INFINITY) return true;
     const to = Math.min(from + idsMax, idBound);
+    this.work += (to - from) / SCANS_PER_DELETE;
     const isFound = this.#state.hasLiveAmong(from, to, this.revision);
     if (!isFound && to === idBound) this.#liveAt = this.compactRevision;
     const isOver = isFound || to === idBound;
@@ -61,13 +69,15 @@ export class HashPass {
     const { log } = this.#state;
     if (!this.#search(recordsMax * SCANS_PER_DELETE)) return false;
     let bytes = 0;
-    for (let work = 0; work < recordsMax && bytes < HASHED_AT_ONCE_BYTES; work++) {
+    for (let i = 0; i < recordsMax && bytes < HASHED_AT_ONCE_BYTES; i++) {
       const seq = log.seekFrom(this.#seq);
       if (seq >= log.end || log.main > this.revision) return true;
       this.#seq = seq + 1;
+      this.work += 1 / HASHED_PER_DELETE;
       if (log.main <= this.compactRevision && this.#state.seqAt(log.id, this.#liveAt) !== seq) continue;
       log.seek(seq);
       bytes += log.kvLength;
+      this.work += log.kvLength / HASHED_BYTES_PER_DELETE;
       this.#add(seq);
     }
     return false;

@@ -78,16 +78,26 @@ export const FLUSHED_PER_SLICE_KEY = 2;
 export const FLUSHED_AT_ONCE_PER_SLICE_KEY = 10;
 
 /**
- * A compaction pauses once this many deletions wait for a flush. Transactions with more than a few thousand operations
- * delay later commits.
+ * A compaction pauses once this many deletions wait for a flush, because long transactions delay later commits. A flush
+ * with many puts takes more, or else a slow disk would add records faster than it removes them.
  */
-export const PENDING_DELETES_MAX = 2048;
+export const PENDING_DELETES_MIN = 2048;
+export const PENDING_DELETES_PER_PUT = 2;
+export const PENDING_DELETES_MAX = 16_384;
 
 /** How many log entries a compaction can scan for the cost of one deletion. Each takes a few nanoseconds. */
 export const SCANS_PER_DELETE = 16;
 
-/** How many records it can hash for that cost. */
+/** How many records it can hash for that cost, or how many of their bytes. */
 export const HASHED_PER_DELETE = 8;
+export const HASHED_BYTES_PER_DELETE = 1024;
+
+/**
+ * The work that a put earns a compaction, in deletions, and the bytes of hashing that each of its bytes earns. A put costs most
+ * if its key is deleted again: 3.4 deletions, and its key is hashed twice. The surplus pays for the pass over the live records.
+ */
+export const EARNED_PER_PUT = 5;
+export const EARNED_PER_BYTE = 3;
 
 /** How many compaction hashes are kept, as in etcd. */
 export const COMPACTION_HASHES_MAX = 10;

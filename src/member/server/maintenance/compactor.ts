@@ -1,12 +1,19 @@
 /**
- * Removes compacted records in slices of `compaction-batch-limit` records, so that no request waits for it. It is paced like
- * other background work, unless `compaction-sleep-interval` states the pause.
+ * Removes compacted records in slices of `compaction-batch-limit` records. It is paced like other background work, but does not
+ * pause while it owes work that the applied writes have earned it (decision 2). If `compaction-sleep-interval` states the pause,
+ * nothing else affects the speed.
  */
 
 import type { Clock, Timer } from '../../../base/platform/index.js';
 import { Reason, type Refusal } from '../../../rpc/wire/index.js';
 import type { Store } from '../../../store/mvcc/index.js';
-import { COMPACTION_READING_PAUSE_SHARE } from '../limits.js';
+import {
+  COMPACTION_HOLD_MS_MAX,
+  COMPACTION_OWED_BATCHES_MAX,
+  COMPACTION_READING_PAUSE_SHARE,
+  COMPACTION_SLICES_MAX,
+  RECORDS_SLICE_MS,
+} from '../limits.js';
 import { MemberCounters } from '../member-counters.js';
 import type { Pace } from './pacing.js';
 import { workForSlice } from './time-slice.js';
@@ -45,6 +52,10 @@ export class Compactor {
   #tookMs = 0;
   /** When the current removal began, or undefined if there is none. */
   #beganAt: number | undefined;
+  /** The earned work that is not owed, because no compaction needed it. It is negative after work that nothing had earned. */
+  #waivedWork = 0;
+  #heldSince: number | undefined;
+  #isCatchingUp = false;
 
   constructor(
     store: Store,
@@ -65,24 +76,41 @@ export class Compactor {
     this.#onChanges = onChanges;
     this.#seenRevision = -2;
     this.#working = true;
+    this.#setOwed(0);
   }
 
-  /** Called after entries were applied, because one of them may be a compaction. */
+  /** Called after entries were applied, because one of them may be a compaction, and writes earn it work. */
   noteChanges(): void {
     const { compactedRevision } = this.#store;
-    if (compactedRevision === this.#seenRevision) return;
-    this.#seenRevision = compactedRevision;
-    if (compactedRevision > this.#reportedRevision) this.#listener.onBegan(compactedRevision);
-    this.#working = true;
-    this.#arm();
+    if (compactedRevision !== this.#seenRevision) {
+      this.#seenRevision = compactedRevision;
+      if (compactedRevision > this.#reportedRevision) this.#listener.onBegan(compactedRevision);
+      this.#begin();
+    }
+    this.#catchUpSoon();
+  }
+
+  /** True if the writes have outrun the compaction. */
+  get isBehind(): boolean {
+    return this.#owedBatches > COMPACTION_OWED_BATCHES_MAX;
+  }
+
+  /** Returns whether a leader's waiting proposals must wait longer. It asks again after each slice. */
+  holdsProposals(): boolean {
+    if (!this.isBehind) return false;
+    const now = this.#clock.now();
+    this.#heldSince ??= now;
+    if (now - this.#heldSince < COMPACTION_HOLD_MS_MAX) return true;
+    // Later writes do not pay for these, or for what the member came to owe as a follower.
+    this.#setOwed(COMPACTION_OWED_BATCHES_MAX / 2);
+    return false;
   }
 
   /** A snapshot has replaced the store's content, including its compaction state. */
   noteReplaced(): void {
     this.#seenRevision = this.#store.compactedRevision;
     this.#reportedRevision = this.#store.finishedCompactRevision;
-    this.#working = true;
-    this.#arm();
+    this.#begin();
     this.noteCommitted();
   }
 
@@ -97,6 +125,7 @@ export class Compactor {
 
   /** The backend has committed: removals may be durable now. */
   noteCommitted(): void {
+    this.#catchUpSoon();
     const finished = this.#store.finishedCompactRevision;
     if (finished > this.#reportedRevision) {
       this.#reportedRevision = finished;
@@ -116,10 +145,51 @@ export class Compactor {
     for (const { done } of waiting) done(Reason.STOPPED);
   }
 
+  get #owedBatches(): number {
+    if (!this.#working || this.#stopped || this.#options.compactionSleepMs !== undefined) return 0;
+    const { earnedWork, compactionWork } = this.#store.counters;
+    return (earnedWork - compactionWork - this.#waivedWork) / this.#options.compactionBatchLimit;
+  }
+
+  #setOwed(batches: number): void {
+    const { earnedWork, compactionWork } = this.#store.counters;
+    this.#waivedWork = earnedWork - compactionWork - batches * this.#options.compactionBatchLimit;
+    this.#heldSince = undefined;
+  }
+
+  #begin(): void {
+    if (!this.#working) this.#setOwed(0);
+    this.#working = true;
+    this.#arm();
+  }
+
+  #catchUpSoon(): void {
+    if (this.#isCatchingUp || this.#owedBatches < 1) return;
+    this.#isCatchingUp = true;
+    this.#clock.defer(this.#catchUp);
+  }
+
+  /** Runs once in each event-loop iteration until the work is done, or has to wait for a commit or a transaction. */
+  readonly #catchUp = (): void => {
+    this.#isCatchingUp = false;
+    const { counters } = this.#store;
+    const { compactionWork } = counters;
+    const end = this.#clock.now() + RECORDS_SLICE_MS * (this.isBehind ? COMPACTION_SLICES_MAX : 1);
+    while (this.#owedBatches > 0 && this.#clock.now() < end) {
+      const before = counters.compactionWork;
+      this.#work();
+      if (counters.compactionWork === before) break;
+    }
+    if (counters.compactionWork === compactionWork) return;
+    this.#onChanges();
+    this.#catchUpSoon();
+  };
+
   #arm(pauseMs = this.#options.compactionSleepMs ?? 0): void {
     if (this.#timer !== undefined || this.#stopped || !this.#working) return;
     this.#timer = this.#clock.setTimer(pauseMs, () => {
       this.#timer = undefined;
+      if (!this.#working) return;
       const began = this.#clock.now();
       const hasRemoved = this.#work();
       this.#onChanges();
@@ -140,6 +210,9 @@ export class Compactor {
       this.#working = this.#store.compactSome(records);
       return this.#working && counters.compactedRecords - compactedRecords < compactionBatchLimit;
     });
+    // Work ahead of the writes counts only a little, or a quiet hour would excuse a flood.
+    if (this.#owedBatches < -COMPACTION_OWED_BATCHES_MAX) this.#setOwed(-COMPACTION_OWED_BATCHES_MAX);
+    if (!this.isBehind) this.#heldSince = undefined;
     const now = this.#clock.now();
     const hasWorked = this.#store.counters.compactedRecords > compactedRecords;
     if (this.#working || hasWorked) {

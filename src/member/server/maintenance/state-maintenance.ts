@@ -39,6 +39,8 @@ export interface MaintenanceOwner {
   followersHave(): number;
   /** The backend is durable up to this index. */
   onDurable(index: number): void;
+  /** A compaction has made progress, so proposals that it held back may be free. */
+  onCompacted(): void;
   /** The backend is broken. */
   onFailure(error: Error): void;
 }
@@ -105,7 +107,10 @@ export class StateMaintenance {
       clock,
       options,
       this.pacing.paceOf('compaction'),
-      () => this.#flusher.noteChanges(),
+      () => {
+        this.#flusher.noteChanges();
+        owner.onCompacted();
+      },
       counters,
       {
         onBegan: (revision) => maintenanceLog.compactionBegan(revision),
@@ -133,6 +138,11 @@ export class StateMaintenance {
   /** True if the backend lags so far that proposals should wait. */
   get isBehind(): boolean {
     return this.#flusher.isBehind;
+  }
+
+  /** Returns whether proposals should wait, because the writes have outrun a compaction. */
+  holdsProposals(): boolean {
+    return this.#compactor.holdsProposals();
   }
 
   /** True while few changes arrive, but steadily. */
