@@ -2,6 +2,7 @@
 import type { ReplaceableBackend } from '../../store/mvcc/index.js';
 import { VerifiedBackend, type Wal } from '../../store/storage/index.js';
 import { ProtocolMonitor } from '../legacy/index.js';
+import { askRevisionAges } from '../lifecycle/index.js';
 import {
   AutoCompactor,
   BackgroundWork,
@@ -47,7 +48,9 @@ export function keepIndexImage(member: Member, ports: Ports): void {
 /** Starts the tasks of a member that serves. */
 export function startTasks(settings: MemberSettings, parts: TaskParts, ports: Ports): void {
   const { autoCompaction } = settings;
-  run(autoCompaction && new AutoCompactor(parts.member, ports.clock, ports.sink, autoCompaction), ports);
+  const { clock, sink, peerHttp } = ports;
+  const askPeers = peerHttp && (() => askRevisionAges(parts.member, peerHttp));
+  run(autoCompaction && new AutoCompactor(parts.member, { clock, sink, askPeers }, autoCompaction), ports);
   run(scrubberOf(settings, parts, ports), ports);
   run(converterOf(parts, ports), ports);
   const monitors = monitorsOf(settings, parts, ports);

@@ -41,6 +41,7 @@ export { type BackgroundTask, type Pace, Pacing } from './maintenance/pacing.js'
 export { Pauses } from './maintenance/pauses.js';
 export { DivergedError } from './maintenance/peer-comparison.js';
 export { Quota } from './maintenance/quota.js';
+export { areRevisionAges, type RevisionAge } from './maintenance/revision-samples.js';
 export { Scrubber } from './maintenance/scrubber.js';
 export { VersionMonitor } from './maintenance/version-monitor.js';
 export { Member, type MemberOptions } from './member.js';

@@ -261,3 +261,8 @@ export const CATCH_UP_MS_MAX = 2000;
 export const LARGE_REQUEST_BYTES = 32 * 1024;
 /** Tools like `nc` send a FIN right after the request. It means that the client has left only once the request is this old. */
 export const HALF_CLOSE_MS = 100;
+
+/** The revision samples that a member shares with its peers. They travel in a header. */
+export const SHARED_SAMPLES_MAX = 32;
+/** A member that has started asks for them this many times, a step of its auto-compaction apart, because a peer may be away. */
+export const SAMPLE_REQUESTS_MAX = 3;

@@ -51,6 +51,8 @@ export interface MemberReport {
   readonly memory?: Readonly<Record<'dataBytes' | 'leaseBytes' | 'limitBytes', number>> | undefined;
   /** How far the member has uploaded its backup. */
   readonly backup?: unknown;
+  /** The samples of its periodic compaction. Release 0.5 does not report them. */
+  readonly revisionAges?: unknown;
 }
 
 export interface ReportSettings {
@@ -180,6 +182,7 @@ export class OwnReport {
       databaseBytes,
       memory,
       backup: this.backup?.(),
+      revisionAges: member.maintenance.samples.shared(),
     };
   }
 }

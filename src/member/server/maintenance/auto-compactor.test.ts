@@ -4,12 +4,15 @@ import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js'
 import type { LogSink } from '../../../base/platform/index.js';
 import { CompactionRequest, Reason } from '../../../rpc/wire/index.js';
 import { type AutoCompaction, AutoCompactor, type Compactable } from './auto-compactor.js';
+import { areRevisionAges, RevisionSamples } from './revision-samples.js';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const silent: LogSink = { log: () => {} };
 
 class FakeMember {
+  readonly clock = new ManualClock();
+  readonly maintenance = { samples: new RevisionSamples(this.clock) };
   isLeader = true;
   readonly machine = { store: { revision: 1 } };
   readonly compacted: number[] = [];
@@ -31,10 +34,13 @@ function run(clock: ManualClock, member: FakeMember, minutes: number, perMinute:
   }
 }
 
-function begin(policy: AutoCompaction): { clock: ManualClock; member: FakeMember; compactor: AutoCompactor } {
-  const clock = new ManualClock();
+/** Each member has a clock of its own, which begins at its start. */
+function begin(policy: AutoCompaction, peer?: FakeMember) {
   const member = new FakeMember();
-  const compactor = new AutoCompactor(member, clock, silent, policy);
+  const { clock } = member;
+  member.machine.store.revision = peer?.machine.store.revision ?? 1;
+  const askPeers = async () => peer?.maintenance.samples.shared() ?? [];
+  const compactor = new AutoCompactor(member, { clock, sink: silent, askPeers }, policy);
   compactor.start();
   return { clock, member, compactor };
 }
@@ -109,4 +115,35 @@ test('revision: every five minutes all but the newest', () => {
   compactor.stop();
   run(clock, member, 30, 10);
   assert.deepEqual(member.compacted, [1, 51]);
+});
+
+test('periodic: members that restart more often than the period compact on time, and never early', async () => {
+  const policy = { mode: 'periodic', periodMs: 24 * HOUR_MS } as const;
+  let previous: FakeMember | undefined;
+  for (let hour = 5; hour <= 100; hour += 5) {
+    const { clock, member } = begin(policy, previous);
+    await Promise.resolve();
+    run(clock, member, 5 * 60, 1);
+    const keptHours = (member.machine.store.revision - (member.compacted.at(-1) ?? 1)) / 60;
+    assert.ok(
+      keptHours >= Math.min(hour, 24) && keptHours <= 27,
+      `${keptHours} hours are kept at hour ${hour}`,
+    );
+    assert.ok(member.maintenance.samples.shared()!.length <= 32);
+    previous = member;
+  }
+});
+
+test('periodic: a sample of a revision that the member has not reached is ignored', async () => {
+  const peer = new FakeMember();
+  peer.maintenance.samples.add([[5, HOUR_MS]]);
+  const { clock, member } = begin({ mode: 'periodic', periodMs: HOUR_MS }, peer);
+  await Promise.resolve();
+  run(clock, member, 59, 1);
+  assert.deepEqual(member.compacted, []);
+});
+
+test('malformed samples are not accepted', () => {
+  assert.ok(areRevisionAges([[1, 0]]));
+  for (const value of [undefined, [null], [[1]], [[1, -1]], [['1', 1]]]) assert.ok(!areRevisionAges(value));
 });

@@ -2,26 +2,37 @@
  * Compacts automatically, on the leader only (etcd's `--auto-compaction-mode` and `--auto-compaction-retention`).
  *
  * Periodic mode keeps at least the last `periodMs` of history. It samples the revision ten times per interval (the
- * period, at most an hour) and compacts to the revision of one period ago, first after a full period and then once per
- * interval. Revision mode compacts all but the newest `revisions` every five minutes.
+ * period, at most an hour) and compacts to the revision of one period ago, once per interval. A member that starts
+ * takes over its peers' samples, because it may lead long before it has run for a period.
+ *
+ * Revision mode compacts all but the newest `revisions` every five minutes.
  */
 import type { Clock, LogSink, Timer } from '../../../base/platform/index.js';
 import { CompactionRequest, Reason, RequestKind } from '../../../rpc/wire/index.js';
 import type { StateMachine } from '../../../store/state-machine/index.js';
+import { SAMPLE_REQUESTS_MAX } from '../limits.js';
 import type { Member } from '../member.js';
+import type { RevisionAge, RevisionSamples } from './revision-samples.js';
 
 export type AutoCompaction =
   | { readonly mode: 'periodic'; readonly periodMs: number }
   | { readonly mode: 'revision'; readonly revisions: number };
 
 const HOUR_MS = 60 * 60 * 1000;
-const NOTES_PER_INTERVAL = 10;
+const SAMPLES_PER_INTERVAL = 10;
 const REVISION_CHECK_MS = 5 * 60 * 1000;
 
 /** The part of a member that the compactor needs. */
 export type Compactable = Pick<Member, 'isLeader' | 'propose'> & {
   readonly machine: { readonly store: Pick<StateMachine['store'], 'revision'> };
+  readonly maintenance: { readonly samples: RevisionSamples };
 };
+
+export interface AutoCompactorPorts {
+  readonly clock: Clock;
+  readonly sink: LogSink;
+  readonly askPeers?: (() => Promise<readonly RevisionAge[]>) | undefined;
+}
 
 export class AutoCompactor {
   readonly #member: Compactable;
@@ -29,29 +40,25 @@ export class AutoCompactor {
   readonly #sink: LogSink;
   readonly #policy: AutoCompaction;
   readonly #intervalMs: number;
-  /** The sampled revisions, oldest first. There is one for each step of a period, plus one. */
-  #notes: number[] = [];
-  readonly #notesMax: number;
-  #lastSuccessAt: number;
+  readonly #askPeers: AutoCompactorPorts['askPeers'];
+  #requests = 0;
+  #lastSuccessAt = Number.NEGATIVE_INFINITY;
   #lastRevision = 0;
-  /** The first compaction waits for a whole period, later ones for an interval. */
-  #succeeded = false;
   #timer: Timer | undefined;
   #stopped = false;
 
-  constructor(member: Compactable, clock: Clock, sink: LogSink, policy: AutoCompaction) {
+  constructor(member: Compactable, { clock, sink, askPeers }: AutoCompactorPorts, policy: AutoCompaction) {
     this.#member = member;
     this.#clock = clock;
     this.#sink = sink;
     this.#policy = policy;
     const periodMs = policy.mode === 'periodic' ? policy.periodMs : 0;
     this.#intervalMs = Math.min(periodMs, HOUR_MS);
-    this.#notesMax = policy.mode === 'periodic' ? Math.floor(periodMs / this.#stepMs) + 1 : 0;
-    this.#lastSuccessAt = clock.now();
+    this.#askPeers = askPeers;
   }
 
   start(): void {
-    if (this.#policy.mode === 'periodic') this.#note();
+    if (this.#policy.mode === 'periodic') this.#sample();
     this.#arm();
   }
 
@@ -61,7 +68,7 @@ export class AutoCompactor {
   }
 
   get #stepMs(): number {
-    return this.#policy.mode === 'periodic' ? this.#intervalMs / NOTES_PER_INTERVAL : REVISION_CHECK_MS;
+    return this.#policy.mode === 'periodic' ? this.#intervalMs / SAMPLES_PER_INTERVAL : REVISION_CHECK_MS;
   }
 
   #arm(): void {
@@ -72,28 +79,30 @@ export class AutoCompactor {
     });
   }
 
-  #note(): void {
-    this.#notes.push(this.#member.machine.store.revision);
-    if (this.#notes.length > this.#notesMax) this.#notes.shift();
+  #sample(): void {
+    const { machine, maintenance } = this.#member;
+    maintenance.samples.add([[machine.store.revision, 0]]);
+    if (this.#requests++ >= SAMPLE_REQUESTS_MAX) return;
+    void this.#askPeers?.().then((ages) =>
+      maintenance.samples.add(ages.filter(([revision]) => revision <= machine.store.revision)),
+    );
   }
 
   #step(): void {
     const target =
-      this.#policy.mode === 'periodic' ? this.#periodicTarget() : this.#revisionTarget(this.#policy);
+      this.#policy.mode === 'periodic'
+        ? this.#periodicTarget(this.#policy)
+        : this.#revisionTarget(this.#policy);
     if (target === undefined || target <= 0 || target === this.#lastRevision || !this.#member.isLeader)
       return;
     this.#compact(target);
   }
 
   /** Sampling continues while another member leads, so that a new leader has a full period of samples. */
-  #periodicTarget(): number | undefined {
-    if (this.#policy.mode !== 'periodic') return undefined;
-    const oldest = this.#notes[0];
-    const isFull = this.#notes.length === this.#notesMax;
-    this.#note();
-    const waitMs = this.#succeeded ? this.#intervalMs : this.#policy.periodMs;
-    if (!isFull || this.#clock.now() - this.#lastSuccessAt < waitMs) return undefined;
-    return oldest;
+  #periodicTarget(policy: { readonly periodMs: number }): number | undefined {
+    this.#sample();
+    const target = this.#member.maintenance.samples.advanceTo(policy.periodMs);
+    return this.#clock.now() - this.#lastSuccessAt < this.#intervalMs ? undefined : target;
   }
 
   #revisionTarget(policy: { readonly revisions: number }): number {
@@ -106,7 +115,6 @@ export class AutoCompactor {
     const body = CompactionRequest.toBytes({ revision, physical: false });
     const done = (): void => {
       this.#lastRevision = revision;
-      this.#succeeded = true;
       this.#lastSuccessAt = this.#clock.now();
       this.#sink.log('info', `completed auto ${mode} compaction`, { revision });
     };

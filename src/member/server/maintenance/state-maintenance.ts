@@ -16,6 +16,7 @@ import { type CompactionContinuation, Compactor, type CompactorOptions } from '.
 import { MaintenanceLog, type MaintenanceLogParts } from './maintenance-log.js';
 import type { MemoryBudget } from './memory-budget.js';
 import type { Pacing } from './pacing.js';
+import { RevisionSamples } from './revision-samples.js';
 
 export interface StateMaintenanceOptions extends RetentionOptions, CompactorOptions {
   readonly backendBatchMs: number;
@@ -62,6 +63,7 @@ function timedMarkers(wal: MarkedLog, clock: Clock, { markerSeconds }: MemberCou
 
 export class StateMaintenance {
   readonly pacing: Pacing;
+  readonly samples: RevisionSamples;
   readonly #flusher: BackendFlusher;
   readonly #retention: LogRetention;
   readonly #compactor: Compactor;
@@ -69,6 +71,7 @@ export class StateMaintenance {
   constructor(options: StateMaintenanceOptions, parts: MaintenanceParts, owner: MaintenanceOwner) {
     const { machine, clock, log, wal, counters } = parts;
     this.pacing = parts.pacing;
+    this.samples = new RevisionSamples(clock);
     const maintenanceLog = new MaintenanceLog(parts);
     this.#retention = new LogRetention(
       log,

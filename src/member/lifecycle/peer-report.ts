@@ -1,0 +1,33 @@
+import type { HttpClient } from '../../base/platform/index.js';
+import { areRevisionAges, type Member, type RevisionAge } from '../server/index.js';
+import { type MemberReport, parseReport, REPORT_HEADER } from './start/member-report.js';
+
+/** A peer that takes longer is not waited for, because the member may have to take over its backup. */
+const ASK_MS = 1000;
+
+/** Asks a peer of a running member for its report. etcd members and those of release 0.3 have none. */
+export async function askPeer(
+  member: Member,
+  http: HttpClient,
+  id: bigint,
+): Promise<MemberReport | undefined> {
+  const urls = member.machine.cluster.get(id)?.peerUrls ?? [];
+  const response = await Promise.any(urls.map((url) => http.get(`${url}/members`, ASK_MS))).catch(
+    () => undefined,
+  );
+  const report = parseReport(response?.header(REPORT_HEADER));
+  // A process that has taken over the address is not in touch with this member.
+  const isPeer =
+    report?.memberId === id.toString(16) && report.hears?.includes(member.options.memberId.toString(16));
+  return isPeer === true ? report : undefined;
+}
+
+/** Returns the revision samples of all peers that respond and share this member's history. */
+export async function askRevisionAges(member: Member, http: HttpClient): Promise<RevisionAge[]> {
+  const { id, members, history } = member.describe();
+  const others = members.filter((each) => each.id !== id);
+  const reports = await Promise.all(others.map((each) => askPeer(member, http, each.id)));
+  return reports.flatMap((report) =>
+    report?.history?.id === history && areRevisionAges(report?.revisionAges) ? report.revisionAges : [],
+  );
+}
