@@ -1,6 +1,7 @@
 /** Fills the manual's tables of memory limits from the plan, for `npm run reference`. Their headings name the sizes. */
 import { heapWantedFor, type MemoryPlan, memoryPlan } from '../src/base/memory/index.js';
 import { systemClock } from '../src/host/node/clock.js';
+import { PLAIN_BYTES, SECURE_BYTES } from '../src/host/node/net/open-connections.js';
 import { Traffic } from '../src/member/api/index.js';
 import { snapshotStreamsFor } from '../src/member/api/v3/maintenance/snapshot.js';
 import { LEASE_BYTES } from '../src/member/server/maintenance/memory-budget.js';
@@ -36,6 +37,8 @@ const ROWS: Readonly<Record<string, (column: Column) => string>> = {
   'Leases without keys': ({ plan }) => leasesOf(plan),
   'Leases with the heap that Node.js chooses': ({ unsized }) => leasesOf(unsized),
   'Further room for watchers': ({ plan }) => size(plan.burstBytes),
+  'Idle connections that fit into it without TLS': ({ plan }) => about(plan.burstBytes / PLAIN_BYTES),
+  'Idle connections that fit into it with TLS': ({ plan }) => about(plan.burstBytes / SECURE_BYTES),
   'Heap that the member wants': ({ plan }) => size(plan.heapBytes),
   'All responses in memory, when': ({ full }) => size(full.responseBytes),
   'All responses in memory': ({ plan }) => size(plan.responseBytes),

@@ -4,6 +4,7 @@ import { type AssembledMember, assembleMember, type MemberSettings } from '../..
 import { LEGACY_PROTOCOL } from '../../member/legacy/index.js';
 import { AbandonedError, type BootstrapPorts, type Closing } from '../../member/lifecycle/index.js';
 import type { AutomaticActions } from '../../member/server/index.js';
+import { AlarmType } from '../../rpc/wire/index.js';
 import { FORMAT_VERSION, Wal } from '../../store/storage/index.js';
 import type { ServerConfig } from '../config/server-config.js';
 import { newSha256 } from '../node/background-sha256.js';
@@ -124,5 +125,6 @@ export async function openMember(parts: OpenMemberParts): Promise<OpenMember> {
   });
   const { memory } = open.member.guard;
   connections.hasRoom = (bytes, heapBytes) => memory.hasRoomFor('connections', bytes, heapBytes);
+  connections.needsOperator = () => open.member.machine.alarms.list(AlarmType.NOSPACE).length > 0;
   return open;
 }

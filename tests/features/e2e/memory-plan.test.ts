@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { readFileSync, readlinkSync, writeFileSync } from 'node:fs';
+import { connect as connectSocket, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { leakConnections, leakLeases, leakWatchers } from '../../../bench/leaks.js';
@@ -20,6 +21,7 @@ import {
   skipUnless,
   tempDir,
 } from '../../support/harness/index.js';
+import { succeeds } from '../backup/support.js';
 import { run } from '../ctl/doctor/diagnosis.js';
 
 const ENDLESS = Number.POSITIVE_INFINITY;
@@ -171,4 +173,33 @@ test('leaked connections keep neither peers nor probes out, and give way to the 
   await eventually(async () => assert.equal((await httpGet(`${metricsUrl}/health`)).status, 200));
   for (let i = 0; i < 20; i++) await eventually(() => call(first, PUT, { key: Buffer.alloc(100_000, i) }));
   await eventually(() => assert.match(member.log, /closed connections, because the data needs their memory/));
+});
+
+test('the runbook for NOSPACE works beside a crowd that keeps reconnecting', async (t) => {
+  const member = await launch(t, { flags: ['--memory-limit=32MiB'] });
+  const writer = await connector(t, member)();
+  let n = 0;
+  const fill = async (): Promise<void> => {
+    for (;;) await call(writer, PUT, { key: Buffer.from(`/k/${n++}`.padEnd(100_000)) });
+  };
+  await eventually(() => assert.rejects(fill(), /database space exceeded/));
+  const crowd = new Set<Socket>();
+  const join = (): void => {
+    const socket = connectSocket(Number(member.endpoint.split(':').at(-1)), '127.0.0.1');
+    crowd.add(socket.on('error', () => {}).on('close', () => crowd.delete(socket) && join()));
+    socket.resume().write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0', 'latin1');
+  };
+  const flags = [`--endpoints=${member.endpoint}`, '--dial-timeout=60s', '--command-timeout=60s'];
+  const ctl = (...words: string[]): Promise<string> => succeeds('quoinctl', [...flags, ...words]);
+  try {
+    for (let i = 0; i < 340; i++) join();
+    await eventually(() => assert.match(member.log, /too many open connections for the memory/));
+    assert.match(await ctl('alarm', 'list'), /NOSPACE/);
+    const { header } = JSON.parse(await ctl('del', '--prefix', '/k/', '-w', 'json'));
+    await ctl('compact', '--physical', String(header.revision));
+    await ctl('alarm', 'disarm');
+    await eventually(() => call(writer, PUT, { key: Uint8Array.of(1) }));
+  } finally {
+    for (const socket of crowd) crowd.delete(socket.destroy());
+  }
 });

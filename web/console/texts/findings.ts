@@ -55,7 +55,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '没有响应',
     '成员在启动、等待多数派或修复数据时不提供服务。请检查它的日志和网络，只有在毫无进展时才重启。',
   ],
-  'member-refused': ['正在监听，但握手失败', '请检查 TLS 设置：--cacert、--cert 和 --key。'],
+  'member-refused': [
+    '正在监听，但握手失败',
+    '请检查 TLS 设置：--cacert、--cert 和 --key。成员的内存或文件描述符不足时也会关闭新连接，并在日志中记录“too many open connections”。',
+  ],
   'member-starting': [
     '正在运行，但尚未提供服务',
     '它正在打开数据、等待多数派或追赶领导者。请启动已停止的其他成员，不要重启它。',

@@ -166,9 +166,9 @@ const LOOKS = {
 const REMEDIES = {
   closed: 'Check the end of its log for the cause, such as a full disk, and start it again.',
   silent:
-    'A member serves no clients while it starts, waits for a majority, or repairs its data from its peers. Check its log and the network, and restart it only if it makes no progress.',
+    'A member serves no clients while it starts, waits for a majority, or repairs its data from its peers, and new connections may wait while its memory is full. Check its log and the network, and restart it only if it makes no progress.',
   refused:
-    'If it uses TLS, use an https:// endpoint and pass its CA with --cacert. If it requires a client certificate, add --cert and --key.',
+    'If it uses TLS, use an https:// endpoint and pass its CA with --cacert. If it requires a client certificate, add --cert and --key. A member also closes new connections when it is short of memory or file descriptors, and then logs "too many open connections".',
 } as const;
 
 function down(facts: Facts, member: MemberFacts): Finding {

@@ -82,6 +82,9 @@ export interface Serving {
  */
 export const HELD_MAX = 1000;
 
+/** The calls that last as long as their clients want, in gRPC and in the JSON gateway. */
+const OPEN_ENDED_PATH = /(watch|keepalive|\/lock|campaign|observe)$/i;
+
 interface HeldConnection {
   begin(): void;
   drop(): void;
@@ -142,9 +145,9 @@ export class HeldListeners {
       const plain = group.find((url) => !isSecure(url));
       const secure = group.find(isSecure);
       const kind = { isSecure: secure !== undefined, isProbe: isForProbes };
-      const admit = (socket: Socket): boolean => {
+      const admit = (socket: Socket, serveLater: () => void): boolean => {
         this.acceptedCount++;
-        return connections?.admit(socket, side, kind) ?? true;
+        return connections?.admit(socket, side, kind, serveLater) ?? true;
       };
       const listener = await listenClient(
         target,
@@ -299,6 +302,10 @@ export class HeldListeners {
       },
     });
     this.#connections.add(connection);
+    this.#options.connections?.overflow.attach(socket, {
+      hasShortCall: () => connection.hasCall((path) => !OPEN_ENDED_PATH.test(path)),
+      drain: () => connection.goAway(),
+    });
     stream.resume();
   }
 
@@ -306,6 +313,9 @@ export class HeldListeners {
     if (!this.#sockets.has(socket)) {
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));
+      this.#options.connections?.overflow.attach(socket, {
+        hasShortCall: () => this.#responses.isOwedOn(socket),
+      });
     }
     const { unheld } = this.#options;
     const server =

@@ -35,6 +35,11 @@ export class OpenResponses {
     if (this.#onSettled !== undefined) this.#settle([socket]);
   }
 
+  isOwedOn(socket: Socket): boolean {
+    const { _httpMessage: response } = socket as { _httpMessage?: ServerResponse | null };
+    return this.#busy.has(socket) || (response ? isOwed(response) : false);
+  }
+
   /** Closes each connection once it has no pending response. Resolves when none is pending. */
   settled(sockets: Iterable<Socket>): Promise<void> {
     return new Promise((resolve) => {

@@ -34,14 +34,14 @@ export interface SecureHandlers extends ConnectionHandlers {
 const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 30_000 };
 
 /**
- * Serves plain text, TLS, or both, in which case the first byte decides. `admit` is called first, and closes
- * the sockets that it rejects. Rejects if the address cannot be bound.
+ * Serves plain text, TLS, or both, in which case the first byte decides. `admit` is called first. If it returns
+ * false, it closes the socket or has it served later. Rejects if the address cannot be bound.
  */
 export async function listenClient(
   target: ListenTarget,
   plain: ConnectionHandlers | undefined,
   secure?: SecureHandlers,
-  admit: (socket: Socket) => boolean = () => true,
+  admit: (socket: Socket, serveLater: () => void) => boolean = () => true,
 ): Promise<Listener> {
   const undecided = new Set<Socket>();
   const choose = (socket: Socket, handlers: ConnectionHandlers, certifiedName?: string): void => {
@@ -49,27 +49,26 @@ export async function listenClient(
     chooseProtocol(socket, handlers, () => undecided.delete(socket), certifiedName);
   };
   const acceptor = secure && new TlsAcceptor(secure.tls, (socket, name) => choose(socket, secure, name));
-  // TLS reads the socket itself, after the acceptor has checked its files.
-  const options = { noDelay: true, pauseOnConnect: plain === undefined, ...KEEP_ALIVE };
-  const server = createServer(options, (socket) => {
-    if (!admit(socket)) return;
-    if (acceptor === undefined) choose(socket, plain!);
-    else if (plain === undefined) acceptor.accept(socket);
-    else {
-      undecided.add(socket);
-      const decided = (): void => void undecided.delete(socket);
-      chooseSecurity(socket, {
-        onPlain: () => {
-          choose(socket, plain);
-          socket.resume();
-        },
-        onSecure: () => {
-          decided();
-          acceptor.accept(socket);
-        },
-        onGone: decided,
-      });
-    }
+  const servePlain = (socket: Socket): void => {
+    choose(socket, plain!);
+    socket.resume();
+  };
+  const serve = (socket: Socket): void => {
+    const decided = (): void => void undecided.delete(socket);
+    const onSecure = (): void => {
+      decided();
+      acceptor!.accept(socket);
+    };
+    if (acceptor === undefined) return servePlain(socket);
+    if (plain === undefined) return onSecure();
+    undecided.add(socket);
+    chooseSecurity(socket, { onPlain: () => servePlain(socket), onSecure, onGone: decided });
+    socket.resume();
+  };
+  // A connection that waits must buffer nothing, and TLS reads the socket itself.
+  const server = createServer({ noDelay: true, pauseOnConnect: true, ...KEEP_ALIVE }, (socket) => {
+    if (admit(socket, () => serve(socket))) serve(socket);
+    else if (!socket.destroyed) undecided.add(socket.once('close', () => undecided.delete(socket)));
   });
   await bind(server, target).catch((error) => {
     acceptor?.close();

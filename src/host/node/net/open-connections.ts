@@ -2,11 +2,14 @@
  * Limits accepted connections across all ports, to leave descriptors for the log, the database and peer
  * connections. Like etcd, we accept clients up to the open file limit minus 150; peers may use some of those
  * 150. Connections above the limit are closed, and may retry. The connections that forward requests to the leader
- * count too. Clients' connections are also limited by the memory, which never keeps a peer out.
+ * count too. Clients' connections are also limited by the memory, which never keeps a peer out, and beyond that limit
+ * they share a small reserve.
  */
 import type { Socket } from 'node:net';
 import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
 import type { LogSink } from '../../../base/platform/index.js';
+import { systemClock } from '../clock.js';
+import { ConnectionReserve } from './connection-reserve.js';
 
 /** Descriptors that connections from each side leave free. */
 const KEPT_FREE = { client: 150, peer: 90 } as const;
@@ -19,12 +22,14 @@ const FORWARDING_SHARE = 0.4;
 const NOTE_INTERVAL_MS = 60_000;
 
 /** What an idle connection adds to the RSS without TLS and with it. The first is also taken for its part of the heap. */
-const PLAIN_BYTES = 19_000;
-const SECURE_BYTES = 72_000;
+export const PLAIN_BYTES = 19_000;
+export const SECURE_BYTES = 72_000;
 /** So many connections to the metrics ports are not counted, so that probes pass when clients have used up the memory. */
 const PROBES_MAX = 32;
 
 export type ConnectionSide = keyof typeof KEPT_FREE;
+
+type Limit = 'limit of open files' | 'memory';
 
 export interface ConnectionKind {
   readonly isSecure?: boolean;
@@ -43,6 +48,9 @@ export class OpenConnections {
       this.heapBytes + heapBytes <= leaseBytes + heapBurstBytes
     );
   };
+  /** A member replaces this too. It is true while only an operator can make room. */
+  needsOperator = (): boolean => false;
+  readonly overflow = new ConnectionReserve(systemClock);
   /** The clients' connections with their sizes, oldest first. */
   readonly #counted = new Map<Socket, number>();
   #probes = 0;
@@ -50,7 +58,8 @@ export class OpenConnections {
   readonly #log: LogSink;
   #open = 0;
   #reserved = 0;
-  #notedAt = Number.NEGATIVE_INFINITY;
+  /** By message. */
+  readonly #notedAt = new Map<string, number>();
 
   /** `descriptorsMax`: the process's limit of open files; 0 if it is not known. */
   constructor(descriptorsMax: number, log: LogSink, plan = (): MemoryPlan => UNLIMITED_PLAN) {
@@ -64,24 +73,31 @@ export class OpenConnections {
     return this.#counted.size * PLAIN_BYTES;
   }
 
-  /** Counts a connection until it is closed, or closes it at once. Returns whether it may stay. */
-  admit(socket: Socket, side: ConnectionSide, { isSecure, isProbe }: ConnectionKind = {}): boolean {
+  /**
+   * Counts a connection until it is closed, or closes it at once. Returns whether it may be served now. With `serveLater`, it
+   * may be left open to wait for the reserve.
+   */
+  admit(socket: Socket, side: ConnectionSide, kind: ConnectionKind = {}, serveLater?: () => void): boolean {
     if (this.#open >= this.#maxFor(side)) return this.#refuse(socket, side, 'limit of open files');
-    const isFreeProbe = isProbe === true && this.#probes < PROBES_MAX;
+    const isFreeProbe = kind.isProbe === true && this.#probes < PROBES_MAX;
+    let waits = false;
     if (isFreeProbe) this.#probes++;
-    else if (side === 'client') {
-      const bytes = isSecure === true ? SECURE_BYTES : PLAIN_BYTES;
-      if (!this.hasRoom(bytes, PLAIN_BYTES)) return this.#refuse(socket, side, 'memory');
-      this.#counted.set(socket, bytes);
-      this.bytes += bytes;
+    else if (side === 'client' && !this.#count(socket, kind)) {
+      const promote = (): boolean => this.#count(socket, kind);
+      const outcome =
+        serveLater && this.overflow.apply({ socket, promote, serve: serveLater }, this.needsOperator());
+      if (outcome === undefined || outcome === 'refused') return this.#refuse(socket, side, 'memory');
+      waits = outcome === 'waits';
+      this.#warn('a client connection uses the reserve for short calls', 'memory');
     }
     this.#open++;
     socket.once('close', () => {
       this.#open--;
+      this.overflow.forget(socket);
       if (isFreeProbe) this.#probes--;
       else this.#uncount(socket);
     });
-    return true;
+    return !waits;
   }
 
   /** Closes the newest connections of clients. */
@@ -112,21 +128,33 @@ export class OpenConnections {
     return Math.max(this.#descriptorsMax - KEPT_FREE[side], this.#descriptorsMax * SHARE_MIN);
   }
 
+  #count(socket: Socket, { isSecure }: ConnectionKind): boolean {
+    const bytes = isSecure === true ? SECURE_BYTES : PLAIN_BYTES;
+    if (!this.hasRoom(bytes, PLAIN_BYTES)) return false;
+    this.#counted.set(socket, bytes);
+    this.bytes += bytes;
+    return true;
+  }
+
   #uncount(socket: Socket): void {
     this.bytes -= this.#counted.get(socket) ?? 0;
     this.#counted.delete(socket);
   }
 
-  #refuse(socket: Socket, side: ConnectionSide, limit: 'limit of open files' | 'memory'): false {
+  #refuse(socket: Socket, side: ConnectionSide, limit: Limit): false {
     socket.destroy();
+    this.#warn(`rejected connection on ${side} endpoint`, limit);
+    return false;
+  }
+
+  #warn(message: string, limit: Limit): void {
     const now = performance.now();
-    if (now - this.#notedAt < NOTE_INTERVAL_MS) return false;
-    this.#notedAt = now;
-    this.#log.log('warn', `rejected connection on ${side} endpoint`, {
+    if (now - (this.#notedAt.get(message) ?? Number.NEGATIVE_INFINITY) < NOTE_INTERVAL_MS) return;
+    this.#notedAt.set(message, now);
+    this.#log.log('warn', message, {
       error: `too many open connections for the ${limit}`,
       'open-connections': this.#open,
       ...(limit !== 'memory' && { 'open-files-limit': this.#descriptorsMax }),
     });
-    return false;
   }
 }

@@ -77,6 +77,11 @@ export class ServerConnection {
     return this.#connection.streamCount;
   }
 
+  /** True if a call with such a path is open. */
+  hasCall(matches: (path: string) => boolean): boolean {
+    return this.#connection.streams().some(({ path }) => matches(path));
+  }
+
   get closed(): boolean {
     return this.#connection.closed;
   }

@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict';
+import type { Socket } from 'node:net';
+import { test } from 'node:test';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
+import { ConnectionReserve, RESERVE_PLACES, RESERVE_WAITING_MAX } from './connection-reserve.js';
+
+function setUp() {
+  const clock = new ManualClock();
+  const reserve = new ConnectionReserve(clock);
+  const state = { hasRoom: false, mayWait: true, served: 0 };
+  /** A client that `returns` connects again as soon as its connection is closed. */
+  const connect = ({ remoteAddress = 'crowd', hasCall = false, returns = false } = {}) => {
+    const client = {
+      ...{ remoteAddress, hasCall, bytesRead: 0, destroyed: false, isServed: false, isDrained: false },
+      destroy() {
+        client.destroyed = true;
+        if (returns) clock.setTimer(client.isServed ? 1 : 1000, () => connect({ returns }));
+      },
+    };
+    const socket = client as unknown as Socket;
+    const drain = (): void => void Object.assign(client, { isDrained: true });
+    const serve = (): void => {
+      client.isServed = true;
+      state.served++;
+      reserve.attach(socket, { hasShortCall: () => client.hasCall, drain });
+    };
+    const outcome = reserve.apply({ socket, serve, promote: () => state.hasRoom }, state.mayWait);
+    if (outcome === 'admitted') serve();
+    if (outcome === 'refused') client.destroy();
+    return client;
+  };
+  const crowd = (length: number, options = {}) => Array.from({ length }, () => connect(options));
+  return { clock, state, connect, crowd };
+}
+
+test('an idle connection keeps its place only until another needs it', () => {
+  const { clock, state, connect, crowd } = setUp();
+  state.mayWait = false;
+  const idle = crowd(RESERVE_PLACES);
+  assert.ok(connect().destroyed);
+  clock.advance(60_000);
+  assert.ok(connect().isServed);
+  assert.equal(idle.filter(({ destroyed }) => destroyed).length, 1);
+});
+
+test('beside a crowd that reconnects at once, a call gets a place and keeps it', () => {
+  const { clock, state, connect, crowd } = setUp();
+  crowd(500, { returns: true });
+  clock.advance(10_000);
+  assert.ok(state.served <= 3300, `${state.served} handshakes in ten seconds`);
+  const operator = connect({ hasCall: true });
+  clock.advance(2000);
+  assert.ok(operator.isServed);
+  clock.advance(60_000);
+  assert.deepEqual([operator.destroyed, operator.isDrained], [false, true]);
+});
+
+test('another address goes before a crowd that fills the queue', () => {
+  const { clock, connect, crowd } = setUp();
+  crowd(3 * RESERVE_WAITING_MAX, { returns: true });
+  clock.advance(10_010);
+  const operator = connect({ remoteAddress: 'operator' });
+  clock.advance(250);
+  assert.ok(operator.isServed);
+});
+
+test('neither pings nor endless calls hold the reserve', () => {
+  for (const hasCall of [false, true]) {
+    const { clock, connect, crowd } = setUp();
+    const holders = crowd(RESERVE_PLACES, { hasCall });
+    clock.advance(10_000);
+    for (const each of holders) each.bytesRead++;
+    assert.ok(connect().isServed);
+  }
+});
+
+test('the reserve empties when the memory has room again', () => {
+  const { clock, state, crowd } = setUp();
+  const clients = crowd(3 * RESERVE_PLACES);
+  state.hasRoom = true;
+  clock.advance(1000);
+  assert.ok(clients.every(({ isServed, destroyed }) => isServed && !destroyed));
+  assert.equal(clock.timerCount, 0);
+});
