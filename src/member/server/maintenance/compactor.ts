@@ -29,6 +29,9 @@ export interface CompactionListener {
   onFinished(revision: number, tookMs: number): void;
 }
 
+/** No timer of Node.js is shorter. A simulated clock must move on too while the compaction waits for a commit. */
+const PAUSE_MS_MIN = 1;
+
 const NO_LISTENER: CompactionListener = { onBegan: () => {}, onFinished: () => {} };
 
 /** Called with undefined once the removal is durable, or with an error if its outcome is unknown. */
@@ -194,7 +197,7 @@ export class Compactor {
       const hasRemoved = this.#work();
       this.#onChanges();
       const sleepMs = this.#options.compactionSleepMs;
-      if (sleepMs === undefined) this.#arm(this.#pace(this.#clock.now() - began));
+      if (sleepMs === undefined) this.#arm(Math.max(PAUSE_MS_MIN, this.#pace(this.#clock.now() - began)));
       else this.#arm(sleepMs * (hasRemoved ? 1 : COMPACTION_READING_PAUSE_SHARE));
     });
   }
