@@ -51,7 +51,7 @@ export interface MemberTuning {
   readonly backendBatchMs: number;
   readonly backendBatchLimit: number;
   readonly compactionBatchLimit: number;
-  readonly compactionSleepMs: number;
+  readonly compactionSleepMs: number | undefined;
   readonly ringBytes: number;
   readonly watchLogBytes: number;
   readonly progressNotifyMs: number;
@@ -140,7 +140,7 @@ export function drawOptions(prng: Prng): SimulationOptions {
       backendBatchMs: prng.pick([1, 20, 100, 1000]),
       backendBatchLimit: prng.pick([1, 10, 1000]),
       compactionBatchLimit: prng.pick([1, 10, 1000]),
-      compactionSleepMs: prng.pick([0, 10, 100]),
+      compactionSleepMs: prng.pick([0, 10, 100]) || undefined,
       ringBytes: prng.pick([0, 1 << 20, 8 << 20]),
       watchLogBytes: prng.pick([1 << 18, 1 << 19, 1 << 22]),
       progressNotifyMs: prng.pick([500, 5000]),
