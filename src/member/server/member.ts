@@ -331,10 +331,7 @@ export class Member {
     caller?: Credentials,
   ): void {
     if (this.#stopped) return waiter.finish(Reason.STOPPED.code, Reason.STOPPED.message);
-    const credentials =
-      caller === undefined
-        ? undefined
-        : { username: encodeLossless(caller.user), authRevision: caller.revision };
+    const credentials = caller && { username: encodeLossless(caller.user), authRevision: caller.revision };
     if (isTooLarge(kind, end - start, credentials, this.options.maxRequestBytes)) {
       return waiter.finish(Reason.TOO_LARGE.code, Reason.TOO_LARGE.message);
     }
