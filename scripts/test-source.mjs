@@ -1,4 +1,4 @@
-// Lets Node.js run the TypeScript sources, whose imports name the compiled files: node --import ./scripts/test-source.mjs FILE.ts
+// Lets Node.js run the TypeScript sources, whose imports name the compiled files: node --require ./scripts/test-source.mjs FILE.ts
 import { existsSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 

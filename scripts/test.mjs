@@ -61,9 +61,9 @@ function prepare(files, flags) {
   const readsTypeScript =
     Number.parseInt(process.versions.node, 10) >= 24 && process.features.typescript && module.registerHooks;
   if (readsTypeScript && !flags.all && files.every(isUnitTest)) {
-    // The variables also reach the processes that a test starts. The cache keeps the sources without their types.
-    const hook = new URL('./test-source.mjs', import.meta.url);
-    process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import=${hook}`;
+    // The variables also reach the processes and threads that a test starts. The cache keeps the sources without their types.
+    const hook = JSON.stringify(join(root, 'scripts/test-source.mjs'));
+    process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --require=${hook}`;
     process.env.NODE_COMPILE_CACHE ??= join(root, 'dist/.compile-cache');
     return files.map((name) => ({ name, path: join(root, name) }));
   }

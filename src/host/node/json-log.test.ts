@@ -33,7 +33,7 @@ test("a line is etcd's: level, time, message, then the fields in order", async (
   });
   assert.match(
     lines[0]!,
-    /^\{"level":"info","ts":"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z","caller":"node\/json-log\.test\.js:\d+","msg":"a \\"quoted\\" message","member-id":"f00d","count":3,"urls":\["x"\],"error":"no"\}$/,
+    /^\{"level":"info","ts":"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z","caller":"node\/json-log\.test\.[jt]s:\d+","msg":"a \\"quoted\\" message","member-id":"f00d","count":3,"urls":\["x"\],"error":"no"\}$/,
   );
   assert.deepEqual(Object.keys(JSON.parse(lines[1]!)), ['level', 'ts', 'caller', 'msg']);
 });
@@ -47,7 +47,7 @@ test('each message has the caller that logged it', async () => {
     })
   ).map((line) => JSON.parse(line));
   const callers = lines.map(({ caller }) => caller);
-  for (const caller of callers) assert.match(caller, /^node\/json-log\.test\.js:\d+$/);
+  for (const caller of callers) assert.match(caller, /^node\/json-log\.test\.[jt]s:\d+$/);
   assert.equal(callers[0], callers[1]);
   assert.equal(new Set(callers).size, 3);
   assert.deepEqual(Object.keys(lines[3]), ['level', 'ts', 'logger', 'caller', 'msg']);
@@ -77,7 +77,7 @@ test('the console format is for people', async () => {
   const [line] = await linesOf('console', { format: 'console' }, (log) =>
     log.log('error', 'broken', { code: 5 }),
   );
-  assert.match(line!, /^\S+Z\terror\tnode\/json-log\.test\.js:\d+\tbroken\t\{"code":5\}$/);
+  assert.match(line!, /^\S+Z\terror\tnode\/json-log\.test\.[jt]s:\d+\tbroken\t\{"code":5\}$/);
 });
 
 test("every output gets every line; files are the owner's and are appended to", async () => {
