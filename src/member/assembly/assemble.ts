@@ -152,7 +152,7 @@ function newMember(
   const { store, lessor } = machine;
   const counters = new MemberCounters();
   const pacing = new Pacing(clock);
-  const background = new BackgroundWork(clock, pacing.paceOf('watchers'));
+  const background = new BackgroundWork(clock, pacing.newPace());
   const watchable: WatchableStore = new WatchableStore(store, {
     defer: (fn) => clock.defer(fn),
     batchBytesMax: () => traffic.room.bytesMax * WATCH_BATCH_SHARE,

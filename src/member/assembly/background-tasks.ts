@@ -41,7 +41,7 @@ function run(task: Task | undefined, { closing }: Ports): void {
 /** This task does not wait until the member serves, because a member that catches up needs an image most. */
 export function keepIndexImage(member: Member, ports: Ports): void {
   const { image: file, clock, sink } = ports;
-  const background = new BackgroundWork(clock, member.maintenance.pacing.paceOf('index-image'));
+  const background = new BackgroundWork(clock, member.maintenance.pacing.newPace());
   run(file && new IndexImageKeeper({ store: member.machine.store, file, clock, sink, background }), ports);
 }
 
@@ -72,7 +72,7 @@ function scrubberOf(
     wal,
     clock,
     sink,
-    pace: member.maintenance.pacing.paceOf('scrub'),
+    pace: member.maintenance.pacing.newPace(),
     intervalMs: scrub.intervalMs,
     releaseLog: (marker) => member.maintenance.releaseLog(marker),
     onRepaired: (reason) => actions?.record('release-damaged-log', reason),

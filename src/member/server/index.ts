@@ -37,7 +37,7 @@ export {
   type Withdrawal,
   WithdrawalError,
 } from './maintenance/memory-shortage.js';
-export { type BackgroundTask, type Pace, Pacing } from './maintenance/pacing.js';
+export { type Pace, Pacing } from './maintenance/pacing.js';
 export { Pauses } from './maintenance/pauses.js';
 export { DivergedError } from './maintenance/peer-comparison.js';
 export { Quota } from './maintenance/quota.js';

@@ -39,7 +39,7 @@ export class Source {
     this.clock = clock;
     this.writer = member.options.memberId.toString(16);
     this.#leaseTtlMin = leaseTtlMin(member.options);
-    this.#background = new BackgroundWork(clock, member.maintenance.pacing.paceOf('backup'));
+    this.#background = new BackgroundWork(clock, member.maintenance.pacing.newPace());
     const parts = {
       clock,
       rules: () => this.#currentRules(),

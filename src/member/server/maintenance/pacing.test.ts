@@ -7,7 +7,7 @@ import { Pacing } from './pacing.js';
 function setUp(usualMs: number | undefined) {
   const time = { ms: 0 };
   const pacing = new Pacing({ now: () => time.ms } as Clock);
-  const pace = pacing.paceOf('snapshot');
+  const pace = pacing.newPace();
   let index = 0;
   const writes = (count: number, ms: number, isBesideWork: boolean): void => {
     for (let i = 0; i < count; i++) {

@@ -15,10 +15,8 @@ import {
   USUAL_WRITE_WEIGHT,
 } from '../limits.js';
 
-export type BackgroundTask = 'snapshot' | 'watchers' | 'compaction' | 'scrub' | 'index-image' | 'backup';
-
 /** Takes the time that a task has worked since its last call, and returns how long it must rest now. */
-export type Pace = (workedMs: number, bytes?: number) => number;
+export type Pace = (workedMs: number) => number;
 
 /** A shorter rest is carried over, because a timer would make it longer. */
 const REST_MS_MIN = 1;
@@ -45,7 +43,7 @@ export class Pacing {
   }
 
   /** Each task has a pace of its own, so that none can take another's share. */
-  paceOf(_task: BackgroundTask): Pace {
+  newPace(): Pace {
     let owedMs = 0;
     return (workedMs) => {
       this.#hasWorked = true;

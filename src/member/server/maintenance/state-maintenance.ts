@@ -109,7 +109,7 @@ export class StateMaintenance {
       machine.store,
       clock,
       options,
-      this.pacing.paceOf('compaction'),
+      this.pacing.newPace(),
       () => {
         this.#flusher.noteChanges();
         owner.onCompacted();

@@ -11,8 +11,6 @@ export class PacedChunks {
   /** The current piece, and how much of it has been returned. */
   #piece: Uint8Array = EMPTY_BYTES;
   #at = 0;
-  /** The size of the last chunk returned. */
-  #chunkBytes = 0;
   /** When the last slice began. The wait for the network and the receiver counts as work, because clients share them too. */
   #beganAt: number | undefined;
 
@@ -39,7 +37,7 @@ export class PacedChunks {
         }
       };
       const now = this.#clock.now();
-      const pauseMs = this.#pace(now - (this.#beganAt ?? now), this.#chunkBytes);
+      const pauseMs = this.#pace(now - (this.#beganAt ?? now));
       this.#beganAt = undefined;
       // Each slice gets its own event-loop iteration, however fast chunks are requested.
       if (pauseMs < 1) this.#clock.defer(read);
@@ -57,7 +55,6 @@ export class PacedChunks {
     const end = Math.min(this.#at + SNAPSHOT_CHUNK_BYTES, this.#piece.length);
     const chunk = this.#piece.subarray(this.#at, end);
     this.#at = end;
-    this.#chunkBytes = chunk.length;
     return chunk;
   }
 }

@@ -37,7 +37,7 @@ export class SnapshotExchange {
       ...parts,
       clusterId,
       followerLogBytes: () => parts.memory.plan.followerLogBytes,
-      pace: parts.maintenance.pacing.paceOf('snapshot'),
+      pace: parts.maintenance.pacing.newPace(),
       keptLogBytes: () => parts.maintenance.keptLogBytes,
       // The report is deferred because Raft may still be emitting this very message.
       report: (peer, ok) => parts.clock.defer(() => step({ kind: 'report-snapshot', peer, ok })),

@@ -94,9 +94,9 @@ export class SnapshotSender {
   }
 
   /** A snapshot is useless if the entries after it are gone when it arrives, so it does not rest once they pile up. */
-  readonly #pace: Pace = (workedMs, bytes) => {
+  readonly #pace: Pace = (workedMs) => {
     const { pace, keptLogBytes, followerLogBytes } = this.#parts;
-    const restMs = pace(workedMs, bytes);
+    const restMs = pace(workedMs);
     const keptBytesMax = Math.min(FOLLOWER_LOG_BYTES_MAX, followerLogBytes?.() ?? Number.POSITIVE_INFINITY);
     return keptLogBytes() > keptBytesMax / 2 ? 0 : restMs;
   };
