@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { connect } from 'node:net';
-import { eventually, findServer, freePort } from '../../support/harness/index.js';
+import { eventually, findServer, freePort, type MemberOptions } from '../../support/harness/index.js';
 
 export type ProxyKind = 'gateway' | 'grpc-proxy';
+
+type ProxyOptions = Pick<MemberOptions, 'path' | 'env'>;
 
 const running = new Set<ChildProcess>();
 
@@ -16,20 +18,26 @@ export class ProxyProcess {
   readonly kind: ProxyKind;
   readonly port: number;
   readonly #flags: readonly string[];
+  readonly #options: ProxyOptions;
   #child: ChildProcess | undefined;
   #ended: Promise<string> | undefined;
   /** Its output since the last start. */
   log = '';
 
-  private constructor(kind: ProxyKind, port: number, flags: readonly string[]) {
+  private constructor(kind: ProxyKind, port: number, flags: readonly string[], options: ProxyOptions) {
+    this.#options = options;
     this.kind = kind;
     this.port = port;
     this.#flags = flags;
   }
 
   /** Resolves once it takes connections. */
-  static async launch(kind: ProxyKind, flags: readonly string[]): Promise<ProxyProcess> {
-    const proxy = new ProxyProcess(kind, await freePort(), flags);
+  static async launch(
+    kind: ProxyKind,
+    flags: readonly string[],
+    options: ProxyOptions = {},
+  ): Promise<ProxyProcess> {
+    const proxy = new ProxyProcess(kind, await freePort(), flags, options);
     await proxy.start();
     return proxy;
   }
@@ -38,13 +46,18 @@ export class ProxyProcess {
     return `127.0.0.1:${this.port}`;
   }
 
+  get pid(): number {
+    return this.#child?.pid ?? 0;
+  }
+
   get isRunning(): boolean {
     return this.#child !== undefined && running.has(this.#child);
   }
 
   async start(): Promise<void> {
     const words = [this.kind, 'start', `--listen-addr=${this.endpoint}`, ...this.#flags];
-    const child = spawn(findServer('quoin')!, words, { stdio: ['ignore', 'pipe', 'pipe'] });
+    const { path = findServer('quoin')!, env } = this.#options;
+    const child = spawn(path, words, { env: { ...process.env, ...env }, stdio: ['ignore', 'pipe', 'pipe'] });
     running.add(child);
     this.#child = child;
     this.log = '';

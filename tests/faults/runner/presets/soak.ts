@@ -1,4 +1,4 @@
-/** `npm run soak`: a cluster with every feature under a steady load, whose use of resources must stay within bounds. */
+/** `npm run soak`: a cluster with every feature under a steady load, whose use of resources must stay within bounds and level off. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,11 +14,13 @@ import {
   TestAuthority,
   tempDir,
 } from '../../../support/harness/index.js';
+import { probeEnv, probeObstacle, type Reading, takeReading } from '../../slopes/reading.js';
 import { BAD_LOG } from '../cluster.js';
 import { preset } from '../preset.js';
 import { checkLogs } from '../verdict.js';
 import { checkFeatures, verifyBackup } from './soak-checks.js';
 import { SoakLoad } from './soak-load.js';
+import { judgeSlopes, READING_MS, WARM_UP_UPDATES } from './soak-slopes.js';
 
 const MIB = 2 ** 20;
 const MINUTE_MS = 60_000;
@@ -94,6 +96,7 @@ async function launch(folder: string, flags: readonly string[]): Promise<Cluster
   writeFileSync(join(folder, 'password'), PASSWORD);
   const cluster = await ClusterProcess.prepare('quoin', {
     tls: { peers: true, clients: { ca: authority.ca } },
+    env: probeEnv(),
     readyTimeoutMs: MINUTE_MS,
     flags: [
       ...(await authority.peerFlags()),
@@ -152,6 +155,9 @@ export const soak = preset({
     const clients = members.map(({ endpoint }) => connect(endpoint, access));
     const began = performance.now();
     const minute = (): number => (performance.now() - began) / MINUTE_MS;
+    const readings: Reading[] = [];
+    const canProbe = probeObstacle() === undefined;
+    let warmAt: number | undefined;
     try {
       for (let restarts = 0; minute() < flags.minutes && load.problems.length === 0; ) {
         const { updates } = load;
@@ -160,6 +166,9 @@ export const soak = preset({
         const ended = members.find(({ isRunning }) => !isRunning);
         if (ended !== undefined) throw new Error(`${ended.name} has ended:\n${ended.log.slice(-2000)}`);
         sample(samples, minute(), members, folder, load);
+        if (canProbe && load.updates >= WARM_UP_UPDATES) warmAt ??= performance.now();
+        if (warmAt !== undefined && performance.now() >= warmAt + readings.length * READING_MS)
+          readings.push(await takeReading(members[0]!));
         if (minute() * 60 < (restarts + 1) * flags['restart-seconds']) continue;
         // The first member is never restarted, so that a slow leak adds up.
         const [victim, signal] = [prng.pick(members.slice(1)), prng.pick(['SIGKILL', 'SIGTERM'] as const)];
@@ -189,6 +198,9 @@ export const soak = preset({
       for (const path of [folder, ...members.map(({ dataDir }) => dataDir)]) removeDir(path);
     }
     const { report, problems } = judge(samples.panels, flags.minutes * WARM_UP_SHARE);
+    const slopes = judgeSlopes(readings);
+    report.push(...slopes.report);
+    problems.push(...slopes.problems);
     report.push(`${(load.updates / flags.minutes / 60).toFixed(0)} of ${flags.rate} updates a second`);
     for (const [name, { runs, failures, lastError }] of load.tallies) {
       report.push(`${failures} of ${runs} ${name} failed; the last error: ${lastError}`);
