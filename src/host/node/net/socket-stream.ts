@@ -78,7 +78,10 @@ export class SocketStream implements ByteStream {
     const socket = this.#socket;
     // The peer may never close its side, so the socket is destroyed once the queued data is sent.
     socket.end(() => socket.destroySoon());
-    setTimeout(() => socket.destroy(), LINGER_MS).unref();
+    if (socket.destroyed) return;
+    const late = setTimeout(() => socket.destroy(), LINGER_MS).unref();
+    // The timer would keep the closed connection and its buffers in memory.
+    socket.once('close', () => clearTimeout(late));
   }
 
   destroy(): void {
