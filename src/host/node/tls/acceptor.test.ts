@@ -198,3 +198,15 @@ test('unreadable files leave the current certificate in use', async () => {
   assert.notEqual(files.current(), material);
   assert.equal(lines.at(-1), 'reloaded TLS files');
 });
+
+test('a connection that is reset right after its handshake is closed', async () => {
+  const { port, accepted } = await accepting({});
+  const raw = await silentSocket(port);
+  const client = connectByTls({ socket: raw, rejectUnauthorized: false }).on('error', () => {});
+  // The reset must follow the client's Finished before the server has read that.
+  client.once('secureConnect', () => setImmediate(() => raw.resetAndDestroy()));
+  await eventually(() => accepted.length === 1);
+  const socket = accepted[0]!;
+  socket.resume().write('response');
+  await eventually(() => socket.destroyed);
+});

@@ -18,6 +18,7 @@ import { closeWith } from './rejection.js';
 import type { ReloadingFiles, TlsMaterial } from './reloading-files.js';
 import { asksForCertificate } from './settings.js';
 import { distrustOf, type ShownCertificates, shownCertificates } from './shown-certificates.js';
+import { closeIfStuck } from './stuck-output.js';
 
 /** A rejected connection. */
 export interface Rejection {
@@ -132,6 +133,7 @@ export class TlsAcceptor {
       ALPNCallback: ({ protocols: offered }) => protocols.find((protocol) => offered.includes(protocol)),
     });
     handshake.socket = socket;
+    closeIfStuck(raw, socket);
     const tap = this.#asks ? tapHandshake(raw, socket, 'CLIENT') : undefined;
     socket.on('error', (error) => this.#reject(handshake, handshakeErrorText(error)));
     socket.once('close', () => this.#reject(handshake, 'EOF'));

@@ -7,6 +7,7 @@ import { tapHandshake } from './handshake-tap.js';
 import { closeWith } from './rejection.js';
 import type { TlsSource } from './reloading-files.js';
 import { distrustOf, type ShownCertificates, shownCertificates } from './shown-certificates.js';
+import { closeIfStuck } from './stuck-output.js';
 
 /** The name that the server must have. An internationalised name is converted to its DNS form. */
 function asciiName(serverName: string): string {
@@ -64,6 +65,7 @@ export async function secure(
       rejectUnauthorized: false,
       ALPNProtocols: [...protocols],
     });
+    closeIfStuck(socket, secured);
     const tap = tapHandshake(socket, secured, 'SERVER');
     const fail = (error: Error): void => {
       secured.destroy();

@@ -30,3 +30,6 @@ export const SHOWN_RSA_BITS_MAX = 8192;
 
 /** How long a rejected peer has to read the reason. */
 export const REFUSAL_LINGER_MS = 1000;
+
+/** How often a socket that has ended but not closed is checked for progress. */
+export const STUCK_OUTPUT_CHECK_MS = 250;
