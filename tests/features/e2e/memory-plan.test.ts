@@ -168,6 +168,9 @@ test('leaked connections keep neither peers nor probes out, and give way to the 
   const first = await connect();
   await leakConnections(connect, 2000);
   await eventually(() => assert.match(member.log, /too many open connections for the memory/));
+  await eventually(async () =>
+    assert.match((await leakWatchers(await connect(), 1, 1)).refusal!, /too many open connections/),
+  );
   await peer.kill9();
   await peer.start();
   await eventually(async () => assert.equal((await httpGet(`${metricsUrl}/health`)).status, 200));

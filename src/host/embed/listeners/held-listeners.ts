@@ -24,6 +24,7 @@ import type { Rejection, TlsAcceptorOptions } from '../../node/tls/acceptor.js';
 import { handshakesMaxFor } from '../../node/tls/limits.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import { OpenResponses } from './open-responses.js';
+import { forShortCalls, isShortCall } from './short-calls.js';
 
 /** The protocols of an address. Connections that speak another one are closed. */
 export type Traffic = 'grpc' | 'http' | 'grpc+http';
@@ -81,9 +82,6 @@ export interface Serving {
  * Its client has probably given up, and will otherwise reconnect.
  */
 export const HELD_MAX = 1000;
-
-/** The calls that last as long as their clients want, in gRPC and in the JSON gateway. */
-const OPEN_ENDED_PATH = /(watch|keepalive|\/lock|campaign|observe)$/i;
 
 interface HeldConnection {
   begin(): void;
@@ -283,8 +281,11 @@ export class HeldListeners {
       return;
     }
     releaseInput(socket);
+    const { services } = this.#serving.options;
+    const reserve = this.#options.connections?.overflow;
     const connection: ServerConnection = new ServerConnection(stream, {
       ...this.#serving.options,
+      services: reserve?.has(socket) ? forShortCalls(services, () => reserve.has(socket)) : services,
       heldSince: () => heldSince(socket),
       certifiedName: stream.certifiedName,
       onHttpCall: servesHttp ? this.#serving.onHttpCall : undefined,
@@ -302,8 +303,8 @@ export class HeldListeners {
       },
     });
     this.#connections.add(connection);
-    this.#options.connections?.overflow.attach(socket, {
-      hasShortCall: () => connection.hasCall((path) => !OPEN_ENDED_PATH.test(path)),
+    reserve?.attach(socket, {
+      hasShortCall: () => connection.hasCall(isShortCall),
       drain: () => connection.goAway(),
     });
     stream.resume();

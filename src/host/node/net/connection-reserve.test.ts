@@ -62,15 +62,17 @@ test('another address goes before a crowd that fills the queue', () => {
   const operator = connect({ remoteAddress: 'operator' });
   clock.advance(250);
   assert.ok(operator.isServed);
+  clock.advance(4000);
+  assert.ok(!operator.destroyed, 'it may be far away');
 });
 
 test('neither pings nor endless calls hold the reserve', () => {
   for (const hasCall of [false, true]) {
-    const { clock, connect, crowd } = setUp();
+    const { clock, crowd } = setUp();
     const holders = crowd(RESERVE_PLACES, { hasCall });
     clock.advance(10_000);
     for (const each of holders) each.bytesRead++;
-    assert.ok(connect().isServed);
+    assert.ok(crowd(RESERVE_PLACES / 2).every(({ isServed }) => isServed));
   }
 });
 
@@ -81,4 +83,24 @@ test('the reserve empties when the memory has room again', () => {
   clock.advance(1000);
   assert.ok(clients.every(({ isServed, destroyed }) => isServed && !destroyed));
   assert.equal(clock.timerCount, 0);
+});
+
+test('the queue closes a minute after the operator was needed', () => {
+  const { clock, state, crowd } = setUp();
+  crowd(RESERVE_PLACES);
+  state.mayWait = false;
+  for (const isClosed of [false, true]) {
+    clock.advance(31_000);
+    assert.equal(crowd(RESERVE_PLACES + 1).at(-1)!.destroyed, isClosed);
+  }
+});
+
+test('a member that is late makes few handshakes for the crowd', (t) => {
+  const { clock, state, crowd } = setUp();
+  crowd(500, { returns: true });
+  clock.advance(3000);
+  const [now, before] = [clock.now.bind(clock), state.served];
+  t.mock.method(clock, 'now', () => now() + 1100);
+  clock.advance(1000);
+  assert.equal(state.served - before, 20);
 });
