@@ -30,6 +30,16 @@ test('a leak in steps or under peaks fails, and so does one beside a release', a
   assert.ok((await judge((round) => round * 1e5 + (round % 3 === 0 ? 1e8 : 0))).isRising);
 });
 
+test('a table that grows in ever larger and rarer steps fails', async () => {
+  for (const factor of [1.5, 2]) {
+    for (const leak of [1e5, 1e6, 1e7]) {
+      const capacity = (round: number) =>
+        factor ** Math.ceil(Math.log((round + 1) * leak) / Math.log(factor));
+      assert.ok((await judge(capacity, 'heap')).isRising, `${leak} bytes in steps of ${factor}`);
+    }
+  }
+});
+
 test('noise, a single step, a cache that fills and one that is emptied pass', async () => {
   const shapes: ((round: number) => number)[] = [
     noise,

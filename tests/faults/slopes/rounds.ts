@@ -1,6 +1,6 @@
 /** Repeats one kind of event in rounds, until what the processes hold is level or has risen for too long. */
 import { MEASURES, type Measure, type Reading } from './reading.js';
-import { type Slope, slopeOf } from './slope.js';
+import { growingSteps, type Slope, slopeOf } from './slope.js';
 
 const KIB = 1024;
 /** The growth in one round that counts as noise. */
@@ -12,6 +12,8 @@ export const TOLERANCES: Reading = {
 const PATIENCE = 6;
 /** More rounds follow if the smallest visible leak is above this multiple of the tolerance. */
 const BLUR_MAX = 3;
+/** The steps of a growing table count from this multiple of the tolerance. Two of them prolong the run, and three fail it. */
+const STEP_MIN = 8;
 
 export interface Outcome {
   readonly rounds: number;
@@ -42,10 +44,13 @@ export async function runRounds(
         );
         // Among many rounds, one may look level by chance.
         const wasRising = slopes.get(subject + measure)?.isRising === true;
-        slopes.set(subject + measure, { subject, measure, ...slope });
+        const all = history.map((readings) => readings[subject][measure]);
+        const steps = growingSteps(all, STEP_MIN * tolerances[measure]);
+        const stepwise = steps >= 3 && { isRising: true, growth: (all[rounds] - all[0]) / rounds };
+        slopes.set(subject + measure, { subject, measure, ...slope, ...stepwise });
         // Something that is released once can hide a leak, until it has left the recent rounds.
         const isBlurred = slope.resolution > BLUR_MAX * tolerances[measure] && rounds < 2 * planned;
-        if (!slope.isRising && !wasRising && !isBlurred) level.add(subject + measure);
+        if (!slope.isRising && !wasRising && !isBlurred && steps < 2) level.add(subject + measure);
       }
     }
     if (rounds === planned * PATIENCE || level.size === slopes.size)

@@ -39,3 +39,21 @@ export function slopeOf(readings: readonly number[], periods: number, tolerance:
   const growth = growthWith(0);
   return { growth, resolution, isRising: growth > tolerance };
 }
+
+/** V8 enlarges an array by half, and doubles a Map. */
+const GROWTH_FACTOR_MIN = 1.3;
+
+/**
+ * A table that leaks grows in ever larger and rarer steps, and looks level between them. Returns how many such steps above
+ * `stepMin` came last, or 0 if the next one is overdue.
+ */
+export function growingSteps(readings: readonly number[], stepMin: number): number {
+  const lows = readings.map((_, i) => Math.min(...readings.slice(i)));
+  let [count, last, lastAt] = [0, 0, 0];
+  for (const [i, step] of steps(lows).entries()) {
+    if (step <= stepMin) continue;
+    count = step >= GROWTH_FACTOR_MIN * last ? count + 1 : 1;
+    [last, lastAt] = [step, i + 2];
+  }
+  return readings.length > 2 * lastAt ? 0 : count;
+}
