@@ -2,7 +2,7 @@
 # The commands of the explorations, and `.ci/run explore --minutes N`.
 
 # A short run takes a few minutes at most, but the first may have to build etcd.
-SHORT_RUN_SECONDS_MAX=1800
+SHORT_RUN_SECONDS_MAX=1200
 
 new_seed() { echo $((RANDOM * 8192 + RANDOM % 8192 + 1)); }
 is_short_run() { [ -n "${chosen_search-}" ]; }
@@ -64,7 +64,9 @@ choose_search() {
 # run_search STEP:NUMBER. One that fails or is skipped does not run again.
 run_search() {
   local name=${1%:*} chosen_search=${1#*:} began=$SECONDS left=$((end - SECONDS)) outcome replay
-  local deadline=${QUOIN_DEADLINE_SECONDS:-$SHORT_RUN_SECONDS_MAX} log=$work/${1/:/-}.log
+  # A search that has run before needs no such allowance, so its hang does not take the whole budget.
+  local usual=$((${last[$1]-0} > 0 ? 5 * ${last[$1]-0} + 120 : SHORT_RUN_SECONDS_MAX))
+  local deadline=${QUOIN_DEADLINE_SECONDS:-$usual} log=$work/${1/:/-}.log
   supervise "$name" $((left < deadline ? left : deadline)) >"$work/$name.log" 2>&1
   mv "$work/$name.log" "$log"
   rm -f "$work/$name.replay"

@@ -93,8 +93,10 @@ function batchesOf(tests) {
 
 const { values: flags, positionals: parts } = readArguments();
 const files = selectTests(parts, flags);
-if (files.length === 0) {
-  console.error('No test matches.');
+// After a file is renamed, a list of parts must not silently run less.
+const unmatched = parts.length > 1 ? parts.filter((part) => selectTests([part], {}).length === 0) : [];
+if (files.length === 0 || unmatched.length > 0) {
+  console.error(`${['No test matches', ...unmatched].join(' ')}.`);
   process.exitCode = 1;
 } else if (flags.list) {
   console.log(files.join('\n'));
