@@ -59,3 +59,9 @@ test('only etcd may put its current revision on a full batch', () => {
   assert.match(faultsOf([response(1001, full), rest], 'quoin', false), /missed/);
   assert.match(faultsOf([response(1001, full.slice(1)), rest], 'etcd', false), /missed/);
 });
+
+test('a live watcher may get several revisions at once, but only rarely', () => {
+  const batches = Array.from({ length: 9 }, (_, i) => response(601 + 2 * i, [600 + 2 * i, 601 + 2 * i]));
+  assert.equal(faultsOf(batches.slice(0, 1)), '');
+  assert.match(faultsOf(batches), /live, but 2 revisions/);
+});

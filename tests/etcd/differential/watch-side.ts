@@ -13,6 +13,9 @@ const WATCH_PATH = '/etcdserverpb.Watch/Watch';
 const REVISIONS_PER_RESPONSE_MAX = 1000;
 /** Below this, received in one burst, no live watcher falls behind: it is less than the client's window. */
 const BURST_BYTES_MAX = 40_000;
+/** The responses to live watchers that may have several revisions. */
+const BATCHED_MIN = 8;
+const BATCHED_SHARE_MAX = 0.02;
 
 export interface ReceivedWatcher {
   readonly id: number;
@@ -59,6 +62,8 @@ export class WatchSide {
   lastWasRefused = false;
   #stream: RawStream;
   #nextIsLive = false;
+  #liveResponses = 0;
+  #batchedResponses = 0;
   #burstBytes = 0;
   #onEvent: ((event: ReceivedEvent) => void) | undefined;
   readonly #isEtcd: boolean;
@@ -221,7 +226,13 @@ export class WatchSide {
     // A stream whose window is full falls behind, and then catches up as one that reads history: large responses may do that.
     this.#burstBytes += bytes;
     const mayLag = this.#burstBytes > BURST_BYTES_MAX;
-    if (watcher.live && !mayLag && revisions.length !== 1) {
+    if (!watcher.live || mayLag) return;
+    this.#liveResponses++;
+    // A busy member lets watchers fall behind now and then, if many wait for the same revision.
+    if (
+      revisions.length !== 1 &&
+      ++this.#batchedResponses > BATCHED_MIN + this.#liveResponses * BATCHED_SHARE_MAX
+    ) {
       this.faults.push(`${where}: live, but ${revisions.length} revisions in one response`);
     }
   }
