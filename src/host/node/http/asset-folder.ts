@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
  */
 export async function readAssetFolder(folder: string): Promise<ReadonlyMap<string, Uint8Array> | undefined> {
   const assets = new Map<string, Uint8Array>();
-  const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(() => []);
+  const entries = existsSync(folder) ? await readdir(folder, { recursive: true, withFileTypes: true }) : [];
   for (const entry of entries) {
     if (!entry.isFile()) continue;
     const path = join(entry.parentPath, entry.name);
