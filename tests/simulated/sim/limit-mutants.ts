@@ -14,8 +14,8 @@ export const LIMIT_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'auto-compaction keeps no period',
     'member/server/maintenance/auto-compactor',
-    'return oldest;',
-    'return this.#notes.at(-1);',
+    'advanceTo(policy.periodMs)',
+    'advanceTo(0)',
   ),
   mutant(
     "a client's snapshot does not wait for the backend",
