@@ -42,6 +42,7 @@ async function accepting(bounds: {
   handshakeTimeoutMs?: number;
   handshakesMax?: () => number;
   hasSmallBuffers?: boolean;
+  serve?: (socket: Socket) => void;
 }): Promise<Accepting> {
   const rejections: Rejection[] = [];
   const accepted: Socket[] = [];
@@ -55,6 +56,7 @@ async function accepting(bounds: {
     },
     (socket) => {
       accepted.push(socket.on('error', () => {}));
+      bounds.serve?.(socket);
     },
   );
   const server = createServer({ pauseOnConnect: true }, (socket) => acceptor.accept(socket));
@@ -200,13 +202,12 @@ test('unreadable files leave the current certificate in use', async () => {
 });
 
 test('a connection that is reset right after its handshake is closed', async () => {
-  const { port, accepted } = await accepting({});
+  const serve = (socket: Socket): void => void setImmediate(() => socket.resume().write('response'));
+  const { port, accepted } = await accepting({ serve });
   const raw = await silentSocket(port);
   const client = connectByTls({ socket: raw, rejectUnauthorized: false }).on('error', () => {});
   // The reset must follow the client's Finished before the server has read that.
   client.once('secureConnect', () => setImmediate(() => raw.resetAndDestroy()));
   await eventually(() => accepted.length === 1);
-  const socket = accepted[0]!;
-  socket.resume().write('response');
-  await eventually(() => socket.destroyed);
+  await eventually(() => accepted[0]!.destroyed);
 });
