@@ -46,7 +46,11 @@ export class PageFiles {
   async respond(path: string, acceptsGzip: boolean): Promise<HttpResponse> {
     const page = path.startsWith('/lab/') ? 'lab' : 'console';
     const name = path.slice(page === 'lab' ? '/lab/'.length : 1) || 'index.html';
-    if (!this.#pages.has(page)) this.#pages.set(page, this.#readPage(page));
+    if (!this.#pages.has(page)) {
+      const reading = this.#readPage(page);
+      this.#pages.set(page, reading);
+      reading.catch(() => this.#pages.delete(page));
+    }
     const files = await this.#pages.get(page);
     if (files === undefined)
       return textResponse(404, 'This page was not built. Run `npm run build`, and restart.');
