@@ -11,7 +11,7 @@ function setUp() {
   /** A client that `returns` connects again as soon as its connection is closed. */
   const connect = ({ remoteAddress = 'crowd', hasCall = false, returns = false } = {}) => {
     const client = {
-      ...{ remoteAddress, hasCall, bytesRead: 0, destroyed: false, isServed: false, isDrained: false },
+      ...{ remoteAddress, hasCall, destroyed: false, isServed: false, isDrained: false },
       destroy() {
         client.destroyed = true;
         if (returns) clock.setTimer(client.isServed ? 1 : 1000, () => connect({ returns }));
@@ -47,9 +47,9 @@ test('beside a crowd that reconnects at once, a call gets a place and keeps it',
   const { clock, state, connect, crowd } = setUp();
   crowd(500, { returns: true });
   clock.advance(10_000);
-  assert.ok(state.served <= 3300, `${state.served} handshakes in ten seconds`);
+  assert.ok(state.served <= 1700, `${state.served} handshakes in ten seconds`);
   const operator = connect({ hasCall: true });
-  clock.advance(2000);
+  clock.advance(3500);
   assert.ok(operator.isServed);
   clock.advance(60_000);
   assert.deepEqual([operator.destroyed, operator.isDrained], [false, true]);
@@ -60,20 +60,17 @@ test('another address goes before a crowd that fills the queue', () => {
   crowd(3 * RESERVE_WAITING_MAX, { returns: true });
   clock.advance(10_010);
   const operator = connect({ remoteAddress: 'operator' });
-  clock.advance(250);
+  clock.advance(450);
   assert.ok(operator.isServed);
   clock.advance(4000);
   assert.ok(!operator.destroyed, 'it may be far away');
 });
 
-test('neither pings nor endless calls hold the reserve', () => {
-  for (const hasCall of [false, true]) {
-    const { clock, crowd } = setUp();
-    const holders = crowd(RESERVE_PLACES, { hasCall });
-    clock.advance(10_000);
-    for (const each of holders) each.bytesRead++;
-    assert.ok(crowd(RESERVE_PLACES / 2).every(({ isServed }) => isServed));
-  }
+test('endless calls keep only half of the places', () => {
+  const { clock, crowd } = setUp();
+  crowd(RESERVE_PLACES, { hasCall: true });
+  clock.advance(10_000);
+  assert.equal(crowd(RESERVE_PLACES).filter(({ isServed }) => isServed).length, RESERVE_PLACES / 2);
 });
 
 test('the reserve empties when the memory has room again', () => {

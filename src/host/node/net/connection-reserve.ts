@@ -14,9 +14,9 @@ export const RESERVE_WAITING_MAX = 1024;
 
 /** Time is counted in ticks, so that a stall of the member does not pass for idle clients. */
 const TICK_MS = 50;
-/** A connection is idle after a second. For the crowd that shrinks as the queue grows. */
+/** A connection is idle after a second without a short call. For the crowd that shrinks as the queue grows. */
 const IDLE_TICKS_MAX = 20;
-const IDLE_TICKS_MIN = 4;
+const IDLE_TICKS_MIN = 8;
 /** A connection that is not idle may stay this many times as long. */
 const TURN_FACTOR = 5;
 /** The crowd's handshakes in one tick. After a late tick they pause for as long as it was late, up to a limit. */
@@ -50,7 +50,6 @@ interface Entry extends Applicant {
   readonly address: string;
   since: number;
   activeAt: number;
-  bytesRead: number;
   occupant?: Occupant;
 }
 
@@ -73,7 +72,7 @@ export class ConnectionReserve {
   apply(applicant: Applicant, needsOperator: boolean): 'admitted' | 'waits' | 'refused' {
     const { socket } = applicant;
     const [address, since] = [socket.remoteAddress ?? '', this.#ticks];
-    const entry = { ...applicant, address, since, activeAt: since, bytesRead: 0 };
+    const entry = { ...applicant, address, since, activeAt: since };
     if (!this.#isTicking) this.#arm();
     if (needsOperator) this.#queueOpenUntil = since + QUEUE_LINGER_TICKS;
     if (this.#queue.size === 0 && this.#makeRoomFor(entry)) {
@@ -96,7 +95,9 @@ export class ConnectionReserve {
 
   attach(socket: Socket, occupant: Occupant): void {
     const entry = this.#placeOf(socket);
-    if (entry !== undefined) entry.occupant = occupant;
+    if (entry === undefined) return;
+    entry.occupant = occupant;
+    entry.activeAt = this.#ticks;
   }
 
   forget(socket: Socket): void {
@@ -155,10 +156,8 @@ export class ConnectionReserve {
 
   /** Returns whether a short call is in progress. */
   #noteActivity(entry: Entry): boolean {
-    const { bytesRead } = entry.socket;
     const hasCall = entry.occupant?.hasShortCall() === true;
-    if (hasCall || bytesRead !== entry.bytesRead) entry.activeAt = this.#ticks;
-    entry.bytesRead = bytesRead;
+    if (hasCall) entry.activeAt = this.#ticks;
     return hasCall;
   }
 
