@@ -94,8 +94,10 @@ export class Lessor {
     this.#listener?.checkpointed(lease);
   }
 
-  /** Moves a key from one lease to another, where 0 means none. The caller has checked that the new lease exists. */
+  /** Moves a key from one lease to another, where 0 means none. The caller has checked that a new lease exists. */
   move(item: number, from: bigint, to: bigint): void {
+    // A put with `ignore_lease` keeps the ID even if that lease is missing.
+    if (from === to && this.#leases.get(to)?.items.has(item) !== false) return;
     if (from !== 0n && this.#leases.get(from)?.items.delete(item)) this.attachedCount--;
     if (to === 0n) return;
     const lease = this.#leases.get(to);

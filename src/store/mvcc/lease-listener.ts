@@ -4,7 +4,7 @@
  */
 export interface LeaseChangeListener {
   /**
-   * A key's lease has changed. 0 means no lease, which is also the value before a key is created and after it is
+   * A key that has or had a lease was written. 0 means no lease, which is also the value before a key is created and after it is
    * deleted. `keyId` is stable while the key is live. This is called within a write transaction and must not call the
    * store.
    */

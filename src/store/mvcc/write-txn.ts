@@ -165,7 +165,8 @@ export class WriteTxn {
     const fromLow = table.leaseLow(id);
     const fromHigh = table.leaseHigh(id);
     table.setLife(id, create, version, leaseLow, leaseHigh);
-    if (fromLow !== leaseLow || fromHigh !== leaseHigh) {
+    // An unchanged ID counts too, because a restored key can name a lease that was granted only later.
+    if ((fromLow | fromHigh | leaseLow | leaseHigh) !== 0) {
       this.leaseListener?.onLeaseChange(id, leaseOf(fromLow, fromHigh), lease);
     }
     if (isNew) index.tree.insert(id);

@@ -151,6 +151,19 @@ test('an entry from a leader of another term has no effect', () => {
   state.checkpoint(TERM, 8n, 5);
 });
 
+test('a put attaches a restored key to a lease that was missing until then', async () => {
+  let state = new LeaseFixture();
+  state.grant(7n);
+  state.put({ key: 'a', lease: 7n });
+  state.machine.lessor.restore([]);
+  state = await state.restarted();
+  accepted(state.put({ key: 'a', ignoreLease: true }));
+  state.grant(7n);
+  assert.deepEqual(state.keys(7n), []);
+  for (let i = 0; i < 2; i++) state.put({ key: 'a', lease: 7n });
+  assert.deepEqual([state.keys(7n), state.machine.lessor.attachedCount], [['a'], 1]);
+});
+
 test('leases and their keys are as before after a restart', async () => {
   let state = new LeaseFixture();
   for (const id of [7n, -8n, 9n, 10n]) accepted(state.grant(id, 60));
