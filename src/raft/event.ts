@@ -31,6 +31,8 @@ export type RaftEvent =
   | { readonly kind: 'persisted'; readonly append: AppendWork }
   /** The state machine has applied all committed entries up to `index`. */
   | { readonly kind: 'applied'; readonly index: number }
+  /** The application knows that this entry is committed. It has no effect unless the log has the entry. */
+  | { readonly kind: 'committed'; readonly index: number; readonly term: number }
   /** Hands the leadership to `to`; ignored if that is a learner, unknown, or this node itself. */
   | { readonly kind: 'transfer-leader'; readonly to: NodeId }
   /** A follower forgets its leader, so that it may grant pre-votes (not with lease reads). */

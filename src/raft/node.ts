@@ -156,6 +156,9 @@ export class RaftNode {
       case 'applied':
         applied(raft, event.index);
         return 'ok';
+      case 'committed':
+        if (raft.log.matches(event)) raft.log.commitTo(event.index);
+        return 'ok';
       case 'campaign':
         startElection(raft, raft.config.preVote ? 'pre-vote' : 'vote');
         return 'ok';

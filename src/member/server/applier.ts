@@ -167,10 +167,11 @@ export class Applier {
     let count = 0;
     while (count < entries.length) {
       const entry = entries[count]!;
+      const isNew = this.#machine.ahead === undefined;
       const isApplied = count === 0 && this.#machine.isBusy ? this.#applyMore(entry) : this.#apply(entry);
       if (!isApplied) break;
       count++;
-      this.observer?.applied(entry, store.revision);
+      if (isNew) this.observer?.applied(entry, store.revision);
       if (store.slice.isOver || this.#responses === SLICE_RESPONSES) break;
       if (isLong(entry) && this.#clock.now() - sliceBegan >= SLICE_MS) break;
     }
@@ -231,17 +232,19 @@ export class Applier {
     const outcome = this.#machine.applyConfChange(entry, change, (allowed) =>
       this.#node.applyConfChange(allowed),
     );
-    this.#reconfiguration.applied(change, outcome);
+    if (outcome !== undefined) this.#reconfiguration.applied(change, outcome);
   }
 
   #applyRequest(entry: Entry): boolean {
     const machine = this.#machine;
     const request = this.#request;
-    if (!this.#entries.decodeRequest(entry, request)) {
+    // The result of a skipped request is unknown, so its caller times out, as for any entry that a snapshot covers.
+    if (!this.#entries.decodeRequest(entry, request) || machine.skips(request)) {
       machine.applyEmpty(entry);
       return true;
     }
-    if (request.kind === RequestKind.MEMBER_ATTRIBUTES) this.#notePublication(entry);
+    if (request.kind === RequestKind.MEMBER_ATTRIBUTES && machine.ahead === undefined)
+      this.#notePublication(entry);
     const waiter = this.#proposals.take(request.requestId);
     if (waiter === undefined) {
       const refusal = machine.apply(entry, request, undefined);

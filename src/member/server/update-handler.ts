@@ -57,6 +57,9 @@ export class UpdateHandler {
   /** Carries out updates until Raft has none left. */
   drain(): void {
     const { node, machine } = this.#parts;
+    // A leader whose majority needs a snapshot from it could not commit these entries, and so would never send one.
+    const { ahead } = machine;
+    if (ahead !== undefined) node.step({ kind: 'committed', index: ahead.index, term: ahead.term });
     while (this.#held === undefined && node.hasUpdate()) {
       const update = node.takeUpdate();
       if (this.#removesLastPeer(update)) this.#hold(update);

@@ -101,7 +101,7 @@ test('raft is shown each change, and a refused one as a change of nothing', () =
     fixture.machine.applyConfChange(fixture.entry(new Uint8Array(0)), it, (allowed) => {
       seen.push(allowed);
       return { ...confState, voters: [BigInt(seen.length)] };
-    }).refusal?.message;
+    })?.refusal?.message;
   const good = change('add-voter', 1n, { peerUrls: ['http://one'] });
   assert.deepEqual([apply(good), apply(good)], [undefined, Reason.MEMBER_EXISTS.message]);
   assert.deepEqual(seen, [good, NO_CHANGE]);

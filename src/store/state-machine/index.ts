@@ -8,6 +8,7 @@ export { authReason } from './auth-reason.js';
 export { checkRange, checkSortTarget, checkTxn, sortTargetOf } from './check-request.js';
 export { AgreedVersion } from './cluster-version.js';
 export { contestedProposal } from './contested-requests.js';
+export type { DatabaseAhead } from './database-ahead.js';
 export { Downgrade } from './downgrade.js';
 export type { EtcdPeers } from './etcd-peers.js';
 export { LogProtocol, readProtocolChange, writeProtocolChange } from './log-protocol.js';

@@ -8,6 +8,7 @@ import type { ConfState } from '../../raft/index.js';
 import { Member as WireMember } from '../../rpc/wire/index.js';
 import type { Cluster } from '../membership/index.js';
 import type { BackendReader, BackendTransaction, Table } from '../mvcc/index.js';
+import type { DatabaseAhead } from './database-ahead.js';
 import { ETCD_PEERS_KEY } from './etcd-peers.js';
 
 const APPLIED_KEY = encodeUtf8('applied');
@@ -72,13 +73,27 @@ export interface StatePoint {
   readonly confState: ConfState;
 }
 
+/**
+ * The record begins with the last entry that the database contains, which is all that releases up to 0.5 read. If the database
+ * is ahead, the last entry that Raft has delivered follows.
+ */
+function readApplied(
+  backend: BackendReader,
+): { index: number; term: number; ahead?: DatabaseAhead } | undefined {
+  const record = backend.get('meta', APPLIED_KEY);
+  if (record === undefined) return undefined;
+  const reader = new ByteReader(record);
+  const point = () => ({ index: reader.uvarint(), term: reader.uvarint() });
+  const contained = point();
+  if (reader.done) return contained;
+  return { ...point(), ahead: { ...contained, includesMembers: reader.byte() === 1 } };
+}
+
 /** Returns the position of a backend's state, or undefined if the backend is empty or incomplete. */
 export function readStatePoint(backend: BackendReader): StatePoint | undefined {
-  const applied = backend.get('meta', APPLIED_KEY);
+  const applied = readApplied(backend);
   if (applied === undefined) return undefined;
-  const reader = new ByteReader(applied);
-  const index = reader.uvarint();
-  const term = reader.uvarint();
+  const { index, term } = applied;
   const conf = backend.get('meta', CONF_STATE_KEY);
   return { index, term, confState: conf === undefined ? EMPTY_CONF_STATE : decodeConfState(conf) };
 }
@@ -110,6 +125,7 @@ export function isIdentityRecord(table: Table, key: Uint8Array): boolean {
 export class Persisted {
   appliedIndex = 0;
   appliedTerm = 0;
+  ahead: DatabaseAhead | undefined;
   confState: ConfState = EMPTY_CONF_STATE;
   /** Cluster id and member id; undefined in an empty backend. */
   identity: Identity | undefined;
@@ -124,6 +140,7 @@ export class Persisted {
     this.appliedIndex = point?.index ?? 0;
     this.appliedTerm = point?.term ?? 0;
     this.confState = point?.confState ?? EMPTY_CONF_STATE;
+    this.ahead = readApplied(backend)?.ahead;
     this.identity = readIdentity(backend);
     this.#cluster.clear();
     const removed: bigint[] = [];
@@ -141,8 +158,12 @@ export class Persisted {
 
   write(tx: BackendTransaction, appliedIndex: number, appliedTerm: number): void {
     const applied = new ByteWriter(32);
-    applied.varint(appliedIndex);
-    applied.varint(appliedTerm);
+    const { ahead } = this;
+    const numbers =
+      ahead !== undefined && ahead.index > appliedIndex
+        ? [ahead.index, ahead.term, appliedIndex, appliedTerm, Number(ahead.includesMembers)]
+        : [appliedIndex, appliedTerm];
+    for (const number of numbers) applied.varint(number);
     tx.put('meta', APPLIED_KEY, applied.finish());
     if (this.identity !== undefined) writeIdentity(tx, this.identity);
     tx.put('meta', CONF_STATE_KEY, encodeConfState(this.confState));

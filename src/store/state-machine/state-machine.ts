@@ -50,6 +50,7 @@ import { KeyWrites } from './apply-writes.js';
 import { authReason } from './auth-reason.js';
 import { AgreedVersion } from './cluster-version.js';
 import { isCarriedOutByEtcd } from './contested-requests.js';
+import { type DatabaseAhead, isNeededByRaft } from './database-ahead.js';
 import { Downgrade } from './downgrade.js';
 import { credentialsOf, EntryPermissions } from './entry-permissions.js';
 import { EtcdPeers } from './etcd-peers.js';
@@ -172,6 +173,17 @@ export class StateMachine {
     return this.#context.isBusy ? this.#termBefore : this.#context.term;
   }
 
+  /** Defined while the database contains the next entry, because a snapshot was ahead of its index. */
+  get ahead(): DatabaseAhead | undefined {
+    const { ahead } = this.#persisted;
+    return ahead !== undefined && ahead.index > this.#index ? ahead : undefined;
+  }
+
+  /** The last entry that the keys, leases, users and alarms contain. */
+  get contentIndex(): number {
+    return this.ahead?.index ?? this.appliedIndex;
+  }
+
   /** The voting configuration as of the applied index. */
   get confState(): ConfState {
     return this.#persisted.confState;
@@ -214,21 +226,27 @@ export class StateMachine {
     return this.#context.resume(out);
   }
 
-  /** Applies the no-op with which a leader begins its term. */
+  /** Passes an entry that changes nothing, such as the one with which a leader begins its term. */
   applyEmpty(entry: Entry): void {
     this.#advance(entry);
   }
 
   /**
    * Applies a conf change. `switchTo` passes the change to Raft, or a no-op if the change is rejected, and returns the
-   * resulting configuration.
+   * resulting configuration. The outcome is unknown if the member list already contains the entry.
    */
   applyConfChange(
     entry: Entry,
     change: ConfChange,
     switchTo: (allowed: ConfChange) => ConfState,
-  ): ConfChangeOutcome {
+  ): ConfChangeOutcome | undefined {
+    const isListed = this.ahead?.includesMembers === true;
     this.#advance(entry);
+    if (isListed) {
+      const isNeeded = change.changes.some((step) => isNeededByRaft(step, this.cluster, this.confState));
+      this.#persisted.confState = switchTo(isNeeded ? change : NO_CHANGE);
+      return undefined;
+    }
     const updateClearsLearner = this.etcdPeers.follows('update-clears-learner', true);
     const outcome = changeMembers(this.cluster, change, {
       voters: this.confState.voters,
@@ -240,10 +258,23 @@ export class StateMachine {
   }
 
   /**
+   * True if the database already contains the next entry, which has this request. Two kinds are applied regardless, because a
+   * snapshot takes their results from the message, and applying them twice changes nothing.
+   */
+  skips({ kind }: ReplicatedRequestView): boolean {
+    return (
+      this.ahead !== undefined &&
+      kind !== RequestKind.MEMBER_ATTRIBUTES &&
+      kind !== RequestKind.CLUSTER_VERSION
+    );
+  }
+
+  /**
    * Applies a request, which is the decoded entry. If a local caller waits, the whole response is appended to `out`. On
    * an error nothing is appended.
    */
   apply(entry: Entry, request: ReplicatedRequestView, out: ByteWriter | undefined): Refusal | undefined {
+    assert(!this.skips(request), 'no entry is applied twice');
     this.#advance(entry);
     if (request.kind === RequestKind.PROTOCOL_CHANGE) {
       // Neither alarms nor permissions may block the switch, because later entries use the new format regardless.

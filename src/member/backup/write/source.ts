@@ -47,7 +47,7 @@ export class Source {
         return Math.min(bufferBytes, member.guard.memory.plan.backupBytes);
       },
     };
-    const recorder = new Recorder(parts, machine.appliedIndex, machine.store.revision);
+    const recorder = new Recorder(parts, machine.contentIndex, machine.store.revision);
     this.recorder = recorder;
     const { protocol } = machine;
     const applied = member.observe({
@@ -70,9 +70,9 @@ export class Source {
 
   /** Brings the recorder's blocks up to the member's state. */
   collect(): void {
-    const { appliedIndex, store } = this.member.machine;
+    const { contentIndex, store } = this.member.machine;
     this.recorder.clockWatch.read();
-    if (appliedIndex > this.recorder.index) this.recorder.skipTo(appliedIndex, store.revision);
+    if (contentIndex > this.recorder.index) this.recorder.skipTo(contentIndex, store.revision);
     else this.recorder.closeBlock();
   }
 
@@ -104,14 +104,14 @@ export class Source {
   /** Opens a view that includes everything applied so far. */
   async view(): Promise<StateView> {
     const { machine, maintenance } = this.member;
-    const { appliedIndex } = machine;
+    const { contentIndex } = machine;
     maintenance.commitBackend();
     for (;;) {
       this.#checkRunning();
       const records = machine.store.snapshot();
       const index = readStatePoint(records)?.index ?? 0;
       this.collect();
-      const point = index >= appliedIndex ? this.recorder.pointAt(index) : undefined;
+      const point = index >= contentIndex ? this.recorder.pointAt(index) : undefined;
       if (point !== undefined) return { records, point: { ...point, link: this.recorder.linkAt(index) } };
       records.close();
       await this.sleep(COMMIT_POLL_MS);
@@ -126,7 +126,7 @@ export class Source {
 
   /** Resolves with undefined if a compaction interferes. */
   async hash(): Promise<RecordedHash | undefined> {
-    const { store, appliedIndex: index, lessor, auth, isBusy } = this.member.machine;
+    const { store, contentIndex: index, lessor, auth, isBusy } = this.member.machine;
     if (isBusy) return undefined;
     const { revision, compactedRevision: compactRevision } = store;
     const state = { index, revision, compactRevision, leases: lessor.count, authRevision: auth.revision };

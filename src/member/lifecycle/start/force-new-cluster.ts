@@ -53,6 +53,12 @@ export async function forceNewCluster(
   { sink, random, history }: { sink: LogSink; random: Random; history?: History | undefined },
 ): Promise<RecoveredWal> {
   const { memberId, clusterId } = recovered.metadata;
+  // The new entries would get indexes that the database skips.
+  if (machine.ahead !== undefined) {
+    throw new BootstrapError(
+      'the log has not caught up with the snapshot that this member received: to use its data, save it with quoinutl export, and restore that snapshot',
+    );
+  }
   const commit = Math.max(recovered.hardState.commit, machine.appliedIndex);
   const kept = recovered.entries.filter(({ index }) => index <= commit);
   const dropped = recovered.entries.length - kept.length;

@@ -37,6 +37,7 @@ export class RepairDonor implements RepairResponder {
     if (request.member === node.id || request.member === NOBODY) return done('that is not another member');
     if (machine.cluster.get(request.member) === undefined) return done('it does not know this member');
     if (this.#parts.isInDoubt()) return done('it is comparing its keys with those of its peers');
+    if (machine.ahead !== undefined) return done('its log has not caught up with its database');
     if (request.leaderTerm !== undefined) return this.#helpAsLeader(request, done);
     if (machine.appliedIndex < Math.max(1, request.indexMin)) return done('it is behind this member');
     this.#send(request, machine.appliedIndex);

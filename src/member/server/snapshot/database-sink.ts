@@ -4,12 +4,10 @@
  * Either way the whole file is verified before the snapshot counts as complete.
  */
 
-import { copyOf, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.js';
-import type { Snapshot } from '../../../raft/index.js';
+import { copyOf, EMPTY_BYTES } from '../../../base/stdx/index.js';
 import { ArrivingFile } from '../../../store/bolt/index.js';
 import {
   copyRecords,
-  type EtcdDatabase,
   KEY_BUCKET,
   KeyRecords,
   type RecordTarget,
@@ -17,10 +15,10 @@ import {
   readV2Store,
   writeAgreement,
 } from '../../../store/formats/index.js';
-import type { Cluster } from '../../../store/membership/index.js';
 import type { StagedBackend, StoreBuilder, Table } from '../../../store/mvcc/index.js';
 import { Persisted, writeProtocolChange } from '../../../store/state-machine/index.js';
 import type { SnapshotSink } from '../protocol.js';
+import { checkDatabase } from './check-database.js';
 import { SLICE_BYTES, SLICE_RECORDS } from './database-limits.js';
 import type { Spool } from './spool.js';
 import { type SnapshotIntakeParts, StateStaging } from './state-staging.js';
@@ -89,11 +87,10 @@ export class DatabaseSink implements SnapshotSink {
       for (const _ of file.check()) await this.#staging.nextTurn();
       const database = readEtcdDatabase(file, 'the snapshot');
       const snapshot = { ...this.#parts.snapshot, data: EMPTY_BYTES };
-      checkPosition(database, snapshot);
       // etcd takes the members from the message's v2 store, because the list in the database can be stale.
       const store = readV2Store(this.#parts.snapshot.data);
       const cluster = store?.cluster ?? database.cluster;
-      checkMembers(cluster, snapshot);
+      const ahead = checkDatabase(database, cluster, snapshot, this.#parts.contentIndex ?? 0);
       if (store !== undefined && store.keys.length > 0) this.#onV2Keys();
       await copyRecords(file, this.#records, 0, this.#keys);
       const staged = await this.#staging.settle();
@@ -102,6 +99,7 @@ export class DatabaseSink implements SnapshotSink {
       const persisted = new Persisted(cluster);
       persisted.identity = this.#parts.identity;
       persisted.confState = snapshot.confState;
+      persisted.ahead = ahead;
       await this.#staging.complete(snapshot, (tx) => {
         writeAgreement(tx, database, store?.clusterVersion);
         persisted.write(tx, snapshot.index, snapshot.term);
@@ -130,23 +128,6 @@ export class DatabaseSink implements SnapshotSink {
       from = next;
     }
   }
-}
-
-/**
- * An etcd member that has just restarted can lead while it still replays its log, and then sends a database that is ahead of the
- * message. The members at that later entry are unknown, so the snapshot is rejected. The leader retries.
- */
-function checkPosition({ index, term }: EtcdDatabase, announced: Snapshot): void {
-  if (index === announced.index && term === announced.term) return;
-  throw new MalformedError(
-    `the database is at entry ${index} of term ${term}, but the snapshot is at entry ${announced.index} of term ${announced.term}`,
-  );
-}
-
-function checkMembers(cluster: Cluster, { confState }: Snapshot): void {
-  const ids = [...confState.voters, ...confState.learners];
-  if (ids.length === cluster.list().length && ids.every((id) => cluster.get(id) !== undefined)) return;
-  throw new MalformedError("the snapshot's member list does not match its Raft configuration");
 }
 
 /** Writes records to the staged backend in slices. */

@@ -86,7 +86,6 @@ test('a damaged snapshot, or one that differs from its metadata, is rejected and
       /at entry 400 of term 2, but the snapshot is at entry 401/,
       () => follower.deliver(announced({ index: NEW + 1 }), chunks),
     ],
-    [/the snapshot is at entry 300/, () => follower.deliver(announced({ index: NEW - 100 }), chunks)],
     [/entry 400 of term 1/, () => follower.deliver(announced({ term: 1 }), chunks)],
     [/does not match its Raft configuration/, () => follower.deliver(announced({ confState }), chunks)],
     [/page \d+/, () => follower.deliver(message, [bent])],
@@ -114,6 +113,23 @@ test('a damaged snapshot, or one that differs from its metadata, is rejected and
   }
   await follower.finish(follower.deliver(message, chunks));
   await follower.until(() => follower.appliedIndex === NEW);
+  assert.equal(follower.digest(), source.digest());
+});
+
+test('a database that is ahead of its message is installed, and no older one replaces it', async () => {
+  const { member: source } = await openMember(99, 'm2', 50);
+  const announced = source.member.machine.appliedIndex - 10;
+  const { member: follower } = await openMember(1, 'm1', OLD);
+  const [message, older] = [follower.messageAbout(source), await source.chunks()];
+  await source.feed(60);
+  await source.flushed();
+  const snapshot = { ...message.snapshot, index: announced };
+  await follower.finish(follower.deliver({ ...message, snapshot }, await source.chunks()));
+  await follower.until(() => follower.appliedIndex === announced);
+  const response = follower.network.sent.findLast(({ kind }) => kind === 'append-response');
+  assert.equal(response?.kind === 'append-response' && response.index, announced);
+  await assert.rejects(follower.finish(follower.deliver(message, older)), /this member's is at entry 60/);
+  for (const each of [source, follower]) await each.feed(70);
   assert.equal(follower.digest(), source.digest());
 });
 

@@ -89,7 +89,7 @@ export class SnapshotExchange {
 
   install(): void {
     this.#receiver.install();
-    this.#sender.noteDurable(this.#parts.machine.appliedIndex);
+    this.#sender.noteInstalled();
   }
 
   /** Aborts all transfers in both directions. */

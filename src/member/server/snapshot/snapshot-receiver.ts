@@ -89,6 +89,7 @@ export class SnapshotReceiver {
     const intake = snapshots.sink({
       snapshot,
       identity,
+      contentIndex: this.#parts.machine.contentIndex,
       clock,
       builder: this.#newBuilder(),
       stage: () => backend.stage(),
@@ -169,7 +170,12 @@ export class SnapshotReceiver {
     this.installedCount++;
     const { index, term } = state.snapshot;
     const revision = machine.store.revision;
-    sink.log('info', 'applied snapshot', { 'snapshot-index': index, term, 'current-rev': revision });
+    sink.log('info', 'applied snapshot', {
+      'snapshot-index': index,
+      'consistent-index': machine.contentIndex,
+      term,
+      'current-rev': revision,
+    });
   }
 
   #checkLeases(count: number): void {

@@ -112,3 +112,17 @@ test('a stop releases all views and reports nothing further', async () => {
   assert.deepEqual(reports, []);
   await fixture.close();
 });
+
+test('a database that is ahead of its index is not sent until the index has caught up', async () => {
+  const { fixture, network, sender, message, sent } = await setUp();
+  Object.defineProperty(fixture.member.machine, 'contentIndex', { value: 60 });
+  sender.noteInstalled();
+  sender.send(message(7n));
+  await fixture.feed(60);
+  await fixture.flushed();
+  sender.noteDurable(60);
+  await sent(1);
+  assert.equal(network.snapshots[0]!.message.snapshot.index, 60);
+  sender.stop();
+  await fixture.close();
+});

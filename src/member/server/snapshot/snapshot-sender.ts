@@ -40,6 +40,8 @@ export interface SnapshotSenderParts {
 export class SnapshotSender {
   readonly #parts: SnapshotSenderParts;
   #durableIndex: number;
+  /** Below this index the backend contains more than it says, so it must not be sent. */
+  #indexMin: number;
   /** Snapshots that wait for the backend to reach the index that Raft announced. */
   #waiting: SnapshotMessage[] = [];
   readonly #sending = new Map<bigint, SnapshotSource>();
@@ -53,6 +55,7 @@ export class SnapshotSender {
   constructor(parts: SnapshotSenderParts) {
     this.#parts = parts;
     this.#durableIndex = parts.machine.appliedIndex;
+    this.#indexMin = parts.machine.contentIndex;
   }
 
   /** Returns the snapshot that Raft may announce now. */
@@ -86,6 +89,12 @@ export class SnapshotSender {
     if (this.#waiting.length > 0) this.#startDue();
   }
 
+  /** A snapshot has replaced the backend. */
+  noteInstalled(): void {
+    this.#indexMin = this.#parts.machine.contentIndex;
+    this.noteDurable(this.#parts.machine.appliedIndex);
+  }
+
   /** Releases all backend views. */
   stop(): void {
     this.#stopped = true;
@@ -110,6 +119,7 @@ export class SnapshotSender {
   }
 
   #startDue(): void {
+    if (this.#durableIndex < this.#indexMin) return;
     const due = this.#waiting.filter(({ snapshot }) => snapshot.index <= this.#durableIndex);
     this.#waiting = this.#waiting.filter(({ snapshot }) => snapshot.index > this.#durableIndex);
     for (const message of due) this.#start(message);

@@ -35,6 +35,8 @@ export interface SnapshotIntakeParts {
   /** The metadata that the sender announced. */
   readonly snapshot: Snapshot;
   readonly identity: Identity;
+  /** The last entry that the receiver's database contains. A repair has none to keep. */
+  readonly contentIndex?: number;
   readonly clock: Clock;
   /** Creates the staged backend. It is called once. */
   stage(): Promise<StagedBackend>;

@@ -105,6 +105,11 @@ async function exportToNewDirectory(target: string, call: Call, entries: EntryCh
 
 function exportOf(member: StoppedMember, call: Call): Export {
   const { machine } = member;
+  if (machine.ahead !== undefined) {
+    throw new CommandError(
+      'the log has not caught up with the snapshot that this member received: start the member and let it catch up, or save its data with quoinutl export',
+    );
+  }
   const { voters } = machine.confState;
   const isNewestLog = call.is('newest-log');
   const promises = isNewestLog ? undefined : promisesOf(member);

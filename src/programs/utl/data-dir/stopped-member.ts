@@ -203,7 +203,11 @@ class Applier {
       machine.applyConfChange(entry, this.#format.decodeChange(entry), ({ changes }) =>
         changes.reduce(changedConfState, machine.confState),
       );
-    } else if (entry.data.length === 0 || !this.#format.decodeRequest(entry, this.#request)) {
+    } else if (
+      entry.data.length === 0 ||
+      !this.#format.decodeRequest(entry, this.#request) ||
+      machine.skips(this.#request)
+    ) {
       machine.applyEmpty(entry);
     } else {
       machine.apply(entry, this.#request, undefined);

@@ -1,6 +1,7 @@
 /** Maintenance.Snapshot: this member's state as a file that etcdctl saves and etcdutl or quoinutl restores. */
 
 import { bytesText, durationText } from '../../../../base/platform/index.js';
+import { Status } from '../../../../base/stdx/index.js';
 import type { MethodHandler, StreamCall } from '../../../../rpc/transport/index.js';
 import { SnapshotRequest } from '../../../../rpc/wire/index.js';
 import type { Backend } from '../../../../store/mvcc/index.js';
@@ -16,6 +17,12 @@ export interface SnapshotServiceParts {
   readonly newSha256: (fileBytes: number) => Digest;
 }
 
+const CATCHING_UP = {
+  code: Status.UNAVAILABLE,
+  message:
+    'etcdserver: this member is still catching up after a snapshot; use another member, or stop this one and run quoinutl export',
+};
+
 const sizeFields = (bytes: number): Readonly<Record<string, unknown>> => ({
   'total-bytes': bytes,
   size: bytesText(bytes),
@@ -27,6 +34,10 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
   /** All writes acknowledged before the call are in the file: waits until the backend has committed that much. */
   const begin = (call: StreamCall, index: number): void => {
     if (call.finished) return turns.end();
+    if (context.machine.ahead !== undefined) {
+      refuse(call, CATCHING_UP);
+      return turns.end();
+    }
     const committed = readStatePoint(parts.backend)?.index ?? 0;
     if (committed < index) {
       clock.setTimer(SNAPSHOT_VIEW_POLL_MS, () => begin(call, index));
