@@ -74,6 +74,11 @@ export interface DiskFile {
 
 /** Every method but `DiskFile.write` rejects with {@link DiskError}. Paths are joined with `/`. */
 export interface Disk {
+  /**
+   * True if the bytes of a failed write can stay readable although no later sync stores them. Linux keeps such pages in
+   * its cache and marks them clean, also for the next process.
+   */
+  readonly cachesFailedWrites?: boolean;
   /** Opens a file that exists. */
   open(path: string, mode: DiskFileMode): Promise<DiskFile>;
   /** Creates a file (owner's access only); EEXIST if the name is taken. */

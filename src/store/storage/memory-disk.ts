@@ -47,6 +47,8 @@ export interface MemoryDiskOptions {
   readonly schedule?: (operation: DiskOperation, bytes: number, complete: () => void) => void;
   /** Room for all files together; unlimited by default. */
   readonly capacityBytes?: number;
+  /** See the port. By default a part of a failed write stays, and the next sync stores it. */
+  readonly cachesFailedWrites?: boolean;
 }
 
 export class MemoryDisk implements Disk {
@@ -66,6 +68,10 @@ export class MemoryDisk implements Disk {
     this.#schedule =
       options.schedule ?? ((_operation, _bytes, complete) => void Promise.resolve().then(complete));
     this.capacityBytes = options.capacityBytes ?? Number.POSITIVE_INFINITY;
+  }
+
+  get cachesFailedWrites(): boolean {
+    return this.#options.cachesFailedWrites === true;
   }
 
   // Test and simulator controls.
@@ -327,8 +333,9 @@ class MemoryFile implements DiskFile {
       error = new DiskError('ENOSPC', 'write', this.path, 'no space left on device');
     }
     if (error !== undefined) {
+      if (error.code === 'EIO' && this.#disk.cachesFailedWrites) this.#inode.writeToCacheOnly(bytes, offset);
       // A failed write has often done a part of its work. A real one ends at a page, so never within a word.
-      if (error.code === 'EIO') this.#inode.write(bytes.subarray(0, (bytes.length >> 4) << 3), offset);
+      else if (error.code === 'EIO') this.#inode.write(bytes.subarray(0, (bytes.length >> 4) << 3), offset);
       const failure = error;
       this.#disk.later('write', bytes.length, () => done(failure));
       return;

@@ -44,6 +44,10 @@ export class Inode {
     return change;
   }
 
+  writeToCacheOnly(bytes: Uint8Array, offset: number): void {
+    this.#visible.write(bytes, offset);
+  }
+
   truncate(size: number): void {
     this.#visible.resize(size);
     this.#pending.push({ kind: 'truncate', sequence: ++this.#sequence, size });

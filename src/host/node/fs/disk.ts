@@ -125,6 +125,8 @@ class NodeDiskFile implements DiskFile {
 
 /** The machine's file system. */
 export class NodeDisk implements Disk {
+  readonly cachesFailedWrites = true;
+
   open(path: string, mode: DiskFileMode): Promise<DiskFile> {
     return run(
       'open',

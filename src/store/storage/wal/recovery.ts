@@ -5,7 +5,7 @@
  * written whole, the log is corrupt and is rejected.
  */
 import type { Disk, DiskFile } from '../../../base/platform/index.js';
-import { assert, copyOf, MalformedError } from '../../../base/stdx/index.js';
+import { assert, copyOf, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.js';
 import type { Checksum } from './checksum.js';
 import { CorruptWalError } from './errors.js';
 import {
@@ -37,6 +37,8 @@ export interface Recovery {
   readonly spares: readonly Segment[];
   /** The numbers of the segments in which something other than the pattern follows the last frame. */
   readonly unmarked: ReadonlySet<number>;
+  /** The bytes of the last frame, as they were verified. */
+  readonly lastFrame: Uint8Array;
   /** What the next frame must carry. */
   readonly chain: number;
   readonly nextSequence: number;
@@ -105,6 +107,7 @@ class LogReader {
   readonly #used: UsedSegment[] = [];
   readonly #spares: Segment[] = [];
   #reader: SegmentReader | undefined;
+  #lastFrame: Uint8Array = EMPTY_BYTES;
   #chain = 0;
   #nextSequence = 0;
   #bytesCut = 0;
@@ -140,6 +143,7 @@ class LogReader {
       used: this.#used,
       spares: this.#spares,
       unmarked: this.#unmarked,
+      lastFrame: this.#lastFrame,
       chain: this.#chain,
       nextSequence: this.#nextSequence,
       bytesCut: this.#bytesCut,
@@ -286,11 +290,12 @@ class LogReader {
   }
 
   #applyFrame(reader: SegmentReader, used: UsedSegment, at: number, header: FrameHeader): void {
-    const start = at - reader.base + FRAME_HEADER_BYTES;
+    const start = at - reader.base;
+    this.#lastFrame = copyOf(reader.bytes, start, start + FRAME_HEADER_BYTES + header.payloadBytes);
     let problem: string | undefined;
     let records: Records | undefined;
     try {
-      records = decodeRecords(copyOf(reader.bytes, start, start + header.payloadBytes));
+      records = decodeRecords(this.#lastFrame.subarray(FRAME_HEADER_BYTES));
       problem = this.replay.apply(records);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;

@@ -1,8 +1,20 @@
 /** Prepares a recovered log for appending. */
 import type { Disk } from '../../../base/platform/index.js';
+import { writeAll } from '../write-all.js';
 import type { Recovery } from './recovery.js';
 import { fillSlice } from './segment-file.js';
 import { PATTERN_BYTES, UnwrittenPattern } from './unwritten.js';
+
+/**
+ * The last frame may be that of a failed write, and exist only in the page cache. No earlier one can, because a failed
+ * write ends the log. The bytes are the same, so a crash meanwhile leaves each sector as it was or as it should be.
+ */
+export async function rewriteLastFrame(disk: Disk, { used, lastFrame }: Recovery): Promise<void> {
+  if (disk.cachesFailedWrites !== true) return;
+  const { path, endOffset } = used[used.length - 1]!;
+  const file = await disk.open(path, 'durable');
+  await writeAll(file, lastFrame, endOffset - lastFrame.length).finally(() => file.close());
+}
 
 /**
  * Restores the pattern wherever the next frames will go. Otherwise the remains of an interrupted write, or what an older
@@ -26,6 +38,11 @@ export async function markUnwritten(disk: Disk, dir: string, recovery: Recovery)
       await file.sync();
       await fillSlice(file, lastWord, lastWord + PATTERN_BYTES, slice);
       await file.sync();
+    } catch (error) {
+      // The next start must not find the whole pattern in the cache, and take the work for done.
+      if (disk.cachesFailedWrites === true)
+        await writeAll(file, new Uint8Array(PATTERN_BYTES), lastWord).catch(() => {});
+      throw error;
     } finally {
       await file.close();
     }

@@ -199,6 +199,10 @@ export class SegmentPool {
       const filler = this.#fillerOf(segment.number, bytes);
       for (let at = segment.bytes; at < bytes; ) at = await fillSlice(file, at, bytes, filler);
       await file.sync();
+    } catch (error) {
+      // The next start would take the added part, which may exist only in the cache, for prepared.
+      if (this.#disk.cachesFailedWrites === true) await ignoreDiskError(file.truncate(segment.bytes));
+      throw error;
     } finally {
       await file.close();
     }

@@ -28,7 +28,7 @@ import {
   type WalMetadata,
 } from './record.js';
 import { listSegments, type Recovery, recoverWal, type UsedSegment } from './recovery.js';
-import { markUnwritten } from './reopen.js';
+import { markUnwritten, rewriteLastFrame } from './reopen.js';
 import { SegmentPool } from './segment-pool.js';
 import { scrubSegment } from './segment-scrub.js';
 import { PATTERN_BYTES } from './unwritten.js';
@@ -153,6 +153,7 @@ export class Wal {
   ): Promise<{ readonly wal: Wal; readonly recovered: RecoveredWal }> {
     const found = await recoverWal(disk, dir, options.checksum);
     await removePreparing(disk, dir);
+    await rewriteLastFrame(disk, found);
     const recovery = await markUnwritten(disk, dir, found);
     const { replay, used } = recovery;
     const file = await disk.open(used[used.length - 1]!.path, 'durable');
