@@ -5,9 +5,9 @@ import type { BackendHooks } from '../../member/assembly/index.js';
 import type { Closing, CopyStore } from '../../member/lifecycle/index.js';
 import { type OpenSpool, oldPeerAmong } from '../../member/server/index.js';
 import type { ReplaceableBackend } from '../../store/mvcc/index.js';
-import { type DataDir, IndexImageFile, openDataDir, Wal } from '../../store/storage/index.js';
+import { type DataDir, DataDirError, IndexImageFile, openDataDir, Wal } from '../../store/storage/index.js';
 import type { ServerConfig } from '../config/server-config.js';
-import { layoutOf, mayNeedTakeover } from '../data-dir/takeover/layout.js';
+import { EXPORT_DRAFT_NAME, isPresent, layoutOf, mayNeedTakeover } from '../data-dir/takeover/layout.js';
 import { openPeerTls } from './listeners/tls-files.js';
 import { peerQueries } from './peer-network.js';
 import { closingFields } from './start-note.js';
@@ -68,6 +68,8 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   const dataDir = resolve(config.dataDir);
   const walDir = config.walDir === '' ? {} : { walDir: resolve(config.walDir) };
   const layout = layoutOf(dataDir, config.walDir);
+  if (isPresent(join(layout.memberDir, 'wal', EXPORT_DRAFT_NAME)))
+    throw new DataDirError(`quoinutl export-data-dir into ${dataDir} was interrupted: run it again`);
   if (mayNeedTakeover(layout)) {
     const { takeOverEtcdData } = await import('../data-dir/takeover/take-over.js');
     await takeOverEtcdData(layout, log, {

@@ -1,22 +1,14 @@
 /** Small text files in the member's directory, which are replaced as a whole. */
 import type { Disk } from '../../base/platform/index.js';
 import { decodeUtf8, encodeUtf8 } from '../../base/stdx/index.js';
-import { writeAll } from '../../store/storage/index.js';
+import { publishFile, writeAll } from '../../store/storage/index.js';
 
 const TEXT_BYTES_MAX = 4096;
 
 export async function writeSmallFile(disk: Disk, dir: string, name: string, text: string): Promise<void> {
   const draft = `${name}.tmp`;
   if ((await disk.list(dir)).includes(draft)) await disk.remove(`${dir}/${draft}`);
-  const file = await disk.create(`${dir}/${draft}`, 'buffered');
-  try {
-    await writeAll(file, encodeUtf8(text));
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await disk.rename(`${dir}/${draft}`, `${dir}/${name}`);
-  await disk.syncDir(dir);
+  await publishFile(disk, { dir, draft, name }, (file) => writeAll(file, encodeUtf8(text)));
 }
 
 export async function readSmallFile(disk: Disk, dir: string, name: string): Promise<string | undefined> {

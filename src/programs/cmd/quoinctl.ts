@@ -1,8 +1,11 @@
 /** The operator's client: what etcdctl is to etcd. */
+
+import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.js';
 import { runCtl } from '../ctl/run-ctl.js';
 import { Terminal } from '../ctl/terminal.js';
 import { rawArguments } from '../tool/raw-text.js';
 
+quietLmdbErrors();
 // The reader, such as `head`, may close the pipe early.
 process.stdout.on('error', () => process.exit(1));
 /** Each is opened when it is used. */

@@ -8,6 +8,7 @@ import type { ServerConfig } from '../../host/config/server-config.js';
 import { restartOnDatabaseFault } from '../../host/embed/database-fault.js';
 import { Server } from '../../host/embed/server.js';
 import { JsonLog, LogOutputError } from '../../host/node/json-log.js';
+import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.js';
 import { guardMemory } from '../../host/node/runtime/memory-guard.js';
 import { followPlan } from '../../host/node/runtime/memory-limit.js';
 import { paceOldGeneration } from '../../host/node/runtime/old-generation.js';
@@ -69,6 +70,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
       process.exit(1);
     },
   });
+  quietLmdbErrors();
   const guarding = tuneRuntime(config, server);
   let isStopping = false;
   onShutdownSignal(log, async () => {

@@ -7,6 +7,7 @@ import { type Environment, LocationError, parseLocation } from '../../host/node/
 import { openArchive } from '../../host/node/backup/open-archive.js';
 import { type Archive, BackupError, type Target } from '../../member/backup/index.js';
 import { CommandError } from './command-error.js';
+import { isDiskFailure } from './file-problem.js';
 
 const BAD_ARGUMENTS = 128;
 
@@ -81,9 +82,8 @@ export async function withArchive<T>(
     return await work(archive);
   } catch (error) {
     if (error instanceof LocationError) throw new CommandError(`--from ${error.message}`, BAD_ARGUMENTS);
-    const isExpected =
-      error instanceof BackupError || (error as Error).name === 'DiskError' || 'syscall' in Object(error);
-    throw isExpected ? new CommandError((error as Error).message) : error;
+    if (!(error instanceof BackupError || isDiskFailure(error))) throw error;
+    throw Object.assign(new CommandError(error.message), { cause: error });
   } finally {
     archive?.store.close();
   }

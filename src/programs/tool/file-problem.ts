@@ -11,3 +11,10 @@ export function fileProblem(error: unknown): string {
   };
   return known[code ?? ''] ?? message;
 }
+
+/** True if a system call or the disk has failed, as opposed to a bug or bad input. */
+export function isDiskFailure(error: unknown): error is Error {
+  return (
+    error instanceof Error && (error.name === 'DiskError' || 'syscall' in error || isDiskFailure(error.cause))
+  );
+}

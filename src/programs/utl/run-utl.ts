@@ -2,6 +2,7 @@
 
 import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../../base/flags/pflag.js';
 import { CommandError } from '../tool/command-error.js';
+import { isDiskFailure } from '../tool/file-problem.js';
 import { openReadableLog } from '../tool/terminal-log.js';
 import { CATALOG } from './catalog.js';
 import { Call, type Command, type Listed, type ProgramName } from './command.js';
@@ -48,6 +49,10 @@ async function runCommand(listed: Listed, argv: readonly string[], program: Prog
   } catch (error) {
     if (error instanceof ToolFlagError) {
       console.error(`Error: ${error.message}\n${usageOf(listed, command, program)}\nError: ${error.message}`);
+      return 1;
+    }
+    if (!(error instanceof CommandError) && isDiskFailure(error)) {
+      console.error(`Error: ${error.message}`);
       return 1;
     }
     if (!(error instanceof CommandError)) throw error;

@@ -22,6 +22,7 @@ export {
 } from './long-names.js';
 export type { Permissions } from './permissions.js';
 export {
+  holdsPartialState,
   holdsState,
   type Identity,
   isAppliedRecord,

@@ -7,7 +7,7 @@ import { ByteReader, ByteWriter, EMPTY_BYTES, encodeUtf8, equalBytes } from '../
 import type { ConfState } from '../../raft/index.js';
 import { Member as WireMember } from '../../rpc/wire/index.js';
 import type { Cluster } from '../membership/index.js';
-import type { BackendReader, BackendTransaction, Table } from '../mvcc/index.js';
+import { type BackendReader, type BackendTransaction, TABLES, type Table } from '../mvcc/index.js';
 import type { DatabaseAhead } from './database-ahead.js';
 import { ETCD_PEERS_KEY } from './etcd-peers.js';
 
@@ -64,6 +64,20 @@ export interface Identity {
 /** True if entries have been applied to this backend. */
 export function holdsState(backend: BackendReader): boolean {
   return backend.get('meta', APPLIED_KEY) !== undefined;
+}
+
+/** True if there are records but no applied index, which an import writes last. */
+export function holdsPartialState(backend: BackendReader): boolean {
+  if (holdsState(backend)) return false;
+  let hasRecord = false;
+  // Even an empty backend has records about its format in `meta`.
+  for (const table of TABLES.filter((each) => each !== 'meta')) {
+    backend.scan(table, EMPTY_BYTES, undefined, () => {
+      hasRecord = true;
+      return false;
+    });
+  }
+  return hasRecord;
 }
 
 /** The position of a state: its last applied entry and the configuration after that entry. */

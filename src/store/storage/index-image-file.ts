@@ -7,6 +7,7 @@
  */
 import { type Disk, DiskError, type DiskFile } from '../../base/platform/index.js';
 import { ByteWriter, EMPTY_BYTES, MalformedError, putUint32LE, readUint32LE } from '../../base/stdx/index.js';
+import { publishFile } from './publish.js';
 import type { Checksum } from './wal/checksum.js';
 import { writeAll } from './write-all.js';
 
@@ -14,6 +15,7 @@ const HEADER_BYTES = 8;
 /** Each write is synced, because one large sync at the end would delay the log's syncs on the same disk. */
 const WRITE_BYTES = 256 * 1024;
 const READ_BYTES = 4 * 1024 * 1024;
+const NAME = 'index';
 const UNFINISHED_SUFFIX = '.new';
 
 export class IndexImageFile {
@@ -25,7 +27,7 @@ export class IndexImageFile {
   constructor(disk: Disk, dir: string, checksum: Checksum) {
     this.#disk = disk;
     this.#dir = dir;
-    this.#path = `${dir}/index`;
+    this.#path = `${dir}/${NAME}`;
     this.#checksum = checksum;
   }
 
@@ -36,17 +38,13 @@ export class IndexImageFile {
   async write(next: () => Promise<Uint8Array | undefined>): Promise<void> {
     const path = this.#path + UNFINISHED_SUFFIX;
     await this.#remove(path);
-    const file = await this.#disk.create(path, 'durable');
+    const place = { dir: this.#dir, draft: NAME + UNFINISHED_SUFFIX, name: NAME };
     try {
-      await this.#writeFrames(file, next);
+      await publishFile(this.#disk, place, (file) => this.#writeFrames(file, next), 'durable');
     } catch (error) {
-      await file.close();
       await this.#remove(path);
       throw error;
     }
-    await file.close();
-    await this.#disk.rename(path, this.#path);
-    await this.#disk.syncDir(this.#dir);
   }
 
   async #writeFrames(file: DiskFile, next: () => Promise<Uint8Array | undefined>): Promise<void> {

@@ -10,6 +10,7 @@ export { DATABASE_DIR_IN_SNAP, DataDirError, openDataDir } from './data-dir.js';
 export { IndexImageFile } from './index-image-file.js';
 export type { DiskFault, MemoryDiskOptions } from './memory-disk.js';
 export { MemoryDisk } from './memory-disk.js';
+export { publishFile } from './publish.js';
 export type { Checksum } from './wal/checksum.js';
 export { CRC32C } from './wal/checksum.js';
 export type { WalCreateOptions } from './wal/create.js';

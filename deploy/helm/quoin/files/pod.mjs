@@ -15,6 +15,8 @@ import {
   createReadStream,
   createWriteStream,
   existsSync,
+  fsyncSync,
+  openSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -138,6 +140,7 @@ async function write() {
   try {
     await pipeline(process.stdin, createWriteStream(`${file}.part`, { mode: 0o600, flush: true }));
     renameSync(`${file}.part`, file);
+    fsyncSync(openSync(dirname(file)));
   } finally {
     rmSync(`${file}.part`, { force: true });
   }

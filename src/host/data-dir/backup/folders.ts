@@ -4,6 +4,9 @@ import { dirname, join } from 'node:path';
 import { BootstrapError } from '../../../member/lifecycle/index.js';
 import type { DataDir } from '../../../store/storage/index.js';
 import type { RestoreConfig } from '../../config/backup.js';
+import { makeFolder } from '../../node/fs/make-folder.js';
+import { syncDirOf, syncParents } from '../../node/fs/publish.js';
+import { namesIn } from '../takeover/layout.js';
 
 type Folders = Pick<DataDir, 'backendPath'>;
 
@@ -16,21 +19,36 @@ export const promotionRequest = (folders: Folders): string => join(standbyFolder
 
 export const standbyStatusFile = (folders: Folders): string => join(standbyFolder(folders), 'status.json');
 
+/** Creates the restore folder durably. Until there is a log, it keeps a member from starting. */
+export function markRestore(folders: Folders): void {
+  makeFolder(restoreFolder(folders), 0o700);
+  syncParents(restoreFolder(folders));
+}
+
+/** Removes what a restore has built before its log, and keeps the mark. */
+export function clearRestore(folders: Pick<DataDir, 'backendPath' | 'memberDir'>): void {
+  const folder = restoreFolder(folders);
+  const built = namesIn(folder).map((name) => join(folder, name));
+  const lineage = existsSync(folder) ? [join(folders.memberDir, 'backup.json')] : [];
+  for (const path of [folders.backendPath, ...lineage, ...built])
+    rmSync(path, { recursive: true, force: true });
+}
+
 /** A member would otherwise create an empty cluster in the place of the one that was to be restored. */
 export function refuseUnfinishedRestore(folders: DataDir, restore: RestoreConfig | undefined): void {
   if (restore?.isStandby !== true && existsSync(standbyFolder(folders))) {
     throw new BootstrapError(`${folders.path} belongs to a standby: start it with --standby`);
   }
   if (restore?.isStandby !== false && existsSync(restoreFolder(folders))) {
-    throw new BootstrapError(
-      `a restore into ${folders.path} was interrupted: remove the directory and restore again`,
-    );
+    throw new BootstrapError(`a restore into ${folders.path} was interrupted: run it again`);
   }
 }
 
-/** A crash can leave them behind just after the log was created. */
+/** A crash can leave them behind just after the log was created. They must not come back once the member has run. */
 export function removeRestoreFolders(folders: Folders): void {
   for (const path of [restoreFolder(folders), standbyFolder(folders)]) {
-    if (existsSync(path)) rmSync(path, { recursive: true, force: true });
+    if (!existsSync(path)) continue;
+    rmSync(path, { recursive: true, force: true });
+    syncDirOf(path);
   }
 }

@@ -1,12 +1,12 @@
 /** Makes a replayed state the data of a member of a new cluster. */
-import { existsSync, renameSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import type { Disk } from '../../../base/platform/index.js';
 import type { Origin } from '../../../member/backup/index.js';
 import type { FirstStart } from '../../../member/lifecycle/index.js';
 import { raiseRevision, writeAgreement, writeMembership } from '../../../store/formats/index.js';
 import type { DataDir } from '../../../store/storage/index.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
-import { syncDirOf } from '../../node/lmdb/environment.js';
+import { publish } from '../../node/fs/publish.js';
 import { openDatabase } from '../database.js';
 import { createRestoredLog } from '../restored-log.js';
 
@@ -34,8 +34,7 @@ export async function installState(
     } finally {
       await backend.close();
     }
-    renameSync(databasePath, folders.backendPath);
-    syncDirOf(folders.backendPath);
+    publish(databasePath, folders.backendPath);
   }
   await new FileLocalState(folders.memberDir).saveLineage({ parent: { timeline, revision, flags } });
   await createRestoredLog(disk, folders.walDir, start);

@@ -4,12 +4,13 @@
  * which {@link FileCopies.finish} completes whatever a kill has interrupted. Every change needs the lock of the directories.
  */
 import { randomBytes } from 'node:crypto';
-import { linkSync, readFileSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs';
-import { copyFile, open, rm } from 'node:fs/promises';
+import { linkSync, readFileSync, rmSync, statfsSync, statSync } from 'node:fs';
+import { copyFile, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { DiskError } from '../../../base/platform/index.js';
 import type { Copy, CopyNote, CopyStore } from '../../../member/lifecycle/index.js';
 import { DataDirError } from '../../../store/storage/index.js';
+import { publishAsync, syncFolder } from '../../node/fs/publish.js';
 import { LOCK_SUFFIX } from '../../node/lmdb/files.js';
 import { isPresent, namesIn } from '../takeover/layout.js';
 import {
@@ -24,7 +25,6 @@ import {
   moveAll,
   moveFile,
   SEGMENT_FILE,
-  syncFolder,
   unusedPath,
   writeSmallFile,
 } from './files.js';
@@ -141,8 +141,7 @@ export class FileCopies implements CopyStore {
   }
 
   /**
-   * Brings a copy back into use. The data in use first becomes a copy with `note`, whose name is returned. A kill between the
-   * two steps leaves both copies, and a member without data.
+   * Brings a copy back into use. The data in use first becomes a copy with `note`, whose name is returned.
    */
   restore(name: string, note: CopyNote): Promise<string | undefined> {
     return this.#needingRoom('restore the copy', async () => {
@@ -168,7 +167,17 @@ export class FileCopies implements CopyStore {
         if (this.#stateOf(name) === 'filling') this.#fill(name);
         else if (this.#isAbandoned(name)) await this.remove(name);
       }
+      await this.#settleUndecidedRestore();
     });
+  }
+
+  /** Once the data in use has been set aside, the restore must go on, or the member would start as an empty store. */
+  async #settleUndecidedRestore(): Promise<void> {
+    const mark = join(this.#folders.memberDir, RESTORE_MARK);
+    if (!isPresent(`${mark}.tmp`)) return;
+    if (dataFilesOf(this.#folders).length > 0) return removeAll([`${mark}.tmp`]);
+    moveFile({ from: `${mark}.tmp`, to: mark });
+    await this.#finishRestore();
   }
 
   async #finishRestore(): Promise<void> {
@@ -304,11 +313,8 @@ async function copyDurably(from: string, to: string): Promise<void> {
   const unfinished = join(dirname(to), UNFINISHED_DATABASE);
   try {
     await copyFile(from, unfinished);
-    const file = await open(unfinished, 'r+');
-    await file.sync().finally(() => file.close());
     adopt(unfinished);
-    renameSync(unfinished, to);
-    syncFolder(dirname(to));
+    await publishAsync(unfinished, to);
   } finally {
     await rm(unfinished, { force: true });
   }

@@ -1,17 +1,8 @@
 /** The files of a member's data, and durable changes to them. Nothing here overwrites a file. */
-import {
-  closeSync,
-  fsyncSync,
-  lchownSync,
-  lstatSync,
-  mkdirSync,
-  openSync,
-  renameSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { lchownSync, lstatSync, mkdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { DataDir } from '../../../store/storage/index.js';
+import { syncFolder } from '../../node/fs/publish.js';
 import { isPresent, namesIn } from '../takeover/layout.js';
 
 export type Folders = Pick<DataDir, 'memberDir' | 'walDir' | 'backendPath'>;
@@ -58,16 +49,6 @@ export function dataFilesOf({ memberDir, walDir, backendPath }: Folders): string
 /** A file that a running member has just removed counts as empty. */
 export function bytesOf(files: readonly string[]): number {
   return files.reduce((sum, file) => sum + (lstatSync(file, { throwIfNoEntry: false })?.size ?? 0), 0);
-}
-
-export function syncFolder(path: string): void {
-  if (process.platform === 'win32') return;
-  const descriptor = openSync(path, 'r');
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
 }
 
 export function makeFolder(path: string): void {

@@ -25,6 +25,9 @@ export const DRAFT_NAME = 'switch.tmp';
 export const STAGED_LOG_NAME = 'new-log.tmp';
 export const STAGED_DATABASE_NAME = 'new-db.tmp';
 
+/** The draft of the log that `export-data-dir` writes. etcd takes it for a log that it cannot read, and does not start. */
+export const EXPORT_DRAFT_NAME = 'unfinished-export.wal';
+
 /** What Quoin 0.2 left of an interrupted takeover: two directories beside `member`, and one in the log directory. */
 export const OLD_NAMES = { leaving: 'member.etcd', staged: 'member.quoin', stagedLog: 'quoin.new' } as const;
 

@@ -3,7 +3,7 @@ import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isEtcdLogFile } from '../../../store/formats/index.js';
 import { DataDirError } from '../../../store/storage/index.js';
-import { syncDirOf } from '../../node/lmdb/environment.js';
+import { syncDirOf } from '../../node/fs/publish.js';
 import { holdsRecords, isOldTakeoverDecided, isQuoinLogFile } from './contents.js';
 import { isPresent, type Layout, misplacedLogOf, namesIn, OLD_NAMES } from './layout.js';
 

@@ -1,5 +1,5 @@
 /**
- * Replaces one program's files by the other's, safely against a crash at any step.
+ * Replaces one program's files by the other's, safely against a crash at any step. `truncate-log` replaces a log in the same way.
  *
  * 1. The new files are written into staging directories. The old program can still start, and they are then discarded.
  * 2. A plan of renames is written, and its directory is renamed to {@link SWITCH_NAME}. This decides the switch. etcd cannot
@@ -12,7 +12,7 @@
 import * as fs from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { DATABASE_DIR_IN_SNAP, DataDirError } from '../../../store/storage/index.js';
-import { syncDirOf } from '../../node/lmdb/environment.js';
+import { publish, syncDirOf } from '../../node/fs/publish.js';
 import {
   DRAFT_NAME,
   isBelow,
@@ -52,7 +52,7 @@ export function decideSwitch(layout: Layout, steps: readonly Step[]): void {
   writeFile(layout, join(draft, PLAN_NAME), JSON.stringify(plan));
   for (const { action, from } of steps) if (action === 'install') adopt(layout, from);
   syncDirsOf(steps);
-  fs.renameSync(draft, join(layout.walDir, SWITCH_NAME));
+  publish(draft, join(layout.walDir, SWITCH_NAME));
 }
 
 /** Completes the switch that was decided, if there is one, and discards what an undecided one has left. */
@@ -73,7 +73,7 @@ function carryOut({ action, from, to }: Step): void {
   if (isPresent(from) && (action === 'install' || !isPresent(to))) fs.renameSync(from, to);
   if (action === 'install' && !isPresent(to)) {
     throw new DataDirError(
-      `cannot finish the switch between etcd and Quoin: ${from} is missing; is its disk mounted?`,
+      `cannot finish replacing the member's files: ${from} is missing; is its disk mounted?`,
     );
   }
 }
@@ -85,7 +85,7 @@ function readPlan(layout: Layout, path: string): Step[] {
     const plan = JSON.parse(text) as StoredStep[];
     return plan.map(([action, from, to]) => ({ action, from: load(from), to: load(to) }));
   } catch {
-    throw new DataDirError(`cannot finish the switch between etcd and Quoin: ${path} is damaged`);
+    throw new DataDirError(`cannot finish replacing the member's files: ${path} is damaged`);
   }
 }
 

@@ -3,7 +3,7 @@
  * file is not read. Otherwise the founders agree on a new cluster as usual. Its ID includes the restored state, so they
  * can agree only if they have all found the same one.
  */
-import { mkdirSync, rmSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type HttpClient, type LogSink, timeText } from '../../../base/platform/index.js';
 import { must } from '../../../base/stdx/index.js';
@@ -23,7 +23,12 @@ import { AbandonedError, type FirstStart, firstStart } from '../../../member/lif
 import { fetchRemoteCluster } from '../../../member/server/index.js';
 import type { RestoreConfig } from '../../config/backup.js';
 import type { ServerConfig } from '../../config/server-config.js';
-import { restoreFolder } from '../../data-dir/backup/folders.js';
+import {
+  clearRestore,
+  markRestore,
+  removeRestoreFolders,
+  restoreFolder,
+} from '../../data-dir/backup/folders.js';
 import { installState } from '../../data-dir/backup/install.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 import { NodeWorkspace } from '../../node/backup/workspace.js';
@@ -96,15 +101,16 @@ async function startFrom(
   portsWith: PortsWith,
 ): Promise<OpeningPorts> {
   const { opening, storage, closing } = parts;
-  const folder = restoreFolder(storage.folders);
-  // An interrupted restore may have left its database.
-  for (const path of [storage.folders.backendPath, folder]) rmSync(path, { recursive: true, force: true });
+  clearRestore(storage.folders);
   const ports = portsWith(() => source.token());
   const start = await (ports.enrol?.() ?? withoutAutopilot(source, parts, ports));
-  if (start.founders.length === 0) return { ...ports, enrol: async () => start };
+  if (start.founders.length === 0) {
+    removeRestoreFolders(storage.folders);
+    return { ...ports, enrol: async () => start };
+  }
   opening.noteWaiting('the member is restoring its data');
-  mkdirSync(folder, 0o700);
-  const installed = source.install(start).then(() => rmSync(folder, { recursive: true }));
+  markRestore(storage.folders);
+  const installed = source.install(start).then(() => removeRestoreFolders(storage.folders));
   closing.add(async () => {
     source.close();
     await installed.catch(() => {});

@@ -1,6 +1,6 @@
 /** A snapshot file as the state from which a new cluster starts. */
 import { createHash } from 'node:crypto';
-import { createReadStream, renameSync } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { BackupError, pointText, readOwnArchive } from '../../../member/backup/index.js';
 import type { FirstStart } from '../../../member/lifecycle/index.js';
@@ -12,7 +12,7 @@ import { openDatabase } from '../../data-dir/database.js';
 import { createRestoredLog } from '../../data-dir/restored-log.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 import { FileBoltSource } from '../../node/fs/bolt-source.js';
-import { syncDirOf } from '../../node/lmdb/environment.js';
+import { publish } from '../../node/fs/publish.js';
 import type { MemberStorage } from '../storage.js';
 
 const HASH_BYTES = 32;
@@ -67,8 +67,7 @@ export async function installSnapshotFile(
   } finally {
     source.close();
   }
-  renameSync(databasePath, folders.backendPath);
-  syncDirOf(folders.backendPath);
+  publish(databasePath, folders.backendPath);
   await createRestoredLog(disk, folders.walDir, start);
   return revision;
 }

@@ -29,6 +29,7 @@ import { openArchive } from '../../node/backup/open-archive.js';
 import { NodeWorkspace } from '../../node/backup/workspace.js';
 import { systemClock } from '../../node/clock.js';
 import { makeFolder } from '../../node/fs/make-folder.js';
+import { syncDirOf } from '../../node/fs/publish.js';
 import type { Audit } from '../audit.js';
 import type { MemberStorage } from '../storage.js';
 import { foundingFrom } from './founding.js';
@@ -76,6 +77,7 @@ export async function runStandby(parts: StandbyParts): Promise<void> {
   // Mistakes in the settings must show now, and not in the emergency.
   await foundingFrom(config, undefined, log);
   makeFolder(path, 0o700);
+  syncDirOf(path);
   let note = readNote<Note>(join(path, NOTE));
   for (const name of readdirSync(path)) {
     const isKept = [NOTE, note?.name].includes(name) || (note?.origin !== undefined && name === 'promote');

@@ -9,6 +9,7 @@ import {
   RefusedError,
   type StoredObject,
 } from '../../../member/backup/index.js';
+import { publishContent, syncFolderAsync } from '../fs/publish.js';
 import { threadPool } from '../thread-pool.js';
 
 /** Objects are written here and then renamed. */
@@ -30,46 +31,26 @@ async function ifPresent<T>(operation: Promise<T>): Promise<T | undefined> {
   }
 }
 
-async function syncFolder(path: string): Promise<void> {
-  if (process.platform === 'win32') return;
-  const handle = await fs.open(path, 'r');
-  await handle.sync().finally(() => handle.close());
+/** Creates the folder and its missing parents, durably. */
+async function makeFolder(folder: string): Promise<void> {
+  if ((await ifPresent(fs.stat(folder))) !== undefined || dirname(folder) === folder) return;
+  await makeFolder(dirname(folder));
+  await fs
+    .mkdir(folder, 0o700)
+    .catch((error) => (codeOf(error) === 'EEXIST' ? undefined : Promise.reject(error)));
+  await syncFolderAsync(dirname(folder));
 }
 
-/** Writes a file durably, by way of the file `temporary`. */
-export async function replaceFile(
-  path: string,
-  temporary: string,
-  content: Uint8Array | string,
-): Promise<void> {
-  try {
-    await inFolder(dirname(temporary), () => fs.writeFile(temporary, content, { mode: 0o600, flush: true }));
-    await inFolder(dirname(path), () => fs.rename(temporary, path));
-  } catch (error) {
-    await fs.rm(temporary, { force: true }).catch(() => {});
-    throw error;
-  }
-  await syncFolder(dirname(path));
-}
-
-/** Runs an operation that creates something in `folder`, and creates the folder if that is what it lacks. */
-async function inFolder(folder: string, create: () => Promise<unknown>): Promise<void> {
-  try {
-    await create();
-  } catch (error) {
-    if (codeOf(error) !== 'ENOENT' || dirname(folder) === folder) throw error;
-    const make = (): Promise<void> =>
-      fs
-        .mkdir(folder, 0o700)
-        .catch((reason) => (codeOf(reason) === 'EEXIST' ? undefined : Promise.reject(reason)));
-    await inFolder(dirname(folder), make);
-    await syncFolder(dirname(folder));
-    await create();
-  }
+async function syncFoldersBelow(folder: string): Promise<void> {
+  for (const entry of await fs.readdir(folder, { withFileTypes: true }))
+    if (entry.isDirectory()) await ifPresent(syncFoldersBelow(join(folder, entry.name)));
+  await syncFolderAsync(folder);
 }
 
 export class FolderStore implements ObjectStore {
   readonly url: string;
+  /** The top-level folders whose names are known to be durable. */
+  readonly #settled = new Set<string>();
   #isTidied = false;
   #isClosed = false;
 
@@ -80,7 +61,13 @@ export class FolderStore implements ObjectStore {
   put(name: string, bytes: Uint8Array): Promise<void> {
     return this.#run('write to', async () => {
       if (!this.#isTidied) await this.#tidy();
-      await replaceFile(join(this.url, name), join(this.url, UNFINISHED, randomUUID()), bytes);
+      await this.#settle(name);
+      const [path, draft] = [join(this.url, name), join(this.url, UNFINISHED, randomUUID())];
+      await publishContent(path, bytes, { draft }).catch(async (error: unknown) => {
+        if (codeOf(error) !== 'ENOENT') throw error;
+        for (const file of [draft, path]) await makeFolder(dirname(file));
+        await publishContent(path, bytes, { draft });
+      });
     });
   }
 
@@ -111,6 +98,7 @@ export class FolderStore implements ObjectStore {
 
   delete(name: string): Promise<void> {
     return this.#run('delete from', async () => {
+      await this.#settle(name);
       await ifPresent(fs.unlink(join(this.url, name)));
       try {
         for (let folder = dirname(name); folder !== '.'; folder = dirname(folder))
@@ -123,6 +111,18 @@ export class FolderStore implements ObjectStore {
 
   close(): void {
     this.#isClosed = true;
+  }
+
+  /**
+   * A writer that failed or was killed after a rename leaves a name that a listing shows and a power cut would take away.
+   * Nothing may be built on it, or deleted because of it, until it is durable. Its content was synced before the rename.
+   */
+  async #settle(name: string): Promise<void> {
+    const top = name.slice(0, name.indexOf('/') + 1);
+    if (this.#settled.has(top)) return;
+    if (top !== '') await ifPresent(syncFoldersBelow(join(this.url, top)));
+    for (const folder of [this.url, dirname(this.url)]) await ifPresent(syncFolderAsync(folder));
+    this.#settled.add(top);
   }
 
   /** Removes what killed uploaders have left. */
@@ -140,6 +140,7 @@ export class FolderStore implements ObjectStore {
     try {
       return await threadPool.run('backup', operation);
     } catch (error) {
+      this.#settled.clear();
       const code = codeOf(error);
       if (code === undefined) throw error;
       // The rest of the message names a temporary file, and would make each retry look like a new error.

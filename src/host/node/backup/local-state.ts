@@ -3,7 +3,7 @@ import { constants, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Lineage, LocalState, Progress } from '../../../member/backup/index.js';
-import { replaceFile } from './folder-store.js';
+import { publishContent } from '../fs/publish.js';
 
 /** Reads the first line of a file as JSON. Returns undefined if the file is missing or torn. */
 export function readNote<T>(path: string): T | undefined {
@@ -15,7 +15,7 @@ export function readNote<T>(path: string): T | undefined {
 }
 
 export function writeNote(path: string, note: object): Promise<void> {
-  return replaceFile(path, `${path}.new`, `${JSON.stringify(note)}\n`);
+  return publishContent(path, `${JSON.stringify(note)}\n`);
 }
 
 export class FileLocalState implements LocalState {

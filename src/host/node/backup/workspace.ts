@@ -82,12 +82,9 @@ export async function withCleanUp<T>(cleanUp: () => void, work: () => Promise<T>
   }
 }
 
-/** For tools: runs `work` with a workspace in a new directory below `parent`. */
-export function withWorkspace<T>(
-  work: (workspace: NodeWorkspace) => Promise<T>,
-  parent = tmpdir(),
-): Promise<T> {
-  const path = mkdtempSync(join(parent, 'quoin-replay-'));
+/** For tools: runs `work` with a workspace in a new temporary directory. */
+export function withWorkspace<T>(work: (workspace: NodeWorkspace) => Promise<T>): Promise<T> {
+  const path = mkdtempSync(join(tmpdir(), 'quoin-replay-'));
   return withCleanUp(
     () => rmSync(path, { recursive: true, force: true }),
     () => work(new NodeWorkspace(path)),

@@ -4,13 +4,14 @@
  */
 
 import { close, fchmod, fstat, fstatSync, open, openSync } from 'node:fs';
-import { readdir, readFile, rename, stat, unlink, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rename, stat, unlink } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { LogDestination } from '../log-destination.js';
 import { type PoolUse, threadPool } from '../thread-pool.js';
 import { makeFolder } from './make-folder.js';
+import { publishContent } from './publish.js';
 
 export interface LogRotation {
   readonly bytesMax: number;
@@ -157,7 +158,7 @@ export class RotatingFile implements LogDestination {
       if (!kept.has(backup.stamp)) {
         await unlink(path);
       } else if (isCompressed && !backup.isCompressed) {
-        await writeFile(path + COMPRESSED, await compress(await readFile(path)), { mode: MODE });
+        await publishContent(path + COMPRESSED, await compress(await readFile(path)), { mode: MODE });
         await unlink(path);
       }
     }

@@ -14,10 +14,11 @@ import type {
   StagedBackend,
   Table,
 } from '../../../store/mvcc/index.js';
+import { publish, syncDirOf } from '../fs/publish.js';
 import { CorruptBackendError } from './check.js';
 import { LmdbCopy } from './copy.js';
 import { LmdbDisk } from './disk.js';
-import { LmdbEnvironment, syncDirOf } from './environment.js';
+import { LmdbEnvironment } from './environment.js';
 import { holdLargeFile, isUnbegun, LOCK_SUFFIX, removeLmdbFiles } from './files.js';
 
 const STAGED_SUFFIX = '.staged';
@@ -128,8 +129,7 @@ export class LmdbBackend implements ReplaceableBackend {
       const size = target.size();
       await target.close();
       await this.close();
-      renameSync(path, this.#path);
-      syncDirOf(this.#path);
+      publish(path, this.#path);
       return size;
     } finally {
       await target?.close();

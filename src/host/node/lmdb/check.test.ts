@@ -86,7 +86,7 @@ if (childDir !== undefined) {
   });
   after(() => rmSync(dir, { recursive: true }));
 
-  test('a sound file passes', () => checkLmdbFile(join(dir, 'sound')));
+  test('a sound file passes', () => void checkLmdbFile(join(dir, 'sound')));
 
   test('an error names the file and the offset', async () => {
     const path = join(dir, 'cut');

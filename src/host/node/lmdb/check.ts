@@ -85,11 +85,14 @@ interface Meta {
 /** How much of a large file is checked: all of it, or only enough to keep startup fast. */
 export type CheckDepth = 'whole' | 'quick';
 
+/** The used bytes of the two meta pages, by their offsets. */
+export type MetaPages = ReadonlyMap<number, Uint8Array>;
+
 /** Throws {@link CorruptBackendError} if the file at `path` cannot be a sound database. */
-export function checkLmdbFile(path: string, depth: CheckDepth = 'quick'): void {
+export function checkLmdbFile(path: string, depth: CheckDepth = 'quick'): MetaPages {
   const fd = openSync(path, 'r');
   try {
-    new FileCheck(path, fd, depth).run();
+    return new FileCheck(path, fd, depth).run();
   } finally {
     closeSync(fd);
   }
@@ -107,6 +110,7 @@ class FileCheck {
   /** One bit a page: reached from a root, or listed as free. */
   #seen = new Uint8Array(0);
   readonly #trees: Tree[] = [];
+  readonly #metaPages = new Map<number, Uint8Array>();
 
   constructor(path: string, fd: number, depth: CheckDepth) {
     this.#path = path;
@@ -115,7 +119,7 @@ class FileCheck {
     this.#fileBytes = fstatSync(fd).size;
   }
 
-  run(): void {
+  run(): MetaPages {
     const meta = this.#newestMeta();
     this.#pageBytes = meta.pageBytes;
     this.#lastPage = meta.lastPage;
@@ -125,6 +129,7 @@ class FileCheck {
     this.#trees.push(meta.free, meta.main);
     // Leaves of the main tree name further trees.
     for (let i = 0; i < this.#trees.length; i++) this.#walk(this.#trees[i]!);
+    return this.#metaPages;
   }
 
   #fail(page: number, reason: string): never {
@@ -144,6 +149,7 @@ class FileCheck {
     if (readSync(this.#fd, bytes, 0, META_BYTES, page * this.#pageBytes) < META_BYTES) {
       this.#fail(page, `the file ends within its first pages (${this.#fileBytes} bytes)`);
     }
+    this.#metaPages.set(page * this.#pageBytes, bytes);
     const view = new DataView(bytes.buffer);
     if ((view.getUint16(18, true) & PageFlag.META) === 0) this.#fail(page, 'not a meta page');
     if (view.getUint32(24, true) !== MAGIC) this.#fail(page, 'not an lmdb file');

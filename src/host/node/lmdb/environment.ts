@@ -9,8 +9,7 @@
  * run while asynchronous writes are outstanding: the library would commit the first half of a batch to let it
  * in.
  */
-import { chmodSync, closeSync, existsSync, fsyncSync, openSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { chmodSync, closeSync, existsSync, openSync } from 'node:fs';
 import type { Database, DatabaseOptions, RootDatabase, RootDatabaseOptionsWithPath } from 'lmdb';
 import { assert, copyOf, EMPTY_BYTES, encodeUtf8 } from '../../../base/stdx/index.js';
 import {
@@ -20,10 +19,11 @@ import {
   TABLES,
   type Table,
 } from '../../../store/mvcc/index.js';
+import { syncDirOf } from '../fs/publish.js';
 import { loadPackage } from '../runtime/load-package.js';
 import { CorruptBackendError, checkLmdbFile } from './check.js';
 import { commitFailure, readFailure, toBackendError } from './errors.js';
-import { prepareLmdbFiles } from './files.js';
+import { prepareLmdbFiles, rewriteMetaPages } from './files.js';
 import { withRoomForAnyKey } from './key-buffer.js';
 import { LastKeys } from './last-keys.js';
 import { TREE_BYTES } from './layout.js';
@@ -98,17 +98,6 @@ function openTable(root: RootDatabase<Uint8Array, Uint8Array>, table: Table): St
   return store;
 }
 
-/** Makes the entries of the directory that contains `path` durable. */
-export function syncDirOf(path: string): void {
-  if (process.platform === 'win32') return;
-  const fd = openSync(dirname(path), 'r');
-  try {
-    fsyncSync(fd);
-  } finally {
-    closeSync(fd);
-  }
-}
-
 /** One open lmdb file. It holds either a backend's current content or its staged content. */
 export class LmdbEnvironment {
   /** Where the file is; it may have been moved since it was opened. */
@@ -161,11 +150,12 @@ export class LmdbEnvironment {
   static async open(path: string): Promise<LmdbEnvironment> {
     prepareLmdbFiles(path);
     const isNew = !existsSync(path);
-    if (!isNew) checkLmdbFile(path);
+    const metaPages = isNew ? undefined : checkLmdbFile(path);
     let root: RootDatabase<Uint8Array, Uint8Array> | undefined;
     let fd: number;
     const stores: Partial<Record<Table, Store>> = {};
     try {
+      if (metaPages !== undefined) rewriteMetaPages(path, metaPages);
       root = withRoomForAnyKey(() => open<Uint8Array, Uint8Array>({ path, ...ROOT_OPTIONS }));
       for (const table of TABLES) stores[table] = openTable(root, table);
       fd = openSync(path, 'r');
@@ -176,8 +166,9 @@ export class LmdbEnvironment {
     if (isNew) {
       chmodSync(path, 0o600);
       chmodSync(`${path}-lock`, 0o600);
-      syncDirOf(path);
     }
+    // An existing file may have got its name from a process that was killed before this sync.
+    syncDirOf(path);
     const environment = new LmdbEnvironment(path, root, stores as Record<Table, Store>, fd);
     await removeUnfinished(environment.#raw, (fill) => environment.#commit(fill));
     return environment;

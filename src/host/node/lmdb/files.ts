@@ -3,8 +3,9 @@
  * full disk the first reader to touch a hole crashes with SIGBUS. We therefore write every block first. A
  * database file whose creation was cut short by a full disk is treated as missing.
  */
-import { close, closeSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
+import { close, closeSync, fdatasyncSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { DiskError } from '../../../base/platform/index.js';
+import type { MetaPages } from './check.js';
 
 export const LOCK_SUFFIX = '-lock';
 
@@ -66,5 +67,23 @@ export function prepareLmdbFiles(path: string): void {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code !== 'ENOSPC' && code !== 'EDQUOT') throw error;
     throw new DiskError('ENOSPC', 'write', lockPath, message);
+  }
+}
+
+/**
+ * After a failed or killed commit, a meta page in the cache may differ from the one on the disk, and the next commit would
+ * overwrite pages that the disk's version needs. The other pages need no such care, because lmdb refers to them only
+ * after their sync has succeeded.
+ */
+export function rewriteMetaPages(path: string, pages: MetaPages): void {
+  const fd = openSync(path, 'r+');
+  try {
+    for (const [offset, bytes] of pages) writeSync(fd, bytes, 0, bytes.length, offset);
+    fdatasyncSync(fd);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new DiskError(code === 'ENOSPC' || code === 'EDQUOT' ? 'ENOSPC' : 'EIO', 'write', path, message);
+  } finally {
+    closeSync(fd);
   }
 }

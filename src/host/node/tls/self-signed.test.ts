@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -8,7 +8,7 @@ import { selfSignedPair } from './self-signed.js';
 
 const YEAR_MS = 365 * 24 * 3_600_000;
 
-test("a pair is made in etcd's form, and found again", async () => {
+test("a pair is made in etcd's form, found again, and replaced if it is torn", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'quoin-self-signed-'));
   const lines: string[] = [];
   const log = { log: (_level: string, message: string) => void lines.push(message) };
@@ -38,6 +38,12 @@ test("a pair is made in etcd's form, and found again", async () => {
     assert.deepEqual(await selfSignedPair(options), pair);
     assert.equal(readFileSync(pair.keyFile, 'utf8'), key);
     assert.equal(lines.length, said.length, 'nothing is made twice');
+    for (const torn of [pair.certFile, pair.keyFile]) {
+      truncateSync(torn, 100);
+      await selfSignedPair(options);
+      const renewed = new X509Certificate(readFileSync(pair.certFile));
+      assert.ok(renewed.checkPrivateKey(createPrivateKey(readFileSync(pair.keyFile))));
+    }
   } finally {
     rmSync(folder, { recursive: true });
   }

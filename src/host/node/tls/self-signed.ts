@@ -1,11 +1,11 @@
 /** Certificates that a member makes for itself (`--auto-tls`), in the files and the form in which etcd makes them. */
 import { KeyObject, webcrypto } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { LogSink } from '../../../base/platform/index.js';
 import { makeFolder } from '../fs/make-folder.js';
+import { publishContent, syncFolder, syncParents } from '../fs/publish.js';
 import { loadX509Library } from './x509-library.js';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -30,15 +30,23 @@ export interface SelfSignedOptions {
 /** Returns the pair in the directory, and generates it if there is none. */
 export async function selfSignedPair(options: SelfSignedOptions): Promise<SelfSignedPair> {
   const pair = { certFile: join(options.folder, 'cert.pem'), keyFile: join(options.folder, 'key.pem') };
-  if (existsSync(pair.certFile) && existsSync(pair.keyFile)) return pair;
+  if (isWhole(pair.certFile) && isWhole(pair.keyFile)) return pair;
   makeFolder(options.folder, 0o700);
   const { cert, key } = await makePair(options);
-  // The key is written first. After a crash, an incomplete pair is generated again.
-  await writeFile(pair.keyFile, key, { mode: 0o600 });
+  syncParents(options.folder);
+  // The certificate is removed first and published last, so that a crash never leaves it beside another key.
+  rmSync(pair.certFile, { force: true });
+  syncFolder(options.folder);
+  await publishContent(pair.keyFile, key);
   options.log.log('info', 'created key file', { path: pair.keyFile });
-  await writeFile(pair.certFile, cert, { mode: 0o644 });
+  await publishContent(pair.certFile, cert, { mode: 0o644 });
   options.log.log('info', 'created cert file', { path: pair.certFile });
   return pair;
+}
+
+/** etcd and releases up to 0.5 do not sync these files, so a power cut may have left them empty or cut short. */
+function isWhole(path: string): boolean {
+  return existsSync(path) && /-----BEGIN [^\0]+-----END [A-Z ]+-----/.test(readFileSync(path, 'latin1'));
 }
 
 async function makePair({

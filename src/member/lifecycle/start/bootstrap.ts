@@ -20,7 +20,12 @@ import { HeaderEncoder, MemberChange } from '../../../rpc/wire/index.js';
 import { EtcdEntries } from '../../../store/formats/index.js';
 import { Cluster, type Member as ClusterMember } from '../../../store/membership/index.js';
 import type { ReplaceableBackend, Store } from '../../../store/mvcc/index.js';
-import { holdsState, type LogProtocol, StateMachine } from '../../../store/state-machine/index.js';
+import {
+  holdsPartialState,
+  holdsState,
+  type LogProtocol,
+  StateMachine,
+} from '../../../store/state-machine/index.js';
 import {
   type Checksum,
   type ProtocolName,
@@ -311,6 +316,7 @@ async function openLog(options: BootstrapOptions, ports: BootstrapPorts): Promis
   const { entries, snapshotMarker, hardState } = recovered;
   const isEmpty = entries.length === 0 && snapshotMarker.index === 0 && hardState.term === 0;
   if (!isEmpty) return { wal, recovered, remotes: [] };
+  refusePartialState(ports);
   // The member was killed between creating the log and first writing to it, so the first start is repeated.
   const { metadata, founders, remotes, versions, history } = await (ports.enrol?.(recovered.metadata) ??
     firstStart(options, ports, true));
@@ -326,7 +332,16 @@ async function openLog(options: BootstrapOptions, ports: BootstrapPorts): Promis
   return { wal, recovered: begun, remotes, versions, history };
 }
 
+/** Up to release 0.5, `snapshot restore` filled the database in place, and left no mark if it was interrupted. */
+function refusePartialState({ backend }: BootstrapPorts): void {
+  if (!holdsPartialState(backend)) return;
+  throw new BootstrapError(
+    'the database is incomplete, because a restore was interrupted: empty the data directory, remove the --wal-dir if there is one, and restore again',
+  );
+}
+
 async function createLog(options: BootstrapOptions, ports: BootstrapPorts): Promise<Recovery> {
+  refusePartialState(ports);
   await ports.history?.forget();
   const {
     history,

@@ -1,6 +1,7 @@
-import { open, rename, rm } from 'node:fs/promises';
+import { open, rm } from 'node:fs/promises';
 import { bytesText, type Progress } from '../../../base/platform/index.js';
 import type { RpcClient } from '../../../host/node/client/rpc-client.js';
+import { publishAsync } from '../../../host/node/fs/publish.js';
 import { CommandError } from '../../tool/command-error.js';
 import { fileProblem } from '../../tool/file-problem.js';
 import { badArguments, type Command } from '../command.js';
@@ -41,10 +42,13 @@ async function save(client: RpcClient, path: string, timeoutMs: number, progress
     if (bytes % PAGE_BYTES_MIN !== HASH_BYTES) {
       throw new CommandError(`sha256 checksum not found [bytes: ${bytes}]`, FAILED);
     }
-    await rename(partial, path);
+    progress?.show('syncing the file');
+    await publishAsync(partial, path);
   } catch (error) {
     await rm(partial, { force: true });
     if (error instanceof CommandError || !('syscall' in (error as Error))) throw error;
+    if ((error as NodeJS.ErrnoException).code === 'ENOSPC')
+      throw new CommandError(`write ${partial}: ${fileProblem(error)}`, FAILED);
     throw new CommandError(`could not open ${partial} (open ${partial}: ${fileProblem(error)})`, FAILED);
   }
 }
@@ -69,8 +73,6 @@ async function download(
       const percent = Math.floor((100 * length) / total);
       progress?.show('saving the snapshot', `${percent}% (${bytesText(length)} of ${bytesText(total)})`);
     }
-    progress?.show('syncing the file');
-    await file.sync();
     return length;
   } finally {
     await file.close();

@@ -3,12 +3,12 @@
  * a cluster that uses etcd's protocol, the member keeps its Raft state and rejoins the others. In one that
  * uses Quoin's own protocol, all directories are made from the newest one, so that the logs are identical.
  */
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { isFileProblem } from '../../../host/data-dir/takeover/inspect.js';
-import { layoutOf } from '../../../host/data-dir/takeover/layout.js';
+import { EXPORT_DRAFT_NAME, layoutOf, namesIn } from '../../../host/data-dir/takeover/layout.js';
 import { NodeDisk } from '../../../host/node/fs/disk.js';
-import { syncDirOf } from '../../../host/node/lmdb/environment.js';
+import { makeFolder } from '../../../host/node/fs/make-folder.js';
+import { publish, syncDirOf, syncParents } from '../../../host/node/fs/publish.js';
 import { DAMAGE_MARK_NAME, readDamageMark } from '../../../member/lifecycle/index.js';
 import {
   clusterVersionOf,
@@ -18,7 +18,6 @@ import {
   type Promises,
 } from '../../../store/formats/index.js';
 import type { Cluster, Member } from '../../../store/membership/index.js';
-import { syncAncestors } from '../../../store/storage/ancestors.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
 import { FOLDER_FLAGS, memberFolders } from '../data-dir/folders.js';
@@ -76,7 +75,7 @@ interface Export {
 }
 
 async function exportToNewDirectory(target: string, call: Call, entries: EntryChoice): Promise<void> {
-  if (existsSync(target) && readdirSync(target).length > 0) {
+  if (existsSync(target) && !isEmptyOrUnfinished(target)) {
     const isSame = resolve(target) === resolve(call.text('data-dir'));
     const advice = isSame ? '; to convert it in place, use --in-place instead' : '';
     throw new CommandError(`data-dir ${JSON.stringify(target)} not empty or could not be read${advice}`);
@@ -89,7 +88,7 @@ async function exportToNewDirectory(target: string, call: Call, entries: EntryCh
   try {
     const { machine } = member;
     const wanted = exportOf(member, call);
-    await writeDirectory(resolve(target), member, wanted);
+    writeDirectory(resolve(target), member, wanted);
     call.log.log('info', 'exported', {
       path: target,
       'cluster-id': machine.identity!.clusterId,
@@ -146,26 +145,30 @@ function userOf(cluster: Cluster, wanted: string, ownId: bigint): Member {
   );
 }
 
-/**
- * The directory is renamed to `member` only when complete, because etcd would start an empty cluster on
- * partial files.
- */
-async function writeDirectory(target: string, member: StoppedMember, wanted: Export): Promise<void> {
-  const existed = existsSync(target);
-  const staged = join(target, 'member.tmp');
-  const [snapDir, walDir] = [join(staged, 'snap'), join(staged, 'wal')];
-  try {
-    for (const dir of [snapDir, walDir]) mkdirSync(dir, { recursive: true, mode: 0o700 });
-    writeEtcdFiles(member, wanted, snapDir, walDir);
-    syncDirOf(snapDir);
-    renameSync(staged, join(target, 'member'));
-    await syncAncestors(new NodeDisk(), join(target, 'member'));
-  } catch (error) {
-    for (const path of existed ? [staged, join(target, 'member')] : [target]) {
-      rmSync(path, { recursive: true, force: true });
-    }
-    throw isFileProblem(error) ? new CommandError(error.message) : error;
-  }
+/** A kill just before the draft of the log was made leaves only the empty directories that lead to it. */
+function isEmptyOrUnfinished(target: string): boolean {
+  const { memberDir, walDir } = layoutOf(target);
+  const holdsOnly = (dir: string, ...names: string[]): boolean =>
+    !existsSync(dir) || readdirSync(dir).every((name) => names.includes(name));
+  const built = namesIn(walDir).includes(EXPORT_DRAFT_NAME) ? ['snap'] : [];
+  return (
+    holdsOnly(target, 'member') &&
+    holdsOnly(memberDir, 'wal', ...built) &&
+    holdsOnly(walDir, EXPORT_DRAFT_NAME)
+  );
+}
+
+/** The draft of the log is made first and published last. Without it, a server would start an empty cluster on partial files. */
+function writeDirectory(target: string, member: StoppedMember, wanted: Export): void {
+  const { snapDir, walDir } = layoutOf(target);
+  const draft = join(walDir, EXPORT_DRAFT_NAME);
+  makeFolder(walDir, 0o700);
+  writeFileSync(draft, '', { mode: 0o600 });
+  syncParents(draft);
+  rmSync(snapDir, { recursive: true, force: true });
+  makeFolder(snapDir, 0o700);
+  syncDirOf(snapDir);
+  writeEtcdFiles(member, wanted, snapDir, walDir);
 }
 
 function writeEtcdFiles(
@@ -178,14 +181,18 @@ function writeEtcdFiles(
   const point = { index, term, confState };
   writeSnapshotFile(backend, join(snapDir, 'db'), false);
   const { name, content } = newEtcdSnapshot(point, machine.cluster, clusterVersionOf(backend));
-  writeDurably(join(snapDir, name), content);
+  writeDurably(join(snapDir, `${name}.part`), join(snapDir, name), content);
   const identity = { clusterId: machine.identity!.clusterId, memberId: user.id };
-  writeDurably(join(walDir, FIRST_LOG_FILE), newEtcdLog(identity, point, promises));
+  writeDurably(
+    join(walDir, EXPORT_DRAFT_NAME),
+    join(walDir, FIRST_LOG_FILE),
+    newEtcdLog(identity, point, promises),
+  );
 }
 
-function writeDurably(path: string, content: Uint8Array): void {
-  writeFileSync(path, content, { mode: 0o600, flush: true });
-  syncDirOf(path);
+function writeDurably(draft: string, path: string, content: Uint8Array): void {
+  writeFileSync(draft, content, { mode: 0o600 });
+  publish(draft, path);
 }
 
 /** etcd would serve keys that differ from those of its peers. */

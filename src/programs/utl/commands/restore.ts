@@ -1,11 +1,11 @@
 /** `restore`: a state from an archive, as the data directory of a new member or as a snapshot file. It only reads the archive. */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { timeText } from '../../../base/platform/index.js';
 import { restoreFolder } from '../../../host/data-dir/backup/folders.js';
 import { installState } from '../../../host/data-dir/backup/install.js';
-import { NodeWorkspace, withCleanUp, withWorkspace } from '../../../host/node/backup/workspace.js';
-import { DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
+import { namesIn } from '../../../host/data-dir/takeover/layout.js';
+import { NodeWorkspace, withCleanUp } from '../../../host/node/backup/workspace.js';
 import { NodeDisk } from '../../../host/node/fs/disk.js';
 import {
   choose,
@@ -20,22 +20,16 @@ import {
   tokenFor,
   type Workspace,
 } from '../../../member/backup/index.js';
-import { openDataDir, Wal } from '../../../store/storage/index.js';
+import type { DataDir } from '../../../store/storage/index.js';
 import { ageText } from '../../tool/age-text.js';
 import { ARCHIVE_FLAGS, TARGET_FLAGS, targetOf, withArchive } from '../../tool/archive-flags.js';
 import { CommandError } from '../../tool/command-error.js';
 import { StepProgress } from '../../tool/step-progress.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
+import { restoreInto } from '../data-dir/restore-target.js';
 import { writeSnapshotFile } from '../data-dir/write-snapshot.js';
 import { checkListFormat } from '../output.js';
-import {
-  checkTarget,
-  commandErrorOf,
-  flagsOf,
-  newCluster,
-  type RestoreFlags,
-  snapshotRestore,
-} from './snapshot-restore.js';
+import { flagsOf, newCluster, type RestoreFlags, snapshotRestore } from './snapshot-restore.js';
 
 const MEMBER_FLAGS = snapshotRestore.flags.filter(
   ({ name }) => !['bump-revision', 'mark-compacted'].includes(name),
@@ -87,29 +81,32 @@ export const restore: Command = {
     const path = call.isGiven('output') ? call.text('output') : flags.dataDir || `${flags.name}.etcd`;
     await checkDestination(call, flags, path);
     const progress = new StepProgress();
-    const { replica, origin, summary } = await withArchive(call, process.env, async (archive) => {
-      const summaries = await summarizeAll(archive);
-      const summary = await choose(
-        archive,
-        summaries,
-        target,
-        call.text('timeline'),
-        Date.now(),
-        progress.warn,
-      );
-      if (target.kind === 'latest' && !isRecent(summary, Date.now())) progress.warn(endText(summary));
-      const replay: Replay = async (workspace) => {
-        const parts = { archive, workspace, onProgress: progress.show, warn: progress.warn };
-        const replica = await replayTo(parts, summary, target);
-        const { index, revision } = replica.point;
-        const newRevision = bump === undefined ? restoredRevision(summaries) : revision + bump;
-        return { replica, origin: { timeline: summary.timeline.id, index, revision, newRevision } };
-      };
-      const replayed = await (call.isGiven('output')
-        ? toFile(path, replay)
-        : toDataDir(path, flags, replay, call));
-      return { ...replayed, summary };
-    }).finally(() => progress.clear());
+    const restoreWith = (write: (replay: Replay) => Promise<Replayed>) =>
+      withArchive(call, process.env, async (archive) => {
+        const summaries = await summarizeAll(archive);
+        const summary = await choose(
+          archive,
+          summaries,
+          target,
+          call.text('timeline'),
+          Date.now(),
+          progress.warn,
+        );
+        if (target.kind === 'latest' && !isRecent(summary, Date.now())) progress.warn(endText(summary));
+        const replay: Replay = async (workspace) => {
+          const parts = { archive, workspace, onProgress: progress.show, warn: progress.warn };
+          const replica = await replayTo(parts, summary, target);
+          const { index, revision } = replica.point;
+          const newRevision = bump === undefined ? restoredRevision(summaries) : revision + bump;
+          return { replica, origin: { timeline: summary.timeline.id, index, revision, newRevision } };
+        };
+        return { ...(await write(replay)), summary };
+      }).finally(() => progress.clear());
+    const { replica, origin, summary } = await (call.isGiven('output')
+      ? restoreWith((replay) => toFile(path, replay))
+      : restoreInto(path, flags.walDir, (folders) =>
+          restoreWith((replay) => toDataDir(folders, flags, replay, call)),
+        ));
     report(call, path, origin, replica, summary);
   },
 };
@@ -133,7 +130,7 @@ function bumpOf(call: Call): number | undefined {
 async function checkDestination(call: Call, flags: RestoreFlags, path: string): Promise<void> {
   if (!call.isGiven('output')) {
     await newCluster(flags, call.log);
-    return checkTarget(path, flags.walDir);
+    return;
   }
   const other = MEMBER_FLAGS.find(({ name }) => call.isGiven(name));
   if (other !== undefined) throw badArguments(`--output and --${other.name} cannot be set at the same time`);
@@ -144,7 +141,12 @@ async function checkDestination(call: Call, flags: RestoreFlags, path: string): 
 }
 
 function toFile(path: string, replay: Replay): Promise<Replayed> {
-  return withWorkspace(async (workspace) => {
+  // The name is fixed, so that the next run removes what a killed one has left.
+  const workspace = new NodeWorkspace(`${path}.restore.tmp`);
+  const cleanUp = (): void => rmSync(workspace.path, { recursive: true, force: true });
+  return withCleanUp(cleanUp, async () => {
+    cleanUp();
+    mkdirSync(workspace.path, 0o700);
     const { replica, origin } = await replay(workspace);
     try {
       await (origin.newRevision > origin.revision ? replica.raiseTo(origin.newRevision) : replica.settle());
@@ -153,45 +155,24 @@ function toFile(path: string, replay: Replay): Promise<Replayed> {
     } finally {
       await replica.remove();
     }
-  }, dirname(path));
+  });
 }
 
-async function toDataDir(path: string, flags: RestoreFlags, replay: Replay, call: Call): Promise<Replayed> {
-  const disk = new NodeDisk();
-  const existed = existsSync(path);
-  const folders = await openDataDir(
-    disk,
-    resolve(path),
-    flags.walDir === '' ? {} : { walDir: resolve(flags.walDir) },
-  );
-  const lock = await DataDirLock.acquire(folders.path, { walDir: folders.walDir }).catch((error: unknown) => {
-    throw commandErrorOf(error);
+function toDataDir(folders: DataDir, flags: RestoreFlags, replay: Replay, call: Call): Promise<Replayed> {
+  const workspace = new NodeWorkspace(restoreFolder(folders));
+  const cleanUp = (): void => {
+    for (const name of namesIn(workspace.path))
+      rmSync(join(workspace.path, name), { recursive: true, force: true });
+  };
+  return withCleanUp(cleanUp, async () => {
+    const { replica, origin } = await replay(workspace);
+    await replica.settle();
+    await replica.backend.close();
+    const initialClusterToken = tokenFor(flags.initialClusterToken, origin);
+    const start = await newCluster({ ...flags, initialClusterToken }, call.log);
+    await installState(new NodeDisk(), folders, join(workspace.path, replica.name, 'db'), origin, start);
+    return { replica, origin };
   });
-  try {
-    if (existsSync(folders.backendPath) || (await Wal.exists(disk, folders.walDir))) {
-      throw new CommandError(
-        `data-dir ${JSON.stringify(path)} was filled by another process during the restore`,
-      );
-    }
-    const workspace = new NodeWorkspace(restoreFolder(folders));
-    let unwanted = [existed ? folders.memberDir : folders.path, folders.walDir];
-    const cleanUp = (): void => {
-      for (const each of unwanted) rmSync(each, { recursive: true, force: true });
-    };
-    return await withCleanUp(cleanUp, async () => {
-      mkdirSync(workspace.path, 0o700);
-      const { replica, origin } = await replay(workspace);
-      await replica.settle();
-      await replica.backend.close();
-      const initialClusterToken = tokenFor(flags.initialClusterToken, origin);
-      const start = await newCluster({ ...flags, initialClusterToken }, call.log);
-      await installState(disk, folders, join(workspace.path, replica.name, 'db'), origin, start);
-      unwanted = [workspace.path];
-      return { replica, origin };
-    });
-  } finally {
-    await lock.release();
-  }
 }
 
 function report(

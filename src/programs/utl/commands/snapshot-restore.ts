@@ -1,21 +1,19 @@
 /**
  * `snapshot restore`: makes the data directory of a member of a new cluster from a file. Every member of that cluster is
  * restored from the same file, each under its own name; they then start without a leader and elect one.
- *
- * The log is made last: until then a server refuses the directory.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, rmSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { join } from 'node:path';
 import type { LogSink } from '../../../base/platform/index.js';
 import { ConfigError } from '../../../host/config/config-error.js';
 import { parseInitialCluster } from '../../../host/config/endpoints.js';
 import { parseMemberUrls, UrlError } from '../../../host/config/urls.js';
+import { restoreFolder } from '../../../host/data-dir/backup/folders.js';
 import { type Database, openDatabase } from '../../../host/data-dir/database.js';
 import { createRestoredLog } from '../../../host/data-dir/restored-log.js';
 import { systemClock } from '../../../host/node/clock.js';
-import { DataDirInUseError, DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
 import { NodeDisk } from '../../../host/node/fs/disk.js';
+import { publish } from '../../../host/node/fs/publish.js';
 import { resolveHost } from '../../../host/node/net/host-resolver.js';
 import { systemRandom } from '../../../host/node/random.js';
 import { BootstrapError, type FirstStart, firstStart } from '../../../member/lifecycle/index.js';
@@ -23,10 +21,11 @@ import type { BoltFile } from '../../../store/bolt/index.js';
 import { type Imported, importSnapshot, SnapshotError } from '../../../store/formats/index.js';
 import type { Member } from '../../../store/membership/index.js';
 import { CorruptStoreError, Store } from '../../../store/mvcc/index.js';
-import { openDataDir, Wal } from '../../../store/storage/index.js';
+import type { DataDir } from '../../../store/storage/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
 import { withSnapshotOfDatabase } from '../data-dir/database-copy.js';
+import { restoreInto } from '../data-dir/restore-target.js';
 import { checkedBoltFile, integrityError, isQuoinDatabase, openSnapshot } from '../snapshot-input.js';
 
 export interface RestoreFlags {
@@ -118,32 +117,33 @@ export function flagsOf(call: Call): RestoreFlags {
 async function restore(path: string, flags: RestoreFlags, log: LogSink): Promise<void> {
   const dataDir = flags.dataDir === '' ? `${flags.name}.etcd` : flags.dataDir;
   const start = await newCluster(flags, log);
-  checkTarget(dataDir, flags.walDir);
   const walDir = flags.walDir === '' ? `${dataDir}/member/wal` : flags.walDir;
   const fields = { path, 'wal-dir': walDir, 'data-dir': dataDir };
-  log.log('info', 'restoring snapshot', fields);
   const fill = async (file: BoltFile, backend: Database): Promise<void> => {
     const { metadata: identity, founders: members } = start;
     const { bumpRevision } = flags;
     noteImported(await importSnapshot(file, backend, { identity, members, bumpRevision }), flags, log);
     log.progress?.show('checking the restored data');
   };
-  const source = openSnapshot(path, 'open');
-  try {
-    if (flags.skipHashCheck && isQuoinDatabase(source)) {
-      await fillDataDir(dataDir, flags, start, (backend) =>
-        withSnapshotOfDatabase(path, `${backend.path}.snapshot`, log, (file) => fill(file, backend)),
-      );
-    } else {
-      const file = checkedBoltFile(source, flags.skipHashCheck ? 'skip' : 'required', log.progress);
-      source.showReads(log.progress, 'restoring the records');
-      await fillDataDir(dataDir, flags, start, (backend) => fill(file, backend));
+  await restoreInto(dataDir, flags.walDir, async (folders) => {
+    log.log('info', 'restoring snapshot', fields);
+    const source = openSnapshot(path, 'open');
+    try {
+      if (flags.skipHashCheck && isQuoinDatabase(source)) {
+        await fillDataDir(folders, start, (backend) =>
+          withSnapshotOfDatabase(path, `${backend.path}.snapshot`, log, (file) => fill(file, backend)),
+        );
+      } else {
+        const file = checkedBoltFile(source, flags.skipHashCheck ? 'skip' : 'required', log.progress);
+        source.showReads(log.progress, 'restoring the records');
+        await fillDataDir(folders, start, (backend) => fill(file, backend));
+      }
+    } catch (error) {
+      throw commandErrorOf(error);
+    } finally {
+      source.close();
     }
-  } catch (error) {
-    throw commandErrorOf(error);
-  } finally {
-    source.close();
-  }
+  });
   for (const member of start.founders) noteMember(member, start, log);
   log.log('info', 'restored snapshot', fields);
 }
@@ -173,71 +173,32 @@ export async function newCluster(flags: RestoreFlags, log: LogSink): Promise<Fir
 }
 
 /** Errors that the operator can fix become command errors. Anything else is a bug. */
-export function commandErrorOf(error: unknown): unknown {
+function commandErrorOf(error: unknown): unknown {
   const isExpected =
     error instanceof BootstrapError ||
     error instanceof ConfigError ||
     error instanceof UrlError ||
     error instanceof SnapshotError ||
-    error instanceof DataDirInUseError ||
     error instanceof CorruptStoreError;
   return isExpected ? new CommandError(error.message) : integrityError(error);
 }
 
-export function checkTarget(dataDir: string, walDir: string): void {
-  if (existsSync(dataDir) && !isEmptyDir(dataDir)) {
-    throw new CommandError(`data-dir ${JSON.stringify(dataDir)} not empty or could not be read`);
-  }
-  if (walDir !== '' && existsSync(walDir)) {
-    throw new CommandError(`wal-dir ${JSON.stringify(walDir)} exists`);
-  }
-}
-
-/** The file `lock` is what Quoin 0.2 leaves when `member` is removed. */
-function isEmptyDir(path: string): boolean {
-  try {
-    return readdirSync(path).every((name) => name === 'lock');
-  } catch {
-    return false;
-  }
-}
-
-/** Creates the directory, fills its backend, and creates a log that starts where that state ends. */
+/** Builds and publishes the database, and creates a log that starts where its state ends. */
 async function fillDataDir(
-  dataDir: string,
-  flags: RestoreFlags,
+  folders: DataDir,
   start: FirstStart,
   fill: (backend: Database) => Promise<void>,
 ): Promise<void> {
-  const disk = new NodeDisk();
-  const walDir = flags.walDir === '' ? {} : { walDir: resolve(flags.walDir) };
-  const existed = existsSync(dataDir);
-  const folders = await openDataDir(disk, resolve(dataDir), walDir);
-  const lock = await DataDirLock.acquire(folders.path, { walDir: folders.walDir });
-  if (existsSync(folders.backendPath) || (await Wal.exists(disk, folders.walDir))) {
-    await lock.release();
-    throw new CommandError(
-      `data-dir ${JSON.stringify(dataDir)} was filled by another process during the restore`,
-    );
-  }
+  const backend = await openDatabase(join(restoreFolder(folders), 'db'));
   try {
-    const backend = await openDatabase(folders.backendPath);
-    try {
-      await fill(backend);
-      // Load the data as the server will, so that a failure shows now rather than at startup.
-      new Store(backend, { hashSeed: Math.floor(systemRandom.float() * 2 ** 32) }).restore();
-    } finally {
-      await backend.close();
-    }
-    await createRestoredLog(disk, folders.walDir, start);
-  } catch (error) {
-    // This command created all of these files.
-    const made = existed ? folders.memberDir : folders.path;
-    for (const path of [made, folders.walDir]) rmSync(path, { recursive: true, force: true });
-    throw error;
+    await fill(backend);
+    // Load the data as the server will, so that a failure shows now rather than at startup.
+    new Store(backend, { hashSeed: Math.floor(systemRandom.float() * 2 ** 32) }).restore();
   } finally {
-    await lock.release();
+    await backend.close();
   }
+  publish(backend.path, folders.backendPath);
+  await createRestoredLog(new NodeDisk(), folders.walDir, start);
 }
 
 function noteImported(imported: Imported, { bumpRevision }: RestoreFlags, log: LogSink): void {

@@ -1,6 +1,12 @@
 /** `truncate-log`: drops a stopped member's log from the damage on, so that the member can start without its peers. */
+
+import { join } from 'node:path';
+import { isPresent, layoutOf, SWITCH_NAME } from '../../../host/data-dir/takeover/layout.js';
+import { finishSwitch } from '../../../host/data-dir/takeover/switch.js';
+import { DataDirError } from '../../../store/storage/index.js';
+import { CommandError } from '../../tool/command-error.js';
 import { type Command, flag } from '../command.js';
-import { FOLDER_FLAGS } from '../data-dir/folders.js';
+import { FOLDER_FLAGS, lockFolders } from '../data-dir/folders.js';
 import { truncate } from '../data-dir/truncate.js';
 import { withCopies } from '../data-dir/with-copies.js';
 
@@ -17,10 +23,23 @@ export const truncateLog: Command = {
     ),
   ],
   required: ['data-dir'],
-  run: (call) =>
-    withCopies(call, async (copies, folders) => {
+  async run(call) {
+    const layout = layoutOf(call.text('data-dir'), call.text('wal-dir'));
+    if (isPresent(join(layout.walDir, SWITCH_NAME))) {
+      const lock = await lockFolders({ path: layout.dataDir, walDir: layout.walDir }, call);
+      try {
+        finishSwitch(layout);
+      } catch (error) {
+        throw error instanceof DataDirError ? new CommandError(error.message) : error;
+      } finally {
+        await lock.release();
+      }
+      return console.log('Finished the interrupted replacement of the log.');
+    }
+    await withCopies(call, async (copies, folders) => {
       const { lastIndex, copy } = await truncate(folders, copies, call.is('force'));
       console.log(`The log now ends at entry ${lastIndex}. Any later writes are lost.`);
       if (copy !== undefined) console.log(`The old log is kept as copy ${copy}.`);
-    }),
+    });
+  },
 };

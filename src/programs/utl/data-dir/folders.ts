@@ -52,7 +52,7 @@ export function memberFolders(path: string, walDir = ''): MemberFolders {
   }
   if (contents === 'switching') {
     throw new CommandError(
-      `a switch of ${path} between etcd and Quoin was interrupted: start quoin on it, or run export-data-dir --in-place`,
+      `a switch of ${path} between etcd and Quoin, or to a truncated log, was interrupted: start quoin on it, or run export-data-dir --in-place or truncate-log again`,
     );
   }
   const folders = {

@@ -1,9 +1,12 @@
 /** Gives a database whose log is damaged or missing a new log, with what is left of the old one. */
+
+import { basename, join } from 'node:path';
 import type { FileCopies } from '../../../host/data-dir/copies/file-copies.js';
-import { adopt, filesIn, makeFolder, SEGMENT_FILE } from '../../../host/data-dir/copies/files.js';
+import { filesIn, makeFolder, SEGMENT_FILE } from '../../../host/data-dir/copies/files.js';
 import { writeLog } from '../../../host/data-dir/takeover/convert.js';
-import { NodeDisk } from '../../../host/node/fs/disk.js';
-import { clearDamageMark } from '../../../member/lifecycle/index.js';
+import { layoutOf, STAGED_DATABASE_NAME, STAGED_LOG_NAME } from '../../../host/data-dir/takeover/layout.js';
+import { decideSwitch, finishSwitch, makeDir, type Step } from '../../../host/data-dir/takeover/switch.js';
+import { type CopyNote, DAMAGE_MARK_NAME } from '../../../member/lifecycle/index.js';
 import { NOBODY } from '../../../raft/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { historyIn, keptNote } from './copy-facts.js';
@@ -54,12 +57,43 @@ export async function truncate(
     memberId: identity.memberId.toString(16),
     history: await historyIn(folders, identity),
   });
-  const copy = state === 'missing' ? undefined : await copies.create(note);
-  if (copy !== undefined) await copies.moveLog(copy);
   const hardState = { term: newTerm, vote: NOBODY, commit };
-  makeFolder(folders.walDir);
-  await writeLog(folders.walDir, { identity, marker: { index, term, confState }, hardState, entries }, name);
-  for (const segment of filesIn(folders.walDir, SEGMENT_FILE)) adopt(segment);
-  await clearDamageMark(new NodeDisk(), folders.memberDir);
+  const log = { identity, marker: { index, term, confState }, hardState, entries };
+  const copy = await replaceLog(folders, copies, state === 'missing' ? undefined : note, (dir) =>
+    writeLog(dir, log, name),
+  );
   return { lastIndex, copy };
+}
+
+/**
+ * The old log stays until the new one is whole, because only it has the entries that the database lacks. It then becomes a
+ * copy with `note`, whose name is returned.
+ */
+async function replaceLog(
+  { path, memberDir, walDir }: MemberFolders,
+  copies: FileCopies,
+  note: CopyNote | undefined,
+  write: (dir: string) => Promise<void>,
+): Promise<string | undefined> {
+  const layout = layoutOf(path, walDir);
+  const [staged, discarded] = [join(walDir, STAGED_LOG_NAME), join(memberDir, STAGED_DATABASE_NAME)];
+  const moves = (action: Step['action'], files: readonly string[], dir: string): Step[] =>
+    files.map((from) => ({ action, from, to: join(dir, basename(from)) }));
+  makeFolder(walDir);
+  finishSwitch(layout);
+  try {
+    for (const dir of [staged, discarded]) makeDir(layout, dir);
+    await write(staged);
+    const copy = note && (await copies.create(note));
+    decideSwitch(layout, [
+      ...(copy === undefined
+        ? []
+        : moves('keep', filesIn(walDir, SEGMENT_FILE), copies.placeOf(copy).walDir)),
+      ...moves('install', filesIn(staged, SEGMENT_FILE), walDir),
+      ...moves('keep', [join(memberDir, DAMAGE_MARK_NAME)], discarded),
+    ]);
+    return copy;
+  } finally {
+    finishSwitch(layout);
+  }
 }

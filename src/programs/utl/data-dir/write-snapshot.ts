@@ -1,7 +1,7 @@
 /** Writes the state to an etcd snapshot file. The file appears complete or not at all. */
 import { createHash } from 'node:crypto';
-import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeSync } from 'node:fs';
-import { syncDirOf } from '../../../host/node/lmdb/environment.js';
+import { closeSync, openSync, rmSync, writeSync } from 'node:fs';
+import { publish } from '../../../host/node/fs/publish.js';
 import { SnapshotFileWriter } from '../../../store/formats/index.js';
 import type { BackendReader } from '../../../store/mvcc/index.js';
 import { CommandError } from '../../tool/command-error.js';
@@ -32,14 +32,12 @@ export function writeSnapshotFile(view: BackendReader, path: string, isHashed = 
     };
     while (!writer.write(RECORDS_PER_STEP, BYTES_PER_STEP, sink));
     if (isHashed) writeWhole(fd, hash.digest());
-    fsyncSync(fd);
-    renameSync(part, path);
-    syncDirOf(path);
+    publish(part, path);
     return writer.fileBytes;
   } catch (error) {
     rmSync(part, { force: true });
     if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
-    throw new CommandError(`write ${path}: ${fileProblem(error)}`);
+    throw Object.assign(new CommandError(`write ${path}: ${fileProblem(error)}`), { cause: error });
   } finally {
     closeSync(fd);
   }

@@ -6,6 +6,7 @@ import type { Disk, Random } from '../../../base/platform/index.js';
 import { ByteWriter } from '../../../base/stdx/index.js';
 import type { HardState } from '../../../raft/index.js';
 import { syncAncestors } from '../ancestors.js';
+import { publishFile } from '../publish.js';
 import { writeAll } from '../write-all.js';
 import { FIRST_FRAME_TAG, FRAME_HEADER_BYTES, sealFrame } from './frame.js';
 import { SEGMENT_BYTES_FIRST } from './limits.js';
@@ -47,17 +48,10 @@ export async function createFirstSegment(
   });
   encodeRecords(writer, options.hardState ?? EMPTY_HARD_STATE, options.marker ?? EMPTY_MARKER, []);
   sealFrame(writer.buf, writer.len, { chain: 0, segment: 1, sequence: 1 }, FIRST_FRAME_TAG, options.checksum);
-  const path = `${dir}/${PREPARING_NAME}`;
-  const file = await disk.create(path, 'buffered');
-  try {
+  await publishFile(disk, { dir, draft: PREPARING_NAME, name: segmentName(1) }, async (file) => {
     for (let at = 0; at < segmentBytes; ) at = await fillSlice(file, at, segmentBytes, filler);
     await writeAll(file, writer.view());
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await disk.rename(path, `${dir}/${segmentName(1)}`);
-  await disk.syncDir(dir);
+  });
   await syncAncestors(disk, dir);
 }
 

@@ -242,6 +242,14 @@ test('a backend without its log is refused, and no log is made beside it', async
   assert.deepEqual(fixture.disk.paths(), paths);
 });
 
+test('no cluster is founded on the records of an interrupted restore', async () => {
+  const fixture = await ran(3);
+  await fixture.finish(fixture.backend.commit((tx) => tx.delete('meta', Buffer.from('applied'))));
+  const paths = fixture.disk.paths();
+  assert.match(await refusal(fixture, { walDir: 'elsewhere' }), /a restore was interrupted/);
+  assert.deepEqual(fixture.disk.paths(), paths);
+});
+
 test('a log without its backend is replayed while it is whole, and refused once it is cut', async () => {
   const whole = await ran(10);
   whole.backend = new MemoryBackend();

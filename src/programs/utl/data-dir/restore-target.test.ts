@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
+import { DiskError } from '../../../base/platform/index.js';
+import { restoreInto } from './restore-target.js';
+
+const MARK = 'data/member/restore.tmp';
+const INTERRUPTED = [`${MARK}/db`, 'data/member/db', 'wal/prepare.tmp'];
+
+function targetWith(...files: string[]) {
+  const root = tempDir('target');
+  for (const file of files) {
+    mkdirSync(dirname(join(root, file)), { recursive: true });
+    writeFileSync(join(root, file), '');
+  }
+  return {
+    names: () => readdirSync(root, { recursive: true, encoding: 'utf8' }).sort(),
+    restore: <T>(fill: () => Promise<T>) => restoreInto(join(root, 'data'), join(root, 'wal'), fill),
+  };
+}
+
+test('a restore works under its mark, and first removes what an interrupted one has built', async () => {
+  for (const { names, restore } of [targetWith(), targetWith(...INTERRUPTED)]) {
+    const during = await restore(async () => names());
+    assert.deepEqual(
+      during.filter((name) => /db$|restore/.test(name)),
+      [MARK],
+    );
+    assert.ok(!names().includes(MARK));
+  }
+});
+
+test('a restore changes nothing in a directory without its mark, or with files that it does not make', async () => {
+  const foreign = [
+    'data/notes',
+    'data/member/history',
+    'data/member/wal/0000000000000001.wal',
+    'wal/0000000000000001.wal',
+  ];
+  for (const files of [['data/member/db'], ['wal/lock'], ...foreign.map((file) => [...INTERRUPTED, file])]) {
+    const { names, restore } = targetWith(...files);
+    const before = names();
+    await assert.rejects(
+      restore(async () => {}),
+      /not empty|exists/,
+    );
+    assert.deepEqual(names(), before);
+  }
+});
+
+test('a second restore leaves a running one alone', async () => {
+  const { names, restore } = targetWith();
+  await restore(async () => {
+    await assert.rejects(
+      restore(async () => {}),
+      /is in use/,
+    );
+    assert.ok(names().includes(MARK));
+  });
+});
+
+test('bad input leaves no mark, a full disk does, and only success removes one', async () => {
+  const { names, restore } = targetWith();
+  const badInput = new Error('no snapshot');
+  await assert.rejects(
+    restore(() => Promise.reject(badInput)),
+    badInput,
+  );
+  assert.deepEqual(names(), []);
+  for (const error of [new DiskError('ENOSPC', 'write', 'db', 'full'), badInput]) {
+    await assert.rejects(
+      restore(() => Promise.reject(error)),
+      error,
+    );
+    assert.ok(names().includes(MARK));
+  }
+});

@@ -1,0 +1,104 @@
+/**
+ * The data directory that a restore fills. It may be a mount point, and the log may be on another disk, so it cannot be
+ * renamed into place. Instead `member/restore.tmp` is made first, and blocks a start until the log exists, which is
+ * published last. Only in a directory with this mark does a restore remove anything.
+ */
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  clearRestore,
+  markRestore,
+  removeRestoreFolders,
+  restoreFolder,
+} from '../../../host/data-dir/backup/folders.js';
+import { isQuoinLogFile } from '../../../host/data-dir/takeover/contents.js';
+import { isBelow, layoutOf, namesIn } from '../../../host/data-dir/takeover/layout.js';
+import { removeIfEmpty } from '../../../host/data-dir/takeover/switch.js';
+import { DataDirInUseError, DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
+import { NodeDisk } from '../../../host/node/fs/disk.js';
+import { syncFolder } from '../../../host/node/fs/publish.js';
+import { type DataDir, openDataDir } from '../../../store/storage/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import { isDiskFailure } from '../../tool/file-problem.js';
+import type { MemberFolders } from './folders.js';
+
+/** What an interrupted restore, and a start that was refused because of it, can leave in each directory. */
+const LEFTOVERS = {
+  dataDir: /^(member|fixtures|lock)$/,
+  memberDir: /^(restore\.tmp|wal|lock|db|db-lock|backup\.json(\.new)?)$/,
+  walDir: /^(lock|prepare\.tmp)$/,
+} as const;
+
+/**
+ * `fill` builds the database in the restore folder, publishes it, and creates the log. If it rejects its input, the
+ * directories are left as they were. If the disk fails or is full, the mark stays.
+ */
+export async function restoreInto<T>(
+  dataDir: string,
+  walFlag: string,
+  fill: (folders: DataDir) => Promise<T>,
+): Promise<T> {
+  const { dataDir: path, memberDir, walDir } = layoutOf(dataDir, walFlag);
+  const target = { path, memberDir, walDir, backendPath: join(memberDir, 'db') };
+  const existed = existsSync(path);
+  const wasMarked = existsSync(restoreFolder(target));
+  checkTarget(target, dataDir, walFlag, wasMarked);
+  markRestore(target);
+  const folders = await openDataDir(new NodeDisk(), path, { walDir });
+  const lock = await DataDirLock.acquire(path, { walDir }).catch((error: unknown) => {
+    throw error instanceof DataDirInUseError ? new CommandError(error.message) : error;
+  });
+  try {
+    const isStillMarked = existsSync(restoreFolder(target));
+    if (!isStillMarked || hasLog(target) || (!wasMarked && existsSync(target.backendPath))) {
+      if (!wasMarked) removeIfEmpty(restoreFolder(target));
+      throw new CommandError(
+        `data-dir ${JSON.stringify(dataDir)} was filled by another process during the restore`,
+      );
+    }
+    clearRestore(target);
+    const result = await fill(folders).catch((error: unknown) => {
+      discard(target);
+      if (!wasMarked && !isDiskFailure(error))
+        rmSync(existed ? memberDir : path, { recursive: true, force: true });
+      throw error;
+    });
+    removeRestoreFolders(target);
+    return result;
+  } finally {
+    await lock.release();
+  }
+}
+
+const hasLog = ({ walDir }: MemberFolders): boolean => namesIn(walDir).some(isQuoinLogFile);
+
+/** The log goes first, because with it the directory counts as complete. */
+function discard(target: MemberFolders): void {
+  const { walDir } = target;
+  for (const name of namesIn(walDir))
+    if (isQuoinLogFile(name) || LEFTOVERS.walDir.test(name)) rmSync(join(walDir, name));
+  syncFolder(walDir);
+  removeIfEmpty(walDir);
+  clearRestore(target);
+}
+
+function checkTarget(target: MemberFolders, dataDir: string, walFlag: string, isMarked: boolean): void {
+  const { path, memberDir, walDir } = target;
+  const holdsOnly = (dir: string, names: RegExp): boolean => {
+    const leadsToLog = (entry: string): boolean => isMarked && (entry === walDir || isBelow(walDir, entry));
+    try {
+      return readdirSync(dir).every((name) => names.test(name) || leadsToLog(join(dir, name)));
+    } catch {
+      return !existsSync(dir);
+    }
+  };
+  // Quoin 0.2 leaves `lock` when `member` is removed, and a kill just before the mark leaves an empty `member`.
+  const isFree = isMarked
+    ? holdsOnly(path, LEFTOVERS.dataDir) &&
+      holdsOnly(memberDir, LEFTOVERS.memberDir) &&
+      holdsOnly(join(memberDir, 'wal'), LEFTOVERS.walDir)
+    : holdsOnly(path, /^(lock|member)$/) && holdsOnly(memberDir, /^$/);
+  if (!isFree) throw new CommandError(`data-dir ${JSON.stringify(dataDir)} not empty or could not be read`);
+  if (walFlag !== '' && existsSync(walDir) && !(isMarked && holdsOnly(walDir, LEFTOVERS.walDir)))
+    throw new CommandError(`wal-dir ${JSON.stringify(walFlag)} exists`);
+}
