@@ -137,6 +137,12 @@ export class Client {
       .member!.id;
   }
 
+  moveLeader(targetId: bigint) {
+    return this.#call('Maintenance/MoveLeader', wire.MoveLeaderRequest, wire.MoveLeaderResponse, {
+      targetId,
+    });
+  }
+
   promote(id: bigint) {
     return this.#call('Cluster/MemberPromote', wire.MemberPromoteRequest, wire.MemberPromoteResponse, { id });
   }

@@ -45,6 +45,11 @@ function hideRestore({ report }: Machine): void {
   report.current = () => ({ ...current(), restore: undefined });
 }
 
+/** Makes a process show no history, like etcd. */
+function hideHistory({ report }: Machine): void {
+  Object.defineProperties(report!.history!, { id: { value: undefined }, shared: { value: undefined } });
+}
+
 const neverServes = ({ process }: Machine): void =>
   assert.ok(!process?.member.isReady, 'the odd member serves');
 
@@ -211,8 +216,7 @@ scenario(
     for (const day of [...RIGHT, 'discarded']) await old.client.put('day', day);
     await cluster.stop(a, b);
     await cluster.until(() => !old.process!.member.hasLeader);
-    // From here on it shows no history, like etcd.
-    Object.defineProperties(old.report!.history!, { id: { value: undefined }, shared: { value: undefined } });
+    hideHistory(old);
     await restore(snapshot, a, b);
     cluster.onEvent = () => assert.ok(!old.process?.member.hasLeader, 'the old member leads or follows');
     for (let i = 0; i < 2; i++) {
@@ -284,3 +288,32 @@ scenario('a vetted peer that comes back with its old volume is refused', async (
   await cluster.sleep(LINGER_MS);
   assert.match(a.output, /has data in which it has run before/);
 });
+
+scenario('a late member follows a leader that was added after the restore', async (cluster) => {
+  const [a, b, late] = await restoreThree(cluster, RIGHT);
+  await cluster.start(a, b);
+  const added = cluster.prepare(['d'], { ...FLAGS, initialClusterState: 'existing' }, [a, b, late])[0]!;
+  const id = await cluster.until(() => a.client.add(added.url, true));
+  await cluster.sleep(ELECTION_MS);
+  await cluster.start(added);
+  await cluster.until(() => a.client.promote(id));
+  await cluster.sleep(ELECTION_MS);
+  await (await cluster.leader()).client.moveLeader(id);
+  await cluster.start(late);
+  assert.equal(late.process!.member.leader, id);
+});
+
+scenario(
+  'a late member with an older snapshot stops, although its peers show no history',
+  async (cluster) => {
+    const [a, b, late] = await restoreThree(cluster, ['monday']);
+    await cluster.start(a, b);
+    for (const each of [a, b]) {
+      hideRestore(each);
+      hideHistory(each);
+    }
+    cluster.onEvent = () => neverServes(late);
+    late.start();
+    await cluster.logs(late, OTHER_SNAPSHOT);
+  },
+);
