@@ -47,6 +47,7 @@ export class Opening {
   readonly #waits: CancellableWait;
   readonly #onWithdrawal: SupervisorEvents['onWithdrawal'];
   #shortage: ShortageWatch | undefined;
+  #snapshots: SnapshotGuard | undefined;
   #client: PeerClient | undefined;
   #autopilot: Autopilot | undefined;
   #hasWaited = false;
@@ -61,6 +62,7 @@ export class Opening {
     this.events = {
       ...events,
       doubtsRemoval: () => this.#doubtsRemoval(),
+      admitsSnapshot: (leader, theirs) => this.#snapshots?.admits(leader, theirs) ?? true,
       shortageJudge: () => this.#shortage,
     };
     this.#waits = new CancellableWait(clock, sink, (reason) => this.noteWaiting(reason));
@@ -109,8 +111,7 @@ export class Opening {
       );
     }
     await this.#refuseTwin(member.machine.cluster.get(member.options.memberId));
-    const snapshots = new SnapshotGuard(member, this.#shared);
-    history.admitsSnapshot = (leader, theirs) => snapshots.admits(leader, theirs);
+    this.#snapshots = new SnapshotGuard(member, this.#shared);
     const parts = { ...this.#shared, member, waits: this.#waits };
     const guard = needsRestoreGuard(member, history)
       ? new RestoreGuard({ ...parts, poller: this.#newCursor() })
@@ -150,7 +151,7 @@ export class Opening {
     const member = must(report.member, 'a member is attached before it serves');
     const waits = this.#waits;
     this.#shortage?.noteServing();
-    history.endVetting();
+    history.peers.endVetting();
     history.noteCaughtUp();
     this.#follow(seekHistory({ member, history, report, waits, poller: this.#newCursor() }));
     const holdings = () => ({ ...report.current(), history: history.id });

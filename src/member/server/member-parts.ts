@@ -59,6 +59,8 @@ export interface MemberEvents {
   onRemoved(): void;
   /** A peer says that the member was removed. Returns true if the member keeps running until that is proved. */
   doubtsRemoval?(): boolean;
+  /** False while a leader's snapshot may not replace the data yet. The leader sends it again. */
+  admitsSnapshot?(leader: bigint, leaderHistory: string | undefined): boolean;
   /** Without one, a voter that is short of memory always raises NOSPACE. */
   shortageJudge?(): ShortageJudge | undefined;
 }

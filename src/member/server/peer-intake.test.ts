@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { heartbeat } from '../../../tests/support/fixtures/peer/recorders.js';
 import { EntryKind, type Message } from '../../raft/index.js';
 import { PeerIntake, type PeerIntakeParts } from './peer-intake.js';
@@ -30,18 +30,18 @@ test('a follower forwards a proposal before an entry can change the protocol, an
 });
 
 test('a restored leader takes a proposal from an unlisted ID, as a member without data sends it', () => {
-  const history = { admits: () => true, isStranger: () => true };
-  assert.deepEqual(stepsOfProposal('leader', history), ['step', 'schedule']);
-  assert.deepEqual(stepsOfProposal('leader', { ...history, admits: () => false }), []);
+  const peers = { admits: () => true, isUnlisted: () => true };
+  assert.deepEqual(stepsOfProposal('leader', { peers }), ['step', 'schedule']);
+  assert.deepEqual(stepsOfProposal('leader', { peers: { ...peers, admits: () => false } }), []);
 });
 
 /** Member 1 in term 3. It has only the parts that the checks of a peer's process and of its own log read. */
-function intakeOf(node: object, vetted?: ReadonlyMap<bigint, string>): PeerIntake {
+function intakeOf(node: object, admitsInstance = (_peer: bigint, _instance: string) => true): PeerIntake {
   const parts = {
     node: { term: 3, ...node },
     machine: {},
     network: {},
-    history: { vetted, admits: () => true, isStranger: () => false },
+    history: { peers: { admitsInstance, admits: () => true, isUnlisted: () => false } },
     isStopped: () => false,
     guard: (work: () => void) => work(),
   };
@@ -58,9 +58,25 @@ test('a follower stops if a member and its clone lead the same term', () => {
 });
 
 test('a restored member hears the process that it has vetted, and no other with that ID', () => {
-  const intake = intakeOf({}, new Map([[2n, 'restored']]));
+  const intake = intakeOf({}, (peer, instance) => peer === 2n && instance === 'restored');
   assert.equal(intake.admitsInstance(heartbeatOf(9), 'old host'), false);
   assert.equal(intake.admitsInstance(heartbeatOf(3), 'restored'), true);
+});
+
+test('a restored member believes no report of its removal while it vets its peers', () => {
+  for (const isVetting of [true, false]) {
+    const noteRemoved = mock.fn();
+    const machine = { cluster: { isRemoved: () => false } };
+    const parts = {
+      node: {},
+      machine,
+      events: {},
+      roster: { noteRemoved },
+      history: { peers: { isVetting } },
+    };
+    new PeerIntake({ electionMs: 1000 }, parts as unknown as PeerIntakeParts).removed();
+    assert.equal(noteRemoved.mock.callCount(), isVetting ? 0 : 1);
+  }
 });
 
 test('only a leader reports that its log ends before an entry', () => {

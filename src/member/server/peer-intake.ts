@@ -111,7 +111,7 @@ export class PeerIntake implements PeerReceiver {
   admitsInstance(message: Message, instance: string): boolean {
     const { history, isStopped, guard } = this.#parts;
     if (isStopped() || this.#isUnvetted(message)) return false;
-    if ((history?.vetted?.get(message.from) ?? instance) !== instance) return false;
+    if (history?.peers.admitsInstance(message.from, instance) === false) return false;
     if (message.kind !== 'append' && message.kind !== 'heartbeat') return true;
     const finding = this.#check.secondProcess(message, instance);
     if (finding === undefined) return true;
@@ -124,9 +124,9 @@ export class PeerIntake implements PeerReceiver {
   #isUnvetted({ kind, from }: Message): boolean {
     const { history, network } = this.#parts;
     if (history === undefined) return false;
-    if (!history.admits(from)) return true;
+    if (!history.peers.admits(from)) return true;
     // A proposal replaces no log, and the autopilot of a member without data sends its own under a random ID.
-    return kind !== 'propose' && history.isStranger(from) && network.historyOf?.(from) === undefined;
+    return kind !== 'propose' && history.peers.isUnlisted(from) && network.historyOf?.(from) === undefined;
   }
 
   #tellTicker({ kind, from }: Message): void {
@@ -162,9 +162,9 @@ export class PeerIntake implements PeerReceiver {
     const { isStopped, guard, snapshots } = this.#parts;
     if (this.#isUnvetted(message)) return undefined;
     if (!isStopped()) guard(() => this.#check.snapshot(message));
-    const { history, network, node } = this.#parts;
+    const { events, network, node } = this.#parts;
     const replaces = !isStopped() && message.term >= node.term && message.snapshot.index > node.commitIndex;
-    if (replaces && history?.admitsSnapshot(message.from, network.historyOf?.(message.from)) === false)
+    if (replaces && events.admitsSnapshot?.(message.from, network.historyOf?.(message.from)) === false)
       return undefined;
     return snapshots.begin(message);
   }
@@ -176,7 +176,7 @@ export class PeerIntake implements PeerReceiver {
 
   removed(): void {
     const { machine, node, events, roster, history } = this.#parts;
-    if (history?.vetted !== undefined) return;
+    if (history?.peers.isVetting === true) return;
     if (machine.cluster.isRemoved(node.id) || events.doubtsRemoval?.() !== true) roster.noteRemoved();
   }
 }

@@ -1,255 +1,105 @@
-/** The rules by which a restored member admits its peers, one by one. `sim/admission-mutants.ts` removes each of them. */
+/** Runs the scenarios of admission, and then removes each rule in turn. `sim/mistake-mutants.ts` has the rules that a whole cluster tests. */
 import assert from 'node:assert/strict';
-import { RESTORE_COMPARISONS_MAX, UNEVEN_COMPACTIONS_MAX } from '../../../src/member/lifecycle/limits.js';
-import type { LogOutline } from '../../../src/member/server/index.js';
-import type { StateHash } from '../../../src/rpc/wire/index.js';
-import { test } from '../../support/fixtures/unhooked-test.js';
-import { ADDED, B, C, KEYS, OWN, type ScriptedPeer, ScriptedPeers } from './scripted-peers.js';
+import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { withPatches } from '../sim/patched-simulator.js';
+import { SCENARIOS } from './admission-scenarios.js';
 
-function scenario(title: string, script: (s: ScriptedPeers) => Promise<void>): void {
-  test(title, async () => {
-    const s = new ScriptedPeers();
-    await s.open();
-    await script(s);
-  });
+for (const [title, run] of SCENARIOS) test(title, run);
+
+const MUTANTS: Record<string, [name: string, find: string, replace: string][]> = {
+  'admission-rules': [
+    ['an empty joiner is hashed', 'outline?.applied === 0', 'false'],
+    ["a founder's log is accepted", 'index < state.index', 'false'],
+    ['a hash needs no connection', 'own.isConnected ||', 'true ||'],
+    ['a hash always needs a connection', '|| peer.cluster.members.some(hasPublished)', ''],
+    ['every peer may be old', '!hasRun(peer)', 'false'],
+    ['witnesses count before the first leader', 'own.isJustRestored', 'false'],
+    ['known histories are ignored', 'own.historyId !== undefined', 'false'],
+    ['a witness need not know the member', 'hasRun(each) &&', ''],
+    ['a witness may have any history', 'each.report?.history?.id === theirs', 'true'],
+    ['a missing hash is judged', "theirs === 'none'", 'false'],
+    ['an earlier revision is accepted', 'theirs.revision < state.revision', 'false'],
+    ['other keys are accepted', 'hashesDiffer(state, theirs)', 'false'],
+    ['new writes are a difference', 'if (cluster.members.some(hasPublished))', 'if (false)'],
+    ['a later revision is accepted', 'theirs.revision === state.revision', 'true'],
+    ['a member may stay behind', 'revision < theirs.revision', 'false'],
+    ['other keys are confirmed', 'hashesDiffer(own, theirs)', 'false'],
+    ['a new compaction continues the count', 'hasMoved ? []', 'false ? []'],
+    ['compactions may differ for ever', '=== UNEVEN_COMPACTIONS_MAX', '< 0'],
+    ['equal keys confirm nothing', 'own.hash === theirs.hash', 'false'],
+    ['a contradiction is forgotten', '!wasContradicted', 'true'],
+    ['uneven compactions use up the tries', '!isUneven ||', 'true ||'],
+    ['new compactions use up no try', '|| hasMoved', ''],
+    ['tries never end', 'counts ? 1 : 0', '0'],
+    ['an empty list clears others', '=> cluster.members.length > 0 &&', '=>'],
+    ['an empty list clears its sender', 'response.cluster.members.length > 0', 'true'],
+    ['no witness clears a suspect', 'listsAsPublished(each, id)', 'false'],
+    ['silence clears a suspect', 'if (response === undefined)', 'if (!response) return true; if (false)'],
+    ['a history clears no suspect', 'response.report?.history !== undefined', 'false'],
+    ['a suspect without data stays out', 'response.report?.hasHistory === false', 'false'],
+    ['a suspect that never ran stays out', '!listsAsPublished(response, id)', 'false'],
+  ],
+  'restore-guard': [
+    ['a sole member vets', 'cluster.list().length === 1', 'false'],
+    ['a forced member vets', 'history.id === undefined', 'true'],
+    ['a start does not wait for the file', '), ids);', '), ids); return;'],
+    ['an admission does not wait for the file', '(tokensOf(peer)[0]);', '(tokensOf(peer)[0]); if (false)'],
+    ['a published member vets', '!hasPublished(cluster.get(member.options.memberId))', 'true'],
+    ['each start records its state', '!isJustRestored(member)', 'false'],
+    ['added members are not asked', 'history.peers.isVetted(id)', 'false'],
+    ["any peer's list counts", 'history.peers.isVetted(id)', 'true'],
+    ['a hash outlasts a silence', 'this.#keys.delete(other.id)', ''],
+    ['a hash outlasts its process', 'known.instance === instance', 'true'],
+    ['a hash may be newer than the list', 'hashed.includes(keys)', 'keys.response'],
+    ['a hash is judged again', 'keys.verdict ??=', 'keys.verdict ='],
+    ['tokens are not recorded', 'history.noteAdmitted(tokensOf(peer)[0])', ''],
+    ['a confirmation does not last', 'this.#comparison.triesLeft > 0', 'true'],
+    ['a refused peer stays vetted', "history.peers.note(id, { kind: 'refused' })", ''],
+    ['no refused history is remembered', '&& isJustRestored(member))', '&& false)'],
+    ['each refused history is remembered', '&& isJustRestored(member))', ')'],
+    ['a leader compares with nobody', 'member.isLeader', 'false'],
+    ['a follower compares with anybody', 'id === member.leader', 'true'],
+    [
+      'a member compares before it catches up',
+      '!(await this.#parts.waits',
+      'false && (await this.#parts.waits',
+    ],
+  ],
+  'old-members': [
+    ['added members are suspects', 'history.restore?.members?.includes(id.toString(16))', 'true'],
+    ['published members are suspects', '!hasPublished(each)', 'true'],
+    ['stored members are unlisted', "history.peers.note(id, { kind: 'listed' })", ''],
+    ["a witness's members are unlisted", '=> cluster.members', '=> []'],
+    ['a suspect is a witness', 'peers.suspects.includes(id)', 'false'],
+    ['another history is a witness', 'history.differsFrom(response.report?.history?.id)', 'false'],
+    ['a publication clears no suspect', 'hasPublished(member.machine.cluster.get(id))', 'false'],
+  ],
+  'peer-admission': [
+    ['a later report confirms a peer', "? 'unconfirmed'", "? 'vetted'"],
+    ['a refusal ends the comparison', "? 'barred'", "? 'unvetted'"],
+    ['a confirmation admits refused peers', 'hasPassed(state) ?', 'true ?'],
+    ['a list clears a suspect', "state.standing === 'unlisted'", 'true'],
+    ['a newcomer takes over the comparison', 'this.#states.delete(peer)', ''],
+    ['any process is admitted', '!this.#isVetting ||', 'true ||'],
+    ['a vetted peer may never restart', '!this.#isVetting ||', ''],
+    ['a vetted peer is unlisted', '&& !this.#isVetting', ''],
+    ['unlisted IDs are doubted for ever', 'this.#suspects.length > 0', 'true'],
+    ['vetted peers stay suspects', 'this.#peersThat(hasPassed)', '[]'],
+  ],
+};
+
+for (const [file, mutants] of Object.entries(MUTANTS)) {
+  for (const [name, find, replace] of mutants) {
+    test(`a scenario fails if ${name}`, async () => {
+      const patched: { SCENARIOS: typeof SCENARIOS } = await withPatches(
+        [{ file: `member/lifecycle/history/${file}`, find, replace }],
+        'tests/simulated/scenarios/admission-scenarios.js',
+        (copy) => import(pathToFileURL(copy).href),
+      );
+      await assert.rejects(async () => {
+        for (const run of patched.SCENARIOS.values()) await run();
+      }, assert.AssertionError);
+    });
+  }
 }
-
-const OTHER_SNAPSHOT = /did not begin with the same snapshot/;
-const OTHER_KEYS = { ...KEYS, hash: 8 };
-const LATER_KEYS = { ...KEYS, revision: 11 };
-const GROWN = [OWN, B, C, ADDED];
-const historyOf = (id: string) => ({ id, splitOff: [] });
-const logOf = (applied: number, index: number) => ({
-  outline: { applied, terms: [{ index, term: 1 }] } as unknown as LogOutline,
-});
-
-/** A peer that was restored from the same snapshot. With a history, this member's ID has run in its data. */
-function restored(s: ScriptedPeers, tokens = ['b'], history?: string): ScriptedPeer {
-  const restore = { state: s.history.restore!.state, tokens };
-  if (history === undefined) return { report: { restore } };
-  return { published: [OWN], report: { restore, history: historyOf(history) } };
-}
-
-const FIRST_MEETINGS: [string, ScriptedPeer, ReturnType<ScriptedPeers['stateOf']>][] = [
-  ['the same keys', { keys: KEYS }, 'admitted'],
-  ['other keys', { keys: OTHER_KEYS }, 'out'],
-  ['no hash', {}, 'unconfirmed'],
-  ['a later revision before any publication', { keys: LATER_KEYS }, 'out'],
-  ['a later revision in a serving cluster', { keys: LATER_KEYS, published: [B] }, 'unconfirmed'],
-  ['an earlier revision in a serving cluster', { keys: { ...KEYS, revision: 9 }, published: [B] }, 'out'],
-  ['nothing applied yet', { keys: { ...KEYS, revision: 1 }, report: logOf(0, 0) }, 'unconfirmed'],
-  ["a founder's log", { keys: LATER_KEYS, published: [B], report: logOf(20, 1) }, 'out'],
-  ['no connection in a serving cluster', { isConnected: false, published: [B] }, 'unconfirmed'],
-];
-for (const [what, peer, state] of FIRST_MEETINGS) {
-  scenario(`a peer with ${what} is ${state}`, async (s) => {
-    await s.meet(B, peer);
-    assert.equal(s.stateOf(B), state);
-  });
-}
-
-scenario('a sole member vets nobody', async (s) => {
-  s.view = { lists: [OWN] };
-  await s.open();
-  assert.equal(s.stateOf(ADDED), 'admitted');
-});
-
-scenario('a restart keeps the recorded state, and vetting lasts until the publication', async (s) => {
-  const peer = restored(s);
-  s.hasHadLeader = true;
-  s.store.revision++;
-  await s.open();
-  await s.meet(B, peer);
-  assert.deepEqual([s.stateOf(B), s.stateOf(ADDED)], ['admitted', 'out']);
-  s.view = { published: [OWN] };
-  await s.open();
-  assert.equal(s.stateOf(ADDED), 'admitted');
-});
-
-scenario('before the first election, a hash is requested only over a connection', async (s) => {
-  await s.meet(B, { keys: OTHER_KEYS, isConnected: false });
-  assert.equal(s.stateOf(B), 'out');
-  await s.meet(B, { keys: OTHER_KEYS });
-  assert.match(s.conflicts, OTHER_SNAPSHOT);
-});
-
-scenario('a peer that begins to serve between its member list and its hash is not refused', async (s) => {
-  await s.meet(B, { keys: LATER_KEYS }, 1);
-  await s.meet(B, { keys: LATER_KEYS, published: [B] });
-  assert.deepEqual([s.stateOf(B), s.conflicts], ['unconfirmed', '']);
-});
-
-scenario('a peer with a newer snapshot stays out once it serves', async (s) => {
-  await s.meet(B, { keys: LATER_KEYS });
-  await s.meet(B, { keys: LATER_KEYS, published: [B] });
-  assert.equal(s.stateOf(B), 'out');
-});
-
-scenario('a peer is hashed again after a silence, or as another process', async (s) => {
-  await s.meet(B, { keys: OTHER_KEYS });
-  s.peers.clear();
-  await s.poll();
-  await s.meet(B, { keys: KEYS });
-  assert.equal(s.stateOf(B), 'admitted');
-  await s.meet(B, { keys: OTHER_KEYS, report: { instance: 'second' } });
-  assert.equal(s.stateOf(B), 'out');
-});
-
-scenario('only the vetted process is admitted, until the member serves', async (s) => {
-  const admits = (instance: string): boolean => (s.history.vetted?.get(B) ?? instance) === instance;
-  await s.meet(B, restored(s));
-  assert.deepEqual([admits('first'), admits('second')], [true, false]);
-  s.serve();
-  assert.ok(admits('second'));
-});
-
-scenario('an added member is vetted only if a vetted peer lists it', async (s) => {
-  s.peers.set(ADDED, { keys: KEYS });
-  await s.meet(B, { keys: OTHER_KEYS, lists: GROWN }, 4);
-  assert.equal(s.stateOf(ADDED), 'out');
-  await s.meet(C, { keys: KEYS, lists: GROWN }, 4);
-  assert.equal(s.stateOf(ADDED), 'admitted');
-});
-
-scenario('before its first leader, a member refuses every history in which it has run', async (s) => {
-  await s.meet(B, restored(s, ['b', 'own'], 'aa'));
-  assert.deepEqual([s.stateOf(B), s.history.differsFrom('aa')], ['out', true]);
-});
-
-scenario('after its first leader, a member needs a witness of the same history', async (s) => {
-  await s.meet(C, restored(s, ['c']));
-  s.hasHadLeader = true;
-  await s.open();
-  await s.meet(B, { keys: KEYS, published: [OWN] });
-  assert.equal(s.stateOf(B), 'out');
-  s.peers.set(B, restored(s, ['b'], 'aa'));
-  await s.meet(C, restored(s, ['c'], 'bb'));
-  assert.equal(s.stateOf(B), 'out');
-  await s.meet(C, restored(s, ['c'], 'aa'));
-  assert.deepEqual([s.stateOf(B), s.history.differsFrom('aa')], ['admitted', false]);
-});
-
-scenario('known histories count for more than witnesses', async (s) => {
-  s.hasHadLeader = true;
-  s.history.adopt(historyOf('aa'));
-  await s.meet(B, restored(s, ['b'], 'aa'));
-  await s.meet(C, restored(s, ['c', 'own'], 'bb'));
-  assert.deepEqual([s.stateOf(B), s.stateOf(C)], ['admitted', 'out']);
-});
-
-scenario('only a comparison confirms a peer, whatever it shows in between', async (s) => {
-  await s.meet(B, {});
-  await s.meet(B, { published: [OWN] });
-  assert.equal(s.stateOf(B), 'out');
-  await s.meet(B, restored(s));
-  assert.equal(s.stateOf(B), 'unconfirmed');
-});
-
-/** Admits B unconfirmed, and gives it these keys for the comparison. */
-async function follow(s: ScriptedPeers, keys?: StateHash, leader = B): Promise<void> {
-  await s.meet(B, {});
-  s.peers.set(B, keys === undefined ? {} : { keys });
-  s.leader = leader;
-}
-
-for (const leader of [B, OWN]) {
-  scenario(
-    `equal keys confirm the peers of a ${leader === B ? 'follower' : 'leader'} for good`,
-    async (s) => {
-      await follow(s, KEYS, leader);
-      await s.poll();
-      assert.equal(s.stateOf(B), 'admitted');
-      s.leader = 0n;
-      await s.meet(C, {});
-      assert.equal(s.stateOf(C), 'admitted');
-    },
-  );
-}
-
-for (const [what, keys] of Object.entries({ 'other keys': OTHER_KEYS, 'a later revision': LATER_KEYS })) {
-  scenario(`a member that has caught up stops if its leader has ${what}`, async (s) => {
-    await follow(s, keys, C);
-    await s.poll();
-    [s.leader, s.catchesUp] = [B, false];
-    await s.poll();
-    assert.equal(s.failure, undefined);
-    s.catchesUp = true;
-    await s.poll();
-    assert.match(`${s.failure}`, OTHER_SNAPSHOT);
-  });
-}
-
-for (const wasContradicted of [false, true]) {
-  scenario(
-    `a leader without a hash is ${wasContradicted ? 'not trusted after a contradiction' : 'trusted in the end'}`,
-    async (s) => {
-      if (wasContradicted) s.history.noteContradiction(undefined);
-      await follow(s);
-      await s.poll(RESTORE_COMPARISONS_MAX);
-      assert.equal(s.stateOf(B), wasContradicted ? 'unconfirmed' : 'admitted');
-    },
-  );
-}
-
-scenario('only a lasting difference of compactions stops the member', async (s) => {
-  await follow(s);
-  for (const compactRevision of [4, 5])
-    await s.meet(B, { keys: { ...KEYS, compactRevision } }, UNEVEN_COMPACTIONS_MAX - 1);
-  assert.deepEqual([s.stateOf(B), s.failure], ['unconfirmed', undefined]);
-  await s.poll();
-  assert.match(`${s.failure}`, OTHER_SNAPSHOT);
-});
-
-scenario('a leader that keeps compacting is trusted in the end', async (s) => {
-  await follow(s);
-  for (let i = 0; i <= RESTORE_COMPARISONS_MAX; i++)
-    await s.meet(B, { keys: { ...KEYS, compactRevision: i + 1 } }, 1);
-  assert.equal(s.stateOf(B), 'admitted');
-});
-
-const OLD: ScriptedPeer = { published: [OWN, B, C] };
-
-/** What B, which was vetted, and C show once the member serves. */
-const LATE_MEETINGS: [string, ScriptedPeer, ScriptedPeer, 'out' | 'admitted'][] = [
-  ['has run only in its own data', {}, OLD, 'out'],
-  ['has never run', {}, {}, 'admitted'],
-  ['shows a history', {}, { ...OLD, report: { history: historyOf('aa') } }, 'admitted'],
-  ['has no data', {}, { lists: [], report: { hasHistory: false } }, 'admitted'],
-  ['shows nothing', {}, { lists: [] }, 'out'],
-  ['has run according to an admitted peer', OLD, OLD, 'admitted'],
-  ['has run according to another history', { ...OLD, report: { history: historyOf('bb') } }, OLD, 'out'],
-  ['is missing from the empty list of a joiner', { lists: [] }, OLD, 'out'],
-];
-for (const [what, b, c, state] of LATE_MEETINGS) {
-  scenario(`a late peer that ${what} is ${state}`, async (s) => {
-    await s.meet(B, restored(s));
-    s.history.adopt(historyOf('aa'));
-    s.serve();
-    s.peers.set(B, b);
-    await s.meet(C, c);
-    assert.equal(s.stateOf(C), state);
-  });
-}
-
-scenario('unlisted IDs are doubted until each restored member has published itself', async (s) => {
-  await s.meet(B, restored(s));
-  s.serve();
-  await s.meet(B, { lists: GROWN });
-  assert.deepEqual(
-    [ADDED, 9n].map((id) => s.history.isStranger(id)),
-    [false, true],
-  );
-  s.view = OLD;
-  await s.poll();
-  assert.deepEqual([s.stateOf(C), s.history.isStranger(9n)], ['admitted', false]);
-});
-
-scenario('after a restart, only the unpublished members of the restore are kept out', async (s) => {
-  s.view = { lists: GROWN, published: [OWN, B] };
-  await s.open();
-  assert.deepEqual(
-    [B, C, ADDED].map((id) => s.stateOf(id)),
-    ['admitted', 'out', 'admitted'],
-  );
-  assert.ok(!s.history.isStranger(B));
-});

@@ -242,7 +242,7 @@ scenario('a member that is added after a restore is never kept out', async (clus
   await cluster.until(() => b.process!.member.machine.cluster.get(id) !== undefined);
   await cluster.stop(b);
   await cluster.start(b);
-  assert.ok(b.report!.history!.admits(id));
+  assert.ok(b.report!.history!.peers.admits(id));
 });
 
 scenario('an ID that nobody lists is a stranger until every restored member has started', async (cluster) => {
@@ -250,10 +250,10 @@ scenario('an ID that nobody lists is a stranger until every restored member has 
   await cluster.start(a, b);
   const added = await cluster.until(() => a.client.add('http://host-9:2380', true));
   const { history } = b.report!;
-  await cluster.until(() => !history!.isStranger(added));
-  assert.ok(history!.isStranger(99n));
+  await cluster.until(() => !history!.peers.isUnlisted(added));
+  assert.ok(history!.peers.isUnlisted(99n));
   await cluster.start(c);
-  await cluster.until(() => !history!.isStranger(99n));
+  await cluster.until(() => !history!.peers.isUnlisted(99n));
 });
 
 scenario('a restored member stays out of the empty cluster that its peers have founded', async (cluster) => {
@@ -274,12 +274,13 @@ scenario('a vetted peer that comes back with its old volume is refused', async (
   const [a, b, ...others] = all as [Machine, Machine, ...Machine[]];
   const snapshot = await snapshotOf(cluster, ...RIGHT);
   await cluster.start(...all);
+  const id = b.memberId!;
   await cluster.stop(...all);
   const old = b.cloneVolume();
   await restore(snapshot, a, b);
   cluster.onEvent = () => assert.ok(!a.process?.member.hasLeader, 'the restored member leads or follows');
   for (const each of [a, b]) each.start();
-  const isVetted = (): boolean => a.report?.history?.vetted?.size === 1;
+  const isVetted = (): boolean => a.report?.history?.peers.isVetted(id) === true;
   await cluster.until(isVetted);
   await cluster.stop(b);
   b.mount(old);

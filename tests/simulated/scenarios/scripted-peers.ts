@@ -50,7 +50,7 @@ export class ScriptedPeers {
   conflicts = '';
   failure: Error | undefined;
   history!: History;
-  readonly #disk = new MemoryDisk();
+  readonly disk = new MemoryDisk();
   #isReady = false;
   #resume = (): void => {};
   #onPause = (): void => {};
@@ -58,9 +58,9 @@ export class ScriptedPeers {
 
   /** Opens the member, or opens it again after a crash. */
   async open(): Promise<void> {
-    await this.#disk.makeDir('member');
+    await this.disk.makeDir('member');
     this.history = await History.load({
-      disk: this.#disk,
+      disk: this.disk,
       memberDir: 'member',
       instance: 'own',
       sha1: (bytes) => createHash('sha1').update(bytes).digest(),
@@ -97,12 +97,12 @@ export class ScriptedPeers {
 
   serve(): void {
     this.#isReady = true;
-    this.history.endVetting();
+    this.history.peers.endVetting();
   }
 
   stateOf(id: bigint): 'out' | 'unconfirmed' | 'admitted' {
-    if (!this.history.admits(id)) return 'out';
-    return this.history.unconfirmed.has(id) ? 'unconfirmed' : 'admitted';
+    if (!this.history.peers.admits(id)) return 'out';
+    return this.history.peers.unconfirmed.includes(id) ? 'unconfirmed' : 'admitted';
   }
 
   #pause(): Promise<void> {

@@ -19,6 +19,7 @@ const ofRestore = (name: string, ...patches: Patch[]): ClusterMutant => ({
 });
 
 const GUARD = 'member/lifecycle/history/restore-guard';
+const RULES = 'member/lifecycle/history/admission-rules';
 const RESTORED = 'member/lifecycle/history/restored-state';
 const AUTOPILOT = 'member/lifecycle/autopilot';
 const NO_ENTRY_COMPARISON = returning(
@@ -63,23 +64,23 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   ofRestore('leases are no part of the state', patch(RESTORED, 'of lessor.all()', 'of []')),
   ofRestore(
     'the keys of etcd are not compared',
-    returning(GUARD, '#judgeKeys({ cluster }, theirs) {', "'same'"),
+    returning(RULES, 'function judgeKeys(state, { cluster }, theirs) {', "'same'"),
   ),
-  ofRestore('a late member serves unchecked', patch(GUARD, 'history.unconfirmed.add(peer.id)', '')),
+  ofRestore('a late member serves unchecked', patch(GUARD, 'this.#comparison.triesLeft > 0', 'false')),
   ofRestore('a restart ends the guard', patch(GUARD, 'if (history.restore === undefined)', 'if (true)')),
   ofRestore(
     'an old member is forgotten',
-    patch('member/lifecycle/history/old-members', 'history.keptOut.add(each.id)', ''),
+    patch('member/lifecycle/history/old-members', "'suspected'", "'listed'"),
   ),
   ofRestore(
     'other compactions are no difference',
-    patch(GUARD, 'theirs !== undefined && compacted[0] !== compacted[1]', 'false'),
+    patch(RULES, 'theirs !== undefined && compacted[0] !== compacted[1]', 'false'),
   ),
-  ofRestore('any peer is a witness', patch(GUARD, 'this.#restore.tokens.includes(token)', 'true')),
-  ofRestore('no peer is a witness', patch(GUARD, 'this.#restore.tokens.includes(token)', 'false')),
+  ofRestore('any peer is a witness', patch(RULES, 'own.restore.tokens.includes(token)', 'true')),
+  ofRestore('no peer is a witness', patch(RULES, 'own.restore.tokens.includes(token)', 'false')),
   ofRestore(
     'entries go to peers that are not vetted',
-    patch('member/peer/etcd/etcd-links', 'admits(message.to) === false', 'vetted === null'),
+    patch('member/peer/etcd/etcd-links', 'admits(message.to) === false', 'isVetting === null'),
   ),
   ofRestore(
     'streams without a history stay open',

@@ -12,6 +12,7 @@ import type { MemberHistory } from '../../server/index.js';
 import { RESTORE_TOKENS_MAX, SPLIT_OFF_MAX } from '../limits.js';
 import { removeSmallFile } from '../small-file.js';
 import { HISTORY_NAME, type HistoryRecord, readHistory, writeHistory } from './history-file.js';
+import { PeerAdmission } from './peer-admission.js';
 import type { Restore, RestoredState } from './restored-state.js';
 
 /** What a member passes on to those that join it. */
@@ -32,19 +33,13 @@ export interface HistoryPorts {
 const ID_BYTES = 8;
 
 export class History implements MemberHistory {
-  vetted: MemberHistory['vetted'];
-  readonly unconfirmed = new Set<bigint>();
-  /** See `old-members.ts`. */
-  readonly keptOut = new Set<bigint>();
-  readonly listed = new Set<bigint>();
-  admitsSnapshot: MemberHistory['admitsSnapshot'] = () => true;
+  readonly peers = new PeerAdmission();
   readonly #ports: HistoryPorts;
   #record: HistoryRecord | undefined;
   /** The entries up to this index were committed before this opening. */
   #replayedIndex = Number.POSITIVE_INFINITY;
   /** The histories that this member, while it has none, knows not to be its own. */
   readonly #foreign = new Set<string>();
-  readonly #vettingListeners: (() => void)[] = [];
   #lastPublication: string | undefined;
   #writing: Promise<void> = Promise.resolve();
 
@@ -81,14 +76,6 @@ export class History implements MemberHistory {
     return this.#record?.contradictedBy !== undefined;
   }
 
-  admits(peer: bigint): boolean {
-    return this.vetted?.has(peer) ?? !this.keptOut.has(peer);
-  }
-
-  isStranger(peer: bigint): boolean {
-    return this.keptOut.size > 0 && this.vetted === undefined && !this.listed.has(peer);
-  }
-
   differsFrom(other: string | undefined): boolean {
     if (other === undefined) return false;
     if (this.id !== undefined) return other !== this.id;
@@ -113,25 +100,6 @@ export class History implements MemberHistory {
     if (tokens.includes(token)) return;
     const admitted = [...tokens.slice(1), token].slice(-RESTORE_TOKENS_MAX);
     this.#saveSoon({ restore: { ...rest, tokens: [tokens[0]!, ...admitted] } });
-  }
-
-  onVetting(listener: () => void): void {
-    this.#vettingListeners.push(listener);
-  }
-
-  noteConfirmed(): void {
-    this.unconfirmed.clear();
-    for (const listener of this.#vettingListeners) listener();
-  }
-
-  /** The member serves, so its history tells it whom to refuse. */
-  endVetting(): void {
-    for (const id of this.vetted?.keys() ?? []) {
-      this.keptOut.delete(id);
-      this.listed.add(id);
-    }
-    this.vetted = undefined;
-    for (const listener of this.#vettingListeners.splice(0)) listener();
   }
 
   hasSplitOff(member: bigint): boolean {

@@ -8,23 +8,20 @@ import { must } from '../../../base/stdx/index.js';
 import type { StateHash } from '../../../rpc/wire/index.js';
 import type { Member as ClusterMember } from '../../../store/membership/index.js';
 import { ContradictionError, type Member } from '../../server/index.js';
-import {
-  RESTORE_COMPARISONS_MAX,
-  UNEVEN_COMPACTIONS_MAX,
-  WAIT_PAUSE_MS_MAX,
-  WAIT_PAUSE_MS_MIN,
-} from '../limits.js';
+import { WAIT_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.js';
 import type { CancellableWait } from '../start/cancellable-wait.js';
-import { type PeerPoller, type RunningResponse, responseOf } from '../start/peer-poller.js';
-import type { History } from './history.js';
+import { type PeerPoller, responseOf } from '../start/peer-poller.js';
 import {
-  hashesDiffer,
-  hasPublished,
-  isJustRestored,
-  isSameState,
-  type Restore,
-  restoredStateOf,
-} from './restored-state.js';
+  FIRST_COMPARISON,
+  judgeKeys,
+  judgePeer,
+  nextComparison,
+  type Peer,
+  tokensOf,
+  type Verdict,
+} from './admission-rules.js';
+import type { History } from './history.js';
+import { hasPublished, isJustRestored, type Restore, restoredStateOf } from './restored-state.js';
 
 export interface RestoreGuardParts {
   readonly member: Member;
@@ -32,12 +29,6 @@ export interface RestoreGuardParts {
   readonly poller: PeerPoller;
   readonly waits: CancellableWait;
 }
-
-interface Peer extends RunningResponse {
-  readonly id: bigint;
-}
-
-type Verdict = 'same' | 'different' | 'unknown';
 
 /** The keys of a process that reports no restored state: etcd, an older release, or a member that has joined. */
 interface PeerKeys {
@@ -48,7 +39,6 @@ interface PeerKeys {
 }
 
 const OTHER_SNAPSHOT = 'did not begin with the same snapshot';
-const tokensOf = ({ id, report }: Peer): readonly string[] => report?.restore?.tokens ?? [id.toString(16)];
 
 export function needsRestoreGuard(member: Member, history: History): boolean {
   const { cluster } = member.machine;
@@ -59,11 +49,8 @@ export function needsRestoreGuard(member: Member, history: History): boolean {
 
 export class RestoreGuard {
   readonly #parts: RestoreGuardParts;
-  readonly #vetted = new Map<bigint, string | undefined>();
   readonly #keys = new Map<bigint, PeerKeys>();
-  #comparisonsLeft = RESTORE_COMPARISONS_MAX;
-  /** The compacted revisions of this member and its peer at each of the last tries in which they differed. */
-  #compactions: string[] = [];
+  #comparison = FIRST_COMPARISON;
 
   constructor(parts: RestoreGuardParts) {
     this.#parts = parts;
@@ -76,7 +63,7 @@ export class RestoreGuard {
   /** Must resolve before the member starts. */
   async begin(): Promise<void> {
     const { member, history } = this.#parts;
-    history.vetted = this.#vetted;
+    history.peers.beginVetting();
     if (!isJustRestored(member)) return;
     const keys = must(await this.#hash(member.options.memberId), 'the newest revision can be hashed');
     const ids = member.machine.cluster.list().map(({ id }) => id.toString(16));
@@ -86,7 +73,7 @@ export class RestoreGuard {
 
   /** Resolves once the member serves. */
   async run(): Promise<void> {
-    const { member, poller, waits } = this.#parts;
+    const { member, history, poller, waits } = this.#parts;
     const { clusterId, memberId } = member.options;
     let listed: ClusterMember[] = [];
     for (let ms = WAIT_PAUSE_MS_MIN; !member.isReady; ms = Math.min(1.2 * ms, WAIT_PAUSE_MS_MAX)) {
@@ -103,27 +90,35 @@ export class RestoreGuard {
       });
       for (const peer of peers) await this.#vet(peer, peers, hashed);
       // The leader of a member that starts late may have been added since the restore.
-      listed = peers.flatMap(({ id, cluster }) => (this.#vetted.has(id) ? cluster.members : []));
+      listed = peers.flatMap(({ id, cluster }) => (history.peers.isVetted(id) ? cluster.members : []));
       await this.#confirm();
       await waits.within(ms);
     }
   }
 
   async #vet(peer: Peer, peers: readonly Peer[], hashed: readonly PeerKeys[]): Promise<void> {
-    const { history } = this.#parts;
-    if (this.#isOfOldCluster(peer, peers)) return this.#refuse(peer, 'has data in which it has run before');
-    const verdict = this.#compareStart(peer, hashed);
-    if (verdict === undefined) return;
+    const { member, history } = this.#parts;
+    const own = {
+      memberId: member.options.memberId,
+      historyId: history.id,
+      restore: this.#restore,
+      isJustRestored: isJustRestored(member),
+      isConnected: member.connectedSince(peer.id) !== undefined,
+    };
+    const first = judgePeer(own, peer, peers);
+    const verdict = first === 'compare-keys' ? this.#compareKeys(peer, hashed) : first;
+    if (verdict === 'wait') return;
+    if (verdict === 'old') return this.#refuse(peer, 'has data in which it has run before');
     if (verdict === 'different') return this.#refuse(peer, OTHER_SNAPSHOT);
     history.noteAdmitted(tokensOf(peer)[0]!);
     await history.settled();
-    if (verdict === 'unknown' && this.#comparisonsLeft > 0) history.unconfirmed.add(peer.id);
-    this.#vetted.set(peer.id, peer.report?.instance);
+    const kind = this.#comparison.triesLeft > 0 ? verdict : 'same';
+    history.peers.note(peer.id, { kind, instance: peer.report?.instance });
   }
 
   #refuse({ id, cluster, report }: Peer, finding: string): void {
     const { member, history } = this.#parts;
-    this.#vetted.delete(id);
+    history.peers.note(id, { kind: 'refused' });
     // Later, a peer of this member's own history may be refused for lack of a witness.
     if (report?.history !== undefined && isJustRestored(member)) history.noteForeign(report.history.id);
     history.noteConflict(
@@ -132,33 +127,11 @@ export class RestoreGuard {
     );
   }
 
-  /** Once it has had a leader, this member may have been published in its own cluster without having applied that entry. */
-  #isOfOldCluster(peer: Peer, peers: readonly Peer[]): boolean {
-    const { member, history } = this.#parts;
-    const hasRun = ({ cluster }: Peer): boolean =>
-      hasPublished(cluster.members.find(({ id }) => id === member.options.memberId));
-    if (!hasRun(peer)) return false;
-    if (isJustRestored(member)) return true;
-    const theirs = peer.report?.history?.id;
-    if (history.id !== undefined && theirs !== undefined) return history.differsFrom(theirs);
-    const isWitness = (each: Peer): boolean =>
-      hasRun(each) && tokensOf(each).some((token) => this.#restore.tokens.includes(token));
-    return !peers.some((each) => isWitness(each) && each.report?.history?.id === theirs);
-  }
-
-  /** Returns undefined while the peer is hashing its keys. `hashed` has the hashes that are older than the peer's response. */
-  #compareStart(peer: Peer, hashed: readonly PeerKeys[]): Verdict | undefined {
-    const { state } = this.#restore;
-    const { restore, outline, instance } = peer.report ?? {};
-    if (restore !== undefined) return isSameState(state, restore.state) ? 'same' : 'different';
-    if (outline?.applied === 0) return 'unknown';
-    if (outline?.terms.some(({ index }) => index < state.index)) return 'different';
-    // Before this member has started, its request would fail, and the election would go ahead unchecked.
-    const isConnected = this.#parts.member.connectedSince(peer.id) !== undefined;
-    if (!isConnected && !peer.cluster.members.some(hasPublished)) return undefined;
-    const keys = this.#keysOf(peer.id, instance);
-    if (hashed.includes(keys)) keys.verdict ??= this.#judgeKeys(peer, keys.response!);
-    return keys.verdict;
+  /** `hashed` has the hashes that are older than the peer's response. */
+  #compareKeys(peer: Peer, hashed: readonly PeerKeys[]): Verdict | 'wait' {
+    const keys = this.#keysOf(peer.id, peer.report?.instance);
+    if (hashed.includes(keys)) keys.verdict ??= judgeKeys(this.#restore.state, peer, keys.response!);
+    return keys.verdict ?? 'wait';
   }
 
   #keysOf(id: bigint, instance: string | undefined): PeerKeys {
@@ -172,41 +145,31 @@ export class RestoreGuard {
     return keys;
   }
 
-  #judgeKeys({ cluster }: Peer, theirs: StateHash | 'none'): Verdict {
-    const { state } = this.#restore;
-    if (theirs === 'none') return 'unknown';
-    if (theirs.revision < state.revision || hashesDiffer(state, theirs)) return 'different';
-    // No client has written before the first publication.
-    if (cluster.members.some(hasPublished)) return 'unknown';
-    return theirs.revision === state.revision ? 'same' : 'different';
-  }
-
   /** If a peer cannot show how it began, this member catches up, and compares their keys before it publishes itself. */
   async #confirm(): Promise<void> {
     const { member, history } = this.#parts;
-    const peer = [...history.unconfirmed].find((id) => member.isLeader || id === member.leader);
+    const peer = history.peers.unconfirmed.find((id) => member.isLeader || id === member.leader);
     if (peer === undefined || member.isReady) return;
     const theirs = await this.#hash(peer);
     if (!(await this.#parts.waits.succeeds(member.requestTimeoutMs, (done) => member.readBarrier(done))))
       return;
-    const isBehind = theirs !== undefined && member.machine.store.revision < theirs.revision;
+    const { revision } = member.machine.store;
     const own = theirs && (await this.#hash(member.options.memberId, theirs.revision));
-    const compacted = [member.machine.store.compactedRevision, theirs?.compactRevision ?? 0].map((each) =>
-      Math.max(0, each),
-    );
-    const isUneven = theirs !== undefined && compacted[0] !== compacted[1];
-    // Members of one history soon apply the same compactions, so a difference that lasts comes from their snapshots.
-    const hasMoved = this.#compactions.some((pair) => pair !== `${compacted}`);
-    this.#compactions = isUneven ? [...(hasMoved ? [] : this.#compactions), `${compacted}`] : [];
-    const staysUneven = this.#compactions.length === UNEVEN_COMPACTIONS_MAX;
-    if (isBehind || staysUneven || (own !== undefined && hashesDiffer(own, theirs!))) {
+    const { compactedRevision } = member.machine.store;
+    const { wasContradicted } = history;
+    const next = nextComparison(this.#comparison, {
+      theirs,
+      own,
+      revision,
+      compactedRevision,
+      wasContradicted,
+    });
+    if (next === 'different') {
       const text = `this member has been restored, but member ${peer.toString(16)} ${OTHER_SNAPSHOT}`;
       return member.fail(new ContradictionError(text, undefined));
     }
-    if (own !== undefined && !isUneven && own.hash === theirs!.hash) this.#comparisonsLeft = 0;
-    // Unknown is not different, unless an earlier comparison has shown a difference.
-    else if (!history.wasContradicted && (!isUneven || hasMoved)) this.#comparisonsLeft--;
-    if (this.#comparisonsLeft === 0) history.noteConfirmed();
+    this.#comparison = next;
+    if (next.triesLeft === 0) history.peers.noteConfirmed();
   }
 
   #hash(id: bigint, revision = 0): Promise<StateHash | undefined> {

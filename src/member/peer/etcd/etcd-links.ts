@@ -40,12 +40,11 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
 
   /** Histories are compared when a stream opens, and a restored member opens its first streams before it has one. */
   #reopenAfterVetting(): void {
-    const { history } = this.#env;
-    const vetted = history?.vetted;
-    if (history === undefined || vetted === undefined) return;
-    history.onVetting(() => {
-      if (history.vetted !== undefined) return;
-      for (const id of [...this.#links.keys()]) if (!vetted.has(id)) this.disconnect(id);
+    const peers = this.#env.history?.peers;
+    if (peers?.isVetting !== true) return;
+    peers.onVetting(() => {
+      if (peers.isVetting) return;
+      for (const id of [...this.#links.keys()]) if (!peers.isVetted(id)) this.disconnect(id);
       this.connectMembers();
     });
   }
@@ -61,7 +60,7 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     assert(message.kind !== 'snapshot', 'snapshots are sent with sendSnapshot');
     // etcd's protocol cannot reject a read. The requester will retry.
     if (message.kind === 'read-index-response' && message.reject) return;
-    if (this.#env.history?.admits(message.to) === false) return;
+    if (this.#env.history?.peers.admits(message.to) === false) return;
     if (this.linkTo(message.to)?.send(message) === true) return;
     this.#env.counters.of(message.to).failedSends++;
     this.onUnreachable(message.to);

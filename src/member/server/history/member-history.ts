@@ -4,32 +4,35 @@
  */
 import type { Entry } from '../../../raft/index.js';
 
+/** Only a restored member keeps peers out in this way. */
+export interface AdmittedPeers {
+  /** While this is true, only vetted peers are admitted, and no report of this member's removal is believed. */
+  readonly isVetting: boolean;
+  /** The peers that were admitted, but may have begun with another state. The member does not publish itself through them. */
+  readonly unconfirmed: readonly bigint[];
+  /** Calls back when {@link unconfirmed} has been emptied, and when the vetting has ended. */
+  onVetting(listener: () => void): void;
+  isVetted(peer: bigint): boolean;
+  /** False for a peer that is not vetted, or that may belong to the cluster from before a restore. No message passes then. */
+  admits(peer: bigint): boolean;
+  /** False during the vetting if another process was vetted under this ID. */
+  admitsInstance(peer: bigint, instance: string): boolean;
+  /** True for an unknown ID while a member of a restore is kept out. Its messages are accepted only if it shows a history. */
+  isUnlisted(peer: bigint): boolean;
+}
+
 export interface MemberHistory {
   /** Undefined while the member has none. */
   readonly id: string | undefined;
   /** Tells this opening of the member from every other, and from a clone. */
   readonly instance: string;
-  /**
-   * The peers that may be heard, each with its instance if it reports one. While it is set, messages from and to all others are
-   * dropped, and no report of this member's removal is believed.
-   */
-  readonly vetted: ReadonlyMap<bigint, string | undefined> | undefined;
-  /** The vetted peers that may have begun with another state. The member does not publish itself through them. */
-  readonly unconfirmed: ReadonlySet<bigint>;
-  /** Calls back when {@link unconfirmed} has been emptied, and when {@link vetted} has been unset. */
-  onVetting(listener: () => void): void;
-  /** False for a peer that is not vetted, or that may belong to the cluster from before a restore. No message passes then. */
-  admits(peer: bigint): boolean;
-  /** True for an unknown ID while a member of a restore is kept out. It is heard only if it shows a history. */
-  isStranger(peer: bigint): boolean;
+  readonly peers: AdmittedPeers;
   /** True only if the other history is known to be another one. An unknown history is not different. */
   differsFrom(other: string | undefined): boolean;
   /** True if a forced start has removed the member. It may still serve the earlier history, and is not told to stop. */
   hasSplitOff(member: bigint): boolean;
   /** True if a leader of that history has contradicted this member's log, and the member has not caught up since. */
   isContradictedBy(other: string | undefined): boolean;
-  /** False while a leader's snapshot may not replace the data yet. The leader sends it again. */
-  admitsSnapshot(leader: bigint, leaderHistory: string | undefined): boolean;
   /** A member's publication was applied. `isFirst` is true for the first one in a cluster that this member has founded. */
   notePublication(entry: Entry, isFirst: boolean, revision: number): void;
   /** Reports a peer of another history, or a second process with a member's ID. */

@@ -34,7 +34,7 @@ export interface PeerComparisonParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly network: Pick<PeerNetwork, 'questions' | 'connectedSince'>;
-  readonly history?: Pick<MemberHistory, 'admits'> | undefined;
+  readonly history?: Pick<MemberHistory, 'peers'> | undefined;
   /** Default: {@link COMPARISON_INTERVAL_MS}, and never for a store of more than {@link COMPARED_BYTES_MAX}. */
   readonly intervalMs?: number | undefined;
   leader(): bigint;
@@ -181,7 +181,7 @@ export class PeerComparison {
     const leader = this.#parts.leader();
     const asksAll = this.#isSuspicious || leader === memberId || leader === NOBODY;
     const asked = this.#others().filter(
-      (id) => (asksAll || id === leader) && this.#parts.history?.admits(id) !== false,
+      (id) => (asksAll || id === leader) && this.#parts.history?.peers.admits(id) !== false,
     );
     if (asked.length === 0) return done();
     const waiting = [done];

@@ -34,7 +34,7 @@ export class Publication {
     this.#parts = parts;
     this.#memberId = attributes.memberId;
     this.#attributes = MemberAttributes.toBytes(attributes);
-    parts.history?.onVetting(() => this.noteLeader());
+    parts.history?.peers.onVetting(() => this.noteLeader());
   }
 
   get isDone(): boolean {
@@ -60,8 +60,8 @@ export class Publication {
 
   #awaitsComparison(): boolean {
     const { node, history } = this.#parts;
-    if (history === undefined) return false;
-    return node.role === 'leader' ? history.unconfirmed.size > 0 : history.unconfirmed.has(node.leader);
+    const unconfirmed = history?.peers.unconfirmed ?? [];
+    return node.role === 'leader' ? unconfirmed.length > 0 : unconfirmed.includes(node.leader);
   }
 
   /** A write to the log has become durable. */
