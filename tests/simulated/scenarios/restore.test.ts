@@ -318,3 +318,27 @@ scenario(
     await cluster.logs(late, OTHER_SNAPSHOT);
   },
 );
+
+scenario('two empty members beside a restored one wait, and give a remedy that works', async (cluster) => {
+  const [a, b, c] = cluster.prepare(['a', 'b', 'c'], FLAGS) as Three;
+  const snapshot = await snapshotOf(cluster, ...RIGHT);
+  await restore(snapshot, a);
+  for (const each of [b, c]) each.flags = { ...each.flags, initialClusterState: 'existing' };
+  a.start();
+  await cluster.sleep(ELECTION_MS);
+  b.start();
+  await cluster.logs(b, /has never run; not running: c/);
+  assert.doesNotMatch(b.output, /Too few/);
+  c.start();
+  await cluster.sleep(LINGER_MS);
+  [a, b, c].forEach(neverServes);
+  assert.match(
+    b.report!.condition().reason,
+    /never run; also waiting without data: c\. Too few members have been restored/,
+  );
+  await cluster.stop(b);
+  await restore(snapshot, b);
+  await cluster.start(b);
+  await cluster.agree([a, b, c]);
+  assert.equal(await c.client.get('day'), 'tuesday');
+});

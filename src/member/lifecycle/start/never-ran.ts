@@ -78,6 +78,39 @@ export function unconfirmed(
   });
 }
 
+const RESTORE_REMEDY =
+  'Too few members have been restored. Stop this member, move its data directory away, restore the same snapshot for it with the same token and revision flags, and start it again. Once a majority has been restored, the others join';
+
+/** Says why fewer than `needed` of the other voters in `view` have confirmed. */
+function waitingForVoters(
+  poller: PeerPoller,
+  responses: PeerResponses,
+  { cluster, report }: RunningResponse,
+  others: readonly ClusterMember[],
+  needed: number,
+): string {
+  const missing = others.filter((voter) => responseOf(responses, cluster.clusterId, voter) === undefined);
+  const empty = missing.filter(({ peerUrls }) => {
+    const condition = responseAt(responses, peerUrls)?.report?.condition;
+    return condition?.phase === 'waiting' && condition.memberId === undefined;
+  });
+  const silent = missing.filter(({ peerUrls }) => responseAt(responses, peerUrls) === undefined);
+  const rest = missing.filter((voter) => !empty.includes(voter) && !silent.includes(voter));
+  const groups = {
+    'not running': silent,
+    'also waiting without data': empty,
+    'responding, but not as a started member of this cluster': rest,
+  };
+  const details = Object.entries(groups).map(([label, voters]) =>
+    voters.length === 0 ? '' : `; ${label}: ${poller.describe(responses, voters)}`,
+  );
+  const reason = `${needed} voters must confirm that this member has never run${details.join('')}`;
+  // Once the cluster has served, the snapshot is outdated.
+  const isUnusedRestore =
+    report?.isRestored === true && cluster.members.every(({ clientUrls }) => clientUrls.length === 0);
+  return isUnusedRestore && others.length - empty.length < needed ? `${reason}. ${RESTORE_REMEDY}` : reason;
+}
+
 /** Judges an id in a cluster that has been running. */
 export async function judgeId(
   poller: PeerPoller,
@@ -97,8 +130,7 @@ export async function judgeId(
     // This many voters include one from every majority that may have committed the member's announcement.
     const needed = voters.length - quorumOf(voters.length) + 1;
     if (witnesses.length < needed) {
-      const silent = others.filter((voter) => responseOf(responses, clusterId, voter) === undefined);
-      waitsFor = `${needed} voters must confirm that this member has never run; not running: ${poller.describe(responses, silent)}`;
+      waitsFor = waitingForVoters(poller, responses, view, others, needed);
       continue;
     }
     // Fewer than a majority cannot commit anything without this member, so their lists are as current as they get.
