@@ -1,0 +1,122 @@
+/** The operations of a single member. */
+import assert from 'node:assert/strict';
+import { eventually, sleep } from '../../../support/harness/wait.js';
+import { clientUrl, type Site } from '../site.js';
+import type { Operations } from './operation.js';
+import {
+  compact,
+  damageDatabase,
+  load,
+  replacingDatabase,
+  rollLog,
+  running,
+  seed,
+  seedAndDamage,
+  seedWithGaps,
+  starting,
+  write,
+} from './steps.js';
+
+/** More keys than one slice deletes. */
+async function seedMany(site: Site): Promise<void> {
+  await seed(site);
+  for (let i = 0; i < 3; i++) await load(site, `many/${i}`, 4000, 8);
+}
+
+export const MEMBER_OPERATIONS: Operations = {
+  'first-start': starting(),
+  'auto-tls': starting(() => ({
+    flags: ['--auto-tls', `--listen-client-urls=${clientUrl(0)},https://127.0.0.1:21200`],
+  })),
+  writes: running((site) => write(site, 24)),
+  leases: {
+    hasShortLog: true,
+    ...running(async ({ client }) => {
+      for (let lease = 2; lease < 8; lease++) {
+        await client.grant(lease);
+        await client.put([`leased${lease}`, 'moving'], 600, { lease });
+        await client.revoke(lease - 1);
+      }
+    }),
+  },
+  users: {
+    hasShortLog: true,
+    ...running(async (site) => {
+      await site.client.addUser('root');
+      await site.client.enableAuth();
+      await site.client.addUser('bob');
+      await site.client.deleteUser('alice');
+      await write(site, 4);
+    }),
+  },
+  'log-roll': {
+    hasShortLog: true,
+    ...running(rollLog),
+  },
+  'large-delete': {
+    ...running((site) => site.client.delete('many').then(() => write(site, 3))),
+    prepare: seedMany,
+  },
+  compact: {
+    ...running((site) =>
+      Promise.all([compact(site).then(() => site.client.history.finish()), write(site, 4)]),
+    ),
+    prepare: (site) => seedMany(site).then(() => site.client.delete('many')),
+    async recover(site) {
+      await site.restart();
+      if (!site.client.history.isFinished) return;
+      await assert.rejects(
+        site.client.call('kv/range', { key: 'AA==', revision: 2 }),
+        /compacted/,
+        'the compaction is lost',
+      );
+    },
+  },
+  defrag: {
+    hasShortLog: true,
+    ...running(async (site) => {
+      await replacingDatabase(site, () =>
+        Promise.all([site.client.call('maintenance/defragment'), write(site, 6)]),
+      );
+      await write(site, 2);
+    }),
+    prepare: seedWithGaps,
+  },
+  kill: {
+    hasShortLog: true,
+    prepare: seed,
+    async act(site) {
+      await site.start({ program: 'quoin' });
+      await write(site, 1);
+      const writing = write(site, 20, [100_000, 3000]).catch(() => {});
+      await sleep(site.random.between(10, 150));
+      site.beginCuts();
+      await site.stop();
+      await writing;
+      await site.restart();
+      await write(site, 4);
+    },
+  },
+  // Linux keeps the pages of a failed write in its cache, marked clean, so the restart reads a frame that is not on the disk.
+  'failed-write': {
+    prepare: seed,
+    async act(site) {
+      await site.start({ program: 'quoin' });
+      site.beginCuts();
+      site.machine.ask('failOnce', 'unlucky');
+      await assert.rejects(site.client.put(['failing'], 10_000, { text: 'unlucky' }));
+      await eventually(() => site.members.get(0)!.status instanceof Error);
+      await site.stop();
+      await site.restart();
+      await write(site, 4);
+    },
+  },
+  rebuild: { isDamaged: true, prepare: seedAndDamage(damageDatabase), ...starting() },
+  'force-new-cluster': { prepare: seed, ...starting(() => ({ flags: ['--force-new-cluster'] })) },
+  takeover: {
+    needsEtcd: true,
+    hasShortLog: true,
+    prepare: (site) => seed(site, { program: 'etcd' }),
+    ...starting(),
+  },
+};

@@ -1,0 +1,11 @@
+/** Runs the trials that main.ts sends, as the first process of new namespaces. Any error outside a recovery ends it. */
+import { execFileSync } from 'node:child_process';
+import { Machine } from './machine/machine.js';
+import { type Plan, Trial } from './trial.js';
+
+process.on('disconnect', () => process.exit());
+execFileSync('ip', ['link', 'set', 'lo', 'up']);
+const opening = Machine.open(process.argv[2]!);
+process.on('message', async (plan: Plan) => {
+  await new Trial(await opening, plan, (progress) => process.send!(progress)).run();
+});
