@@ -46,16 +46,24 @@ export class UnwrittenPattern {
     for (let at = from; at + PATTERN_BYTES <= end; ) {
       if (!reader.has(at, PATTERN_BYTES)) await reader.load(at, PATTERN_BYTES);
       const { bytes, base } = reader;
-      // A view reads whole words, which makes a start with a long segment several times faster.
-      const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-      const last = Math.min(reader.filled, end - base) - PATTERN_BYTES;
-      let i = at - base;
-      for (; i <= last; i += PATTERN_BYTES) {
-        if ((view.getInt32(i, true) === low && view.getInt32(i + 4, true) === high) === isPattern)
-          return base + i;
-      }
-      at = base + i;
+      const count = Math.floor((Math.min(reader.filled, end - base) - (at - base)) / PATTERN_BYTES);
+      const view = new DataView(bytes.buffer, bytes.byteOffset + at - base, count * PATTERN_BYTES);
+      const found = scan(view, low, high, isPattern);
+      at += found;
+      if (found < view.byteLength) return at;
     }
     return undefined;
   }
+}
+
+/** Every start scans the rest of a segment. V8 optimizes this loop much sooner outside an async function. */
+function scan(view: DataView, low: number, high: number, isPattern: boolean): number {
+  const { byteLength } = view;
+  let i = 0;
+  while (
+    i < byteLength &&
+    (view.getInt32(i, true) === low && view.getInt32(i + 4, true) === high) !== isPattern
+  )
+    i += PATTERN_BYTES;
+  return i;
 }
