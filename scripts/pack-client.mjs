@@ -1,10 +1,10 @@
 // npm run pack:client [-- FOLDER]: builds the package `quoin-client` and packs it into FOLDER, by default dist.
 import { join, resolve } from 'node:path';
 import { bundleClientPackage, CLIENT_PACKAGE_FOLDER } from './bundle.mjs';
-import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
+import { compileProduct, ensureInstalled, root, run } from './prepare.mjs';
 
 ensureInstalled();
-ensureBuilt();
+compileProduct();
 await bundleClientPackage(root);
 const destination = resolve(process.argv[2] ?? join(root, 'dist'));
 // npm names its own script, which runs without a shell on every system.

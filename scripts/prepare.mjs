@@ -102,19 +102,26 @@ function buildIfStale(name, text, folders, build) {
   utimesSync(mark, began, began);
 }
 
+function compile(...projects) {
+  console.error('Building (tsc -b)...');
+  run(process.execPath, [join(root, 'node_modules', 'typescript', 'bin', 'tsc'), '-b', ...projects]);
+}
+
+/** Leaves out the tests, which take most of the compiler's time. */
+export const compileProduct = () => compile('tsconfig.node.json');
+
 export function ensureCompiled() {
-  buildIfStale('.compiled', '', SOURCE_FOLDERS, () => {
-    console.error('Building (tsc -b)...');
-    run(process.execPath, [join(root, 'node_modules', 'typescript', 'bin', 'tsc'), '-b']);
-  });
+  buildIfStale('.compiled', '', SOURCE_FOLDERS, compile);
 }
 
 const bundle = (...flags) => run(process.execPath, [join(root, 'scripts/bundle.mjs'), ...flags]);
 
-/** Compiles and bundles. The bundles depend on the version of Node.js, since V8 accepts only its own code cache. */
-export function ensureBuilt(...bundleFlags) {
+/** The bundles depend on the version of Node.js, since V8 accepts only its own code cache. */
+const bundleIfStale = (build) => buildIfStale('.built', process.version, ['src', 'scripts'], build);
+
+export function ensureBuilt() {
   ensureCompiled();
-  buildIfStale('.built', process.version, ['src', 'scripts'], () => bundle(...bundleFlags));
+  bundleIfStale(bundle);
 }
 
 /** It takes seconds; a start of the server must not wait for one that hangs. */
@@ -145,7 +152,10 @@ export function ensurePages() {
 
 /** Builds everything that is published, unless it is current. */
 export function ensurePackage() {
-  ensureBuilt('--whole');
+  bundleIfStale(() => {
+    compileProduct();
+    bundle('--whole');
+  });
   if (!buildStalePages()) {
     console.error('The package was not built: the build of its pages failed or ran out of time.');
     process.exit(1);

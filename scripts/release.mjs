@@ -4,8 +4,8 @@ import { ensureBuilt, ensureInstalled, ensurePackage, root, run } from './prepar
 
 ensureInstalled();
 const words = process.argv.slice(2);
-if (words.includes('--help')) ensureBuilt();
-else ensurePackage();
+if (!words.includes('--help')) ensurePackage();
+ensureBuilt();
 // npm runs scripts in the repository, but relative paths are meant from where the user is.
 run(process.execPath, [join(root, 'dist/scripts/release/main.js'), ...words], {
   cwd: process.env.INIT_CWD ?? process.cwd(),

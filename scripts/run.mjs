@@ -6,5 +6,7 @@ import { ensureBuilt, ensureInstalled, root } from './prepare.mjs';
 ensureInstalled();
 ensureBuilt();
 const [file, ...flags] = process.argv.slice(2);
-const result = spawnSync(process.execPath, [join(root, file), ...flags], { stdio: 'inherit' });
+const result = spawnSync(process.execPath, [...process.execArgv, join(root, file), ...flags], {
+  stdio: 'inherit',
+});
 process.exit(result.status ?? 1);

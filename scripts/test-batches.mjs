@@ -21,6 +21,7 @@ export const CONCURRENCY = Math.ceil(Math.min(1.5 * availableParallelism(), GIBI
 
 const { skips } = JSON.parse(readFileSync(new URL('../tests/skips.json', import.meta.url), 'utf8'));
 const quote = JSON.stringify;
+const isFromSource = ([{ path }]) => path.endsWith('.ts');
 const namesOf = (batch) => batch.map(({ name }) => name).join(', ');
 
 /** Simulations must run before the runner has started a test in their process. Scenarios do so through a fixture. */
@@ -71,7 +72,9 @@ function run(batches, { cwd, namePattern, exitTimeoutMs = EXIT_TIMEOUT_MS }) {
       `--test-reporter=${new URL('./test-outcomes.mjs', import.meta.url)}`,
       `--test-reporter-destination=${report}`,
     ];
-    const { status } = spawnSync(process.execPath, ['--test', ...flags, ...files], { cwd, stdio: 'inherit' });
+    // One batch of unit tests is faster without a process that supervises it.
+    if (files.length > 1 || !isFromSource(batches[0])) flags.unshift('--test');
+    const { status } = spawnSync(process.execPath, [...flags, ...files], { cwd, stdio: 'inherit' });
     // A runner that was killed writes no report.
     const { passed = 0, skipped = [] } = JSON.parse(readFileSync(report, 'utf8') || '{}');
     return { hasPassed: status === 0, passed, skipped };

@@ -8,9 +8,12 @@ import {
 import { Prng } from '../../base/stdx/index.js';
 import { Reason, type Refusal, RequestKind } from '../../rpc/wire/index.js';
 
+/** Segments of the usual size take most of these tests' time. */
+const SEGMENTS = { segmentBytesFirst: 128 * 1024, segmentBytesMax: 256 * 1024 };
+
 async function started(options = {}): Promise<MemberFixture> {
   const fixture = new MemberFixture(new Prng(1));
-  await fixture.start(options);
+  await fixture.start({ segments: SEGMENTS, ...options });
   return fixture;
 }
 
