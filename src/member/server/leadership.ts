@@ -15,6 +15,7 @@ import type { PeerNetwork } from './peer-network.js';
 export type TransferContinuation = (refusal: Refusal | undefined) => void;
 
 interface Transfer {
+  readonly reason: HandoverReason;
   readonly to: NodeId;
   readonly since: number;
   readonly done: TransferContinuation;
@@ -128,7 +129,7 @@ export class Leadership {
   }
 
   #start(reason: HandoverReason, to: NodeId, now: number, done: TransferContinuation): void {
-    this.#transfers.push({ to, since: now, done });
+    this.#transfers.push({ reason, to, since: now, done });
     this.#sink.log('info', 'leadership transfer starting', this.#transferFields(to));
     this.#handovers.begin(reason, to);
   }
@@ -178,6 +179,7 @@ export class Leadership {
   tick(now: number, ageMs: number, stalledMs: number): void {
     this.#countLateHeartbeats(now);
     this.#giveWay(now, stalledMs);
+    this.#handovers.chooseAgain();
     if (this.#transfers.length === 0) return;
     const late = this.#transfers.filter(({ since }) => since <= now - ageMs);
     this.#transfers = this.#transfers.filter(({ since }) => since > now - ageMs);
@@ -237,11 +239,14 @@ export class Leadership {
 
   #settle(leader: NodeId): void {
     if (this.#transfers.length === 0) return;
-    const arrived = this.#transfers.filter(({ to }) => to === leader);
-    this.#transfers = this.#transfers.filter(({ to }) => to !== leader);
-    for (const { to, since, done } of arrived) {
+    // Any other leader will do for a member that stops.
+    const arrived = this.#transfers.filter(
+      ({ reason, to }) => to === leader || (reason === 'stop' && leader !== this.#node.id),
+    );
+    this.#transfers = this.#transfers.filter((each) => !arrived.includes(each));
+    for (const { since, done } of arrived) {
       const took = durationText(this.#electedAt - since);
-      this.#sink.log('info', 'leadership transfer finished', { ...this.#transferFields(to), took });
+      this.#sink.log('info', 'leadership transfer finished', { ...this.#transferFields(leader), took });
       done(undefined);
     }
   }

@@ -61,6 +61,8 @@ export class Handovers {
   readonly #parts: HandoverParts;
   readonly #own: OwnState;
   #followers: FollowerHealth | undefined;
+  /** The handover that this leader has in progress. */
+  #begun: { readonly reason: HandoverReason; readonly to: NodeId } | undefined;
   /** The latest handover to this member that a leader has announced. */
   #announced: HandoverNotice | undefined;
   /** The transfer that has asked this member to lead in `term`. */
@@ -113,11 +115,24 @@ export class Handovers {
     this.#parts.node.step({ kind: 'transfer-leader', to });
   }
 
+  /** Moves a transfer whose successor has lost its connection to a voter that has one. An operator's choice stays. */
+  chooseAgain(): void {
+    const { node, network } = this.#parts;
+    if (this.#begun === undefined) return;
+    const { reason, to } = this.#begun;
+    if (reason === 'move-leader' || node.status().transferee !== to) this.#begun = undefined;
+    else if (network.connectedSince(to) === undefined) {
+      const next = this.successor(reason, ({ id }) => network.connectedSince(id) !== undefined);
+      if (next !== NOBODY) this.begin(reason, next);
+    }
+  }
+
   /** Tells the log and the other members why the leadership is about to move. */
   announce(reason: HandoverReason, to: NodeId): void {
     const { node, sink, counters, network } = this.#parts;
     const { priorities } = this;
     const differ = differIn(priorities);
+    this.#begun = { reason, to };
     counters.handovers.set(reason, (counters.handovers.get(reason) ?? 0) + 1);
     sink.log('info', 'handing over the leadership', {
       'local-member-id': node.id,
@@ -243,7 +258,12 @@ export class Handovers {
     const candidates = others
       .filter((each) => !each.learner && isEligible(each))
       .map(({ id, match }) => ({
-        ...{ id, match, priority: priorities.get(id) ?? 0 },
+        ...{
+          id,
+          match,
+          priority: priorities.get(id) ?? 0,
+          isConnected: network.connectedSince(id) !== undefined,
+        },
         ...(verdictOn(id) ?? { obstacle: 'unreachable' as const, healthyMs: 0 }),
         attemptAgesMs: attempts.filter(({ to }) => to === id).map(({ ageMs }) => ageMs),
       }));

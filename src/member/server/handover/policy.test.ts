@@ -5,7 +5,13 @@ import { type Arrival, type Candidate, decideHandover, type Situation, type Stay
 const MINUTE_MS = 60_000;
 
 function voter(id: number, priority: number, changes: Partial<Candidate> = {}): Candidate {
-  const healthy = { match: 10, obstacle: undefined, healthyMs: MINUTE_MS, attemptAgesMs: [] };
+  const healthy = {
+    isConnected: true,
+    match: 10,
+    obstacle: undefined,
+    healthyMs: MINUTE_MS,
+    attemptAgesMs: [],
+  };
   return { id: BigInt(id), priority, ...healthy, ...changes };
 }
 

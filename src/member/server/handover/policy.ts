@@ -51,6 +51,7 @@ export interface Candidate {
   readonly priority: number;
   /** The end of its log. */
   readonly match: number;
+  readonly isConnected: boolean;
   readonly obstacle: Obstacle | undefined;
   /** How long it has had no obstacle. */
   readonly healthyMs: number;
@@ -93,7 +94,10 @@ export function decideHandover(situation: Situation): Decision {
   if (motive === 'starvation' && isChosen(motive, arrival)) return { stays: 'move-leader' };
   // A damaged leader sends no more entries, so its successor must be able to win with the log that it has.
   const [best] = [...candidates].sort(
-    (a, b) => (motive === 'damage' ? b.match - a.match : 0) || compareCandidates(a, b),
+    (a, b) =>
+      Number(b.isConnected) - Number(a.isConnected) ||
+      (motive === 'damage' ? b.match - a.match : 0) ||
+      compareCandidates(a, b),
   );
   return best === undefined ? { stays: undefined } : { to: best.id };
 }
