@@ -1,3 +1,4 @@
+export { deleteIfUnchanged } from './abandoned-locks.js';
 export { type ApplyCount, ApplyCounters } from './apply-counters.js';
 export { type AutomaticAction, AutomaticActions } from './automatic-actions.js';
 export type { AppendTimes, BatchTimes, Periods } from './batch-times.js';

@@ -13,10 +13,10 @@ import {
   type RaftNode,
   type RaftStatus,
 } from '../../raft/index.js';
-import type { RequestKind } from '../../rpc/wire/index.js';
-import { Reason, type Refusal } from '../../rpc/wire/index.js';
+import { Reason, type Refusal, type RequestKind } from '../../rpc/wire/index.js';
 import type { Credentials } from '../../store/auth/index.js';
 import type { HeaderWriter, StateMachine } from '../../store/state-machine/index.js';
+import { AbandonedLocks } from './abandoned-locks.js';
 import { Applier } from './applier.js';
 import { BatchTimes } from './batch-times.js';
 import { Departures } from './departures.js';
@@ -59,6 +59,7 @@ export class Member {
   readonly times: BatchTimes;
   readonly reconfiguration: Reconfiguration;
   readonly leases: LeaseKeeper;
+  readonly locks: AbandonedLocks;
   readonly guard: StorageGuard;
   readonly maintenance: StateMaintenance;
   readonly handovers: Handovers;
@@ -139,8 +140,9 @@ export class Member {
     this.#snapshots = new SnapshotExchange(options, { ...parts, maintenance: this.maintenance }, (event) =>
       advance(() => void this.#node.step(event)),
     );
+    this.locks = new AbandonedLocks({ ...shared, advance });
     if (options.waitsForTimeouts !== true)
-      this.#failover = new Failover(options, { ...shared, writer, advance });
+      this.#failover = new Failover(options, { ...shared, writer, advance, locks: this.locks });
     this.departures = new Departures(this.clock, this.requestTimeoutMs);
     this.#ticker = this.#newTicker();
     this.#intake = this.#newIntake(parts);

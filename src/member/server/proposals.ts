@@ -115,6 +115,12 @@ export class Proposals {
     if (waiter.staleAt !== undefined) this.#hasImpatient = true;
   }
 
+  /** Returns an entry that the caller proposes itself. Its ID precedes all others, so that it does not seem to have overtaken them. */
+  encode(kind: RequestKind, body: Uint8Array, credentials: Credentials | undefined): ProposedEntry {
+    const data = this.#entries.encodeRequest(kind, this.#baseId, credentials, body, 0, body.length);
+    return { kind: EntryKind.NORMAL, data };
+  }
+
   /** Queues the conf change that `encode` builds from its request id. The caller limits how many are queued. */
   addConfChange(encode: (requestId: number) => Uint8Array, waiter: Waiter): void {
     const requestId = ++this.#lastId;

@@ -54,6 +54,7 @@ import { type DatabaseAhead, isNeededByRaft } from './database-ahead.js';
 import { Downgrade } from './downgrade.js';
 import { credentialsOf, EntryPermissions } from './entry-permissions.js';
 import { EtcdPeers } from './etcd-peers.js';
+import { FoundKeys } from './found-keys.js';
 import { LogProtocol } from './log-protocol.js';
 import { Permissions } from './permissions.js';
 import { type Identity, Persisted } from './persisted.js';
@@ -79,6 +80,7 @@ export class StateMachine {
   readonly lessor = new Lessor();
   readonly auth = new AuthStore();
   readonly authors = new RevisionAuthors();
+  readonly foundKeys: FoundKeys;
   readonly alarms = new Alarms();
   readonly etcdPeers = new EtcdPeers();
   readonly downgrade = new Downgrade();
@@ -105,6 +107,7 @@ export class StateMachine {
     this.protocol = new LogProtocol(rules === 'etcd');
     this.store = store;
     this.#context = new ApplyContext(store, this.lessor, header);
+    this.foundKeys = new FoundKeys(store, this.lessor);
     this.#writes = new KeyWrites(this.#context);
     this.#guardedPuts = new GuardedPuts(store, this.lessor, header);
     this.cluster = cluster;
@@ -149,6 +152,7 @@ export class StateMachine {
     this.etcdPeers.restore(backend);
     this.etcdPeers.forgetRemoved(this.cluster);
     restoreLeases(backend, this.store, this.lessor);
+    this.foundKeys.restart();
     this.authors.restart(this.store.revision);
     this.#index = this.#persisted.appliedIndex;
     this.#context.term = this.#persisted.appliedTerm;
@@ -301,6 +305,7 @@ export class StateMachine {
       case RequestKind.TXN: {
         if (this.#guardedPuts.apply(request, entry.term, out)) return undefined;
         const txn = decodeTxnRequest(buf, start, end);
+        this.foundKeys.note(txn);
         return applyTxn(context, txn, this.outlivesRanges(txn), out);
       }
       case RequestKind.COMPACTION:

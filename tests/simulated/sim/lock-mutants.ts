@@ -2,13 +2,18 @@
 import type { ClusterMutant } from './cluster-mutants.js';
 
 function mutant(name: string, file: string, find: string, replace: string): ClusterMutant {
-  const patches = [{ file: `member/api/v3/concurrency/${file}`, find, replace }];
+  const patches = [{ file: file.includes('/') ? file : `member/api/v3/concurrency/${file}`, find, replace }];
   return { name: `locks: ${name}`, patches, clients: { impatient: true, light: true } };
 }
 
+const scripted = (...words: Parameters<typeof mutant>): ClusterMutant => ({
+  ...mutant(...words),
+  scenarios: 'locks',
+});
+
 export const LOCK_MUTANTS: readonly ClusterMutant[] = [
   mutant('a clean-up deletes the first key of the queue', 'candidacy', 'if (isLeaseNew)', 'if (true)'),
-  mutant(
+  scripted(
     'a waiter does not notice that its key is gone',
     'candidacy',
     'done(firstFound(response, 1)?.createRevision === this.createRevision,',
@@ -20,14 +25,32 @@ export const LOCK_MUTANTS: readonly ClusterMutant[] = [
     'const isFirst = ',
     'const isFirst = found !== undefined || ',
   ),
-  mutant('a late Unlock deletes a newer key', 'lock', 'compare: [isKnown]', 'compare: []'),
+  mutant(
+    'a caller that gave up keeps the first key',
+    'candidacy',
+    'if (isFirst && modRevision ===',
+    'if (false && modRevision ===',
+  ),
+  mutant(
+    'the leader deletes a key that a recipe has found',
+    'store/state-machine/state-machine',
+    'this.foundKeys.note(txn);',
+    '',
+  ),
+  scripted(
+    'the leader overlooks a recipe that it has not applied yet',
+    'member/server/abandoned-locks',
+    'this.#noteUnapplied();',
+    '',
+  ),
+  scripted('a late Unlock deletes a newer key', 'lock', 'compare: [isKnown]', 'compare: []'),
   mutant(
     'an Unlock is repeated for a newer key after its client has left',
     'lock',
     'else if (!call.finished)',
     'else if (call.finished) kv.cleanUp(deletion); else',
   ),
-  mutant(
+  scripted(
     'a late Resign deletes a newer key',
     'election',
     'compare: [createRevisionIs(key, rev)], success: [deleteOp',

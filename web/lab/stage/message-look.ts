@@ -22,6 +22,7 @@ const SHAPES: Readonly<Record<MessageView['kind'], MessageShape>> = {
   'transfer-leader': 'request',
   'leader-lost': 'request',
   'cpu-request': 'request',
+  'lock-abandoned': 'request',
   'cpu-response': 'request',
   health: 'request',
   handover: 'request',

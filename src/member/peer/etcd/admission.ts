@@ -20,6 +20,8 @@ export const FEATURES_HEADER = 'x-quoin-features';
 export const FAILOVER_FEATURE = 'failover';
 /** The reader also understands the notices `health` and `handover`. Release 0.4 announces only `failover`. */
 export const PRIORITY_FEATURE = 'priority';
+/** The reader's lock calls write a key that they find again, and it understands the notice `lock-abandoned`. */
+export const LOCKS_FEATURE = 'locks';
 /** The leader priority of a stream's reader. It is left out if it is the default. */
 export const PRIORITY_HEADER = 'x-quoin-leader-priority';
 export const HISTORY_MISMATCH = 'history mismatch';

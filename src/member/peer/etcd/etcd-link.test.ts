@@ -52,6 +52,7 @@ test('a stream carries only the notices that its reader has announced, also afte
     { kind: 'cpu-request', ...envelope },
     { kind: 'health', ...envelope, health: 'healthy', writeMs: 0, connectedVoters: 2, attempts: 0 },
     { kind: 'handover', ...envelope, reason: 'priority', transferee: 2n },
+    { kind: 'lock-abandoned', ...envelope, key: Uint8Array.of(1), createRevision: 2 },
   ];
   const sentWith = (features: string[]): string[] => {
     const sent: string[] = [];
@@ -61,6 +62,7 @@ test('a stream carries only the notices that its reader has announced, also afte
     return sent;
   };
   assert.deepEqual(sentWith(['failover', 'priority']), ['cpu-request', 'health', 'handover']);
+  assert.deepEqual(sentWith(['failover', 'locks']), ['cpu-request', 'lock-abandoned']);
   assert.deepEqual(sentWith(['failover']), ['cpu-request']);
   assert.deepEqual(sentWith([]), []);
 });

@@ -4,7 +4,13 @@
  */
 import type { Message, MessageKind } from '../../../raft/index.js';
 import type { FailoverReceiver, PeerNotice, ProposalRoute } from '../../server/index.js';
-import { FAILOVER_FEATURE, FEATURES_HEADER, historyIn, PRIORITY_FEATURE } from './admission.js';
+import {
+  FAILOVER_FEATURE,
+  FEATURES_HEADER,
+  historyIn,
+  LOCKS_FEATURE,
+  PRIORITY_FEATURE,
+} from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { REOPEN_MS } from './limits.js';
 import { PostLane, type PostLaneOwner } from './post-lane.js';
@@ -41,6 +47,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   streamUrls: readonly string[] = [];
   /** True if the peer announced batches of renewals when it last accepted a stream. */
   takesBatches = false;
+  rewritesLocks = false;
   readonly #env: EtcdPeerEnvironment;
   readonly #owner: LinkOwner;
   readonly #posts: PostLane;
@@ -105,6 +112,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
 
   notify(notice: PeerNotice): void {
     if ((notice.kind === 'health' || notice.kind === 'handover') && !this.#knowsPriorities) return;
+    if (notice.kind === 'lock-abandoned' && !this.rewritesLocks) return;
     if (this.route === 'bound' && !this.#endIfForeign()) this.#senders.message!.notify(notice);
   }
 
@@ -125,6 +133,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     if (sender.kind === 'message') {
       this.#knowsFailover = features.includes(FAILOVER_FEATURE);
       this.#knowsPriorities = features.includes(PRIORITY_FEATURE);
+      this.rewritesLocks = features.includes(LOCKS_FEATURE);
       if (this.#outage !== undefined) this.#owner.failover?.rerouted();
       this.#outage = undefined;
     }

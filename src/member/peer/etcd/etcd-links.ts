@@ -78,6 +78,10 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     return this.#links.get(peer)?.peerPriority;
   }
 
+  rewritesLocks(peer: bigint): boolean {
+    return this.#links.get(peer)?.rewritesLocks === true;
+  }
+
   notify(notice: PeerNotice): void {
     this.#links.get(notice.to)?.notify(notice);
   }

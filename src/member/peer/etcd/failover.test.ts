@@ -19,6 +19,7 @@ const NOTICES: PeerNotice[] = [
   { kind: 'cpu-response', ...ENVELOPE, term: 7, percent: 97 },
   { kind: 'health', ...ENVELOPE, term: 7, health: 'healthy', writeMs: 0, connectedVoters: 0, attempts: 0 },
   { kind: 'health', ...ENVELOPE, term: 7, health: 'starved', writeMs: 250, connectedVoters: 4, attempts: 6 },
+  { kind: 'lock-abandoned', ...ENVELOPE, term: 7, key: Uint8Array.of(0, 47, 255), createRevision: 2 ** 40 },
   { kind: 'handover', ...ENVELOPE, term: 7, reason: 'move-leader', transferee: 2n ** 64n - 2n },
   { kind: 'handover', ...ENVELOPE, term: 7, reason: 'priority', transferee: 3n },
 ];

@@ -25,6 +25,7 @@ export const NOTICE_TYPES = {
   'cpu-response': 102,
   health: 103,
   handover: 104,
+  'lock-abandoned': 105,
 } as const;
 
 /** The context of a vote request whose campaign the current leader asked for. */

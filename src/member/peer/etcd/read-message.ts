@@ -101,6 +101,8 @@ function noticeOf(fields: Fields): PeerNotice | undefined {
     return { kind: 'leader-lost', from, to, term, lastIndex: index, lastTerm: logTerm };
   if (type === NOTICE_TYPES['cpu-request']) return { kind: 'cpu-request', from, to, term };
   if (type === NOTICE_TYPES['cpu-response']) return { kind: 'cpu-response', from, to, term, percent: index };
+  if (type === NOTICE_TYPES['lock-abandoned'])
+    return { kind: 'lock-abandoned', from, to, term, key: fields.context, createRevision: index };
   const [health, reason] = [HEALTH_STATES[index], HANDOVER_REASONS[index]];
   if (type === NOTICE_TYPES.health && health !== undefined)
     return {

@@ -16,6 +16,7 @@ import {
   ID_IN_USE,
   INSTANCE_HEADER,
   idOf,
+  LOCKS_FEATURE,
   otherHistoryText,
   PRIORITY_FEATURE,
   PRIORITY_HEADER,
@@ -121,7 +122,9 @@ export class StreamListener {
           ...requestHeaders(this.#env),
           'X-Raft-To': this.#peer.toString(16),
           'X-Server-Program': 'quoin',
-          ...(this.#owner.wantsFailover && { [FEATURES_HEADER]: `${FAILOVER_FEATURE},${PRIORITY_FEATURE}` }),
+          ...(this.#owner.wantsFailover && {
+            [FEATURES_HEADER]: `${FAILOVER_FEATURE},${PRIORITY_FEATURE},${LOCKS_FEATURE}`,
+          }),
           ...(priority !== DEFAULT_LEADER_PRIORITY && { [PRIORITY_HEADER]: `${priority}` }),
         },
         body: new Uint8Array(0),

@@ -174,6 +174,9 @@ export function writeNotice(pieces: PieceWriter, notice: PeerNotice): void {
   } else if (notice.kind === 'handover') {
     writeLogPosition(0, HANDOVER_REASONS.indexOf(notice.reason));
     head.bytesField(12, contextBytes(notice.transferee));
+  } else if (notice.kind === 'lock-abandoned') {
+    writeLogPosition(0, notice.createRevision);
+    head.bytesField(12, notice.key);
   }
   pieces.makeRoom(LENGTH_BYTES + head.len);
   writeLength(pieces.out, head.len);

@@ -43,13 +43,21 @@ export interface HandoverNotice extends NoticeEnvelope {
   readonly transferee: bigint;
 }
 
-/** A message beside Raft's. It may be lost or wrong without harm to safety. A reader skips kinds that it does not know. */
+/** The call that created this first key of a lock has given up. */
+export interface LockAbandonedNotice extends NoticeEnvelope {
+  readonly kind: 'lock-abandoned';
+  readonly key: Uint8Array;
+  readonly createRevision: number;
+}
+
+/** A message beside Raft's. It may be lost or late without harm to safety. A reader skips kinds that it does not know. */
 export type PeerNotice =
   | LeaderLostNotice
   | CpuRequestNotice
   | CpuResponseNotice
   | HealthNotice
-  | HandoverNotice;
+  | HandoverNotice
+  | LockAbandonedNotice;
 
 /**
  * How proposals can reach a leader. A `bound` one is appended in its term or never. An `unbound` one may be relayed to any
@@ -63,6 +71,8 @@ export interface FailoverNetwork {
   notify(notice: PeerNotice): void;
   /** The leader priority that the peer had when it last connected, if it has. */
   priorityOf(peer: bigint): number | undefined;
+  /** True if the peer, when it last connected, announced that a lock call which finds its key writes it again. */
+  rewritesLocks?(peer: bigint): boolean;
 }
 
 export interface FailoverReceiver {

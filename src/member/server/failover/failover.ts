@@ -1,5 +1,6 @@
 /** Keeps a failing leader from reaching the clients. This connects the three parts (docs/decisions/0017-failover.md). */
 import type { Message } from '../../../raft/index.js';
+import type { AbandonedLocks } from '../abandoned-locks.js';
 import type { Handovers } from '../handover/handovers.js';
 import type { MemberOptions, MemberParts } from '../member-parts.js';
 import { EarlyElection, type EarlyElectionParts } from './early-election.js';
@@ -9,7 +10,10 @@ import { StarvedLeader } from './starved-leader.js';
 
 export type FailoverParts = EarlyElectionParts &
   ProposalRetriesParts &
-  Pick<MemberParts, 'processor' | 'machine'> & { readonly handovers: Handovers };
+  Pick<MemberParts, 'processor' | 'machine'> & {
+    readonly handovers: Handovers;
+    readonly locks: AbandonedLocks;
+  };
 
 export class Failover implements FailoverReceiver {
   readonly retries: ProposalRetries;
@@ -61,6 +65,7 @@ export class Failover implements FailoverReceiver {
       else if (notice.kind === 'cpu-request') this.#starved?.respond(notice);
       else if (notice.kind === 'cpu-response') this.#starved?.noteResponse(notice);
       else if (notice.kind === 'health') this.#parts.handovers.noteHealth(notice);
+      else if (notice.kind === 'lock-abandoned') this.#parts.locks.accept(notice.key, notice.createRevision);
       else this.#parts.handovers.noteHandover(notice);
     });
   }

@@ -306,6 +306,6 @@ export function leaseTtlMin(options: Pick<LeaseKeeperOptions, 'electionMs' | 'he
 }
 
 /** Returns the credentials with which an etcd leader revokes expired leases while auth is enabled. */
-function rootOf({ auth }: StateMachine): Credentials | undefined {
+export function rootOf({ auth }: StateMachine): Credentials | undefined {
   return auth.enabled ? { username: encodeUtf8('root'), authRevision: auth.revision } : undefined;
 }

@@ -53,6 +53,7 @@ function valuesOf(message: PeerMessage, directory: Directory): Readonly<Record<s
     case 'leader-lost':
       return { lastIndex: message.lastIndex, lastTerm: message.lastTerm };
     case 'cpu-request':
+    case 'lock-abandoned':
       return {};
     case 'cpu-response':
       return { percent: message.percent };

@@ -3,6 +3,7 @@
  * its lease has ended. Two holders that overlap in time have a revision in common, so they cannot both pass.
  */
 import { decodeLatin1 } from '../../../base/stdx/index.js';
+import type { SimHost } from '../sim-host.js';
 import { demand } from '../violation.js';
 import { LEASE_KEYS } from './lease-keys.js';
 import type { Truth } from './truth.js';
@@ -39,4 +40,40 @@ export function checkLocks(truth: Truth, grants: readonly LockGrant[]): void {
       );
     }
   }
+}
+
+/**
+ * Returns a text that changes with any event that may lose the clean-up of an abandoned call: a restart, an election, a handover, a
+ * broken connection or a change of members or of auth. Returns undefined while the cluster does not promise that clean-up.
+ */
+export function describeCalm(hosts: readonly SimHost[]): string | undefined {
+  const facts: unknown[] = [];
+  for (const { isAbsent, state, process, life, memberId } of hosts) {
+    if (isAbsent && state === 'down') continue;
+    if (state !== 'up' || process === undefined) return undefined;
+    const { member, network } = process;
+    const { cluster, protocol, alarms, auth } = member.machine;
+    if (
+      !protocol.usesEtcdFormat ||
+      alarms.isAnyRaised ||
+      !member.hasLeader ||
+      member.raftStatus().transferee !== 0n
+    )
+      return undefined;
+    facts.push(
+      life,
+      member.term,
+      member.leader,
+      auth.enabled,
+      auth.revision,
+      ...member.counters.handovers.values(),
+    );
+    for (const { id } of cluster.list()) {
+      if (id === memberId) continue;
+      if (network.connectedSince(id) === undefined || network.failover?.rewritesLocks?.(id) !== true)
+        return undefined;
+      facts.push(id, network.connectedSince(id));
+    }
+  }
+  return facts.join();
 }

@@ -1,34 +1,48 @@
 /**
  * A client of the lock and election services that gives up at any step, and retries with the same lease on the same or another
- * member. It also writes like that. `check-locks.ts` checks its grants.
+ * member. It also writes like that. `check-locks.ts` checks its grants. Sometimes it uses Go's client-side recipe with the
+ * same lease, and sometimes it gives up for good, and checks that it has not kept the lock.
  */
 import { encodeUtf8 } from '../../../base/stdx/index.js';
 import { Status } from '../../../rpc/transport/index.js';
 import {
   CampaignRequest,
   CampaignResponse,
+  Compare,
+  CompareTarget,
   LeaseGrantRequest,
   LockRequest,
-  LockResponse,
   PutRequest,
+  RangeRequest,
+  RequestOp,
   ResignRequest,
+  SortOrder,
+  SortTarget,
+  TxnRequest,
+  TxnResponse,
   UnlockRequest,
 } from '../../../rpc/wire/index.js';
-import { LOCK_KEYS, type LockGrant } from '../check/check-locks.js';
+import { describeCalm, LOCK_KEYS, type LockGrant } from '../check/check-locks.js';
 import { LEASE_KEYS } from '../check/lease-keys.js';
 import type { SimHost } from '../sim-host.js';
+import { demand } from '../violation.js';
 import { type ClientParts, pickServing, send } from './client.js';
 
 /** The leases are not renewed, so some end under a holder or a waiter. */
 const TTLS_SECONDS = [2, 4, 8] as const;
 const RETRY_MS = 200;
 const THINK_MS_MAX = 600;
+/** The key's creation, the caller's clean-up and the leader's deletion take one commit each, and may each just miss one. */
+const CLEAN_UP_COMMITS = 6;
 
 interface Request {
   readonly path: string;
   readonly body: Uint8Array;
   /** True if the member may learn of the cancellation only after the retry. */
   readonly isCancelledLate?: boolean;
+  /** Both are drawn by default. */
+  readonly host?: SimHost;
+  readonly timeoutMs?: number;
 }
 
 export class ImpatientClient {
@@ -50,7 +64,7 @@ export class ImpatientClient {
     const body = LeaseGrantRequest.toBytes({ id: ++this.#lease, ttl: this.#parts.prng.pick(TTLS_SECONDS) });
     this.#call({ path: '/etcdserverpb.Lease/LeaseGrant', body }, (response) => {
       if (response === undefined) this.start();
-      else this.#write(() => this.#acquire());
+      else this.#write(() => (this.#parts.prng.chance(0.4) ? this.#abandon() : this.#acquire()));
     });
   }
 
@@ -72,14 +86,47 @@ export class ImpatientClient {
     );
   }
 
+  get #key(): Uint8Array {
+    return keyOf(this.#name, this.#lease);
+  }
+
+  /** Cancels the lease's first call. Unless something disturbs the cluster, its key is gone a few commits later. */
+  #abandon(): void {
+    const { prng, hosts } = this.#parts;
+    this.#withHost((host) => {
+      const before = describeCalm(hosts);
+      const { path, body } = this.#acquisition(prng.chance(0.5));
+      const call = host.call(path, body, { message: () => true, end() {}, lost() {} });
+      const check = (commitsLeft: number): void => {
+        if (before === undefined || describeCalm(hosts) !== before) return this.#acquire();
+        if (commitsLeft === 0) {
+          const isKept = host.process!.store.find(this.#key, 0, this.#key.length) !== undefined;
+          demand(!isKept, () => `lease ${this.#lease} gave up, but stays in the queue of ${this.#name}`);
+          return this.start();
+        }
+        const nothing = UnlockRequest.toBytes({ key: encodeUtf8(`${LOCK_KEYS}none`) });
+        const commit = { path: '/v3lockpb.Lock/Unlock', body: nothing, host, timeoutMs: RETRY_MS };
+        this.#call(commit, (response) => (response === undefined ? this.#acquire() : check(commitsLeft - 1)));
+      };
+      this.#after(this.#drawMs(), () => {
+        if (call.finished) return this.#acquire();
+        call.cancel();
+        check(CLEAN_UP_COMMITS);
+      });
+    });
+  }
+
   #acquire(): void {
     const { prng, session } = this.#parts;
-    const isElection = prng.chance(0.5);
-    const request = this.#acquisition(isElection);
+    const isRecipe = prng.chance(0.25);
+    const isElection = !isRecipe && prng.chance(0.5);
+    const request = isRecipe ? tryLock(this.#name, this.#lease) : this.#acquisition(isElection);
     this.#call(request, (response, error) => {
       if (error.endsWith('lease not found')) return this.start();
       if (response === undefined)
-        return prng.chance(0.8) ? this.#acquire() : this.#think(() => this.#acquire());
+        return prng.chance(0.6) ? this.#acquire() : this.#think(() => this.#acquire());
+      const first = isRecipe ? TxnResponse.decode(response).responses[1]!.responseRange!.kvs[0] : undefined;
+      if (isRecipe && first?.lease !== this.#lease) return this.#acquire();
       const grant = {
         name: this.#name,
         lease: this.#lease,
@@ -87,9 +134,10 @@ export class ImpatientClient {
         until: Number.POSITIVE_INFINITY,
       };
       session.grants.push(grant);
-      const release = (): void => this.#think(() => this.#release(grant, releaseOf(isElection, response)));
+      const release = (): void =>
+        this.#think(() => this.#release(grant, releaseOf(isElection, response, this.#key)));
       // A holder may ask again, and giving that call up releases nothing.
-      if (prng.chance(0.2)) this.#call(request, release);
+      if (!isRecipe && prng.chance(0.2)) this.#call(request, release);
       else if (prng.chance(0.3)) this.#write(release);
       else release();
     });
@@ -110,6 +158,7 @@ export class ImpatientClient {
     grant.until = Math.min(grant.until, this.#revision());
     this.#call(request, (response) => {
       if (response === undefined) this.#release(grant, request);
+      else if (this.#parts.prng.chance(0.2)) this.start();
       else if (this.#parts.prng.chance(0.5)) this.#acquire();
       else this.#think(() => this.#acquire());
     });
@@ -124,7 +173,8 @@ export class ImpatientClient {
 
   #call(request: Request, done: (response: Uint8Array | undefined, error: string) => void): void {
     const { queue, hash, session } = this.#parts;
-    this.#withHost((host) => {
+    this.#withHost((drawn) => {
+      const { host = drawn } = request;
       let response: Uint8Array | undefined;
       let isSettled = false;
       const settle = (error = ''): void => {
@@ -143,7 +193,7 @@ export class ImpatientClient {
         end: (_code, message) => settle(message),
         lost: () => settle(),
       });
-      queue.after(this.#drawMs(), 'client-timeout', () => {
+      queue.after(request.timeoutMs ?? this.#drawMs(), 'client-timeout', () => {
         if (isSettled) return;
         settle();
         if (request.isCancelledLate) queue.after(this.#drawMs(), 'late-cancel', () => call.cancel());
@@ -164,8 +214,9 @@ export class ImpatientClient {
     return prng.pick([2, 20, 200, 2000]) * (0.1 + 0.9 * prng.float());
   }
 
+  /** Most pauses are short, so that calls often overlap with the clean-ups of earlier ones. */
   #think(then: () => void): void {
-    this.#after(this.#parts.prng.float() * THINK_MS_MAX, then);
+    this.#after(this.#parts.prng.float() ** 4 * THINK_MS_MAX, then);
   }
 
   #after(ms: number, then: () => void): void {
@@ -175,11 +226,33 @@ export class ImpatientClient {
   }
 }
 
-function releaseOf(isElection: boolean, grant: Uint8Array): Request {
+function releaseOf(isElection: boolean, grant: Uint8Array, key: Uint8Array): Request {
   return isElection
     ? {
         path: '/v3electionpb.Election/Resign',
         body: ResignRequest.toBytes({ leader: CampaignResponse.decode(grant).leader }),
       }
-    : { path: '/v3lockpb.Lock/Unlock', body: UnlockRequest.toBytes({ key: LockResponse.decode(grant).key }) };
+    : { path: '/v3lockpb.Lock/Unlock', body: UnlockRequest.toBytes({ key }) };
+}
+
+const keyOf = (name: string, lease: bigint): Uint8Array => encodeUtf8(`${name}/${lease.toString(16)}`);
+
+/** Go's `TryLock`, which takes over an existing key without writing it. */
+export function tryLock(name: string, lease: bigint): Request {
+  const key = keyOf(name, lease);
+  const range = (fields: Partial<RangeRequest>) =>
+    RequestOp.create({ requestRange: RangeRequest.create(fields) });
+  const oldest = range({
+    key: encodeUtf8(`${name}/`),
+    rangeEnd: encodeUtf8(`${name}0`),
+    sortOrder: SortOrder.ASCEND,
+    sortTarget: SortTarget.CREATE,
+    limit: 1,
+  });
+  const body = TxnRequest.toBytes({
+    compare: [Compare.create({ key, target: CompareTarget.CREATE, createRevision: 0 })],
+    success: [RequestOp.create({ requestPut: PutRequest.create({ key, lease }) }), oldest],
+    failure: [range({ key }), oldest],
+  });
+  return { path: '/etcdserverpb.KV/Txn', body };
 }

@@ -8,19 +8,14 @@
  *
  * All calls with one lease share that key, on whichever member they run, and no call knows of the others. So a call that ends
  * without a response deletes the key only while an older key exists: until then no call can have reported that it is first.
+ * The call that created a first key leaves the decision to the leader (`abandoned-locks.ts`).
  */
 
 import { concatBytes, EMPTY_BYTES, encodeUtf8, equalBytes } from '../../../../base/stdx/index.js';
-import {
-  Compare,
-  CompareResult,
-  CompareTarget,
-  PutRequest,
-  RequestOp,
-  type TxnResponse,
-} from '../../../../rpc/wire/index.js';
+import { PutRequest, RequestOp, type TxnResponse } from '../../../../rpc/wire/index.js';
 import type { WatchableStore } from '../../../../store/mvcc/index.js';
-import { type CallerKv, createRevisionIs, deleteOp, firstFound, putOp, rangeOp } from '../kv/caller-kv.js';
+import { deleteIfUnchanged } from '../../../server/index.js';
+import { type CallerKv, createRevisionIs, firstFound, putOp, rangeOp } from '../kv/caller-kv.js';
 import { SESSION_TTL_SECONDS } from '../limits.js';
 import { PredecessorWait } from './predecessor-wait.js';
 import { type KeyInterval, noneOlderThan, oldestIn } from './queue-keys.js';
@@ -81,7 +76,7 @@ export class Candidacy {
       };
       if (found === undefined) return entered(this.createRevision);
       const keepsValue = value === undefined || equalBytes(found.value, value);
-      if (call.finished || (isFirst && keepsValue)) return entered(0);
+      if (call.finished) return entered(0);
       // Writing the key again keeps the clean-up of an earlier call from deleting this call's place.
       const requestPut = PutRequest.create(
         keepsValue ? { key, lease, ignoreValue: true } : { key, lease, value },
@@ -109,16 +104,16 @@ export class Candidacy {
     const { key } = this;
     const modRevision = this.#modRevision;
     if (modRevision === 0) return;
-    const isUnchanged = Compare.create({
-      key,
-      modRevision,
-      target: CompareTarget.MOD,
-      result: CompareResult.EQUAL,
-    });
-    const deletion = { compare: [isUnchanged], success: [deleteOp(key)], failure: [] };
+    const deletion = deleteIfUnchanged(key, modRevision);
     const { keys, isLeaseNew } = this.#candidate;
     if (isLeaseNew) return this.#kv.cleanUp(deletion);
     const compare = [noneOlderThan(keys, this.createRevision)];
-    this.#kv.cleanUp({ compare, success: [], failure: [RequestOp.create({ requestTxn: deletion })] });
+    this.#kv.cleanUp(
+      { compare, success: [], failure: [RequestOp.create({ requestTxn: deletion })] },
+      ({ succeeded: isFirst }) => {
+        if (isFirst && modRevision === this.createRevision)
+          this.#kv.context.member.locks.release(key, modRevision);
+      },
+    );
   }
 }

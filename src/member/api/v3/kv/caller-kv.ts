@@ -81,10 +81,16 @@ export class CallerKv {
    * A writing transaction that undoes the call's work. It is proposed even if the call has ended, but is lost with a
    * leader that fails, because the client may take the same key again at another member meanwhile.
    */
-  cleanUp(request: TxnRequest): void {
+  cleanUp(request: TxnRequest, done: TxnContinuation = ignore): void {
     const { clock, options } = this.context.member;
     const staleAt = clock.now() + options.electionMs;
-    this.#propose(RequestKind.TXN, TxnRequest.toBytes(request), ignore, ignore, staleAt);
+    this.#propose(
+      RequestKind.TXN,
+      TxnRequest.toBytes(request),
+      (response) => done(TxnResponse.decode(response)),
+      ignore,
+      staleAt,
+    );
   }
 
   /** A new lease, which the caller alone keeps alive. */
