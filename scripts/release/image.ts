@@ -66,12 +66,13 @@ export const VARIANTS: readonly Variant[] = [
       Cmd: ['quoin'],
     },
   },
-  // kubeadm and etcd-operator name no user, and read the tag as etcd's version.
-  {
+  // kubeadm and etcd-operator name no user, and read the tag as etcd's version. A suffix makes a version older, so the tag has the
+  // next patch number. The other one is the alias that releases up to 0.5 used.
+  ...[API_VERSION.replace(/\d+$/, (patch) => `${Number(patch) + 1}`), API_VERSION].map((version) => ({
     repository: 'etcd',
-    tag: `${API_VERSION}-quoin.${QUOIN_VERSION}`,
+    tag: `${version}-quoin.${QUOIN_VERSION}`,
     config: { ...COMMON, User: '0:0', WorkingDir: '/', Cmd: ['/usr/local/bin/etcd'] },
-  },
+  })),
 ];
 
 const SYSTEM_FILES = {
