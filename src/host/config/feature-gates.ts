@@ -1,6 +1,6 @@
 /**
- * `--feature-gates`: etcd's switches for features that are not settled yet. Only InitialCorruptCheck has an effect here. The
- * values of the others are compared with what Quoin does, and a difference is logged at start.
+ * `--feature-gates`: etcd's switches for features that are not settled yet. Only InitialCorruptCheck and SetMemberLocalAddr have
+ * an effect here. The values of the others are compared with what Quoin does, and a difference is logged at start.
  */
 import { ConfigError } from './config-error.js';
 import type { ConfigNote, ResolvedFlags } from './resolved-flags.js';
@@ -23,7 +23,7 @@ export const GATES: ReadonlyMap<string, Gate> = new Map<string, Gate>([
       stage: 'ALPHA',
       isOnByDefault: false,
       isDone: undefined,
-      why: 'feature gates do not change how Quoin behaves',
+      why: 'only InitialCorruptCheck and SetMemberLocalAddr change how Quoin behaves',
     },
   ],
   [
@@ -67,7 +67,12 @@ export const GATES: ReadonlyMap<string, Gate> = new Map<string, Gate>([
   ],
   [
     'SetMemberLocalAddr',
-    { stage: 'ALPHA', isOnByDefault: false, isDone: false, why: 'the system chooses the local address' },
+    {
+      stage: 'ALPHA',
+      isOnByDefault: false,
+      isDone: 'switched',
+      why: 'a member connects to its peers from its advertised address',
+    },
   ],
   [
     'StopGRPCServiceOnDefrag',
@@ -86,6 +91,14 @@ export const GATES: ReadonlyMap<string, Gate> = new Map<string, Gate>([
 
 const TRUE = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);
 const FALSE = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
+
+export const isTrue = (text: string): boolean => TRUE.has(text);
+
+/** Returns why this value of a known gate has no effect, if that is so. */
+export function whyIgnored(name: string, isOn: boolean): string | undefined {
+  const gate = GATES.get(name);
+  return gate?.isDone === isOn || gate?.isDone === 'switched' ? undefined : gate?.why;
+}
 
 function parseGates(text: string): Map<string, boolean> {
   const asked = new Map<string, boolean>();
@@ -141,8 +154,8 @@ export function readFeatureGates(flags: ResolvedFlags): FeatureGates {
   }
   const notes: ConfigNote[] = [];
   for (const [name, isOn] of asked) {
-    const { isDone, why } = GATES.get(name)!;
-    if (isDone === isOn || isDone === 'switched') continue;
+    const why = whyIgnored(name, isOn);
+    if (why === undefined) continue;
     notes.push({
       level: 'warn',
       message: 'this feature gate has no effect in Quoin',

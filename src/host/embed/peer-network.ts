@@ -27,7 +27,7 @@ import { dial } from '../node/net/dial.js';
 import { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
 import { secure } from '../node/tls/connector.js';
-import type { ReloadingFiles } from '../node/tls/reloading-files.js';
+import type { PeerTls } from './listeners/tls-files.js';
 
 /** A list of a few members takes a few kilobytes. */
 const QUERY_BYTES_MAX = 4 * 1024 * 1024;
@@ -46,7 +46,7 @@ export interface PeerNetworkParts {
   readonly remotes: readonly Peer[];
   readonly log: LogSink;
   /** For `https:` and `unixs:`; without it they cannot be reached. */
-  readonly tls: ReloadingFiles | undefined;
+  readonly tls: PeerTls | undefined;
 }
 
 /** A network with what the peer port must serve for it. */
@@ -60,10 +60,10 @@ export interface ServedPeerNetwork extends PeerNetwork {
 }
 
 /** Starts a connection to a peer URL. Returns undefined for an unsupported URL, and throws if Node.js rejects it. */
-function connectTo(text: string, tls: ReloadingFiles | undefined): ByteStream | undefined {
+function connectTo(text: string, tls: PeerTls | undefined): ByteStream | undefined {
   try {
     const url = parseMemberUrl(text);
-    const target = targetOf(url);
+    const target = targetOf(url, tls?.localAddress);
     if (!isSecure(url)) return connect(target);
     return tls === undefined
       ? undefined
@@ -74,21 +74,21 @@ function connectTo(text: string, tls: ReloadingFiles | undefined): ByteStream | 
   }
 }
 
-function targetOf({ host, port, path }: MemberUrl): ConnectTarget {
-  return path === '' ? { host, port } : { path };
+function targetOf({ host, port, path }: MemberUrl, localAddress: string | undefined): ConnectTarget {
+  return path === '' ? { host, port, ...(localAddress && { localAddress }) } : { path };
 }
 
 /** {@link connectTo} for HTTP/1.1. */
 export async function dialTo(
   text: string,
-  tls: ReloadingFiles | undefined,
+  tls: PeerTls | undefined,
   signal: AbortSignal,
   onAccepted: () => void,
 ): Promise<Socket> {
   const url = parseMemberUrl(text);
   if (isSecure(url) && tls === undefined)
     throw new Error('no certificate is configured for connections to peers');
-  const socket = await dial(targetOf(url), signal);
+  const socket = await dial(targetOf(url, tls?.localAddress), signal);
   if (!isSecure(url) || tls === undefined) return socket;
   onAccepted();
   return secure(
@@ -101,18 +101,18 @@ export async function dialTo(
   );
 }
 
-export function peerCaller(tls: ReloadingFiles | undefined, idleMs?: number): NodeHttpCaller {
+export function peerCaller(tls: PeerTls | undefined, idleMs?: number): NodeHttpCaller {
   return new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, tls, signal, onAccepted), idleMs);
 }
 
 /** For single queries to peer ports. Each ends within its timeout, so the client needs no closing. */
-export function peerQueries(tls: ReloadingFiles | undefined): HttpClient {
+export function peerQueries(tls: PeerTls | undefined): HttpClient {
   const limits = { isStrict: true, responseBytesMax: QUERY_BYTES_MAX };
   return new OutsideClient({ http: peerCaller(tls), clock: systemClock }, limits);
 }
 
 /** For queries that repeat for as long as the member runs. A timeout discards the connection. */
-export function peerPolls(tls: ReloadingFiles | undefined): HttpClient & { close(): void } {
+export function peerPolls(tls: PeerTls | undefined): HttpClient & { close(): void } {
   const http = peerCaller(tls, POLL_IDLE_MS);
   const client = new OutsideClient({ http, clock: systemClock }, { sharesConnection: true });
   return {

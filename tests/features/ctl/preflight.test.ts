@@ -42,6 +42,33 @@ test('a missing member, a missing leader and a refused flag block', () => {
   assert.deepEqual(blockersOf(withThird(memberWith(3, { flags }))), ['flag-refused']);
 });
 
+test('flags and gates without an effect are listed, and unknown ones block', () => {
+  const flags = new Map([
+    ['memory-mlock', 'true'],
+    ['enable-v2', 'false'],
+    ['name', 'c'],
+    ['experimental-stop-grpc-service-on-defrag', 'true'],
+    ['feature-gates', 'SetMemberLocalAddr=true,LeaseCheckpoint=false'],
+  ]);
+  const metrics = metricsWith({ 'etcd_server_feature_enabled{name="PriorityRequest",stage="ALPHA"}': 1 });
+  const { warnings, blockers } = assess(withThird(memberWith(3, { flags, metrics })), undefined);
+  const ignored = warnings.flatMap(
+    ({ message }) => /Quoin ignores (?:the feature gate )?(\S+)/.exec(message)?.[1] ?? [],
+  );
+  assert.deepEqual(ignored, [
+    '--memory-mlock',
+    '--enable-v2',
+    'PriorityRequest=true',
+    'StopGRPCServiceOnDefrag=true',
+    'LeaseCheckpoint=false',
+  ]);
+  assert.deepEqual(blockers, []);
+  for (const name of ['novel', 'feature-gates'])
+    assert.deepEqual(blockersOf(withThird(memberWith(3, { flags: new Map([[name, 'Novel=true']]) }))), [
+      'flag-refused',
+    ]);
+});
+
 test('CORRUPT always blocks, and NOSPACE only on 3.5 with auth', () => {
   const errors = ['memberID:1 alarm:NOSPACE '];
   assert.deepEqual(blockersOf(withStatus({ errors: ['memberID:1 alarm:CORRUPT '] })), ['alarm-corrupt']);

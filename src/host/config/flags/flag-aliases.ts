@@ -32,7 +32,7 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ['log-output', 'log-outputs'],
 ]);
 
-const GATES: ReadonlyMap<string, string> = new Map([
+export const GATE_FLAGS: ReadonlyMap<string, string> = new Map([
   ['experimental-compact-hash-check-enabled', 'CompactHashCheck'],
   ['experimental-enable-lease-checkpoint', 'LeaseCheckpoint'],
   ['experimental-enable-lease-checkpoint-persist', 'LeaseCheckpointPersist'],
@@ -44,7 +44,7 @@ const GATES: ReadonlyMap<string, string> = new Map([
 
 function aliasSpecs(): FlagSpec[] {
   const specs = [...RENAMED].map(([name, today]): FlagSpec => ({ ...SERVER_FLAGS.get(today)!, name }));
-  for (const [name, gate] of GATES) {
+  for (const [name, gate] of GATE_FLAGS) {
     specs.push({ name, kind: 'bool', default: 'false', usage: `--feature-gates=${gate}.`, status: 'works' });
   }
   specs.push({ name: 'debug', kind: 'bool', default: 'false', usage: '--log-level=debug.', status: 'works' });
@@ -72,7 +72,7 @@ export function renameOldFlags(given: ReadonlyMap<string, FlagValue>): Renamed {
   const retired = new Map<string, FlagValue>();
   const gates: string[] = [];
   for (const [name, value] of given) {
-    const gate = GATES.get(name);
+    const gate = GATE_FLAGS.get(name);
     const today = RENAMED.get(name);
     if (gate !== undefined) {
       gates.push(`${gate}=${value}`);

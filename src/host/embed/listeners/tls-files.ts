@@ -1,6 +1,7 @@
 /** The certificates of a member: those it was given, or those it makes for itself. */
 import { join } from 'node:path';
 import type { LogSink } from '../../../base/platform/index.js';
+import { localAddressOf } from '../../config/local-address.js';
 import type { ServerConfig } from '../../config/server-config.js';
 import { isSecure, type MemberUrl, serverNameOf } from '../../config/urls.js';
 import { ReloadingFiles } from '../../node/tls/reloading-files.js';
@@ -79,11 +80,10 @@ function noteIgnored(side: Side, log: LogSink): void {
   }
 }
 
-export async function openPeerTls(
-  config: ServerConfig,
-  dataDir: string,
-  log: LogSink,
-): Promise<ReloadingFiles> {
+/** How this member identifies itself to peers. They check its certificate against the address from which it connects. */
+export type PeerTls = ReloadingFiles & { readonly localAddress?: string | undefined };
+
+export async function openPeerTls(config: ServerConfig, dataDir: string, log: LogSink): Promise<PeerTls> {
   const side: Side = {
     name: 'peer',
     settings: config.peerTls,
@@ -97,7 +97,7 @@ export async function openPeerTls(
     });
   }
   noteIgnored(side, log);
-  return new ReloadingFiles(settings, log);
+  return Object.assign(new ReloadingFiles(settings, log), { localAddress: localAddressOf(config, log) });
 }
 
 /** Rejects if a file that is needed cannot be used. */

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { after, test } from 'node:test';
 import { eventually, freePort } from '../../../../tests/support/harness/index.js';
-import { dialFirst } from './dial.js';
+import { dial, dialFirst } from './dial.js';
 
 const servers: Server[] = [];
 after(() => {
@@ -63,4 +63,19 @@ test('a connection that waits is probed by the system', { skip: process.platform
   const row = new RegExp(`:${hex(socket.localPort!)} \\w+:${hex(socket.remotePort!)} 01 \\S+ 02:`);
   // The kernel may skip a row while other processes change the table.
   await eventually(() => row.test(readFileSync('/proc/net/tcp', 'utf8')));
+});
+
+test('a connection comes from the local address if that can be bound', async () => {
+  const target = at(await listening('127.0.0.1'));
+  // Only Linux has more than one loopback address by default.
+  const second = process.platform === 'linux' ? '127.0.0.2' : '127.0.0.1';
+  for (const [localAddress, expected] of [
+    [second, second],
+    ['::1', '127.0.0.1'],
+  ] as const) {
+    const socket = await dial({ ...target, localAddress });
+    const used = socket.localAddress;
+    socket.destroy();
+    assert.equal(used, expected);
+  }
 });

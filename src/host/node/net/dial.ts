@@ -5,7 +5,9 @@
  */
 import { connect, isIP, type Socket } from 'node:net';
 
-export type ConnectTarget = { readonly host: string; readonly port: number } | { readonly path: string };
+export type ConnectTarget =
+  | { readonly host: string; readonly port: number; readonly localAddress?: string }
+  | { readonly path: string };
 
 /** Go's wait before it tries the other family. */
 const NEXT_ADDRESS_MS = 300;
@@ -30,7 +32,7 @@ async function targetsOf(target: ConnectTarget): Promise<readonly ConnectTarget[
   if ('path' in target || isIP(target.host) !== 0) return [target];
   // Only names need DNS.
   const { addressesOf } = await import('./host-resolver.js');
-  return inTurns(await addressesOf(target.host)).map((host) => ({ host, port: target.port }));
+  return inTurns(await addressesOf(target.host)).map((host) => ({ ...target, host }));
 }
 
 /**
@@ -40,7 +42,18 @@ async function targetsOf(target: ConnectTarget): Promise<readonly ConnectTarget[
 export async function dial(target: ConnectTarget, signal?: AbortSignal, isUnref = false): Promise<Socket> {
   const targets = await targetsOf(target);
   signal?.throwIfAborted();
-  return dialFirst(targets, signal, isUnref);
+  try {
+    return await dialFirst(targets, signal, isUnref);
+  } catch (error) {
+    if (
+      'path' in target ||
+      target.localAddress === undefined ||
+      (error as NodeJS.ErrnoException).syscall !== 'bind'
+    )
+      throw error;
+    // The address is of the other family, or belongs to a router in front of this host.
+    return dial({ host: target.host, port: target.port }, signal, isUnref);
+  }
 }
 
 /** The first of the targets that answers; earlier ones are preferred. */

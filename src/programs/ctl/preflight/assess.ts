@@ -9,11 +9,11 @@ import {
   quotaOf,
   votersOf,
 } from '../../../admin/doctor/index.js';
-import { refusalOf } from '../../../base/flags/retired-flags.js';
 import { hasQuirk, QUIRKS, releaseProblem } from '../../../store/membership/index.js';
 import { dataBytesOf, memoryRemark } from '../../tool/preflight-memory.js';
 import { type PreflightReport, type Remark, takeoverSeconds } from '../../tool/preflight-report.js';
 import { humanBytes } from '../../tool/size.js';
+import { ignoredSettings, isQuoin, refusedSettings } from './settings.js';
 
 /** Quoin's database can be this much larger than the part of etcd's that is in use. */
 const DATABASE_GROWTH = 1.5;
@@ -39,18 +39,14 @@ export function assess(facts: Facts, v2KeyCount: number | undefined): PreflightR
     ...availability(facts),
     ...alarms(facts),
     ...differences(facts),
-    ...refusedFlags(facts),
+    ...refusedSettings(facts),
   ];
   return {
     facts: facts.members.map((member) => describe(facts, member)),
     blockers,
-    warnings: [...redundancy(facts), ...v2Keys(v2KeyCount), ...gaps(facts)],
+    warnings: [...redundancy(facts), ...v2Keys(v2KeyCount), ...ignoredSettings(facts), ...gaps(facts)],
     needs: needs(facts),
   };
-}
-
-function isQuoin({ metrics }: MemberFacts): boolean {
-  return metrics?.sum('nodejs_version_info') !== undefined;
 }
 
 /** The members that respond and run etcd, with their releases. */
@@ -138,22 +134,6 @@ function differences(facts: Facts): Remark[] {
     code: 'hashes-differ',
     message: `${subjects.join(', ')}: ${problem}. First replace the member whose data is wrong.`,
   }));
-}
-
-function refusedFlags({ members }: Facts): Remark[] {
-  return members.flatMap((member) =>
-    [...(member.flags ?? [])].flatMap(([name, value]) => {
-      const refusal = refusalOf(name, value);
-      return refusal === undefined
-        ? []
-        : [
-            {
-              code: 'flag-refused',
-              message: `${nameOf(member)} runs with --${name}, which Quoin refuses (${refusal}).`,
-            },
-          ];
-    }),
-  );
 }
 
 function redundancy(facts: Facts): Remark[] {
