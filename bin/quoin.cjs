@@ -15,8 +15,9 @@ else stopping.push('SIGHUP');
 if (process.pid === 1) for (const signal of stopping) process.on(signal, () => process.exit(2));
 process.env.UV_THREADPOOL_SIZE ??= '16';
 // The name that pgrep and top show. `process.title` would also overwrite the command line.
+const name = require('node:path').basename(process.argv[1] ?? '') === 'etcd' ? 'etcd' : 'quoin';
 try {
-  if (process.platform === 'linux') require('node:fs').writeFileSync('/proc/self/comm', 'quoin');
+  if (process.platform === 'linux') require('node:fs').writeFileSync('/proc/self/comm', name);
 } catch {
   // A sandbox may have no /proc, or a read-only one.
 }
@@ -31,8 +32,8 @@ require(`${built}/debugger.cjs`)
   .closeUninvitedDebugger()
   .then(async () => {
     if (process.argv[2] !== '--version') {
-      // This may execute the process again, with a larger heap.
-      await require(`${built}/size-heap.cjs`).sizeHeap();
+      // This may execute the process again, with a larger heap or as `etcd`.
+      await require(`${built}/size-heap.cjs`).prepareProcess();
       require(`${built}/compiled-file.cjs`).loadCompiled(`${built}/member/member.cjs`);
     }
     require(`${built}/quoin.cjs`);

@@ -25,6 +25,8 @@ export interface MemberStorage {
   /** Sizes of the log's files; default: those of a server. */
   readonly segments?: { readonly segmentBytesFirst: number; readonly segmentBytesMax: number };
   openBackend(hooks?: BackendHooks): Promise<ServedBackend>;
+  /** Brings `member/snap/db` up to date after the log was created. */
+  readonly updateLink?: () => void;
   /** The index image, which saves a start from reading the backend. Undefined if a start has nothing to read. */
   readonly image?: IndexImageFile;
   /** Opens the buffer for an incoming snapshot. */
@@ -55,6 +57,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     { NODE_CRC32 },
     { FileCopies },
     { NodeTemporaryFiles },
+    { updateDatabaseLink },
   ] = await Promise.all([
     import('../node/fs/data-dir-lock.js'),
     import('../node/fs/data-dir-permission.js'),
@@ -63,6 +66,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     import('../node/checksum.js'),
     import('../data-dir/copies/file-copies.js'),
     import('../node/fs/temporary-files.js'),
+    import('../data-dir/database-link.js'),
   ]);
   const disk = new NodeDisk();
   const dataDir = resolve(config.dataDir);
@@ -96,13 +100,20 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   await copies.finish();
   const folders = { ...found, hasWal: await Wal.exists(disk, found.walDir) };
   const image = new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32);
+  const updateLink = (): void => updateDatabaseLink(folders, log);
+  updateLink();
   return {
+    updateLink,
     disk,
     folders,
     image,
     copies,
     temporaryFiles: new NodeTemporaryFiles(join(dirname(folders.backendPath), RESPONSE_NAME), log),
-    openBackend: (hooks) => openDatabase(folders.backendPath, hooks),
+    openBackend: (hooks) => {
+      // The member may have given up its data since.
+      updateLink();
+      return openDatabase(folders.backendPath, hooks);
+    },
     openSpool: async () => {
       const { FileSpool } = await import('../node/fs/file-spool.js');
       return FileSpool.open(join(dirname(folders.backendPath), SPOOL_NAME));

@@ -1,4 +1,4 @@
-/** Sizes a member's heap to its memory. `bin/quoin.cjs` calls this before it loads the member, which is then loaded only once. */
+/** Sizes a member's heap and sets its name. `bin/quoin.cjs` calls this before it loads the member, which is then loaded only once. */
 import { readFileSync, statSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { parseFlags } from '../../base/flags/go-flags.js';
@@ -6,7 +6,7 @@ import { heapWantedFor } from '../../base/memory/index.js';
 import { KNOWN_FLAGS } from '../../host/config/flags/flag-aliases.js';
 import { parseMemoryLimit } from '../../host/config/memory-limit.js';
 import { configFileOf, variableValue } from '../../host/config/resolved-flags.js';
-import { enlargeHeap, mayEnlargeHeap } from '../../host/node/runtime/enlarge-heap.js';
+import { enlargeHeap, lacksName, mayEnlargeHeap, takeName } from '../../host/node/runtime/execute-again.js';
 import { heapLimitBytes } from '../../host/node/runtime/heap-limit.js';
 import { readMemory } from '../../host/node/runtime/memory-limit.js';
 import { decodeText } from '../../host/node/text.js';
@@ -28,7 +28,7 @@ async function statedLimit(): Promise<string | undefined> {
 }
 
 /** Resolves if the heap stays as it is. Otherwise the process starts again. */
-export async function sizeHeap(): Promise<void> {
+async function sizeHeap(): Promise<void> {
   if (!mayEnlargeHeap() || heapLimitBytes() >= heapWantedFor(Number.MAX_SAFE_INTEGER)) return;
   let statedBytes: number | undefined;
   try {
@@ -44,4 +44,12 @@ export async function sizeHeap(): Promise<void> {
   // A signal that has been caught would be lost, so its handler runs first.
   await setImmediate();
   enlargeHeap(wantedBytes);
+}
+
+/** Resolves unless the process starts again. */
+export async function prepareProcess(): Promise<void> {
+  await sizeHeap();
+  if (!lacksName()) return;
+  await setImmediate();
+  takeName();
 }

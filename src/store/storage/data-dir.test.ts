@@ -59,10 +59,6 @@ test('directories of a proxy and of etcd are refused', async () => {
   await assert.rejects(openDataDir(proxy, 'data'), DataDirError);
   await proxy.makeDir('data/member');
   await assert.rejects(openDataDir(proxy, 'data'), /both member and proxy directories exist/);
-  const etcd = new MemoryDisk();
-  await etcd.makeDir('data/member/snap');
-  await etcd.create('data/member/snap/db', 'buffered');
-  await assert.rejects(openDataDir(etcd, 'data'), /was written by etcd/);
   const log = new MemoryDisk();
   await log.makeDir('data/member/wal');
   await log.create('data/member/wal/0000000000000000-0000000000000000.wal', 'buffered');

@@ -65,7 +65,7 @@ export async function openDataDir(disk: Disk, path: string, options: DataDirOpti
     backendPath: `${snapNames.includes(DATABASE_DIR_IN_SNAP) ? inSnap : memberDir}/db`,
     hasWal: await Wal.exists(disk, walDir),
   };
-  await refuseEtcdFiles(disk, dir, snapNames);
+  await refuseEtcdFiles(disk, dir);
   // The disk of the data directory may have been replaced, and that of the log not.
   if (!dir.hasWal || !names.includes('member')) await makeDirs(disk, dir);
   return dir;
@@ -81,13 +81,11 @@ async function listSnapDir(disk: Disk, memberDir: string): Promise<string[]> {
   }
 }
 
-async function refuseEtcdFiles(disk: Disk, dir: DataDir, snapNames: readonly string[]): Promise<void> {
+async function refuseEtcdFiles(disk: Disk, dir: DataDir): Promise<void> {
   const foreign = (await listOrEmpty(disk, dir.walDir)).find((name) => ETCD_WAL_NAME.test(name));
-  // Next to a Quoin log, an etcd database is only the remains of a failed start of etcd.
-  if (foreign === undefined && (dir.hasWal || !snapNames.includes('db'))) return;
-  const found = foreign === undefined ? `${dir.memberDir}/snap` : `${dir.walDir}/${foreign}`;
+  if (foreign === undefined) return;
   throw new DataDirError(
-    `data directory ${dir.path} was written by etcd (${found}), whose files have another format; ` +
+    `data directory ${dir.path} was written by etcd (${dir.walDir}/${foreign}), whose files have another format; ` +
       'use another --data-dir, or move the data with a snapshot',
   );
 }

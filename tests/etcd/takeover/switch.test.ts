@@ -3,9 +3,14 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, test } from 'node:test';
-import { contentsOf, isQuoinLogFile } from '../../../src/host/data-dir/takeover/contents.js';
+import { contentsOf } from '../../../src/host/data-dir/takeover/contents.js';
 import { inspectTakeover } from '../../../src/host/data-dir/takeover/inspect.js';
-import { mayNeedTakeover, namesIn, SWITCH_NAME } from '../../../src/host/data-dir/takeover/layout.js';
+import {
+  isQuoinLogFile,
+  mayNeedTakeover,
+  namesIn,
+  SWITCH_NAME,
+} from '../../../src/host/data-dir/takeover/layout.js';
 import { memberFolders } from '../../../src/programs/utl/data-dir/folders.js';
 import { StoppedMember } from '../../../src/programs/utl/data-dir/stopped-member.js';
 import { isEtcdLogFile } from '../../../src/store/formats/index.js';

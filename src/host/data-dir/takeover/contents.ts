@@ -3,9 +3,17 @@ import { lstatSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { BoltFile, CorruptBoltError } from '../../../store/bolt/index.js';
 import { isEtcdLogFile } from '../../../store/formats/index.js';
-import { segmentNumber } from '../../../store/storage/wal/segment-file.js';
 import { FileBoltSource } from '../../node/fs/bolt-source.js';
-import { isPresent, type Layout, misplacedLogOf, namesIn, OLD_NAMES, SWITCH_NAME } from './layout.js';
+import {
+  isDatabaseLink,
+  isPresent,
+  isQuoinLogFile,
+  type Layout,
+  misplacedLogOf,
+  namesIn,
+  OLD_NAMES,
+  SWITCH_NAME,
+} from './layout.js';
 
 /**
  * - `none`: no member, though perhaps the empty database that a failed start of etcd leaves.
@@ -33,10 +41,6 @@ export function isOldTakeoverDecided(layout: Layout): boolean {
   return isPresent(join(layout.memberDir, 'db')) && stagedLogs.some(isPresent);
 }
 
-export function isQuoinLogFile(name: string): boolean {
-  return segmentNumber(name) !== undefined;
-}
-
 /** The files that the programs keep in each directory. Anything else, such as `lost+found`, is left alone. */
 export const FILES = {
   etcdLog: /^([0-9a-f]{16}-[0-9a-f]{16}\.wal(\.broken)?|\d+\.tmp)$/,
@@ -53,6 +57,7 @@ export function filesIn(dir: string, pattern: RegExp): string[] {
 
 /** False if etcd's database is missing or has no record. A damaged one may have had some. */
 export function holdsRecords(path: string): boolean {
+  if (isDatabaseLink(path)) return false;
   if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) < BOLT_FIRST_PAGES_BYTES) return false;
   const source = new FileBoltSource(path);
   try {

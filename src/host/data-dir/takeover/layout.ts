@@ -2,9 +2,10 @@
  * The directories of a member, and the names that a switch between etcd and Quoin uses in them. Any of the directories may be a
  * link or a mount point, so a switch moves only files, and never from one disk to another. Every start loads this file.
  */
-import { lstatSync, readdirSync } from 'node:fs';
-import { join, relative, resolve, sep } from 'node:path';
+import { lstatSync, readdirSync, readlinkSync, realpathSync } from 'node:fs';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { DATABASE_DIR_IN_SNAP } from '../../../store/storage/index.js';
+import { segmentNumber } from '../../../store/storage/wal/segment-file.js';
 
 export interface Layout {
   readonly dataDir: string;
@@ -63,6 +64,21 @@ export function namesIn(dir: string): string[] {
   }
 }
 
+export function isQuoinLogFile(name: string): boolean {
+  return segmentNumber(name) !== undefined;
+}
+
+/** True if `member/snap/db` is the link to Quoin's database. A copy of the directory may have made it absolute. */
+export function isDatabaseLink(path: string): boolean {
+  try {
+    const target = readlinkSync(path);
+    if (/(^\.\.|^quoin|[\\/]member|snap[\\/]quoin)[\\/]db$/.test(target)) return true;
+    return resolve(realpathSync(dirname(path)), target) === join(realpathSync(join(path, '../..')), 'db');
+  } catch {
+    return false;
+  }
+}
+
 /** The directory of Quoin's database, as `openDataDir` finds it. */
 export function databaseDirOf({ memberDir, snapDir }: Layout): string {
   const inSnap = join(snapDir, DATABASE_DIR_IN_SNAP);
@@ -82,8 +98,9 @@ export function isBelow(path: string, dir: string): boolean {
 /** A quick check: false if the directories hold nothing of etcd's and nothing of a switch. */
 export function mayNeedTakeover(layout: Layout): boolean {
   const { dataDir, snapDir, walDir } = layout;
+  const hasOnlyLink = isDatabaseLink(join(snapDir, 'db')) && namesIn(snapDir).length === 1;
   const paths = [
-    snapDir,
+    ...(hasOnlyLink ? [] : [snapDir]),
     misplacedLogOf(layout),
     ...[OLD_NAMES.leaving, OLD_NAMES.staged].map((name) => join(dataDir, name)),
     ...[SWITCH_NAME, DRAFT_NAME, STAGED_LOG_NAME, OLD_NAMES.stagedLog].map((name) => join(walDir, name)),

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { isEtcdLogFile } from '../../../store/formats/index.js';
 import { DataDirError } from '../../../store/storage/index.js';
 import { syncDirOf } from '../../node/fs/publish.js';
-import { holdsRecords, isOldTakeoverDecided, isQuoinLogFile } from './contents.js';
-import { isPresent, type Layout, misplacedLogOf, namesIn, OLD_NAMES } from './layout.js';
+import { holdsRecords, isOldTakeoverDecided } from './contents.js';
+import { isPresent, isQuoinLogFile, type Layout, misplacedLogOf, namesIn, OLD_NAMES } from './layout.js';
 
 export function settleOldTakeover(layout: Layout): void {
   const { dataDir, memberDir, snapDir, walDir } = layout;

@@ -11,7 +11,14 @@ import { writeDatabase, writeLog } from './convert.js';
 import { type EtcdFiles, lockEtcdLog, openEtcdFiles, requireBothParts } from './etcd-files.js';
 import { isFileProblem, type Outlook, outlookOf, twoLogsError } from './inspect.js';
 import { deleteKept, stepsToKeep } from './kept-files.js';
-import { databaseDirOf, isPresent, type Layout, STAGED_DATABASE_NAME, STAGED_LOG_NAME } from './layout.js';
+import {
+  databaseDirOf,
+  isDatabaseLink,
+  isPresent,
+  type Layout,
+  STAGED_DATABASE_NAME,
+  STAGED_LOG_NAME,
+} from './layout.js';
 import { settleOldTakeover } from './old-takeover.js';
 import { decideSwitch, finishSwitch, makeDir, removeIfEmpty, type Step, writeFile } from './switch.js';
 
@@ -72,7 +79,7 @@ function clearFailedStart({ snapDir }: Layout, log: LogSink): void {
   try {
     if (holdsRecords(path)) {
       log.log('warn', "ignoring a database of etcd that lies beside Quoin's data", { path });
-    } else if (isPresent(path)) {
+    } else if (isPresent(path) && !isDatabaseLink(path)) {
       rmSync(path);
       removeIfEmpty(snapDir);
       log.log('warn', 'removed the empty database that a failed start of etcd has left', { path });

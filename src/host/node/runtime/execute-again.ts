@@ -1,8 +1,9 @@
 /**
- * Gives this process a larger heap. Only Node.js's command line can do that, so the process executes itself again. It keeps its
- * ID, its parent, its environment and its standard streams (docs/decisions/0016-memory-for-data.md).
+ * Gives this process a larger heap or another name. Only the command line can do that, so the process executes itself again. It keeps
+ * its ID, its parent, its environment and its standard streams (docs/decisions/0016-memory-for-data.md).
  */
-import { constants, existsSync, readdirSync, readlinkSync } from 'node:fs';
+import { constants, existsSync, readdirSync, readlinkSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { readSystemFile } from './control-groups.js';
 import { isHeapSizeGiven } from './heap-limit.js';
 
@@ -36,14 +37,43 @@ function wouldLoseDescriptors(): boolean {
   );
 }
 
-/** Returns only if the heap has to stay as it is. Nothing that cannot be repeated may have happened in this process. */
-export function enlargeHeap(bytes: number): void {
-  const option = `--max-old-space-size=${Math.ceil(bytes / 2 ** 20)}`;
+/** Scanners such as kube-bench look for a command line that begins with `etcd`, and Node.js's begins with `node`. */
+function firstWord(): string {
+  const [, program = ''] = process.argv;
+  return basename(program) === 'etcd' ? program : process.argv0;
+}
+
+/** Returns only if that is not possible. Nothing that cannot be repeated may have happened in this process. */
+function executeAgain(...options: string[]): void {
   try {
-    if (wouldLoseDescriptors()) return;
-    const words = [process.argv0, ...process.execArgv, option, ...process.argv.slice(1)];
-    execve?.(process.execPath, words, process.env);
+    // If Node.js was started through the dynamic loader, its own path is unknown.
+    if (/^ld[-.]/.test(basename(process.execPath)) || wouldLoseDescriptors()) return;
+    execve?.(
+      process.execPath,
+      [firstWord(), ...process.execArgv, ...options, ...process.argv.slice(1)],
+      process.env,
+    );
   } catch {
     // There may be no /proc, or Node.js's permissions may forbid it.
+  }
+}
+
+/** Returns only if the heap has to stay as it is. */
+export function enlargeHeap(bytes: number): void {
+  executeAgain(`--max-old-space-size=${Math.ceil(bytes / 2 ** 20)}`);
+}
+
+export function lacksName(): boolean {
+  return process.platform === 'linux' && firstWord() !== process.argv0;
+}
+
+/** The title is the last resort, because it joins all words into one. Its beginning also becomes the name. */
+export function takeName(): void {
+  executeAgain();
+  process.title = process.argv.slice(1).join(' ');
+  try {
+    writeFileSync('/proc/self/comm', 'etcd');
+  } catch {
+    // A sandbox may have no /proc, or a read-only one.
   }
 }

@@ -11,8 +11,8 @@ import {
   removeRestoreFolders,
   restoreFolder,
 } from '../../../host/data-dir/backup/folders.js';
-import { isQuoinLogFile } from '../../../host/data-dir/takeover/contents.js';
-import { isBelow, layoutOf, namesIn } from '../../../host/data-dir/takeover/layout.js';
+import { updateDatabaseLink } from '../../../host/data-dir/database-link.js';
+import { isBelow, isQuoinLogFile, layoutOf, namesIn } from '../../../host/data-dir/takeover/layout.js';
 import { removeIfEmpty } from '../../../host/data-dir/takeover/switch.js';
 import { DataDirInUseError, DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
 import { NodeDisk } from '../../../host/node/fs/disk.js';
@@ -63,6 +63,7 @@ export async function restoreInto<T>(
         rmSync(existed ? memberDir : path, { recursive: true, force: true });
       throw error;
     });
+    updateDatabaseLink(folders);
     removeRestoreFolders(target);
     return result;
   } finally {
