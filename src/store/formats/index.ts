@@ -28,6 +28,7 @@ export {
   type ImportOptions,
   importRecords,
   importSnapshot,
+  isRaisedTo,
   type RecordTarget,
   raiseRevision,
   writeMembership,

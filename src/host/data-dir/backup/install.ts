@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import type { Disk } from '../../../base/platform/index.js';
 import type { Origin } from '../../../member/backup/index.js';
 import type { FirstStart } from '../../../member/lifecycle/index.js';
-import { raiseRevision, writeAgreement, writeMembership } from '../../../store/formats/index.js';
+import { isRaisedTo, raiseRevision, writeAgreement, writeMembership } from '../../../store/formats/index.js';
 import type { DataDir } from '../../../store/storage/index.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
 import { publish } from '../../node/fs/publish.js';
@@ -25,8 +25,10 @@ export async function installState(
   if (existsSync(databasePath)) {
     const backend = await openDatabase(databasePath);
     try {
+      // A revision that is written twice is counted twice, and the database then looks damaged.
+      const mustRaise = newRevision > revision && !isRaisedTo(backend, newRevision);
       await backend.commit((tx) => {
-        if (newRevision > revision) raiseRevision(tx, newRevision);
+        if (mustRaise) raiseRevision(tx, newRevision);
         // The new cluster decides on its version itself.
         writeAgreement(tx, { clusterVersion: '', downgrade: { enabled: false, version: '' } });
       });

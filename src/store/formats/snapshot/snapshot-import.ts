@@ -175,6 +175,11 @@ export function raiseRevision(tx: BackendTransaction, revision: number): void {
   tx.put('meta', encodeUtf8(SCHEDULED_COMPACTION), compactionMark(revision));
 }
 
+export function isRaisedTo(backend: Backend, revision: number): boolean {
+  const mark = backend.get('meta', encodeUtf8(SCHEDULED_COMPACTION));
+  return mark !== undefined && mainRevisionOf(mark) === revision;
+}
+
 /** Gathers records and commits them many at a time. */
 class Batch implements RecordTarget {
   readonly #backend: Backend;
