@@ -135,3 +135,12 @@ test('what release 0.3 has marked or kept is listed, and only a person may delet
   assert.deepEqual(await copies.list(), []);
   assert.ok(!isPresent(`${folders.backendPath}.damaged`));
 });
+
+test('a restore is completed if a power cut has left a moved file under both names', async () => {
+  const { copies, ...folders } = member();
+  const name = await copies.setAside(NOTE);
+  writeFileSync(join(folders.memberDir, 'restoring'), name);
+  fs.linkSync(join(copies.placeOf(name).memberDir, 'history'), join(folders.memberDir, 'history'));
+  await copies.finish();
+  assert.deepEqual([inUse(folders), await copies.list()], [DATA, []]);
+});

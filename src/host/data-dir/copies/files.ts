@@ -1,5 +1,5 @@
 /** The files of a member's data, and durable changes to them. Nothing here overwrites a file. */
-import { lchownSync, lstatSync, mkdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { lchownSync, lstatSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { DataDir } from '../../../store/storage/index.js';
 import { syncFolder } from '../../node/fs/publish.js';
@@ -80,9 +80,16 @@ export function unusedPath(path: string): string {
   return unused;
 }
 
+function isSameFile(one: string, other: string): boolean {
+  const [a, b] = [lstatSync(one, { bigint: true }), lstatSync(other, { bigint: true })];
+  return a.nlink > 1n && a.dev === b.dev && a.ino === b.ino;
+}
+
+/** After a power cut during an earlier attempt, btrfs may have kept both names. */
 export function moveFile({ from, to }: Move): void {
-  if (isPresent(to)) throw new Error(`cannot move ${from}: ${to} exists`);
-  renameSync(from, to);
+  if (!isPresent(to)) renameSync(from, to);
+  else if (isSameFile(from, to)) rmSync(from);
+  else throw new Error(`cannot move ${from}: ${to} exists`);
   for (const folder of new Set([dirname(to), dirname(from)])) syncFolder(folder);
 }
 
