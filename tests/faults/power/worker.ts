@@ -3,6 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { Machine } from './machine/machine.js';
 import { type Plan, Trial } from './trial.js';
 
+// Each run of a tool leaves listeners, since it expects the process to end.
+for (const emitter of [process, process.stderr]) emitter.setMaxListeners(0);
 process.on('disconnect', () => process.exit());
 execFileSync('ip', ['link', 'set', 'lo', 'up']);
 const opening = Machine.open(process.argv[2]!);

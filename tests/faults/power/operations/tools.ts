@@ -1,5 +1,6 @@
 /** The commands of `quoinutl` that change a stopped member. */
 import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
 import { quoinutl } from '../programs.js';
 import type { Site } from '../site.js';
 import type { Operations } from './operation.js';
@@ -66,10 +67,11 @@ export const TOOL_OPERATIONS: Operations = {
     },
     act: finishing((site) => changeCopy(site, 'restore')),
     async recover(site) {
-      if (!site.client.history.isFinished) {
-        if (await servesOrRefuses(site)) return;
-        await changeCopy(site, 'restore');
-      }
+      // Until the command has made its mark, the member is still without data.
+      const hasBegun = ['restoring.tmp', 'restoring', 'db']
+        .map((name) => `${site.dataDir}/member/${name}`)
+        .some((path) => existsSync(path) && readFileSync(path).some((byte) => byte !== 0));
+      if (!site.client.history.isFinished && !hasBegun) await changeCopy(site, 'restore');
       await site.restart();
     },
   },
