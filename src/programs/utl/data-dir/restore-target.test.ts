@@ -63,7 +63,7 @@ test('a second restore leaves a running one alone', async () => {
 
 test('bad input leaves no mark, a full disk does, and only success removes one', async () => {
   const { names, restore } = targetWith();
-  const badInput = new Error('no snapshot');
+  const badInput = Object.assign(new Error('no snapshot'), { code: 'EISDIR', syscall: 'read' });
   await assert.rejects(
     restore(() => Promise.reject(badInput)),
     badInput,

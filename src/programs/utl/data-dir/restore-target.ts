@@ -19,7 +19,6 @@ import { NodeDisk } from '../../../host/node/fs/disk.js';
 import { syncFolder } from '../../../host/node/fs/publish.js';
 import { type DataDir, openDataDir } from '../../../store/storage/index.js';
 import { CommandError } from '../../tool/command-error.js';
-import { isDiskFailure } from '../../tool/file-problem.js';
 import type { MemberFolders } from './folders.js';
 
 /** What an interrupted restore, and a start that was refused because of it, can leave in each directory. */
@@ -59,7 +58,7 @@ export async function restoreInto<T>(
     clearRestore(target);
     const result = await fill(folders).catch((error: unknown) => {
       discard(target);
-      if (!wasMarked && !isDiskFailure(error))
+      if (!wasMarked && !isFullOrFailing(error))
         rmSync(existed ? memberDir : path, { recursive: true, force: true });
       throw error;
     });
@@ -69,6 +68,12 @@ export async function restoreInto<T>(
   } finally {
     await lock.release();
   }
+}
+
+function isFullOrFailing(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  const { code = '', cause } = error as NodeJS.ErrnoException;
+  return ['ENOSPC', 'EDQUOT', 'EIO'].includes(code) || isFullOrFailing(cause);
 }
 
 const hasLog = ({ walDir }: MemberFolders): boolean => namesIn(walDir).some(isQuoinLogFile);
