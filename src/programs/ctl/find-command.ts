@@ -1,6 +1,6 @@
 /** Finds the command that a command line of `quoinctl` names. */
 import { type FoundCommand, findCommand as find, firstWordAt } from '../../base/flags/command-tree.js';
-import { parseToolFlags, ToolFlagError } from '../../base/flags/pflag.js';
+import { parseToolFlags, type ToolFlag, ToolFlagError } from '../../base/flags/pflag.js';
 import type { Command } from './command.js';
 import { GLOBAL_FLAGS } from './global-flags.js';
 
@@ -15,13 +15,16 @@ export interface Found extends FoundCommand<Listed> {
   readonly problem?: string;
 }
 
+/** The group `endpoint` has this flag, so it may precede a subcommand. */
+const CLUSTER: ToolFlag = { name: 'cluster', kind: 'bool', short: '', default: false, usage: '' };
+
 export function findCommand(program: string, catalog: readonly Listed[], argv: readonly string[]): Found {
   const at = firstWordAt(GLOBAL_FLAGS, argv);
   // `help get` is `get --help`.
   const isHelp = argv[at] === 'help';
   const words = isHelp ? argv.slice(at + 1) : argv;
   if (isHelp && words[0] === 'help') return findCommand(program, catalog, words);
-  const found = find(catalog, GLOBAL_FLAGS, words);
+  const found = find(catalog, [...GLOBAL_FLAGS, CLUSTER], words);
   const { command, group, rest, unknown, suggestion } = found;
   if (command !== undefined) return isHelp ? { ...found, rest: ['--help'] } : found;
   if (unknown === undefined) return { ...found, ...flagProblem(rest) };

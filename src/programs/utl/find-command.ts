@@ -3,10 +3,12 @@ import { type FoundCommand, findCommand as find } from '../../base/flags/command
 import { flag, type Listed } from './command.js';
 import { GLOBAL_FLAGS } from './global-flags.js';
 
+/** A command's flags may precede it, and it is not loaded yet. These take no value, and all others do. */
+const SWITCHES = [
+  ...['autopilot', 'database-only', 'disable-auth', 'dry-run', 'end-only', 'force', 'in-place'],
+  ...['mark-compacted', 'newest-log', 'no-log', 'skip-hash-check', 'yes'],
+].map((name) => flag(name, 'bool', false, ''));
+
 export function findCommand(catalog: readonly Listed[], argv: readonly string[]): FoundCommand<Listed> {
-  // A command's own boolean flag may precede it, so only global flags consume the next word.
-  const others = argv
-    .filter((word) => word.startsWith('--'))
-    .map((word) => flag(word.slice(2), 'bool', false, ''));
-  return find(catalog, [...GLOBAL_FLAGS, ...others], argv);
+  return find(catalog, [...GLOBAL_FLAGS, ...SWITCHES], argv);
 }

@@ -1,5 +1,6 @@
 /** The offline tool's main function: finds the command, reads its flags, runs it, and says how it ended. */
 
+import { firstWordAt } from '../../base/flags/command-tree.js';
 import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../../base/flags/pflag.js';
 import { CommandError } from '../tool/command-error.js';
 import { isDiskFailure } from '../tool/file-problem.js';
@@ -12,9 +13,13 @@ import { overview, usageOf } from './help.js';
 
 /** Runs a command line and returns the exit code. */
 export async function runUtl(argv: readonly string[], program: ProgramName = 'quoinutl'): Promise<number> {
-  const isHelp = argv[0] === 'help';
-  if (isHelp && argv[1] === 'help') return runUtl(argv.slice(1), program);
-  const { command, group, rest, unknown, suggestion } = findCommand(CATALOG, isHelp ? argv.slice(1) : argv);
+  const at = firstWordAt(GLOBAL_FLAGS, argv);
+  const isHelp = argv[at] === 'help';
+  if (isHelp && argv[at + 1] === 'help') return runUtl(argv.slice(at + 1), program);
+  const { command, group, rest, unknown, suggestion } = findCommand(
+    CATALOG,
+    isHelp ? argv.slice(at + 1) : argv,
+  );
   if (unknown !== undefined) {
     const message = `Error: unknown command ${JSON.stringify(unknown)} for "${[program, ...group].join(' ')}"`;
     console.error(`${message}${suggestion}\nRun '${program} --help' for usage.\n${message}`);

@@ -18,3 +18,13 @@ test("every command's help has an example that can be typed", async () => {
     for (const name of required) assert.ok(given.has(name), `${example}: --${name}`);
   }
 });
+
+test('every flag may precede its command, even with a value that names another', async () => {
+  for (const listed of CATALOG) {
+    for (const { name, kind } of (await listed.load()).flags) {
+      const words = kind === 'bool' ? [`--${name}`] : [`--${name}`, 'snapshot'];
+      const { group, rest } = findCommand(CATALOG, [...words, ...listed.path]);
+      assert.deepEqual([group, rest], [listed.path, words]);
+    }
+  }
+});

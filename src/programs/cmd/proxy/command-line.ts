@@ -1,5 +1,6 @@
 /** The command lines of `quoin gateway` and `quoin grpc-proxy`: etcd's flags, help, and error messages. */
 
+import { findCommand } from '../../../base/flags/command-tree.js';
 import { type HelpGroup, helpSections } from '../../../base/flags/help-groups.js';
 import {
   parseToolFlags,
@@ -7,7 +8,6 @@ import {
   ToolFlagError,
   type ToolFlagValue,
 } from '../../../base/flags/pflag.js';
-import { commandSuggestion } from '../../../base/flags/suggestions.js';
 import { durationText } from '../../../base/platform/index.js';
 
 export interface ProxyFlag extends ToolFlag {
@@ -69,17 +69,23 @@ export function flag(
  * CommandLineError}.
  */
 export function readCommandLine(command: ProxyCommand, argv: readonly string[]): Settings | string {
-  const [verb, ...rest] = argv;
-  if (verb !== 'start') {
-    const isHelp = verb === undefined || verb === '-h' || verb === '--help' || verb === 'help';
-    if (isHelp) return overviewOf(command);
+  const {
+    command: start,
+    rest,
+    unknown,
+    suggestion,
+  } = findCommand([{ path: ['start'] }], command.flags, argv);
+  if (unknown === 'help') return overviewOf(command);
+  if (unknown !== undefined) {
     throw new CommandLineError(
-      `unknown command ${JSON.stringify(verb)} for "quoin ${command.name}"${commandSuggestion(verb, ['start'])}`,
+      `unknown command ${JSON.stringify(unknown)} for "quoin ${command.name}"${suggestion}`,
     );
   }
   try {
     const { values, help } = parseToolFlags(command.flags, rest);
-    return help ? helpOf(command) : new Settings(values);
+    if (start !== undefined) return help ? helpOf(command) : new Settings(values);
+    if (help || rest.length === 0) return overviewOf(command);
+    throw new CommandLineError(`"quoin ${command.name}" needs the command "start"`);
   } catch (error) {
     if (error instanceof ToolFlagError) throw new CommandLineError(error.message);
     throw error;
