@@ -20,8 +20,8 @@ export function writeNetworkMetrics(
   out.series(
     'etcd_network_known_peers',
     'gauge',
-    'Other members of the cluster.',
-    peers.map((peer) => [toEach(peer), 1]),
+    '1 for each member of the cluster, including this one.',
+    [local, ...peers].map((peer) => [toEach(peer), 1]),
   );
   out.series(
     'etcd_network_active_peers',
