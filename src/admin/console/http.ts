@@ -4,6 +4,7 @@
  */
 import { setMaxListeners } from 'node:events';
 import type { HttpRequest, HttpResponse, Respond } from '../../base/platform/index.js';
+import { includesUrl } from '../../base/stdx/index.js';
 import { isLoopback } from '../doctor/index.js';
 import type { Console } from './console.js';
 import { ConsoleError, failureOf } from './failure.js';
@@ -64,7 +65,7 @@ export function consoleHandler(parts: HttpParts): (request: HttpRequest, respond
 function isOwnHost(request: HttpRequest, hosts: readonly string[]): boolean {
   const url = `http://${request.header('host') ?? ''}`;
   return (
-    request.isSecure || (URL.canParse(url) && (isLoopback(url) || hosts.includes(new URL(url).hostname)))
+    request.isSecure || (URL.canParse(url) && (isLoopback(url) || includesUrl(hosts, new URL(url).hostname)))
   );
 }
 

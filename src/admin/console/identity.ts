@@ -1,5 +1,6 @@
 /** What the cluster is called, and where its members' consoles are. Both are remembered while members do not respond. */
 import { isIP } from 'node:net';
+import { canonicalUrl } from '../../base/stdx/index.js';
 import { addressKey, hostOf, isLoopback, type MemberFacts } from '../doctor/index.js';
 import type { ClusterName } from './protocol.js';
 import type { Observation } from './source.js';
@@ -56,7 +57,7 @@ export class Identity {
     if (url === undefined) return undefined;
     const remote = [...clientUrls, ...peerUrls].find((each) => hostOf(each) !== '' && !isLoopback(each));
     if (!isLoopback(url))
-      return url.replace(/(?<=\/\/)(0\.0\.0\.0|\[::\])/, () =>
+      return canonicalUrl(url).replace(/(?<=\/\/)(0\.0\.0\.0|\[::\])/, () =>
         remote ? new URL(remote).hostname : 'localhost',
       );
     const [peerUrl = '', ownUrl = ''] = [

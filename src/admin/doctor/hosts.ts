@@ -1,5 +1,6 @@
 /** The reach of an address by its host: this machine, a private network, or the internet. */
 import { BlockList, isIP } from 'node:net';
+import { canonicalUrl } from '../../base/stdx/index.js';
 
 const LOOPBACK = new BlockList();
 LOOPBACK.addSubnet('127.0.0.0', 8, 'ipv4');
@@ -23,7 +24,7 @@ PRIVATE.addAddress('::', 'ipv6');
 
 /** Returns '' for a Unix socket or an invalid URL. */
 export function hostOf(url: string): string {
-  return URL.canParse(url) ? new URL(url).hostname.replace(/^\[|\]$/g, '') : '';
+  return URL.canParse(url) ? canonicalUrl(new URL(url).hostname).replace(/^\[|\]$/g, '') : '';
 }
 
 export function isLoopback(url: string): boolean {
@@ -45,5 +46,5 @@ function isIn(list: BlockList, host: string): boolean {
 /** The same text for the same address, however it is written. */
 export function addressKey(endpoint: string): string {
   const withoutScheme = endpoint.replace(/^https?:\/\//, '').replace(/\/$/, '');
-  return withoutScheme.toLowerCase();
+  return canonicalUrl(withoutScheme).toLowerCase();
 }

@@ -1,4 +1,5 @@
 export { allocateBytes, listenToActivity, noteActivity } from './activity.js';
+export { areSameUrls, canonicalAddress, canonicalUrl, includesUrl } from './address.js';
 export { AssertionError, assert, must, unreachable } from './assert.js';
 export {
   badBase64At,

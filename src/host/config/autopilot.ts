@@ -1,5 +1,6 @@
 /** The flags of the autopilot: which members the cluster should have. */
 import { readFileSync } from 'node:fs';
+import { areSameUrls, canonicalUrl } from '../../base/stdx/index.js';
 import { ConfigError } from './config-error.js';
 import type { Endpoints } from './endpoints.js';
 import type { ResolvedFlags } from './resolved-flags.js';
@@ -53,9 +54,9 @@ function candidatesOf(flags: ResolvedFlags, endpoints: Endpoints): AutopilotConf
   const listed = domain === '' ? endpoints.initialCluster : candidatesUnder(domain, name, own[0]!);
   const candidates = new Map([...listed].map(([each, urls]) => [each, [...urls].sort()]));
   const urls = [...candidates.values()].flat();
-  if (new Set(urls).size < urls.length) refuse('--initial-cluster has a duplicate URL');
+  if (new Set(urls.map(canonicalUrl)).size < urls.length) refuse('--initial-cluster has a duplicate URL');
   const expected = candidates.get(name) ?? own;
-  if (expected.join() !== own.join()) {
+  if (!areSameUrls(expected, own)) {
     refuse(
       `with --autopilot, --initial-advertise-peer-urls must be ${expected.join()} (set to ${own.join()})`,
     );

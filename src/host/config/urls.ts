@@ -1,9 +1,11 @@
 /** etcd's rules for URL lists of listeners and members. */
+import { canonicalAddress } from '../../base/stdx/index.js';
 
 export interface MemberUrl {
   /** As given, without a trailing slash. */
   readonly text: string;
   readonly scheme: 'http' | 'https' | 'unix' | 'unixs';
+  /** An address has its canonical form. */
   readonly host: string;
   readonly port: number;
   /** For unix and unixs: the socket's path. */
@@ -36,7 +38,7 @@ export function parseMemberUrl(text: string): MemberUrl {
   if (hostPort === null) throw new UrlError(`URL address does not have the form "host:port": ${trimmed}`);
   if (rest !== '') throw new UrlError(`URL must not contain a path: ${trimmed}`);
   // In a URL the zone of an address comes after `%25` (RFC 6874).
-  const host = hostPort[1]!.replace(/^\[|\]$/g, '').replace('%25', '%');
+  const host = canonicalAddress(hostPort[1]!.replace(/^\[|\]$/g, '').replace('%25', '%'));
   return { text: `${scheme}://${authority}`, scheme, host, port: Number(hostPort[2]), path: '' };
 }
 

@@ -5,6 +5,7 @@
  * itself are tried after its configured URLs.
  */
 
+import { includesUrl } from '../../base/stdx/index.js';
 import type { Peer } from '../server/index.js';
 import { GUESTS_MAX } from './limits.js';
 
@@ -58,7 +59,7 @@ export class AddressBook {
 
   /** True if the URL comes from the cluster, rather than only from a connection that claims to be the member. */
   isVouchedFor(id: bigint, url: string): boolean {
-    return this.#peers.get(id)?.includes(url) === true || this.#remotes.get(id)?.includes(url) === true;
+    return [this.#peers, this.#remotes].some((urls) => includesUrl(urls.get(id) ?? [], url));
   }
 
   /** Records the URLs that a member announces. Returns the member whose URLs were evicted to make room, if any. */
@@ -78,6 +79,6 @@ export class AddressBook {
     const announced = this.#announced.get(id);
     if (announced === undefined) return written ?? [];
     if (written === undefined) return announced;
-    return [...written, ...announced.filter((url) => !written.includes(url))];
+    return [...written, ...announced.filter((url) => !includesUrl(written, url))];
   }
 }

@@ -1,4 +1,6 @@
 /** Compares the cluster with what its members' settings ask for. */
+
+import { canonicalUrl } from '../../../base/stdx/index.js';
 import { type Voice, voicesOf } from '../conditions.js';
 import { type Facts, votersOf } from '../facts.js';
 import type { Finding } from '../finding.js';
@@ -29,7 +31,8 @@ function missingVoters(facts: Facts, voices: readonly Voice[]): Finding[] {
   const isVoter = (entry: string): boolean =>
     voters.some(
       ({ name, peerUrls }) =>
-        entry.startsWith(`${name}=`) || peerUrls.some((url) => entry.endsWith(`=${url}`)),
+        entry.startsWith(`${name}=`) ||
+        peerUrls.some((url) => canonicalUrl(entry).endsWith(`=${canonicalUrl(url)}`)),
     );
   const absent = most.condition.wanted
     .filter((entry) => !isVoter(entry))

@@ -1,6 +1,7 @@
 /** The client port's HTTP: which endpoints there are, and the server that takes the connections. */
 import type { Server } from 'node:http';
 import type { HttpRequest, Respond } from '../../../base/platform/index.js';
+import { canonicalUrl } from '../../../base/stdx/index.js';
 import {
   bridgeWebSocket,
   type Endpoint,
@@ -52,7 +53,7 @@ export function clientHttp(config: ServerConfig, parts: ClientHttpParts): Client
     const isHome = request.path === '/' && request.method === 'GET' && router.servesPath(request);
     if (consoleUrl === undefined || !isHome) return router.handle(request, respond);
     const host = (request.header('host') ?? '').replace(/:\d+$/, '');
-    const location = consoleUrl.replace(/(?<=\/\/)(0\.0\.0\.0|\[::\])/, () => host);
+    const location = canonicalUrl(consoleUrl).replace(/(?<=\/\/)(0\.0\.0\.0|\[::\])/, () => host);
     respond({ status: 302, headers: { Location: `${location}/` }, body: '' });
   };
   const server = createHttpServer(

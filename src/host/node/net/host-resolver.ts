@@ -1,6 +1,7 @@
 /** Host names to addresses, and back, by the system's resolver. */
 import { lookup, lookupService, Resolver } from 'node:dns/promises';
 import { isIP, type LookupFunction } from 'node:net';
+import { canonicalAddress } from '../../../base/stdx/index.js';
 import { threadPool } from '../thread-pool.js';
 import { SharedLookups } from './shared-lookups.js';
 
@@ -28,7 +29,7 @@ export const lookUpForSocket: LookupFunction = (host, { all }, done) => {
 
 async function findAddresses(host: string): Promise<readonly string[]> {
   const find = async (name: string): Promise<string[]> =>
-    (await lookup(name, { all: true })).map(({ address }) => address);
+    (await lookup(name, { all: true })).map(({ address }) => canonicalAddress(address));
   try {
     return await find(host);
   } catch (error) {

@@ -6,11 +6,10 @@
  */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { must } from '../../../base/stdx/index.js';
+import { canonicalAddress, must } from '../../../base/stdx/index.js';
 import { addressOf } from '../net/socket-address.js';
 import { type AlternativeNames, alternativeNames, commonNameOf } from './certificate-names.js';
 import { exclusionOf, foreignAddress, revocationOf } from './client-checks.js';
-import { canonicalAddress } from './general-names.js';
 import { handshakeErrorText } from './go-errors.js';
 import { type HandshakeTap, tapHandshake } from './handshake-tap.js';
 import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS } from './limits.js';

@@ -1,7 +1,8 @@
 /** Matches the names in a certificate by Go's rules: the common name never matches a host. */
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { addressText, canonicalAddress } from './general-names.js';
+import { canonicalAddress } from '../../../base/stdx/index.js';
+import { addressText } from './general-names.js';
 import type { ParsedCertificate } from './parsed-certificate.js';
 
 export interface AlternativeNames {

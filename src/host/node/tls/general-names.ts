@@ -1,5 +1,6 @@
 /** The names of a certificate's owner (subject alternative names, RFC 5280, section 4.2.1.6). */
-import { isIPv4 } from 'node:net';
+
+import { canonicalAddress } from '../../../base/stdx/index.js';
 import { checkUri } from './certificate-syntax.js';
 import { DerReader, implicitTag } from './der-reader.js';
 
@@ -47,16 +48,6 @@ export function readGeneralNames(value: Buffer): GeneralNames {
   for (const uri of uris) checkUri(uri);
   const isEmpty = hosts.length + addresses.length + emails.length + uris.length === 0;
   return { hosts, addresses, emails, uris, isEmpty, text: value.toString('latin1') };
-}
-
-/** Returns the shortest form of an IPv6 address, and an IPv4-mapped address as IPv4. */
-export function canonicalAddress(address: string): string {
-  if (isIPv4(address)) return address;
-  const short = new URL(`http://[${address}]`).hostname.slice(1, -1);
-  const mapped = /^::ffff:([0-9a-f]+):([0-9a-f]+)$/.exec(short);
-  if (mapped === null) return short;
-  const [high, low] = [Number.parseInt(mapped[1]!, 16), Number.parseInt(mapped[2]!, 16)];
-  return [high >> 8, high & 0xff, low >> 8, low & 0xff].join('.');
 }
 
 /** @param bytes 4 or 16 of them. */

@@ -1,4 +1,6 @@
 /** The metrics of a member's place in its cluster, which etcd does not have. */
+
+import { includesUrl } from '../../../base/stdx/index.js';
 import type { Condition, Conflict } from '../../lifecycle/index.js';
 import type { Member } from '../../server/index.js';
 import { conditionMessage } from '../inspection/condition.js';
@@ -70,7 +72,7 @@ function writeMembership(out: Exposition, member: Member, wanted: readonly strin
   // A voter has no name until it has started.
   const isVoter = (name: string): boolean =>
     voters.some(
-      (voter) => voter.name === name || voter.peerUrls.some((url) => wanted.includes(`${name}=${url}`)),
+      (voter) => voter.name === name || voter.peerUrls.some((url) => includesUrl(wanted, `${name}=${url}`)),
     );
   const names = new Set(wanted.map((each) => each.split('=')[0]!));
   out.series(

@@ -4,6 +4,7 @@
  */
 
 import type { LogSink } from '../../../base/platform/index.js';
+import { areSameUrls } from '../../../base/stdx/index.js';
 import { AlarmType, type Refusal } from '../../../rpc/wire/index.js';
 import type { Member as ClusterMember, Sha1 } from '../../../store/membership/index.js';
 import type { AutomaticActions, Member, MemberHistory } from '../../server/index.js';
@@ -107,7 +108,7 @@ export class Autopilot {
     }
     // A list of one is the default, and says nothing about a larger cluster or about this member's address in it.
     const isDefault = this.#settings.candidates.size === 1 && cluster.voters().length > 1;
-    if (!isDefault && self.peerUrls.join() !== this.#settings.peerUrls.join()) return this.#move(self);
+    if (!isDefault && !areSameUrls(self.peerUrls, this.#settings.peerUrls)) return this.#move(self);
     await this.#askMissing(wanted);
     return this.#shrink(wanted, self, isSurplus);
   }
@@ -277,14 +278,14 @@ export class Autopilot {
 
   /** During a rolling update the members disagree, and the longer list may be the newer one. */
   #isUnanimous(wanted: MemberList, responses: PeerResponses): boolean {
-    const own = urlsOf(wanted).join();
+    const own = urlsOf(wanted);
     return this.#parts.member.machine.cluster.voters().every((voter) => {
       const response = responseAt(responses, voter.peerUrls);
       if (response?.cluster === undefined) return true;
       // A member without an autopilot has no list. If it is not wanted either, the settings are incomplete.
       return response.report?.wanted === undefined
         ? isWanted(wanted, voter)
-        : response.report.wanted.join() === own;
+        : areSameUrls(response.report.wanted, own);
     });
   }
 

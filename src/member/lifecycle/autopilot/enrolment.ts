@@ -8,6 +8,7 @@
  */
 
 import type { Random } from '../../../base/platform/index.js';
+import { includesUrl } from '../../../base/stdx/index.js';
 import { type ConfChangeStep, EntryKind, type ProposedEntry } from '../../../raft/index.js';
 import { MemberChange } from '../../../rpc/wire/index.js';
 import { EtcdEntries } from '../../../store/formats/index.js';
@@ -265,7 +266,7 @@ export class Enrolment {
     const voters = votersOf(view);
     const listed = voters.filter((voter) => hasUrlIn(voter, urlsOf(wanted)));
     const wantsThis = ({ report }: RunningResponse): boolean =>
-      report?.wanted?.includes(this.#settings.peerUrls[0]!) === true;
+      includesUrl(report?.wanted ?? [], this.#settings.peerUrls[0]!);
     const isWanted = [...answers.values()].filter(isRunning).some(wantsThis);
     return listed.length >= quorumOf(voters.length) || this.#former !== undefined || isWanted;
   }
@@ -275,7 +276,7 @@ export class Enrolment {
       const admits = responseAt(answers, voter.peerUrls)?.report?.admits;
       return admits === undefined ? [] : [admits];
     });
-    const isAdmitted = limits.some((urls) => this.#settings.peerUrls.every((url) => urls.includes(url)));
+    const isAdmitted = limits.some((urls) => this.#settings.peerUrls.every((url) => includesUrl(urls, url)));
     return limits.length === 0 || isAdmitted || this.#former !== undefined;
   }
 

@@ -1,4 +1,6 @@
 /** The members that the autopilot is told to have. */
+
+import { includesUrl } from '../../../base/stdx/index.js';
 import type { Member as ClusterMember } from '../../../store/membership/index.js';
 
 /** Sorted peer URLs by member name. */
@@ -24,7 +26,7 @@ export function urlsOf(list: MemberList): string[] {
 }
 
 export function hasUrlIn({ peerUrls }: ClusterMember, urls: readonly string[]): boolean {
-  return peerUrls.some((url) => urls.includes(url));
+  return peerUrls.some((url) => includesUrl(urls, url));
 }
 
 /** A member has no name until it has started, and it may have moved since. */

@@ -5,7 +5,7 @@
  */
 
 import type { Clock, HttpClient, LogSink } from '../../../base/platform/index.js';
-import { assert } from '../../../base/stdx/index.js';
+import { assert, includesUrl } from '../../../base/stdx/index.js';
 import {
   type Member as ClusterMember,
   computeClusterId,
@@ -130,13 +130,13 @@ async function checkAdvertised(
   if (advertised === undefined) return;
   const difference = await differenceOfUrls(advertised, own, hostLookup(ports));
   if (difference === undefined) return;
-  const notAdvertised = own.filter((url) => !advertised.includes(url));
+  const notAdvertised = own.filter((url) => !includesUrl(advertised, url));
   if (notAdvertised.length > 0) {
     throw new BootstrapError(
       `--initial-cluster has ${notAdvertised.map((url) => `${name}=${url}`).join(',')} but missing from --initial-advertise-peer-urls=${advertised.join(',')} (${difference})`,
     );
   }
-  const missing = advertised.filter((url) => !own.includes(url));
+  const missing = advertised.filter((url) => !includesUrl(own, url));
   throw new BootstrapError(
     `--initial-advertise-peer-urls has ${missing.join(',')} but missing from --initial-cluster=${textOf(new Map([[name, advertised]]))}`,
   );

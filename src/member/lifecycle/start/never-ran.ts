@@ -3,6 +3,8 @@
  * acknowledgements, and an empty member that votes under it can make the cluster lose acknowledged writes. Only the
  * peers can tell, and their silence proves nothing.
  */
+
+import { includesUrl } from '../../../base/stdx/index.js';
 import type { Member as ClusterMember } from '../../../store/membership/index.js';
 import { BootstrapError } from './bootstrap-error.js';
 import type { CancellableWait } from './cancellable-wait.js';
@@ -166,7 +168,9 @@ async function judgeFounder(
     .filter((response) => !running.includes(response));
   // A member that was added later computes other ids from its settings than the cluster has.
   const former = strangers.find(({ cluster }) =>
-    cluster.members.some(({ peerUrls, clientUrls }) => clientUrls.length > 0 && own.includes(peerUrls[0]!)),
+    cluster.members.some(
+      ({ peerUrls, clientUrls }) => clientUrls.length > 0 && includesUrl(own, peerUrls[0]!),
+    ),
   );
   if (former !== undefined) {
     return {
@@ -213,7 +217,7 @@ export async function confirmNeverRan(
   waits: CancellableWait,
 ): Promise<PeerResponses> {
   const own = members.find(({ id }) => id === self.memberId)!.peerUrls;
-  const others = members.flatMap(({ peerUrls }) => peerUrls).filter((url) => !own.includes(url));
+  const others = members.flatMap(({ peerUrls }) => peerUrls).filter((url) => !includesUrl(own, url));
   for (;;) {
     const responses = await poller.explore(others, own);
     const verdict = await (isFounder

@@ -1,6 +1,7 @@
 /** Asks many peers at once for their member lists and reports, again and again. */
 
 import type { HttpClient } from '../../../base/platform/index.js';
+import { includesUrl } from '../../../base/stdx/index.js';
 import type { Member as ClusterMember } from '../../../store/membership/index.js';
 import type { MemberHistory } from '../../server/index.js';
 import {
@@ -30,7 +31,8 @@ export const isRunning = (response: PeerResponse | undefined): response is Runni
   response?.cluster !== undefined;
 
 export function responseAt(responses: PeerResponses, urls: readonly string[]): PeerResponse | undefined {
-  return urls.map((url) => responses.get(url)).find((response) => response !== undefined);
+  const exact = urls.map((url) => responses.get(url)).find((response) => response !== undefined);
+  return exact ?? [...responses].find(([url]) => includesUrl(urls, url))?.[1];
 }
 
 /** Returns the response of a member that is running. Another process may have taken over its address. */
@@ -94,7 +96,7 @@ export class PeerPoller {
     const first = await this.ask(urls);
     const further = [...first.values()]
       .flatMap(({ cluster }) => cluster?.members.flatMap(({ peerUrls }) => peerUrls) ?? [])
-      .filter((url) => !urls.includes(url) && !skipped.includes(url));
+      .filter((url) => !urls.includes(url) && !includesUrl(skipped, url));
     return further.length === 0 ? first : new Map([...first, ...(await this.ask(further))]);
   }
 

@@ -1,8 +1,9 @@
 /**
- * Compares two lists of peer URLs, first as text and then with their hosts resolved to addresses. Like etcd, it retries
+ * Compares two lists of peer URLs, first in canonical form and then with their hosts resolved to addresses. Like etcd, it retries
  * for a while when a host name does not resolve yet (a pod that is not registered).
  */
 import type { Clock } from '../../../base/platform/index.js';
+import { canonicalUrl } from '../../../base/stdx/index.js';
 
 /** Resolves a host to its address, or rejects. */
 export type HostResolver = (host: string) => Promise<string>;
@@ -26,7 +27,7 @@ export async function differenceOfUrls(
   hosts: HostLookup | undefined,
 ): Promise<string | undefined> {
   if (left.length !== right.length) return `len(${quoted(left)}) != len(${quoted(right)})`;
-  const [a, b] = [[...left].sort(), [...right].sort()];
+  const [a, b] = [left.map(canonicalUrl).sort(), right.map(canonicalUrl).sort()];
   if (a.every((url, i) => url === b[i])) return undefined;
   const addressOf = (url: string): Promise<string> => withAddress(url, hosts);
   const resolvedA = (await Promise.all(a.map(addressOf))).sort();
