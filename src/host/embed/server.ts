@@ -72,7 +72,7 @@ function servePeers(open: OpenMember, api: Api, listeners: PeerListeners, openin
   listeners.serve({
     services: network.services,
     messageBytesMax: network.messageBytesMax,
-    http: createHttpServer(endpoints),
+    http: createHttpServer(endpoints, { closesIdle: true }),
     onHandlerError: (error) => opening.events.onFatal(error as Error),
   });
 }

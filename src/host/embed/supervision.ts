@@ -133,7 +133,9 @@ export async function listenWithoutMember(parts: ListenerParts): Promise<IdlePor
         log,
         electionMs: config.electionMs,
       });
-      const server = createHttpServer((request, respond) => network.serve(request, respond));
+      const server = createHttpServer((request, respond) => network.serve(request, respond), {
+        closesIdle: true,
+      });
       peers.serve({ services: new Map(), messageBytesMax: 0, http: server, onHandlerError: () => {} });
       return network;
     },

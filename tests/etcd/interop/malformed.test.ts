@@ -10,6 +10,7 @@ import { type RangeRequest, RPC_METHODS, type RpcMethod } from '../../../src/rpc
 import { connect, type TestClient } from '../../support/harness/clients/client.js';
 import { damage, randomRecord } from '../../support/harness/clients/random-record.js';
 import { MemberProcess, programUnderTest, skipWithoutServer } from '../../support/harness/index.js';
+import { channelCredentials, TRANSPORTS } from '../../support/harness/tls.js';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
 const REQUESTS = Number(process.env['QUOIN_MALFORMED_ROUNDS'] ?? 150);
@@ -42,56 +43,57 @@ function expectedText(method: RpcMethod, body: Uint8Array): string | undefined {
   }
 }
 
-describe(`malformed requests (seed ${SEED})`, { skip: skipWithoutServer(program) }, () => {
-  let member: MemberProcess;
-  let client: TestClient;
+for (const [transport, options] of TRANSPORTS)
+  describe(`malformed requests, ${transport} (seed ${SEED})`, { skip: skipWithoutServer(program) }, () => {
+    let member: MemberProcess;
+    let client: TestClient;
 
-  before(async () => {
-    member = await MemberProcess.launch(program);
-    client = connect(member.endpoint);
-  });
-  after(async () => {
-    client.close();
-    await member.stop();
-  });
-
-  async function statusOf(
-    method: RpcMethod,
-    body: Uint8Array,
-  ): Promise<Pick<ServiceError, 'code' | 'details'>> {
-    try {
-      await client.raw(method.path, body);
-      return { code: 0, details: '' };
-    } catch (error) {
-      return error as ServiceError;
-    }
-  }
-
-  for (const method of methods) {
-    test(method.path, async (t) => {
-      const prng = new Prng(SEED);
-      let refused = 0;
-      for (let round = 0; round < REQUESTS; round++) {
-        const body = damage(prng, method.request.toBytes(randomRecord(prng, method.request, 1)));
-        const text = expectedText(method, body);
-        if (text === undefined) continue;
-        const status = await statusOf(method, body);
-        if (status.code === UNIMPLEMENTED) return t.skip(`${program} does not serve it yet`);
-        const hint = `seed ${SEED}, round ${round}: ${Buffer.from(body).toString('hex')}`;
-        if (text === '') {
-          assert.notEqual(status.code, INTERNAL, `${hint}: ${status.details}`);
-        } else {
-          assert.deepEqual([status.code, status.details], [INTERNAL, PREFIX + text], hint);
-          refused++;
-        }
-      }
-      assert.ok(refused > 0, 'no request was malformed');
+    before(async () => {
+      member = await MemberProcess.launch(program, options);
+      client = connect(`localhost:${member.clientPort}`, { credentials: channelCredentials(member.tls) });
     });
-  }
+    after(async () => {
+      client.close();
+      await member.stop();
+    });
 
-  test('the member still serves', async () => {
-    const { header } = await client.kv.put({ key: 'still', value: 'here' });
-    const { kvs } = await client.kv.range({ key: 'still' });
-    assert.equal(kvs[0]?.modRevision, header?.revision);
+    async function statusOf(
+      method: RpcMethod,
+      body: Uint8Array,
+    ): Promise<Pick<ServiceError, 'code' | 'details'>> {
+      try {
+        await client.raw(method.path, body);
+        return { code: 0, details: '' };
+      } catch (error) {
+        return error as ServiceError;
+      }
+    }
+
+    for (const method of methods) {
+      test(method.path, async (t) => {
+        const prng = new Prng(SEED);
+        let refused = 0;
+        for (let round = 0; round < REQUESTS; round++) {
+          const body = damage(prng, method.request.toBytes(randomRecord(prng, method.request, 1)));
+          const text = expectedText(method, body);
+          if (text === undefined) continue;
+          const status = await statusOf(method, body);
+          if (status.code === UNIMPLEMENTED) return t.skip(`${program} does not serve it yet`);
+          const hint = `seed ${SEED}, round ${round}: ${Buffer.from(body).toString('hex')}`;
+          if (text === '') {
+            assert.notEqual(status.code, INTERNAL, `${hint}: ${status.details}`);
+          } else {
+            assert.deepEqual([status.code, status.details], [INTERNAL, PREFIX + text], hint);
+            refused++;
+          }
+        }
+        assert.ok(refused > 0, 'no request was malformed');
+      });
+    }
+
+    test('the member still serves', async () => {
+      const { header } = await client.kv.put({ key: 'still', value: 'here' });
+      const { kvs } = await client.kv.range({ key: 'still' });
+      assert.equal(kvs[0]?.modRevision, header?.revision);
+    });
   });
-});

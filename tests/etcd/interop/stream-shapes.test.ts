@@ -7,6 +7,7 @@ import { after, before, describe, test } from 'node:test';
 import { connect, type TestClient } from '../../support/harness/clients/client.js';
 import { loadMethods } from '../../support/harness/clients/methods.js';
 import { findEtcdServers, MemberProcess, skipUnless, versionOf } from '../../support/harness/index.js';
+import { channelCredentials, TRANSPORTS } from '../../support/harness/tls.js';
 
 const reference = findEtcdServers().find((path) => /\b3\.7\./.test(versionOf(path, ['--version'])));
 const KEYS = 200;
@@ -123,32 +124,37 @@ test('every streaming RPC is compared', () => {
   assert.deepEqual(streaming.sort(), Object.keys(SCENARIOS).sort());
 });
 
-describe(
-  'the messages of streams',
-  { skip: skipUnless(reference !== undefined, 'QUOIN_ETCD names no folder with etcd 3.7') },
-  () => {
-    const members: MemberProcess[] = [];
-    const clients: TestClient[] = [];
+for (const [transport, options] of TRANSPORTS)
+  describe(
+    `the messages of streams, ${transport}`,
+    { skip: skipUnless(reference !== undefined, 'QUOIN_ETCD names no folder with etcd 3.7') },
+    () => {
+      const members: MemberProcess[] = [];
+      const clients: TestClient[] = [];
 
-    before(async () => {
-      members.push(await MemberProcess.launch('etcd', { path: reference! }));
-      members.push(await MemberProcess.launch('quoin'));
-      clients.push(...members.map((member) => connect(member.endpoint)));
-      for (let i = 0; i < KEYS; i++)
-        await Promise.all(
-          clients.map(({ kv }) => kv.put({ key: `k/${1000 + i}`, value: 'v'.repeat(20_000) })),
+      before(async () => {
+        members.push(await MemberProcess.launch('etcd', { ...options, path: reference! }));
+        members.push(await MemberProcess.launch('quoin', options));
+        clients.push(
+          ...members.map((member) =>
+            connect(`localhost:${member.clientPort}`, { credentials: channelCredentials(member.tls) }),
+          ),
         );
-    });
-    after(async () => {
-      for (const client of clients) client.close();
-      await Promise.all(members.map((member) => member.kill9()));
-    });
-
-    for (const [path, play] of Object.entries(SCENARIOS)) {
-      test(path, async () => {
-        const expected = await play(clients[0]!);
-        assert.deepEqual(await play(clients[1]!), expected);
+        for (let i = 0; i < KEYS; i++)
+          await Promise.all(
+            clients.map(({ kv }) => kv.put({ key: `k/${1000 + i}`, value: 'v'.repeat(20_000) })),
+          );
       });
-    }
-  },
-);
+      after(async () => {
+        for (const client of clients) client.close();
+        await Promise.all(members.map((member) => member.kill9()));
+      });
+
+      for (const [path, play] of Object.entries(SCENARIOS)) {
+        test(path, async () => {
+          const expected = await play(clients[0]!);
+          assert.deepEqual(await play(clients[1]!), expected);
+        });
+      }
+    },
+  );

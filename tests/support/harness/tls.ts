@@ -10,6 +10,12 @@ export interface TlsAccess {
   readonly key?: string;
 }
 
+/** The options of a member that serves its clients with a certificate of its own making. */
+export const AUTO_TLS = { flags: ['--auto-tls'], tls: { clients: {} } } as const;
+
+/** etcd serves gRPC with another HTTP/2 server in each, so comparisons of the transport need both. */
+export const TRANSPORTS = Object.entries({ 'plain text': {}, TLS: AUTO_TLS });
+
 /** Options of `node:tls` and `node:https`. */
 export function tlsOptions({ ca, cert, key }: TlsAccess): {
   ca?: Buffer;

@@ -31,6 +31,7 @@ export class ClientListeners extends HeldListeners {
     connections: OpenConnections,
     condition: (() => Condition) | undefined,
   ) {
+    const pings = { intervalMs: config.keepaliveIntervalMs, timeoutMs: config.keepaliveTimeoutMs };
     super({
       urls: [...config.listenClientUrls, ...config.listenClientHttpUrls],
       trafficOf: (url) => trafficOf(config, url),
@@ -46,12 +47,9 @@ export class ClientListeners extends HeldListeners {
       },
       note: 'listening for clients',
       maxConcurrentStreams: config.maxConcurrentStreams,
-      keepalive: {
-        minTimeMs: config.keepaliveMinTimeMs,
-        permitWithoutStream: false,
-        intervalMs: config.keepaliveIntervalMs,
-        timeoutMs: config.keepaliveTimeoutMs,
-      },
+      keepalive: { ...pings, minTimeMs: config.keepaliveMinTimeMs, permitWithoutStream: false },
+      // etcd serves such a port with Go's HTTP server, which disconnects nobody because of pings.
+      keepaliveBesideHttp: { ...pings, minTimeMs: 0, permitWithoutStream: true, toleratesSilence: true },
     });
     this.#config = config;
     this.#log = log;

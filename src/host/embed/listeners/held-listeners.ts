@@ -44,6 +44,8 @@ export interface ListenerOptions extends Pick<ServerOptions, 'keepalive' | 'maxC
    * get it.
    */
   readonly answersAllByHttp2?: boolean;
+  /** Replaces `keepalive` on a TLS port that serves both gRPC and HTTP. */
+  readonly keepaliveBesideHttp?: ServerOptions['keepalive'];
   /** For `https:` and `unixs:`. */
   readonly tls: ReloadingFiles | undefined;
   /** The kind of client, for the log's lines about refused ones. */
@@ -152,6 +154,7 @@ export class HeldListeners {
         plain && this.#handlersOf(plain),
         secure && { ...this.#handlersOf(secure), tls: this.#tlsOf(secure) },
         admit,
+        side,
       );
       this.#listeners.push(listener);
       for (const url of group) {
@@ -204,7 +207,8 @@ export class HeldListeners {
 
   #noteRejected({ remoteAddress, serverName, names, error }: Rejection): void {
     const { log, side } = this.#options;
-    log.log('warn', `rejected connection on ${side} endpoint`, {
+    // Load balancers and the kubelet probe a port by connecting and hanging up.
+    log.log(error === 'EOF' ? 'debug' : 'warn', `rejected connection on ${side} endpoint`, {
       'remote-addr': remoteAddress,
       'server-name': serverName,
       ...(names === undefined ? {} : { 'ip-addresses': names.ips, 'dns-names': names.hosts }),
@@ -293,7 +297,7 @@ export class HeldListeners {
       flushQueue: this.#flushQueue,
       log: this.#options.log,
       maxConcurrentStreams: this.#options.maxConcurrentStreams,
-      keepalive: this.#options.keepalive,
+      keepalive: (servesHttp ? this.#options.keepaliveBesideHttp : undefined) ?? this.#options.keepalive,
       ...(this.#options.side === 'peer'
         ? { onDistrusted: (reason) => this.#noteDistrust(stream, reason) }
         : {}),

@@ -65,8 +65,10 @@ export class PeerListeners {
       },
     });
     this.#listeners.respondEarly(
-      createHttpServer((_request, respond) =>
-        respond({ ...NOT_STARTED, headers: { ...NOT_STARTED.headers, ...reportHeaders?.() } }),
+      createHttpServer(
+        (_request, respond) =>
+          respond({ ...NOT_STARTED, headers: { ...NOT_STARTED.headers, ...reportHeaders?.() } }),
+        { closesIdle: true },
       ),
     );
   }

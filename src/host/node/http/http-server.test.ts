@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { describe, test } from 'node:test';
 import { WebSocket } from 'ws';
@@ -128,7 +129,7 @@ test('an incomplete request times out, but a slow response does not', async () =
     (request, respond) => {
       setTimeout(respond, request.path === '/slow' ? 150 : 0, OK);
     },
-    { headTimeoutMs: 50 },
+    { headTimeoutMs: 50, closesIdle: true },
   );
   const listener = createServer((socket) => http.emit('connection', socket));
   await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));
@@ -150,6 +151,26 @@ test('an incomplete request times out, but a slow response does not', async () =
   const both = await text('GET / HTTP/1.1\r\nHost: h\r\n\r\nGET /slow HTTP/1.1\r\nHost: h\r\n\r\n');
   assert.equal(both.match(/grüße/g)?.length, 2, 'a slow answer behind another one, too');
   listener.close();
+});
+
+test("a client's connection may stay idle for longer than the first head may take", async (t) => {
+  const http = createHttpServer((_request, respond) => respond(OK), { headTimeoutMs: 1 });
+  // The request is there when its time begins, so no delay can fail it.
+  const listener = createServer((socket) =>
+    socket.once('data', (head) => {
+      http.emit('connection', socket);
+      socket.emit('data', head);
+    }),
+  ).listen(0, '127.0.0.1');
+  t.after(() => listener.close());
+  await once(listener, 'listening');
+  const client = connect((listener.address() as AddressInfo).port, '127.0.0.1');
+  t.after(() => client.destroy());
+  const [accepted] = await once(listener, 'connection');
+  client.write('GET / HTTP/1.1\r\nHost: h\r\n\r\n');
+  await once(client, 'data');
+  await new Promise((resolve) => setTimeout(resolve, 20));
+  assert.equal(accepted.destroyed, false);
 });
 
 test('the body is streamed to the handler, and a response can be written meanwhile', async () => {

@@ -11,13 +11,15 @@ export type UpgradeHandler = (request: HttpRequest) => ((socket: NodeWebSocket) 
 export interface HttpServerOptions {
   /** Default: etcd's. */
   readonly headTimeoutMs?: number;
+  /** Also times the wait for each further request. This is for peers: as in etcd, a client may stay idle for good. */
+  readonly closesIdle?: boolean;
   readonly upgrade?: { readonly handler: UpgradeHandler; readonly messageBytesMax: number };
 }
 
 export type HttpHandler = (request: HttpRequest, respond: (response: HttpReply) => void) => void;
 
 /** A request's head must have arrived after this long (etcd's ReadHeaderTimeout). */
-export const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
+const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
 
 /** Maximum total size of a request's headers, the same as for HTTP/2. */
 const HEADER_BYTES_MAX = 65_536;
@@ -69,15 +71,14 @@ class HeadTimeouts {
  */
 export function createHttpServer(handler: HttpHandler, options: HttpServerOptions = {}): Server {
   const heads = new HeadTimeouts(options.headTimeoutMs ?? HEAD_TIMEOUT_MS);
-  // Requests have no time limit, because a watch is a request. As in etcd, an idle connection stays open
-  // until the header time-out; closing it earlier would race with clients that are about to reuse it.
+  // Requests have no time limit, because a watch is a request.
   const limits = { maxHeaderSize: HEADER_BYTES_MAX, requestTimeout: 0, keepAliveTimeout: 0 };
   const server = createServer(limits, (request: IncomingMessage, response: ServerResponse) => {
     const { socket } = request;
     const exchange = new HttpExchange(request);
     heads.responseBegins(socket);
     response.once('close', () => {
-      heads.responseEnds(socket);
+      if (options.closesIdle === true) heads.responseEnds(socket);
       if (!response.writableFinished) exchange.onGone?.();
     });
     // An aborted body is reported by the response's close event.

@@ -3,7 +3,7 @@
 /** etcd closes a connection after five idle seconds. We close earlier, so that no request races with that. */
 export const REST_MS = 4500;
 
-/** The same for a poll of Quoin members, which keep an idle connection for five minutes. */
+/** The same for a poll of Quoin members, which keep an idle connection for at least five minutes. */
 export const POLL_IDLE_MS = 240_000;
 
 /** A pool may always have this many connections. They use descriptors that accepted connections leave free. */

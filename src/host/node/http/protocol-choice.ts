@@ -1,7 +1,7 @@
 /**
  * Distinguishes HTTP/2 from HTTP/1.1 by the first bytes: a connection that begins with the HTTP/2 preface
  * (RFC 9113, section 3.4) is HTTP/2, everything else is left to an HTTP/1.1 server, which is given the socket
- * as if it had accepted it itself.
+ * as if it had accepted it itself. A connection that sends nothing for `silenceMs` is closed, unless that is 0.
  */
 import type { Socket } from 'node:net';
 import type { ByteStream } from '../../../base/platform/index.js';
@@ -17,15 +17,13 @@ export interface ConnectionHandlers {
 /** Enough to decide: no HTTP/1.1 request line begins with `PRI * `. */
 const PREFACE_START = Buffer.from('PRI * HTTP/2.0');
 
-/** A connection that sends nothing for this long is closed. */
-const FIRST_BYTES_TIMEOUT_MS = 60_000;
-
 /** The first byte of a connection by TLS: a record of its handshake (RFC 8446, section 5.1). */
 const TLS_HANDSHAKE = 0x16;
 
 /** Waits for the first byte on a port that serves both plain text and TLS. Exactly one callback is called. */
 export function chooseSecurity(
   socket: Socket,
+  silenceMs: number,
   { onPlain, onSecure, onGone }: { onPlain(): void; onSecure(): void; onGone(): void },
 ): void {
   const giveUp = (): void => void socket.destroy();
@@ -40,7 +38,7 @@ export function chooseSecurity(
     if (chunk[0] === TLS_HANDSHAKE) onSecure();
     else onPlain();
   };
-  socket.setTimeout(FIRST_BYTES_TIMEOUT_MS, giveUp);
+  socket.setTimeout(silenceMs, giveUp);
   socket.on('error', giveUp);
   socket.on('end', giveUp);
   socket.once('close', onGone);
@@ -53,6 +51,7 @@ export function chooseSecurity(
  */
 export function chooseProtocol(
   socket: Socket,
+  silenceMs: number,
   handlers: ConnectionHandlers,
   onDecided: () => void,
   certifiedName?: string,
@@ -83,7 +82,7 @@ export function chooseProtocol(
     // The listener that stays would keep the first chunk for the life of the connection.
     head = Buffer.alloc(0);
   };
-  socket.setTimeout(FIRST_BYTES_TIMEOUT_MS, giveUp);
+  socket.setTimeout(silenceMs, giveUp);
   // This listener is never removed, because an unhandled socket error would crash the process.
   socket.on('error', giveUp);
   socket.on('end', giveUp);

@@ -19,7 +19,6 @@ import { heldSince } from '../net/held-input.js';
 import { addressOf } from '../net/socket-address.js';
 import { SocketWriter } from '../net/socket-writer.js';
 import { writeChunk } from '../write-chunk.js';
-import { HEAD_TIMEOUT_MS } from './http-server.js';
 import { parseShortHead, SHORT_BODY_BYTES_MAX, SHORT_HEAD_BYTES_MAX, type ShortHead } from './short-head.js';
 
 export interface ShortRequestsOwner {
@@ -112,7 +111,6 @@ export class ShortRequests {
     // As with `node:http`, a client that ends its side has given up.
     end: () => this.#onEnd(),
     close: () => this.#onEnd(),
-    timeout: () => void this.#socket.destroy(),
   });
 
   constructor(socket: Socket, owner: ShortRequestsOwner) {
@@ -123,7 +121,7 @@ export class ShortRequests {
     this.isSecure = 'encrypted' in socket;
     this.certificateName = certifiedNameOf(socket) ?? '';
     for (const [event, listener] of this.#listeners) socket.on(event, listener);
-    socket.setNoDelay(true).setTimeout(HEAD_TIMEOUT_MS).resume();
+    socket.setNoDelay(true).resume();
   }
 
   get isHalfClosed(): boolean {
@@ -233,7 +231,7 @@ export class ShortRequests {
   #handOver(): void {
     const socket = this.#socket;
     for (const [event, listener] of this.#listeners) socket.off(event, listener);
-    socket.pause().setTimeout(0).unshift(this.#input);
+    socket.pause().unshift(this.#input);
     this.#input = NOTHING;
     this.#isReading = true;
     this.#owner.handOver();

@@ -3,7 +3,9 @@ import { createServer, type Socket } from 'node:net';
 import { type ConnectionHandlers, chooseProtocol, chooseSecurity } from '../http/protocol-choice.js';
 import { TlsAcceptor, type TlsAcceptorOptions } from '../tls/acceptor.js';
 import { bind, type ListenTarget } from './bind-address.js';
+import type { ConnectionSide } from './open-connections.js';
 import { hostPort } from './socket-address.js';
+import { loadTcpKeepalive } from './tcp-keepalive.js';
 
 /** True if this Node.js can share a port with other processes. */
 export const CAN_REUSE_PORT = canReusePort(process.versions.node);
@@ -27,11 +29,10 @@ export interface SecureHandlers extends ConnectionHandlers {
   readonly tls: TlsAcceptorOptions;
 }
 
-/**
- * TCP probes silent connections, as at etcd's listeners: gRPC pings, but without this a vanished reader of a watch by
- * HTTP/1.1 or by a WebSocket would go unnoticed.
- */
-const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 30_000 };
+/** Peers reconnect by themselves, so a silent one is given up sooner than a client: after this, and ten probes a second apart. */
+const PEER_KEEPALIVE_MS = 30_000;
+/** A peer that connects and sends nothing for this long is disconnected. A client's pool may connect long before its first request. */
+const PEER_FIRST_BYTES_MS = 60_000;
 
 /**
  * Serves plain text, TLS, or both, in which case the first byte decides. `admit` is called first. If it returns
@@ -42,11 +43,15 @@ export async function listenClient(
   plain: ConnectionHandlers | undefined,
   secure?: SecureHandlers,
   admit: (socket: Socket, serveLater: () => void) => boolean = () => true,
+  side: ConnectionSide = 'client',
 ): Promise<Listener> {
+  const silenceMs = side === 'peer' ? PEER_FIRST_BYTES_MS : 0;
+  const keepAlive =
+    side === 'peer' ? (socket: Socket) => socket.setKeepAlive(true, PEER_KEEPALIVE_MS) : loadTcpKeepalive();
   const undecided = new Set<Socket>();
   const choose = (socket: Socket, handlers: ConnectionHandlers, certifiedName?: string): void => {
     undecided.add(socket);
-    chooseProtocol(socket, handlers, () => undecided.delete(socket), certifiedName);
+    chooseProtocol(socket, silenceMs, handlers, () => undecided.delete(socket), certifiedName);
   };
   const acceptor = secure && new TlsAcceptor(secure.tls, (socket, name) => choose(socket, secure, name));
   const servePlain = (socket: Socket): void => {
@@ -62,11 +67,12 @@ export async function listenClient(
     if (acceptor === undefined) return servePlain(socket);
     if (plain === undefined) return onSecure();
     undecided.add(socket);
-    chooseSecurity(socket, { onPlain: () => servePlain(socket), onSecure, onGone: decided });
+    chooseSecurity(socket, silenceMs, { onPlain: () => servePlain(socket), onSecure, onGone: decided });
     socket.resume();
   };
   // A connection that waits must buffer nothing, and TLS reads the socket itself.
-  const server = createServer({ noDelay: true, pauseOnConnect: true, ...KEEP_ALIVE }, (socket) => {
+  const server = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
+    keepAlive(socket);
     if (admit(socket, () => serve(socket))) serve(socket);
     else if (!socket.destroyed) undecided.add(socket.once('close', () => undecided.delete(socket)));
   });

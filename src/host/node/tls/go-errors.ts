@@ -32,6 +32,7 @@ const HANDSHAKE_TEXTS: Readonly<Record<string, string>> = {
   ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED: 'remote error: tls: expired certificate',
   ERR_TLS_HANDSHAKE_TIMEOUT: 'i/o timeout',
   ECONNRESET: 'EOF',
+  EPIPE: 'EOF',
 };
 
 /** Why a handshake failed. */

@@ -8,14 +8,12 @@ import { dial } from '../../../host/node/net/dial.js';
 import { addressesOf } from '../../../host/node/net/host-resolver.js';
 import { OpenConnections } from '../../../host/node/net/open-connections.js';
 import { SocketStream } from '../../../host/node/net/socket-stream.js';
+import { loadTcpKeepalive } from '../../../host/node/net/tcp-keepalive.js';
 import { systemRandom } from '../../../host/node/random.js';
 import { fileDescriptorLimit } from '../../../host/node/runtime/runtime-metrics.js';
 import { CommandLineError, type Settings } from './command-line.js';
 import { discoveredMembers } from './discovered-members.js';
 import { type HostPort, parseHostPort, withoutScheme } from './host-port.js';
-
-/** As on etcd's listeners, TCP keepalive detects clients that vanish without closing. */
-const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 30_000 };
 
 /**
  * Resolves with a stop function once it listens. Rejects with {@link CommandLineError} for invalid settings.
@@ -28,18 +26,20 @@ export async function runGateway(settings: Settings, log: LogSink): Promise<() =
   const listen = parseHostPort(address);
   if (listen === undefined) throw new CommandLineError(`failed to validate listen address: ${address}`);
   await checkNotItself(listen, targets, address);
+  // The client loses its connection with either of the two.
+  const keepAlive = loadTcpKeepalive();
   const gateway = new Gateway(
     { targets, retryMs: settings.number('retry-delay') },
     {
       clock: systemClock,
       random: systemRandom,
       log,
-      connect: async (target, signal) => new SocketStream(await dial(target, signal)),
+      connect: async (target, signal) => new SocketStream(keepAlive(await dial(target, signal))),
     },
   );
   const connections = new OpenConnections(fileDescriptorLimit() / 2, log);
-  const server = createServer({ noDelay: true, pauseOnConnect: true, ...KEEP_ALIVE }, (socket) => {
-    if (connections.admit(socket, 'client')) void gateway.serve(new SocketStream(socket));
+  const server = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
+    if (connections.admit(socket, 'client')) void gateway.serve(new SocketStream(keepAlive(socket)));
   });
   await bind(server, { host: listen.host === '' ? '0.0.0.0' : listen.host, port: listen.port });
   server.on('error', () => {});

@@ -37,7 +37,6 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   readonly owner: ServerCallOwner;
   finished = false;
   /** The response headers have been sent. */
-  headersSent = false;
   /** The handler of a unary call has its message. */
   dispatched = false;
   paused = false;

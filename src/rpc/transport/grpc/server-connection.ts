@@ -59,14 +59,10 @@ export class ServerConnection {
     });
     const { intervalMs, timeoutMs } = options.keepalive;
     if (intervalMs <= 0 || timeoutMs <= 0) return;
-    const alive = new Keepalive(
-      options.clock,
-      { intervalMs, timeoutMs },
-      {
-        sendPing: () => this.#connection.sendPing(KEEPALIVE_PING),
-        onSilence: () => this.#connection.destroy('keepalive ping was not acknowledged'),
-      },
-    );
+    const alive = new Keepalive(options.clock, options.keepalive, {
+      sendPing: () => this.#connection.sendPing(KEEPALIVE_PING),
+      onSilence: () => this.#connection.destroy('keepalive ping was not acknowledged'),
+    });
     keepalive = alive;
     this.#connection.onHeard = () => {
       alive.heard = true;

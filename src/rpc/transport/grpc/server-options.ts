@@ -1,6 +1,7 @@
 /** Options of a server connection. */
 import type { Clock, LogSink } from '../../../base/platform/index.js';
 import type { FlushQueue } from '../http2/flush-queue.js';
+import type { KeepaliveOptions } from '../http2/keepalive.js';
 import { ASSEMBLY_BYTES_MAX, FAR_STREAM_WINDOW_BYTES, STREAM_WINDOW_BYTES } from '../http2/limits.js';
 import type { Intake } from '../intake.js';
 import type { UnsentBytes } from '../unsent-bytes.js';
@@ -9,7 +10,7 @@ import type { CallCounters } from './call-counters.js';
 import type { HttpCallHandler } from './http-call.js';
 import type { SlowCalls } from './slow-calls.js';
 
-export interface ServerKeepaliveOptions {
+export interface ServerKeepaliveOptions extends Pick<KeepaliveOptions, 'toleratesSilence'> {
   /** A client that pings more often is disconnected. */
   readonly minTimeMs: number;
   /** Lets a client ping without a call. */

@@ -121,6 +121,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   remove(stream: S): void {
     if (stream.gone) return;
     stream.gone = true;
+    if (stream.localClosed) this.#floods.expectLateFrames();
     this.#streams.remove(stream);
     this.sender.drop(stream);
   }
@@ -292,7 +293,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     }
     const stream = this.#streams.find(id);
     if (stream === undefined) {
-      if (!this.#dataOnUnknown(id)) return false;
+      if (!this.#dataOnUnknown(id, length)) return false;
     } else if (stream.remoteClosed) {
       if (!this.#streamError(stream, ErrorCode.STREAM_CLOSED)) return false;
     } else {
@@ -308,10 +309,10 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     return true;
   }
 
-  #dataOnUnknown(id: number): boolean {
+  #dataOnUnknown(id: number, length: number): boolean {
     if (this.#isIdle(id)) return this.fail(ErrorCode.PROTOCOL_ERROR, 'DATA on an idle stream');
     if (!this.#resetByUs.has(id) && id <= this.#acceptMax) this.refuse(id, ErrorCode.STREAM_CLOSED);
-    return this.#idleFrame();
+    return length >= limits.LATE_DATA_BYTES_MIN || this.#floods.takeLateFrame() || this.#idleFrame();
   }
 
   #onHeaders(flags: number, id: number, buf: Uint8Array, start: number, end: number): boolean {
@@ -410,10 +411,12 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     if (stream === undefined) {
       if (this.#isIdle(id)) return this.fail(ErrorCode.PROTOCOL_ERROR, 'RST_STREAM on an idle stream');
       // It has crossed our own end of the stream.
-      return this.#countReset();
+      return this.#floods.takeLateFrame() || this.#countReset();
     }
     this.remove(stream);
     this.#host.onReset(stream, errorCode);
+    // The Go client's KeepAliveOnce cancels its stream after each response.
+    if (stream.headersSent || stream.localClosed) return true;
     return this.#floods.ages.isOld(id, this.lastStreamId) || this.#countReset();
   }
 

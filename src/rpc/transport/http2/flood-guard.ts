@@ -19,6 +19,7 @@ export class FloodGuard {
 
   /** The ages of the streams that the peer has opened. */
   readonly ages: StreamAges;
+  #lateFrames = 0;
 
   constructor(clock: Clock) {
     this.ages = new StreamAges(clock, limits.RAPID_RESET_MS);
@@ -26,5 +27,17 @@ export class FloodGuard {
     this.settings = new RateLimit(clock, limits.SETTINGS_BURST, limits.SETTINGS_PER_SECOND);
     this.pings = new RateLimit(clock, limits.PING_BURST, limits.PINGS_PER_SECOND);
     this.idle = new RateLimit(clock, limits.IDLE_FRAME_BURST, limits.IDLE_FRAMES_PER_SECOND);
+  }
+
+  /** We have ended a stream, which the peer cannot know yet. */
+  expectLateFrames(): void {
+    this.#lateFrames = Math.min(limits.LATE_FRAMES_MAX, this.#lateFrames + limits.LATE_FRAMES_PER_RESPONSE);
+  }
+
+  /** Counts a frame of a closed stream. False if the streams that we have ended do not explain it. */
+  takeLateFrame(): boolean {
+    if (this.#lateFrames === 0) return false;
+    this.#lateFrames--;
+    return true;
   }
 }

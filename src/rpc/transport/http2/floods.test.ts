@@ -16,6 +16,7 @@ import {
 } from '../../../../tests/support/fixtures/transport/server-fixture.js';
 import { concatBytes } from '../../../base/stdx/index.js';
 import { ErrorCode, Flag, FrameType } from './frame.js';
+import { RESET_BURST } from './limits.js';
 
 const NONE = new Uint8Array(0);
 const HELLO = Uint8Array.of(104, 105);
@@ -68,6 +69,10 @@ const FLOODS: readonly [string, Flood][] = [
     (_f, id) => frame(id === 1 ? FrameType.HEADERS : FrameType.CONTINUATION, 0, 1, literal(16_000)),
   ],
   ['DATA on closed streams', (f, id) => (id === 1 ? f.peer.call(1, HELLO) : f.peer.data(1, HELLO, false))],
+  [
+    'resets of one answered stream',
+    (f, id) => (id === 1 ? f.peer.call(1, HELLO) : frame(FrameType.RST_STREAM, 0, 1, uint32(8))),
+  ],
   ['GOAWAY', () => frame(FrameType.GOAWAY, 0, 0, new Uint8Array(8))],
 ];
 
@@ -107,6 +112,30 @@ test('calls may be given up by the thousand, whether they were waited for or not
   for (const id of ids) f.send(f.peer.call(20_000 + id, HELLO), cancel(20_000 + id));
   assert.equal(f.log.events.length, ids.length);
   assert.equal(f.send(f.peer.call(40_001, HELLO)).length, 3);
+});
+
+test('streams that have a response may be ended and cancelled at any rate', () => {
+  for (const [path, halfCloses] of [
+    ['Bidi', false],
+    ['Bidi', true],
+    ['Unary', true],
+  ] as const) {
+    const f = new ServerFixture().open();
+    for (let id = 1; id < 2 * (RESET_BURST + 10); id += 2) {
+      f.send(f.peer.request(id, `/test.Echo/${path}`), f.peer.data(id, grpcMessage(HELLO), false));
+      f.send(halfCloses ? f.peer.data(id, NONE) : NONE, frame(FrameType.RST_STREAM, 0, id, uint32(8)));
+    }
+    assert.equal(f.server.closed, false, `${path}, ${halfCloses}`);
+  }
+});
+
+test('the rest of refused requests is not a flood', () => {
+  const f = new ServerFixture().open();
+  for (let id = 1; id < 400; id += 2) {
+    f.send(f.peer.request(id), f.peer.data(id, concatBytes([Uint8Array.of(0), uint32(9_000_000)]), false));
+    f.send(...new Array(64).fill(f.peer.data(id, new Uint8Array(1024), false)));
+  }
+  assert.equal(f.server.closed, false);
 });
 
 test('honest rates pass', () => {

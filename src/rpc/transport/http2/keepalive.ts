@@ -10,6 +10,8 @@ export interface KeepaliveOptions {
   readonly timeoutMs: number;
   /** Sends no pings while no call is open, because etcd closes idle connections that ping. */
   readonly restsWhenIdle?: boolean;
+  /** Keeps the connection if a ping gets no response. The pings then only keep proxies from closing it as idle. */
+  readonly toleratesSilence?: boolean;
 }
 
 export interface KeepaliveTarget {
@@ -50,7 +52,7 @@ export class Keepalive {
 
   #probe(): void {
     this.#timer = this.#clock.setTimer(this.#options.timeoutMs, () => {
-      if (this.heard) this.#wait();
+      if (this.heard || this.#options.toleratesSilence === true) this.#wait();
       else this.#target.onSilence();
     });
     this.#target.sendPing();

@@ -54,8 +54,8 @@ export const STREAMS_MAX = 100_000;
 
 /**
  * Limits resets of newly opened streams (the rapid reset attack) to a burst and then a rate. Cancelling calls
- * that have run for a while does not count, however many. The burst is large because legitimate clients also
- * cancel thousands of calls at once when their deadlines pass.
+ * that have a response or have run for a while does not count, however many. The burst is large because legitimate
+ * clients also cancel thousands of calls at once when their deadlines pass.
  */
 export const RAPID_RESET_MS = 20;
 export const RESET_BURST = 20_000;
@@ -75,6 +75,13 @@ export const PROBE_BYTES = 32_768;
 /** Frames that do nothing: empty DATA, PRIORITY, unknown types, frames for closed streams. */
 export const IDLE_FRAME_BURST = 10_000;
 export const IDLE_FRAMES_PER_SECOND = 1000;
+
+/** The frames that may cross the end of a response without being counted: a request, END_STREAM and RST_STREAM. */
+export const LATE_FRAMES_PER_RESPONSE = 3;
+export const LATE_FRAMES_MAX = LATE_FRAMES_PER_RESPONSE * STREAMS_MAX;
+
+/** Late DATA of this size is not counted either. It is the rest of a refused request, and costs its sender more than us. */
+export const LATE_DATA_BYTES_MIN = 1024;
 
 /** Bytes collected for one flush; beyond that the buffer is written at once, so that it stays in the cache. */
 export const FLUSH_BYTES = 262_144;

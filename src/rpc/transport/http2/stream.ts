@@ -14,6 +14,8 @@ export abstract class Http2Stream {
   recvConsumed = 0;
   /** The peer has sent END_STREAM. */
   remoteClosed = false;
+  /** We have sent the headers of a response that is not written in one piece. */
+  headersSent = false;
   /** We have sent END_STREAM. */
   localClosed = false;
   /** The connection does not know the stream any more. */
