@@ -5,6 +5,8 @@ export interface Consumer {
   readonly name: string;
   /** The etcd that is the control: 3.5 for clients of the JSON gateway, and otherwise 3.7. */
   readonly control: '3.5' | '3.7';
+  /** True if it drops packets. It then runs with its members in a network namespace, and `--latest` does not apply to it. */
+  readonly needsOwnNetwork?: boolean;
   /** Installs the pinned release, or the newest one, unless it is there already. */
   install(isLatest: boolean): Promise<Installed>;
 }

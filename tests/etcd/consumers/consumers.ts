@@ -1,6 +1,7 @@
 import { COREDNS, TRAEFIK } from './changed-keys.js';
 import type { Consumer } from './consumer.js';
 import { GO_CLIENT } from './go-client/consumer.js';
+import { INTERMEDIARIES } from './intermediaries/consumer.js';
 import { KUBE_APISERVER } from './kube-apiserver/consumer.js';
 import { KUBERNETES_STORAGE } from './kubernetes-storage/consumer.js';
 import { JETCD, RUST_ETCD_CLIENT, TOOZ } from './libraries/libraries.js';
@@ -17,4 +18,5 @@ export const CONSUMERS: readonly Consumer[] = [
   TOOZ,
   COREDNS,
   TRAEFIK,
+  INTERMEDIARIES,
 ];

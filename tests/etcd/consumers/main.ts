@@ -5,6 +5,7 @@ import { ClusterProcess, findEtcdServer, findServer, versionOf } from '../../sup
 import type { Consumer, Scenario } from './consumer.js';
 import { CONSUMERS } from './consumers.js';
 import { fromConda } from './install.js';
+import { hasOwnNetwork, runInOwnNetwork } from './own-network.js';
 import { Stage } from './stage.js';
 
 function exitWith(message: string): never {
@@ -60,6 +61,8 @@ async function check(consumer: Consumer, path: string): Promise<boolean> {
     console.log(`FAILED ${consumer.name} could not be installed: ${error.message}`);
   });
   if (installed === undefined) return false;
+  if (consumer.needsOwnNetwork === true && !hasOwnNetwork)
+    return runInOwnNetwork([...(flags.etcd ? ['--etcd'] : []), consumer.name]);
   let hasPassed = true;
   for (const scenario of installed.scenarios) {
     const began = performance.now();
