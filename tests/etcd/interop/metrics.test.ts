@@ -33,6 +33,7 @@ const ADDED: readonly [RegExp, string][] = [
   [/^process_heap_bytes$/, 'what prom-client tells of a process besides'],
   [/^process_network_(receive|transmit)_bytes_total$/, 'etcd has them since 3.6'],
   [/^etcd_server_feature_enabled$/, 'etcd has it since 3.6'],
+  [/^etcd_network_known_peers$/, 'etcd 3.7 has it'],
   [/^etcd_(server_(request|range)_duration|debugging_server_watch_send_loop_\w+)_seconds$/, 'since 3.7'],
   [/^etcd_server_apply_duration_seconds$/, 'etcd shows it, too, once a request was applied'],
 ];
@@ -40,6 +41,8 @@ const ADDED: readonly [RegExp, string][] = [
 /** Labels whose values are a matter of the one member. */
 const OWN_VALUES = new Set([
   'server_id',
+  'Local',
+  'Remote',
   'server_version',
   'cluster_version',
   'version',
