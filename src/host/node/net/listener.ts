@@ -33,6 +33,8 @@ export interface SecureHandlers extends ConnectionHandlers {
 const PEER_KEEPALIVE_MS = 30_000;
 /** A peer that connects and sends nothing for this long is disconnected. A client's pool may connect long before its first request. */
 const PEER_FIRST_BYTES_MS = 60_000;
+/** etcd waits no longer after a TLS handshake. */
+const TLS_FIRST_BYTES_MS = 300_000;
 
 /**
  * Serves plain text, TLS, or both, in which case the first byte decides. `admit` is called first. If it returns
@@ -51,7 +53,8 @@ export async function listenClient(
   const undecided = new Set<Socket>();
   const choose = (socket: Socket, handlers: ConnectionHandlers, certifiedName?: string): void => {
     undecided.add(socket);
-    chooseProtocol(socket, silenceMs, handlers, () => undecided.delete(socket), certifiedName);
+    const waitMs = side === 'client' && handlers === secure ? TLS_FIRST_BYTES_MS : silenceMs;
+    chooseProtocol(socket, waitMs, handlers, () => undecided.delete(socket), certifiedName);
   };
   const acceptor = secure && new TlsAcceptor(secure.tls, (socket, name) => choose(socket, secure, name));
   const servePlain = (socket: Socket): void => {
