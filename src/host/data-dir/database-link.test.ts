@@ -3,6 +3,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { tempDir } from '../../../tests/support/harness/temp-dir.js';
+import { FileCopies } from './copies/file-copies.js';
 import { openDatabase } from './database.js';
 import { updateDatabaseLink } from './database-link.js';
 import { contentsOf } from './takeover/contents.js';
@@ -20,40 +21,50 @@ async function member() {
   updateDatabaseLink(folders);
   assert.ok(!isPresent(folders.link), 'a member without a log has no data');
   fs.writeFileSync(join(folders.walDir, '0000000000000000.wal'), '');
+  updateDatabaseLink(folders);
   return folders;
 }
 
-function assertLinks(folders: ReturnType<typeof foldersIn>): void {
-  updateDatabaseLink(folders, { log() {} });
-  assert.equal(fs.realpathSync(folders.link), fs.realpathSync(folders.backendPath));
+function assertLinked({ link, backendPath }: ReturnType<typeof foldersIn>): void {
+  assert.equal(fs.lstatSync(link).ino, fs.statSync(backendPath).ino);
 }
 
-for (const isElsewhere of [false, true]) {
-  test(`the link is not taken for etcd's database, and goes with the data${isElsewhere ? ', on another disk' : ''}`, async () => {
-    const folders = await member();
-    if (isElsewhere) fs.symlinkSync(tempDir('disk'), folders.snapDir);
-    assertLinks(folders);
-    assert.equal(mayNeedTakeover(folders), false);
-    fs.rmSync(folders.walDir, { recursive: true });
-    assert.equal(contentsOf(folders), 'none');
-    assertLinks(folders);
-    fs.rmSync(folders.backendPath);
+test("the link is not taken for etcd's database, even if it is damaged and the log is lost", async () => {
+  const folders = await member();
+  assertLinked(folders);
+  assert.equal(mayNeedTakeover(folders), false);
+  fs.rmSync(folders.walDir, { recursive: true });
+  fs.writeFileSync(folders.backendPath, new Uint8Array(65_536));
+  assert.equal(contentsOf(folders), 'none');
+});
+
+test('the link follows a snapshot, and leaves and returns with the data', async () => {
+  const folders = await member();
+  const onReplaced = () => updateDatabaseLink(folders, undefined, true);
+  const database = await openDatabase(folders.backendPath, { onReplaced });
+  const staged = await database.stage();
+  await staged.commit(() => {});
+  staged.promote();
+  await database.close();
+  assertLinked(folders);
+  const [copies, note] = [new FileCopies(folders), { reason: 'a test', wallTime: 0 }];
+  const name = await copies.setAside(note);
+  assert.ok(!isPresent(folders.link));
+  await copies.restore(name, note);
+  assertLinked(folders);
+  await copies.moveDatabase(await copies.create(note));
+  assert.deepEqual(fs.readdirSync(folders.snapDir), ['README.quoin']);
+});
+
+test("another file at that path is set aside, and one of etcd's is left alone", async () => {
+  const folders = await member();
+  const place = (content: Uint8Array) => {
+    fs.rmSync(folders.link);
+    fs.writeFileSync(folders.link, content);
     updateDatabaseLink(folders);
-    assert.ok(!isPresent(folders.link));
-  });
-}
-
-test('a copy of the directory gets a link to its own database, and no file is lost', async () => {
-  const [original, copy] = [await member(), await member()];
-  fs.mkdirSync(copy.snapDir);
-  fs.symlinkSync(original.backendPath, copy.link);
-  assertLinks(copy);
-  fs.rmSync(copy.link);
-  fs.copyFileSync(original.backendPath, copy.link);
-  assertLinks(copy);
-  assert.match(`${fs.readdirSync(copy.snapDir).sort()}`, /^db,db\.copied-\d+$/);
-  fs.rmSync(copy.link);
-  fs.writeFileSync(copy.link, 'of etcd');
-  updateDatabaseLink(copy);
-  assert.equal(fs.readFileSync(copy.link, 'utf8'), 'of etcd');
+    return content;
+  };
+  assert.deepEqual(place(Buffer.from('a copy')), fs.readFileSync(`${folders.link}.unused`));
+  assertLinked(folders);
+  assert.deepEqual(place(Buffer.from('edda0ced'.padStart(40, '0'), 'hex')), fs.readFileSync(folders.link));
 });

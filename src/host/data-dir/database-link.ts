@@ -1,61 +1,65 @@
 /**
- * Start scripts take `member/snap/db` as the sign that a member has data, and backup scripts copy it. It is a symbolic link to the
- * database, because a hard link would keep the old file after each replacement, also by a release that does not know of the link.
+ * Start scripts take `member/snap/db` as the sign that a member has data, and backup scripts copy it. It is a hard link to the
+ * database, because `cp -a` and `tar` would save a symbolic one without the data. Whatever replaces the database renews it.
  */
 import * as fs from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { LogSink } from '../../base/platform/index.js';
-import type { DataDir } from '../../store/storage/index.js';
 import { syncFolder } from '../node/fs/publish.js';
-import { isLmdbFileStart } from '../node/lmdb/check.js';
-import { isDatabaseLink, isPresent, isQuoinLogFile, namesIn } from './takeover/layout.js';
+import { type Folders, makeFolder, unusedPath, writeSmallFile } from './copies/files.js';
+import { isDatabaseLink, isPresent, isQuoinLogFile, LINK_NOTE_NAME, namesIn } from './takeover/layout.js';
 
-type Folders = Pick<DataDir, 'memberDir' | 'walDir' | 'backendPath'>;
+const NOTE =
+  "db is a second name of Quoin's database, for scripts that look for etcd's. It is not a bbolt file.\n" +
+  'Never copy another file onto it. To return to etcd, run quoinutl export-data-dir --in-place.\n';
 
-/** Makes the link if the member has a log, and removes it if the member has no data. Quoin works without it, so a failure is logged. */
-export function updateDatabaseLink({ memberDir, walDir, backendPath }: Folders, log?: LogSink): void {
-  const path = join(memberDir, 'snap', 'db');
+const linkOf = ({ memberDir }: Folders): string => join(memberDir, 'snap', 'db');
+
+function isLinked(folders: Folders): boolean {
+  const [a, b] = [linkOf(folders), folders.backendPath].map((path) =>
+    fs.existsSync(path) ? fs.statSync(path, { bigint: true }) : undefined,
+  );
+  return a !== undefined && a.ino === b?.ino && a.dev === b.dev;
+}
+
+/**
+ * Links the database once the member has a log. An older file at that path is kept, unless the caller has just replaced it.
+ * Quoin works without the link, so a failure is only logged.
+ */
+export function updateDatabaseLink(folders: Folders, log?: LogSink, isReplaced = false): void {
+  const path = linkOf(folders);
   try {
-    if (namesIn(walDir).some(isQuoinLogFile)) link(path, backendPath, log);
-    else if (!isPresent(backendPath) && isDatabaseLink(path)) fs.unlinkSync(path);
+    // The takeover has warned of a file that is not ours.
+    if (isLinked(folders) || (isPresent(path) && !isDatabaseLink(path))) return;
+    const stats = fs.lstatSync(path, { throwIfNoEntry: false });
+    if (!isReplaced && stats?.isFile() === true && stats.nlink === 1) {
+      const kept = unusedPath(`${path}.unused`);
+      fs.renameSync(path, kept);
+      log?.log('warn', 'set aside a file that is no longer the database; delete it unless you need it', {
+        path: kept,
+      });
+    }
+    // `quoinutl defrag` need not know where the log is.
+    const hasLog = (isReplaced && stats !== undefined) || namesIn(folders.walDir).some(isQuoinLogFile);
+    if (hasLog && isPresent(folders.backendPath)) link(path, folders.backendPath);
+    else fs.rmSync(path, { force: true });
   } catch (error) {
     const fields = { path, error: (error as Error).message };
-    log?.log(
-      'warn',
-      'cannot link to the database, so start scripts may take this member for an empty one',
-      fields,
-    );
+    log?.log('warn', 'cannot link to the database, so scripts may find an old file or none', fields);
   }
 }
 
-function link(path: string, backendPath: string, log: LogSink | undefined): void {
-  const snapDir = dirname(path);
-  fs.mkdirSync(snapDir, { recursive: true, mode: 0o700 });
-  const target = join(relative(fs.realpathSync(snapDir), fs.realpathSync(dirname(backendPath))), 'db');
-  if (isDatabaseLink(path)) {
-    if (fs.readlinkSync(path) === target) return;
-  } else if (isPresent(path)) {
-    // The takeover has warned of a database of etcd. One of Quoin's comes from a copy that followed the link, and would go stale.
-    if (!isQuoinDatabase(path)) return;
-    const kept = `${path}.copied-${Date.now()}`;
-    fs.linkSync(path, kept);
-    log?.log('warn', 'set aside a copy of a database that Quoin does not use', { path: kept });
-  }
-  const draft = `${path}.tmp`;
+function link(path: string, backendPath: string): void {
+  const [note, draft] = [join(dirname(path), LINK_NOTE_NAME), `${path}.tmp`];
+  makeFolder(dirname(path));
+  if (!isPresent(note)) writeSmallFile(note, NOTE);
   fs.rmSync(draft, { force: true });
-  fs.symlinkSync(target, draft);
-  fs.renameSync(draft, path);
-  syncFolder(snapDir);
-  syncFolder(dirname(snapDir));
-}
-
-function isQuoinDatabase(path: string): boolean {
-  const start = new Uint8Array(4096);
-  const fd = fs.openSync(path, 'r');
   try {
-    fs.readSync(fd, start);
-    return isLmdbFileStart(start);
-  } finally {
-    fs.closeSync(fd);
+    fs.linkSync(backendPath, draft);
+  } catch {
+    // `snap` is on another disk, or the file system has no hard links.
+    fs.symlinkSync(backendPath, draft);
   }
+  fs.renameSync(draft, path);
+  syncFolder(dirname(path));
 }

@@ -109,10 +109,11 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     image,
     copies,
     temporaryFiles: new NodeTemporaryFiles(join(dirname(folders.backendPath), RESPONSE_NAME), log),
-    openBackend: (hooks) => {
-      // The member may have given up its data since.
+    async openBackend(hooks) {
+      const onReplaced = (): void => updateDatabaseLink(folders, log, true);
+      const database = await openDatabase(folders.backendPath, { ...hooks, onReplaced });
       updateLink();
-      return openDatabase(folders.backendPath, hooks);
+      return database;
     },
     openSpool: async () => {
       const { FileSpool } = await import('../node/fs/file-spool.js');

@@ -31,6 +31,14 @@ export const BUCKET_ELEMENT = 1;
 export const FREELIST_COUNT_ELSEWHERE = 0xffff;
 
 const MAGIC = 0xed0cdaed;
+
+/** The header of the first page, and the magic number. */
+export const BOLT_START_BYTES = 20;
+
+export function isBoltFileStart({ buffer, byteOffset }: Uint8Array): boolean {
+  return new DataView(buffer, byteOffset).getUint32(BOLT_START_BYTES - 4, true) === MAGIC;
+}
+
 const VERSION = 2;
 const SPAN_MARK = 0x6e617073;
 const SPAN_AT = PAGE_HEADER_BYTES + META_BYTES;

@@ -46,7 +46,8 @@ test('flags and gates without an effect are listed, and unknown ones block', () 
   const flags = new Map([
     ['memory-mlock', 'true'],
     ['enable-v2', 'false'],
-    ['name', 'c'],
+    ['name', 'true'],
+    ['its-value', 'true'],
     ['experimental-stop-grpc-service-on-defrag', 'true'],
     ['feature-gates', 'SetMemberLocalAddr=true,LeaseCheckpoint=false'],
   ]);

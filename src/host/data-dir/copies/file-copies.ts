@@ -12,6 +12,7 @@ import type { Copy, CopyNote, CopyStore } from '../../../member/lifecycle/index.
 import { DataDirError } from '../../../store/storage/index.js';
 import { publishAsync, syncFolder } from '../../node/fs/publish.js';
 import { LOCK_SUFFIX } from '../../node/lmdb/files.js';
+import { updateDatabaseLink } from '../database-link.js';
 import { isPresent, namesIn } from '../takeover/layout.js';
 import {
   adopt,
@@ -89,6 +90,7 @@ export class FileCopies implements CopyStore {
       if (this.#hasLinkedDatabase(name)) rmSync(backendPath);
       else moveFile({ from: backendPath, to: this.#placeFor(name, backendPath) });
       syncFolder(folder);
+      updateDatabaseLink(this.#folders);
     });
   }
 
@@ -193,6 +195,7 @@ export class FileCopies implements CopyStore {
       for (const from of files) moveFile({ from, to: join(from, up, basename(from)) });
       if (!this.#hasMore(name)) await this.remove(name);
     }
+    updateDatabaseLink(this.#folders);
     await removeAll([mark]);
   }
 
@@ -273,6 +276,7 @@ export class FileCopies implements CopyStore {
       // What an earlier attempt has moved is still in the copy, so only completing it is safe then.
       if (this.#filesOf(name).length === 0) this.#change(name, 'filling', 'draft');
     });
+    updateDatabaseLink(this.#folders);
     this.#change(name, 'filling', 'complete');
   }
 

@@ -44,7 +44,7 @@ export function isOldTakeoverDecided(layout: Layout): boolean {
 /** The files that the programs keep in each directory. Anything else, such as `lost+found`, is left alone. */
 export const FILES = {
   etcdLog: /^([0-9a-f]{16}-[0-9a-f]{16}\.wal(\.broken)?|\d+\.tmp)$/,
-  etcdSnap: /^(db|db\.tmp.*|tmp\d+|[0-9a-f-]+\.snap(\.db|\.broken)?)$/,
+  etcdSnap: /^(db|db\.tmp.*|README\.quoin|tmp\d+|[0-9a-f-]+\.snap(\.db|\.broken)?)$/,
   quoinLog: /^([0-9a-f]{16}\.wal|prepare\.tmp)$/,
   quoinDatabase: /^(db(\.staged|\.copy)?(-lock)?|index(\.new)?|received)$/,
 } as const;

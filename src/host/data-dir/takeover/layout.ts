@@ -2,8 +2,9 @@
  * The directories of a member, and the names that a switch between etcd and Quoin uses in them. Any of the directories may be a
  * link or a mount point, so a switch moves only files, and never from one disk to another. Every start loads this file.
  */
-import { lstatSync, readdirSync, readlinkSync, realpathSync } from 'node:fs';
+import { closeSync, existsSync, lstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
+import { BOLT_START_BYTES, isBoltFileStart } from '../../../store/bolt/index.js';
 import { DATABASE_DIR_IN_SNAP } from '../../../store/storage/index.js';
 import { segmentNumber } from '../../../store/storage/wal/segment-file.js';
 
@@ -68,14 +69,20 @@ export function isQuoinLogFile(name: string): boolean {
   return segmentNumber(name) !== undefined;
 }
 
-/** True if `member/snap/db` is the link to Quoin's database. A copy of the directory may have made it absolute. */
+/** In `member/snap`. It is written before the link to Quoin's database, which it identifies even if that is damaged. */
+export const LINK_NOTE_NAME = 'README.quoin';
+
+/** True if `member/snap/db` is or was a link to Quoin's database. The note remains if release 0.5 hands a member back to etcd. */
 export function isDatabaseLink(path: string): boolean {
+  if (!isPresent(path) || !isPresent(join(dirname(path), LINK_NOTE_NAME))) return false;
+  if (!existsSync(path)) return true;
+  const start = new Uint8Array(BOLT_START_BYTES);
+  const fd = openSync(path, 'r');
   try {
-    const target = readlinkSync(path);
-    if (/(^\.\.|^quoin|[\\/]member|snap[\\/]quoin)[\\/]db$/.test(target)) return true;
-    return resolve(realpathSync(dirname(path)), target) === join(realpathSync(join(path, '../..')), 'db');
-  } catch {
-    return false;
+    readSync(fd, start);
+    return !isBoltFileStart(start);
+  } finally {
+    closeSync(fd);
   }
 }
 
@@ -95,12 +102,20 @@ export function isBelow(path: string, dir: string): boolean {
   return path.startsWith(dir + sep);
 }
 
+function hasOnlyLink({ snapDir, walDir }: Layout): boolean {
+  try {
+    const logs = namesIn(walDir).filter((name) => name.endsWith('.wal'));
+    return logs.every(isQuoinLogFile) && namesIn(snapDir).length === 2 && isDatabaseLink(join(snapDir, 'db'));
+  } catch {
+    return false;
+  }
+}
+
 /** A quick check: false if the directories hold nothing of etcd's and nothing of a switch. */
 export function mayNeedTakeover(layout: Layout): boolean {
   const { dataDir, snapDir, walDir } = layout;
-  const hasOnlyLink = isDatabaseLink(join(snapDir, 'db')) && namesIn(snapDir).length === 1;
   const paths = [
-    ...(hasOnlyLink ? [] : [snapDir]),
+    ...(hasOnlyLink(layout) ? [] : [snapDir]),
     misplacedLogOf(layout),
     ...[OLD_NAMES.leaving, OLD_NAMES.staged].map((name) => join(dataDir, name)),
     ...[SWITCH_NAME, DRAFT_NAME, STAGED_LOG_NAME, OLD_NAMES.stagedLog].map((name) => join(walDir, name)),

@@ -38,6 +38,8 @@ export class LmdbBackend implements ReplaceableBackend {
   /** Set if a rename failed halfway, so that it is unknown which file a restart would find. */
   #failure: Error | undefined;
   #closed = false;
+  /** Called when another file has taken the path. */
+  onReplaced: (() => void) | undefined;
 
   private constructor(path: string, environment: LmdbEnvironment) {
     this.#path = path;
@@ -130,6 +132,7 @@ export class LmdbBackend implements ReplaceableBackend {
       await target.close();
       await this.close();
       publish(path, this.#path);
+      this.onReplaced?.();
       return size;
     } finally {
       await target?.close();
@@ -259,6 +262,7 @@ export class LmdbBackend implements ReplaceableBackend {
       if (isMoved) this.#failure = failure;
       throw failure;
     }
+    this.onReplaced?.();
     const old = this.#environment;
     environment.path = path;
     this.#environment = environment;

@@ -241,6 +241,11 @@ function needs(facts: Facts): Remark[] {
       message: `Flags: a swapped member keeps etcd's${walDir}. A member that joins needs ${['--initial-cluster-state=existing', ...shared].join(' ')}.`,
     },
     {
+      code: 'files',
+      message:
+        "Files: member/snap/db will be Quoin's database. Tools that read it as a bbolt file, such as Gardener's etcd-backup-restore, cannot be used.",
+    },
+    {
       code: 'removal-hook',
       message:
         "If a hook removes a member as it stops, as in Bitnami's charts before 11, Quoin needs --autopilot. It then keeps the data as a copy, and joins as a new member.",

@@ -33,10 +33,11 @@ export function refusedSettings({ members }: Facts): Remark[] {
     ];
     // A later release of Quoin may know more than this one.
     if (isQuoin(member)) return [];
-    const flags = [...(member.flags ?? [])].flatMap(([name, value]) => {
-      // A negative value looks like a flag.
-      const why =
-        KNOWN_FLAGS.has(name) || /^\d/.test(name) ? refusalOf(name, value) : 'it does not know this flag';
+    const flags = [...(member.flags ?? [])].flatMap(([name, value], at, all) => {
+      // A value that begins with a hyphen was read as the next flag.
+      const [before = '', itsValue] = all[at - 1] ?? [];
+      const isValue = itsValue === 'true' && KNOWN_FLAGS.get(before)?.kind !== 'bool';
+      const why = KNOWN_FLAGS.has(name) || isValue ? refusalOf(name, value) : 'it does not know this flag';
       return why === undefined ? [] : refused(`--${name}`, why);
     });
     const unknownGates = [...gatesOf(member).keys()].filter((name) => !GATES.has(name));

@@ -6,6 +6,7 @@ import {
   defragmentationFields,
   durationText,
 } from '../../../base/platform/index.js';
+import { updateDatabaseLink } from '../../../host/data-dir/database-link.js';
 import { LmdbBackend } from '../../../host/node/lmdb/backend.js';
 import { CorruptBackendError } from '../../../host/node/lmdb/check.js';
 import { CommandError } from '../../tool/command-error.js';
@@ -37,6 +38,7 @@ async function defragment(dataDir: string, call: Call): Promise<void> {
   try {
     call.log.progress?.show('opening the database');
     const backend = await LmdbBackend.open(path);
+    backend.onReplaced = () => updateDatabaseLink(folders, call.log, true);
     const began = performance.now();
     const before = backend.size();
     call.log.log('info', 'defragmenting', { path, ...databaseSizeFields(before) });
