@@ -74,6 +74,10 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   const layout = layoutOf(dataDir, config.walDir);
   if (isPresent(join(layout.memberDir, 'wal', EXPORT_DRAFT_NAME)))
     throw new DataDirError(`quoinutl export-data-dir into ${dataDir} was interrupted: run it again`);
+  if (isPresent(join(dataDir, 'member.tmp')) && !isPresent(layout.memberDir))
+    throw new DataDirError(
+      `an earlier release's quoinutl export-data-dir into ${dataDir} was interrupted: delete member.tmp, and run it again`,
+    );
   if (mayNeedTakeover(layout)) {
     const { takeOverEtcdData } = await import('../data-dir/takeover/take-over.js');
     await takeOverEtcdData(layout, log, {

@@ -1,5 +1,5 @@
 /** The directories in which a restore and a standby build their database, on the disk where it will stay. */
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { BootstrapError } from '../../../member/lifecycle/index.js';
 import type { DataDir } from '../../../store/storage/index.js';
@@ -25,12 +25,27 @@ export function markRestore(folders: Folders): void {
   syncParents(restoreFolder(folders));
 }
 
+const toolMark = (folders: Folders): string => join(restoreFolder(folders), 'quoinutl');
+
+/** A server must not finish the tool's restore from its own `--restore-from`, which may name other data. */
+export function claimRestore(folders: Folders): void {
+  writeFileSync(toolMark(folders), '', { mode: 0o600 });
+  syncDirOf(toolMark(folders));
+}
+
+/** What a restore has built in its folder. */
+export function restoreDrafts(folders: Folders): string[] {
+  const folder = restoreFolder(folders);
+  return namesIn(folder)
+    .map((name) => join(folder, name))
+    .filter((path) => path !== toolMark(folders));
+}
+
 /** Removes what a restore has built before its log, and keeps the mark. */
 export function clearRestore(folders: Pick<DataDir, 'backendPath' | 'memberDir'>): void {
   const folder = restoreFolder(folders);
-  const built = namesIn(folder).map((name) => join(folder, name));
   const lineage = existsSync(folder) ? [join(folders.memberDir, 'backup.json')] : [];
-  for (const path of [folders.backendPath, ...lineage, ...built])
+  for (const path of [folders.backendPath, ...lineage, ...restoreDrafts(folders)])
     rmSync(path, { recursive: true, force: true });
 }
 
@@ -39,7 +54,7 @@ export function refuseUnfinishedRestore(folders: DataDir, restore: RestoreConfig
   if (restore?.isStandby !== true && existsSync(standbyFolder(folders))) {
     throw new BootstrapError(`${folders.path} belongs to a standby: start it with --standby`);
   }
-  if (restore?.isStandby !== false && existsSync(restoreFolder(folders))) {
+  if (existsSync(restore?.isStandby === false ? toolMark(folders) : restoreFolder(folders))) {
     throw new BootstrapError(`a restore into ${folders.path} was interrupted: run it again`);
   }
 }

@@ -150,10 +150,10 @@ function isEmptyOrUnfinished(target: string): boolean {
   const { memberDir, walDir } = layoutOf(target);
   const holdsOnly = (dir: string, ...names: string[]): boolean =>
     !existsSync(dir) || readdirSync(dir).every((name) => names.includes(name));
-  const built = namesIn(walDir).includes(EXPORT_DRAFT_NAME) ? ['snap'] : [];
+  const isMarked = namesIn(walDir).includes(EXPORT_DRAFT_NAME);
   return (
-    holdsOnly(target, 'member') &&
-    holdsOnly(memberDir, 'wal', ...built) &&
+    holdsOnly(target, 'member', ...(isMarked ? ['fixtures'] : [])) &&
+    holdsOnly(memberDir, 'wal', ...(isMarked ? ['snap'] : [])) &&
     holdsOnly(walDir, EXPORT_DRAFT_NAME)
   );
 }
@@ -168,6 +168,8 @@ function writeDirectory(target: string, member: StoppedMember, wanted: Export): 
   rmSync(snapDir, { recursive: true, force: true });
   makeFolder(snapDir, 0o700);
   syncDirOf(snapDir);
+  // With --wal-dir, etcd does not see the draft. It cannot open this as a database either.
+  writeDurably(join(snapDir, 'db.part'), join(snapDir, 'db'), Buffer.from('This export has not finished.\n'));
   writeEtcdFiles(member, wanted, snapDir, walDir);
 }
 

@@ -2,9 +2,8 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { timeText } from '../../../base/platform/index.js';
-import { restoreFolder } from '../../../host/data-dir/backup/folders.js';
+import { restoreDrafts, restoreFolder } from '../../../host/data-dir/backup/folders.js';
 import { installState } from '../../../host/data-dir/backup/install.js';
-import { namesIn } from '../../../host/data-dir/takeover/layout.js';
 import { NodeWorkspace, withCleanUp } from '../../../host/node/backup/workspace.js';
 import { NodeDisk } from '../../../host/node/fs/disk.js';
 import {
@@ -104,8 +103,11 @@ export const restore: Command = {
       }).finally(() => progress.clear());
     const { replica, origin, summary } = await (call.isGiven('output')
       ? restoreWith((replay) => toFile(path, replay))
-      : restoreInto(path, flags.walDir, (folders) =>
-          restoreWith((replay) => toDataDir(folders, flags, replay, call)),
+      : restoreInto(path, flags.walDir, (folders, keepMark) =>
+          restoreWith((replay) => {
+            keepMark();
+            return toDataDir(folders, flags, replay, call);
+          }),
         ));
     report(call, path, origin, replica, summary);
   },
@@ -161,8 +163,7 @@ function toFile(path: string, replay: Replay): Promise<Replayed> {
 function toDataDir(folders: DataDir, flags: RestoreFlags, replay: Replay, call: Call): Promise<Replayed> {
   const workspace = new NodeWorkspace(restoreFolder(folders));
   const cleanUp = (): void => {
-    for (const name of namesIn(workspace.path))
-      rmSync(join(workspace.path, name), { recursive: true, force: true });
+    for (const path of restoreDrafts(folders)) rmSync(path, { recursive: true, force: true });
   };
   return withCleanUp(cleanUp, async () => {
     const { replica, origin } = await replay(workspace);

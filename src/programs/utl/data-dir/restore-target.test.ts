@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
 import { DiskError } from '../../../base/platform/index.js';
+import { refuseUnfinishedRestore } from '../../../host/data-dir/backup/folders.js';
 import { restoreInto } from './restore-target.js';
 
 const MARK = 'data/member/restore.tmp';
@@ -26,7 +27,7 @@ test('a restore works under its mark, and first removes what an interrupted one 
     const during = await restore(async () => names());
     assert.deepEqual(
       during.filter((name) => /db$|restore/.test(name)),
-      [MARK],
+      [MARK, `${MARK}/quoinutl`],
     );
     assert.ok(!names().includes(MARK));
   }
@@ -76,4 +77,25 @@ test('bad input leaves no mark, a full disk does, and only success removes one',
     );
     assert.ok(names().includes(MARK));
   }
+});
+
+test('bad input leaves a linked member directory as it was', async () => {
+  const data = tempDir('target');
+  symlinkSync(tempDir('disk'), join(data, 'member'));
+  await assert.rejects(
+    restoreInto(data, '', () => Promise.reject(new Error('no snapshot'))),
+    /no snapshot/,
+  );
+  assert.deepEqual(readdirSync(join(data, 'member')), []);
+});
+
+test('a restore that fails after it has accepted its input blocks a start, even with --restore-from', async () => {
+  let start = () => {};
+  const restoring = restoreInto(tempDir('target'), '', async (folders, keepMark) => {
+    start = () => refuseUnfinishedRestore(folders, { isStandby: false } as never);
+    keepMark();
+    throw new Error('the archive is gone');
+  });
+  await assert.rejects(restoring, /is gone/);
+  assert.throws(start, /was interrupted/);
 });

@@ -6,6 +6,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import {
+  claimRestore,
   clearRestore,
   markRestore,
   removeRestoreFolders,
@@ -30,16 +31,17 @@ const LEFTOVERS = {
 
 /**
  * `fill` builds the database in the restore folder, publishes it, and creates the log. If it rejects its input, the
- * directories are left as they were. If the disk fails or is full, the mark stays.
+ * directories are left as they were. The mark stays if the disk fails or is full, and once `fill` has called `keepMark`.
  */
 export async function restoreInto<T>(
   dataDir: string,
   walFlag: string,
-  fill: (folders: DataDir) => Promise<T>,
+  fill: (folders: DataDir, keepMark: () => void) => Promise<T>,
 ): Promise<T> {
   const { dataDir: path, memberDir, walDir } = layoutOf(dataDir, walFlag);
   const target = { path, memberDir, walDir, backendPath: join(memberDir, 'db') };
   const existed = existsSync(path);
+  const hadMemberDir = existsSync(memberDir);
   const wasMarked = existsSync(restoreFolder(target));
   checkTarget(target, dataDir, walFlag, wasMarked);
   markRestore(target);
@@ -56,10 +58,18 @@ export async function restoreInto<T>(
       );
     }
     clearRestore(target);
-    const result = await fill(folders).catch((error: unknown) => {
+    claimRestore(target);
+    let keepsMark = wasMarked;
+    const result = await fill(folders, () => {
+      keepsMark = true;
+    }).catch((error: unknown) => {
       discard(target);
-      if (!wasMarked && !isFullOrFailing(error))
-        rmSync(existed ? memberDir : path, { recursive: true, force: true });
+      if (keepsMark || isFullOrFailing(error)) throw error;
+      // An existing `member` was empty, and may be a link or a mount point.
+      const made = hadMemberDir
+        ? namesIn(memberDir).map((name) => join(memberDir, name))
+        : [existed ? memberDir : path];
+      for (const each of made) rmSync(each, { recursive: true, force: true });
       throw error;
     });
     updateDatabaseLink(folders);

@@ -2,6 +2,7 @@
  * Checks a database: the file's structure, the encoding of each record, and the index that startup builds
  * from them.
  */
+
 import { existsSync } from 'node:fs';
 import type { Progress } from '../../../base/platform/index.js';
 import {
@@ -15,6 +16,7 @@ import {
 import { CorruptBackendError } from '../../../host/node/lmdb/check.js';
 import { LmdbFileReader } from '../../../host/node/lmdb/reader.js';
 import { AlarmMember, LeaseRecord, Member, Role, User } from '../../../rpc/wire/index.js';
+import { Cluster } from '../../../store/membership/index.js';
 import {
   type BackendReader,
   Store,
@@ -25,6 +27,7 @@ import {
 import {
   LONG_ROLES_KEY,
   LONG_USERS_KEY,
+  Persisted,
   readIdentity,
   readStatePoint,
   unpackRecords,
@@ -134,9 +137,13 @@ class DatabaseCheck {
       if (this.#isEmpty()) return undefined;
       throw new MalformedError("the record of the applied index or of the member's identity is missing");
     }
+    const persisted = new Persisted(new Cluster());
+    persisted.restore(reader);
+    // A member list that is ahead of Raft may have removed a voter already.
+    const isAhead = persisted.ahead?.includesMembers === true;
     const members = new Set<string>();
     reader.scan('members', EMPTY_BYTES, undefined, (key, value) => {
-      if (value.length > 0) members.add(BigInt(`0x${toHex(key)}`).toString(16));
+      if (value.length > 0 || isAhead) members.add(BigInt(`0x${toHex(key)}`).toString(16));
       return true;
     });
     for (const id of [...point.confState.voters, ...point.confState.learners]) {
