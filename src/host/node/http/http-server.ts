@@ -2,6 +2,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { HttpRequest } from '../../../base/platform/index.js';
+import { noteIdle } from '../net/idle-connections.js';
 import { HttpExchange, type HttpReply, writeResponse } from './http-exchange.js';
 import { type NodeWebSocket, WebSocketAcceptor } from './web-socket.js';
 
@@ -19,7 +20,7 @@ export interface HttpServerOptions {
 export type HttpHandler = (request: HttpRequest, respond: (response: HttpReply) => void) => void;
 
 /** A request's head must have arrived after this long (etcd's ReadHeaderTimeout). */
-const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
+export const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
 
 /** Maximum total size of a request's headers, the same as for HTTP/2. */
 const HEADER_BYTES_MAX = 65_536;
@@ -41,7 +42,7 @@ class HeadTimeouts {
   /** Starts timing a connection. It is already known if it returns after a declined upgrade. */
   begin(socket: Socket): void {
     if (!this.#timers.has(socket)) socket.once('close', () => this.end(socket));
-    this.#await(socket);
+    this.#await(socket, true);
   }
 
   end(socket: Socket): void {
@@ -53,15 +54,19 @@ class HeadTimeouts {
     this.#responses.set(socket, (this.#responses.get(socket) ?? 0) + 1);
   }
 
-  responseEnds(socket: Socket): void {
+  responseEnds(socket: Socket, closes: boolean): void {
     const left = this.#responses.get(socket)! - 1;
     this.#responses.set(socket, left);
-    if (left === 0) this.#await(socket);
+    if (left === 0) this.#await(socket, closes);
   }
 
-  #await(socket: Socket): void {
+  #await(socket: Socket, closes: boolean): void {
     this.end(socket);
-    if (!socket.destroyed) this.#timers.set(socket, setTimeout(() => socket.destroy(), this.#ms).unref());
+    if (!socket.destroyed)
+      this.#timers.set(
+        socket,
+        setTimeout(() => (closes ? socket.destroy() : noteIdle(socket)), this.#ms).unref(),
+      );
   }
 }
 
@@ -78,7 +83,7 @@ export function createHttpServer(handler: HttpHandler, options: HttpServerOption
     const exchange = new HttpExchange(request);
     heads.responseBegins(socket);
     response.once('close', () => {
-      if (options.closesIdle === true) heads.responseEnds(socket);
+      heads.responseEnds(socket, options.closesIdle === true);
       if (!response.writableFinished) exchange.onGone?.();
     });
     // An aborted body is reported by the response's close event.

@@ -16,9 +16,11 @@ import { noteActivity } from '../../../base/stdx/index.js';
 import { systemClock } from '../clock.js';
 import { certifiedNameOf } from '../net/certified-socket.js';
 import { heldSince } from '../net/held-input.js';
+import { noteIdle } from '../net/idle-connections.js';
 import { addressOf } from '../net/socket-address.js';
 import { SocketWriter } from '../net/socket-writer.js';
 import { writeChunk } from '../write-chunk.js';
+import { HEAD_TIMEOUT_MS } from './http-server.js';
 import { parseShortHead, SHORT_BODY_BYTES_MAX, SHORT_HEAD_BYTES_MAX, type ShortHead } from './short-head.js';
 
 export interface ShortRequestsOwner {
@@ -111,6 +113,7 @@ export class ShortRequests {
     // As with `node:http`, a client that ends its side has given up.
     end: () => this.#onEnd(),
     close: () => this.#onEnd(),
+    timeout: () => noteIdle(this.#socket),
   });
 
   constructor(socket: Socket, owner: ShortRequestsOwner) {
@@ -121,7 +124,7 @@ export class ShortRequests {
     this.isSecure = 'encrypted' in socket;
     this.certificateName = certifiedNameOf(socket) ?? '';
     for (const [event, listener] of this.#listeners) socket.on(event, listener);
-    socket.setNoDelay(true).resume();
+    socket.setNoDelay(true).setTimeout(HEAD_TIMEOUT_MS).resume();
   }
 
   get isHalfClosed(): boolean {
@@ -231,7 +234,7 @@ export class ShortRequests {
   #handOver(): void {
     const socket = this.#socket;
     for (const [event, listener] of this.#listeners) socket.off(event, listener);
-    socket.pause().unshift(this.#input);
+    socket.pause().setTimeout(0).unshift(this.#input);
     this.#input = NOTHING;
     this.#isReading = true;
     this.#owner.handOver();

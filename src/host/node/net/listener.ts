@@ -1,8 +1,10 @@
 /** One listening address for HTTP/2 and HTTP/1.1, in plain text, by TLS, or both. */
+
 import { createServer, type Socket } from 'node:net';
 import { type ConnectionHandlers, chooseProtocol, chooseSecurity } from '../http/protocol-choice.js';
 import { TlsAcceptor, type TlsAcceptorOptions } from '../tls/acceptor.js';
 import { bind, type ListenTarget } from './bind-address.js';
+import { noteIdle } from './idle-connections.js';
 import type { ConnectionSide } from './open-connections.js';
 import { hostPort } from './socket-address.js';
 import { loadTcpKeepalive } from './tcp-keepalive.js';
@@ -31,8 +33,8 @@ export interface SecureHandlers extends ConnectionHandlers {
 
 /** Peers reconnect by themselves, so a silent one is given up sooner than a client: after this, and ten probes a second apart. */
 const PEER_KEEPALIVE_MS = 30_000;
-/** A peer that connects and sends nothing for this long is disconnected. A client's pool may connect long before its first request. */
-const PEER_FIRST_BYTES_MS = 60_000;
+/** A peer that connects and sends nothing for this long is disconnected. A client only counts as idle, because its pool may connect early. */
+const FIRST_BYTES_MS = 60_000;
 /** etcd waits no longer after a TLS handshake. */
 const TLS_FIRST_BYTES_MS = 300_000;
 
@@ -47,14 +49,22 @@ export async function listenClient(
   admit: (socket: Socket, serveLater: () => void) => boolean = () => true,
   side: ConnectionSide = 'client',
 ): Promise<Listener> {
-  const silenceMs = side === 'peer' ? PEER_FIRST_BYTES_MS : 0;
+  const silenceMs = side === 'peer' ? FIRST_BYTES_MS : 0;
   const keepAlive =
     side === 'peer' ? (socket: Socket) => socket.setKeepAlive(true, PEER_KEEPALIVE_MS) : loadTcpKeepalive();
   const undecided = new Set<Socket>();
-  const choose = (socket: Socket, handlers: ConnectionHandlers, certifiedName?: string): void => {
+  /** Returns the function to call when the connection has sent something, or has ended. */
+  const awaitBytes = (socket: Socket): (() => void) => {
+    const timer = setTimeout(noteIdle, FIRST_BYTES_MS, socket).unref();
     undecided.add(socket);
+    return () => {
+      clearTimeout(timer);
+      undecided.delete(socket);
+    };
+  };
+  const choose = (socket: Socket, handlers: ConnectionHandlers, certifiedName?: string): void => {
     const waitMs = side === 'client' && handlers === secure ? TLS_FIRST_BYTES_MS : silenceMs;
-    chooseProtocol(socket, waitMs, handlers, () => undecided.delete(socket), certifiedName);
+    chooseProtocol(socket, waitMs, handlers, awaitBytes(socket), certifiedName);
   };
   const acceptor = secure && new TlsAcceptor(secure.tls, (socket, name) => choose(socket, secure, name));
   const servePlain = (socket: Socket): void => {
@@ -62,15 +72,18 @@ export async function listenClient(
     socket.resume();
   };
   const serve = (socket: Socket): void => {
-    const decided = (): void => void undecided.delete(socket);
-    const onSecure = (): void => {
-      decided();
-      acceptor!.accept(socket);
-    };
     if (acceptor === undefined) return servePlain(socket);
-    if (plain === undefined) return onSecure();
-    undecided.add(socket);
-    chooseSecurity(socket, silenceMs, { onPlain: () => servePlain(socket), onSecure, onGone: decided });
+    if (plain === undefined) {
+      undecided.delete(socket);
+      return acceptor.accept(socket);
+    }
+    const decided = awaitBytes(socket);
+    const after = (next: (socket: Socket) => void) => (): void => {
+      decided();
+      next(socket);
+    };
+    const [onPlain, onSecure] = [after(servePlain), after((each) => acceptor.accept(each))];
+    chooseSecurity(socket, silenceMs, { onPlain, onSecure, onGone: decided });
     socket.resume();
   };
   // A connection that waits must buffer nothing, and TLS reads the socket itself.

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { Socket } from 'node:net';
 import { test } from 'node:test';
+import { noteIdle } from './idle-connections.js';
 import { OpenConnections } from './open-connections.js';
 
 /** Opens sockets until one is refused, and returns their number; they stay open. */
@@ -51,4 +52,22 @@ test('forwarding leaves descriptors for clients and for Raft', () => {
   const full = new OpenConnections(400, { log() {} });
   fill(full, 'client');
   assert.deepEqual([reserveAll(full), fill(full, 'peer').length], [30, 30]);
+});
+
+test('idle connections are closed only in a shortage, and only if they are still idle', () => {
+  for (const shortage of ['descriptors', 'memory', 'growing data']) {
+    const connections = new OpenConnections(shortage === 'descriptors' ? 12 : 0, { log() {} });
+    const sockets = [new Socket(), new Socket(), new Socket()];
+    for (const socket of sockets.slice(0, 2)) noteIdle(socket);
+    for (const socket of sockets) assert.ok(connections.admit(socket, 'client') && !sockets[0].destroyed);
+    Object.defineProperty(sockets[1], 'bytesRead', { value: 1 });
+    connections.hasRoom = () => shortage === 'descriptors';
+    if (shortage === 'growing data') connections.shed(1);
+    else assert.ok(connections.admit(new Socket(), 'client'));
+    assert.deepEqual(
+      sockets.map(({ destroyed }) => destroyed),
+      [true, false, false],
+      shortage,
+    );
+  }
 });

@@ -10,6 +10,7 @@ import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
 import type { LogSink } from '../../../base/platform/index.js';
 import { systemClock } from '../clock.js';
 import { ConnectionReserve } from './connection-reserve.js';
+import { closeIdle } from './idle-connections.js';
 
 /** Descriptors that connections from each side leave free. */
 const KEPT_FREE = { client: 150, peer: 90 } as const;
@@ -78,7 +79,8 @@ export class OpenConnections {
    * may be left open to wait for the reserve.
    */
   admit(socket: Socket, side: ConnectionSide, kind: ConnectionKind = {}, serveLater?: () => void): boolean {
-    if (this.#open >= this.#maxFor(side)) return this.#refuse(socket, side, 'limit of open files');
+    if (this.#open >= this.#maxFor(side) && !closeIdle())
+      return this.#refuse(socket, side, 'limit of open files');
     const isFreeProbe = kind.isProbe === true && this.#probes < PROBES_MAX;
     let waits = false;
     if (isFreeProbe) this.#probes++;
@@ -100,8 +102,9 @@ export class OpenConnections {
     return !waits;
   }
 
-  /** Closes the newest connections of clients. */
+  /** Closes the newest connections of clients, unless some are idle. The caller asks again if that was not enough. */
   shed(bytes: number): void {
+    if (closeIdle()) return;
     const wantedBytes = this.bytes - bytes;
     for (const socket of [...this.#counted.keys()].reverse()) {
       if (this.bytes <= wantedBytes) return;
@@ -130,7 +133,7 @@ export class OpenConnections {
 
   #count(socket: Socket, { isSecure }: ConnectionKind): boolean {
     const bytes = isSecure === true ? SECURE_BYTES : PLAIN_BYTES;
-    if (!this.hasRoom(bytes, PLAIN_BYTES)) return false;
+    if (!this.hasRoom(bytes, PLAIN_BYTES) && !closeIdle()) return false;
     this.#counted.set(socket, bytes);
     this.bytes += bytes;
     return true;
