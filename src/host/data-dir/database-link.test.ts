@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { tempDir } from '../../../tests/support/harness/temp-dir.js';
 import { FileCopies } from './copies/file-copies.js';
 import { openDatabase } from './database.js';
-import { updateDatabaseLink } from './database-link.js';
+import { adoptUnpackedDatabase, updateDatabaseLink } from './database-link.js';
 import { contentsOf } from './takeover/contents.js';
 import { isPresent, layoutOf, mayNeedTakeover } from './takeover/layout.js';
 
@@ -32,6 +32,8 @@ function assertLinked({ link, backendPath }: ReturnType<typeof foldersIn>): void
 test("the link is not taken for etcd's database, even if it is damaged and the log is lost", async () => {
   const folders = await member();
   assertLinked(folders);
+  fs.rmSync(join(folders.snapDir, 'README.quoin'));
+  updateDatabaseLink(folders);
   assert.equal(mayNeedTakeover(folders), false);
   fs.rmSync(folders.walDir, { recursive: true });
   fs.writeFileSync(folders.backendPath, new Uint8Array(65_536));
@@ -67,4 +69,14 @@ test("another file at that path is set aside, and one of etcd's is left alone", 
   assert.deepEqual(place(Buffer.from('a copy')), fs.readFileSync(`${folders.link}.unused`));
   assertLinked(folders);
   assert.deepEqual(place(Buffer.from('edda0ced'.padStart(40, '0'), 'hex')), fs.readFileSync(folders.link));
+});
+
+test('the link becomes the database of an unpacked backup, but does not bring back a deleted one', async () => {
+  const folders = await member();
+  fs.rmSync(folders.backendPath);
+  adoptUnpackedDatabase(folders);
+  assert.ok(!isPresent(folders.backendPath));
+  fs.rmSync(`${folders.backendPath}-lock`);
+  adoptUnpackedDatabase(folders);
+  assertLinked(folders);
 });

@@ -3,10 +3,11 @@
  * database, because `cp -a` and `tar` would save a symbolic one without the data. Whatever replaces the database renews it.
  */
 import * as fs from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import type { LogSink } from '../../base/platform/index.js';
+import { DataDirError } from '../../store/storage/index.js';
 import { syncFolder } from '../node/fs/publish.js';
-import { type Folders, makeFolder, unusedPath, writeSmallFile } from './copies/files.js';
+import { type Folders, makeFolder, writeSmallFile } from './copies/files.js';
 import { isDatabaseLink, isPresent, isQuoinLogFile, LINK_NOTE_NAME, namesIn } from './takeover/layout.js';
 
 const NOTE =
@@ -24,16 +25,17 @@ function isLinked(folders: Folders): boolean {
 
 /**
  * Links the database once the member has a log. An older file at that path is kept, unless the caller has just replaced it.
- * Quoin works without the link, so a failure is only logged.
+ * Quoin works without the link, so a failure to make it is only logged.
  */
 export function updateDatabaseLink(folders: Folders, log?: LogSink, isReplaced = false): void {
   const path = linkOf(folders);
   try {
+    if (isLinked(folders)) return writeNote(path);
     // The takeover has warned of a file that is not ours.
-    if (isLinked(folders) || (isPresent(path) && !isDatabaseLink(path))) return;
+    if (isPresent(path) && !isDatabaseLink(path)) return;
     const stats = fs.lstatSync(path, { throwIfNoEntry: false });
     if (!isReplaced && stats?.isFile() === true && stats.nlink === 1) {
-      const kept = unusedPath(`${path}.unused`);
+      const kept = `${path}.unused`;
       fs.renameSync(path, kept);
       log?.log('warn', 'set aside a file that is no longer the database; delete it unless you need it', {
         path: kept,
@@ -49,16 +51,39 @@ export function updateDatabaseLink(folders: Folders, log?: LogSink, isReplaced =
   }
 }
 
-function link(path: string, backendPath: string): void {
-  const [note, draft] = [join(dirname(path), LINK_NOTE_NAME), `${path}.tmp`];
-  makeFolder(dirname(path));
+/**
+ * A backup script for etcd saves only `member/snap` and `member/wal`, so the link may be all that is left of the database. If other
+ * files are here, the database was deleted on purpose.
+ */
+export function adoptUnpackedDatabase(folders: Folders): void {
+  const [path, { memberDir, backendPath }] = [linkOf(folders), folders];
+  const others = [backendPath, `${backendPath}-lock`, join(memberDir, 'history'), join(memberDir, 'copies')];
+  if (others.some(isPresent) || !fs.existsSync(path) || !isDatabaseLink(path)) return;
+  try {
+    fs.linkSync(path, backendPath);
+    syncFolder(dirname(backendPath));
+  } catch (error) {
+    throw new DataDirError(
+      `${path} is the only database here: move it to ${backendPath} (${(error as Error).message})`,
+    );
+  }
+}
+
+function writeNote(path: string): void {
+  const note = join(dirname(path), LINK_NOTE_NAME);
   if (!isPresent(note)) writeSmallFile(note, NOTE);
+}
+
+function link(path: string, backendPath: string): void {
+  const draft = `${path}.tmp`;
+  makeFolder(dirname(path));
+  writeNote(path);
   fs.rmSync(draft, { force: true });
   try {
     fs.linkSync(backendPath, draft);
   } catch {
     // `snap` is on another disk, or the file system has no hard links.
-    fs.symlinkSync(backendPath, draft);
+    fs.symlinkSync(relative(fs.realpathSync(dirname(path)), fs.realpathSync(backendPath)), draft);
   }
   fs.renameSync(draft, path);
   syncFolder(dirname(path));

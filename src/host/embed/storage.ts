@@ -57,7 +57,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     { NODE_CRC32 },
     { FileCopies },
     { NodeTemporaryFiles },
-    { updateDatabaseLink },
+    { adoptUnpackedDatabase, updateDatabaseLink },
   ] = await Promise.all([
     import('../node/fs/data-dir-lock.js'),
     import('../node/fs/data-dir-permission.js'),
@@ -105,6 +105,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   const folders = { ...found, hasWal: await Wal.exists(disk, found.walDir) };
   const image = new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32);
   const updateLink = (): void => updateDatabaseLink(folders, log);
+  adoptUnpackedDatabase(folders);
   updateLink();
   return {
     updateLink,
