@@ -18,10 +18,12 @@ async function member() {
   const folders = foldersIn(tempDir('link'));
   fs.mkdirSync(folders.walDir, { recursive: true });
   await (await openDatabase(folders.backendPath)).close();
-  updateDatabaseLink(folders);
+  updateDatabaseLink(folders, undefined, { mayCreate: true });
   assert.ok(!isPresent(folders.link), 'a member without a log has no data');
   fs.writeFileSync(join(folders.walDir, '0000000000000000.wal'), '');
   updateDatabaseLink(folders);
+  assert.ok(!isPresent(folders.snapDir), 'release 0.1 would refuse the directory');
+  updateDatabaseLink(folders, undefined, { mayCreate: true });
   return folders;
 }
 
@@ -42,7 +44,7 @@ test("the link is not taken for etcd's database, even if it is damaged and the l
 
 test('the link follows a snapshot, and leaves and returns with the data', async () => {
   const folders = await member();
-  const onReplaced = () => updateDatabaseLink(folders, undefined, true);
+  const onReplaced = () => updateDatabaseLink(folders, undefined, { isReplaced: true });
   const database = await openDatabase(folders.backendPath, { onReplaced });
   const staged = await database.stage();
   await staged.commit(() => {});

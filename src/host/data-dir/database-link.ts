@@ -25,12 +25,18 @@ function isLinked(folders: Folders): boolean {
 
 /**
  * Links the database once the member has a log. An older file at that path is kept, unless the caller has just replaced it.
+ * The first link needs `mayCreate`, because releases 0.1 and 0.2 take any directory with `member/snap` for etcd's.
  * Quoin works without the link, so a failure to make it is only logged.
  */
-export function updateDatabaseLink(folders: Folders, log?: LogSink, isReplaced = false): void {
+export function updateDatabaseLink(
+  folders: Folders,
+  log?: LogSink,
+  { isReplaced = false, mayCreate = false } = {},
+): void {
   const path = linkOf(folders);
   try {
     if (isLinked(folders)) return writeNote(path);
+    if (!mayCreate && !isPresent(join(dirname(path), LINK_NOTE_NAME))) return;
     // The takeover has warned of a file that is not ours.
     if (isPresent(path) && !isDatabaseLink(path)) return;
     const stats = fs.lstatSync(path, { throwIfNoEntry: false });

@@ -104,9 +104,12 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   await copies.finish();
   const folders = { ...found, hasWal: await Wal.exists(disk, found.walDir) };
   const image = new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32);
-  const updateLink = (): void => updateDatabaseLink(folders, log);
+  // The way back to 0.1 and 0.2 is open until the conversion of their format begins, which may be during this run.
+  let isConverted = (): boolean => false;
+  const updateLink = (): void => updateDatabaseLink(folders, log, { mayCreate: isConverted() });
   adoptUnpackedDatabase(folders);
   updateLink();
+  closing.add(updateLink);
   return {
     updateLink,
     disk,
@@ -115,8 +118,9 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     copies,
     temporaryFiles: new NodeTemporaryFiles(join(dirname(folders.backendPath), RESPONSE_NAME), log),
     async openBackend(hooks) {
-      const onReplaced = (): void => updateDatabaseLink(folders, log, true);
+      const onReplaced = (): void => updateDatabaseLink(folders, log, { isReplaced: true });
       const database = await openDatabase(folders.backendPath, { ...hooks, onReplaced });
+      isConverted = () => database.conversion !== 'not-begun';
       updateLink();
       return database;
     },

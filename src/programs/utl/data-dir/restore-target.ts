@@ -72,7 +72,7 @@ export async function restoreInto<T>(
       for (const each of made) rmSync(each, { recursive: true, force: true });
       throw error;
     });
-    updateDatabaseLink(folders);
+    updateDatabaseLink(folders, undefined, { mayCreate: true });
     removeRestoreFolders(target);
     return result;
   } finally {
