@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { TestAuthority, tempDir } from '../../../tests/support/harness/index.js';
+import { eventually, TestAuthority, tempDir } from '../../../tests/support/harness/index.js';
 import type { CopyStore } from '../../member/lifecycle/index.js';
 import { readServerConfig } from '../config/server-config.js';
 import { readHostFacts, refreshHostFacts } from './host-facts.js';
@@ -54,6 +54,9 @@ test('a file expires with its earliest certificate, and a renewal counts without
   await refreshHostFacts(tls);
   assert.equal(expiries()['cert-file'], +later, 'the old pair stays in use until the key fits');
   copyFileSync(next.key, served.key);
-  await refreshHostFacts(tls);
-  assert.equal(expiries()['cert-file'], +renewed);
+  // A refresh waits for the files only briefly.
+  await eventually(async () => {
+    await refreshHostFacts(tls);
+    assert.equal(expiries()['cert-file'], +renewed);
+  });
 });

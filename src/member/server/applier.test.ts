@@ -19,6 +19,7 @@ test('a batch that takes longer than expected is counted and logged, its entries
   let takesMs = 0;
   const machine = {
     apply: () => void clock.advance(takesMs),
+    skips: () => false,
     authors: { note: () => {} },
     alarms: { list: () => [] },
     store: { slice: { begin: () => {}, isOver: false } },
@@ -62,6 +63,7 @@ function responsesByIteration(count: number, bytes: number, takesMs: number): nu
   const clock = new ManualClock();
   const machine = {
     apply: () => void clock.advance(takesMs),
+    skips: () => false,
     authors: { note: () => {} },
     alarms: { list: () => [] },
     store: { slice: { begin: () => {}, isOver: false } },
@@ -102,6 +104,7 @@ test('a response whose temporary file is lost fails its request, and the applier
     apply: () => void Object.assign(machine, { isBusy: true }),
     resume: () =>
       Object.assign(machine, { isBusy: false, appliedIndex: 1 }) && { refusal: undefined, pieces },
+    skips: () => false,
     authors: { note: () => {} },
     alarms: { list: () => [] },
     store: { slice: { begin: () => {}, isOver: false } },

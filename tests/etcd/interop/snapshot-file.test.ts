@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { before, describe, test } from 'node:test';
 import { Prng } from '../../../src/base/stdx/index.js';
 import { BoltFile, bytesSource } from '../../../src/store/bolt/index.js';
 import {
@@ -294,6 +294,7 @@ describe('a snapshot passes from etcd to Quoin and back', { skip }, () => {
     writeFileSync(cut, whole.subarray(0, whole.length - 32));
     await ok(quoinutl, 'snapshot', 'restore', cut, '--data-dir', target, '--skip-hash-check');
     assert.deepEqual(readdirSync(join(target, 'member')).includes('wal'), true);
+    assert.ok(existsSync(join(target, 'member/snap/db')));
   });
 
   test("wrong arguments give etcdutl's errors", async () => {
@@ -315,10 +316,6 @@ describe('a snapshot passes from etcd to Quoin and back', { skip }, () => {
     for (const args of lines) {
       assert.equal(shape(await utl(...args)), shape(await runCommand(etcdutl, args)), args.join(' '));
     }
-  });
-
-  after(() => {
-    assert.ok(!existsSync(join(dir, 'never', 'member', 'snap')));
   });
 });
 

@@ -128,7 +128,7 @@ describe('etcd and Quoin on the same directories', { skip }, () => {
     );
     assert.equal(spawnSync('mount', ['-o', 'remount,size=256m', walDir]).status, 0);
     await turn('quoin', site, 'first', 'second');
-    assert.deepEqual(readdirSync(snapDir), ['etcd', 'quoin']);
+    assert.deepEqual(readdirSync(snapDir), ['README.quoin', 'db', 'etcd', 'quoin']);
     await assertEtcdFails(optionsOf(site));
     await site.handBack();
     await turn('etcd', site, 'second', 'third');

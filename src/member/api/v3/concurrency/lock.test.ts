@@ -116,6 +116,7 @@ for (const path of [LOCK, CAMPAIGN]) {
     const retry = begin(fixture, 1n);
     const rival = lock(fixture, 2n);
     assert.deepEqual([retry.status, rival.status, fixture.keys()], ['0', undefined, ['n/1', 'n/2']]);
+    assert.deepEqual(fixture.member.abandoned.length, 1, 'only the creator asks the leader');
   });
 
   test(`${path}: a waiter's retry succeeds, whenever the first call's clean-up is applied`, () => {

@@ -125,9 +125,10 @@ elections.add('a campaign without rivals', async (t) => {
 elections.add('the same candidate again', async (t) => {
   await grants(t, 16);
   await t.call('Election/Campaign', { name: 'n', lease: 16, value: 'me' });
-  await t.call('Election/Campaign', { name: 'n', lease: 16, value: 'me' });
   await t.call('Election/Campaign', { name: 'n', lease: 16, value: 'other' });
   await t.call('Election/Leader', { name: 'n' });
+  // This comes last, because only Quoin writes an unchanged value again.
+  await t.call('Election/Campaign', { name: 'n', lease: 16, value: 'other' });
 });
 elections.add('without a lease', async (t) => {
   await t.call('Election/Campaign', { name: 'n', value: 'me' });
