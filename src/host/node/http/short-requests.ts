@@ -113,7 +113,9 @@ export class ShortRequests {
     // As with `node:http`, a client that ends its side has given up.
     end: () => this.#onEnd(),
     close: () => this.#onEnd(),
-    timeout: () => noteIdle(this.#socket),
+    timeout: () => {
+      if (this.#request === undefined) noteIdle(this.#socket);
+    },
   });
 
   constructor(socket: Socket, owner: ShortRequestsOwner) {

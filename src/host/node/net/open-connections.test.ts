@@ -62,7 +62,7 @@ test('idle connections are closed only in a shortage, and only if they are still
     for (const socket of sockets) assert.ok(connections.admit(socket, 'client') && !sockets[0].destroyed);
     Object.defineProperty(sockets[1], 'bytesRead', { value: 1 });
     connections.hasRoom = () => shortage === 'descriptors';
-    if (shortage === 'growing data') connections.shed(1);
+    if (shortage === 'growing data') assert.ok(connections.closeIdle());
     else assert.ok(connections.admit(new Socket(), 'client'));
     assert.deepEqual(
       sockets.map(({ destroyed }) => destroyed),

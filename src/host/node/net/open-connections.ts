@@ -102,9 +102,10 @@ export class OpenConnections {
     return !waits;
   }
 
-  /** Closes the newest connections of clients, unless some are idle. The caller asks again if that was not enough. */
+  readonly closeIdle = closeIdle;
+
+  /** Closes the newest connections of clients. */
   shed(bytes: number): void {
-    if (closeIdle()) return;
     const wantedBytes = this.bytes - bytes;
     for (const socket of [...this.#counted.keys()].reverse()) {
       if (this.bytes <= wantedBytes) return;
@@ -115,7 +116,7 @@ export class OpenConnections {
 
   /** Counts an outgoing connection for forwarded requests until {@link release}. Returns false if none can be spared. */
   reserve(): boolean {
-    if (this.#open >= this.#descriptorsMax - KEPT_FREE_BY_FORWARDING) return false;
+    if (this.#open >= this.#descriptorsMax - KEPT_FREE_BY_FORWARDING && !closeIdle()) return false;
     if (this.#reserved >= this.#maxFor('client') * FORWARDING_SHARE) return false;
     this.#reserved++;
     this.#open++;

@@ -77,6 +77,8 @@ export interface MemoryHolder {
   readonly heapBytes?: number;
   /** Is called before each update. */
   recount?(): void;
+  /** Releases what nobody uses, and returns true if there was any. It is counted until the next update. */
+  closeIdle?(): boolean;
   /** Releases about this much, the newest first. */
   shed(bytes: number): void;
 }
@@ -268,6 +270,8 @@ export class MemoryBudget {
 
   /** The largest holder gives way first. */
   #shed(): void {
+    const isShort = this.#room(1) < 0 || this.#heapRoom(1) < 0;
+    if (isShort && this.#holders.connections.closeIdle?.() === true) return;
     const { burstBytes, heapBurstBytes } = this.plan;
     const holders = Object.entries(this.#holders).sort(([, a], [, b]) => b.bytes - a.bytes);
     for (const [name, holder] of holders) {
