@@ -2,7 +2,14 @@
 import { join } from 'node:path';
 import { call, type LoadConnection, STATUS } from '../src/clients/bench/index.js';
 import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
-import { freePort, MemberProcess, type TestAuthority, tempDir } from '../tests/support/harness/index.js';
+import {
+  describeExit,
+  freePort,
+  MemberProcess,
+  removeDir,
+  type TestAuthority,
+  tempDir,
+} from '../tests/support/harness/index.js';
 
 /** A member with a large database may need long to stop. */
 const STOP_TIMEOUT_MS = 600_000;
@@ -34,6 +41,7 @@ export class Contender {
     memberCount: number,
     given: readonly string[] = [],
     authority?: TestAuthority,
+    env: Readonly<Record<string, string>> = {},
   ): Promise<Contender> {
     const flags = [...given, ...(authority === undefined ? [] : await tlsFlags(authority))];
     const secure = authority && { tls: { peers: true, clients: { ca: authority.ca } } };
@@ -53,6 +61,7 @@ export class Contender {
         peerPort,
         initialCluster,
         flags,
+        env,
       };
       members.push(await MemberProcess.prepare(label === 'etcd' ? 'etcd' : 'quoin', options));
     }
@@ -73,6 +82,10 @@ export class Contender {
   /** `host:port` of the leader's client listener. */
   get leaderEndpoint(): string {
     return `127.0.0.1:${this.#leader!.clientPort}`;
+  }
+
+  get clientUrls(): readonly string[] {
+    return this.#members.map((member) => member.clientUrl);
   }
 
   get pids(): readonly number[] {
@@ -96,6 +109,18 @@ export class Contender {
 
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     await Promise.all(this.#members.map((member) => member.stop(signal, STOP_TIMEOUT_MS)));
+  }
+
+  /** Kills the members and removes their data. */
+  async discard(): Promise<void> {
+    await this.stop('SIGKILL');
+    for (const { dataDir } of this.#members) removeDir(dataDir);
+  }
+
+  assertRunning(): void {
+    const ended = this.#members.find((member) => !member.isRunning);
+    if (ended === undefined) return;
+    throw new Error(`${ended.name} ended with ${describeExit(ended.exited!)}\n${ended.log.slice(-2000)}`);
   }
 
   async #findLeader(): Promise<MemberProcess> {

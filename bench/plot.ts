@@ -103,8 +103,11 @@ function svg(height: number, elements: readonly string[]): string {
   ].join('\n');
 }
 
-export function plot(panels: readonly Panel[], xLabel: string): string {
-  const xTicks = ticksUpTo(Math.max(...panels.map(({ lines }) => largest(lines, 0))));
+export function plot(
+  panels: readonly Panel[],
+  xLabel: string,
+  xTicks = ticksUpTo(Math.max(...panels.map(({ lines }) => largest(lines, 0)))),
+): string {
   const height = panels.length * PANEL_HEIGHT + 20;
   return svg(height, [
     ...panels.flatMap((panel, i) => [

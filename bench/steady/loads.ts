@@ -1,0 +1,62 @@
+/** The loads of the steady state, and the sizes of their values. */
+import { Prng } from '../../src/base/stdx/index.js';
+
+export interface Load {
+  readonly name: string;
+  readonly members: number;
+  readonly keys: number;
+  /** 0 is a closed loop of {@link CLIENTS}. */
+  readonly writesPerSecond: number;
+  readonly seconds: number;
+  /** Each period ends with a compaction at the revision at which it began. */
+  readonly periodSeconds: number;
+  /** Whether every change is watched, with its previous value. */
+  readonly isWatched: boolean;
+  /** The tutorial's setup, and Kubernetes' requests instead of plain puts. */
+  readonly isProduction: boolean;
+}
+
+export const CLIENTS = 64;
+export const PREFIX = '/registry/';
+export const TIMEOUT_MS = 30_000;
+export const SEED = 120;
+
+const SINGLE = {
+  members: 1,
+  keys: 20_000,
+  seconds: 120,
+  periodSeconds: 30,
+  isWatched: false,
+  isProduction: false,
+};
+const CLUSTER = { ...SINGLE, members: 3, writesPerSecond: 200, isWatched: true };
+
+export const DEFAULT_LOADS: readonly Load[] = [
+  { ...SINGLE, name: 'busy', writesPerSecond: 0, seconds: 60, periodSeconds: 5 },
+  { ...CLUSTER, name: 'ordinary' },
+  { ...SINGLE, name: 'large-and-quiet', keys: 100_000, writesPerSecond: 20 },
+  { ...CLUSTER, name: 'production', isProduction: true },
+];
+
+export const LOADS: readonly Load[] = [
+  ...DEFAULT_LOADS,
+  {
+    ...SINGLE,
+    name: 'large-and-busy',
+    keys: 150_000,
+    writesPerSecond: 2000,
+    seconds: 140,
+    periodSeconds: 20,
+  },
+];
+
+/** Log-normal around 2 kB, except that one key in 500 has 100 to 900 kB. */
+export function valueSizes(keys: number): number[] {
+  const random = new Prng(SEED);
+  return Array.from({ length: keys }, () => {
+    if (random.chance(1 / 500)) return random.between(100_000, 900_000);
+    // The Box-Muller transform.
+    const radius = Math.sqrt(-2 * Math.log(1 - random.float()));
+    return Math.min(100_000, 2000 * Math.exp(radius * Math.cos(2 * Math.PI * random.float())));
+  });
+}

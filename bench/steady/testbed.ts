@@ -1,0 +1,88 @@
+/** A new cluster for one run, with its clients and its bucket. */
+import { randomBytes } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Client, connect } from '../../src/programs/exports/client.js';
+import { FakeBucket, TEST_CREDENTIALS } from '../../tests/features/backup/fake-bucket.js';
+import { TestAuthority, tempDir } from '../../tests/support/harness/index.js';
+import { Contender } from '../contender.js';
+import { enableAuth, PASSWORD } from '../recovery/users.js';
+import { type Load, PREFIX, TIMEOUT_MS } from './loads.js';
+import type { Program } from './programs.js';
+
+const CERTIFICATE_LIFETIME_MS = 365 * 86_400_000;
+
+/** The tutorial's settings that etcd lacks. */
+function quoinFlags(bucket: FakeBucket): string[] {
+  const keyFile = join(tempDir('backup-key'), 'backup.key');
+  writeFileSync(keyFile, randomBytes(32).toString('hex'), { mode: 0o600 });
+  return [
+    '--autopilot',
+    `--backup-url=${bucket.url}`,
+    `--backup-key-file=${keyFile}`,
+    '--backup-verify-interval=24h',
+  ];
+}
+
+export class Testbed {
+  readonly #load: Load;
+  readonly #clients: Client[] = [];
+  #contender: Contender | undefined;
+  #bucket: FakeBucket | undefined;
+
+  constructor(load: Load) {
+    this.#load = load;
+  }
+
+  get contender(): Contender {
+    return this.#contender!;
+  }
+
+  /** Undefined without a backup. */
+  get uploads(): number | undefined {
+    return this.#bucket?.counts.PUT;
+  }
+
+  async start({ name, path }: Program): Promise<void> {
+    const { members, isProduction } = this.#load;
+    const flags = ['--log-level=error'];
+    if (!isProduction) {
+      this.#contender = await Contender.launch(name, path, members, flags);
+      return;
+    }
+    flags.push('--auto-compaction-retention=24h');
+    if (name !== 'etcd') {
+      this.#bucket = await FakeBucket.open();
+      this.#bucket.pageKeys = 1000;
+      flags.push(...quoinFlags(this.#bucket));
+    }
+    const authority = await TestAuthority.make('steady', { lifetimeMs: CERTIFICATE_LIFETIME_MS });
+    this.#contender = await Contender.launch(name, path, members, flags, authority, TEST_CREDENTIALS);
+    await this.#addUsers();
+  }
+
+  async #addUsers(): Promise<void> {
+    const connection = await this.contender.connect();
+    await enableAuth(connection).finally(() => connection.close());
+    const { roles, users } = this.connect('root');
+    await roles.add('app');
+    await roles.grant('app', 'readwrite', { prefix: PREFIX });
+    await users.add('app', PASSWORD);
+    await users.grant('app', 'app');
+  }
+
+  /** A client of all members. It logs in only if the cluster requires that. */
+  connect(name: 'root' | 'app'): Client {
+    const { clientUrls: endpoints, caFile } = this.contender;
+    const access = caFile === undefined ? {} : { tls: { caFile }, user: { name, password: PASSWORD } };
+    const client = connect({ endpoints, timeoutMs: TIMEOUT_MS, ...access });
+    this.#clients.push(client);
+    return client;
+  }
+
+  async close(): Promise<void> {
+    for (const client of this.#clients) client.close();
+    await this.#contender?.discard();
+    this.#bucket?.close();
+  }
+}

@@ -1,0 +1,116 @@
+/** One load on one new cluster: fills it, and then compacts and samples it under traffic. */
+import type { Client } from '../../src/programs/exports/client.js';
+import { cpuSeconds, memoryOf } from '../process-usage.js';
+import type { Load } from './loads.js';
+import { Objects } from './objects.js';
+import type { Program } from './programs.js';
+import type { DatabaseSample, Samples, Tick } from './runs.js';
+import { Testbed } from './testbed.js';
+import { sleepUntil, Traffic } from './traffic.js';
+
+/** Linux keeps no peak of anonymous memory. */
+const MEMORY_SAMPLES_PER_SECOND = 20;
+/** Few, because these requests add to the CPU time of a quiet member. */
+const DATABASE_SAMPLES_PER_PERIOD = 5;
+
+export class Trial {
+  readonly program: Program;
+  readonly #load: Load;
+  readonly #testbed: Testbed;
+  readonly #traffic = new Traffic();
+  readonly #ticks: Tick[] = [];
+  readonly #database: DatabaseSample[] = [];
+  #objects!: Objects;
+  #root!: Client;
+
+  constructor(program: Program, load: Load) {
+    this.program = program;
+    this.#load = load;
+    this.#testbed = new Testbed(load);
+  }
+
+  async prepare(): Promise<void> {
+    await this.#testbed.start(this.program);
+    this.#root = this.#testbed.connect('root');
+    await this.#root.get('ready');
+    this.#objects = new Objects(this.#testbed.connect('app'), this.#load);
+    await this.#objects.fill();
+    if (this.#load.isWatched)
+      await this.#traffic.watch(this.#testbed.connect('app'), this.#objects.resources);
+  }
+
+  async measure(): Promise<Samples> {
+    const traffic = this.#traffic;
+    const beganMs = performance.now();
+    const { uploads } = this.#testbed;
+    traffic.start(this.#objects, this.#load);
+    const compacting = this.#sampleAndCompact(beganMs);
+    try {
+      await this.#sampleProcesses(beganMs).finally(() => traffic.stop());
+      await Promise.all([compacting, traffic.drain()]);
+      if (uploads !== undefined && uploads === this.#testbed.uploads)
+        throw new Error('nothing was backed up');
+    } catch (error) {
+      traffic.failures.fatal = (error as Error).message;
+    }
+    return {
+      ticks: this.#ticks,
+      database: this.#database,
+      lateMs: traffic.take(),
+      failures: { ...traffic.failures },
+    };
+  }
+
+  close(): Promise<void> {
+    return this.#testbed.close();
+  }
+
+  async #sampleProcesses(beganMs: number): Promise<void> {
+    const { contender } = this.#testbed;
+    const { pids } = contender;
+    let before = { ms: beganMs, cpu: cpuSeconds(pids) };
+    for (let second = 0; second < this.#load.seconds; second++) {
+      let peaks = pids.map(() => 0);
+      for (let sample = 1; sample <= MEMORY_SAMPLES_PER_SECOND; sample++) {
+        await sleepUntil(beganMs + 1000 * (second + sample / MEMORY_SAMPLES_PER_SECOND));
+        contender.assertRunning();
+        peaks = peaks.map((peak, i) => Math.max(peak, memoryOf([pids[i]!]).anonymousBytes));
+      }
+      const now = { ms: performance.now(), cpu: cpuSeconds(pids) };
+      this.#ticks.push({
+        seconds: (now.ms - before.ms) / 1000,
+        cpuSeconds: now.cpu - before.cpu,
+        anonymousBytes: peaks,
+        latenciesMs: this.#traffic.take(),
+      });
+      before = now;
+    }
+  }
+
+  async #sampleAndCompact(beganMs: number): Promise<void> {
+    const { seconds, periodSeconds } = this.#load;
+    const { maintenance } = this.#root;
+    const endpoint = this.#testbed.contender.leaderEndpoint;
+    const fail = (error: unknown): undefined => void this.#traffic.fail('requests', error);
+    const compactions: Promise<void>[] = [];
+    let revision: number | undefined;
+    for (let sample = 0; this.#traffic.failures.fatal === undefined; sample++) {
+      const atSeconds = (sample * periodSeconds) / DATABASE_SAMPLES_PER_PERIOD;
+      if (atSeconds > seconds) break;
+      await sleepUntil(beganMs + 1000 * atSeconds);
+      const status = await maintenance.status({ endpoint }).catch(fail);
+      if (status === undefined) continue;
+      const { writtenBytes } = this.#objects;
+      this.#database.push({
+        atSeconds,
+        fileBytes: status.dbSize,
+        inUseBytes: status.dbSizeInUse,
+        writtenBytes,
+      });
+      if (atSeconds % periodSeconds !== 0 || atSeconds === 0 || atSeconds === seconds) continue;
+      if (revision !== undefined) compactions.push(maintenance.compact(revision).catch(fail));
+      revision = status.header!.revision;
+    }
+    await Promise.all(compactions);
+  }
+}
