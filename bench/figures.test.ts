@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseH2load } from './h2load.js';
-import { cpuSeconds, memoryOf, parseCpuTicks } from './process-usage.js';
+import { cpuSeconds, machineTicks, memoryOf, parseCpuTicks, stolenPercent } from './process-usage.js';
 import { formatColumns, formatRatio, median, pairedRatio } from './samples.js';
 
 const H2LOAD_OUTPUT = `Application protocol: h2c
@@ -27,6 +27,11 @@ test("h2load's figures are read, and anything else is refused", () => {
 test('CPU ticks are parsed after a process name with spaces and parentheses', () => {
   const stat = '17 (a (b) c) S 1 17 17 0 -1 4194560 100 0 0 0 1234 766 0 0 20 0 12 0 5000 0 0';
   assert.equal(parseCpuTicks(stat), 2000);
+});
+
+test('stolen time is a share of all ticks, in which guests count once', () => {
+  const before = machineTicks('cpu  10 0 10 10 0 0 0 10 0 0\ncpu0 1');
+  assert.equal(stolenPercent(before, machineTicks('cpu  90 1 30 50 2 3 4 60 70 0\ncpu0 1')), 25);
 });
 
 test('figures of this process', { skip: process.platform !== 'linux' }, () => {

@@ -1,5 +1,6 @@
-/** Resources of processes, from Linux's /proc (proc(5)). */
+/** Resources of processes and of the machine, from Linux's /proc (proc(5)). */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism, cpus, totalmem } from 'node:os';
 
 /** USER_HZ: what Linux counts ticks in towards programs, on every architecture that Node.js runs on. */
 const TICKS_PER_SECOND = 100;
@@ -23,6 +24,27 @@ export function runningMs(pids: readonly number[]): number {
 export function parseCpuTicks(stat: string): number {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return Number(fields[11]) + Number(fields[12]);
+}
+
+export function describeMachine(): string {
+  return `${availableParallelism()} cores (${cpus()[0]?.model}), ${Math.round(totalmem() / 2 ** 30)} GiB`;
+}
+
+/** Of all cores since the boot. */
+export interface MachineTicks {
+  readonly total: number;
+  /** A core had work, but the hypervisor ran something else. */
+  readonly stolen: number;
+}
+
+export function machineTicks(stat = readFileSync('/proc/stat', 'utf8')): MachineTicks {
+  // The later fields, for guests, are already counted in the first two.
+  const ticks = stat.split(/\s+/, 9).slice(1).map(Number);
+  return { total: ticks.reduce((a, b) => a + b), stolen: ticks[7]! };
+}
+
+export function stolenPercent(before: MachineTicks, after: MachineTicks): number {
+  return (100 * (after.stolen - before.stolen)) / Math.max(1, after.total - before.total);
 }
 
 export interface Memory {

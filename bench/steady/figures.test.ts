@@ -11,6 +11,7 @@ function tick(cpuSeconds: number, memory: number[], ...latencies: number[]): Tic
   return {
     seconds: 1,
     cpuSeconds,
+    stolenPercent: memory[0]! / 10,
     anonymousBytes: memory.map((each) => each * MIB),
     latenciesMs: writes(...latencies),
   };
@@ -35,6 +36,7 @@ test('the figures are of the second half, and late responses count only for late
     [writesPerSecond, cpuMicrosPerWrite, p50Ms, slowestMs, peakMiB, meanPeakMiB],
     [2, 500_000, 4, 70, 50, 40],
   );
+  assert.equal(figuresOf(run()).stolenPercent, 2);
 });
 
 test('compaction keeps up if the bytes in use are level at the ends of the periods', () => {

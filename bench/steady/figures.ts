@@ -20,6 +20,7 @@ export const TITLES = {
   fileMiB: 'Peak database size, MiB',
   inUseMiB: 'Peak database in use, MiB',
   growthPercent: 'Growth in use, % of the bytes written',
+  stolenPercent: 'Stolen CPU time, % of all cores',
 } as const;
 
 export type Figure = keyof typeof TITLES;
@@ -82,11 +83,12 @@ export function figuresOf(run: Run): Figures {
   const latency = (kind: RequestKind, share: number): number =>
     quantile(ticks.flatMap((tick) => tick.latenciesMs[kind]).concat(run.lateMs[kind]), share);
   const writes = sum(ticks.map((tick) => tick.latenciesMs.write.length));
+  const seconds = sum(ticks.map((tick) => tick.seconds));
   const peaks = Array.from({ length: run.load.members }, (_, i) =>
     peak(ticks.map((tick) => tick.anonymousBytes[i]!)),
   );
   return {
-    writesPerSecond: writes / sum(ticks.map((tick) => tick.seconds)),
+    writesPerSecond: writes / seconds,
     cpuMicrosPerWrite: (1e6 * sum(ticks.map((tick) => tick.cpuSeconds))) / writes,
     p50Ms: latency('write', 0.5),
     p99Ms: latency('write', 0.99),
@@ -98,6 +100,7 @@ export function figuresOf(run: Run): Figures {
     fileMiB: peak(database.map((sample) => sample.fileBytes)) / MIB,
     inUseMiB: peak(database.map((sample) => sample.inUseBytes)) / MIB,
     growthPercent: 100 * growthOf(run),
+    stolenPercent: sum(ticks.map((tick) => tick.stolenPercent * tick.seconds)) / seconds,
   };
 }
 

@@ -1,7 +1,7 @@
 /** Runs the loads round by round, and saves each run as soon as it ends. */
 import { mkdirSync } from 'node:fs';
-import { availableParallelism, cpus, totalmem } from 'node:os';
 import { sleep } from '../../tests/support/harness/index.js';
+import { describeMachine } from '../process-usage.js';
 import type { Load } from './loads.js';
 import type { Program } from './programs.js';
 import { type Run, saveRun } from './runs.js';
@@ -18,8 +18,7 @@ export interface Plan {
 }
 
 async function runAtOnce(plan: Plan, load: Load, programs: readonly Program[], round: string): Promise<void> {
-  const machine = `${availableParallelism()} cores (${cpus()[0]?.model}), ${Math.round(totalmem() / 2 ** 30)} GiB`;
-  const shared = { load, machine, round, isTogether: programs.length > 1 };
+  const shared = { load, machine: describeMachine(), round, isTogether: programs.length > 1 };
   const trials = programs.map((program) => new Trial(program, load));
   try {
     for (const trial of trials) await trial.prepare();

@@ -38,8 +38,8 @@ function describeFailures({ failures: { requests, watches, firstError, fatal } }
 
 /** A line of progress. */
 export function formatRun(run: Run): string {
-  const { writesPerSecond, cpuMicrosPerWrite, p99Ms, peakMiB } = figuresOf(run);
-  const figures = `${format(writesPerSecond)} writes/s, ${format(cpuMicrosPerWrite)} µs each, p99 ${format(p99Ms)} ms, ${format(peakMiB)} MiB`;
+  const { writesPerSecond, cpuMicrosPerWrite, p99Ms, peakMiB, stolenPercent } = figuresOf(run);
+  const figures = `${format(writesPerSecond)} writes/s, ${format(cpuMicrosPerWrite)} µs each, p99 ${format(p99Ms)} ms, ${format(peakMiB)} MiB, ${format(stolenPercent)}% of CPU time stolen`;
   return `${run.load.name}, ${run.contender}: ${figures}${hasFailed(run) ? `; FAILED: ${describeFailures(run)}` : ''}`;
 }
 
@@ -51,7 +51,7 @@ function medianCell({ runs, medians }: Result, figure: Figure): string {
 
 function ratioCell(result: Result, base: Result, figure: Figure): string {
   const ratio = ratioOf(result, base, figure);
-  if (figure === 'growthPercent' || !Number.isFinite(ratio.ofMedians)) return '';
+  if (figure.endsWith('Percent') || !Number.isFinite(ratio.ofMedians)) return '';
   return ratio.min < ratio.max ? formatRatio(ratio) : `${ratio.ofMedians.toFixed(2)}x`;
 }
 

@@ -12,6 +12,8 @@ export interface Tick {
   readonly seconds: number;
   /** Of all members. */
   readonly cpuSeconds: number;
+  /** Of the time of all cores. */
+  readonly stolenPercent: number;
   /** The peak of each member. */
   readonly anonymousBytes: readonly number[];
   /** Of the requests that succeeded in it. */

@@ -1,6 +1,6 @@
 /** One load on one new cluster: fills it, and then compacts and samples it under traffic. */
 import type { Client } from '../../src/programs/exports/client.js';
-import { cpuSeconds, memoryOf } from '../process-usage.js';
+import { cpuSeconds, machineTicks, memoryOf, stolenPercent } from '../process-usage.js';
 import type { Load } from './loads.js';
 import { Objects } from './objects.js';
 import type { Program } from './programs.js';
@@ -68,7 +68,7 @@ export class Trial {
   async #sampleProcesses(beganMs: number): Promise<void> {
     const { contender } = this.#testbed;
     const { pids } = contender;
-    let before = { ms: beganMs, cpu: cpuSeconds(pids) };
+    let before = { ms: beganMs, cpu: cpuSeconds(pids), machine: machineTicks() };
     for (let second = 0; second < this.#load.seconds; second++) {
       let peaks = pids.map(() => 0);
       for (let sample = 1; sample <= MEMORY_SAMPLES_PER_SECOND; sample++) {
@@ -76,10 +76,11 @@ export class Trial {
         contender.assertRunning();
         peaks = peaks.map((peak, i) => Math.max(peak, memoryOf([pids[i]!]).anonymousBytes));
       }
-      const now = { ms: performance.now(), cpu: cpuSeconds(pids) };
+      const now = { ms: performance.now(), cpu: cpuSeconds(pids), machine: machineTicks() };
       this.#ticks.push({
         seconds: (now.ms - before.ms) / 1000,
         cpuSeconds: now.cpu - before.cpu,
+        stolenPercent: stolenPercent(before.machine, now.machine),
         anonymousBytes: peaks,
         latenciesMs: this.#traffic.take(),
       });

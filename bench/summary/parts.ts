@@ -1,0 +1,91 @@
+/** The benchmarks that make up the summary, and the rows that each contributes. */
+import { FAILOVER, GROWTH, type Output, PAIRED, STEADY, VERSUS } from './outputs.js';
+
+export interface Part {
+  readonly name: string;
+  /** Its path below `bench`. */
+  readonly program: string;
+  readonly flags: readonly string[];
+  readonly output: Output;
+  readonly rows: readonly (readonly [load: string, figure: string, key: string])[];
+}
+
+const ROUNDS = '--rounds=3';
+const CPU = ['CPU time per write, µs', 'cpuMicrosPerWrite'] as const;
+const P99 = ['Write p99, ms', 'p99Ms'] as const;
+const MEMORY = ['Peak anonymous memory of a member, MiB', 'peakMiB'] as const;
+
+function steady(
+  name: string,
+  load: string,
+  figures: (readonly [string, string])[],
+  ...flags: string[]
+): Part {
+  const rows = figures.map((figure) => [load, ...figure] as const);
+  return { name, program: 'steady', flags: [ROUNDS, `--loads=${name}`, ...flags], output: STEADY, rows };
+}
+
+function versus(name: string, flags: string[], ...rows: Part['rows']): Part {
+  return { name, program: 'versus', flags: [ROUNDS, '--seconds=2', ...flags], output: VERSUS, rows };
+}
+
+export const PARTS: readonly Part[] = [
+  steady('busy', 'Busy', [['Writes per second', 'writesPerSecond'], CPU]),
+  steady('ordinary', 'Ordinary, three members', [CPU, P99, MEMORY]),
+  steady('large-and-quiet', 'Large and quiet', [CPU, MEMORY], '--together'),
+  steady('production', 'Production, three members', [CPU, P99, MEMORY]),
+  versus(
+    'saturation',
+    ['--only=^(h2load linearizable range|h2load put|1 client put)$'],
+    ['Saturation', 'Linearizable gets per second', 'h2load linearizable range: perSecond'],
+    ['Saturation', 'Puts per second', 'h2load put: perSecond'],
+    ['One client', 'Put p50, ms', '1 client put: p50'],
+  ),
+  versus(
+    'three-members',
+    ['--members=3', '--only=^h2load put$'],
+    ['Saturation, three members', 'Puts per second', 'h2load put: perSecond'],
+  ),
+  versus('large-puts', ['--only=MB'], ['Values of 1 MB', 'Puts per second', 'h2load put of 1 MB: perSecond']),
+  {
+    name: 'lists',
+    program: 'many-keys',
+    flags: [ROUNDS, '--keys=200000', '--value-bytes=1000', '--only=range'],
+    output: PAIRED,
+    rows: [['10,000 of 200,000 values of 1 kB', 'Lists per second', 'range of 10000 keys: calls/s']],
+  },
+  {
+    name: 'compaction',
+    program: 'compaction',
+    flags: [ROUNDS],
+    output: PAIRED,
+    rows: [['Compaction of 1 kB values', 'Records per second', 'values of 1024 B: records/s']],
+  },
+  {
+    name: 'idle',
+    program: 'summary/idle',
+    flags: [ROUNDS],
+    output: PAIRED,
+    rows: [
+      ['Empty and idle', 'Anonymous memory, MiB', 'empty: anonymous MiB'],
+      ['Empty and idle', 'First start, ms', 'empty: start ms'],
+    ],
+  },
+  {
+    name: 'failover',
+    program: 'failover',
+    flags: [ROUNDS, '--only=leader/killed'],
+    output: FAILOVER,
+    rows: [['The leader of three is killed', 'Slowest response or error, ms', 'slowest request ms']],
+  },
+  {
+    name: 'growth',
+    program: 'growth',
+    flags: ['--gigabytes=4', '--seconds=3'],
+    output: GROWTH,
+    rows: [
+      ['A store of 4 GB', 'Compaction, s', 'compaction'],
+      ['A store of 4 GB', 'Join of a member, s', 'join'],
+    ],
+  },
+];
