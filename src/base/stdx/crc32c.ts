@@ -23,8 +23,22 @@ const [T0, T1, T2, T3, T4, T5, T6, T7] = TABLES as [
   Uint32Array,
 ];
 
+/** Computes the checksum of all the bytes, continuing from `crc`, which is unsigned. */
+export type NativeCrc = (bytes: Uint8Array, crc: number) => number;
+
+/** For fewer bytes, the call of native code takes longer than the loop. */
+const NATIVE_BYTES_MIN = 192;
+let native: NativeCrc | undefined;
+
+/** Lets the host supply an implementation that uses the processor's instructions. */
+export function useNativeCrc32c(implementation: NativeCrc | undefined): void {
+  native = implementation;
+}
+
 /** The checksum of `bytes[start, end)`, continuing from `crc` (0 to begin). */
 export function crc32c(bytes: Uint8Array, crc = 0, start = 0, end = bytes.length): number {
+  if (end - start >= NATIVE_BYTES_MIN && native !== undefined)
+    return native(bytes.subarray(start, end), crc >>> 0);
   let c = ~crc;
   let i = start;
   for (; i + 8 <= end; i += 8) {

@@ -32,7 +32,7 @@ export {
   successorOf,
   toHex,
 } from './bytes.js';
-export { crc32c } from './crc32c.js';
+export { crc32c, type NativeCrc, useNativeCrc32c } from './crc32c.js';
 export { DamageError, untilDamage } from './damage.js';
 export {
   putUint32BE,

@@ -54,7 +54,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     { dirPermissionProblem },
     { NodeDisk },
     { openDatabase },
-    { NODE_CRC32 },
+    { NODE_CRC32, loadNativeChecksums },
     { FileCopies },
     { NodeTemporaryFiles },
     { adoptUnpackedDatabase, updateDatabaseLink },
@@ -68,6 +68,9 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     import('../node/fs/temporary-files.js'),
     import('../data-dir/database-link.js'),
   ]);
+  const slowness = loadNativeChecksums();
+  if (slowness !== undefined)
+    log.log('info', 'checksums are computed without native code, which is slower', { reason: slowness });
   const disk = new NodeDisk();
   const dataDir = resolve(config.dataDir);
   const walDir = config.walDir === '' ? {} : { walDir: resolve(config.walDir) };
