@@ -60,6 +60,11 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
+/** `src[start, end)` in the same memory. Creating a view takes as long as a checksum of a kilobyte. */
+export function viewOf(src: Uint8Array, start: number, end: number): Uint8Array {
+  return start === 0 && end === src.length ? src : src.subarray(start, end);
+}
+
 /** A copy of `src[start, end)` with a backing buffer of its own. */
 export function copyOf(src: Uint8Array, start = 0, end = src.length): Uint8Array {
   const out = allocateBytes(end - start);

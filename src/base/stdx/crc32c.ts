@@ -1,4 +1,6 @@
 /** CRC-32C (Castagnoli, RFC 3720 appendix B.4), slice-by-8. etcd uses it for HashKV, WAL records and snapshots. */
+import { viewOf } from './bytes.js';
+
 const TABLES: Uint32Array[] = [];
 for (let k = 0; k < 8; k++) TABLES.push(new Uint32Array(256));
 for (let i = 0; i < 256; i++) {
@@ -38,7 +40,7 @@ export function useNativeCrc32c(implementation: NativeCrc | undefined): void {
 /** The checksum of `bytes[start, end)`, continuing from `crc` (0 to begin). */
 export function crc32c(bytes: Uint8Array, crc = 0, start = 0, end = bytes.length): number {
   if (end - start >= NATIVE_BYTES_MIN && native !== undefined)
-    return native(bytes.subarray(start, end), crc >>> 0);
+    return native(viewOf(bytes, start, end), crc >>> 0);
   let c = ~crc;
   let i = start;
   for (; i + 8 <= end; i += 8) {

@@ -31,6 +31,7 @@ export {
   equalBytes,
   successorOf,
   toHex,
+  viewOf,
 } from './bytes.js';
 export { crc32c, type NativeCrc, useNativeCrc32c } from './crc32c.js';
 export { DamageError, untilDamage } from './damage.js';

@@ -1,6 +1,6 @@
 /** The checksums on Node.js. An optional package computes them about ten times as fast as JavaScript or a plain zlib. */
 import { crc32 as zlibCrc32 } from 'node:zlib';
-import { crc32c, type NativeCrc, useNativeCrc32c } from '../../base/stdx/index.js';
+import { crc32c, type NativeCrc, useNativeCrc32c, viewOf } from '../../base/stdx/index.js';
 import { loadPackage } from './runtime/load-package.js';
 
 interface NativeChecksums {
@@ -21,8 +21,8 @@ export const NODE_CRC32 = {
   id: 1,
   update: (bytes: Uint8Array, seed: number, start: number, end: number): number =>
     end - start < NATIVE_BYTES_MIN
-      ? zlibCrc32(bytes.subarray(start, end), seed)
-      : longCrc32(bytes.subarray(start, end), seed),
+      ? zlibCrc32(viewOf(bytes, start, end), seed)
+      : longCrc32(viewOf(bytes, start, end), seed),
 };
 
 /** A wrong checksum would make intact files look damaged, so the binary must agree with the portable code. */

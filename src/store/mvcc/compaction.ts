@@ -20,6 +20,8 @@ import {
   PENDING_DELETES_MIN,
   PENDING_DELETES_PER_PUT,
   SCANS_PER_DELETE,
+  UNPACKED_DELETES_FACTOR,
+  UNPACKED_RECORD_BYTES,
 } from './limits.js';
 import {
   mainOfRevisionKey,
@@ -56,6 +58,7 @@ export class Compaction {
   readonly #deleteLengths = new Uint8Array(PENDING_DELETES_MAX);
   readonly #deleteValueBytes = new Uint32Array(PENDING_DELETES_MAX);
   #deleteCount = 0;
+  #deleteBytes = 0;
   #isBlocked = false;
   #isScheduleDirty = false;
   /** The last pass that is complete in memory. It is persisted with the next flush. */
@@ -73,9 +76,18 @@ export class Compaction {
     return this.#deleteCount + (this.#isScheduleDirty ? 1 : 0) + (this.#isPassedDirty ? 1 : 0);
   }
 
-  /** True if the pass is blocked until the next flush, or soon will be. */
+  /** True if the pass waits for the next flush, or soon will. */
   get needsFlush(): boolean {
-    return this.#isBlocked || this.#deleteCount > PENDING_DELETES_MIN / 2;
+    return (
+      this.#isBlocked ||
+      this.#isPassedDirty ||
+      this.#deleteCount > this.#deletesPerFlush() - PENDING_DELETES_MIN / 2
+    );
+  }
+
+  #deletesPerFlush(): number {
+    const areLarge = this.#deleteBytes > this.#deleteCount * UNPACKED_RECORD_BYTES;
+    return PENDING_DELETES_MIN * (areLarge ? UNPACKED_DELETES_FACTOR : 1);
   }
 
   get isIdle(): boolean {
@@ -135,6 +147,7 @@ export class Compaction {
     }
     if (this.#deleteCount > 0) this.#deletes = new ByteWriter(TOMBSTONE_KEY_BYTES);
     this.#deleteCount = 0;
+    this.#deleteBytes = 0;
     this.#isBlocked = false;
     if (this.#isScheduleDirty) {
       tx.put('meta', SCHEDULED_COMPACT_KEY, revisionValue(this.#state.compactedRevision));
@@ -207,7 +220,7 @@ export class Compaction {
     const dropped = log.droppedInChunk(first);
     const end = Math.min(log.chunkEnd(first), log.end);
     if (dropped > 0) {
-      const allowed = PENDING_DELETES_MIN + PENDING_DELETES_PER_PUT * state.pendingRecords;
+      const allowed = this.#deletesPerFlush() + PENDING_DELETES_PER_PUT * state.pendingRecords;
       this.#isBlocked = this.#deleteCount + dropped > Math.min(allowed, PENDING_DELETES_MAX);
       if (this.#isBlocked) return 0;
       this.#deletes.reserve(dropped * TOMBSTONE_KEY_BYTES);
@@ -236,6 +249,7 @@ export class Compaction {
     const end = putRevisionKey(this.#deletes.buf, at, log.main, log.sub, log.isDelete);
     this.#deletes.len += TOMBSTONE_KEY_BYTES;
     this.#deleteValueBytes[this.#deleteCount] = log.isDelete ? 0 : log.kvLength;
+    this.#deleteBytes += bytes;
     this.#deleteLengths[this.#deleteCount++] = end - at;
   }
 

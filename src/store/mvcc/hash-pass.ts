@@ -41,7 +41,7 @@ export class HashPass {
 
   constructor(state: StoreState, revision: number, compactRevision: number) {
     this.#state = state;
-    this.#record = new LogRecord(state);
+    this.#record = new LogRecord(state, false);
     this.revision = revision;
     this.compactRevision = compactRevision;
     this.#liveAt = revision;

@@ -15,7 +15,14 @@ export const RING_BYTES_DEFAULT = 256 << 20;
  * Below the minimum there is nothing worth saving.
  */
 export const RING_BYTES_PER_LIVE_BYTE = 2;
-export const RING_BYTES_MIN = 8 << 20;
+export const RING_BYTES_MIN = 4 << 20;
+
+/**
+ * How the ring follows its reads. It settles where about one byte is missed for every fifteen that are written, which adds
+ * little to the cost of those writes.
+ */
+export const RING_GROWTH_PER_MISSED_BYTE = 4;
+export const RING_LOSS_PER_ADDED_BYTE = 1 / 4;
 
 /**
  * The shortest record, or run of records, that a response references instead of copying. Its slab stays in memory until
@@ -84,6 +91,10 @@ export const FLUSHED_AT_ONCE_PER_SLICE_KEY = 10;
 export const PENDING_DELETES_MIN = 2048;
 export const PENDING_DELETES_PER_PUT = 2;
 export const PENDING_DELETES_MAX = 16_384;
+
+/** Records of this average size rarely share a pack that must be rewritten, so a flush takes this many times their deletions. */
+export const UNPACKED_RECORD_BYTES = 1000;
+export const UNPACKED_DELETES_FACTOR = 4;
 
 /** How many log entries a compaction can scan for the cost of one deletion. Each takes a few nanoseconds. */
 export const SCANS_PER_DELETE = 16;

@@ -18,8 +18,8 @@ export const DAMAGE_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'checksums are not compared',
     `${INTEGRITY}/record-checksums`,
-    'if (this.isIntact(table, key, stored))',
-    'if (true)',
+    'const value = this.#intactValue(table, key, stored)',
+    'const value = stored.subarray(0, -TRAILER_BYTES)',
   ),
   mutant(
     'missing records go unnoticed',

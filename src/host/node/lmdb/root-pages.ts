@@ -4,7 +4,7 @@
  * They change only in a commit, so they are compared with what the last commit left.
  */
 import { readSync } from 'node:fs';
-import { equalBytes, readUint64LE } from '../../../base/stdx/index.js';
+import { readUint64LE } from '../../../base/stdx/index.js';
 import { CorruptBackendError } from './check.js';
 import { FREE_TREE_AT, MAIN_TREE_AT, META_BYTES, TRANSACTION_AT } from './layout.js';
 import { treeAt } from './trees.js';
@@ -51,7 +51,7 @@ export class RootPages {
       if (part.offset < 0) continue;
       const now = this.#scratch.subarray(0, part.bytes.length);
       this.#read(now, part, path);
-      if (!equalBytes(now, part.bytes))
+      if (Buffer.compare(now, part.bytes) !== 0)
         throw new CorruptBackendError(path, part.offset, 'the page has changed since it was written');
     }
   }

@@ -1,4 +1,4 @@
-import { assert, copyBytes, varintLength } from '../../../base/stdx/index.js';
+import { assert, varintLength } from '../../../base/stdx/index.js';
 import type { CommittedRevision, RevisionRecord } from '../commit-listener.js';
 import type { StoreState } from '../state.js';
 import { framedBytesMax, type Span, writeTombstone } from './key-value.js';
@@ -8,6 +8,7 @@ import { framedBytesMax, type Span, writeTombstone } from './key-value.js';
  */
 export class LogRecord implements RevisionRecord {
   readonly #state: StoreState;
+  readonly #copies: boolean;
   #scratch: Uint8Array = new Uint8Array(1024);
   readonly #span: Span = { start: 0, end: 0 };
   main = 0;
@@ -21,8 +22,10 @@ export class LogRecord implements RevisionRecord {
   /** The sequence number of the loaded entry, or −1 if there is none. */
   seq = -1;
 
-  constructor(state: StoreState) {
+  /** Without `copies`, a record is valid only until the next read of the store. */
+  constructor(state: StoreState, copies = true) {
     this.#state = state;
+    this.#copies = copies;
     this.buf = this.#scratch;
   }
 
@@ -45,12 +48,9 @@ export class LogRecord implements RevisionRecord {
       const source = state.source;
       state.cold.willPass(this.main, this.sub, log.kvLength);
       source.fetch(log.slab, log.kvOffset, log.kvLength, this.main, this.sub);
-      const length = source.end - source.start;
-      this.#reserve(length);
-      copyBytes(this.#scratch, 0, source.buf, source.start, source.end);
-      this.buf = this.#scratch;
+      this.buf = this.#copies ? this.#copyOf(source.buf) : source.buf;
       this.start = 0;
-      this.end = length;
+      this.end = source.end;
     }
     this.keyStart = this.start + 1 + varintLength(keyLength);
     this.keyEnd = this.keyStart + keyLength;
@@ -62,6 +62,12 @@ export class LogRecord implements RevisionRecord {
     const reader = this.#state.source.reader;
     reader.reset(this.buf, this.keyEnd + 1, this.end);
     return reader.uvarint() === this.main;
+  }
+
+  #copyOf(record: Uint8Array): Uint8Array {
+    this.#reserve(record.length);
+    this.#scratch.set(record);
+    return this.#scratch;
   }
 
   #writeTombstone(id: number, keyLength: number): void {

@@ -56,14 +56,20 @@ export class RecordChecksums {
   }
 
   isIntact(table: Table, key: Uint8Array, stored: Uint8Array): boolean {
+    return this.#intactValue(table, key, stored) !== undefined;
+  }
+
+  #intactValue(table: Table, key: Uint8Array, stored: Uint8Array): Uint8Array | undefined {
     const length = stored.length - TRAILER_BYTES;
-    if (length < 0 || stored[length] !== TRAILER_TAG) return false;
-    return readUint32LE(stored, length + 1) === this.of(table, key, stored, length);
+    if (length < 0 || stored[length] !== TRAILER_TAG) return undefined;
+    const value = stored.subarray(0, length);
+    return readUint32LE(stored, length + 1) === this.of(table, key, value) ? value : undefined;
   }
 
   /** Returns the value without its checksum, or throws. */
   open(table: Table, key: Uint8Array, stored: Uint8Array): Uint8Array {
-    if (this.isIntact(table, key, stored)) return stored.subarray(0, stored.length - TRAILER_BYTES);
+    const value = this.#intactValue(table, key, stored);
+    if (value !== undefined) return value;
     throw this.report(`${describeRecord(table, key)} does not match its checksum`);
   }
 

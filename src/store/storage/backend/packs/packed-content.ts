@@ -39,7 +39,7 @@ export class PackedContent {
   constructor(inner: BackendReader, mayPack: () => boolean) {
     this.#inner = inner;
     this.#mayPack = mayPack;
-    this.reader = new PackedReader(inner);
+    this.reader = new PackedReader(inner, this.#packer.unpacked);
     this.#editor = new PackEditor((key) => this.#findPack(key));
   }
 
@@ -113,6 +113,7 @@ export class PackedContent {
    * ten.
    */
   #deleteFromPack(key: Uint8Array): boolean {
+    if (this.#packer.unpacked.has(mainOfRevisionKey(key))) return false;
     const isAlone = this.#wasAlone && this.#inner.get('key', key) !== undefined;
     this.#wasAlone = isAlone || !this.#editor.delete(key);
     return !this.#wasAlone;

@@ -21,6 +21,7 @@ import {
 } from '../../../mvcc/index.js';
 import { isPackKey, PACK_KEY_BYTES, PackCursor, putPackKey } from './pack.js';
 import { PackFinder, someBlock } from './pack-finder.js';
+import type { UnpackedRevisions } from './unpacked-revisions.js';
 
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 
@@ -33,8 +34,10 @@ export class PackedReader implements BackendReader {
    * The key of the unpacked record at which the last scan stopped. No pack spans it, so the next scan can start there.
    */
   #stoppedAt = EMPTY_BYTES;
+  readonly #unpacked: UnpackedRevisions | undefined;
 
-  constructor(inner: BackendReader) {
+  constructor(inner: BackendReader, unpacked?: UnpackedRevisions) {
+    this.#unpacked = unpacked;
     this.#inner = inner;
     this.#finder = new PackFinder((key) => inner.get('key', key));
   }
@@ -46,7 +49,8 @@ export class PackedReader implements BackendReader {
 
   get(table: Table, key: Uint8Array): Uint8Array | undefined {
     if (table !== 'key' || !isRevisionKey(key)) return this.#inner.get(table, key);
-    if (this.#arePacked) return this.#getPacked(key) ?? this.#getAlone(key);
+    if (this.#arePacked && !this.#unpacked?.has(mainOfRevisionKey(key)))
+      return this.#getPacked(key) ?? this.#getAlone(key);
     return this.#getAlone(key) ?? this.#getPacked(key);
   }
 

@@ -10,6 +10,7 @@ import {
   putPackKey,
   REVISIONS_SPAN,
 } from './pack.js';
+import { UnpackedRevisions } from './unpacked-revisions.js';
 
 /** A revision may have a million changes. */
 const GATHERED_MAX = 1024;
@@ -27,6 +28,7 @@ interface Place {
 export type NotePack = (main: number, sub: number, pack: Uint8Array) => void;
 
 export class RecordPacker {
+  readonly unpacked = new UnpackedRevisions();
   /** The last record written. The earlier records of its block are unknown. */
   readonly #before: Place = { main: Number.POSITIVE_INFINITY, sub: 0 };
   /**
@@ -148,6 +150,7 @@ export class RecordPacker {
 
   #writeAlone(from: number, to: number): void {
     for (let at = from; at < to; at++) {
+      this.unpacked.note(this.#mains[at]!, false);
       const out = this.#outWith(TOMBSTONE_KEY_BYTES);
       const start = out.len;
       out.len = putRevisionKey(out.buf, start, this.#mains[at]!, this.#subs[at]!, this.#areDeletes[at]!);
@@ -171,6 +174,7 @@ export class RecordPacker {
     const start = putPackKey(out.buf, keyStart, startMain, startSub);
     out.len = start;
     for (let at = from; at < to; at++) {
+      this.unpacked.note(this.#mains[at]!, true);
       const recordStart = this.#starts[at]!;
       const recordEnd = this.#ends[at]!;
       out.varint((this.#mains[at]! - startMain) * 2 + (this.#areDeletes[at]! ? 1 : 0));
