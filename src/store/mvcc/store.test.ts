@@ -346,7 +346,7 @@ test('a key read singly after a restart is kept in the ring, within its size', (
   assert.equal(backend.reads, reads + 1, 'the first one has made room');
 });
 
-test('records in memory are bounded by the values there are, not by how often they were written', async () => {
+test('records in memory follow the reads that gain from them', async () => {
   const backend = new MapBackend();
   const store = new Store(backend, { ringBytes: 64 << 20 });
   const value = 'x'.repeat(100_000);
@@ -362,8 +362,15 @@ test('records in memory are bounded by the values there are, not by how often th
   await write(10, 500);
   assert.equal(store.ringBytes <= RING_BYTES_MIN + SLAB_BYTES, true, `${store.ringBytes}`);
   await write(200, 400);
-  // 20 MB of values.
-  assert.equal(store.ringBytes > 30e6 && store.ringBytes < 50e6, true, `${store.ringBytes}`);
+  for (let i = 0; i < 1000; i++) range(store, 'k0', '');
+  assert.ok(store.ringBytes <= RING_BYTES_MIN + SLAB_BYTES, 'writes and one hot key need no cache');
+  range(store, 'k', 'l');
+  range(store, 'k', 'l');
+  const { reads } = backend;
+  range(store, 'k', 'l');
+  assert.deepEqual([backend.reads, store.ringBytes < 30e6], [reads, true], 'a list of 20 MB is cached');
+  await write(200, 2500);
+  assert.ok(store.ringBytes <= RING_BYTES_MIN + SLAB_BYTES, 'the cache shrinks when the reads have ended');
 });
 
 test('a put may take its value from the cursor of its own key', () => {

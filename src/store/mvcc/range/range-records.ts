@@ -172,10 +172,12 @@ export class RangeRecords {
   }
 
   /** True if a range should {@link keep} the record. */
-  isReadAgain(ref: number): boolean {
+  isWorthKeeping(ref: number): boolean {
     const { ring, index } = this.#state;
     if (ref < 0 || ring.has(index.table.slab(ref))) return false;
-    return this.#reads.note(ref, index.table.kvLength(ref), ring.bytesMax * REPEATED_RING_SHARE);
+    return (
+      ring.isGrowing || this.#reads.note(ref, index.table.kvLength(ref), ring.bytesMax * REPEATED_RING_SHARE)
+    );
   }
 
   /** Adds the record to the list unless it is in the ring. */
@@ -201,6 +203,7 @@ export class RangeRecords {
       table.modRevision(ref),
       table.sub(ref),
     );
+    if (!source.isFramed) source.ring.noteMiss(table.slab(ref), source.end);
     return source;
   }
 

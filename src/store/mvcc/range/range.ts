@@ -158,7 +158,7 @@ export class RangeReader {
         count++;
         if (appended >= page.keysMax) continue;
         appended++;
-        if (!query.keysOnly && records.isReadAgain(ref)) {
+        if (!query.keysOnly && records.isWorthKeeping(ref)) {
           records.endRun(out, pieces);
           records.keep(ref);
         }

@@ -6,9 +6,18 @@
  * are committed. A reader that finds a slab number below {@link firstSlab} reads the backend instead. A released slab
  * is reused, so views of the ring must not outlive the call that returned them, unless the slab was lent. A lent slab
  * is left to the garbage collector. Bytes never change while their slab is in the ring.
+ *
+ * The ring is small unless reads gain from it. It grows when a range misses a record that a ring of the full size would
+ * still hold, and shrinks as records are added.
  */
 import { allocateBytes, assert, giveBlockBack, takeLargeBlock } from '../../../base/stdx/index.js';
-import { SLAB_BYTES, SPARE_SLABS_MAX } from '../limits.js';
+import {
+  RING_BYTES_MIN,
+  RING_GROWTH_PER_MISSED_BYTE,
+  RING_LOSS_PER_ADDED_BYTE,
+  SLAB_BYTES,
+  SPARE_SLABS_MAX,
+} from '../limits.js';
 
 export class SlabRing {
   /** The size limit of the ring. Only uncommitted records may exceed it. */
@@ -20,6 +29,7 @@ export class SlabRing {
   readonly #spares: Uint8Array[] = [];
   #bytes = 0;
   #first = 1;
+  #wantedBytes = RING_BYTES_MIN;
 
   /** The slab that is being filled, its number, and how far it is filled. */
   buf: Uint8Array = new Uint8Array(0);
@@ -42,7 +52,28 @@ export class SlabRing {
 
   /** True if records from the backend may be added just to cache them. */
   get hasRoom(): boolean {
-    return this.#bytes <= this.bytesMax && this.bytesMax >= SLAB_BYTES;
+    return this.#bytes <= this.#size() && this.bytesMax >= SLAB_BYTES;
+  }
+
+  /** True if misses have made room that is not filled yet. */
+  get isGrowing(): boolean {
+    return this.#wantedBytes > RING_BYTES_MIN && this.#bytes + SLAB_BYTES <= this.#size();
+  }
+
+  #size(): number {
+    return Math.min(this.bytesMax, this.#wantedBytes);
+  }
+
+  /** A range has read a record from the backend. `slab` is where the record was last, or 0. */
+  noteMiss(slab: number, bytes: number): void {
+    if (slab === 0 || (this.slab - slab) * SLAB_BYTES >= this.bytesMax) return;
+    this.#want(bytes * RING_GROWTH_PER_MISSED_BYTE);
+  }
+
+  #want(moreBytes: number): void {
+    // With a surplus, the ring can be filled to its limit before it begins to shrink.
+    const mostBytes = this.bytesMax * (1 + RING_LOSS_PER_ADDED_BYTE);
+    this.#wantedBytes = Math.max(RING_BYTES_MIN, Math.min(mostBytes, this.#wantedBytes + moreBytes));
   }
 
   /** Makes `buf` hold `bytes` more bytes at `len`. `seq` is the number of the record that will be written. */
@@ -55,6 +86,7 @@ export class SlabRing {
     this.#slabs.push(this.buf);
     this.#ends.push(Number.POSITIVE_INFINITY);
     this.#bytes += this.buf.length;
+    this.#want(-this.buf.length * RING_LOSS_PER_ADDED_BYTE);
     this.slab = this.#first + this.#slabs.length - 1;
   }
 
@@ -77,7 +109,7 @@ export class SlabRing {
    */
   release(committedSeq: number): void {
     let gone = 0;
-    while (this.#bytes > this.bytesMax && gone < this.#slabs.length && this.#ends[gone]! <= committedSeq) {
+    while (this.#bytes > this.#size() && gone < this.#slabs.length && this.#ends[gone]! <= committedSeq) {
       const slab = this.#slabs[gone]!;
       this.#bytes -= slab.length;
       const isFree = !this.#lent.delete(slab);
