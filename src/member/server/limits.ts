@@ -42,16 +42,24 @@ export const BACKEND_PENDING_BYTES = 4 * 1024 * 1024;
 /**
  * A commit below both of these sizes is small. After a number of small commits in a row, further ones are spaced out.
  */
-export const SMALL_COMMIT_CHANGES = 128;
-export const SMALL_COMMIT_BYTES = 256 * 1024;
+export const SMALL_COMMIT_CHANGES = 512;
+export const SMALL_COMMIT_BYTES = 2 * 1024 * 1024;
 export const SMALL_COMMITS_IN_A_ROW = 8;
 export const SMALL_COMMIT_INTERVAL_MS = 3000;
+
+/** Slow commits are spaced out to take this share of the time. In a file with many gaps, even a small one takes 100 ms of CPU time. */
+export const COMMIT_TIME_SHARE = 1 / 4;
+
+/** A commit is postponed only while it is below this share of the backlog, so that proposals never wait for it. */
+export const POSTPONED_BACKLOG_SHARE = 1 / 4;
 
 /** Proposals wait once the backend lags by this many bytes of changes. */
 export const BACKEND_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
 
 /** The most bytes of applied entries kept in memory, regardless of `snapshot-count`. An entry may be 1.5 MiB. */
 export const LOG_BYTES_MAX = 16 * 1024 * 1024;
+/** A member without peers drops them so soon that V8's minor collections free them. */
+export const SOLE_LOG_BYTES_MAX = 2 * 1024 * 1024;
 
 /** How much memory the response buffer may keep after a large response. */
 export const RESPONSE_BYTES_KEPT = 2 * 1024 * 1024;

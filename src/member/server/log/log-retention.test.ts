@@ -220,3 +220,17 @@ test('with little memory, less is kept for a follower however large the state is
   durable(90, THREE);
   assert.equal(log.firstIndex(), 51);
 });
+
+test('the log in memory stays within its limit between two markers', () => {
+  for (const [confState, kept] of [
+    [THREE, 16],
+    [ALONE, 0],
+  ] as const) {
+    const { retention, durable, calls, log } = setUp(500);
+    for (const entry of entries(1, 26, LOG_BYTES_MAX / 16)) {
+      retention.noteApplied([entry]);
+      durable(entry.index, confState);
+    }
+    assert.deepEqual([calls.length, log.firstIndex()], [1, 27 - kept]);
+  }
+});

@@ -7,7 +7,12 @@ import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
 import { assert } from '../../../base/stdx/index.js';
 import type { Entry, MemoryStorage } from '../../../raft/index.js';
 import type { SnapshotMarker, Wal } from '../../../store/storage/index.js';
-import { FOLLOWER_LOG_BYTES_MAX, FOLLOWER_LOG_SHARE_MAX, LOG_BYTES_MAX } from '../limits.js';
+import {
+  FOLLOWER_LOG_BYTES_MAX,
+  FOLLOWER_LOG_SHARE_MAX,
+  LOG_BYTES_MAX,
+  SOLE_LOG_BYTES_MAX,
+} from '../limits.js';
 
 /** The bytes between two milestones, which is the precision of the memory accounting. */
 const MILE_BYTES = 64 * 1024;
@@ -25,7 +30,7 @@ export class LogRetention {
   readonly #plan: () => Pick<MemoryPlan, 'logBytes' | 'followerLogBytes'>;
   readonly #stateBytes: () => number;
   readonly #onCut: (index: number, compactIndex: number) => void;
-  /** The bytes of entries applied since the log was last compacted. */
+  /** The bytes of entries applied since the last marker. */
   #bytes = 0;
   #markedIndex: number;
   #isMarkerLost = false;
@@ -93,7 +98,15 @@ export class LogRetention {
     const { index, confState } = marker;
     const large = this.#bytes > this.#bytesMax;
     if (index <= this.#markedIndex) return;
-    if (index - this.#markedIndex < this.#options.snapshotCount && !large && !this.#isMarkerLost) return;
+    const isDue = index - this.#markedIndex >= this.#options.snapshotCount || large || this.#isMarkerLost;
+    if (isDue) this.#mark(marker);
+    // A sole member has no followers to catch up.
+    const alone = confState.voters.length + confState.learners.length <= 1;
+    if (isDue || this.keptBytes > (alone ? SOLE_LOG_BYTES_MAX : this.#bytesMax)) this.#cut(index, alone);
+  }
+
+  #mark(marker: SnapshotMarker): void {
+    const { index } = marker;
     this.#markedIndex = index;
     this.#isMarkerLost = false;
     this.#bytes = 0;
@@ -106,8 +119,9 @@ export class LogRetention {
       // On a full disk only the marker can release segments, so it is retried with the next backend commit.
       this.#isMarkerLost = true;
     });
-    // A sole member has no followers to catch up.
-    const alone = confState.voters.length + confState.learners.length <= 1;
+  }
+
+  #cut(index: number, alone: boolean): void {
     const cut = Math.min(alone ? index : this.#cutFor(index), this.#log.lastIndex());
     assert(cut <= index, 'the log keeps every entry that the backend lacks');
     if (cut >= this.#log.firstIndex()) this.#log.compact(cut);

@@ -224,3 +224,44 @@ test('with little memory, proposals wait for a smaller backlog', () => {
   apply(1, 1);
   assert.equal(flusher.isBehind, true);
 });
+
+/** Two commits of 200 ms have just ended, one after the other. */
+async function afterSlowCommits(options: Partial<FlushOptions> = { trickleMs: 3000 }) {
+  const parts = setUp({ batchLimit: 10_000, ...options });
+  for (let i = 0; i < 2; i++) {
+    parts.apply(1, BACKEND_PENDING_BYTES);
+    parts.clock.advance(200);
+    parts.machine.commits.pop()!.done();
+    await turn();
+  }
+  return parts;
+}
+
+test('slow commits are spaced out to a quarter of the time', async () => {
+  const { machine, clock, apply } = await afterSlowCommits();
+  apply(2, BACKEND_PENDING_BYTES);
+  clock.advance(599);
+  assert.equal(machine.commits.length, 0);
+  clock.advance(1);
+  assert.equal(machine.commits.length, 1);
+});
+
+test('the rest after a slow commit ends before proposals would have to wait', async () => {
+  for (const backlogBytesMax of [BACKEND_BACKLOG_BYTES_MAX, 1024 * 1024]) {
+    const { machine, apply } = await afterSlowCommits({ trickleMs: 3000, backlogBytesMax });
+    apply(1, backlogBytesMax / 8);
+    assert.equal(machine.commits.length, 0);
+    apply(1, backlogBytesMax / 8);
+    assert.equal(machine.commits.length, 1);
+  }
+});
+
+test('a snapshot ends that rest, and a stated batch interval allows none', async () => {
+  const resting = await afterSlowCommits();
+  resting.apply(1);
+  resting.flusher.hurry();
+  const stated = await afterSlowCommits({});
+  stated.apply(1);
+  stated.clock.advance(100);
+  assert.deepEqual([resting.machine.commits.length, stated.machine.commits.length], [1, 1]);
+});

@@ -1,8 +1,8 @@
 /**
  * Decides when the backend commits: after a number of changes or bytes, when a compaction waits, or a fixed time after
  * the first change. The write-ahead log makes requests durable. A backend commit only limits how much of the log a
- * restart replays, and releases segments. It costs as much CPU time as two requests, so a lasting trickle of changes is
- * committed less often.
+ * restart replays, and releases segments. It costs as much CPU time as two requests, and many times that once compactions have
+ * left free pages, so small commits and slow ones are spaced out (decision 21).
  */
 
 import type { Clock, Timer } from '../../../base/platform/index.js';
@@ -13,6 +13,8 @@ import {
   BACKEND_BACKLOG_BYTES_MAX,
   BACKEND_COMMITS_MAX,
   BACKEND_PENDING_BYTES,
+  COMMIT_TIME_SHARE,
+  POSTPONED_BACKLOG_SHARE,
   SMALL_COMMIT_BYTES,
   SMALL_COMMIT_CHANGES,
   SMALL_COMMITS_IN_A_ROW,
@@ -22,7 +24,7 @@ import { MemberCounters } from '../member-counters.js';
 export interface FlushOptions {
   readonly batchLimit: number;
   readonly batchMs: number;
-  /** The average time between small commits, if that may be longer than `batchMs`. */
+  /** The average time between small commits, and the longest rest after a slow one. Without it, no commit is postponed. */
   readonly trickleMs?: number | undefined;
   /** Lowers {@link BACKEND_BACKLOG_BYTES_MAX}. */
   readonly backlogBytesMax?: number | undefined;
@@ -35,10 +37,15 @@ export class BackendFlusher {
   readonly #onDurable: (marker: SnapshotMarker) => void;
   readonly #onFailure: (error: Error) => void;
   #timer: Timer | undefined;
-  /** True if the timer waits for longer than `batchMs`. */
+  /** True if the timer waits for longer than `batchMs`, and if that is because the commit is small. */
+  #isPostponed = false;
   #isTrickle = false;
   /** Each small commit moves this on by `trickleMs`. The next one waits while it is far ahead of the clock. */
   #paidUntil = Number.NEGATIVE_INFINITY;
+  /** How long the last commit took without its wait for the one before, and when it ended. */
+  #tookMs = 0;
+  #endedAt = Number.NEGATIVE_INFINITY;
+  #restsUntil = Number.NEGATIVE_INFINITY;
   #outstanding = 0;
   #outstandingBytes = 0;
   /** The applied index in the latest transaction. */
@@ -80,29 +87,42 @@ export class BackendFlusher {
   /** Called after entries were applied or a compaction slice has run. */
   noteChanges(): void {
     const store = this.#machine.store;
-    const isFull =
-      store.pendingCount >= this.#options.batchLimit || store.pendingBytes >= BACKEND_PENDING_BYTES;
-    if (isFull || store.needsFlush || (this.#isTrickle && !this.#isSmall)) this.flush();
+    const isUrgent = store.pendingCount >= this.#options.batchLimit || store.needsFlush;
+    const isDue =
+      store.pendingBytes >= BACKEND_PENDING_BYTES ||
+      (this.#isPostponed && !(this.#isTrickle ? this.#isSmall() : this.#mayWait()));
+    if (isUrgent || (isDue && this.#restMs() <= 0)) this.flush();
     else if (this.#timer === undefined && !this.#stopped && this.#isDirty()) this.#arm();
   }
 
   /** Commits now if the changes would otherwise wait for longer than the batch interval. */
   hurry(): void {
-    if (this.#isTrickle) this.flush();
+    if (this.#isPostponed) this.flush();
   }
 
-  get #isSmall(): boolean {
+  #mayWait(): boolean {
+    const backlogBytes = Math.min(BACKEND_BACKLOG_BYTES_MAX, this.#options.backlogBytesMax ?? Infinity);
+    return this.#machine.store.pendingBytes < backlogBytes * POSTPONED_BACKLOG_SHARE;
+  }
+
+  #isSmall(): boolean {
     const { pendingCount, pendingBytes } = this.#machine.store;
-    return pendingCount < SMALL_COMMIT_CHANGES && pendingBytes < SMALL_COMMIT_BYTES;
+    return pendingCount < SMALL_COMMIT_CHANGES && pendingBytes < SMALL_COMMIT_BYTES && this.#mayWait();
+  }
+
+  #restMs(): number {
+    return this.#mayWait() ? this.#restsUntil - this.#clock.now() : 0;
   }
 
   #arm(): void {
     const { batchMs, trickleMs = 0 } = this.#options;
-    const waitMs = this.#paidUntil - SMALL_COMMITS_IN_A_ROW * trickleMs - this.#clock.now();
-    this.#isTrickle = waitMs > batchMs && this.#isSmall;
-    this.#timer = this.#clock.setTimer(this.#isTrickle ? waitMs : batchMs, () => {
+    const smallMs = this.#paidUntil - SMALL_COMMITS_IN_A_ROW * trickleMs - this.#clock.now();
+    this.#isTrickle = smallMs > batchMs && this.#isSmall();
+    const waitMs = Math.max(this.#isTrickle ? smallMs : batchMs, this.#restMs());
+    this.#isPostponed = waitMs > batchMs;
+    this.#timer = this.#clock.setTimer(waitMs, () => {
       this.#timer = undefined;
-      if (this.#isSmall) this.#paidUntil = Math.max(this.#paidUntil, this.#clock.now()) + trickleMs;
+      if (this.#isSmall()) this.#paidUntil = Math.max(this.#paidUntil, this.#clock.now()) + trickleMs;
       this.flush();
     });
   }
@@ -158,6 +178,7 @@ export class BackendFlusher {
     if (this.#outstanding >= BACKEND_COMMITS_MAX || !this.#isDirty()) return;
     this.#timer?.cancel();
     this.#timer = undefined;
+    this.#isPostponed = false;
     this.#isTrickle = false;
     void this.#commit();
   }
@@ -170,12 +191,18 @@ export class BackendFlusher {
     const bytes = store.pendingBytes;
     const epoch = this.#epoch;
     const began = this.#clock.now();
+    const { batchMs, trickleMs = 0 } = this.#options;
+    const restMs = Math.min(trickleMs, this.#tookMs / COMMIT_TIME_SHARE);
+    this.#restsUntil = began + (restMs > batchMs ? restMs : 0);
     this.#handedIndex = appliedIndex;
     this.#outstanding++;
     this.#outstandingBytes += bytes;
     try {
       await store.flush((tx) => this.#machine.persist(tx));
-      this.#counters.commitSeconds.observe((this.#clock.now() - began) / 1000);
+      const now = this.#clock.now();
+      this.#counters.commitSeconds.observe((now - began) / 1000);
+      this.#tookMs = now - Math.max(began, this.#endedAt);
+      this.#endedAt = now;
       this.#outstanding--;
       this.#outstandingBytes -= bytes;
       assert(this.#outstanding >= 0 && this.#outstandingBytes >= 0, 'a commit completes once');
