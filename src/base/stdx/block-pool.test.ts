@@ -1,6 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BLOCK_BYTES, dropFreeBlocks, giveBlockBack, limitFreeBlocks, takeLargeBlock } from './block-pool.js';
+import {
+  BLOCK_BYTES,
+  dropUnusedBlocks,
+  giveBlockBack,
+  limitFreeBlocks,
+  takeBlock,
+  takeLargeBlock,
+} from './block-pool.js';
+
+test('the pool keeps as many blocks as were needed since it was last checked', () => {
+  for (const take of [takeBlock, () => takeLargeBlock(2 * BLOCK_BYTES)]) {
+    const blocks = Array.from({ length: 5 }, take);
+    blocks.forEach(giveBlockBack);
+    dropUnusedBlocks();
+    for (let i = 0; i < 10; i++) [take(), take()].forEach(giveBlockBack);
+    dropUnusedBlocks();
+    assert.equal(Array.from({ length: 5 }, take).filter((block) => blocks.includes(block)).length, 2);
+  }
+});
 
 test('a large block is used again once, and only if it came from the pool and there is room', () => {
   const BYTES = 4 * BLOCK_BYTES;
@@ -9,7 +27,8 @@ test('a large block is used again once, and only if it came from the pool and th
   for (const block of [own, own, foreign]) giveBlockBack(block);
   assert.deepEqual([isReused(own), isReused(own)], [true, false]);
   giveBlockBack(own);
-  dropFreeBlocks();
+  dropUnusedBlocks();
+  dropUnusedBlocks();
   assert.equal(isReused(own), false);
   limitFreeBlocks(BYTES);
   const excess = takeLargeBlock(BYTES);

@@ -10,27 +10,38 @@ export const BLOCK_BYTES = 65_536;
 const FREE_BLOCKS_MAX = 1024;
 let freeBlocksMax = FREE_BLOCKS_MAX;
 const freeBlocks: Uint8Array[] = [];
+/** So many of the oldest free blocks have not been used since {@link dropUnusedBlocks} was called. */
+let unusedCount = 0;
 
 /** Large blocks are a multiple of the others, up to the size of the largest request. They have this share of their room. */
 const LARGE_BLOCK_BYTES_MAX = 32 * BLOCK_BYTES;
 const FREE_LARGE_SHARE = 1 / 2;
 const freeLargeBlocks: Uint8Array[] = [];
 let freeLargeBytes = 0;
+let unusedLargeCount = 0;
 /** Other large buffers that are given back may have further users. */
 const takenLargeBlocks = new WeakSet<Uint8Array>();
 
 /** Returns a block with arbitrary content. */
 export function takeBlock(): Uint8Array {
-  return freeBlocks.pop() ?? new Uint8Array(BLOCK_BYTES);
+  const block = freeBlocks.pop() ?? new Uint8Array(BLOCK_BYTES);
+  if (unusedCount > freeBlocks.length) unusedCount--;
+  return block;
 }
 
 /** Returns a block of at least `bytes`, rounded up to a multiple of {@link BLOCK_BYTES}, with arbitrary content. */
 export function takeLargeBlock(bytes: number): Uint8Array {
   const length = Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
   const at = freeLargeBlocks.findLastIndex((block) => block.length === length);
-  if (at >= 0) freeLargeBytes -= length;
-  const block = at < 0 ? allocateBytes(length) : freeLargeBlocks.splice(at, 1)[0]!;
+  const block = at < 0 ? allocateBytes(length) : removeLargeBlock(at);
   if (length <= LARGE_BLOCK_BYTES_MAX) takenLargeBlocks.add(block);
+  return block;
+}
+
+function removeLargeBlock(at: number): Uint8Array {
+  const block = freeLargeBlocks.splice(at, 1)[0]!;
+  freeLargeBytes -= block.length;
+  if (at < unusedLargeCount) unusedLargeCount--;
   return block;
 }
 
@@ -41,15 +52,15 @@ export function giveBlockBack(block: Uint8Array): void {
   freeLargeBlocks.push(block);
   freeLargeBytes += block.length;
   // The oldest go first, because their size may not be in use any more.
-  while (freeLargeBytes > freeBlocksMax * BLOCK_BYTES * FREE_LARGE_SHARE)
-    freeLargeBytes -= freeLargeBlocks.shift()!.length;
+  while (freeLargeBytes > freeBlocksMax * BLOCK_BYTES * FREE_LARGE_SHARE) removeLargeBlock(0);
 }
 
-/** After a load: leaves the free blocks to the garbage collector. */
-export function dropFreeBlocks(): void {
-  freeBlocks.length = 0;
-  freeLargeBlocks.length = 0;
-  freeLargeBytes = 0;
+/** Leaves the blocks to the garbage collector that nobody has needed since the last call. */
+export function dropUnusedBlocks(): void {
+  freeBlocks.splice(0, unusedCount);
+  while (unusedLargeCount > 0) removeLargeBlock(0);
+  unusedCount = freeBlocks.length;
+  unusedLargeCount = freeLargeBlocks.length;
 }
 
 /** Keeps fewer free blocks, in a process that has little memory. */

@@ -11,7 +11,7 @@ export {
 } from './base64.js';
 export {
   BLOCK_BYTES,
-  dropFreeBlocks,
+  dropUnusedBlocks,
   giveBlockBack,
   limitFreeBlocks,
   takeBlock,

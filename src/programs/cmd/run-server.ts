@@ -42,14 +42,14 @@ function openLog(config: ServerConfig, flags: ResolvedFlags): ReturnType<typeof 
   }
 }
 
-/** Makes V8 and the allocator follow the plan. Resolves when the memory is guarded. */
-function tuneRuntime(config: ServerConfig, server: Server): Promise<void> {
+/** Makes V8 and the allocator follow the plan. */
+function tuneRuntime(config: ServerConfig, server: Server): void {
   const withoutMember = followPlan(config.memoryLimitBytes);
   const plan = (): MemoryPlan => server.memoryPlan ?? withoutMember();
   boundYoungGeneration(() => plan().youngHalfBytes);
   paceOldGeneration(() => plan().memoryBytes);
   returnSpareMemory();
-  return guardMemory(plan);
+  guardMemory(plan);
 }
 
 /** Resolves once the member serves. The process exits on a signal or a fatal error. */
@@ -71,7 +71,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
     },
   });
   quietLmdbErrors();
-  const guarding = tuneRuntime(config, server);
+  tuneRuntime(config, server);
   let isStopping = false;
   onShutdownSignal(log, async () => {
     isStopping = true;
@@ -80,7 +80,6 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
     await log.close();
   });
   try {
-    await guarding;
     await server.start();
   } catch (error) {
     log.log('fatal', 'failed to start', { error: (error as Error).message });

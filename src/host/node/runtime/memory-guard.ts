@@ -8,6 +8,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { MemoryPlan } from '../../../base/memory/index.js';
 import { limitFreeBlocks, listenToActivity } from '../../../base/stdx/index.js';
+import { systemAllocator } from './allocator.js';
 import { anonymousBytes } from './memory-limit.js';
 
 const MIB = 1024 * 1024;
@@ -24,8 +25,7 @@ const THOROUGH_KEPT_FACTOR = 1.75;
 const THOROUGH_GROWTH_BYTES = 24 * MIB;
 /** A byte of activity may allocate this many. */
 const BYTES_PER_ACTIVITY = 8;
-/** glibc's parameter, and its initial value. Setting it keeps it from growing, so that large buffers are unmapped when freed. */
-const M_MMAP_THRESHOLD = -3;
+/** glibc's initial threshold. Setting it keeps it from growing, so that large buffers are unmapped when freed. */
 const MMAP_BYTES_MIN = 128 * 1024;
 /** How often the guard follows the plan. */
 const FOLLOW_MS = 10_000;
@@ -60,37 +60,24 @@ export function guardOf(process: GuardedProcess, memory: number): () => number {
   };
 }
 
-/** Returns the call that gives free heap pages back to the system. Only glibc has it, and needs it. */
-async function tuneAllocator(): Promise<() => void> {
-  try {
-    const library = (await import('koffi')).default.load(null);
-    const trim = library.func('int malloc_trim(size_t)');
-    library.func('int mallopt(int, int)')(M_MMAP_THRESHOLD, MMAP_BYTES_MIN);
-    return () => trim(0);
-  } catch {
-    return () => {};
-  }
-}
-
 /** Takes effect for the life of the process. */
-export async function guardMemory(plan: () => MemoryPlan): Promise<void> {
-  let guarded: Promise<GuardedProcess | undefined> | undefined;
+export function guardMemory(plan: () => MemoryPlan): void {
+  let guarded: GuardedProcess | undefined;
   let guardedBytes = 0;
-  const follow = async (): Promise<void> => {
+  const follow = (): void => {
     const { memoryBytes, blockPoolBytes } = plan();
     limitFreeBlocks(blockPoolBytes);
     if (memoryBytes === guardedBytes) return;
     guardedBytes = memoryBytes;
     if (memoryBytes > GUARDED_BYTES_MAX) return listenToActivity(() => Number.POSITIVE_INFINITY);
     guarded ??= prepareProcess();
-    const prepared = await guarded;
-    if (prepared !== undefined) listenToActivity(guardOf(prepared, memoryBytes));
+    if (guarded !== undefined) listenToActivity(guardOf(guarded, memoryBytes));
   };
   setInterval(follow, FOLLOW_MS).unref();
-  await follow();
+  follow();
 }
 
-async function prepareProcess(): Promise<GuardedProcess | undefined> {
+function prepareProcess(): GuardedProcess | undefined {
   if (process.platform !== 'linux') return undefined;
   let fd: number;
   try {
@@ -106,11 +93,12 @@ async function prepareProcess(): Promise<GuardedProcess | undefined> {
   // Otherwise dead buffers would be freed only some time after the collection.
   setFlagsFromString('--no-concurrent-array-buffer-sweeping');
   const gc = runInNewContext('gc') as (options?: object) => void;
-  const trim = await tuneAllocator();
+  const allocator = systemAllocator();
+  allocator?.mapFrom(MMAP_BYTES_MIN);
   const collect = (isThorough = false): void => {
     if (isThorough) gc({ type: 'major', execution: 'sync', flavor: 'last-resort' });
     else gc();
-    trim();
+    allocator?.trim();
   };
   return { usedBytes, collect };
 }

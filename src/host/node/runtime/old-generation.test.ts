@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { growthPercent } from './old-generation.js';
+import { growthPercent, roomAfter } from './old-generation.js';
 
 const MODULE = new URL('./old-generation.js', import.meta.url).href;
 const MIB = 1024 * 1024;
@@ -18,7 +18,7 @@ function flagsSet(memoryBytes: number, nodeOptions: readonly string[] = []): str
     };
     syncBuiltinESMExports();
     (await import('${MODULE}')).paceOldGeneration(() => ${memoryBytes});
-    globalThis.kept = new Array(12_000_000).fill(0);
+    globalThis.kept = new Array(20_000_000).fill(0);
     gc();
     await new Promise((resolve) => setTimeout(resolve, 100));`;
   const flags = ['--expose-gc', ...nodeOptions, '--input-type=module', '--eval', program];
@@ -29,14 +29,23 @@ function flagsSet(memoryBytes: number, nodeOptions: readonly string[] = []): str
 
 test('the room is the same for all small heaps', () => {
   assert.deepEqual(
-    [4, 16, 32, 64, 100].map((mib) => growthPercent(mib * MIB, 1024 * MIB)),
+    [4, 16, 32, 64, 100].map((mib) => growthPercent(mib * MIB, 1024 * MIB, 32 * MIB)),
     [300, 200, 100, 50, 0],
   );
 });
 
+test('the room follows the rate of garbage', () => {
+  const settledMib = (mibPerSecond: number): number => {
+    let room = 32 * MIB;
+    for (let i = 0; i < 10; i++) room = roomAfter(room, (1000 * room) / MIB / mibPerSecond);
+    return Math.round(room / MIB);
+  };
+  assert.deepEqual([0.1, 5, 100, Number.POSITIVE_INFINITY].map(settledMib), [16, 25, 64, 64]);
+});
+
 test('a heap grows into no more than half of the memory that is free', () => {
   assert.deepEqual(
-    [4000, 2000, 200, 0].map((mib) => growthPercent(500 * MIB, mib * MIB)),
+    [4000, 2000, 200, 0].map((mib) => growthPercent(500 * MIB, mib * MIB, 32 * MIB)),
     [0, 50, 20, 5],
   );
 });

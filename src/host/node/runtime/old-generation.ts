@@ -8,7 +8,11 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { anonymousBytes } from './memory-limit.js';
 import { nodeOptions } from './node-options.js';
 
-const ROOM_BYTES = 32 * 1024 * 1024;
+/** The room follows the load, so that the heap is marked about this often. A marking takes some 50 ms of CPU time. */
+const MARKING_INTERVAL_MS = 5000;
+const ROOM_BYTES_MIN = 16 * 1024 * 1024;
+/** V8 begins to mark after this many bytes of buffers in any case. */
+const ROOM_BYTES_MAX = 64 * 1024 * 1024;
 /** With less memory than this, saving memory matters more than saving CPU time, and the memory guard collects. */
 const MEMORY_BYTES_MIN = 1024 ** 3;
 /** Below the minimum, V8 allows as much growth by itself. It never allows more than the maximum. */
@@ -18,11 +22,19 @@ const PERCENT_MAX = 300;
 const SHORT_PERCENT_MIN = 5;
 const SHORT_PERCENT_MAX = 50;
 
+/** The next room, if the last one was used up in this time. */
+export function roomAfter(roomBytes: number, tookMs: number): number {
+  return Math.max(
+    ROOM_BYTES_MIN,
+    Math.min(ROOM_BYTES_MAX, roomBytes * Math.sqrt(MARKING_INTERVAL_MS / tookMs)),
+  );
+}
+
 /** By how much a heap may grow before it is marked again; 0 leaves it to V8. */
-export function growthPercent(heapBytes: number, freeBytes: number): number {
+export function growthPercent(heapBytes: number, freeBytes: number, roomBytes: number): number {
   const fitting = Math.floor((100 * freeBytes) / 2 / heapBytes);
   if (fitting < PERCENT_MAX) return Math.max(SHORT_PERCENT_MIN, Math.min(SHORT_PERCENT_MAX, fitting));
-  const percent = Math.round((100 * ROOM_BYTES) / heapBytes);
+  const percent = Math.round((100 * roomBytes) / heapBytes);
   return percent < PERCENT_MIN ? 0 : Math.min(percent, PERCENT_MAX);
 }
 
@@ -30,16 +42,23 @@ export function growthPercent(heapBytes: number, freeBytes: number): number {
 export function paceOldGeneration(memoryBytes: () => number): void {
   if (/heap[-_]growing/.test(nodeOptions())) return;
   let percent = 0;
+  let roomBytes = 2 * ROOM_BYTES_MIN;
+  let markedAt = 0;
   const look = (): void => {
     const memory = memoryBytes();
     const heapBytes = getHeapStatistics().used_heap_size;
-    const wanted = memory < MEMORY_BYTES_MIN ? 0 : growthPercent(heapBytes, memory - anonymousBytes());
+    const wanted =
+      memory < MEMORY_BYTES_MIN ? 0 : growthPercent(heapBytes, memory - anonymousBytes(), roomBytes);
     if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`);
     percent = wanted;
   };
   const collections = new PerformanceObserver((list) => {
     const entries = list.getEntries() as readonly { readonly detail?: { readonly kind?: number } }[];
-    if (entries.some(({ detail }) => detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR)) look();
+    if (!entries.some(({ detail }) => detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR)) return;
+    const now = performance.now();
+    roomBytes = roomAfter(roomBytes, now - markedAt);
+    markedAt = now;
+    look();
   });
   collections.observe({ entryTypes: ['gc'] });
   look();

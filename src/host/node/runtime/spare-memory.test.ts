@@ -29,7 +29,8 @@ test('memory is given back once after each load, when it has been quiet for a wh
  */
 const PROGRAM = `
   import { readFileSync } from 'node:fs';
-  import { promptCollection, trimHeaps } from '${MODULE}';
+  import { promptCollection } from '${MODULE}';
+  import { systemAllocator } from '${new URL('./allocator.js', import.meta.url).href}';
   const anonymous = () => Number(/RssAnon:\\s+(\\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))[1]) * 1024;
   let all = Array.from({ length: 2048 }, () => new Uint8Array(65_536).fill(1));
   const kept = all.filter((_, i) => i % 16 === 0);
@@ -37,7 +38,8 @@ const PROGRAM = `
   const before = anonymous();
   promptCollection();
   while (process.memoryUsage().arrayBuffers > 96 * 1024 * 1024) await new Promise((resolve) => setTimeout(resolve, 50));
-  const trimmed = await trimHeaps();
+  await systemAllocator()?.trimInPool();
+  const trimmed = systemAllocator() !== undefined;
   console.log(JSON.stringify({ trimmed, given: before - anonymous(), kept: kept.length }));`;
 
 test(

@@ -1,10 +1,11 @@
 /**
- * Returns memory to the system after a period of load. V8 rarely collects while idle, and the C library keeps
+ * Returns memory to the system during and after a period of load. V8 rarely collects while idle, and the C library keeps
  * free space between live buffers (docs/decisions/0006-memory-of-a-member.md).
  */
 import { Buffer } from 'node:buffer';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { dropFreeBlocks } from '../../../base/stdx/index.js';
+import { dropUnusedBlocks } from '../../../base/stdx/index.js';
+import { systemAllocator } from './allocator.js';
 
 /** The interval between load checks. */
 const LOOK_MS = 5000;
@@ -12,6 +13,11 @@ const LOOK_MS = 5000;
 const LOAD_PROCESSORS_MIN = 0.05;
 /** A short pause does not count as the end of the load. */
 const QUIET_LOOKS = 3;
+/** Under load the free pages are returned after this many checks. That and using them again takes some 10 ms of CPU time. */
+const TRIM_LOOKS = 3;
+const TRIM_CPU_MS_MIN = 1000;
+/** The pool's threads commit the backend in turn. Each would keep an arena as large as a commit, which no trim releases. */
+const ARENAS_MAX = 4;
 /** V8 begins to collect when 64 MiB have been allocated outside of its heap since the last time. */
 const PROMPTING_BYTES = 80 * 1024 * 1024;
 /** An empty member has 40 MiB in its heap and in buffers. With less than this, a collection would free little. */
@@ -51,34 +57,29 @@ export function promptCollection(): void {
   }
 }
 
-/**
- * Returns the C library's free heap pages to the system, in the thread pool. Resolves false without glibc's
- * call.
- */
-export async function trimHeaps(): Promise<boolean> {
-  if (process.platform !== 'linux') return false;
-  try {
-    const { default: koffi } = await import('koffi');
-    const trim = koffi.load(null).func('int malloc_trim(size_t)');
-    await new Promise((resolve) => trim.async(0, resolve));
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 /** Runs for the life of the process, without keeping it alive. */
 export function returnSpareMemory(): void {
   // Node.js 20 would collect three times in a row when the load ends. The second and third time free nothing.
   if (process.versions.v8.startsWith('11.')) setFlagsFromString('--memory-reducer-single-gc');
+  const allocator = systemAllocator();
+  const { MALLOC_ARENA_MAX, GLIBC_TUNABLES } = process.env;
+  if (!MALLOC_ARENA_MAX && !GLIBC_TUNABLES?.includes('arena_max')) allocator?.limitArenas(ARENAS_MAX);
+  const trim = (): void => void allocator?.trimInPool();
   const ends = new LoadEnds();
+  let looks = 0;
+  let trimmedCpuMs = 0;
   const timer = setInterval(() => {
     const { user, system } = process.cpuUsage();
-    if (!ends.look((user + system) / 1000)) return;
-    dropFreeBlocks();
+    const cpuMs = (user + system) / 1000;
+    dropUnusedBlocks();
+    if (++looks % TRIM_LOOKS === 0 && cpuMs - trimmedCpuMs >= TRIM_CPU_MS_MIN) {
+      trimmedCpuMs = cpuMs;
+      trim();
+    }
+    if (!ends.look(cpuMs)) return;
     const heap = getHeapStatistics();
     if (heap.used_heap_size + heap.external_memory >= COLLECTED_BYTES_MIN) promptCollection();
-    setTimeout(trimHeaps, LOOK_MS).unref();
+    setTimeout(trim, LOOK_MS).unref();
   }, LOOK_MS);
   timer.unref();
 }

@@ -1,0 +1,40 @@
+/** The controls of glibc's allocator, which keeps freed memory unless it is told otherwise. Other C libraries have none. */
+import { loadPackage } from './load-package.js';
+
+/** The parameters of `mallopt`. */
+const M_MMAP_THRESHOLD = -3;
+const M_ARENA_MAX = -8;
+
+export interface Allocator {
+  /** Threads that have not allocated yet share the arenas once there are so many. */
+  limitArenas(count: number): void;
+  /** Buffers of this size are unmapped when they are freed. */
+  mapFrom(bytes: number): void;
+  /** Returns free pages to the system. */
+  trim(): void;
+  trimInPool(): Promise<void>;
+}
+
+function load(): Allocator | undefined {
+  if (process.platform !== 'linux') return undefined;
+  try {
+    const library = loadPackage<typeof import('koffi')>('koffi').load(null);
+    const trim = library.func('int malloc_trim(size_t)');
+    const set = library.func('int mallopt(int, int)');
+    return {
+      limitArenas: (count) => set(M_ARENA_MAX, count),
+      mapFrom: (bytes) => set(M_MMAP_THRESHOLD, bytes),
+      trim: () => trim(0),
+      trimInPool: () => new Promise((resolve) => trim.async(0, () => resolve())),
+    };
+  } catch {
+    return undefined;
+  }
+}
+
+let loaded: Allocator | undefined;
+
+export function systemAllocator(): Allocator | undefined {
+  loaded ??= load();
+  return loaded;
+}
