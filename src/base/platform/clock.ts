@@ -8,6 +8,8 @@ export interface Clock {
   setTimer(ms: number, fn: () => void): Timer;
   /** Calls `fn` after the events at hand have been handled, before waiting for new ones. */
   defer(fn: () => void): void;
+  /** Like {@link defer}, for sending what has been queued. It need not wait for further input. */
+  deferOutput?(fn: () => void): void;
 }
 
 export interface Timer {

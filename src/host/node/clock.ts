@@ -32,7 +32,11 @@ export const systemClock: Clock = {
  * Runs deferred work in batches, which is cheaper. Promises do not settle between the parts of a batch, so it does not
  * suit the client, which calls a program's code.
  */
-export const serverClock: Clock = { ...systemClock, defer: serverWork.defer.bind(serverWork) };
+export const serverClock: Clock = {
+  ...systemClock,
+  defer: serverWork.defer.bind(serverWork),
+  deferOutput: serverWork.deferOutput.bind(serverWork),
+};
 
 /** Splits a long wait into intervals that fit a Node.js timer. */
 class LongTimer implements Timer {

@@ -3,6 +3,8 @@ import type { SocketWriter } from './net/socket-writer.js';
 
 /** Longer ones are not copied together: the system gathers their pieces. */
 const JOINED_BYTES_MAX = 16_384;
+/** With room for the length and the line ends. */
+const chunk = new Uint8Array(JOINED_BYTES_MAX + 8);
 
 const LINE_END = Buffer.from('\r\n');
 export const LAST_CHUNK = Buffer.from('0\r\n\r\n');
@@ -14,12 +16,12 @@ export function writeChunk(socket: SocketWriter, pieces: readonly Uint8Array[]):
   // An empty chunk would be the last one.
   if (length === 0) return socket.hasRoom;
   const head = `${length.toString(16)}\r\n`;
-  if (length <= JOINED_BYTES_MAX) return socket.write(joined(head, pieces, length));
+  if (length <= JOINED_BYTES_MAX) return socket.writeFrom(chunk, join(head, pieces));
   return socket.writeAll([Buffer.from(head, 'latin1'), ...pieces, LINE_END]);
 }
 
-function joined(head: string, pieces: readonly Uint8Array[], length: number): Uint8Array {
-  const chunk = Buffer.allocUnsafe(head.length + length + 2);
+/** Fills {@link chunk} and returns the length. */
+function join(head: string, pieces: readonly Uint8Array[]): number {
   let at = 0;
   while (at < head.length) chunk[at] = head.charCodeAt(at++);
   for (const piece of pieces) {
@@ -28,5 +30,5 @@ function joined(head: string, pieces: readonly Uint8Array[], length: number): Ui
   }
   chunk[at] = 13;
   chunk[at + 1] = 10;
-  return chunk;
+  return at + 2;
 }

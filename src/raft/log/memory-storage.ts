@@ -103,7 +103,7 @@ export class MemoryStorage implements LogStorage {
     const from = first > this.#headIndex ? first : this.#headIndex + 1;
     assert(from <= this.lastIndex() + 1, 'an append leaves no gap');
     while (from < this.#tailIndex) this.#reopenLastRun();
-    this.#tail.length = from - this.#tailIndex;
+    if (from <= this.lastIndex()) this.#tail.length = from - this.#tailIndex;
     for (let i = from - first; i < entries.length; i++) this.#tail.push(entries[i]!);
   }
 

@@ -23,6 +23,7 @@ const syncFd = promisify(fs.fsync);
 const statFd = promisify(fs.fstat);
 const truncateFd = promisify(fs.ftruncate);
 const readFd = promisify(fs.read);
+const writeFd = fs.write;
 
 const FILE_MODE = 0o600;
 const DIR_MODE = 0o700;
@@ -89,7 +90,7 @@ class NodeDiskFile implements DiskFile {
 
   #writeFrom(bytes: Uint8Array, from: number, offset: number, done: (error?: DiskError) => void): void {
     const length = Math.min(bytes.length - from, TRANSFER_BYTES_MAX);
-    fs.write(this.#fd, bytes, from, length, offset + from, (error, written) => {
+    writeFd(this.#fd, bytes, from, length, offset + from, (error, written) => {
       if (error !== null) {
         done(toDiskError(error, 'write', this.path));
       } else if (from + written < bytes.length) {

@@ -6,6 +6,9 @@
 import { writeSync, writevSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
+/** In a bundle each use of an import may be a slow lookup. */
+const writeNow = writeSync;
+
 /** The kernel's limit on the buffers of one call. With more, libuv would continue after a short write. */
 const PIECES_MAX = 1024;
 
@@ -33,20 +36,30 @@ export class SocketWriter {
 
   /** False if the other side reads too slowly: `drain` follows. */
   write(bytes: Uint8Array): boolean {
-    let written = 0;
+    const written = this.#tryWrite(bytes, bytes.length);
+    return written === bytes.length || this.#socket.write(written === 0 ? bytes : bytes.subarray(written));
+  }
+
+  /** {@link write} of the first bytes of a buffer that the caller uses again. What has to wait is copied. */
+  writeFrom(buffer: Uint8Array, length: number): boolean {
+    const written = this.#tryWrite(buffer, length);
+    return written === length || this.#socket.write(Buffer.from(buffer.subarray(written, length)));
+  }
+
+  #tryWrite(bytes: Uint8Array, length: number): number {
     try {
-      if (this.#isFree) written = writeSync(this.#fd, bytes, 0, bytes.length);
+      return this.#isFree() ? writeNow(this.#fd, bytes, 0, length) : 0;
     } catch {
       // No room, or an error that the stream meets again.
+      return 0;
     }
-    return written === bytes.length || this.#socket.write(written === 0 ? bytes : bytes.subarray(written));
   }
 
   /** {@link write} of pieces that leave together, without being joined. */
   writeAll(pieces: readonly Uint8Array[]): boolean {
     let written = 0;
     try {
-      if (this.#isFree && pieces.length <= PIECES_MAX) written = writevSync(this.#fd, pieces);
+      if (this.#isFree() && pieces.length <= PIECES_MAX) written = writevSync(this.#fd, pieces);
     } catch {
       // As above.
     }
@@ -65,7 +78,7 @@ export class SocketWriter {
    * True if the stream has nothing queued. Once it is not writable, its descriptor may belong to another
    * file.
    */
-  get #isFree(): boolean {
+  #isFree(): boolean {
     const socket = this.#socket;
     return this.#fd >= 0 && socket.writable && socket.writableLength === 0;
   }

@@ -62,3 +62,15 @@ test('a handler that throws does not hold back later work', async () => {
   assert.throws(() => work.handleEvent(() => assert.fail('broken'), undefined), /broken/);
   assert.equal(runsAtOnce(work), true);
 });
+
+test('what the work of a lone event sends leaves with it, but a stream of output lets input in', async () => {
+  const work = await afterLoneEvents();
+  let sent = 0;
+  const send = (): void => {
+    if (++sent < 2) work.deferOutput(send);
+  };
+  work.handleEvent(() => work.defer(() => work.deferOutput(send)), undefined);
+  assert.equal(sent, 1);
+  await nextIteration();
+  assert.equal(sent, 2);
+});

@@ -29,6 +29,8 @@ export class DeferredWork {
   #events = 0;
   #loneIterations = 0;
   #uncheckedLeft = 0;
+  /** Defined while the work of a lone event runs. */
+  #output: (() => void)[] | undefined;
 
   /** `work` runs after the current callback. What it defers in turn runs after the next poll for input. */
   defer(work: () => void): void {
@@ -36,6 +38,12 @@ export class DeferredWork {
     if (this.#willRun) return;
     this.#willRun = true;
     realImmediate(this.#endIteration);
+  }
+
+  /** Like {@link defer}, but what the work of a lone event sends leaves at the end of that event. */
+  deferOutput(send: () => void): void {
+    if (this.#output === undefined) this.defer(send);
+    else this.#output.push(send);
   }
 
   /** Calls `handle` for input or a finished write. Call this only from the event loop's own callbacks. */
@@ -49,7 +57,18 @@ export class DeferredWork {
     try {
       handle(argument);
     } finally {
+      this.#endEvent();
+    }
+  }
+
+  #endEvent(): void {
+    const output: (() => void)[] = [];
+    this.#output = output;
+    try {
       this.#run();
+    } finally {
+      this.#output = undefined;
+      for (let i = 0; i < output.length; i++) runDeferred(output[i]!);
     }
   }
 

@@ -149,7 +149,8 @@ export class AppendStreamReader {
     checkPlaces(entries, prevIndex);
     const message = {
       kind: 'append',
-      ...this.#ends,
+      from: this.#ends.from,
+      to: this.#ends.to,
       term,
       prevIndex,
       prevTerm: term,

@@ -1,7 +1,7 @@
 /** Writes a stream that a peer reads. The messages of one event-loop iteration are sent together. */
 import { type BytesWriter, setAlignedTimer, type Timer } from '../../../base/platform/index.js';
 import { PieceWriter } from '../../../base/stdx/index.js';
-import type { AppendMessage, Message } from '../../../raft/index.js';
+import type { AppendMessage, AppendResponseMessage, Message } from '../../../raft/index.js';
 import type { Flushable } from '../../../rpc/transport/index.js';
 import type { PeerNotice } from '../../server/index.js';
 import { APPEND_SIGN_OF_LIFE, AppendStreamWriter } from './append-stream.js';
@@ -31,6 +31,8 @@ export class StreamSender implements Flushable {
   #leftBytes = 0;
   #leftAt: number;
   #isOver = false;
+  /** The last message, if it accepted an append. */
+  #accepted: AppendResponseMessage | undefined;
 
   /** `onStalled` is called when the reader has stopped consuming data. */
   constructor(
@@ -60,12 +62,26 @@ export class StreamSender implements Flushable {
       this.#notifier.send(message, this.#appends.isContinuedBy(message));
       return true;
     }
+    if (this.#isRepetition(message)) return true;
     writeMessage(pieces, message, true);
     // Heartbeats are all that an idle member sends, so they do without the deferred call.
     const isHeartbeat = message.kind === 'heartbeat' || message.kind === 'heartbeat-response';
     if (isHeartbeat && !this.#isDue) this.flush();
     else this.#due();
     return true;
+  }
+
+  /**
+   * Raft answers a commit notification by repeating its last response, which would wake the leader for nothing. A leader that
+   * needs the response again asks for it after a heartbeat, so only the first, direct repetition is left out.
+   */
+  #isRepetition(message: Message): boolean {
+    const last = this.#accepted;
+    this.#accepted = undefined;
+    if (message.kind !== 'append-response' || message.reject) return false;
+    if (last?.index === message.index && last.term === message.term) return true;
+    this.#accepted = message;
+    return false;
   }
 
   notify(notice: PeerNotice): void {

@@ -12,14 +12,10 @@ export interface Flushable {
 export class FlushQueue {
   readonly #clock: Clock;
   #waiting: Flushable[] = [];
-  #spare: Flushable[] = [];
   readonly #run = (): void => {
     const due = this.#waiting;
-    this.#waiting = this.#spare;
-    this.#spare = [];
+    this.#waiting = [];
     for (let i = 0; i < due.length; i++) due[i]!.flush();
-    due.length = 0;
-    this.#spare = due;
   };
 
   constructor(clock: Clock) {
@@ -27,7 +23,8 @@ export class FlushQueue {
   }
 
   add(item: Flushable): void {
-    if (this.#waiting.length === 0) this.#clock.defer(this.#run);
-    this.#waiting.push(item);
+    if (this.#waiting.push(item) > 1) return;
+    if (this.#clock.deferOutput === undefined) this.#clock.defer(this.#run);
+    else this.#clock.deferOutput(this.#run);
   }
 }

@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
+import type { BytesWriter } from '../../../base/platform/index.js';
+import type { Message } from '../../../raft/index.js';
+import { PeerCounterTable } from '../peer-counters.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import { StreamSender } from './stream-sender.js';
+
+const ENDS = { from: 2n, to: 1n };
+const ALIVE: Message = { kind: 'heartbeat-response', ...ENDS, term: 1, readRound: 0 };
+
+function response(index: number, term = 1, reject = false): Message {
+  return { kind: 'append-response', ...ENDS, term, index, reject, hintIndex: 0, hintTerm: 0 };
+}
+
+/** Returns the positions of the messages that were not written. */
+function omitted(...messages: Message[]): number[] {
+  const counters = new PeerCounterTable();
+  const env = {
+    clock: new ManualClock(),
+    counters,
+    flushQueue: { add() {} },
+  } as unknown as EtcdPeerEnvironment;
+  const writer = { bufferedBytes: 0, writeAll() {} } as unknown as BytesWriter;
+  const sender = new StreamSender('message', 1n, writer, env, () => {});
+  return messages.flatMap((message, i) => {
+    const before = counters.of(1n).sentBytes;
+    assert.equal(sender.send(message), true);
+    sender.flush();
+    return counters.of(1n).sentBytes === before ? [i] : [];
+  });
+}
+
+test('the response to a commit notification is left out', () => {
+  assert.deepEqual(omitted(response(5), response(5), response(6), response(6)), [1, 3]);
+});
+
+test('a leader that asks again, or has a new term, gets its response', () => {
+  assert.deepEqual(omitted(response(5), response(5), response(5)), [1]);
+  assert.deepEqual(omitted(response(5), ALIVE, response(5), response(5, 2)), []);
+  assert.deepEqual(omitted(response(5), response(5, 1, true), response(5, 1, true), response(5)), []);
+});
