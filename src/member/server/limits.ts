@@ -52,6 +52,9 @@ export const COMMIT_TIME_SHARE = 1 / 4;
 
 /** A commit is postponed only while it is below this share of the backlog, so that proposals never wait for it. */
 export const POSTPONED_BACKLOG_SHARE = 1 / 4;
+/** It must also be below this share of the store, or the minimum, because Status and the quota count only what is committed. */
+export const POSTPONED_STORE_SHARE = 1 / 20;
+export const POSTPONED_BYTES_MIN = 256 * 1024;
 
 /** Proposals wait once the backend lags by this many bytes of changes. */
 export const BACKEND_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;

@@ -129,7 +129,7 @@ export class Member {
     this.#writer = writer;
     this.maintenance = new StateMaintenance(options, parts, {
       onCompacted: () => this.#batcher.noteCompacted(),
-      followersHave: () => this.#snapshots.followersHave(),
+      followersHave: (withAbsent) => this.#snapshots.followersHave(withAbsent),
       onDurable: (index) => {
         this.#snapshots.noteDurable(index);
         this.guard.noteCommitted();

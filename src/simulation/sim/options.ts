@@ -49,6 +49,7 @@ export interface MemberTuning {
   readonly snapshotCount: number;
   readonly snapshotCatchupEntries: number;
   readonly backendBatchMs: number;
+  readonly backendTrickleMs?: number | undefined;
   readonly backendBatchLimit: number;
   readonly compactionBatchLimit: number;
   readonly compactionSleepMs: number | undefined;
@@ -137,7 +138,12 @@ export function drawOptions(prng: Prng): SimulationOptions {
       electionMs: 1000,
       snapshotCount: prng.pick([5, 50, 1000]),
       snapshotCatchupEntries: prng.pick([1, 20, 500]),
-      backendBatchMs: prng.pick([1, 20, 100, 1000]),
+      ...prng.pick([
+        { backendBatchMs: 1 },
+        { backendBatchMs: 20 },
+        { backendBatchMs: 100, backendTrickleMs: 3000 },
+        { backendBatchMs: 1000 },
+      ]),
       backendBatchLimit: prng.pick([1, 10, 1000]),
       compactionBatchLimit: prng.pick([1, 10, 1000]),
       compactionSleepMs: prng.pick([0, 10, 100]) || undefined,

@@ -43,7 +43,7 @@ const ROWS: readonly Row[] = [
     'duration',
     '0',
     'works',
-    'Maximum time before the backend commits; 0 means 100ms, or 3s while few changes arrive.',
+    'Maximum time before the backend commits; 0 means 100ms, or up to 3s for small or slow commits.',
   ],
   [
     'backend-batch-limit',

@@ -41,12 +41,12 @@ function setUp(last: number, logBytes = Number.POSITIVE_INFINITY) {
     },
   };
   const options = { snapshotCount: 100, snapshotCatchupEntries: 30 };
-  const followers = { have: Number.POSITIVE_INFINITY, stateBytes: 0 };
+  const followers = { have: Number.POSITIVE_INFINITY, absentHas: Number.POSITIVE_INFINITY, stateBytes: 0 };
   const retention = new LogRetention(
     log,
     wal,
     options,
-    () => followers.have,
+    (withAbsent) => Math.min(followers.have, withAbsent ? followers.absentHas : followers.have),
     () => {},
     () => followers.stateBytes,
     () => ({ logBytes, followerLogBytes: 4 * logBytes }),
@@ -233,4 +233,15 @@ test('the log in memory stays within its limit between two markers', () => {
     }
     assert.deepEqual([calls.length, log.firstIndex()], [1, 27 - kept]);
   }
+});
+
+test('what an absent follower lacks is kept until the next marker', () => {
+  const { retention, durable, followers, log } = setUp(500);
+  followers.absentHas = 3;
+  const firstIndexes = entries(1, 34, LOG_BYTES_MAX / 16).map((entry) => {
+    retention.noteApplied([entry]);
+    durable(entry.index, THREE);
+    return log.firstIndex();
+  });
+  assert.deepEqual(firstIndexes.slice(-2), [4, 19]);
 });

@@ -26,7 +26,7 @@ export class LogRetention {
   readonly #log: MemoryStorage;
   readonly #wal: Pick<Wal, 'saveSnapshotMarker' | 'releaseTo'>;
   readonly #options: RetentionOptions;
-  readonly #followersHave: () => number;
+  readonly #followersHave: (withAbsent: boolean) => number;
   readonly #plan: () => Pick<MemoryPlan, 'logBytes' | 'followerLogBytes'>;
   readonly #stateBytes: () => number;
   readonly #onCut: (index: number, compactIndex: number) => void;
@@ -45,6 +45,7 @@ export class LogRetention {
 
   /**
    * `followersHave` returns the index up to which every reachable follower has the log, or Infinity without followers.
+   * With `withAbsent` the unreachable ones count too.
    * `onCut` reports that a restart needs no entry up to `index` and that memory holds none up to `compactIndex`.
    * `stateBytes` returns the size of a snapshot. `plan` lowers the limits if memory is short.
    */
@@ -52,7 +53,7 @@ export class LogRetention {
     log: MemoryStorage,
     wal: Pick<Wal, 'saveSnapshotMarker' | 'releaseTo'>,
     options: RetentionOptions,
-    followersHave: () => number,
+    followersHave: (withAbsent: boolean) => number,
     onCut: (index: number, compactIndex: number) => void = () => {},
     stateBytes: () => number = () => 0,
     plan: () => Pick<MemoryPlan, 'logBytes' | 'followerLogBytes'> = () => UNLIMITED_PLAN,
@@ -102,7 +103,11 @@ export class LogRetention {
     if (isDue) this.#mark(marker);
     // A sole member has no followers to catch up.
     const alone = confState.voters.length + confState.learners.length <= 1;
-    if (isDue || this.keptBytes > (alone ? SOLE_LOG_BYTES_MAX : this.#bytesMax)) this.#cut(index, alone);
+    if (!isDue && this.keptBytes <= (alone ? SOLE_LOG_BYTES_MAX : this.#bytesMax)) return;
+    // A follower that is away has until the next marker to return.
+    const cut = Math.min(alone ? index : this.#cutFor(index, !isDue), this.#log.lastIndex());
+    assert(cut <= index, 'the log keeps every entry that the backend lacks');
+    this.#cut(cut);
   }
 
   #mark(marker: SnapshotMarker): void {
@@ -121,9 +126,7 @@ export class LogRetention {
     });
   }
 
-  #cut(index: number, alone: boolean): void {
-    const cut = Math.min(alone ? index : this.#cutFor(index), this.#log.lastIndex());
-    assert(cut <= index, 'the log keeps every entry that the backend lacks');
+  #cut(cut: number): void {
     if (cut >= this.#log.firstIndex()) this.#log.compact(cut);
     const above = this.#milestones.findIndex((milestone) => milestone.index > cut);
     const begin = (above < 0 ? this.#milestones.length : above) - 1;
@@ -155,10 +158,10 @@ export class LogRetention {
    * Returns the last index that may be dropped from memory. The `snapshot-catchup-entries` are kept unless they are too
    * large, and entries that a reachable follower lacks are kept up to a higher limit.
    */
-  #cutFor(index: number): number {
+  #cutFor(index: number, withAbsent: boolean): number {
     const wanted = index - this.#options.snapshotCatchupEntries;
     const cut = Math.min(index, Math.max(wanted, this.#firstCutWithin(this.#bytesMax)));
-    const lacking = this.#followersHave();
+    const lacking = this.#followersHave(withAbsent);
     const wantedBytes = Math.max(FOLLOWER_LOG_BYTES_MAX, this.#stateBytes() * FOLLOWER_LOG_SHARE_MAX);
     const followerBytes = Math.min(wantedBytes, this.#plan().followerLogBytes);
     return lacking < cut ? Math.min(cut, Math.max(lacking, this.#firstCutWithin(followerBytes))) : cut;

@@ -15,6 +15,7 @@ class FakeMachine {
   readonly store = {
     pendingCount: 0,
     pendingBytes: 0,
+    sizeBytes: 2 ** 30,
     needsFlush: false,
     flush: (): Promise<void> => {
       this.store.pendingCount = 0;
@@ -209,7 +210,7 @@ test('a lasting trickle is committed less often, but a burst or a waiting snapsh
     return machine.commits.length - before;
   };
   assert.deepEqual([await commitsIn(900), await commitsIn(30_000)], [9, 10]);
-  for (const hasten of [() => apply(200), () => flusher.hurry()]) {
+  for (const hasten of [() => apply(600), () => flusher.hurry()]) {
     await commitsIn(100);
     assert.equal(flusher.isTrickle, true);
     hasten();
@@ -264,4 +265,24 @@ test('a snapshot ends that rest, and a stated batch interval allows none', async
   stated.apply(1);
   stated.clock.advance(100);
   assert.deepEqual([resting.machine.commits.length, stated.machine.commits.length], [1, 1]);
+});
+
+test('little is postponed in a small store, whose quota may be small too', async () => {
+  const { machine, apply } = await afterSlowCommits();
+  machine.store.sizeBytes = 1_000_000;
+  apply(1, 200_000);
+  assert.equal(machine.commits.length, 0);
+  apply(1, 100_000);
+  assert.equal(machine.commits.length, 1);
+});
+
+test('a commit that is requested during a long entry begins when that is applied', async () => {
+  const { machine, flusher, apply } = await afterSlowCommits();
+  apply(1);
+  Object.assign(machine, { isBusy: true });
+  flusher.flush();
+  assert.equal(machine.commits.length, 0);
+  Object.assign(machine, { isBusy: false });
+  apply(1);
+  assert.equal(machine.commits.length, 1);
 });

@@ -15,6 +15,8 @@ import {
   BACKEND_PENDING_BYTES,
   COMMIT_TIME_SHARE,
   POSTPONED_BACKLOG_SHARE,
+  POSTPONED_BYTES_MIN,
+  POSTPONED_STORE_SHARE,
   SMALL_COMMIT_BYTES,
   SMALL_COMMIT_CHANGES,
   SMALL_COMMITS_IN_A_ROW,
@@ -46,6 +48,8 @@ export class BackendFlusher {
   #tookMs = 0;
   #endedAt = Number.NEGATIVE_INFINITY;
   #restsUntil = Number.NEGATIVE_INFINITY;
+  /** True if a commit was due, but could not begin. */
+  #isWanted = false;
   #outstanding = 0;
   #outstandingBytes = 0;
   /** The applied index in the latest transaction. */
@@ -87,7 +91,7 @@ export class BackendFlusher {
   /** Called after entries were applied or a compaction slice has run. */
   noteChanges(): void {
     const store = this.#machine.store;
-    const isUrgent = store.pendingCount >= this.#options.batchLimit || store.needsFlush;
+    const isUrgent = this.#isWanted || store.pendingCount >= this.#options.batchLimit || store.needsFlush;
     const isDue =
       store.pendingBytes >= BACKEND_PENDING_BYTES ||
       (this.#isPostponed && !(this.#isTrickle ? this.#isSmall() : this.#mayWait()));
@@ -102,7 +106,11 @@ export class BackendFlusher {
 
   #mayWait(): boolean {
     const backlogBytes = Math.min(BACKEND_BACKLOG_BYTES_MAX, this.#options.backlogBytesMax ?? Infinity);
-    return this.#machine.store.pendingBytes < backlogBytes * POSTPONED_BACKLOG_SHARE;
+    const { pendingBytes, sizeBytes } = this.#machine.store;
+    return (
+      pendingBytes < backlogBytes * POSTPONED_BACKLOG_SHARE &&
+      pendingBytes < Math.max(POSTPONED_BYTES_MIN, sizeBytes * POSTPONED_STORE_SHARE)
+    );
   }
 
   #isSmall(): boolean {
@@ -173,9 +181,11 @@ export class BackendFlusher {
 
   /** Commits the applied changes. If it cannot yet, a later call of {@link noteChanges} retries. */
   flush(): void {
+    this.#isWanted = this.#isDirty();
     // A partly applied entry must not be committed. The flusher is called again when the entry completes.
     if (this.#stopped || this.#machine.isBusy || this.#machine.store.isFlushingInParts) return;
-    if (this.#outstanding >= BACKEND_COMMITS_MAX || !this.#isDirty()) return;
+    if (this.#outstanding >= BACKEND_COMMITS_MAX || !this.#isWanted) return;
+    this.#isWanted = false;
     this.#timer?.cancel();
     this.#timer = undefined;
     this.#isPostponed = false;

@@ -37,7 +37,7 @@ export interface MaintenanceParts extends MaintenanceLogParts {
 
 export interface MaintenanceOwner {
   /** See {@link LogRetention}. */
-  followersHave(): number;
+  followersHave(withAbsent?: boolean): number;
   /** The backend is durable up to this index. */
   onDurable(index: number): void;
   /** A compaction has made progress, so proposals that it held back may be free. */
@@ -77,7 +77,7 @@ export class StateMaintenance {
       log,
       timedMarkers(wal, clock, counters),
       options.retention ?? options,
-      () => owner.followersHave(),
+      (withAbsent) => owner.followersHave(withAbsent),
       (index, compactIndex) => maintenanceLog.logCut(index, compactIndex),
       () => machine.store.sizeBytes,
       () => parts.memory.plan,

@@ -57,13 +57,13 @@ export class SnapshotExchange {
   }
 
   /** Returns the index up to which all reachable followers have the log, counting snapshots in transit. */
-  followersHave(): number {
+  followersHave(withAbsent = false): number {
     const { node, network } = this.#parts;
     if (node.role !== 'leader') return Number.POSITIVE_INFINITY;
     let lowest = Number.POSITIVE_INFINITY;
     for (const progress of node.status().progress) {
       const { id, match, next, state, pendingSnapshot } = progress;
-      if (id === this.#memberId || !isWithinReach(network, progress)) continue;
+      if (id === this.#memberId || !(withAbsent || isWithinReach(network, progress))) continue;
       // Pipelined entries may be lost, so only `match` counts. A probe needs the entry at `next`.
       const has = state === 'snapshot' ? pendingSnapshot : state === 'probe' ? next - 1 : match;
       lowest = Math.min(lowest, Math.max(match, has));
