@@ -138,12 +138,7 @@ export function drawOptions(prng: Prng): SimulationOptions {
       electionMs: 1000,
       snapshotCount: prng.pick([5, 50, 1000]),
       snapshotCatchupEntries: prng.pick([1, 20, 500]),
-      ...prng.pick([
-        { backendBatchMs: 1 },
-        { backendBatchMs: 20 },
-        { backendBatchMs: 100, backendTrickleMs: 3000 },
-        { backendBatchMs: 1000 },
-      ]),
+      backendBatchMs: prng.pick([1, 20, 100, 1000]),
       backendBatchLimit: prng.pick([1, 10, 1000]),
       compactionBatchLimit: prng.pick([1, 10, 1000]),
       compactionSleepMs: prng.pick([0, 10, 100]) || undefined,
@@ -156,6 +151,11 @@ export function drawOptions(prng: Prng): SimulationOptions {
     network: drawNetwork(prng),
     writeMsMax: prng.pick([0.1, 1, 10, 40]),
   };
+}
+
+/** The members postpone small and slow commits, as they do without `--backend-batch-interval`. */
+export function postponing(options: SimulationOptions): SimulationOptions {
+  return { ...options, member: { ...options.member, backendTrickleMs: 3000 } };
 }
 
 /** The same faults with few clients and small values, which makes a seed several times cheaper. */

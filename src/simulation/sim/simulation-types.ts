@@ -36,7 +36,7 @@ export interface SimulationInput {
   readonly autopilot?: boolean;
   /** Operators make mistakes. This is a run of its own kind, which uses only `seed`, `sha1` and `settle`. */
   readonly mistakes?: boolean;
-  /** Gives the members little memory, and draws their maintenance. Default: in two seeds of five. */
+  /** Gives the members little memory, and draws their maintenance. Default: in two seeds of five, and one of four postpones commits. */
   readonly limits?: boolean | undefined;
   /** Gives the members leader priorities. Default: in one seed of three. */
   readonly priorities?: boolean | undefined;

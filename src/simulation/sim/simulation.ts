@@ -27,7 +27,14 @@ import { ClusterNemesis } from './nemesis/cluster-nemesis.js';
 import { FailoverNemesis } from './nemesis/failover-nemesis.js';
 import { HostNemesis } from './nemesis/host-nemesis.js';
 import { SimNetwork } from './network/sim-network.js';
-import { drawOptions, lightened, SCRUB_MS, type SimulationOptions, withSlices } from './options.js';
+import {
+  drawOptions,
+  lightened,
+  postponing,
+  SCRUB_MS,
+  type SimulationOptions,
+  withSlices,
+} from './options.js';
 import type { SimProtocol } from './protocol.js';
 import { settle } from './settle.js';
 import { type HostParts, SimHost } from './sim-host.js';
@@ -107,7 +114,8 @@ export class Simulation {
     this.#protocol = input.protocol ?? 'etcd';
     this.#prng = new Prng(input.seed);
     const options = withSlices(drawOptions(this.#prng), input.sliceKeys ?? 0);
-    this.#options = input.light === true ? lightened(options) : options;
+    const sized = input.light === true ? lightened(options) : options;
+    this.#options = input.limits === undefined && input.seed % 4 === 0 ? postponing(sized) : sized;
     const queue = this.#queue;
     const prng = this.#prng;
     const counts = this.#counts;

@@ -76,13 +76,9 @@ export class Compaction {
     return this.#deleteCount + (this.#isScheduleDirty ? 1 : 0) + (this.#isPassedDirty ? 1 : 0);
   }
 
-  /** True if the pass waits for the next flush, or soon will. */
+  /** True if the pass is blocked until the next flush, or soon will be. */
   get needsFlush(): boolean {
-    return (
-      this.#isBlocked ||
-      this.#isPassedDirty ||
-      this.#deleteCount > this.#deletesPerFlush() - PENDING_DELETES_MIN / 2
-    );
+    return this.#isBlocked || this.#deleteCount > this.#deletesPerFlush() - PENDING_DELETES_MIN / 2;
   }
 
   #deletesPerFlush(): number {

@@ -59,6 +59,7 @@ async function servesAndRepairs(t: TestContext, base: Base): Promise<void> {
       return starts() > before;
     }, 120_000);
     assert.match(second.log, /"signal":"SIGBUS".*ready to serve client requests/s);
+    assert.doesNotMatch(second.log, /without native code/);
   }, 120_000);
   assert.equal(await eventually(read, 120_000), 'key\nvalue');
   assert.match(readFileSync(`/proc/${await second.pid()}/cmdline`, 'utf8'), /--disable-sigusr1/);

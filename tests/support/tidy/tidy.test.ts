@@ -344,7 +344,11 @@ test('the code map in ARCHITECTURE.md has a row for every folder, with what laye
 test('every dependency is argued for in DEPENDENCIES.md', () => {
   const pack = JSON.parse(read('package.json')) as Record<string, Record<string, string>>;
   const text = read('docs/DEPENDENCIES.md');
-  const names = [...Object.keys(pack['dependencies'] ?? {}), ...Object.keys(pack['devDependencies'] ?? {})];
+  const names = Object.keys({
+    ...pack['dependencies'],
+    ...pack['optionalDependencies'],
+    ...pack['devDependencies'],
+  });
   assert.deepEqual(
     names.filter((name) => !text.includes(`\`${name}\``)),
     [],

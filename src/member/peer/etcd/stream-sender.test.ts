@@ -5,6 +5,7 @@ import type { BytesWriter } from '../../../base/platform/index.js';
 import type { Message } from '../../../raft/index.js';
 import { PeerCounterTable } from '../peer-counters.js';
 import type { EtcdPeerEnvironment } from './environment.js';
+import { BUSY_ACCEPTED_APPENDS, KEEPALIVE_INTERVAL_MS } from './limits.js';
 import { StreamSender } from './stream-sender.js';
 
 const ENDS = { from: 2n, to: 1n };
@@ -15,15 +16,19 @@ function response(index: number, term = 1, reject = false): Message {
 }
 
 /** Returns the positions of the messages that were not written. */
-function omitted(...messages: Message[]): number[] {
+function omittedAfter(appends: number, messages: Message[]): number[] {
+  const clock = new ManualClock();
   const counters = new PeerCounterTable();
   const env = {
-    clock: new ManualClock(),
+    clock,
     counters,
     flushQueue: { add() {} },
   } as unknown as EtcdPeerEnvironment;
   const writer = { bufferedBytes: 0, writeAll() {} } as unknown as BytesWriter;
   const sender = new StreamSender('message', 1n, writer, env, () => {});
+  for (let i = 0; i < appends; i++) sender.send(response(1));
+  sender.flush();
+  clock.advance(KEEPALIVE_INTERVAL_MS + 1);
   return messages.flatMap((message, i) => {
     const before = counters.of(1n).sentBytes;
     assert.equal(sender.send(message), true);
@@ -32,7 +37,10 @@ function omitted(...messages: Message[]): number[] {
   });
 }
 
-test('the response to a commit notification is left out', () => {
+const omitted = (...messages: Message[]): number[] => omittedAfter(BUSY_ACCEPTED_APPENDS, messages);
+
+test('a busy follower leaves out the response to a commit notification', () => {
+  assert.deepEqual(omittedAfter(10, [response(5), response(5)]), []);
   assert.deepEqual(omitted(response(5), response(5), response(6), response(6)), [1, 3]);
 });
 

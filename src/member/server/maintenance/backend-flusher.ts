@@ -48,7 +48,7 @@ export class BackendFlusher {
   #tookMs = 0;
   #endedAt = Number.NEGATIVE_INFINITY;
   #restsUntil = Number.NEGATIVE_INFINITY;
-  /** True if a commit was due, but could not begin. */
+  /** True if a commit was due, but could not begin. It is not postponed. */
   #isWanted = false;
   #outstanding = 0;
   #outstandingBytes = 0;
@@ -91,7 +91,7 @@ export class BackendFlusher {
   /** Called after entries were applied or a compaction slice has run. */
   noteChanges(): void {
     const store = this.#machine.store;
-    const isUrgent = this.#isWanted || store.pendingCount >= this.#options.batchLimit || store.needsFlush;
+    const isUrgent = store.pendingCount >= this.#options.batchLimit || store.needsFlush;
     const isDue =
       store.pendingBytes >= BACKEND_PENDING_BYTES ||
       (this.#isPostponed && !(this.#isTrickle ? this.#isSmall() : this.#mayWait()));
@@ -108,6 +108,7 @@ export class BackendFlusher {
     const backlogBytes = Math.min(BACKEND_BACKLOG_BYTES_MAX, this.#options.backlogBytesMax ?? Infinity);
     const { pendingBytes, sizeBytes } = this.#machine.store;
     return (
+      !this.#isWanted &&
       pendingBytes < backlogBytes * POSTPONED_BACKLOG_SHARE &&
       pendingBytes < Math.max(POSTPONED_BYTES_MIN, sizeBytes * POSTPONED_STORE_SHARE)
     );

@@ -93,6 +93,10 @@ export class Compactor {
     this.#catchUpSoon();
   }
 
+  get isWorking(): boolean {
+    return this.#working;
+  }
+
   /** True if the writes have outrun the compaction. */
   get isBehind(): boolean {
     return this.#owedBatches > COMPACTION_OWED_BATCHES_MAX;

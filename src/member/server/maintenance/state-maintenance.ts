@@ -112,6 +112,7 @@ export class StateMaintenance {
       this.pacing.newPace(),
       () => {
         this.#flusher.noteChanges();
+        if (!this.#compactor.isWorking) this.#flusher.hurry();
         owner.onCompacted();
       },
       counters,

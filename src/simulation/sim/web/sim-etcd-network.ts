@@ -49,6 +49,7 @@ class ServingProcess implements WebProcess {
 export class SimEtcdNetwork extends EtcdPeerNetwork {
   readonly #web: SimWeb;
   readonly #process: WebProcess;
+  readonly #accepted = new Map<bigint, { readonly index: number; readonly term: number }>();
   readonly #counts: FaultCounts;
   readonly #memberId: bigint;
   #removed: ReadonlySet<bigint> = new Set();
@@ -136,11 +137,20 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
     this.#eavesdrop(message);
     // etcd's protocol cannot encode this response, so the requester retries.
     const isUnspoken = message.kind === 'read-index-response' && message.reject;
-    if (!isUnspoken) {
+    if (!isUnspoken && !this.#isRepetition(message)) {
       this.#web.deliveries.sent(message, this.#web.network.queue.now);
       this.#web.shown.sent(this.#process.machine.address, message);
     }
     super.send(message);
+  }
+
+  /** A stream may skip a repeated response, but not after a heartbeat, when the leader may be asking for it again. */
+  #isRepetition(message: Message): boolean {
+    if (message.kind === 'heartbeat-response') this.#accepted.delete(message.to);
+    if (message.kind !== 'append-response' || message.reject) return false;
+    const last = this.#accepted.get(message.to);
+    this.#accepted.set(message.to, message);
+    return last?.index === message.index && last.term === message.term;
   }
 
   override sendSnapshot(message: SnapshotMessage, body: SnapshotReader, done: (ok: boolean) => void): void {
