@@ -13,8 +13,8 @@ function largestHalf(prepare: string, nodeOptions: readonly string[] = []): numb
     ${prepare}
     let kept = [];
     let largest = 0;
-    for (let turn = 0; turn < 200; turn++) {
-      for (let i = 0; i < 20_000; i++) kept.push({ i });
+    for (let turn = 0; turn < 2000; turn++) {
+      for (let i = 0; i < 2000; i++) kept.push({ i });
       if (kept.length > 300_000) kept = [];
       await new Promise((resolve) => setImmediate(resolve));
       largest = Math.max(largest, youngHalfBytes());
