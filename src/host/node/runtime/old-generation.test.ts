@@ -59,3 +59,24 @@ test('with little memory, or a growth chosen on the command line, nothing is cha
   assert.deepEqual(flagsSet(512 * MIB), []);
   assert.deepEqual(flagsSet(4096 * MIB, ['--heap-growing-percent=20']), []);
 });
+
+test('the room of a burst is taken back when no marking follows', () => {
+  const program = `
+    import v8 from 'node:v8';
+    import { syncBuiltinESMExports } from 'node:module';
+    let flag, endBurst;
+    v8.setFlagsFromString = (text) => (flag = text);
+    v8.getHeapStatistics = () => ({ used_heap_size: ${32 * MIB} });
+    syncBuiltinESMExports();
+    performance.now = () => 1;
+    globalThis.setTimeout = (run) => ({ unref: () => void (endBurst = run) });
+    (await import('${MODULE}')).paceOldGeneration(() => ${4096 * MIB});
+    gc();
+    for (let i = 0; i < 100; i++) await new Promise(setImmediate);
+    const during = flag;
+    endBurst();
+    console.log(during, flag);`;
+  const flags = ['--expose-gc', '--input-type=module', '--eval', program];
+  const { stdout, stderr } = spawnSync(process.execPath, flags, { encoding: 'utf8' });
+  assert.equal(stdout + stderr, '--heap-growing-percent=200 --heap-growing-percent=50\n');
+});

@@ -7,6 +7,7 @@ import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { anonymousBytes } from './memory-limit.js';
 import { nodeOptions } from './node-options.js';
+import { promptCollection } from './spare-memory.js';
 
 /** The room follows the load, so that the heap is marked about this often. A marking takes some 50 ms of CPU time. */
 const MARKING_INTERVAL_MS = 5000;
@@ -44,6 +45,7 @@ export function paceOldGeneration(memoryBytes: () => number): void {
   let percent = 0;
   let roomBytes = 2 * ROOM_BYTES_MIN;
   let markedAt = 0;
+  let burstEnd: NodeJS.Timeout | undefined;
   const look = (): void => {
     const memory = memoryBytes();
     const heapBytes = getHeapStatistics().used_heap_size;
@@ -52,13 +54,23 @@ export function paceOldGeneration(memoryBytes: () => number): void {
     if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`);
     percent = wanted;
   };
+  // V8 sets its limit only after a marking, so a light load would slowly fill the room of the burst before it.
+  const endBurst = (): void => {
+    roomBytes = ROOM_BYTES_MIN;
+    look();
+    promptCollection();
+  };
   const collections = new PerformanceObserver((list) => {
     const entries = list.getEntries() as readonly { readonly detail?: { readonly kind?: number } }[];
     if (!entries.some(({ detail }) => detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR)) return;
     const now = performance.now();
+    const givenBytes = roomBytes;
     roomBytes = roomAfter(roomBytes, now - markedAt);
     markedAt = now;
     look();
+    clearTimeout(burstEnd);
+    if (percent > 0 && Math.max(roomBytes, givenBytes) > 2 * ROOM_BYTES_MIN)
+      burstEnd = setTimeout(endBurst, 2 * MARKING_INTERVAL_MS).unref();
   });
   collections.observe({ entryTypes: ['gc'] });
   look();
