@@ -13,7 +13,7 @@ const LOOK_MS = 5000;
 const LOAD_PROCESSORS_MIN = 0.05;
 /** A short pause does not count as the end of the load. */
 const QUIET_LOOKS = 3;
-/** Under load the free pages are returned after this many checks. That and using them again takes some 10 ms of CPU time. */
+/** Under load the free pages are returned after this many checks and this much CPU time, because using them again costs page faults. */
 const TRIM_LOOKS = 3;
 const TRIM_CPU_MS_MIN = 1000;
 /** The pool's threads commit the backend in turn. Each would keep an arena as large as a commit, which no trim releases. */

@@ -39,8 +39,9 @@ export class BackendFlusher {
   readonly #onDurable: (marker: SnapshotMarker) => void;
   readonly #onFailure: (error: Error) => void;
   #timer: Timer | undefined;
-  /** True if the timer waits for longer than `batchMs`, and if that is because the commit is small. */
+  /** True if the timer waits for longer than `batchMs`. */
   #isPostponed = false;
+  /** True if it does so because the commit is small. */
   #isTrickle = false;
   /** Each small commit moves this on by `trickleMs`. The next one waits while it is far ahead of the clock. */
   #paidUntil = Number.NEGATIVE_INFINITY;
