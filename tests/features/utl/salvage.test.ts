@@ -139,6 +139,9 @@ describe('salvage', { skip: skipWithoutServer('quoin') }, () => {
       await enableAuth(client);
     }
     await member.stop();
+    // The file keeps two commits. If the older one lacked a damaged record, it and the log would give the whole state.
+    await member.start();
+    await member.stop();
     // These writes are then only in the log.
     member.addFlags('--backend-batch-interval=1m');
     await member.start();
