@@ -102,6 +102,9 @@ export const OUT_BYTES_KEPT = 65_536;
 export const OUT_BYTES_SHARED = 131_072;
 export const OUT_SHARED_MAX = 16;
 
+/** Once this many blocks wait for a stream to drain, later ones are not kept for reuse. A busy stream may never drain. */
+export const OUT_BLOCKS_KEPT_MAX = 16;
+
 /**
  * Above this many unsent bytes in the byte stream, messages wait in their streams' queues. The kernel already
  * buffers megabytes, so writing more would only delay the next small message.

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
 import type { ByteStream } from '../../../base/platform/index.js';
+import { takeBlock } from '../../../base/stdx/index.js';
 import { FlushQueue } from './flush-queue.js';
-import { TURN_BYTES_MAX } from './limits.js';
+import { OUT_BLOCKS_KEPT_MAX, TURN_BYTES_MAX } from './limits.js';
 import { OutBuffer } from './out-buffer.js';
 import { QueueContent } from './send-queue.js';
 import { Sender } from './sender.js';
@@ -79,4 +80,52 @@ test('a connection has small buffers until it needs more, and then keeps the lar
     [...buffers].map(({ byteLength }) => byteLength),
     [512, 512, 4096, 4096],
   );
+});
+
+/** As with TLS, no write finishes at once, and only a write that returns false is followed by the drain event. */
+function deferringPeer(hasRoom: boolean) {
+  const clock = new ManualClock();
+  const written: Uint8Array[] = [];
+  const writeAll = (pieces: Uint8Array[]): boolean => {
+    written.push(...pieces);
+    peer.bufferedBytes = 1;
+    return hasRoom;
+  };
+  const peer = { bufferedBytes: 0, write: (bytes: Uint8Array) => writeAll([bytes]), writeAll };
+  const out = new OutBuffer(peer as unknown as ByteStream, new FlushQueue(clock), () => {});
+  return { clock, written, peer, out };
+}
+
+for (const [when, hasRoom, kept] of [
+  ['no drain event will come', true, 0],
+  ['the drain event is late', false, OUT_BLOCKS_KEPT_MAX],
+] as const) {
+  test(`sent blocks do not pile up when ${when}`, () => {
+    const { clock, peer, out } = deferringPeer(hasRoom);
+    const blocks = Array.from({ length: 100 }, takeBlock);
+    for (const block of blocks) {
+      out.refer(block.subarray(0, 3000));
+      out.giveBackOnceSent(block);
+      clock.runDeferred();
+    }
+    assert.ok(!blocks.includes(takeBlock()), 'a block was reused before it was sent');
+    peer.bufferedBytes = 0;
+    out.drained();
+    assert.equal(blocks.filter(() => blocks.includes(takeBlock())).length, kept);
+  });
+}
+
+test('a stream that finishes no write at once does not use up the shared buffers', () => {
+  const { clock, written, out } = deferringPeer(true);
+  for (const [i, bytes] of [10, 5000, 6000, 7000].entries()) {
+    out.reserve(bytes);
+    out.buf.fill(i, 0, bytes);
+    out.len = bytes;
+    clock.runDeferred();
+  }
+  assert.deepEqual(
+    written.map(({ buffer }) => buffer.byteLength),
+    [512, 5000, 6000, 7000],
+  );
+  assert.ok(written.every((bytes, i) => bytes.every((byte) => byte === i)));
 });

@@ -5,12 +5,13 @@
  * is the usual case.
  */
 import type { ByteStream } from '../../../base/platform/index.js';
-import { giveBlockBack } from '../../../base/stdx/index.js';
+import { copyOf, giveBlockBack } from '../../../base/stdx/index.js';
 import type { Flushable, FlushQueue } from './flush-queue.js';
 import {
   BACKLOG_BYTES_HIGH,
   BACKLOG_BYTES_STOP,
   FLUSH_BYTES,
+  OUT_BLOCKS_KEPT_MAX,
   OUT_BYTES_INITIAL,
   OUT_BYTES_KEPT,
   OUT_BYTES_SHARED,
@@ -41,6 +42,8 @@ export class OutBuffer implements Flushable {
   #spare: Uint8Array | undefined;
   /** True if `buf` is a shared buffer. */
   #isShared = false;
+  /** True if the stream did not finish the last write at once. */
+  #wasUnfinished = false;
   /** Bytes of the last write: the next buffer is likely to need as many. */
   #lastBytes = 0;
   #scheduled = false;
@@ -185,15 +188,21 @@ export class OutBuffer implements Flushable {
     this.#lastBytes = length;
     this.#bytesSinceLate += length + this.#referredBytes;
     this.len = 0;
-    if (this.#referredBytes === 0) stream.write(sent.subarray(0, length));
-    else stream.writeAll(this.#takePieces(sent, length));
+    // A copy of the bytes costs less than a new shared buffer for each write.
+    const isCopied = this.#isShared && this.#wasUnfinished;
+    const bytes = isCopied ? copyOf(sent, 0, length) : sent.subarray(0, length);
+    const hasRoom =
+      this.#referredBytes === 0 ? stream.write(bytes) : stream.writeAll(this.#takePieces(bytes, length));
     const buffered = stream.bufferedBytes;
+    this.#wasUnfinished = buffered > 0;
     if (this.#blocks.length > 0) {
-      this.#blocksOnWay.push(...this.#blocks);
+      // Without a drain event nothing tells when the blocks are free, so they are left to the garbage collector.
+      const isKept = buffered === 0 || (!hasRoom && this.#blocksOnWay.length < OUT_BLOCKS_KEPT_MAX);
+      if (isKept) this.#blocksOnWay.push(...this.#blocks);
       this.#blocks = [];
     }
     if (buffered === 0) this.#giveBlocksBack();
-    this.#giveBack(sent, buffered === 0);
+    this.#giveBack(sent, isCopied || buffered === 0);
     if (buffered <= BACKLOG_BYTES_HIGH) return;
     this.congested = true;
     // Acknowledgements and resets are still appended; a peer that provokes them without reading is not read either.

@@ -1,4 +1,4 @@
-/** TLS handshakes in a member, in the proxies and in the client. */
+/** TLS in a member, in the proxies and in the client. */
 import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,7 +9,7 @@ import { connect as connectTls, TLSSocket } from 'node:tls';
 import { type ProxyKind, ProxyProcess } from '../../../features/proxy/proxy-process.js';
 import { eventually, freePort, TcpRelay, WAIT_TIMEOUT_MS } from '../../../support/harness/index.js';
 import { type Chain, contextOf, makeChain, visit } from '../chains.js';
-import type { Kind, Workload } from '../kind.js';
+import { type Kind, repeat, type Workload } from '../kind.js';
 import { probeEnv } from '../reading.js';
 import type { Setup, Site } from '../site.js';
 
@@ -144,6 +144,13 @@ async function proxyDials(site: Site): Promise<Workload> {
   };
 }
 
+/** The range takes several slices, but its response is too short to cause a drain event. */
+async function sparseRanges({ client }: Site): Promise<Workload> {
+  await repeat((n) => client.put(`sparse/${n}`, 'v'), 3000, 100);
+  const range = { key: Buffer.from('sparse/'), rangeEnd: Buffer.from('sparse0'), sortTarget: 2, limit: 1 };
+  return { event: async () => assert.equal((await client.rpc.kv.range(range)).kvs.length, 1) };
+}
+
 const many = { setup, events: 100, parallel: 4 };
 
 export const TLS_KINDS: readonly Kind[] = [
@@ -155,6 +162,7 @@ export const TLS_KINDS: readonly Kind[] = [
     shortEvents: 50,
     prepare: async (site) => visits(site, await makeChain('foreign'), false),
   },
+  { name: 'tls-ranges', setup, events: 100, prepare: sparseRanges },
   { name: 'tls-reset', ...many, prepare: resets },
   { name: 'tls-failed', ...many, prepare: failures },
   {
