@@ -24,6 +24,10 @@ export const RING_BYTES_MIN = 4 << 20;
 export const RING_GROWTH_PER_MISSED_BYTE = 4;
 export const RING_LOSS_PER_ADDED_BYTE = 1 / 4;
 
+/** Misses below 4 MiB a second cost too little CPU time to be worth memory. A lookup counts as this many bytes. */
+export const RING_LOSS_BYTES_PER_MS = 16 * 1024;
+export const RING_LOOKUP_BYTES = 1024;
+
 /**
  * The shortest record, or run of records, that a response references instead of copying. Its slab stays in memory until
  * the response is sent, so a client that does not read pins at most 64 times its unread bytes.

@@ -65,7 +65,7 @@ export class StoreState {
     this.index = new KeyIndex(options.hashSeed ?? 0);
     this.#ringBytesMax = options.ringBytes ?? RING_BYTES_DEFAULT;
     this.#ringBytesNow = options.ringBytesNow;
-    this.ring = new SlabRing(this.#ringBytesMax);
+    this.ring = new SlabRing(this.#ringBytesMax, backend.disk);
     this.source = new RecordSource(this.ring, backend);
     this.cold = new ColdReads(backend.disk, this.source);
     this.counters = options.counters ?? new StoreCounters();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SLAB_BYTES } from '../limits.js';
+import { RING_BYTES_MIN, SLAB_BYTES } from '../limits.js';
 import { SlabRing } from './slab-ring.js';
 
 /** Fills the ring with records of half a slab; each gets its number as sequence number. */
@@ -61,4 +61,19 @@ test('a record larger than a slab has one of its own', () => {
   assert.equal(ring.slab, 3);
   ring.release(2);
   assert.equal(ring.firstSlab, 3);
+});
+
+test('the ring grows for frequent misses, and not for the same misses at a low rate', () => {
+  const sizeAfter = (msPerSlab: number): number => {
+    let now = 0;
+    const ring = new SlabRing(32 * SLAB_BYTES, { now: () => now });
+    for (let seq = 0; seq < 200; seq += 2) {
+      for (let i = 0; i < 200; i++) ring.noteMiss(ring.slab, 4000);
+      now += msPerSlab;
+      fill(ring, seq, seq + 2);
+      ring.release(seq + 2);
+    }
+    return ring.bytes;
+  };
+  assert.deepEqual([sizeAfter(50), sizeAfter(1000)], [32 * SLAB_BYTES, RING_BYTES_MIN]);
 });

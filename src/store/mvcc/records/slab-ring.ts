@@ -8,12 +8,15 @@
  * is left to the garbage collector. Bytes never change while their slab is in the ring.
  *
  * The ring is small unless reads gain from it. It grows when a range misses a record that a ring of the full size would
- * still hold, and shrinks as records are added.
+ * still hold, and shrinks as records are added, by their size and by the time that has passed.
  */
 import { allocateBytes, assert, giveBlockBack, takeLargeBlock } from '../../../base/stdx/index.js';
+import type { BackendDisk } from '../backend.js';
 import {
   RING_BYTES_MIN,
   RING_GROWTH_PER_MISSED_BYTE,
+  RING_LOOKUP_BYTES,
+  RING_LOSS_BYTES_PER_MS,
   RING_LOSS_PER_ADDED_BYTE,
   SLAB_BYTES,
   SPARE_SLABS_MAX,
@@ -30,13 +33,16 @@ export class SlabRing {
   #bytes = 0;
   #first = 1;
   #wantedBytes = RING_BYTES_MIN;
+  readonly #clock: Pick<BackendDisk, 'now'> | undefined;
+  #addedAt = 0;
 
   /** The slab that is being filled, its number, and how far it is filled. */
   buf: Uint8Array = new Uint8Array(0);
   slab = 0;
   len = 0;
 
-  constructor(bytesMax: number) {
+  constructor(bytesMax: number, clock?: Pick<BackendDisk, 'now'>) {
+    this.#clock = clock;
     this.bytesMax = bytesMax;
   }
 
@@ -67,7 +73,7 @@ export class SlabRing {
   /** A range has read a record from the backend. `slab` is where the record was last, or 0. */
   noteMiss(slab: number, bytes: number): void {
     if (slab === 0 || (this.slab - slab) * SLAB_BYTES >= this.bytesMax) return;
-    this.#want(bytes * RING_GROWTH_PER_MISSED_BYTE);
+    this.#want((bytes + RING_LOOKUP_BYTES) * RING_GROWTH_PER_MISSED_BYTE);
   }
 
   #want(moreBytes: number): void {
@@ -86,7 +92,9 @@ export class SlabRing {
     this.#slabs.push(this.buf);
     this.#ends.push(Number.POSITIVE_INFINITY);
     this.#bytes += this.buf.length;
-    this.#want(-this.buf.length * RING_LOSS_PER_ADDED_BYTE);
+    const now = this.#clock?.now() ?? 0;
+    this.#want(-this.buf.length * RING_LOSS_PER_ADDED_BYTE - (now - this.#addedAt) * RING_LOSS_BYTES_PER_MS);
+    this.#addedAt = now;
     this.slab = this.#first + this.#slabs.length - 1;
   }
 
