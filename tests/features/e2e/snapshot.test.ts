@@ -56,10 +56,11 @@ async function read(member: MemberProcess, key: string): Promise<string | undefi
   }
 }
 
+/** Waits for the backend's commit, which may otherwise be postponed. Only a commit cuts the log. */
 async function compact(member: MemberProcess, revision: number): Promise<void> {
   const client = new RawClient(member.endpoint);
   try {
-    const body = encode('CompactionRequest', { revision });
+    const body = encode('CompactionRequest', { revision, physical: true });
     const response = await client.unary('/etcdserverpb.KV/Compact', body, {}, 20_000);
     assert.equal(response.code, 0, response.message);
     assert.ok(decode('CompactionResponse', response.body!));
@@ -111,6 +112,7 @@ describe("members behind the leader's compacted log", { skip: skipWithoutServer(
       await away!.kill9();
       await sleep(FORGOTTEN_MS);
       await fill(leader, `round ${killed}`, LAG);
+      await compact(leader, LAG + killed);
       away!.spawn();
       await eventually(() => away!.log.includes(moment), {
         pollMs: 1,

@@ -71,6 +71,8 @@ describe('verify', { skip: skipWithoutServer('quoin') }, () => {
     {
       await using client = connect({ endpoints: [member.endpoint] });
       for (let i = 0; i < 400; i++) await client.put(`key/${i % 150}`, `value ${i}`.repeat(1 + (i % 9)));
+      // A snapshot waits for a commit, so the database has these keys however soon the kill comes.
+      for await (const _ of client.maintenance.snapshot());
       await client.put('large', 'x'.repeat(50_000));
       for (let i = 0; i < 20; i++) await client.delete(`key/${i}`);
     }
