@@ -95,3 +95,13 @@ test('taken pieces do not change until the writer is reset', () => {
   assert.deepEqual(again, next);
   assert.equal(again!.buffer, taken[1]!.buffer, 'the open one is filled from its beginning');
 });
+
+test('a short message keeps no block, so that its length is what it holds', () => {
+  const writer = new PieceWriter();
+  writer.makeRoom(100);
+  const block = writer.out.buf;
+  writer.out.raw(Uint8Array.of(1, 2, 3));
+  const pieces = writer.finish();
+  assert.ok(takeBlock().fill(0) === block);
+  assert.deepEqual(pieces, [{ bytes: Uint8Array.of(1, 2, 3), block: undefined }]);
+});

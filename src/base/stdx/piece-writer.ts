@@ -9,6 +9,7 @@ import { allocateBytes } from './activity.js';
 import { assert } from './assert.js';
 import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.js';
 import { ByteWriter } from './byte-writer.js';
+import { copyOf } from './bytes.js';
 import {
   heldBytesOfPieces,
   lengthOfPieces,
@@ -20,6 +21,8 @@ import {
 
 /** A block is taken when there is something to write. */
 const FIRST_BYTES = 16;
+/** A last piece up to this size is copied out of its block, because the memory budgets count only the bytes of a piece. */
+const COPIED_BYTES_MAX = BLOCK_BYTES / 4;
 
 export class PieceWriter {
   readonly out = new ByteWriter(FIRST_BYTES);
@@ -72,7 +75,15 @@ export class PieceWriter {
 
   /** The pieces. Nothing may be written afterwards. */
   finish(): readonly Piece[] {
-    this.#cut(this.out.buf);
+    const { out } = this;
+    const block = out.buf;
+    if (this.#from === 0 && out.len <= COPIED_BYTES_MAX && block.length === BLOCK_BYTES) {
+      out.buf = copyOf(block, 0, out.len);
+      giveBlockBack(block);
+      this.#cut(undefined);
+    } else {
+      this.#cut(block);
+    }
     return this.#moved.length === 0 ? this.#pieces : [...this.#moved, ...this.#pieces];
   }
 
