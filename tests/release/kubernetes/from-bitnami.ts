@@ -56,6 +56,8 @@ function oldContainer(release: Release, isChart8: boolean): object {
     ...(isChart8 && {
       lifecycle: { preStop: { exec: { command: ['busybox', 'sh', '-c', REMOVE_OWN_MEMBER] } } },
     }),
+    // Without a request, the other scenarios leave etcd so little CPU time that the hook's login times out.
+    resources: { requests: { cpu: '100m' } },
     readinessProbe: { httpGet: { path: '/readyz', port: 'client' }, periodSeconds: 3, timeoutSeconds: 3 },
     securityContext: {
       ...{ runAsUser: 1001, runAsGroup: 1001, runAsNonRoot: true, allowPrivilegeEscalation: false },
