@@ -151,6 +151,27 @@ async function sparseRanges({ client }: Site): Promise<Workload> {
   return { event: async () => assert.equal((await client.rpc.kv.range(range)).kvs.length, 1) };
 }
 
+/** Puts, gets and events on one connection. The sizes take different paths through the output buffers. */
+async function proxyCalls(site: Site): Promise<Workload> {
+  const { proxy, subjects } = await launchProxy(site, 'grpc-proxy');
+  const client = site.connect(proxy.endpoint);
+  site.defer(() => client.close());
+  const watch = client.rpc.watch();
+  site.defer(() => watch.cancel());
+  watch.send({ createRequest: { key: Buffer.from('sized') } });
+  assert.ok((await watch.next()).value!.created);
+  return {
+    subjects,
+    async event(n) {
+      const value = 'v'.repeat([50, 5000, 20_000, 70_000][n % 4]!);
+      await client.put('sized', value);
+      assert.equal((await client.get('sized'))?.value, value);
+      assert.ok((await watch.next()).value!.events.length > 0);
+    },
+    settle: () => site.compact(),
+  };
+}
+
 const many = { setup, events: 100, parallel: 4 };
 
 export const TLS_KINDS: readonly Kind[] = [
@@ -185,6 +206,7 @@ export const TLS_KINDS: readonly Kind[] = [
     prepare: async (site) => proxyVisits(site, 'grpc-proxy', await makeChain('foreign')),
   },
   { name: 'proxy-dialled', setup, events: 20, prepare: proxyDials },
+  { name: 'proxy-calls', setup, events: 400, prepare: proxyCalls },
   { name: 'gateway-connections', ...many, prepare: (site) => proxyVisits(site, 'gateway', site.chain) },
   // The last one, because its learner stays.
   { name: 'tls-dialled', setup, events: 30, shortEvents: 30, parallel: 4, prepare: dials },
