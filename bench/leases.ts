@@ -1,6 +1,9 @@
 /**
  * Many leases, each renewed on its own stream through one distant follower, on real etcd and Quoin in turn. Exits with 1
- * if a lease expires on Quoin. bench/README.md describes the method.
+ * if a lease expires on Quoin.
+ *
+ * Each lease is renewed three times per TTL. A second run kills the leader; if the follower wins the election, it hands over, so
+ * that renewals are still forwarded. The relays hide refused connections, so the election waits for its timeout.
  *
  * usage: npm run bench:leases -- [--leases 10000] [--ttl 10] [--round-trip 40] [--seconds 60] [--tls]
  *                                [--only healthy|leader-killed] [--quoin-only] [--etcd PATH] [--quoin PATH]

@@ -1,6 +1,9 @@
 /**
  * Two near members and a distant one with priority 0 that leads at first, beside three near members, on real etcd and Quoin.
- * Exits with 1 if a put on Quoin then takes more than 1.5 times as long. bench/README.md describes the method.
+ * Exits with 1 if a put on Quoin then takes more than 1.5 times as long.
+ *
+ * The distant member wins an election because only it has an entry. After six seconds of puts, one client is measured at a near
+ * follower. All peer connections pass through relays.
  *
  * usage: npm run bench:priority -- [--round-trip 80] [--seconds 8] [--etcd PATH] [--quoin PATH]
  */

@@ -1,6 +1,6 @@
 /**
  * The minutes after something has happened, on real etcd and Quoin in turn. Exits with 1 if Quoin is outside a bound.
- * bench/README.md describes the situations.
+ * Each situation and its bounds are in the folder `recovery`. `names` needs root, and `cold` also cgroup v1.
  *
  * usage: npm run bench:recovery -- [SITUATION...] [--rounds 3] [--megabytes 400] [--clients 5000]
  *                                  [--quoin-only] [--etcd PATH] [--quoin PATH] [--json FILE]

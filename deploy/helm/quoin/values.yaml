@@ -152,7 +152,7 @@ persistence:
 # whenDeleted and whenScaled, each Retain or Delete. By default all claims are retained.
 persistentVolumeClaimRetentionPolicy: {}
 
-# The heap and the caches are sized by the memory limit.
+# These are for a small cluster (docs/guides/sizing.md). The heap and the caches are sized by the memory limit.
 resources:
   requests:
     cpu: 100m
