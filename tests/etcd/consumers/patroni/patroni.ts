@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '../../../../src/programs/exports/client.js';
-import { eventually, REPOSITORY_ROOT } from '../../../support/harness/index.js';
+import { eventually, REPOSITORY_ROOT, tempDir } from '../../../support/harness/index.js';
 import type { Consumer } from '../consumer.js';
 import { fromConda, tool } from '../install.js';
 import { killAsLeaders } from '../leaders.js';
@@ -26,6 +27,16 @@ async function enableAuthentication(stage: Stage): Promise<void> {
   await client.auth.enable();
   await client.close();
   stage.client = connect({ endpoints: stage.urls, user: { name: 'root', password: LOGIN.password } });
+}
+
+/**
+ * A restarted member has forgotten its simple tokens, as in etcd. If a keep-alive is the first request to meet that, Patroni 4.0.7
+ * demotes its primary instead of logging in again. Signed tokens survive a restart.
+ */
+function signedTokensFlag(): string {
+  const key = join(tempDir('tokens'), 'key');
+  writeFileSync(key, 'a key that signs the tokens of one test');
+  return `--auth-token=jwt,sign-method=HS256,priv-key=${key},ttl=1h`;
 }
 
 function waitForLeaderKey(
@@ -119,6 +130,7 @@ function patroni(name: string, pinned: string, { isOld }: { isOld: boolean }): C
           },
           {
             title: 'keeps its primary through the faults, and fails over, with authentication',
+            flags: isOld ? [signedTokensFlag()] : [],
             async play(stage) {
               await enableAuthentication(stage);
               // etcd lists its members only after a login, and the old release asks before, unless it is told not to ask.
