@@ -171,11 +171,9 @@ export class Member {
     });
   }
 
-  #newUpdateHandler({ node, log, machine }: MemberParts): UpdateHandler {
+  #newUpdateHandler(parts: MemberParts): UpdateHandler {
     return new UpdateHandler(this.options, {
-      node,
-      log,
-      machine,
+      ...parts,
       network: this.#network,
       writer: this.#writer,
       applier: this.#applier,
@@ -188,6 +186,7 @@ export class Member {
       roster: this.#roster,
       publication: this.#publication,
       onLeader: (leader) => this.#noteLeader(leader),
+      schedule: () => this.#batcher.schedule(),
     });
   }
 

@@ -59,6 +59,11 @@ export class ReadBarrier {
     return this.#waiting.length === 0 && this.#asked.length === 0 && this.#confirmed.length === 0;
   }
 
+  /** True if reads wait for the next round. */
+  get hasWaiting(): boolean {
+    return this.#waiting.length > 0;
+  }
+
   /** Returns the context for a new read index request, if reads are waiting and no request is outstanding. */
   nextContext(now: number): bigint | undefined {
     if (this.#request !== undefined || (this.#waiting.length === 0 && this.#asked.length === 0)) {

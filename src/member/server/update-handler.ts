@@ -41,6 +41,8 @@ export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | '
   readonly publication: Publication;
   /** Called when the leader or this member's role has changed. */
   onLeader(leader: NodeId): void;
+  /** Hands the waiting requests to Raft after the pending input. */
+  schedule(): void;
 }
 
 export class UpdateHandler {
@@ -102,8 +104,12 @@ export class UpdateHandler {
   }
 
   #settleReads({ readStates, readsDropped }: Update): void {
-    for (const { context, index } of readStates) this.#parts.reads.confirm(context, index);
-    for (const context of readsDropped) this.#parts.reads.drop(context);
+    const { reads, schedule } = this.#parts;
+    for (const { context, index } of readStates) reads.confirm(context, index);
+    // A dropped request waits for the next input or tick, because it might be dropped again at once.
+    for (const context of readsDropped) reads.drop(context);
+    // In a quiet cluster, nothing else would start the next round before the next heartbeat.
+    if (readStates.length > 0 && reads.hasWaiting) schedule();
   }
 
   #send(message: Message): void {
