@@ -366,6 +366,8 @@ export class GatewayScenario {
     await as(root, '/v3/kv/put', { key: reader, value: A });
     await this.#lines('watch of nobody', '/v3/watch', [{ create_request: { key: reader } }], 1);
     await this.#lines('keep-alive of nobody', '/v3/lease/keepalive', [{ ID: '888' }]);
+    // Patroni logs in again when it recognizes this error.
+    await as('forgottenbymember.1', '/v3/lease/keepalive', { ID: '888' });
     await as(root, '/v3/auth/user/delete', { name: 'n' });
     await as(token, '/v3/kv/range', { key: reader });
     await as(root, '/v3/auth/disable', {});
