@@ -122,8 +122,18 @@ class ResponseWriter implements HttpBodyWriter {
     return this.#response.writableLength;
   }
 
+  /**
+   * Writes one chunk, because some clients of the JSON gateway parse each chunk as one message. Node.js 26 joins the writes of
+   * a tick unless the socket is corked already. Earlier releases cork it in the same way by themselves.
+   */
   write(content: string | Uint8Array): boolean {
-    return this.#response.destroyed || this.#response.write(content);
+    const { socket, destroyed } = this.#response;
+    if (destroyed) return true;
+    if (socket?.writableCorked === 0) {
+      socket.cork();
+      process.nextTick(() => socket.uncork());
+    }
+    return this.#response.write(content);
   }
 
   writeAll(pieces: readonly Uint8Array[]): boolean {
