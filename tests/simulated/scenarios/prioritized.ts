@@ -11,11 +11,12 @@ export async function launchWith<const P extends readonly number[]>(cluster: Clu
 
 export const leads = ({ process }: Machine): boolean => process?.member.isLeader === true;
 
-/** The times of all handovers for priority, whether they succeeded or not. */
-export function priorityHandovers({ machines }: Cluster): number[] {
+/** The times of the handovers for priority, to one running member or to any, whether they succeeded or not. */
+export function priorityHandovers({ machines }: Cluster, to?: Machine): number[] {
+  const wanted = `${to === undefined ? '' : to.process!.member.options.memberId} reason=priority`;
   const lines = machines.flatMap(({ output }) => output.split('\n'));
   return lines
-    .filter((line) => line.includes('reason=priority'))
+    .filter((line) => line.includes(wanted))
     .map(Number.parseFloat)
     .sort((a, b) => a - b);
 }

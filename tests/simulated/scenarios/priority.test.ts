@@ -180,7 +180,8 @@ scenario('a favourite that is starved as the leader gives way at once', async (c
 scenario('transfers that fail are not repeated for long', async (cluster) => {
   const [favourite, second] = await withReturningFavourite(cluster);
   deafen(favourite, 'timeout-now');
-  await cluster.until(() => priorityHandovers(cluster).length === 3);
+  // The pauses are counted for each successor, and the arbiter may have handed over to the second member at first.
+  await cluster.until(() => priorityHandovers(cluster, favourite).length === 3);
   await assertStays(cluster, second, 'back-off', 45_000);
 });
 
