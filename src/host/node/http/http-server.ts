@@ -25,6 +25,9 @@ export const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
 /** Maximum total size of a request's headers, the same as for HTTP/2. */
 const HEADER_BYTES_MAX = 65_536;
 
+/** From this release on, Node.js takes the body of a request that offers an upgrade out of the socket. */
+export const PARSES_OFFERED_BODY = Number.parseInt(process.versions.node, 10) >= 26;
+
 /**
  * Closes connections whose request headers take too long. A listening server does this itself, but this one
  * is given its sockets.
@@ -107,6 +110,8 @@ function takeUpgrades(
   { handler, messageBytesMax }: NonNullable<HttpServerOptions['upgrade']>,
 ): void {
   const acceptor = new WebSocketAcceptor(messageBytesMax);
+  // The body could not be handed back, so Node.js must decline. That is the second choice, because it drops pipelined requests.
+  if (PARSES_OFFERED_BODY) Object.assign(server, { shouldUpgradeCallback: hasNoBody });
   server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
     heads.end(socket);
     const isWebSocket = request.method === 'GET' && request.headers.upgrade?.toLowerCase() === 'websocket';
@@ -116,6 +121,10 @@ function takeUpgrades(
     server.emit('connection', socket);
     socket.resume();
   });
+}
+
+function hasNoBody({ headers }: IncomingMessage): boolean {
+  return headers['transfer-encoding'] === undefined && Number(headers['content-length'] ?? 0) === 0;
 }
 
 /** The headers of an upgrade offer. */
