@@ -302,6 +302,19 @@ describe('offers to speak something else', () => {
     });
   });
 
+  test(
+    'never leave a pipelined request without a response on an open connection',
+    { timeout: 30_000 },
+    async () => {
+      await served(async (port) => {
+        const post =
+          'POST / HTTP/1.1\r\nHost: h\r\nConnection: Upgrade\r\nUpgrade: h2c\r\nContent-Length: 1\r\n\r\nx';
+        const text = await textOf(port, `${post}GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n`);
+        assert.match(text, /Connection: close/);
+      });
+    },
+  );
+
   test('leave no state on a connection, however many there are', async () => {
     const listeners: number[] = [];
     const http = createHttpServer(

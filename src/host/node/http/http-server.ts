@@ -84,6 +84,8 @@ export function createHttpServer(handler: HttpHandler, options: HttpServerOption
   const server = createServer(limits, (request: IncomingMessage, response: ServerResponse) => {
     const { socket } = request;
     const exchange = new HttpExchange(request);
+    // Node.js has declined this offer and dropped what was pipelined behind it, so later responses would be mistaken.
+    if (PARSES_OFFERED_BODY && request.headers.upgrade !== undefined) response.shouldKeepAlive = false;
     heads.responseBegins(socket);
     response.once('close', () => {
       heads.responseEnds(socket, options.closesIdle === true);
