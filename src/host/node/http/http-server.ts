@@ -25,7 +25,7 @@ export const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
 /** Maximum total size of a request's headers, the same as for HTTP/2. */
 const HEADER_BYTES_MAX = 65_536;
 
-/** From this release on, Node.js takes the body of a request that offers an upgrade out of the socket. */
+/** Node.js 26 and later consume the body of a request that offers an upgrade before they hand over the socket. */
 export const PARSES_OFFERED_BODY = Number.parseInt(process.versions.node, 10) >= 26;
 
 /**
@@ -84,7 +84,7 @@ export function createHttpServer(handler: HttpHandler, options: HttpServerOption
   const server = createServer(limits, (request: IncomingMessage, response: ServerResponse) => {
     const { socket } = request;
     const exchange = new HttpExchange(request);
-    // Node.js has declined this offer and dropped what was pipelined behind it, so later responses would be mistaken.
+    // Node.js drops the requests pipelined behind a declined upgrade. The client must not take later responses for theirs.
     if (PARSES_OFFERED_BODY && request.headers.upgrade !== undefined) response.shouldKeepAlive = false;
     heads.responseBegins(socket);
     response.once('close', () => {
@@ -112,7 +112,7 @@ function takeUpgrades(
   { handler, messageBytesMax }: NonNullable<HttpServerOptions['upgrade']>,
 ): void {
   const acceptor = new WebSocketAcceptor(messageBytesMax);
-  // The body could not be handed back, so Node.js must decline. That is the second choice, because it drops pipelined requests.
+  // A consumed body cannot be handed back, so Node.js itself declines the upgrade of a request that has one.
   if (PARSES_OFFERED_BODY) Object.assign(server, { shouldUpgradeCallback: hasNoBody });
   server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
     heads.end(socket);
