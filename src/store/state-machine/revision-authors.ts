@@ -16,16 +16,17 @@ type Author = Pick<ReplicatedRequestView, 'buf' | 'usernameStart' | 'usernameEnd
 const NOBODY: Author = { buf: EMPTY_BYTES, usernameStart: 0, usernameEnd: 0 };
 
 export class RevisionAuthors {
-  /** The first revision of each row, and its user. */
-  #firsts: number[] = [];
+  /** The first revision of each row, and its user. Both get their full size at the first row, and never grow. */
+  #firsts = new Float64Array(0);
   #users: string[] = [];
+  #rows = 0;
   readonly #shared = new Map<string, string>();
   #lastName = EMPTY_BYTES;
   #revision = 0;
 
   /** Notes that the store is at this revision for a reason other than an entry, such as a snapshot. */
   restart(revision: number): void {
-    [this.#firsts, this.#users, this.#lastName, this.#revision] = [[], [], EMPTY_BYTES, revision];
+    [this.#rows, this.#lastName, this.#revision] = [0, EMPTY_BYTES, revision];
   }
 
   /** Notes the store's revision after a request. Without an author, its user is unknown. */
@@ -41,15 +42,25 @@ export class RevisionAuthors {
     const name = decodeLossless(this.#lastName);
     if (this.#shared.size === SHARED_NAMES_MAX) this.#shared.clear();
     if (!this.#shared.has(name)) this.#shared.set(name, name);
-    if (this.#firsts.length === ROWS_MAX)
-      for (const rows of [this.#firsts, this.#users]) rows.splice(0, ROWS_MAX / 2);
-    this.#firsts.push(first);
-    this.#users.push(this.#shared.get(name)!);
+    if (this.#rows === this.#firsts.length) this.#makeRoom();
+    this.#firsts[this.#rows] = first;
+    this.#users[this.#rows++] = this.#shared.get(name)!;
   }
 
   /** Empty if it is not known. */
   userOf(revision: number): string {
     if (revision > this.#revision) return '';
-    return this.#users[partitionPoint(this.#firsts, (first) => first <= revision) - 1] ?? '';
+    const firsts = this.#firsts.subarray(0, this.#rows);
+    return this.#users[partitionPoint(firsts, (first) => first <= revision) - 1] ?? '';
+  }
+
+  #makeRoom(): void {
+    if (this.#rows === 0) {
+      this.#firsts = new Float64Array(ROWS_MAX);
+      this.#users = new Array<string>(ROWS_MAX).fill('');
+      return;
+    }
+    this.#rows = ROWS_MAX / 2;
+    for (const column of [this.#firsts, this.#users]) column.copyWithin(0, this.#rows);
   }
 }
