@@ -12,8 +12,12 @@ const LEVELS: Readonly<Record<string, LogLevel>> = {
   ERROR: 'error',
 };
 
-/** Events that etcd logs at level debug only, and those that come with every message to a slow or absent follower. */
+/**
+ * Events that etcd logs at level debug only, those that come with every message to a slow or absent follower, and the
+ * harmless second acknowledgment of entries that are already durable.
+ */
 const VERBOSE: ReadonlySet<TraceEvent['kind']> = new Set([
+  'ack-unknown',
   'append-rejected',
   'append-refused',
   'progress-decreased',
