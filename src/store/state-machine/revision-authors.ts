@@ -61,6 +61,8 @@ export class RevisionAuthors {
       return;
     }
     this.#rows = ROWS_MAX / 2;
-    for (const column of [this.#firsts, this.#users]) column.copyWithin(0, this.#rows);
+    this.#firsts.copyWithin(0, this.#rows);
+    // On a plain array, `copyWithin` would take several milliseconds.
+    for (let row = 0; row < this.#rows; row++) this.#users[row] = this.#users[this.#rows + row]!;
   }
 }
