@@ -315,6 +315,16 @@ describe('offers to speak something else', () => {
     },
   );
 
+  test('close the connection only if Node.js has dropped later requests', { timeout: 30_000 }, async () => {
+    const next = 'GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n';
+    const connectionHeaders = async (connection: string) => {
+      const first = `GET / HTTP/1.1\r\nHost: h\r\nConnection: ${connection}\r\nUpgrade: h2c\r\n\r\n`;
+      return (await exchange((_, respond) => respond(OK), first + next)).match(/(?<=Connection: )\S+/g);
+    };
+    assert.deepEqual(await connectionHeaders('keep-alive'), ['keep-alive', 'close']);
+    assert.deepEqual(await connectionHeaders('Upgrade'), ['close']);
+  });
+
   test('leave no state on a connection, however many there are', async () => {
     const listeners: number[] = [];
     const http = createHttpServer(

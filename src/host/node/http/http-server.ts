@@ -85,7 +85,7 @@ export function createHttpServer(handler: HttpHandler, options: HttpServerOption
     const { socket } = request;
     const exchange = new HttpExchange(request);
     // Node.js drops the requests pipelined behind a declined upgrade. The client must not take later responses for theirs.
-    if (PARSES_OFFERED_BODY && request.headers.upgrade !== undefined) response.shouldKeepAlive = false;
+    if (offersUpgrade(request)) response.shouldKeepAlive = false;
     heads.responseBegins(socket);
     response.once('close', () => {
       heads.responseEnds(socket, options.closesIdle === true);
@@ -123,6 +123,10 @@ function takeUpgrades(
     server.emit('connection', socket);
     socket.resume();
   });
+}
+
+function offersUpgrade({ headers }: IncomingMessage): boolean {
+  return headers.upgrade !== undefined && /\bupgrade\b/i.test(headers.connection ?? '');
 }
 
 function hasNoBody({ headers }: IncomingMessage): boolean {
