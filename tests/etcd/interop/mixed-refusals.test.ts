@@ -142,6 +142,8 @@ test('a user without rights under an alarm', { skip }, async (t) => {
   await auth.enable();
   const trespass = async (member: MemberProcess): Promise<void> => {
     const metadata = { token: await login(cluster, 'nobody') };
+    // etcd waits only for the entry before a login, so it refuses a token that another member has just issued.
+    await cluster.untilServing(member);
     await assert.rejects(cluster.at(member).kv.deleteRange({ key: 'guarded' }, { metadata }), DENIED);
   };
   let token = await becomeRoot(cluster);
