@@ -27,9 +27,9 @@ test('a revision has the user whose request made it, or none', () => {
 
 test('old rows are forgotten', () => {
   const authors = new RevisionAuthors();
-  for (let revision = 1; revision <= 70_000; revision++) authors.note(revision, by(`u${revision % 2}`));
+  for (let revision = 1; revision <= 70_000; revision++) authors.note(revision, by(`u${revision % 3}`));
   assert.deepEqual(
     [1, 40_001, 70_000].map((at) => authors.userOf(at)),
-    ['', 'u1', 'u0'],
+    ['', 'u2', 'u1'],
   );
 });
