@@ -123,7 +123,8 @@ test(
     member.program = 'etcd';
     await cluster.start([member]);
     await member.stop('SIGTERM');
-    assert.equal((await preflight(...member.directoryFlags)).code, 0);
+    const { code, stdout } = await preflight(...member.directoryFlags);
+    assert.equal(code, 0, `${stdout}\n${cluster.describe()}`);
   },
 );
 

@@ -51,6 +51,7 @@ export interface ExitStatus {
 }
 
 const LOG_CHARS_MAX = 4_000_000;
+const ETCD_IS_READY = /"caller":"embed\/serve\.go:\d+","msg":"ready to serve client requests"/;
 const running = new Set<ChildProcess>();
 
 process.on('exit', () => {
@@ -253,8 +254,21 @@ export class MemberProcess {
     const child = this.#child;
     if (child === undefined || this.#exit === undefined) throw new Error('the member was never started');
     if (this.#exited !== undefined) return this.#exited;
+    if (signal !== 'SIGKILL' && this.#lacksSignalHandler) {
+      // The signal is sent in any case, because a process that runs on would keep the tests from ending.
+      await eventually(() => !this.#lacksSignalHandler, timeoutMs).catch(() => {});
+    }
     child.kill(signal);
     return this.waitExit(timeoutMs);
+  }
+
+  /**
+   * etcd can serve before it handles signals, and SIGTERM then kills it without a commit of its database. It notifies the
+   * init daemon once the handler is installed. Quoin's log and the default log of etcd 3.4 do not match.
+   */
+  get #lacksSignalHandler(): boolean {
+    const { log, isRunning } = this;
+    return isRunning && ETCD_IS_READY.test(log) && !log.includes('notifying init daemon');
   }
 
   async kill9(): Promise<void> {
