@@ -12,14 +12,20 @@ const ADDED_MEMBER = /http:\/\/<PEER\d>/;
 
 const HELP = /^(?:NAME:|.*\n\nUsage:\n {2}(?:quoinctl|etcdctl))[\s\S]*/;
 
+/**
+ * An ID in decimal or hexadecimal. IDs are random and often printed without leading zeros, so their length varies.
+ * A TTL or a hash has up to 10 digits, and only one random ID in eight million is that short.
+ */
+const ID = /\b(?:\d{11,20}|[0-9a-f]{11,16})\b/g;
+
 function withoutLease(key: string): string {
   const text = Buffer.from(key, 'base64').toString();
-  return /\/[0-9a-f]{14,16}$/.test(text) ? text.replace(/[0-9a-f]+$/, '<id>') : key;
+  const shown = text.replace(ID, '<id>');
+  return shown.endsWith('/<id>') ? shown : key;
 }
 
 const MASKS: readonly (readonly [RegExp, string | ((found: string) => string)])[] = [
-  [/\b\d{14,20}\b/g, '<id>'],
-  [/\b(?=[0-9a-f]*[a-f])[0-9a-f]{13,16}\b/g, '<id>'],
+  [ID, '<id>'],
   [/ {2,}<id>/g, ' <id>'],
   [/(?<=127\.0\.0\.1:|member\.etcd\.test\.:)\d{4,5}\b/g, '<port>'],
   [/\d+(?=\.etcd\.test)/g, '<port>'],
@@ -32,7 +38,7 @@ const MASKS: readonly (readonly [RegExp, string | ((found: string) => string)])[
   [/("(?:raftIndex|raftAppliedIndex)"|"Raft(?:Applied)?Index" ):? ?:?\d+/g, '$1 <index>'],
   [/("hash"|"Hash" ):? ?:? ?\d+/g, '$1 <hash>'],
   [/(?<=<port>, |│ +)\d{5,10}\b/g, '<hash>'],
-  [/^[0-9a-f]{1,8}(?=, \d)|(?<=│ *)[0-9a-f]{7,8}(?= *│)/gm, '<hash>'],
+  [/^[0-9a-f]{1,8}(?=, \d)|(?<=^│ *)[0-9a-f]{1,8}(?= *│ *\d)/gm, '<hash>'],
   [/\/\S*\/(?=snapshot\.db|no\/such\/folder)/g, ''],
   // The width of a column is that of its ids.
   [/[─]+/g, '─'],
