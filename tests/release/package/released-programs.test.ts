@@ -97,7 +97,7 @@ test('its JavaScript examples run', options, async () => {
     const placed = code
       .replaceAll('12379', String(await freePort()))
       .replaceAll('12380', String(await freePort()))
-      .replaceAll('http://127.0.0.1:2379', server.endpoints[0]!);
+      .replaceAll(/http:\/\/127\.0\.0\.1:2379\b/g, server.endpoints[0]!);
     assert.equal(
       await outputOf(write(`example${i}.mjs`, placed)),
       code.includes('console.log') ? 'hello' : '',

@@ -65,8 +65,8 @@ class Host {
     const own = line
       .replaceAll('$NAME', this.name)
       .replaceAll('/var/lib/', `${this.folder}/`)
-      .replaceAll(/(127\.0\.0\.1|\b[abcd]):2379/g, (_, name) => `127.0.0.1:${this.#named(name).clientPort}`)
-      .replaceAll(/(127\.0\.0\.1|\b[abcd]):2380/g, (_, name) => `127.0.0.1:${this.#named(name).peerPort}`);
+      .replaceAll(/(127\.0\.0\.1|\b[abcd]):2379\b/g, (_, name) => `127.0.0.1:${this.#named(name).clientPort}`)
+      .replaceAll(/(127\.0\.0\.1|\b[abcd]):2380\b/g, (_, name) => `127.0.0.1:${this.#named(name).peerPort}`);
     const [program, ...words] = own.split(' ');
     if (program === 'systemctl') return this.stop();
     if (PROGRAMS[program!] !== undefined) return this.serve(program!, words);
