@@ -7,7 +7,7 @@
 import { createServer, type Server } from 'node:net';
 
 /** Above the peer ports that the data of released versions names (tests/etcd/compatibility). */
-const RANGE_DEFAULT = '23200-32699';
+const RANGE_DEFAULT = '24200-32699';
 const BLOCK_PORTS = 50;
 const ATTEMPTS = 200;
 const owned: number[] = [];
