@@ -251,7 +251,7 @@ export class MembershipScenario {
         .replace(/("raft_term"|"RaftTerm") ?: ?\d+/g, '$1:0')
         .replace(/^\{"level".*\n/gm, '')
         // The columns of a table are as wide as what stood there before.
-        .replace(/-{3,}/g, '---')
+        .replace(/[-─]{3,}/g, '---')
         .replace(/ +/g, ' ')
         .trimEnd()
     );
