@@ -117,6 +117,21 @@ const RELEASES: readonly Release[] = [
     values: { '/tail/24': 't24', marker: 'before the mistake' },
     archive: { keys: 1081, time: '2026-12-31T19:46:25Z', atTime: /^Restored revision 2417 .*: 2056 keys/ },
   },
+  {
+    title: 'three members of release 0.6',
+    commit: 'de1eded',
+    members: [
+      ['a', 24182],
+      ['b', 24184],
+      ['c', 24186],
+    ],
+    isCurrent: true,
+    revision: 2443,
+    hash: 3774682055,
+    lease: 1001n,
+    values: { '/tail/24': 't24', marker: 'before the mistake' },
+    archive: { keys: 1081, time: '2027-01-02T05:18:14Z', atTime: /^Restored revision 2417 .*: 2056 keys/ },
+  },
 ];
 
 async function check(client: RawClient, release: Release): Promise<void> {

@@ -1,5 +1,5 @@
 /** The data directories that earlier releases wrote. testdata/README.md describes them. */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
 import { REPOSITORY_ROOT, tempDir } from '../../support/harness/index.js';
@@ -14,5 +14,7 @@ export function unpackReleased(commit: string, name: string): string {
     mkdirSync(dirname(target), { recursive: true });
     writeFileSync(target, brotliDecompressSync(readFileSync(join(source, file))));
   }
+  const snapDir = join(folder, 'member/snap');
+  if (existsSync(snapDir)) linkSync(join(folder, 'member/db'), join(snapDir, 'db'));
   return folder;
 }

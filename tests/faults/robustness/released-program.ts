@@ -12,6 +12,7 @@ export const RELEASES: ReadonlyMap<string, string> = new Map([
   ['0.3', 'f4694fa'],
   ['0.4', '29843ae'],
   ['0.5', 'ebe3b32'],
+  ['0.6', 'de1eded'],
 ]);
 
 /** Leaves out the release's tests and pages, which take most of the time of its own build. */

@@ -3,7 +3,7 @@
  *
  *   npm run upgrade -- [--rounds 3] [--seed N] [--from RELEASE|PROGRAM] [--to PROGRAM] [--writers 12]
  *
- * `--from` is a release (0.1, the default, to 0.5), which is built from the repository's history, or the path of a server.
+ * `--from` is a release (0.1, the default, to 0.6), which is built from the repository's history, or the path of a server.
  */
 import { parseArgs } from 'node:util';
 import { findServer } from '../../support/harness/index.js';
@@ -26,7 +26,7 @@ const commit = RELEASES.get(values.from);
 const result = await upgradeRounds({
   from: commit === undefined ? values.from : releasedProgram(commit),
   to: values.to ?? findServer('quoin')!,
-  isSameFormat: ['0.3', '0.4', '0.5'].includes(values.from),
+  isSameFormat: ['0.3', '0.4', '0.5', '0.6'].includes(values.from),
   rounds: Number(values.rounds),
   seed,
   writers: Number(values.writers),

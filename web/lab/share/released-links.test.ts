@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { crc32c } from '../../../src/base/stdx/index.js';
 import * as current from '../../../src/simulation/lab/index.js';
 import { fragmentOf, payloadOf, RELEASED_LINKS } from '../../../tests/support/fixtures/lab-links.js';
 import { test } from '../../../tests/support/fixtures/unhooked-test.js';
@@ -99,4 +100,29 @@ test('version 5 keeps the default options and the numbers of the actions that we
     const [options, released] = [link.script.options, old.script.options];
     assert.deepEqual({ ...released, ...options }, { ...options, ...released }, name);
   }
+});
+
+/** Each line has a name, a link, and the checksum of the actions that release 0.6 reads from it. */
+const LINKS_OF_0_6 = readFileSync(join(REPOSITORY_ROOT, 'web/lab/share/released-links-0.6.txt'), 'utf8')
+  .trimEnd()
+  .split('\n')
+  .map((line) => line.split(' ') as [string, string, string]);
+
+test('the links of release 0.6 keep their names, actions and default options', () => {
+  assert.equal(LINKS_OF_0_6.length, 38);
+  for (const [name, fragment, checksum] of LINKS_OF_0_6) {
+    const link = current.decodeFragment(fragment);
+    assert.ok(NAMES.includes(name) && !isOldLink(`#${fragment}`) && link.kind === 'script', name);
+    assert.equal(crc32c(Buffer.from(JSON.stringify(link.script.actions))).toString(16), checksum, name);
+  }
+  const released = {
+    ...{ preVote: true, checkQuorum: true, leaseReads: false, failover: true, priorities: [], mutants: [] },
+    ...{ heartbeatMs: 100, electionMs: 1000, messageMs: 20, messageJitterMs: 10, lossChance: 0, diskMs: 5 },
+    ...{ smallAppends: false, snapshotCount: 10_000, keptEntries: 5000 },
+  };
+  assert.deepEqual(current.DEFAULT_LAB_OPTIONS, { ...current.DEFAULT_LAB_OPTIONS, ...released });
+  assert.deepEqual(current.decodeFragment('sim=1,0.1,de1eded3,2,1,etcd,5,0.6.0,'), {
+    ...{ kind: 'sim', release: '0.6.0', commit: 'de1eded3', hash: undefined },
+    ...{ seed: 1, minutes: 0.1, leaseClients: 2, guests: 1, protocol: 'etcd' },
+  });
 });
