@@ -5,7 +5,8 @@ import { test } from 'node:test';
 import { tempDir } from '../../../tests/support/harness/temp-dir.js';
 import { FileCopies } from './copies/file-copies.js';
 import { openDatabase } from './database.js';
-import { adoptUnpackedDatabase, updateDatabaseLink } from './database-link.js';
+import { chooseDatabase } from './database-choice.js';
+import { linkFittingDatabase, updateDatabaseLink } from './database-link.js';
 import { contentsOf } from './takeover/contents.js';
 import { isPresent, layoutOf, mayNeedTakeover } from './takeover/layout.js';
 
@@ -18,13 +19,21 @@ async function member() {
   const folders = foldersIn(tempDir('link'));
   fs.mkdirSync(folders.walDir, { recursive: true });
   await (await openDatabase(folders.backendPath)).close();
-  updateDatabaseLink(folders, undefined, { mayCreate: true });
-  assert.ok(!isPresent(folders.link), 'a member without a log has no data');
   fs.writeFileSync(join(folders.walDir, '0000000000000000.wal'), '');
-  updateDatabaseLink(folders);
+  linkFittingDatabase(folders, undefined, false);
   assert.ok(!isPresent(folders.snapDir), 'release 0.1 would refuse the directory');
-  updateDatabaseLink(folders, undefined, { mayCreate: true });
+  linkFittingDatabase(folders, undefined, true);
   return folders;
+}
+
+async function receiveSnapshot(folders: ReturnType<typeof foldersIn>): Promise<void> {
+  const database = await openDatabase(folders.backendPath, {
+    onReplaced: (previous) => updateDatabaseLink(folders, undefined, previous),
+  });
+  const staged = await database.stage();
+  await staged.commit(() => {});
+  staged.promote();
+  await database.close();
 }
 
 function assertLinked({ link, backendPath }: ReturnType<typeof foldersIn>): void {
@@ -35,7 +44,7 @@ test("the link is not taken for etcd's database, even if it is damaged and the l
   const folders = await member();
   assertLinked(folders);
   fs.rmSync(join(folders.snapDir, 'README.quoin'));
-  updateDatabaseLink(folders);
+  linkFittingDatabase(folders, undefined, false);
   assert.equal(mayNeedTakeover(folders), false);
   fs.rmSync(folders.walDir, { recursive: true });
   fs.writeFileSync(folders.backendPath, new Uint8Array(65_536));
@@ -44,12 +53,7 @@ test("the link is not taken for etcd's database, even if it is damaged and the l
 
 test('the link follows a snapshot, and leaves and returns with the data', async () => {
   const folders = await member();
-  const onReplaced = () => updateDatabaseLink(folders, undefined, { isReplaced: true });
-  const database = await openDatabase(folders.backendPath, { onReplaced });
-  const staged = await database.stage();
-  await staged.commit(() => {});
-  staged.promote();
-  await database.close();
+  await receiveSnapshot(folders);
   assertLinked(folders);
   const [copies, note] = [new FileCopies(folders), { reason: 'a test', wallTime: 0 }];
   const name = await copies.setAside(note);
@@ -65,10 +69,12 @@ test("another file at that path is set aside, and one of etcd's is left alone", 
   const place = (content: Uint8Array) => {
     fs.rmSync(folders.link);
     fs.writeFileSync(folders.link, content);
-    updateDatabaseLink(folders);
+    linkFittingDatabase(folders, undefined, true);
     return content;
   };
   assert.deepEqual(place(Buffer.from('a copy')), fs.readFileSync(`${folders.link}.unused`));
+  place(new Uint8Array(0));
+  assert.equal(fs.readFileSync(`${folders.link}.unused`, 'utf8'), 'a copy');
   assertLinked(folders);
   assert.deepEqual(place(Buffer.from('edda0ced'.padStart(40, '0'), 'hex')), fs.readFileSync(folders.link));
 });
@@ -76,9 +82,22 @@ test("another file at that path is set aside, and one of etcd's is left alone", 
 test('the link becomes the database of an unpacked backup, but does not bring back a deleted one', async () => {
   const folders = await member();
   fs.rmSync(folders.backendPath);
-  adoptUnpackedDatabase(folders);
+  fs.rmSync(folders.walDir, { recursive: true });
+  await chooseDatabase(folders);
   assert.ok(!isPresent(folders.backendPath));
   fs.rmSync(`${folders.backendPath}-lock`);
-  adoptUnpackedDatabase(folders);
+  await chooseDatabase(folders);
   assertLinked(folders);
+});
+
+test('a repair touches neither another file at that path nor the spare one', async () => {
+  const folders = await member();
+  fs.rmSync(folders.link);
+  fs.writeFileSync(folders.link, 'other');
+  fs.writeFileSync(`${folders.link}.unused`, 'spare');
+  const copies = new FileCopies(folders);
+  await copies.moveDatabase(await copies.create({ reason: 'a test', wallTime: 0 }));
+  await receiveSnapshot(folders);
+  const contents = [folders.link, `${folders.link}.unused`].map((path) => fs.readFileSync(path, 'utf8'));
+  assert.deepEqual(contents, ['other', 'spare']);
 });

@@ -1,12 +1,13 @@
 /**
  * Start scripts take `member/snap/db` as the sign that a member has data, and backup scripts copy it. It is a hard link to the
- * database, because `cp -a` and `tar` would save a symbolic one without the data. Whatever replaces the database renews it.
+ * database, because `cp -a` and `tar` would save a symbolic one without the data. Other tools turn the two names into two files, and
+ * either may then hold the only copy of the data. `database-choice.ts` decides between them.
  */
 import * as fs from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import type { LogSink } from '../../base/platform/index.js';
-import { DataDirError } from '../../store/storage/index.js';
 import { syncFolder } from '../node/fs/publish.js';
+import { isUnbegun } from '../node/lmdb/files.js';
 import { type Folders, makeFolder, writeSmallFile } from './copies/files.js';
 import { isDatabaseLink, isPresent, isQuoinLogFile, LINK_NOTE_NAME, namesIn } from './takeover/layout.js';
 
@@ -14,82 +15,91 @@ const NOTE =
   "db is a second name of Quoin's database, for scripts that look for etcd's. It is not a bbolt file.\n" +
   'Never copy another file onto it. To return to etcd, run quoinutl export-data-dir --in-place.\n';
 
-const linkOf = ({ memberDir }: Folders): string => join(memberDir, 'snap', 'db');
+export const linkOf = ({ memberDir }: Folders): string => join(memberDir, 'snap', 'db');
+const noteOf = ({ memberDir }: Folders): string => join(memberDir, 'snap', LINK_NOTE_NAME);
+const statsOf = (path: string) => fs.statSync(path, { bigint: true, throwIfNoEntry: false });
 
-function isLinked(folders: Folders): boolean {
-  const [a, b] = [linkOf(folders), folders.backendPath].map((path) =>
-    fs.existsSync(path) ? fs.statSync(path, { bigint: true }) : undefined,
-  );
-  return a !== undefined && a.ino === b?.ino && a.dev === b.dev;
+function isLinkTo(folders: Folders, file: fs.BigIntStats | undefined): boolean {
+  const link = statsOf(linkOf(folders));
+  return link !== undefined && link.ino === file?.ino && link.dev === file.dev;
+}
+
+/** True if `member/snap/db` holds a database of Quoin that is another file than the member's. */
+export function hasSecondDatabase(folders: Folders): boolean {
+  const path = linkOf(folders);
+  try {
+    if (!fs.existsSync(path) || isUnbegun(path)) return false;
+    return !isLinkTo(folders, statsOf(folders.backendPath)) && isDatabaseLink(path);
+  } catch {
+    // The takeover has warned of a file that cannot be read.
+    return false;
+  }
+}
+
+function isLastName(path: string): boolean {
+  const stats = fs.lstatSync(path);
+  return stats.isFile() && stats.nlink === 1;
 }
 
 /**
- * Links the database once the member has a log. An older file at that path is kept, unless the caller has just replaced it.
- * The first link needs `mayCreate`, because releases 0.1 and 0.2 take any directory with `member/snap` for etcd's.
- * Quoin works without the link, so a failure to make it is only logged.
+ * Renews or removes the link after the database was moved or replaced. `replaced` is the file that has just stopped being the
+ * database. Any other file stays where it is, unless it has another name.
  */
-export function updateDatabaseLink(
-  folders: Folders,
-  log?: LogSink,
-  { isReplaced = false, mayCreate = false } = {},
-): void {
+export function updateDatabaseLink(folders: Folders, log?: LogSink, replaced?: fs.BigIntStats): void {
   const path = linkOf(folders);
-  try {
-    if (isLinked(folders)) return writeNote(path);
-    if (!mayCreate && !isPresent(join(dirname(path), LINK_NOTE_NAME))) return;
-    // The takeover has warned of a file that is not ours.
-    if (isPresent(path) && !isDatabaseLink(path)) return;
-    const stats = fs.lstatSync(path, { throwIfNoEntry: false });
-    if (!isReplaced && stats?.isFile() === true && stats.nlink === 1) {
-      const kept = `${path}.unused`;
-      fs.renameSync(path, kept);
+  warningOfFailure(path, log, () => {
+    if (!isPresent(noteOf(folders)) || (isPresent(path) && !isDatabaseLink(path))) return;
+    if (isLinkTo(folders, statsOf(folders.backendPath))) return;
+    // `quoinutl defrag` need not know where the log is.
+    if (isLinkTo(folders, replaced)) return link(path, folders.backendPath, log);
+    if (hasSecondDatabase(folders) && isLastName(path)) return;
+    const hasLog = namesIn(folders.walDir).some(isQuoinLogFile);
+    if (hasLog && isPresent(folders.backendPath)) link(path, folders.backendPath, log);
+    else fs.rmSync(path, { force: true });
+  });
+}
+
+/**
+ * Links a database that has been found to fit its log. Another file at that path becomes the one spare file. The first link needs
+ * `mayCreate`, because releases 0.1 and 0.2 take any directory with `member/snap` for etcd's.
+ */
+export function linkFittingDatabase(folders: Folders, log: LogSink | undefined, mayCreate: boolean): void {
+  const [path, note] = [linkOf(folders), noteOf(folders)];
+  warningOfFailure(path, log, () => {
+    if (isPresent(path) ? !isDatabaseLink(path) : !mayCreate && !isPresent(note)) return;
+    makeFolder(dirname(path));
+    if (!isPresent(note)) writeSmallFile(note, NOTE);
+    if (hasSecondDatabase(folders) && isLastName(path)) {
+      const spare = `${path}.unused`;
+      fs.renameSync(path, spare);
       log?.log('warn', 'set aside a file that is no longer the database; delete it unless you need it', {
-        path: kept,
+        path: spare,
       });
     }
-    // `quoinutl defrag` need not know where the log is.
-    const hasLog = (isReplaced && stats !== undefined) || namesIn(folders.walDir).some(isQuoinLogFile);
-    if (hasLog && isPresent(folders.backendPath)) link(path, folders.backendPath);
-    else fs.rmSync(path, { force: true });
+    updateDatabaseLink(folders, log);
+  });
+}
+
+/** Quoin works without the link, so a failure to make it is only logged. */
+function warningOfFailure(path: string, log: LogSink | undefined, work: () => void): void {
+  try {
+    work();
   } catch (error) {
     const fields = { path, error: (error as Error).message };
     log?.log('warn', 'cannot link to the database, so scripts may find an old file or none', fields);
   }
 }
 
-/**
- * A backup script for etcd saves only `member/snap` and `member/wal`, so the link may be all that is left of the database. If other
- * files are here, the database was deleted on purpose.
- */
-export function adoptUnpackedDatabase(folders: Folders): void {
-  const [path, { memberDir, backendPath }] = [linkOf(folders), folders];
-  const others = [backendPath, `${backendPath}-lock`, join(memberDir, 'history'), join(memberDir, 'copies')];
-  if (others.some(isPresent) || !fs.existsSync(path) || !isDatabaseLink(path)) return;
-  try {
-    fs.linkSync(path, backendPath);
-    syncFolder(dirname(backendPath));
-  } catch (error) {
-    throw new DataDirError(
-      `${path} is the only database here: move it to ${backendPath} (${(error as Error).message})`,
-    );
-  }
-}
-
-function writeNote(path: string): void {
-  const note = join(dirname(path), LINK_NOTE_NAME);
-  if (!isPresent(note)) writeSmallFile(note, NOTE);
-}
-
-function link(path: string, backendPath: string): void {
+function link(path: string, backendPath: string, log: LogSink | undefined): void {
   const draft = `${path}.tmp`;
-  makeFolder(dirname(path));
-  writeNote(path);
   fs.rmSync(draft, { force: true });
   try {
     fs.linkSync(backendPath, draft);
-  } catch {
+  } catch (error) {
     // `snap` is on another disk, or the file system has no hard links.
     fs.symlinkSync(relative(fs.realpathSync(dirname(path)), fs.realpathSync(backendPath)), draft);
+    const fields = { path, error: (error as Error).message };
+    log?.log('warn', 'the link to the database is symbolic, so an archive of its folder has no data', fields);
   }
   fs.renameSync(draft, path);
   syncFolder(dirname(path));

@@ -5,7 +5,7 @@ import { LmdbBackend } from '../node/lmdb/backend.js';
 
 export interface DatabaseOptions {
   readonly onDamage?: (error: DamageError) => void;
-  readonly onReplaced?: () => void;
+  readonly onReplaced?: LmdbBackend['onReplaced'];
   /** See {@link VerifiedBackend}. By default nothing is packed. */
   readonly mayPack?: () => boolean;
 }

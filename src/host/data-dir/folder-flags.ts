@@ -6,6 +6,6 @@ export function folderFlagsOf({ path, walDir }: { readonly path: string; readonl
   return `--data-dir ${quoted(path)}${isUsual ? '' : ` --wal-dir ${quoted(walDir)}`}`;
 }
 
-function quoted(path: string): string {
+export function quoted(path: string): string {
   return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }

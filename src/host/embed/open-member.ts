@@ -123,7 +123,7 @@ export async function openMember(parts: OpenMemberParts): Promise<OpenMember> {
       openNetworkOf(self.protocol, { ...self, config, log, connections, tls, version: self.etcdVersion }),
     closePeerPort: () => listeners.peers.close(),
   });
-  if (!closing.hasBegun) storage.updateLink?.();
+  if (!closing.hasBegun) storage.onFitted?.();
   const { memory } = open.member.guard;
   connections.hasRoom = (bytes, heapBytes) => memory.hasRoomFor('connections', bytes, heapBytes);
   connections.needsOperator = () => open.member.machine.alarms.list(AlarmType.NOSPACE).length > 0;

@@ -7,7 +7,13 @@ import { type OpenSpool, oldPeerAmong } from '../../member/server/index.js';
 import type { ReplaceableBackend } from '../../store/mvcc/index.js';
 import { type DataDir, DataDirError, IndexImageFile, openDataDir, Wal } from '../../store/storage/index.js';
 import type { ServerConfig } from '../config/server-config.js';
-import { EXPORT_DRAFT_NAME, isPresent, layoutOf, mayNeedTakeover } from '../data-dir/takeover/layout.js';
+import {
+  EXPORT_DRAFT_NAME,
+  isPresent,
+  type Layout,
+  layoutOf,
+  mayNeedTakeover,
+} from '../data-dir/takeover/layout.js';
 import { openPeerTls } from './listeners/tls-files.js';
 import { peerQueries } from './peer-network.js';
 import { closingFields } from './start-note.js';
@@ -25,8 +31,10 @@ export interface MemberStorage {
   /** Sizes of the log's files; default: those of a server. */
   readonly segments?: { readonly segmentBytesFirst: number; readonly segmentBytesMax: number };
   openBackend(hooks?: BackendHooks): Promise<ServedBackend>;
-  /** Brings `member/snap/db` up to date after the log was created. */
-  readonly updateLink?: () => void;
+  /** Called when the database has been found to fit the log. Brings `member/snap/db` up to date. */
+  readonly onFitted?: () => void;
+  /** Says how to use another database that fits the log. */
+  readonly otherDatabase?: (() => string) | undefined;
   /** The index image, which saves a start from reading the backend. Undefined if a start has nothing to read. */
   readonly image?: IndexImageFile;
   /** Opens the buffer for an incoming snapshot. */
@@ -57,7 +65,8 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     { NODE_CRC32, loadNativeChecksums },
     { FileCopies },
     { NodeTemporaryFiles },
-    { adoptUnpackedDatabase, updateDatabaseLink },
+    { linkFittingDatabase, updateDatabaseLink },
+    { chooseDatabase },
   ] = await Promise.all([
     import('../node/fs/data-dir-lock.js'),
     import('../node/fs/data-dir-permission.js'),
@@ -67,6 +76,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     import('../data-dir/copies/file-copies.js'),
     import('../node/fs/temporary-files.js'),
     import('../data-dir/database-link.js'),
+    import('../data-dir/database-choice.js'),
   ]);
   const slowness = loadNativeChecksums();
   if (slowness !== undefined)
@@ -75,12 +85,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   const dataDir = resolve(config.dataDir);
   const walDir = config.walDir === '' ? {} : { walDir: resolve(config.walDir) };
   const layout = layoutOf(dataDir, config.walDir);
-  if (isPresent(join(layout.memberDir, 'wal', EXPORT_DRAFT_NAME)))
-    throw new DataDirError(`quoinutl export-data-dir into ${dataDir} was interrupted: run it again`);
-  if (isPresent(join(dataDir, 'member.tmp')) && !isPresent(layout.memberDir))
-    throw new DataDirError(
-      `an earlier release's quoinutl export-data-dir into ${dataDir} was interrupted: delete member.tmp, and run it again`,
-    );
+  refuseUnfinishedExport(layout);
   if (mayNeedTakeover(layout)) {
     const { takeOverEtcdData } = await import('../data-dir/takeover/take-over.js');
     await takeOverEtcdData(layout, log, {
@@ -109,22 +114,26 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   const image = new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32);
   // The way back to 0.1 and 0.2 is open until the conversion of their format begins, which may be during this run.
   let isConverted = (): boolean => false;
-  const updateLink = (): void => updateDatabaseLink(folders, log, { mayCreate: isConverted() });
-  adoptUnpackedDatabase(folders);
-  updateLink();
-  closing.add(updateLink);
+  let hasFitted = false;
+  const onFitted = (): void => {
+    hasFitted = true;
+    linkFittingDatabase(folders, log, isConverted());
+  };
+  closing.add(() => (hasFitted ? onFitted() : undefined));
   return {
-    updateLink,
+    onFitted,
+    otherDatabase: await chooseDatabase(folders),
     disk,
     folders,
     image,
     copies,
     temporaryFiles: new NodeTemporaryFiles(join(dirname(folders.backendPath), RESPONSE_NAME), log),
     async openBackend(hooks) {
-      const onReplaced = (): void => updateDatabaseLink(folders, log, { isReplaced: true });
-      const database = await openDatabase(folders.backendPath, { ...hooks, onReplaced });
+      const database = await openDatabase(folders.backendPath, {
+        ...hooks,
+        onReplaced: (previous) => updateDatabaseLink(folders, log, previous),
+      });
       isConverted = () => database.conversion !== 'not-begun';
-      updateLink();
       return database;
     },
     openSpool: async () => {
@@ -133,3 +142,12 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     },
   };
 };
+
+function refuseUnfinishedExport({ dataDir, memberDir }: Layout): void {
+  if (isPresent(join(memberDir, 'wal', EXPORT_DRAFT_NAME)))
+    throw new DataDirError(`quoinutl export-data-dir into ${dataDir} was interrupted: run it again`);
+  if (isPresent(join(dataDir, 'member.tmp')) && !isPresent(memberDir))
+    throw new DataDirError(
+      `an earlier release's quoinutl export-data-dir into ${dataDir} was interrupted: delete member.tmp, and run it again`,
+    );
+}

@@ -30,6 +30,8 @@ export interface MemberFiles {
   /** Undefined if the data does not outlast the member, which then cannot be repaired. */
   readonly copies?: CopyStore | undefined;
   readonly segments?: Omit<WalOptions, 'checksum' | 'log'> | undefined;
+  /** Says how to use another database that fits the log, if the member's own is damaged and there is one. */
+  readonly otherDatabase?: (() => string) | undefined;
   readonly openSpool: OpenSpool;
   openBackend(): Promise<ReplaceableBackend>;
 }

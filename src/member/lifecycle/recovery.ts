@@ -10,7 +10,7 @@ import { lackOfConsent } from './autopilot/consent.js';
 import { Backoff } from './backoff.js';
 import type { CopyNote } from './copies.js';
 import { REPAIR_TIMEOUT_MS, RETRY_PAUSE_MS_MAX, WAIT_LOG_MS } from './limits.js';
-import type { IdlePorts, Shared } from './ports.js';
+import type { IdlePorts, MemberFiles, Shared } from './ports.js';
 import { DAMAGE_MARK_NAME } from './repair/damage-mark.js';
 import { assessDamage, type DamageReport } from './repair/damage-report.js';
 import { RepairImpossibleError } from './repair/remedy.js';
@@ -99,7 +99,7 @@ export class Recovery {
         const lack = await this.#setAside(await this.#assessFiles(damage), error.message, damage);
         if (lack === undefined) return;
         await this.#retry(
-          `${error.message}. The member would join as a new one, but ${lack}. ${damagedText(files.folderFlags)}`,
+          `${error.message}. The member would join as a new one, but ${lack}. ${damagedText(files)}`,
         );
       }
     }
@@ -167,7 +167,7 @@ export class Recovery {
       },
       onLogReplaced: () => history.noteCaughtUp(),
       onWait: (reason) => {
-        const remedy = damagedText(files.folderFlags);
+        const remedy = damagedText(files);
         report.note('repairing', `${damage.message}; ${reason}. ${remedy}`);
         this.#log('the repair is waiting for other members', { error: damage.message, reason, remedy });
       },
@@ -237,7 +237,9 @@ export class Recovery {
   }
 
   #refusalOf(damage: DamageError, error: RepairImpossibleError): DataDirError {
-    const { folders, folderFlags } = this.#parts.files;
+    const { folders, folderFlags, otherDatabase } = this.#parts.files;
+    if (otherDatabase !== undefined && !(damage instanceof DivergedError))
+      return new DataDirError(`${error.message}. ${otherDatabase()}`);
     const refusal = `${error.message}. To repair it, ${error.remedy(folderFlags)}`;
     // Only the mark keeps keys that differ from being served. Any other damage would be found again.
     const isMarkAlone = damage instanceof DivergedError && !error.hasLostLog;
@@ -256,7 +258,9 @@ export class Recovery {
   }
 }
 
-function damagedText(flags: string): string {
+function damagedText({ folderFlags: flags, otherDatabase }: MemberFiles): string {
+  if (otherDatabase !== undefined)
+    return `Start the other members, or use the other database. ${otherDatabase()}`;
   return (
     'Start the other members. If a majority is lost for good, start a member with intact data once with --force-new-cluster; ' +
     `to join it, ${setAsideText(flags)}. If no member has intact data, ${salvageText(flags)}`

@@ -7,6 +7,8 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { BOLT_START_BYTES, isBoltFileStart } from '../../../store/bolt/index.js';
 import { DATABASE_DIR_IN_SNAP } from '../../../store/storage/index.js';
 import { segmentNumber } from '../../../store/storage/wal/segment-file.js';
+import { isLmdbFileStart } from '../../node/lmdb/check.js';
+import { META_BYTES } from '../../node/lmdb/layout.js';
 
 export interface Layout {
   readonly dataDir: string;
@@ -72,15 +74,18 @@ export function isQuoinLogFile(name: string): boolean {
 /** In `member/snap`. It is written before the link to Quoin's database, which it identifies even if that is damaged. */
 export const LINK_NOTE_NAME = 'README.quoin';
 
-/** True if `member/snap/db` is or was a link to Quoin's database. The note remains if release 0.5 hands a member back to etcd. */
+/**
+ * True if `member/snap/db` is or was a link to Quoin's database. The note remains if release 0.5 hands a member back to etcd, and
+ * is missing if a script has copied only etcd's files.
+ */
 export function isDatabaseLink(path: string): boolean {
-  if (!isPresent(path) || !isPresent(join(dirname(path), LINK_NOTE_NAME))) return false;
-  if (!existsSync(path)) return true;
-  const start = new Uint8Array(BOLT_START_BYTES);
+  const hasNote = isPresent(join(dirname(path), LINK_NOTE_NAME));
+  if (!existsSync(path)) return hasNote && isPresent(path);
+  const start = new Uint8Array(Math.max(BOLT_START_BYTES, META_BYTES));
   const fd = openSync(path, 'r');
   try {
     readSync(fd, start);
-    return !isBoltFileStart(start);
+    return hasNote ? !isBoltFileStart(start) : isLmdbFileStart(start);
   } finally {
     closeSync(fd);
   }

@@ -3,11 +3,12 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { relative } from 'node:path';
 import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { observing } from '../../../../tests/etcd/takeover/file-operations.js';
 import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
 import { FolderStore } from '../backup/folder-store.js';
 import { LmdbEnvironment } from '../lmdb/environment.js';
-import { publish } from './publish.js';
+import { publish, publishAsync } from './publish.js';
 
 const skip = process.platform !== 'linux' && 'needs /proc';
 
@@ -26,6 +27,25 @@ test(
     fs.writeFileSync(`${root}/draft/a`, 'a');
     const seen = await operationsOf(root, async () => publish(`${root}/draft`, `${root}/done`));
     assert.deepEqual(seen, ['sync draft/a', 'sync draft', 'rename done', 'sync .']);
+  },
+);
+
+test(
+  'without blocking, a file is synced, then renamed, and then its parent is synced',
+  { skip },
+  async (t) => {
+    const root = tempDir('publish');
+    fs.writeFileSync(`${root}/draft`, 'a');
+    const handle = await fs.promises.open(root);
+    await handle.close();
+    const seen: string[] = [];
+    t.mock.method(Object.getPrototypeOf(handle), 'sync', async function (this: { fd: number }) {
+      await nextTurn();
+      const path = relative(root, fs.readlinkSync(`/proc/self/fd/${this.fd}`)) || '.';
+      seen.push(`sync ${path} beside ${fs.readdirSync(root)}`);
+    });
+    await publishAsync(`${root}/draft`, `${root}/done`);
+    assert.deepEqual(seen, ['sync draft beside draft', 'sync . beside done']);
   },
 );
 

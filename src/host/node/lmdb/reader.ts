@@ -2,7 +2,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { EMPTY_BYTES } from '../../../base/stdx/index.js';
 import type { BackendReader, Table } from '../../../store/mvcc/index.js';
-import { checkLmdbFile } from './check.js';
+import { type CheckDepth, checkLmdbFile } from './check.js';
 import { MAIN_TREE_AT, META_BYTES, PAGE_BYTES_AT, TRANSACTION_AT } from './layout.js';
 import { FinishedReader } from './parts.js';
 import { type LmdbTree, LmdbTrees, treeAt } from './trees.js';
@@ -19,8 +19,8 @@ export class LmdbFileReader implements BackendReader {
   readonly #finished: FinishedReader;
 
   /** Throws CorruptBackendError, or the system's error if the file cannot be opened. */
-  constructor(path: string) {
-    checkLmdbFile(path, 'whole');
+  constructor(path: string, depth: CheckDepth = 'whole') {
+    checkLmdbFile(path, depth);
     this.path = path;
     this.#fd = openSync(path, 'r');
     const first = this.#readMeta(0);

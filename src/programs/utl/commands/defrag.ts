@@ -38,7 +38,7 @@ async function defragment(dataDir: string, call: Call): Promise<void> {
   try {
     call.log.progress?.show('opening the database');
     const backend = await LmdbBackend.open(path);
-    backend.onReplaced = () => updateDatabaseLink(folders, call.log, { isReplaced: true });
+    backend.onReplaced = (previous) => updateDatabaseLink(folders, call.log, previous);
     const began = performance.now();
     const before = backend.size();
     call.log.log('info', 'defragmenting', { path, ...databaseSizeFields(before) });

@@ -41,6 +41,8 @@ export interface RestoreFlags {
 }
 
 const MAP_BYTES_DEFAULT = 10_737_418_240;
+const EMPTY_FILE_ADVICE =
+  'In a copy of a data directory, as from kubectl cp, the database may be in only one of member/db and member/snap/db: restore the other';
 
 export const snapshotRestore: Command = {
   operands: '<filename> --data-dir {output dir} [options]',
@@ -129,6 +131,7 @@ async function restore(path: string, flags: RestoreFlags, log: LogSink): Promise
     log.log('info', 'restoring snapshot', fields);
     const source = openSnapshot(path, 'open');
     try {
+      if (source.sizeBytes === 0) throw new CommandError(`${path} is empty. ${EMPTY_FILE_ADVICE}`);
       if (flags.skipHashCheck && isQuoinDatabase(source)) {
         await fillDataDir(folders, start, (backend) =>
           withSnapshotOfDatabase(path, `${backend.path}.snapshot`, log, (file) => fill(file, backend)),

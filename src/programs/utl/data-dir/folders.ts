@@ -3,6 +3,9 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { ToolFlag } from '../../../base/flags/pflag.js';
 import { restoreFolder, standbyFolder } from '../../../host/data-dir/backup/folders.js';
+import { isDatabaseOnlyInSnap } from '../../../host/data-dir/database-choice.js';
+import { linkOf } from '../../../host/data-dir/database-link.js';
+import { quoted } from '../../../host/data-dir/folder-flags.js';
 import { type Contents, contentsOf } from '../../../host/data-dir/takeover/contents.js';
 import { databaseDirOf, layoutOf } from '../../../host/data-dir/takeover/layout.js';
 import {
@@ -67,6 +70,11 @@ export function memberFolders(path: string, walDir = ''): MemberFolders {
   }
   if (contents === 'none' && existsSync(restoreFolder(folders))) {
     throw new CommandError(`a restore into ${path} has not finished`);
+  }
+  if (isDatabaseOnlyInSnap(folders)) {
+    throw new CommandError(
+      `the database of ${path} is only in member/snap/db: start the member once, or run: mv ${quoted(linkOf(folders))} ${quoted(folders.backendPath)}`,
+    );
   }
   return folders;
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
@@ -60,6 +60,17 @@ test('a second restore leaves a running one alone', async () => {
     );
     assert.ok(names().includes(MARK));
   });
+});
+
+test('a restore stops if another process has filled the directory before it got the lock', async () => {
+  for (const file of ['member/db', 'member/wal/0000000000000001.wal']) {
+    const data = tempDir('target');
+    const restoring = restoreInto(data, '', async () => assert.fail('the restore has begun'));
+    mkdirSync(dirname(join(data, file)), { recursive: true });
+    writeFileSync(join(data, file), 'data');
+    await assert.rejects(restoring, /was filled by another process/);
+    assert.equal(readFileSync(join(data, file), 'utf8'), 'data');
+  }
 });
 
 test('bad input leaves no mark, a full disk does, and only success removes one', async () => {

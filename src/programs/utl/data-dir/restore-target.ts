@@ -12,7 +12,7 @@ import {
   removeRestoreFolders,
   restoreFolder,
 } from '../../../host/data-dir/backup/folders.js';
-import { updateDatabaseLink } from '../../../host/data-dir/database-link.js';
+import { linkFittingDatabase } from '../../../host/data-dir/database-link.js';
 import { isBelow, isQuoinLogFile, layoutOf, namesIn } from '../../../host/data-dir/takeover/layout.js';
 import { removeIfEmpty } from '../../../host/data-dir/takeover/switch.js';
 import { DataDirInUseError, DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
@@ -72,7 +72,7 @@ export async function restoreInto<T>(
       for (const each of made) rmSync(each, { recursive: true, force: true });
       throw error;
     });
-    updateDatabaseLink(folders, undefined, { mayCreate: true });
+    linkFittingDatabase(folders, undefined, true);
     removeRestoreFolders(target);
     return result;
   } finally {

@@ -1,0 +1,154 @@
+/** Data directories that have been through the tools and scripts of operators. */
+import assert from 'node:assert/strict';
+import { execSync } from 'node:child_process';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import {
+  findInPath,
+  get,
+  MemberProcess,
+  put,
+  RawClient,
+  skipUnless,
+  tempDir,
+} from '../../support/harness/index.js';
+import { fails } from '../backup/support.js';
+
+const KEYS = 40;
+const sh = (command: string, cwd: string) => execSync(command, { cwd, stdio: 'pipe' });
+
+/** All have the same IDs, as on a host that replaces another. The log is cut, so that a start needs the database. */
+const memberIn = (dataDir: string, snapshotCount = 5): Promise<MemberProcess> =>
+  MemberProcess.prepare('quoin', {
+    dataDir,
+    name: 'one',
+    initialCluster: 'one=http://127.0.0.1:1',
+    flags: [
+      '--initial-advertise-peer-urls=http://127.0.0.1:1',
+      `--snapshot-count=${snapshotCount}`,
+      '--snapshot-catchup-entries=1',
+    ],
+  });
+
+async function serve<T>(member: MemberProcess, work: (client: RawClient) => Promise<T>): Promise<T> {
+  await member.start();
+  const client = new RawClient(member.endpoint);
+  try {
+    return await work(client);
+  } finally {
+    client.close();
+    await member.stop();
+  }
+}
+
+async function fill(dataDir: string, value: string, keys = KEYS, snapshotCount?: number): Promise<void> {
+  await serve(await memberIn(dataDir, snapshotCount), async (client) => {
+    for (let i = 0; i < keys; i++) await put(client, `key${i}`, value);
+  });
+}
+
+async function assertServes(dataDir: string, value: string): Promise<void> {
+  await serve(await memberIn(dataDir), async (client) => {
+    for (let i = 0; i < KEYS; i++) assert.equal(await get(client, `key${i}`), value);
+  });
+  const [own, link] = ['member/db', 'member/snap/db'].map((name) => statSync(join(dataDir, name)).ino);
+  assert.equal(own, link);
+}
+
+/** Starts a member that must stop, and returns its last words. */
+async function refusalIn(dataDir: string): Promise<string> {
+  const member = await memberIn(dataDir);
+  member.spawn();
+  assert.notEqual((await member.waitExit()).code, 0);
+  return JSON.parse(member.log.split('\n').find((line) => line.includes('"fatal"'))!).error;
+}
+
+let original: Promise<string> | undefined;
+async function rootWithOriginal(): Promise<string> {
+  const dir = tempDir('original');
+  original ??= fill(dir, 'good').then(() => dir);
+  const root = tempDir('copied');
+  sh(`cp -a ${await original} from && mkdir to`, root);
+  return root;
+}
+
+const tarOf = (order: string): string =>
+  `(cd from && find . -type f | ${order} | tar cf - -T -) | tar xf - -C to`;
+const COPIES: readonly (readonly [name: string, command: string, isTwice?: boolean])[] = [
+  ['tar', tarOf('sort')],
+  ['tar, in reverse order', tarOf('sort -r')],
+  ['cp -a', 'cp -a from/member to'],
+  ['cp -r', 'cp -r from/member to', true],
+  ['rsync -aH', 'rsync -aH from/ to'],
+  ['rsync -a', 'rsync -a from/ to', true],
+  ['zip', '(cd from && zip -qr ../a.zip .) && unzip -q a.zip -d to', true],
+  // kubectl unpacks the second name of a hard link as an empty file.
+  ['kubectl cp', 'cp -r from/member to && : > to/member/snap/db'],
+  ['kubectl cp, in reverse order', 'cp -r from/member to && : > to/member/db'],
+  ["a script for etcd's files", 'tar cf - -C from member/snap/db member/wal | tar xf - -C to'],
+];
+
+for (const [name, command, isTwice] of COPIES) {
+  const missing = ['rsync', 'zip', 'unzip'].find((tool) => command.includes(`${tool} `) && !findInPath(tool));
+  const skip = skipUnless(missing === undefined, `there is no ${missing}`);
+  test(`a member serves a directory that went through ${name}`, { skip }, async () => {
+    const root = await rootWithOriginal();
+    sh(command, root);
+    await assertServes(join(root, 'to'), 'good');
+    assert.equal(readdirSync(join(root, 'to/member/snap')).includes('db.unused'), isTwice === true);
+  });
+}
+
+const RESTORE = 'rm -rf to/member/snap to/member/wal && cp -a from/member/snap from/member/wal to/member';
+
+for (const [host, command, keys] of [
+  ['that has gone on', 'cp -a from/member to', KEYS],
+  ['with another history', 'true', 0],
+  ['whose database was deleted', 'cp -a from/member to && rm to/member/db', undefined],
+] as const) {
+  test(`a backup of snap and wal that is unpacked over a member ${host} is kept, and the advice works`, async () => {
+    const root = await rootWithOriginal();
+    const isIntact = keys !== undefined;
+    sh(command, root);
+    if (isIntact) await fill(`${root}/to`, 'bad', keys);
+    sh(RESTORE, root);
+    const [own, other, spare] = ['db', 'snap/db', 'snap/db.unused'].map((name) =>
+      join(root, 'to/member', name),
+    );
+    writeFileSync(spare, 'spare');
+    const kept = [other, spare, ...(isIntact ? [own] : [])];
+    const before = kept.map((path) => readFileSync(path));
+    await refusalIn(join(root, 'to'));
+    const refusal = await refusalIn(join(root, 'to'));
+    assert.ok(refusal.includes(own) && refusal.includes(other), refusal);
+    assert.ok(kept.every((path, i) => readFileSync(path).equals(before[i])));
+    sh(refusal.split('run: ').at(-1)!, '/');
+    await assertServes(join(root, 'to'), 'good');
+    if (isIntact) assert.ok(readFileSync(join(root, 'to/member/replaced/db')).equals(before[2]));
+  });
+}
+
+test('a database of another history is refused even if its index and term are in the log', async () => {
+  const root = tempDir('copied');
+  await fill(`${root}/from`, 'good', KEYS, 1000);
+  await fill(`${root}/to`, 'bad', 10, 1000);
+  sh(RESTORE, root);
+  sh((await refusalIn(`${root}/to`)).split('run: ').at(-1)!, '/');
+  await assertServes(`${root}/to`, 'good');
+});
+
+test('quoinutl explains the empty files of a copy, and leaves them alone', async () => {
+  const root = await rootWithOriginal();
+  sh('cp -r from/member to && : > to/member/db', root);
+  await fails(/only in member\/snap\/db/, 'quoinutl', ['defrag', `--data-dir=${root}/to`]);
+  const restore = [
+    'snapshot',
+    'restore',
+    `${root}/to/member/db`,
+    '--skip-hash-check',
+    `--data-dir=${root}/new`,
+  ];
+  await fails(/is empty.*kubectl cp/, 'quoinutl', restore);
+  assert.equal(statSync(`${root}/to/member/db`).size, 0);
+});
