@@ -12,7 +12,7 @@ import {
   type Piece,
 } from '../../base/stdx/index.js';
 import { type Entry, EntryKind, type RaftNode } from '../../raft/index.js';
-import { type Refusal, ReplicatedRequestView, RequestKind } from '../../rpc/wire/index.js';
+import { OVERLONG_REVISION, type Refusal, ReplicatedRequestView, RequestKind } from '../../rpc/wire/index.js';
 import type { StateMachine } from '../../store/state-machine/index.js';
 import { AppliedLog } from './applied-logging.js';
 import type { BatchTimes } from './batch-times.js';
@@ -240,6 +240,8 @@ export class Applier {
     const request = this.#request;
     // The result of a skipped request is unknown, so its caller times out, as for any entry that a snapshot covers.
     if (!this.#entries.decodeRequest(entry, request) || machine.skips(request)) {
+      if (request.authRevision === OVERLONG_REVISION)
+        this.#sink.log('warn', 'refused an entry whose auth revision is too large', { index: entry.index });
       machine.applyEmpty(entry);
       return true;
     }

@@ -3,7 +3,7 @@
 /** A proposal fails if it is not applied within this time plus two election timeouts, as in etcd. */
 export const REQUEST_TIMEOUT_BASE_MS = 5000;
 
-/** An upper bound on what etcd's entry format adds to a request, given a user name of ordinary length. */
+/** An upper bound on what etcd's entry format adds to a request and its user's name. */
 export const REQUEST_ENVELOPE_BYTES = 512;
 
 /** A quiet member may tick this rarely. It is the interval at which etcd looks for expired leases. */

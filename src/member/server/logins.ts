@@ -6,8 +6,15 @@
  * revision has changed in between, the login is retried (etcd's `Authenticate`).
  */
 
-import type { Clock, PasswordHasher, Random, Timer, TokenSigner } from '../../base/platform/index.js';
-import { encodeBase64, encodeLossless } from '../../base/stdx/index.js';
+import type {
+  Clock,
+  PasswordHasher,
+  Random,
+  SignedLogin,
+  Timer,
+  TokenSigner,
+} from '../../base/platform/index.js';
+import { decodeUtf8, encodeBase64, encodeLossless, encodeUtf8 } from '../../base/stdx/index.js';
 import { AuthenticateResponse, Reason, type Refusal, RequestKind, TokenIssue } from '../../rpc/wire/index.js';
 import type { AuthStore, Credentials } from '../../store/auth/index.js';
 import { randomTokenPart, SimpleTokens, tokenIndex } from '../../store/auth/index.js';
@@ -36,6 +43,16 @@ interface KnownLogin extends Credentials {
   readonly expiresAt: number;
   /** True if the token was used since the last eviction. */
   isUsed: boolean;
+}
+
+/**
+ * A token's claims are any JSON, and go into the log with each write. As in etcd, a lone surrogate becomes U+FFFD, and a
+ * negative revision wraps around to one that is never too old.
+ */
+function credentialsOf({ user, authRevision }: SignedLogin): Credentials {
+  const isInRange = authRevision > -1 && authRevision <= Number.MAX_SAFE_INTEGER;
+  const revision = isInRange ? Math.floor(Math.max(authRevision, 0)) : Number.MAX_SAFE_INTEGER;
+  return { user: decodeUtf8(encodeUtf8(user)), revision };
 }
 
 export class Logins implements LoginListener {
@@ -104,10 +121,9 @@ export class Logins implements LoginListener {
   async #verify(signer: TokenSigner, token: string, done: IdentifyContinuation): Promise<void> {
     const login = await signer.verify(token);
     if (login === undefined) return done(undefined);
-    const { user, authRevision, expiresAt } = login;
     this.#forgetExpired();
     if (this.#signed.size >= SIGNED_LOGINS_MAX) this.#makeRoom();
-    const known = { user, revision: authRevision, expiresAt, isUsed: false };
+    const known = { ...credentialsOf(login), expiresAt: login.expiresAt, isUsed: false };
     this.#signed.set(token, known);
     done(known);
   }

@@ -10,6 +10,6 @@ export function isTooLarge(
   bytesMax: number,
 ): boolean {
   // The exact size is worth computing only near the limit.
-  if (requestBytes + REQUEST_ENVELOPE_BYTES <= bytesMax) return false;
+  if (requestBytes + (credentials?.username.length ?? 0) + REQUEST_ENVELOPE_BYTES <= bytesMax) return false;
   return etcdRequestBytes(kind, requestBytes, credentials) > bytesMax;
 }

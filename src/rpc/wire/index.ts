@@ -30,7 +30,9 @@ export {
 export {
   type Credentials,
   encodeReplicatedRequest,
+  OVERLONG_REVISION,
   ReplicatedRequestView,
+  readAuthRevision,
   replicatedRequestBytes,
   writeReplicatedRequest,
 } from './replicated-request.js';

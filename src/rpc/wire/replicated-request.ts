@@ -31,6 +31,25 @@ export interface Credentials {
   readonly authRevision: number;
 }
 
+/** A varint has at most 10 bytes. The largest floating-point number takes 147 in that encoding. */
+const VARINT_BYTES_MAX = 10;
+const OVERLONG_BYTES_MAX = 147;
+
+/** Stands for a revision that no varint can hold. Its request is refused. */
+export const OVERLONG_REVISION = -1;
+
+/**
+ * Reads the auth revision of an entry. Releases up to 0.6 copied a token's revision into the log however large it was.
+ * Nothing after such a revision is to be read.
+ */
+export function readAuthRevision(reader: ByteReader): number {
+  const { buf, pos } = reader;
+  const end = Math.min(reader.end, pos + OVERLONG_BYTES_MAX);
+  let last = pos;
+  while (last < end && buf[last]! > 127) last++;
+  return last < end && last - pos >= VARINT_BYTES_MAX ? OVERLONG_REVISION : reader.uvarint();
+}
+
 /** Bytes of a replicated request that carries `requestBytes` bytes. */
 export function replicatedRequestBytes(
   requestId: number,
@@ -136,7 +155,7 @@ export class ReplicatedRequestView {
       const length = reader.length();
       this.usernameStart = reader.pos;
       this.usernameEnd = reader.pos += length;
-      this.authRevision = reader.uvarint();
+      this.authRevision = readAuthRevision(reader);
     }
     this.requestStart = reader.pos;
     this.requestEnd = end;

@@ -7,6 +7,7 @@ import { type ConfChange, decodeConfChange, type Entry, encodeConfChange } from 
 import {
   type Credentials,
   MemberChange,
+  OVERLONG_REVISION,
   type ReplicatedRequestView,
   type RequestKind,
   replicatedRequestBytes,
@@ -37,7 +38,7 @@ export class QuoinEntries implements EntryFormat {
 
   decodeRequest({ data }: Entry, request: ReplicatedRequestView): boolean {
     request.decode(data, 0, data.length);
-    return true;
+    return request.authRevision !== OVERLONG_REVISION;
   }
 
   encodeChange(...[step, context]: Parameters<EntryFormat['encodeChange']>): Uint8Array {

@@ -84,7 +84,7 @@ export class LegacyTranscoder {
     if (entry.kind !== EntryKind.NORMAL) return NOTHING;
     const request = this.#request;
     try {
-      this.#parts.quoin.decodeRequest({ ...entry, index: 0, term: 0 }, request);
+      if (!this.#parts.quoin.decodeRequest({ ...entry, index: 0, term: 0 }, request)) return NOTHING;
     } catch (error) {
       if (error instanceof MalformedError) return NOTHING;
       throw error;

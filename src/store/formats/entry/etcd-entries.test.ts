@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteReader, ByteWriter, decodeUtf8, encodeUtf8, Prng } from '../../../base/stdx/index.js';
+import {
+  ByteReader,
+  ByteWriter,
+  decodeUtf8,
+  encodeUtf8,
+  MalformedError,
+  Prng,
+} from '../../../base/stdx/index.js';
 import { decodeConfChange, type Entry, EntryKind } from '../../../raft/index.js';
 import {
   ClusterVersion,
@@ -133,4 +140,20 @@ test('the context of a change is JSON that names the member of the change, whate
   );
   const { context } = decodeConfChange(EntryKind.CONF_CHANGE, data);
   assert.deepEqual(JSON.parse(decodeUtf8(context, 0, context.length)), { id: 5, peerURLs: peerUrls });
+});
+
+test('of all overlong varints, only an auth revision leaves an entry readable', () => {
+  const decode = (...header: number[]): boolean => {
+    const out = new ByteWriter();
+    out.bytesField(100, Uint8Array.from(header));
+    out.bytesField(4, PutRequest.toBytes(PutRequest.create({ key: encodeUtf8('k') })));
+    return entries.decodeRequest(entry(out.finish()), view);
+  };
+  const more = (count: number): number[] => Array(count).fill(0x80);
+  assert.equal(decode(0x18, ...more(9), 1), true);
+  assert.equal(decode(0x18, ...more(10), 1), false);
+  assert.equal(decode(0x18, ...more(146), 1), false);
+  assert.throws(() => decode(0x18, ...more(147), 1), MalformedError);
+  assert.throws(() => decode(0x18, ...more(14)), MalformedError);
+  assert.throws(() => decode(0x08, ...more(14), 1), MalformedError);
 });

@@ -34,6 +34,7 @@ import {
   encodeReplicatedRequest,
   type MemberChange,
   type MessageType,
+  OVERLONG_REVISION,
   type ReplicatedRequestView,
   RequestKind,
   TokenIssue,
@@ -99,6 +100,8 @@ export class EtcdEntries {
     const { data } = entry;
     const view = this.#view;
     view.decode(data);
+    request.authRevision = view.authRevision;
+    if (view.authRevision === OVERLONG_REVISION) return false;
     request.isFromEtcd = data[0] !== HEADER_TAG[0];
     const same = view.field < SAME_KINDS.length ? SAME_KINDS[view.field] : KIND_OF_FIELD.get(view.field);
     const hasPassword = same === RequestKind.AUTH_USER_ADD || same === RequestKind.AUTH_USER_CHANGE_PASSWORD;
@@ -109,7 +112,6 @@ export class EtcdEntries {
       request.hasCredentials = view.userEnd > view.userStart;
       request.usernameStart = view.userStart;
       request.usernameEnd = view.userEnd;
-      request.authRevision = view.authRevision;
       request.requestStart = view.start;
       request.requestEnd = view.end;
       return true;

@@ -1,5 +1,6 @@
 /** Locates the parts of an entry in etcd's format, in one pass and without copying. */
 import { ByteReader, EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { OVERLONG_REVISION, readAuthRevision } from '../../../rpc/wire/index.js';
 import { Field, HEADER_TAG } from './fields.js';
 import { readRequestId } from './request-id.js';
 
@@ -92,7 +93,8 @@ export class EtcdRequestView {
         this.userStart = header.pos;
         this.userEnd = header.pos += length;
       } else if (tag === 0x18) {
-        this.authRevision = header.uvarint();
+        this.authRevision = readAuthRevision(header);
+        if (this.authRevision === OVERLONG_REVISION) break;
       } else {
         header.skip(tag);
       }
