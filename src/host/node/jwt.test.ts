@@ -85,6 +85,25 @@ test('missing or invalid keys give an error', () => {
   );
 });
 
+test('a key that could sign no token, or that anybody could guess, is refused at once', () => {
+  const privateKeyFile = join(folder, 'unfit.key');
+  const open = (method: JwtMethod, content: string | Buffer) => () => {
+    writeFileSync(privateKeyFile, content);
+    openJwtSigner({ method, privateKeyFile, publicKeyFile: undefined, ttlMs: 1 });
+  };
+  for (const content of ['', '\n', ' \r\n', '\ufeff', Buffer.from('\ufeff\r\n', 'utf16le')])
+    assert.throws(open('HS256', content), /priv-key .*unfit\.key is empty/);
+  assert.doesNotThrow(open('HS512', 'k\n'));
+  assert.throws(open('RS256', ''), /unfit\.key has no usable key/);
+  const pem = { type: 'pkcs8', format: 'pem' } as const;
+  const ec = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export(pem);
+  const short = generateKeyPairSync('rsa', { modulusLength: 1024 }).privateKey.export(pem);
+  assert.throws(open('RS256', ec), /RS256 needs an RSA key/);
+  assert.throws(open('PS256', short), /at least 2048 bits/);
+  assert.throws(open('ES384', ec), /curve secp384r1/);
+  assert.throws(open('EdDSA', ec), /Ed25519/);
+});
+
 test('a password matches its hash, and an invalid hash matches nothing', async () => {
   const hasher = bcryptHasher(4);
   const stored = await hasher.hash('pässword');

@@ -36,17 +36,53 @@ interface Keys {
   readonly verify: KeyObject;
 }
 
+/** Nothing but white space and a byte order mark, in UTF-8 or UTF-16. */
+const BLANK = /^(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)?[\0\t\n\r ]*$/;
+
+/** RFC 7518, sections 3.3 to 3.5. */
+const RSA_BITS_MIN = 2048;
+const CURVES: Readonly<Record<string, string>> = {
+  ES256: 'prime256v1',
+  ES384: 'secp384r1',
+  ES512: 'secp521r1',
+};
+
+/** Returns the kind of key that the method needs, unless this is one. */
+function neededInstead(method: JwtMethod, key: KeyObject): string | undefined {
+  const { namedCurve, modulusLength = 0 } = key.asymmetricKeyDetails ?? {};
+  if (method === 'EdDSA') return key.asymmetricKeyType === 'ed25519' ? undefined : 'an Ed25519 key';
+  const curve = CURVES[method];
+  if (curve !== undefined) return namedCurve === curve ? undefined : `an EC key on the curve ${curve}`;
+  const isFit = key.asymmetricKeyType === 'rsa' && modulusLength >= RSA_BITS_MIN;
+  return isFit ? undefined : `an RSA key of at least ${RSA_BITS_MIN} bits`;
+}
+
+/** A key that does not fit its method would otherwise fail only at the first login. */
+function readKey(method: JwtMethod, path: string, parse: (pem: Buffer) => KeyObject): KeyObject {
+  const content = readFileSync(path);
+  let key: KeyObject;
+  try {
+    key = parse(pemBytes(content));
+  } catch (error) {
+    throw new Error(`jwt: ${path} has no usable key in PEM (${(error as Error).message})`);
+  }
+  const needed = neededInstead(method, key);
+  if (needed !== undefined) throw new Error(`jwt: ${method} needs ${needed}, which ${path} is not`);
+  return key;
+}
+
 /** @throws Error for the operator if the keys cannot be read or used. */
 function loadKeys({ method, privateKeyFile, publicKeyFile }: JwtOptions): Keys {
   if (method.startsWith('HS')) {
     if (privateKeyFile === undefined) throw new Error(`jwt: ${method} needs priv-key`);
-    const secret = createSecretKey(readFileSync(privateKeyFile));
+    const content = readFileSync(privateKeyFile);
+    // `echo $UNSET > file` leaves a line break, with which anybody could sign tokens too.
+    if (BLANK.test(content.toString('latin1'))) throw new Error(`jwt: priv-key ${privateKeyFile} is empty`);
+    const secret = createSecretKey(content);
     return { sign: secret, verify: secret };
   }
-  const sign =
-    privateKeyFile === undefined ? undefined : createPrivateKey(pemBytes(readFileSync(privateKeyFile)));
-  if (publicKeyFile !== undefined)
-    return { sign, verify: createPublicKey(pemBytes(readFileSync(publicKeyFile))) };
+  const sign = privateKeyFile === undefined ? undefined : readKey(method, privateKeyFile, createPrivateKey);
+  if (publicKeyFile !== undefined) return { sign, verify: readKey(method, publicKeyFile, createPublicKey) };
   if (sign === undefined) throw new Error(`jwt: ${method} needs priv-key or pub-key`);
   return { sign, verify: createPublicKey(sign) };
 }
