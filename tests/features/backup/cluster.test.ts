@@ -194,6 +194,48 @@ test('a member does not create an empty cluster in the place of a restore', asyn
   await assert.rejects(member.start(), /there is no backup at/);
 });
 
+test('a standby with a root password serves no keys without users, and applies the limits of a member', async (t) => {
+  const folder = tempDir('archive');
+  const primary = await backedUp(t, folder);
+  await primary.put('key', 'value');
+  const limits = ['--host-whitelist=elsewhere', '--prefix-rate-limits=limited=0.01'];
+  const standby = await MemberProcess.prepare('quoin', {
+    flags: [...FAST_ELECTIONS, '--standby', `--restore-from=${folder}`, ...limits],
+    env: { ETCD_ROOT_PASSWORD: 'secret' },
+  });
+  standby.spawn();
+  await logs(standby, /the standby serves no keys/);
+  const [anonymous, root, guesser] = [
+    clientOf([standby]),
+    clientOf([standby], 'secret'),
+    clientOf([standby], 'x'),
+  ];
+  t.after(async () => {
+    for (const client of [anonymous, root, guesser]) client.close();
+    await standby.kill9();
+  });
+  const read = { key: bytes('key'), serializable: true };
+  await assert.rejects(anonymous.rpc.kv.range(read), /serves no keys/);
+  await assert.rejects(anonymous.rpc.kv.txn({ success: [{ requestRange: read }] }), /serves no keys/);
+  assert.equal((await httpGet(`${standby.clientUrl}/health`, 5000)).status, 421);
+
+  await enableAuth(primary.rpc, 'secret');
+  await eventually(() => assert.rejects(anonymous.rpc.kv.range(read), /user name is empty/));
+  assert.equal(text((await root.rpc.kv.range(read)).kvs[0]!.value), 'value');
+  await assert.rejects(guesser.rpc.kv.range(read), /authentication failed/);
+  await logs(standby, /invalid authentication was requested.*"root".*127\.0\.0\.1/);
+  const limited = () => root.rpc.kv.range({ ...read, key: bytes('limited') });
+  await eventually(() => assert.rejects(limited(), /too many requests/));
+
+  const admin = clientOf([primary.member], 'secret');
+  t.after(() => admin.close());
+  await admin.rpc.auth.authDisable({});
+  await eventually(() => assert.rejects(anonymous.rpc.kv.range(read), /serves no keys/));
+  await primary.member.kill9();
+  await succeeds('quoinutl', ['standby', 'promote', '--yes', `--data-dir=${standby.dataDir}`]);
+  await eventually(() => assert.rejects(anonymous.rpc.kv.range(read), /user name is empty/));
+});
+
 test('a standby serves reads with permissions, and is promoted after a restart without its archive', async (t) => {
   const folder = tempDir('archive');
   const primary = await backedUp(t, folder);

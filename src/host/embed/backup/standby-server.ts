@@ -62,6 +62,8 @@ export class StandbyServer {
       log,
       traffic: this.#traffic,
       options: { maxTxnOps: config.maxTxnOps, version: API_VERSION },
+      rateLimits: config.rateLimits,
+      needsLogin: config.rootPassword !== undefined,
       loginOptions: {
         hasher: passwordHasher(config.bcryptCost),
         signer: config.jwt === undefined ? undefined : openJwtSigner(config.jwt),
@@ -81,12 +83,10 @@ export class StandbyServer {
     this.#listeners = [clients, metrics];
     await clients.bind();
     await metrics.bind();
-    const router = new HttpRouter(
-      undefined,
-      this.#endpoints(() => readHostFacts(files, tls, log)),
-    );
-    const handle = (request: HttpRequest, respond: Respond): void => router.handle(request, respond);
-    metrics.serveHttp(createHttpServer(handle));
+    const endpoints = this.#endpoints(() => readHostFacts(files, tls, log));
+    const [forClients, forProbes] = [new HttpRouter(config, endpoints), new HttpRouter(undefined, endpoints)];
+    const handle = (request: HttpRequest, respond: Respond): void => forClients.handle(request, respond);
+    metrics.serveHttp(createHttpServer((request, respond) => forProbes.handle(request, respond)));
     clients.serve({
       options: {
         services: audit?.wrap(table, { userOf, txnItemsMax: () => this.#traffic.txnItemsMax }) ?? table,

@@ -26,12 +26,14 @@ import {
   type StateMachine,
 } from '../../../store/state-machine/index.js';
 import { type LoginOptions, Logins, type Member } from '../../server/index.js';
+import type { RateLimits } from '../fairness/rate-limits.js';
 import type { Traffic } from '../fairness/traffic.js';
-import { passwordMethod } from './auth/auth.js';
+import { logIn, passwordMethod } from './auth/auth.js';
 import { knownUser } from './auth/credentials.js';
 import { type ApiOptions, type ReadContext, refuse, refuseMalformed } from './context.js';
 import { decodeTxn } from './kv/kv.js';
 import { RangeMethod } from './kv/range.js';
+import { rateLimited } from './kv/rate-limited.js';
 import { readTxn } from './kv/read-txn.js';
 import { replyWith, unaryMethod } from './unary.js';
 
@@ -42,6 +44,11 @@ const READ_ONLY: Refusal = {
 const LOADING: Refusal = {
   code: Status.UNAVAILABLE,
   message: 'etcdserver: the standby has not loaded the backup yet',
+};
+const NO_USERS: Refusal = {
+  code: Status.FAILED_PRECONDITION,
+  message:
+    'etcdserver: the standby has a root password, and serves no keys while authentication is off in the backup',
 };
 
 const RANGE = '/etcdserverpb.KV/Range';
@@ -66,6 +73,9 @@ export interface StandbyParts {
   readonly options: ApiOptions;
   readonly traffic: Traffic;
   readonly loginOptions: LoginOptions;
+  readonly rateLimits: RateLimits;
+  /** True if a root password is configured. A standby cannot turn authentication on, because its users are the archive's. */
+  readonly needsLogin: boolean;
 }
 
 type Handler = (call: ServerCall, buf: Uint8Array, start: number, end: number) => void;
@@ -74,20 +84,17 @@ export class StandbyServices {
   readonly table: ServiceTable;
   readonly #parts: StandbyParts;
   #context: ReadContext | undefined;
-  #handlers = new Map<string, Handler>();
+  #methods = new Map<string, MethodHandler>();
+  #wasWithoutUsers = false;
 
   constructor(parts: StandbyParts) {
     this.#parts = parts;
     const methodOf = (path: string): MethodHandler => ({
       kind: 'unary',
       handle: (call, ...request) => {
-        const handle = this.#handlers.get(path);
-        if (handle === undefined) return refuse(call, WRITES.includes(path) ? READ_ONLY : LOADING);
-        try {
-          handle(call, ...request);
-        } catch (error) {
-          refuseMalformed(call, error);
-        }
+        const method = this.#methods.get(path);
+        if (method?.kind === 'unary') method.handle(call, ...request);
+        else refuse(call, WRITES.includes(path) ? READ_ONLY : LOADING);
       },
     });
     this.table = new Map([RANGE, TXN, AUTHENTICATE, STATUS, ...WRITES].map((path) => [path, methodOf(path)]));
@@ -99,7 +106,24 @@ export class StandbyServices {
   serve(copy: StandbyCopy | undefined): void {
     this.#context?.logins.stop();
     this.#context = copy && contextOf(this.#parts, copy);
-    this.#handlers = new Map(copy && handlersOf(this.#context!, copy));
+    const { rateLimits } = this.#parts;
+    this.#methods = new Map(
+      copy && methodsOf(this.#context!, copy, rateLimits, () => this.#isWithoutUsers(copy)),
+    );
+    if (copy !== undefined) this.#isWithoutUsers(copy);
+  }
+
+  /** Asked for each read, because the archive may turn authentication on and off. Warns when that leaves nobody to serve. */
+  #isWithoutUsers({ machine }: StandbyCopy): boolean {
+    const { needsLogin, log } = this.#parts;
+    const isWithout = needsLogin && !machine.auth.enabled;
+    if (isWithout && !this.#wasWithoutUsers)
+      log.log(
+        'warn',
+        'the standby serves no keys, because it has a root password and authentication is off in the backup',
+      );
+    this.#wasWithoutUsers = isWithout;
+    return isWithout;
   }
 }
 
@@ -131,7 +155,12 @@ function contextOf(
   return { member, machine, logins, options, traffic, log, scratch: new ByteWriter() };
 }
 
-function handlersOf(context: ReadContext, { clusterId, backend }: StandbyCopy): [string, Handler][] {
+function methodsOf(
+  context: ReadContext,
+  { clusterId, backend }: StandbyCopy,
+  rateLimits: RateLimits,
+  isWithoutUsers: () => boolean,
+): [string, MethodHandler][] {
   const { machine, options } = context;
   const range = new RangeMethod(context);
   const header = (): ResponseHeader => ({
@@ -147,18 +176,9 @@ function handlersOf(context: ReadContext, { clusterId, backend }: StandbyCopy): 
     if (refusal !== undefined) refuse(call, refusal);
     else readTxn(context, call, request, end - start);
   };
-  const authenticate = passwordMethod(context, AuthenticateRequest, (call, { name, password }) => {
-    void context.logins.logIn(
-      name,
-      password,
-      (outcome) => {
-        if (call.finished) return;
-        if (typeof outcome !== 'string') refuse(call, outcome);
-        else replyWith(context, call, AuthenticateResponse, { header: header(), token: outcome });
-      },
-      call,
-    );
-  });
+  const authenticate = passwordMethod(context, AuthenticateRequest, (call, request) =>
+    logIn(context, call, request, header),
+  );
   const reportStatus = (call: ServerCall): void => {
     const { allocatedBytes: dbSize, inUseBytes: dbSizeInUse } = backend.size();
     const { appliedIndex, appliedTerm: raftTerm } = machine;
@@ -173,10 +193,24 @@ function handlersOf(context: ReadContext, { clusterId, backend }: StandbyCopy): 
     };
     replyWith(context, call, StatusResponse, StatusResponse.create(status));
   };
+  const read = (handle: Handler): MethodHandler => ({
+    kind: 'unary',
+    handle: (call, ...request) => {
+      try {
+        if (isWithoutUsers()) refuse(call, NO_USERS);
+        else handle(call, ...request);
+      } catch (error) {
+        refuseMalformed(call, error);
+      }
+    },
+  });
+  const reads: [string, MethodHandler][] = [
+    [RANGE, read((...request) => range.handle(...request))],
+    [TXN, read(txn)],
+  ];
   return [
-    [RANGE, (...request) => range.handle(...request)],
-    [TXN, txn],
-    [AUTHENTICATE, authenticate.handle as Handler],
-    [STATUS, unaryMethod(context, StatusRequest, reportStatus, { needs: 'user' }).handle as Handler],
+    ...rateLimited(context, reads, rateLimits),
+    [AUTHENTICATE, authenticate],
+    [STATUS, unaryMethod(context, StatusRequest, reportStatus, { needs: 'user' })],
   ];
 }

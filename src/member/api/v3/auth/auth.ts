@@ -76,6 +76,26 @@ export function passwordMethod<T extends { readonly password: string }>(
   return unaryMethod(context, type, check, { takesAnyBytes: true });
 }
 
+/** Checks the password, and responds with a token. A failure is logged with the caller's address. */
+export function logIn(
+  context: ReadContext,
+  call: ServerCall,
+  { name, password }: AuthenticateRequest,
+  header: () => ResponseHeader,
+): void {
+  const respond = (outcome: Refusal | string): void => {
+    if (call.finished) return;
+    if (typeof outcome === 'string')
+      return replyWith(context, call, AuthenticateResponse, { header: header(), token: outcome });
+    if (outcome !== Reason.DEADLINE_EXCEEDED) {
+      const fields = { user: name, remote: call.remoteAddress, error: outcome.message };
+      context.log.log('warn', 'invalid authentication was requested', fields);
+    }
+    refuse(call, outcome);
+  };
+  void context.logins.logIn(name, password, respond, call);
+}
+
 function headerOf(context: ApiContext): ResponseHeader {
   const { member, machine } = context;
   const { clusterId, memberId } = member.options;
@@ -255,25 +275,11 @@ function passwords(context: ApiContext): Methods {
     const kind = RequestKind.AUTH_USER_CHANGE_PASSWORD;
     proposeAs(context, call, kind, AuthUserChangePasswordRequest, ready);
   });
-  const authenticate = passwordMethod(context, AuthenticateRequest, (call, { name, password }) => {
+  const authenticate = passwordMethod(context, AuthenticateRequest, (call, request) => {
     context.member.readBarrier((refusal) => {
       if (call.finished) return;
       if (refusal !== undefined) return refuse(call, refusal);
-      void context.logins.logIn(
-        name,
-        password,
-        (outcome) => {
-          if (call.finished) return;
-          if (outcome === Reason.DEADLINE_EXCEEDED) return refuse(call, outcome);
-          if (typeof outcome !== 'string') {
-            const fields = { user: name, remote: call.remoteAddress, error: outcome.message };
-            context.log.log('warn', 'invalid authentication was requested', fields);
-            return refuse(call, outcome);
-          }
-          replyWith(context, call, AuthenticateResponse, { header: headerOf(context), token: outcome });
-        },
-        call,
-      );
+      logIn(context, call, request, () => headerOf(context));
     }, call);
   });
   return [

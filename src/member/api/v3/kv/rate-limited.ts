@@ -10,7 +10,7 @@ import {
 } from '../../../../rpc/wire/index.js';
 import { type KeyRange, RateLimiter, type RateLimits } from '../../fairness/rate-limits.js';
 import { identify } from '../auth/credentials.js';
-import { type ApiContext, refuse, refuseMalformed } from '../context.js';
+import { type ReadContext, refuse, refuseMalformed } from '../context.js';
 import { decodeTxn } from './kv.js';
 
 type KeysOf = (buf: Uint8Array, start: number, end: number) => readonly KeyRange[];
@@ -26,7 +26,7 @@ function keysOfTxn({ compare, success, failure }: TxnRequest): KeyRange[] {
 
 /** Returns the same methods, of which those that name keys are limited. */
 export function rateLimited(
-  context: ApiContext,
+  context: ReadContext,
   methods: readonly [string, MethodHandler][],
   limits: RateLimits,
 ): readonly [string, MethodHandler][] {
@@ -65,7 +65,7 @@ export function rateLimited(
 }
 
 function whenAllowed(
-  context: ApiContext,
+  context: ReadContext,
   limiter: RateLimiter,
   call: ServerCall,
   ranges: readonly KeyRange[],
