@@ -38,6 +38,7 @@ describe('a stopped member', { skip: skipWithoutServer('quoin') }, () => {
         success: [{ requestPut: { key: Buffer.from('c'), value: Buffer.from('\n') } }],
       });
       await client.rpc.auth.userAdd({ name: 'root', password: 'secret' });
+      await client.rpc.auth.roleAdd({ name: 'a\u009b2J' });
       hash = (await client.rpc.maintenance.hashKv({})).hash;
     }
     await member.kill9();
@@ -62,6 +63,7 @@ describe('a stopped member', { skip: skipWithoutServer('quoin') }, () => {
       'txn if version("b") = 1: put "c" = "\\n"',
     ]);
     assert.match(requests[4]!, /^auth-user-add /);
+    assert.match(requests[5]!, /^auth-role-add .*a\\xc2\\x9b2J/);
     const first = clients[0]![0]!;
     const json = await ok(
       quoinutl,

@@ -1,6 +1,7 @@
 /** `wal dump`: the entries of a stopped member's log. */
 
 import { DiskError } from '../../../base/platform/index.js';
+import { printable } from '../../../base/stdx/index.js';
 import { NODE_CRC32 } from '../../../host/node/checksum.js';
 import { NodeDisk } from '../../../host/node/fs/disk.js';
 import type { EntryFormat } from '../../../member/server/index.js';
@@ -84,7 +85,9 @@ function print(words: readonly EntryDescription[], format: string): void {
     out.line(arrayJson(words.map(entryJson)));
   } else {
     for (const { index, term, kind, user, text } of words) {
-      out.line([index, term, kind, text, ...(user === '' ? [] : [`by ${user}`])].join('\t'));
+      out.line(
+        [index, term, kind, printable(text), ...(user === '' ? [] : [`by ${printable(user)}`])].join('\t'),
+      );
     }
   }
   out.flush();
