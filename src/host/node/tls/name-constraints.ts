@@ -169,6 +169,7 @@ export function constraintProblem(
         permitted: permitted.uris,
         excluded: excluded.uris,
         matches: isBelow,
+        isExcluded: standsFor,
         text: same,
       }) ??
       problemOf({

@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { constraintProblem } from './name-constraints.js';
+
+test('a wildcard that covers an excluded host is refused, in a DNS name and in a URI', () => {
+  const none = { hosts: [], uris: [], emails: [], networks: [] };
+  const excluded = { ...none, hosts: ['a.example.com'], uris: ['a.example.com'] };
+  const problemOf = (hosts: string[], uris: string[]): string =>
+    constraintProblem(
+      { hosts, uris, emails: [], addresses: [] },
+      { permitted: none, excluded, hasUnknown: false },
+    ) ?? '';
+  assert.match(problemOf(['*.example.com'], []), /DNS name .* is excluded/);
+  assert.match(problemOf([], ['spiffe://*.example.com/x']), /URI .* is excluded/);
+  assert.equal(problemOf(['*.example.org'], ['spiffe://*.example.org/x', 'spiffe://b.example.com']), '');
+});
