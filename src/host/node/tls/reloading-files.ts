@@ -1,19 +1,13 @@
 /**
  * The current certificate, key, authorities and revocation list of one side. Each handshake reloads changed
  * files, so no restart is needed and no connection is lost. (etcd reloads certificates and revocation lists,
- * but not authorities.) An unusable change is logged once, and the previous content stays in use. So it does
- * while the files do not respond: after the start, they are only read in the thread pool.
+ * but not authorities.) The three are reloaded separately, so that a half-finished renewal delays no revocation.
  */
 
 import { constants } from 'node:crypto';
-import { type BigIntStats, readFileSync, statSync } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import type { LogSink } from '../../../base/platform/index.js';
-import { pemBytes } from '../text.js';
-import { threadPool } from '../thread-pool.js';
 import { type AuthorityPool, poolOf } from './authority-pool.js';
-import { fileErrorText } from './go-errors.js';
 import { FILES_WAIT_MS_MAX } from './limits.js';
 import { type PairFile, pairProblem } from './pair-problem.js';
 import { certificateBlocks } from './pem.js';
@@ -23,11 +17,9 @@ import { SharedCheck } from './shared-check.js';
 import { NO_CERTIFICATE_COMPRESSION } from './shown-certificates.js';
 import { systemAuthorities } from './system-authorities.js';
 import { earliestValidity, type Validity } from './validity.js';
+import { type Load, TlsFileError, WatchedFiles } from './watched-files.js';
 
-/** The files cannot be used. `message` is for the operator. */
-export class TlsFileError extends Error {
-  override readonly name = 'TlsFileError';
-}
+export { readTlsFile, TlsFileError } from './watched-files.js';
 
 /** The files' content at one time. */
 export interface TlsMaterial {
@@ -60,33 +52,45 @@ export interface TlsSource {
   refresh?(): Promise<void>;
 }
 
-/** Returns a file's content. Throws {@link TlsFileError}. */
-type Load = (path: string) => Buffer;
+/** Returns why a certificate must not be used, or undefined if it may. */
+export type CertificateCheck = (certificate: PairFile) => string | undefined;
+
+interface Pairs {
+  readonly server: Pair | undefined;
+  readonly client: Pair | undefined;
+}
 
 export class ReloadingFiles implements TlsSource {
   readonly settings: TlsSettings;
-  readonly #log: LogSink;
-  readonly #paths: readonly string[];
-  readonly #check: SharedCheck;
+  readonly #pairs: WatchedFiles<Pairs>;
+  readonly #trusted: WatchedFiles<Authorities | undefined>;
+  readonly #revoked: WatchedFiles<RevocationList | undefined>;
+  readonly #check: SharedCheck | undefined;
   #material: TlsMaterial;
-  /** The files' state when they were read last. */
-  #seen: string;
-  /** True if one of them could not be read then. That may pass without a change, so each check tries again. */
-  #isUnread = false;
 
-  /** Throws {@link TlsFileError} if the files cannot be used. */
-  constructor(settings: TlsSettings, log: LogSink) {
-    const { certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile, crlFile } = settings;
+  /** Throws {@link TlsFileError} if the files cannot be used. `problemOf` also judges each renewed certificate. */
+  constructor(settings: TlsSettings, log: LogSink, problemOf?: CertificateCheck) {
+    const { certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile } = settings;
+    const crlFile = asksForCertificate(settings) ? settings.crlFile : '';
     this.settings = settings;
-    this.#log = log;
-    this.#paths = [certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile, crlFile].filter(
-      (path) => path !== '',
+    this.#trusted = new WatchedFiles([trustedCaFile], log, (load) =>
+      trustedCaFile === '' ? undefined : readAuthorities(trustedCaFile, load),
     );
-    this.#seen = this.#paths.map(looksOf).join(' ');
-    this.#material = this.#read(readTlsFile);
-    const warn = (): void =>
-      log.log('warn', 'TLS files do not respond; the former ones go on', { paths: this.#paths });
-    this.#check = new SharedCheck(() => this.#reload(), FILES_WAIT_MS_MAX, warn);
+    this.#pairs = new WatchedFiles([certFile, keyFile, clientCertFile, clientKeyFile], log, (load) =>
+      readPairs(settings, load, problemOf),
+    );
+    this.#revoked = new WatchedFiles([crlFile], log, (load) =>
+      crlFile === '' ? undefined : readRevoked(crlFile, load),
+    );
+    this.#material = this.#combine();
+    const groups = [this.#revoked, this.#trusted, this.#pairs];
+    const paths = groups.flatMap((group) => group.paths);
+    const reload = async (group: WatchedFiles<unknown>): Promise<void> => {
+      if (await group.reload()) this.#material = this.#combine();
+    };
+    const reloadAll = async (): Promise<void> => void (await Promise.all(groups.map(reload)));
+    const warn = (): void => log.log('warn', 'TLS files do not respond; the former ones go on', { paths });
+    this.#check = paths.length === 0 ? undefined : new SharedCheck(reloadAll, FILES_WAIT_MS_MAX, warn);
   }
 
   current(): TlsMaterial {
@@ -94,121 +98,50 @@ export class ReloadingFiles implements TlsSource {
   }
 
   async refresh(): Promise<void> {
-    if (this.#paths.length > 0) await this.#check.run();
+    await this.#check?.run();
   }
 
-  async #reload(): Promise<void> {
-    const looks = await Promise.all(this.#paths.map(lookOnThread));
-    const isChanged = looks.join(' ') !== this.#seen;
-    if (!isChanged && !this.#isUnread) return;
-    this.#seen = looks.join(' ');
-    const contents = await Promise.all(this.#paths.map((path, i) => readOnThread(path, looks[i]!)));
-    try {
-      this.#material = this.#read((path) => {
-        const content = contents[this.#paths.indexOf(path)]!;
-        if (content instanceof TlsFileError) throw content;
-        return content;
-      });
-      this.#isUnread = false;
-      this.#log.log('info', 'reloaded TLS files', { paths: this.#paths });
-    } catch (error) {
-      if (!(error instanceof TlsFileError)) throw error;
-      this.#isUnread = contents.includes(error);
-      if (!isChanged) return;
-      this.#log.log('warn', 'failed to reload TLS files; the former ones go on', {
-        paths: this.#paths,
-        error: error.message,
-      });
-    }
-  }
-
-  #read(load: Load): TlsMaterial {
-    const { settings } = this;
-    const { versions, certFile, keyFile, trustedCaFile } = settings;
-    const trusted = trustedCaFile === '' ? undefined : readAuthorities(trustedCaFile, load);
-    const base: SecureContextOptions = {
-      minVersion: versions.min,
-      maxVersion: versions.max,
-      secureOptions: SECURE_OPTIONS + NO_CERTIFICATE_COMPRESSION,
-      ...(versions.ciphers === undefined ? {} : { ciphers: versions.ciphers }),
-      // Named to clients who are asked for a certificate. Without any Node.js would load a list of its own.
-      ca: trusted?.blocks ?? [],
-      sessionIdContext: SESSION_CONTEXT,
-    };
-    const pair = hasCertificate(settings) ? readPair(certFile, keyFile, load) : undefined;
-    const clientPair =
-      settings.clientCertFile === '' ? pair : readPair(settings.clientCertFile, settings.clientKeyFile, load);
-    let client = this.#paths.length === 0 ? undefined : contextOf(base, clientPair);
+  #combine(): TlsMaterial {
+    const pairs = this.#pairs.content;
+    const trusted = this.#trusted.content;
+    const options = optionsOf(this.settings, trusted);
+    let client: SecureContext | undefined;
     let validities: readonly Validity[] | undefined;
     const blocksOf = (each: Pair | undefined) =>
       each === undefined ? [] : certificateBlocks(each.cert.content);
     return {
-      server: pair === undefined ? undefined : contextOf(base, pair),
-      client: () => (client ??= contextOf(base)),
+      server: pairs.server && contextOf(options, pairs.server),
+      client: () => (client ??= contextOf(options, pairs.client)),
       authorities: () => trusted?.pool ?? systemAuthorities(),
-      revoked: this.#readRevoked(load),
+      revoked: this.#revoked.content,
       validities: () =>
         (validities ??= [
-          earliestValidity('cert-file', blocksOf(pair)),
-          earliestValidity('client-cert-file', clientPair === pair ? [] : blocksOf(clientPair)),
+          earliestValidity('cert-file', blocksOf(pairs.server)),
+          earliestValidity('client-cert-file', pairs.client === pairs.server ? [] : blocksOf(pairs.client)),
           earliestValidity('trusted-ca-file', trusted?.blocks ?? []),
         ].filter((each) => each !== undefined)),
     };
   }
-
-  #readRevoked(load: Load): RevocationList | undefined {
-    const { crlFile } = this.settings;
-    if (crlFile === '' || !asksForCertificate(this.settings)) return undefined;
-    const content = load(crlFile);
-    try {
-      return new RevocationList(content);
-    } catch (error) {
-      throw new TlsFileError(`${crlFile}: x509: malformed crl (${(error as Error).message})`);
-    }
-  }
 }
 
-/** A pipe, such as `<(command)`, can be read once per process. */
-const PIPES_READ = new Map<string, Buffer>();
-
-/** A replaced file has a new inode, and a rewritten file has a new timestamp. */
-function looksFrom(stats: BigIntStats): string {
-  if (!stats.isFile() && !stats.isDirectory()) return 'pipe';
-  const { dev, ino, size, mtimeNs, ctimeNs } = stats;
-  return `${dev}:${ino}:${size}:${mtimeNs}:${ctimeNs}`;
+function optionsOf({ versions }: TlsSettings, trusted?: Authorities): SecureContextOptions {
+  return {
+    minVersion: versions.min,
+    maxVersion: versions.max,
+    secureOptions: SECURE_OPTIONS + NO_CERTIFICATE_COMPRESSION,
+    ...(versions.ciphers === undefined ? {} : { ciphers: versions.ciphers }),
+    // Named to clients who are asked for a certificate. Without any Node.js would load a list of its own.
+    ca: trusted?.blocks ?? [],
+    sessionIdContext: SESSION_CONTEXT,
+  };
 }
 
-const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown';
-
-function looksOf(path: string): string {
+function readRevoked(path: string, load: Load): RevocationList {
+  const content = load(path);
   try {
-    return PIPES_READ.has(path) ? 'pipe' : looksFrom(statSync(path, { bigint: true }));
+    return new RevocationList(content);
   } catch (error) {
-    return codeOf(error);
-  }
-}
-
-async function lookOnThread(path: string): Promise<string> {
-  if (PIPES_READ.has(path)) return 'pipe';
-  return threadPool.run('certificates', () => stat(path, { bigint: true })).then(looksFrom, codeOf);
-}
-
-async function readOnThread(path: string, looks: string): Promise<Buffer | TlsFileError> {
-  // A new pipe may never get a writer, and would then keep its thread and end all reloading.
-  if (looks === 'pipe') return PIPES_READ.get(path) ?? new TlsFileError(`${path}: not a regular file`);
-  return threadPool
-    .run('certificates', () => readFile(path))
-    .then(pemBytes, (error) => new TlsFileError(fileErrorText(path, error)));
-}
-
-/** Throws {@link TlsFileError}. */
-export function readTlsFile(path: string): Buffer {
-  try {
-    const content = PIPES_READ.get(path) ?? pemBytes(readFileSync(path));
-    if (looksOf(path) === 'pipe') PIPES_READ.set(path, content);
-    return content;
-  } catch (error) {
-    throw new TlsFileError(fileErrorText(path, error));
+    throw new TlsFileError(`${path}: x509: malformed crl (${(error as Error).message})`);
   }
 }
 
@@ -217,15 +150,30 @@ interface Pair {
   readonly key: PairFile;
 }
 
-function readPair(certFile: string, keyFile: string, load: Load): Pair {
-  return {
-    cert: { path: certFile, content: load(certFile) },
-    key: { path: keyFile, content: load(keyFile) },
+function readPairs(settings: TlsSettings, load: Load, problemOf?: CertificateCheck): Pairs {
+  const read = (certFile: string, keyFile: string): Pair => {
+    const pair = {
+      cert: { path: certFile, content: load(certFile) },
+      key: { path: keyFile, content: load(keyFile) },
+    };
+    // Only OpenSSL can tell whether it will take the pair.
+    contextOf(optionsOf(settings), pair);
+    const problem = problemOf?.(pair.cert);
+    if (problem !== undefined) throw new TlsFileError(problem);
+    return pair;
   };
+  const { certFile, keyFile, clientCertFile, clientKeyFile } = settings;
+  const server = hasCertificate(settings) ? read(certFile, keyFile) : undefined;
+  return { server, client: clientCertFile === '' ? server : read(clientCertFile, clientKeyFile) };
+}
+
+interface Authorities {
+  readonly blocks: string[];
+  readonly pool: AuthorityPool;
 }
 
 /** Parses strictly, because skipping part of the file could silently leave no certificate trusted. */
-function readAuthorities(path: string, load: Load): { blocks: string[]; pool: AuthorityPool } {
+function readAuthorities(path: string, load: Load): Authorities {
   const blocks = [...certificateBlocks(load(path))];
   if (blocks.length === 0) throw new TlsFileError(`${path}: no certificate found`);
   try {
