@@ -26,13 +26,21 @@ export interface ProxyCommand {
 /** The values of all flags, by their names. */
 export class Settings {
   readonly #values: ReadonlyMap<string, ToolFlagValue>;
+  /** The flags that the command line has. */
+  readonly given: ReadonlySet<string>;
 
-  constructor(values: ReadonlyMap<string, ToolFlagValue>) {
+  constructor(values: ReadonlyMap<string, ToolFlagValue>, given: ReadonlySet<string>) {
     this.#values = values;
+    this.given = given;
   }
 
   text(name: string): string {
     return this.#values.get(name) as string;
+  }
+
+  /** True for an empty text or list. */
+  isEmpty(name: string): boolean {
+    return String(this.#values.get(name)) === '';
   }
 
   isOn(name: string): boolean {
@@ -82,8 +90,8 @@ export function readCommandLine(command: ProxyCommand, argv: readonly string[]):
     );
   }
   try {
-    const { values, help } = parseToolFlags(command.flags, rest);
-    if (start !== undefined) return help ? helpOf(command) : new Settings(values);
+    const { values, given, help } = parseToolFlags(command.flags, rest);
+    if (start !== undefined) return help ? helpOf(command) : new Settings(values, given);
     if (help || rest.length === 0) return overviewOf(command);
     throw new CommandLineError(`"quoin ${command.name}" needs the command "start"`);
   } catch (error) {

@@ -7,6 +7,7 @@ import { ReloadingFiles } from '../../../host/node/tls/reloading-files.js';
 import { settingsToConnect } from '../../../host/node/tls/settings.js';
 import { CommandLineError, type Settings } from './command-line.js';
 import { discoveredMembers, urlOf } from './discovered-members.js';
+import { noteIgnored } from './ignored-flags.js';
 import { tlsToMembers } from './proxy-tls.js';
 
 /** The same interval as the client's. etcd allows one ping every five seconds. */
@@ -34,6 +35,8 @@ export class ProxiedMembers {
     const discovered = await discoveredMembers(settings, settings.text('cacert'), log);
     const endpoints = discovered.length > 0 ? discovered.map(urlOf) : settings.list('endpoints');
     if (endpoints.length === 0) throw new CommandLineError('no endpoints found');
+    for (const endpoint of endpoints.filter((each) => /^(http|unix):\/\//.test(each)))
+      noteIgnored(settings, ['cacert', 'cert'], `${endpoint} is reached in plain text`, log);
     const options = {
       endpoints: given === undefined ? endpoints : endpoints.map(byTls),
       pingIntervalMs: settings.number('dial-keepalive-time') || PING_INTERVAL_MS,
@@ -62,10 +65,15 @@ export class ProxiedMembers {
   /** Asks the members for their list, now and then. */
   #sync(everyMs: number): void {
     if (everyMs === 0) return;
+    // The member list must not lead the callers' tokens and values onto a plain connection.
+    const needsTls = this.engine.endpoints.every(({ isSecure }) => isSecure);
     this.#syncing = setInterval(async () => {
       try {
         const members = await this.client.members.list();
-        const urls = members.filter(({ isLearner }) => !isLearner).flatMap(({ clientUrls }) => clientUrls);
+        const urls = members
+          .filter(({ isLearner }) => !isLearner)
+          .flatMap(({ clientUrls }) => clientUrls)
+          .filter((url) => !needsTls || /^(https|unixs):/.test(url));
         if (urls.length === 0) return;
         this.engine.setEndpoints(urls);
         this.client.setEndpoints(urls);

@@ -5,10 +5,12 @@ import { join } from 'node:path';
 import type { LogSink } from '../../../base/platform/index.js';
 import { commonNameOf } from '../../../host/node/tls/certificate-names.js';
 import { CipherSuiteError, cipherList } from '../../../host/node/tls/cipher-suites.js';
-import { ReloadingFiles, readTlsFile } from '../../../host/node/tls/reloading-files.js';
+import type { PairFile } from '../../../host/node/tls/pair-problem.js';
+import { ReloadingFiles } from '../../../host/node/tls/reloading-files.js';
 import { selfSignedPair } from '../../../host/node/tls/self-signed.js';
 import { settingsToConnect, type TlsVersion, type TlsVersions } from '../../../host/node/tls/settings.js';
 import { CommandLineError, type Settings } from './command-line.js';
+import { noteIgnored } from './ignored-flags.js';
 
 /** Undefined if the members are asked in plain text. */
 export function tlsToMembers(settings: Settings, log: LogSink): ReloadingFiles | undefined {
@@ -21,15 +23,13 @@ export function tlsToMembers(settings: Settings, log: LogSink): ReloadingFiles |
   if (caFile === '' && certFile === '' && keyFile === '' && !skipVerify) return undefined;
   checkPair(certFile, keyFile);
   if (skipVerify) log.log('warn', '--insecure-skip-tls-verify was given: nobody checks who the members are');
-  const files = new ReloadingFiles(settingsToConnect({ caFile, certFile, keyFile, skipVerify }), log);
-  if (certFile !== '') checkNobody(certFile);
-  return files;
+  return new ReloadingFiles(settingsToConnect({ caFile, certFile, keyFile, skipVerify }), log, namedUser);
 }
 
 /** Members treat the common name as the user, so all callers would act as that user. */
-function checkNobody(certFile: string): void {
-  const name = commonNameOf(new X509Certificate(readTlsFile(certFile)));
-  if (name !== '') throw new CommandLineError(`cert has non empty Common Name (${name}): ${certFile}`);
+function namedUser({ path, content }: PairFile): string | undefined {
+  const name = commonNameOf(new X509Certificate(content));
+  return name === '' ? undefined : `cert has non empty Common Name (${name}): ${path}`;
 }
 
 function checkPair(certFile: string, keyFile: string): void {
@@ -57,11 +57,19 @@ export async function tlsToCallers(
   }
   const own = settingsToConnect({ caFile: '', certFile: '', keyFile: '', skipVerify: false });
   const common = { ...own, versions, crlFile: settings.text('client-crl-file') };
+  if (files.trustedCaFile === '')
+    noteIgnored(settings, ['client-crl-file'], 'it needs --trusted-ca-file', log);
   if (files.certFile !== '') return new ReloadingFiles({ ...common, ...files }, log);
   if (files.trustedCaFile !== '') {
     throw new CommandLineError('--trusted-ca-file needs --cert-file and --key-file');
   }
-  if (!isAuto) return undefined;
+  if (!isAuto) {
+    const because = 'clients are served in plain text without --cert-file or --auto-tls';
+    noteIgnored(settings, ['tls-min-version', 'tls-max-version', 'listen-cipher-suites'], because, log);
+    if (/^(https|unixs):/.test(settings.text('metrics-addr')))
+      throw new CommandLineError('--metrics-addr with TLS needs --cert-file and --key-file, or --auto-tls');
+    return undefined;
+  }
   const folder = join(settings.text('data-dir'), 'fixtures', 'proxy');
   const pair = await selfSignedPair({ folder, hosts: [host], validityYears, log });
   return new ReloadingFiles({ ...common, ...pair, isSelfSigned: true }, log);

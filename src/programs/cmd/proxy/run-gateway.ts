@@ -14,11 +14,19 @@ import { fileDescriptorLimit } from '../../../host/node/runtime/runtime-metrics.
 import { CommandLineError, type Settings } from './command-line.js';
 import { discoveredMembers } from './discovered-members.js';
 import { type HostPort, parseHostPort, withoutScheme } from './host-port.js';
+import { noteIgnored } from './ignored-flags.js';
 
 /**
  * Resolves with a stop function once it listens. Rejects with {@link CommandLineError} for invalid settings.
  */
 export async function runGateway(settings: Settings, log: LogSink): Promise<() => Promise<void>> {
+  if (settings.text('discovery-srv') === '' || settings.isOn('insecure-discovery'))
+    noteIgnored(
+      settings,
+      ['trusted-ca-file'],
+      'the gateway uses it only to verify the members of --discovery-srv',
+      log,
+    );
   const discovered = await discoveredMembers(settings, settings.text('trusted-ca-file'), log);
   const targets = discovered.length > 0 ? discovered : settings.list('endpoints').map(targetOf);
   if (targets.length === 0) throw new CommandLineError('no endpoints found');

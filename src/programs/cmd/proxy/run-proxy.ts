@@ -12,6 +12,7 @@ import { onShutdownSignal } from '../signals.js';
 import { CommandLineError, type ProxyCommand, readCommandLine, type Settings } from './command-line.js';
 import { GATEWAY } from './gateway-command.js';
 import { GRPC_PROXY } from './grpc-proxy-command.js';
+import { noteEmptyProtections } from './ignored-flags.js';
 import { runGateway } from './run-gateway.js';
 import { runGrpcProxy } from './run-grpc-proxy.js';
 
@@ -48,6 +49,7 @@ async function start(settings: Settings, run: Program['run']): Promise<void> {
   boundYoungGeneration(() => plan().youngHalfBytes);
   const level = settings.isOn('debug') ? 'debug' : 'info';
   const { log } = openReadableLog({ level, format: 'json', outputs: ['stderr'] }, true);
+  noteEmptyProtections(settings, log);
   const close = await run(settings, log);
   onShutdownSignal(log, async () => {
     await notifyServiceManager('STOPPING=1', log);
