@@ -35,3 +35,10 @@ export function parseAuthToken(text: string): JwtOptions | undefined {
     ttlMs,
   };
 }
+
+/** Returns the names of the options that {@link parseAuthToken} ignores, such as a misspelt `ttl`. */
+export function unusedTokenOptions(text: string): string[] {
+  const [kind, ...options] = text.split(',');
+  const used = kind === 'jwt' ? ['sign-method', 'priv-key', 'pub-key', 'ttl'] : [];
+  return options.map((option) => option.split('=')[0]!).filter((name) => !used.includes(name));
+}

@@ -23,7 +23,7 @@ import { fileValue, jsonOf } from './config-file-value.js';
 import { KNOWN_FLAGS } from './flags/flag-aliases.js';
 import { mistakeIn } from './yaml-mistakes.js';
 
-export interface UnknownKey {
+export interface PlacedKey {
   readonly key: string;
   /** `file:line:column`. */
   readonly position: string;
@@ -32,7 +32,11 @@ export interface UnknownKey {
 export interface ConfigFile {
   /** By flag. */
   readonly values: ReadonlyMap<string, FlagValue>;
-  readonly unknown: readonly UnknownKey[];
+  readonly unknown: readonly PlacedKey[];
+  /** The keys that lose against another one for the same setting or section. */
+  readonly overruled: readonly PlacedKey[];
+  /** The position of settings after the first document, if there are any. */
+  readonly secondDocumentAt: string | undefined;
 }
 
 /** The keys that have no meaning in a file. */
@@ -51,7 +55,7 @@ const JSON_FIELDS: ReadonlySet<string> = new Set([
 ]);
 
 /** Without a value these count as empty, which is reported. Their defaults would leave the data unprotected. */
-const SECRET_FILES: ReadonlySet<string> = new Set(['root-password-file', 'backup-key-file']);
+const PROTECTING_FILES: ReadonlySet<string> = new Set(['root-password-file', 'backup-key-file', 'audit-log']);
 
 const ROOT_KEY = 'etcd';
 
@@ -63,12 +67,11 @@ interface Entry {
   readonly pair: FilePair;
 }
 
-/** As in etcd, only the first document is parsed. Values stay text until {@link jsonOf} interprets them. */
-function firstDocument(text: string, lines: LineCounter): Document.Parsed | undefined {
+/** As in etcd, only the first document counts. Values stay text until {@link jsonOf} interprets them. */
+function documentsOf(text: string, lines: LineCounter): Document.Parsed[] {
   const composer = new Composer({ schema: 'failsafe', uniqueKeys: false });
   const tokens = new Parser(lines.addNewLine).parse(text);
-  for (const document of composer.compose(tokens, true, text.length)) return document as Document.Parsed;
-  return undefined;
+  return [...composer.compose(tokens, true, text.length)] as Document.Parsed[];
 }
 
 function compare(a: string, b: string): number {
@@ -85,13 +88,19 @@ class ConfigFileReader {
   readonly #path: string;
   readonly #lines = new LineCounter();
   readonly #document: Document.Parsed | undefined;
+  readonly #secondDocument: Document.Parsed | undefined;
+  readonly #overruled: PlacedKey[] = [];
+  /** The pair that has set each flag. */
+  readonly #setBy = new Map<string, FilePair>();
   readonly #values = new Map<string, FlagValue>();
   readonly #unknown: { readonly key: string; readonly offset: number }[] = [];
 
   constructor(text: string, path: string) {
     this.#text = text;
     this.#path = path;
-    this.#document = firstDocument(this.#text, this.#lines);
+    const [first, ...others] = documentsOf(this.#text, this.#lines);
+    this.#document = first;
+    this.#secondDocument = others.find(({ contents }) => isMap(contents));
     this.#failByCause(false);
   }
 
@@ -110,7 +119,9 @@ class ConfigFileReader {
     const unknown = this.#unknown
       .sort((a, b) => a.offset - b.offset)
       .map(({ key, offset }) => ({ key, position: this.#position(offset) }));
-    return { values: this.#values, unknown };
+    const second = this.#secondDocument?.contents;
+    const secondDocumentAt = second ? this.#position(second.range[0]) : undefined;
+    return { values: this.#values, unknown, overruled: this.#overruled, secondDocumentAt };
   }
 
   #readTop(map: YAMLMap.Parsed): void {
@@ -120,7 +131,7 @@ class ConfigFileReader {
       else if (key === ROOT_KEY && jsonOf(node).kind === 'null') continue;
       else if (section !== undefined) this.#readSection(key, section, node);
       else if (NOT_IN_FILE.has(key) || !KNOWN_FLAGS.has(key)) this.#note(key, pair);
-      else this.#set(key, node, `configYAML.${JSON_FIELDS.has(key) ? 'configJSON' : 'Config'}.${key}`);
+      else this.#set(key, node, pair, `configYAML.${JSON_FIELDS.has(key) ? 'configJSON' : 'Config'}.${key}`);
     }
   }
 
@@ -138,17 +149,24 @@ class ConfigFileReader {
       const target = section.keys.get(key);
       if (target === undefined) this.#note(`${path}.${key}`, pair);
       else if (typeof target !== 'string') this.#readSection(`${path}.${key}`, target, child);
-      else this.#set(target, child, `${section.goType.replace(/^.*\./, '')}.${section.field}.${key}`);
+      else this.#set(target, child, pair, `${section.goType.replace(/^.*\./, '')}.${section.field}.${key}`);
     }
   }
 
-  #set(flag: string, node: ParsedNode | null, field: string): void {
+  #set(flag: string, node: ParsedNode | null, pair: FilePair, field: string): void {
     const spec = KNOWN_FLAGS.get(flag)!;
     const value = fileValue(spec, node, (at, found, wanted) =>
       this.#fail(at, `cannot unmarshal ${found} into Go struct field ${field} of type ${wanted}`),
     );
-    if (value !== undefined) this.#values.set(flag, value);
-    else if (SECRET_FILES.has(flag)) this.#values.set(flag, '');
+    if (value === undefined && !PROTECTING_FILES.has(flag)) return;
+    const before = this.#setBy.get(flag);
+    if (before !== undefined && String(this.#values.get(flag)) !== String(value)) this.#overrule(before);
+    this.#setBy.set(flag, pair);
+    this.#values.set(flag, value ?? '');
+  }
+
+  #overrule({ key }: FilePair): void {
+    this.#overruled.push({ key: String(key), position: this.#position(key.range[0]) });
   }
 
   /**
@@ -170,6 +188,9 @@ class ConfigFileReader {
       const key = isScalar(pair.key) ? String(pair.key.value) : String(pair.key);
       const node = this.#resolved(pair.value);
       if (key !== '<<') {
+        // To override what a merge key has brought in is the purpose of one.
+        const before = entries.get(key)?.pair;
+        if (before !== undefined && map.items.includes(before)) this.#overrule(before);
         entries.set(key, { key, node, pair });
         continue;
       }

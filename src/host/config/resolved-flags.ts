@@ -26,12 +26,18 @@ export interface ConfigNote {
   readonly fields: Readonly<Record<string, string>>;
 }
 
+export function ignoredNote(setting: string, because: string, fields: ConfigNote['fields'] = {}): ConfigNote {
+  return { level: 'warn', message: `${setting} is ignored, because ${because}`, fields };
+}
+
 export interface ResolvedFlags {
   value(name: string): FlagValue;
   /** Given by flag or environment, or in the file. */
   isSet(name: string): boolean;
   /** True if a configuration file gave all settings. */
   readonly isFromFile: boolean;
+  /** The flags and variables that have no effect because of that file. */
+  readonly ignored: readonly GivenSetting[];
   readonly notes: readonly ConfigNote[];
 }
 
@@ -68,21 +74,31 @@ export function configFileOf(parsed: ParsedFlags, environment: Environment): str
   return (parsed.given.get('config-file') as string | undefined) || variableValue(environment, 'config-file');
 }
 
-/** Whoever names the key's setting wants encryption. Release 0.3 started in these cases, so they are not errors. */
-function plainBackupNotes(values: ReadonlyMap<string, FlagValue>, environment: Environment): ConfigNote[] {
-  if (!values.get('backup-url') || values.get('backup-key-file')) return [];
-  const isEmpty =
-    values.has('backup-key-file') || emptyVariable(environment, 'backup-key-file') !== undefined;
-  const isIgnored = variableValue(environment, 'backup-key-file') !== undefined;
-  if (!isEmpty && !isIgnored) return [];
-  const cause = isIgnored
-    ? 'ETCD_BACKUP_KEY_FILE is ignored; set backup-key-file in the configuration file'
-    : 'the setting for its key file is empty';
-  return [{ level: 'warn', message: `the backup is not encrypted, because ${cause}`, fields: {} }];
+/** A setting that the user gave, by the name that the user wrote. */
+export interface GivenSetting {
+  readonly flag: string;
+  /** `--flag`, or the variable. */
+  readonly name: string;
+}
+
+/** Returns the variables that would change a setting of the file. Images and units set many that agree with it. */
+function overruledVariables(file: ConfigFile, environment: Environment): GivenSetting[] {
+  return [...KNOWN_FLAGS.values()].flatMap(({ name: flag, default: fallback }) => {
+    if (['config-file', 'version', 'root-password-file'].includes(flag)) return [];
+    const inEffect = String(file.values.get(flag) ?? fallback);
+    return PREFIXES.map((prefix) => variableOf(prefix, flag))
+      .filter((name) => environment[name] && environment[name] !== inEffect)
+      .map((name) => ({ flag, name }));
+  });
 }
 
 /** Resolves the settings from the file at `path`, ignoring flags and environment. Throws {@link ConfigError}. */
-export function resolveFile(path: string, file: ConfigFile, environment: Environment): ResolvedFlags {
+export function resolveFile(
+  path: string,
+  file: ConfigFile,
+  parsed: ParsedFlags,
+  environment: Environment,
+): ResolvedFlags {
   const notes: ConfigNote[] = [
     {
       level: 'info',
@@ -98,8 +114,18 @@ export function resolveFile(path: string, file: ConfigFile, environment: Environ
       fields: { key, position },
     });
   }
-  notes.push(...plainBackupNotes(file.values, environment));
-  return resolved(file.values, true, notes);
+  for (const { key, position } of file.overruled)
+    notes.push(ignoredNote(key, 'the configuration file sets it more than once', { position }));
+  if (file.secondDocumentAt !== undefined) {
+    const fields = { position: file.secondDocumentAt };
+    notes.push(ignoredNote('the rest of the configuration file', 'only its first document counts', fields));
+  }
+  const flags = [...parsed.given.keys()].filter((flag) => flag !== 'config-file');
+  const ignored = [
+    ...flags.map((flag) => ({ flag, name: `--${flag}` })),
+    ...overruledVariables(file, environment),
+  ];
+  return { ...resolved(file.values, true, notes), ignored };
 }
 
 /** Merges the command line and the environment. Throws {@link ConfigError} if both set the same flag. */
@@ -140,7 +166,6 @@ export function resolveFlags(parsed: ParsedFlags, environment: Environment): Res
       });
     }
   }
-  notes.push(...plainBackupNotes(values, environment));
   return resolved(values, false, notes);
 }
 
@@ -191,6 +216,7 @@ function resolved(
     },
     isSet: (name) => values.has(name),
     isFromFile,
+    ignored: [],
     notes,
   };
 }

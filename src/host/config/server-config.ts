@@ -23,6 +23,7 @@ import { type Discovery, readDiscovery } from './discovery.js';
 import { checkClientsFindIt, type Endpoints, readEndpoints } from './endpoints.js';
 import { type FeatureGates, readFeatureGates } from './feature-gates.js';
 import { KNOWN_FLAGS } from './flags/flag-aliases.js';
+import { ignoredSettingNotes } from './ignored-settings.js';
 import { parseLeaderPriority } from './leader-priority.js';
 import { type Logging, readLogging } from './logging.js';
 import { parseMemoryLimit } from './memory-limit.js';
@@ -326,10 +327,18 @@ export function readServerConfig(
   const flags =
     file === undefined
       ? resolveFlags(parsed, environment)
-      : resolveFile(file, must(parseFile, 'a file has a parser')(readConfigFile(file), file), environment);
+      : resolveFile(
+          file,
+          must(parseFile, 'a file has a parser')(readConfigFile(file), file),
+          parsed,
+          environment,
+        );
   try {
-    const config = { ...toConfig(flags), ...readBackup(flags, environment) };
-    return { kind: 'run', config: { ...config, ...readRootConfig(flags, environment) }, flags };
+    const common = { ...toConfig(flags), ...readBackup(flags, environment) };
+    const { notes: passwordNotes, ...root } = readRootConfig(flags, environment, parsed.given);
+    const config = { ...common, ...root };
+    const ignored = [...passwordNotes, ...ignoredSettingNotes(config, flags, environment)];
+    return { kind: 'run', config, flags: { ...flags, notes: [...flags.notes, ...ignored] } };
   } catch (error) {
     if (error instanceof UrlError || error instanceof AutoCompactionError || error instanceof AuthTokenError)
       throw new ConfigError(error.message, 1);

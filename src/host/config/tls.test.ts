@@ -16,6 +16,7 @@ function flagsOf(given: Readonly<Record<string, string>>): ResolvedFlags {
     },
     isSet: (name) => name in given,
     isFromFile: false,
+    ignored: [],
     notes: [],
   };
 }

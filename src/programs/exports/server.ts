@@ -21,6 +21,7 @@ import {
   STRING,
 } from '../../clients/client/index.js';
 import { ConfigError } from '../../host/config/config-error.js';
+import type { ConfigNote } from '../../host/config/resolved-flags.js';
 import { loadServerConfig, type ServerConfig } from '../../host/config/server-config.js';
 import { openInMemory } from '../../host/embed/memory-storage.js';
 import { Server, type ServerEnd } from '../../host/embed/server.js';
@@ -57,7 +58,7 @@ export interface ServerOptions {
    * `listen-peer-urls`; without it, no other member can join.
    */
   readonly flags?: Readonly<Record<string, FlagOption>>;
-  /** Receives the log. By default it is discarded. */
+  /** Receives the log. By default it is discarded, and a setting that has no effect causes a process warning. */
   readonly log?: (level: LogLevel, message: string, fields: Readonly<Record<string, unknown>>) => void;
   /** Aborts the start, which then rejects with the signal's reason. It has no effect on a server that has started. */
   readonly signal?: AbortSignal | undefined;
@@ -109,10 +110,15 @@ const OPTIONS = new OptionRules(
  */
 export async function startServer(options: ServerOptions = {}): Promise<EmbeddedServer> {
   checkOptions(options);
-  const config = await configOf(options);
+  const { config, settingNotes } = await configOf(options);
   const { log = () => {} } = options;
   const sink: LogSink = { log: (level, message, fields = {}) => log(level, message, fields) };
-  for (const note of config.notes) sink.log(note.level, note.message, note.fields);
+  for (const note of [...settingNotes, ...config.notes]) sink.log(note.level, note.message, note.fields);
+  // Without a log, nobody would learn that a setting has no effect.
+  if (options.log === undefined) {
+    for (const { level, message, fields } of settingNotes)
+      if (level === 'warn') warnOnce(`startServer: ${[message, ...Object.values(fields)].join(': ')}`);
+  }
   const openStorage = options.memory === true ? openInMemory : openOnDisk;
   let server = new Server({ config, log: sink, openStorage });
   await startUnlessAborted(server, options);
@@ -133,7 +139,7 @@ export async function startServer(options: ServerOptions = {}): Promise<Embedded
     const old = server;
     const flags = { ...options.flags, 'listen-client-urls': endpoints };
     server = new Server({
-      config: await configOf({ ...options, listen: endpoints, flags }),
+      config: (await configOf({ ...options, listen: endpoints, flags })).config,
       log: sink,
       openStorage,
     });
@@ -193,12 +199,16 @@ async function startUnlessAborted(server: Server, { signal, startTimeoutMs }: Se
   throw giveUp.signal.reason;
 }
 
-async function configOf(options: ServerOptions): Promise<ServerConfig> {
+async function configOf(
+  options: ServerOptions,
+): Promise<{ config: ServerConfig; settingNotes: readonly ConfigNote[] }> {
   const { dataDir, memory = false, memoryLimit, name, listen, flags = {} } = options;
   const urls = listen ?? (memory ? LISTEN_ANYWHERE : LISTEN_DEFAULT);
   const given: Record<string, FlagOption> = {
-    'listen-client-urls': urls,
-    'advertise-client-urls': urls,
+    ...((listen !== undefined || !flags['config-file']) && {
+      'listen-client-urls': urls,
+      'advertise-client-urls': urls,
+    }),
     ...(dataDir !== undefined && { 'data-dir': dataDir }),
     ...(name !== undefined && { name }),
     ...(memoryLimit !== undefined && { 'memory-limit': memoryLimit }),
@@ -215,7 +225,8 @@ async function configOf(options: ServerOptions): Promise<ServerConfig> {
     );
   }
   // Alone, unless a cluster is spoken of.
-  return 'listen-peer-urls' in flags ? config : { ...config, listenPeerUrls: [] };
+  const listenPeerUrls = 'listen-peer-urls' in flags ? config.listenPeerUrls : [];
+  return { config: { ...config, listenPeerUrls }, settingNotes: command.flags.notes };
 }
 
 function textOf(value: FlagOption): string {

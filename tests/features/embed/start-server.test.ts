@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '../../../src/programs/exports/client.js';
 import { ConfigError, startServer } from '../../../src/programs/exports/server.js';
-import { freePort, removeDir, tempDir } from '../../support/harness/index.js';
+import { eventually, freePort, removeDir, tempDir } from '../../support/harness/index.js';
 
 async function withFolder(use: (folder: string) => Promise<void>): Promise<void> {
   const folder = tempDir('embed');
@@ -82,4 +82,19 @@ test('a hundred servers side by side keep their data apart', async (t) => {
     found,
     clients.map((_, i) => String(i)),
   );
+});
+
+test('a protection that has no effect is reported in the log, or else as a process warning', async () => {
+  const flags = { 'client-crl-file': 'list' };
+  const lines: string[] = [];
+  await (
+    await startServer({ memory: true, flags, log: (_level, message) => void lines.push(message) })
+  ).close();
+  assert.ok(lines.some((line) => line.startsWith('--client-crl-file is ignored')));
+  const warnings: string[] = [];
+  const note = ({ message }: Error): void => void warnings.push(message);
+  process.on('warning', note);
+  await (await startServer({ memory: true, flags })).close();
+  await eventually(() => assert.match(warnings.join(), /--client-crl-file is ignored/));
+  process.off('warning', note);
 });

@@ -7,7 +7,7 @@ test('a wildcard that covers an excluded host is refused, in a DNS name and in a
   const excluded = { ...none, hosts: ['a.example.com'], uris: ['a.example.com'] };
   const problemOf = (hosts: string[], uris: string[]): string =>
     constraintProblem(
-      { hosts, uris, emails: [], addresses: [] },
+      { hosts, uris, emails: [], addresses: [], isEmpty: false, text: '' },
       { permitted: none, excluded, hasUnknown: false },
     ) ?? '';
   assert.match(problemOf(['*.example.com'], []), /DNS name .* is excluded/);

@@ -1,36 +1,38 @@
-/** Whatever a caller sends, each entry that it causes can be read by Quoin and by etcd. `QUOIN_SEED` and `QUOIN_ROUNDS` vary the run. */
+/** Whatever a caller sends, each entry that it causes can be read by Quoin and by etcd. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { TokenSigner } from '../../../src/base/platform/index.js';
+import {
+  ByteReader,
+  ByteWriter,
+  decodeUtf8,
+  encodeUtf8,
+  isUtf8,
+  Prng,
+} from '../../../src/base/stdx/index.js';
+import { Traffic, WatchTimes } from '../../../src/member/api/index.js';
+import { servicesOf } from '../../../src/member/assembly/services.js';
+import { Logins } from '../../../src/member/server/index.js';
+import { type Entry, EntryKind } from '../../../src/raft/index.js';
+import type { ServiceTable } from '../../../src/rpc/transport/index.js';
+import { Kind } from '../../../src/rpc/wire/field.js';
+import * as wire from '../../../src/rpc/wire/index.js';
+import { legacyEntryFormat, legacyProtocolOf } from '../../../src/simulation/sim/protocol.js';
+import { WatchableStore } from '../../../src/store/mvcc/index.js';
 import {
   awkwardJson,
   awkwardNumber,
   awkwardProtobuf,
   awkwardText,
-} from '../../../tests/support/fixtures/api/awkward-requests.js';
-import { Exchange } from '../../../tests/support/fixtures/api/gateway-exchange.js';
-import { FakeCall } from '../../../tests/support/fixtures/api/service-fixture.js';
-import { etcdEntries } from '../../../tests/support/fixtures/server/entry-format.js';
-import {
-  MEMBER_OPTIONS,
-  MemberFixture,
-  Outcome,
-} from '../../../tests/support/fixtures/server/member-fixture.js';
-import type { TokenSigner } from '../../base/platform/index.js';
-import { ByteReader, ByteWriter, decodeUtf8, encodeUtf8, isUtf8, Prng } from '../../base/stdx/index.js';
-import { type Entry, EntryKind } from '../../raft/index.js';
-import type { ServiceTable } from '../../rpc/transport/index.js';
-import { Kind } from '../../rpc/wire/field.js';
-import * as wire from '../../rpc/wire/index.js';
-import { WatchableStore } from '../../store/mvcc/index.js';
-import { Traffic, WatchTimes } from '../api/index.js';
-import { LEGACY_PROTOCOL } from '../legacy/index.js';
-import { QuoinEntries } from '../legacy/log/quoin-entries.js';
-import { Logins } from '../server/index.js';
-import { servicesOf } from './services.js';
+} from '../../support/fixtures/api/awkward-requests.js';
+import { Exchange } from '../../support/fixtures/api/gateway-exchange.js';
+import { FakeCall } from '../../support/fixtures/api/service-fixture.js';
+import { etcdEntries } from '../../support/fixtures/server/entry-format.js';
+import { MEMBER_OPTIONS, MemberFixture, Outcome } from '../../support/fixtures/server/member-fixture.js';
 
 const { RequestKind } = wire;
-const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
-const ROUNDS = Number(process.env['QUOIN_ROUNDS'] ?? 3);
+const CHOSEN_SEEDS = process.env['QUOIN_SCENARIO_SEEDS'];
+const SEEDS = (CHOSEN_SEEDS ?? '1,2,3').split(',').map(Number);
 const CALLS_PER_METHOD = 12;
 
 /** All but the methods that only read, and so cause no entry. */
@@ -38,6 +40,8 @@ const METHODS = wire.RPC_METHODS.filter(
   ({ kind, path }) =>
     kind === 'unary' && !/Health|Hash|Status|List|Get$|KV\/Range|Leases|TimeToLive/.test(path),
 );
+
+const changesMembers = ({ path }: wire.RpcMethod): boolean => path.includes('Cluster/');
 
 /** The fields of etcd's InternalRaftRequest that carry what a caller has sent. */
 const ETCD_FIELDS: Readonly<Record<number, unknown>> = {
@@ -116,7 +120,7 @@ class World {
     this.#prng = new Prng(seed);
     this.#protocol = protocol;
     this.fixture = new MemberFixture(this.#prng);
-    this.fixture.ports = { legacyProtocol: LEGACY_PROTOCOL };
+    this.fixture.ports = { legacyProtocol: legacyProtocolOf('migrating') };
   }
 
   async start(signer?: TokenSigner): Promise<void> {
@@ -204,6 +208,17 @@ class World {
     assert.deepEqual(this.fixture.fatal, [], path);
   }
 
+  /** Stops early if a request has added a voter, which costs this member its quorum. */
+  async callEach(methods: readonly wire.RpcMethod[]): Promise<void> {
+    for (const method of methods) {
+      for (let i = 0; i < CALLS_PER_METHOD; i++) {
+        if (this.fixture.member.machine.confState.voters.length > 1) return;
+        await this.prepare(i > CALLS_PER_METHOD / 4);
+        await this.callAtRandom(method);
+      }
+    }
+  }
+
   async logInAll(): Promise<void> {
     await this.prepare(true);
     for (const name of this.fixture.member.machine.auth.userNames()) {
@@ -215,7 +230,7 @@ class World {
 
   /** Reads the entry as another member would. A legacy entry may also be rewritten for etcd's protocol. */
   check(entry: Entry): wire.RequestKind | undefined {
-    const format = this.#protocol === 'etcd' ? etcdEntries(2n) : new QuoinEntries();
+    const format = this.#protocol === 'etcd' ? etcdEntries(2n) : legacyEntryFormat();
     if (entry.kind !== EntryKind.NORMAL) return void format.decodeChange(entry);
     if (entry.data.length === 0) return undefined;
     const request = new wire.ReplicatedRequestView();
@@ -235,24 +250,22 @@ class World {
 for (const protocol of ['etcd', 'quoin'] as const) {
   test(`${protocol}'s format: no request, token or certificate causes an unreadable entry`, async () => {
     const kinds = new Set<wire.RequestKind | undefined>();
-    for (let seed = SEED; seed < SEED + ROUNDS; seed++) {
+    for (const seed of SEEDS) {
       const world = new World(seed, protocol);
       try {
-        await world.start(seed % 3 === 0 ? undefined : SIGNER);
-        for (const method of METHODS) {
-          for (let i = 0; i < CALLS_PER_METHOD; i++) {
-            await world.prepare(i > CALLS_PER_METHOD / 4);
-            await world.callAtRandom(method);
-          }
-        }
+        const signer = seed % 3 === 0 ? undefined : SIGNER;
+        await world.start(signer);
+        await world.callEach(METHODS.filter((method) => !changesMembers(method)));
         await world.logInAll();
-        for (const entry of world.entries) kinds.add(world.check(entry));
         world.fixture.crash();
-        await world.start();
+        await world.start(signer);
+        await world.callEach(METHODS.filter(changesMembers));
+        for (const entry of world.entries) kinds.add(world.check(entry));
       } catch (cause) {
         throw new Error(`seed ${seed}`, { cause });
       }
     }
+    if (CHOSEN_SEEDS !== undefined) return;
     const internal = /CHECKPOINT|EXPIRE|MEMBER_|VERSION|DOWNGRADE|HASH|PROTOCOL/;
     const missed = Object.entries(RequestKind).filter(
       ([name, kind]) => !internal.test(name) && !kinds.has(kind),
