@@ -23,18 +23,24 @@ import {
   writeOnceFlagName,
 } from './format/names.js';
 import { jumpPrefix, type NotedJump, notesFolder, parseJump } from './format/notes.js';
-import { FORMAT_VERSION, type Head, type Timeline } from './format/records.js';
+import { type BaseManifest, FORMAT_VERSION, type Head, type Timeline } from './format/records.js';
 import { type Block, decodeSegment } from './format/segment.js';
-import type { Envelope, ObjectStore, Sha256 } from './ports.js';
+import type { Envelope, LinkCipher, ObjectStore, Sha256 } from './ports.js';
+import { prefetched } from './read/prefetch.js';
 
 export class Archive {
   readonly store: ObjectStore;
   readonly newSha256: () => Sha256;
+  /** Present if the archive is encrypted. */
+  readonly linkCipher: LinkCipher | undefined;
   readonly #envelope: Envelope;
+  /** The links that were read from manifests, by timeline and base. They never change. */
+  readonly #baseLinks = new Map<string, Map<string, string>>();
 
   constructor(store: ObjectStore, envelope: Envelope, newSha256: () => Sha256) {
     this.store = store;
     this.#envelope = envelope;
+    this.linkCipher = envelope.linkCipher;
     this.newSha256 = newSha256;
   }
 
@@ -133,8 +139,20 @@ export class Archive {
     return timelines;
   }
 
-  bases(timeline: string): Promise<BaseName[]> {
-    return this.listed(`${timeline}/bases/`, parseBase);
+  /** In an encrypted archive, the manifest of each base is read once for its link. A damaged one leaves that unknown. */
+  async bases(timeline: string): Promise<BaseName[]> {
+    const bases = await this.listed(`${timeline}/bases/`, parseBase);
+    if (this.linkCipher === undefined) return bases;
+    const known = this.#baseLinks.get(timeline);
+    const linkOf = async ({ name, link }: BaseName): Promise<string> =>
+      link || (known?.get(name) ?? (await this.readRecord<BaseManifest>(name)).link ?? '');
+    const links = new Map<string, string>();
+    for (const [{ name }, reading] of prefetched(bases, linkOf)) {
+      const link = await unlessDamaged(reading);
+      if (link !== undefined) links.set(name, link);
+    }
+    this.#baseLinks.set(timeline, links);
+    return bases.map((base) => ({ ...base, link: links.get(base.name) ?? '' }));
   }
 
   gaps(timeline: string): Promise<Gap[]> {
@@ -151,7 +169,7 @@ export class Archive {
   async *segments(timeline: string, fromIndex: number, level = 0): AsyncGenerator<SegmentName> {
     const after = segmentPrefix(timeline, level, fromIndex);
     for await (const name of this.store.list(segmentFolder(timeline, level), after)) {
-      const segment = parseSegment(name);
+      const segment = parseSegment(name, this.linkCipher);
       if (segment !== undefined) yield segment;
     }
   }

@@ -3,7 +3,15 @@ export { ArchiveDamageError, BackupError, RefusedError } from './errors.js';
 export type { Point } from './format/names.js';
 export type { Timeline } from './format/records.js';
 export { END_TOLERANCE_MS, REVISION_STEP } from './limits.js';
-export type { Envelope, ObjectStore, ScratchBackend, ScratchFile, StoredObject, Workspace } from './ports.js';
+export type {
+  Envelope,
+  LinkCipher,
+  ObjectStore,
+  ScratchBackend,
+  ScratchFile,
+  StoredObject,
+  Workspace,
+} from './ports.js';
 export { choose, hasHadTime, isRecent, named, originText, type Target } from './read/choice.js';
 export { type Followed, Follower } from './read/follower.js';
 export { comesAfter, currentOf, isForked, relativesOf, replaces } from './read/forks.js';

@@ -32,8 +32,18 @@ export interface ObjectStore {
   close(): void;
 }
 
+/** Hides the two links of the segment that ends at `index`. All texts are hexadecimal digits. */
+export interface LinkCipher {
+  /** The same input gives the same result. */
+  encrypt(index: number, links: string): string;
+  /** Returns undefined if no key fits. */
+  decrypt(index: number, digits: string): string | undefined;
+}
+
 /** Compresses, checksums and encrypts objects. */
 export interface Envelope {
+  /** Present if objects are encrypted. */
+  readonly linkCipher?: LinkCipher | undefined;
   seal(name: string, content: Uint8Array): Promise<Uint8Array>;
   /** Rejects with a ArchiveDamageError, or with a BackupError if the key is wrong. */
   open(name: string, stored: Uint8Array): Promise<Uint8Array>;

@@ -41,7 +41,7 @@ function field(number: number, value: number | Uint8Array): Uint8Array {
 
 export class Generator {
   readonly store = new MemoryStore();
-  readonly archive = new Archive(this.store, new NodeEnvelope([]), () => createHash('sha256'));
+  readonly archive: Archive;
   readonly timeline: Timeline;
   /** The right time. */
   time: number;
@@ -55,7 +55,8 @@ export class Generator {
   #tail!: Tail;
   #merger!: Merger;
 
-  private constructor(time: number, clusterId: string) {
+  private constructor(time: number, clusterId: string, keys: readonly Buffer[]) {
+    this.archive = new Archive(this.store, new NodeEnvelope(keys), () => createHash('sha256'));
     this.time = time;
     this.timeline = { format: 1, id: '20260101T000000Z-00000000', clusterId, createdAt: time, follows: {} };
     const clock = { now: () => this.time, wallTime: () => this.time + this.errorMs };
@@ -69,8 +70,13 @@ export class Generator {
   }
 
   /** The timeline begins at `time`, with revision 1. */
-  static async open(workspace: Workspace, time: number, clusterId = '1'): Promise<Generator> {
-    const generator = new Generator(time, clusterId);
+  static async open(
+    workspace: Workspace,
+    time: number,
+    clusterId = '1',
+    keys: readonly Buffer[] = [],
+  ): Promise<Generator> {
+    const generator = new Generator(time, clusterId, keys);
     const { archive, timeline } = generator;
     await archive.writeRecord(TIMELINES + timeline.id, timeline);
     generator.#replica = new Replica(await workspace.newBackend(), workspace, timeline, time);

@@ -12,6 +12,7 @@ import { promisify } from 'node:util';
 import { deflateRawSync, gunzip, gzip } from 'node:zlib';
 import { ArchiveDamageError, BackupError, type Envelope } from '../../../member/backup/index.js';
 import { threadPool } from '../thread-pool.js';
+import { NodeLinkCipher } from './link-cipher.js';
 
 const MAGIC = Buffer.from('QBK1');
 const GZIP_MAGIC = Buffer.of(0x1f, 0x8b);
@@ -58,6 +59,7 @@ async function crypt(
 }
 
 export class NodeEnvelope implements Envelope {
+  readonly linkCipher: NodeLinkCipher | undefined;
   readonly #keys: readonly { readonly key: Buffer; readonly id: Buffer }[];
   /** Once one object has been opened, another that does not fit is damaged, or was written with an older key. */
   #hasOpened = false;
@@ -65,6 +67,7 @@ export class NodeEnvelope implements Envelope {
   /** Without keys, objects are not encrypted. */
   constructor(keys: readonly Buffer[]) {
     this.#keys = keys.map((key) => ({ key, id: idOf(key) }));
+    this.linkCipher = keys.length === 0 ? undefined : new NodeLinkCipher(keys);
   }
 
   async seal(name: string, content: Uint8Array): Promise<Uint8Array> {

@@ -1,7 +1,11 @@
 /**
  * The names of an archive's objects (docs/reference/archive.md). Names carry positions and times, so that a
  * listing is enough to plan a restore. They sort by log index.
+ *
+ * A link is a checksum of a request, from which a short value can be computed. The names in an encrypted archive
+ * therefore have unknown links. Those of a segment follow in encrypted form, and that of a base is in its manifest.
  */
+import type { LinkCipher } from '../ports.js';
 
 /** A state of the cluster: after the entry `index`, which was applied at `time`. */
 export interface Point {
@@ -73,18 +77,21 @@ export const hashName = (timeline: string, index: number): string => `${timeline
 
 const UNKNOWN_LINK = '00000000';
 
-/** Release 0.3 reads a name only if it ends with a hexadecimal number, so the links continue the member's ID. */
-const signature = (writer: string, ...links: string[]): string =>
-  writer.padStart(16, '0') + links.map((link) => link || UNKNOWN_LINK).join('');
+const digitsOf = (...links: string[]): string => links.map((link) => link || UNKNOWN_LINK).join('');
 
-function parseSignature(digits: string): { writer: string; link: (at: number) => string } {
-  const link = (at: number): string => digits.slice(16 + 8 * at, 24 + 8 * at).replace(UNKNOWN_LINK, '');
-  return { writer: digits.slice(0, 16).replace(/^0+(?=.)/, ''), link };
+const linkIn = (digits: string, at: number): string =>
+  digits.slice(8 * at, 8 * at + 8).replace(UNKNOWN_LINK, '');
+
+/** Release 0.3 reads a name only if it ends with a hexadecimal number, so the links continue the member's ID. */
+const signature = (writer: string, links: string): string => writer.padStart(16, '0') + links;
+
+function parseSignature(digits: string): { writer: string; rest: string } {
+  return { writer: digits.slice(0, 16).replace(/^0+(?=.)/, ''), rest: digits.slice(16) };
 }
 
 export function baseName(timeline: string, base: Omit<BaseName, 'name'>): string {
   const { index, revision, time, writer, link, ageMs = 0 } = base;
-  return `${timeline}/bases/${padded(index)}-${revision}-${time}-${signature(writer, link)}${ageMs.toString(16)}`;
+  return `${timeline}/bases/${padded(index)}-${revision}-${time}-${signature(writer, digitsOf(link))}${ageMs.toString(16)}`;
 }
 
 export function partName(base: string, part: number): string {
@@ -105,9 +112,16 @@ export function segmentPrefix(timeline: string, level: number, index: number): s
   return segmentFolder(timeline, level) + folders + digits;
 }
 
-export function segmentName(timeline: string, segment: Omit<SegmentName, 'name'>): string {
+export function segmentName(
+  timeline: string,
+  segment: Omit<SegmentName, 'name'>,
+  cipher?: LinkCipher,
+): string {
   const { level, index, firstIndex, revision, time, writer, linkBefore, link } = segment;
-  const name = `${segmentPrefix(timeline, level, index)}-${firstIndex}-${revision}-${time}-${signature(writer, linkBefore, link)}`;
+  const plain = digitsOf(linkBefore, link);
+  // Releases up to 0.6 ignore the digits after the links.
+  const links = cipher === undefined ? plain : digitsOf('', '') + cipher.encrypt(index, plain);
+  const name = `${segmentPrefix(timeline, level, index)}-${firstIndex}-${revision}-${time}-${signature(writer, links)}`;
   if (level === 0) return name;
   return `${name}-${segment.firstTime}-${segment.coveredBytes}${segment.isHollow ? '-hollow' : ''}`;
 }
@@ -120,15 +134,15 @@ export function parseBase(name: string): BaseName | undefined {
   const match = /\/bases\/(\d{16})-(\d+)-(\d+)-([0-9a-f]+)$/.exec(name);
   if (match === null) return undefined;
   const [index, revision, time] = match.slice(1, 4).map(Number);
-  const { writer, link } = parseSignature(match[4]!);
-  const age = match[4]!.slice(24);
+  const { writer, rest } = parseSignature(match[4]!);
+  const age = rest.slice(8);
   return {
     name,
     index,
     revision,
     time,
     writer,
-    link: link(0),
+    link: linkIn(rest, 0),
     ageMs: age ? Number.parseInt(age, 16) : undefined,
   };
 }
@@ -136,11 +150,12 @@ export function parseBase(name: string): BaseName | undefined {
 const SEGMENT =
   /\/(?:log\/\d{8}\/\d{4}|merged\/(\d))\/(\d{16})-(\d+)-(\d+)-(\d+)-([0-9a-f]+)(?:-(\d+)-(\d+)(-hollow)?)?$/;
 
-export function parseSegment(name: string): SegmentName | undefined {
+export function parseSegment(name: string, cipher?: LinkCipher): SegmentName | undefined {
   const match = SEGMENT.exec(name);
   if (match === null || (match[1] === undefined) !== (match[7] === undefined)) return undefined;
   const [index, firstIndex, revision, time] = match.slice(2, 6).map(Number);
-  const { writer, link } = parseSignature(match[6]!);
+  const { writer, rest } = parseSignature(match[6]!);
+  const links = cipher?.decrypt(index, rest.slice(16)) ?? rest;
   return {
     name,
     index,
@@ -148,8 +163,8 @@ export function parseSegment(name: string): SegmentName | undefined {
     revision,
     time,
     writer,
-    linkBefore: link(0),
-    link: link(1),
+    linkBefore: linkIn(links, 0),
+    link: linkIn(links, 1),
     level: Number(match[1] ?? 0),
     firstTime: Number(match[7] ?? time),
     coveredBytes: Number(match[8] ?? 0),

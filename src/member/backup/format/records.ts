@@ -54,6 +54,8 @@ export interface BaseManifest {
   readonly parts: number;
   /** The size of the snapshot file. */
   readonly bytes: number;
+  /** The link of the base, if its name must not show that. */
+  readonly link?: string;
 }
 
 /** What the cluster's state was after an entry. */

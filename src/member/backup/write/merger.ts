@@ -102,7 +102,7 @@ export class Merger {
       coveredBytes,
       isHollow: blocks === undefined,
     };
-    await archive.write(segmentName(id, merged), encodeSegment(blocks ?? []));
+    await archive.write(segmentName(id, merged, archive.linkCipher), encodeSegment(blocks ?? []));
     state.index = merged.index;
     state.missing = MERGED_SEGMENTS - listed.filter(({ index }) => index > merged.index).length;
     return true;
@@ -114,7 +114,7 @@ export class Merger {
     const after = segmentPrefix(timeline.id, level, afterIndex + 1);
     const sizes = new Map<SegmentName, number>();
     for await (const { name, bytes } of this.#archive.store.sizes(segmentFolder(timeline.id, level), after)) {
-      const segment = parseSegment(name);
+      const segment = parseSegment(name, this.#archive.linkCipher);
       if (segment === undefined) continue;
       if (segment.index > listedIndex || sizes.size === LISTED_SEGMENTS) break;
       sizes.set(segment, bytes);

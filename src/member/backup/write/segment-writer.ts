@@ -179,7 +179,8 @@ export class SegmentWriter {
     const links = { linkBefore, link: link || linkBefore };
     const fields = { index: lastIndex, firstIndex, revision, time, writer, ...links };
     const segment = { ...fields, level: 0, firstTime: time, coveredBytes: 0, isHollow: false };
-    return { segment: { ...segment, name: segmentName(timeline.id, segment) }, blocks };
+    const name = segmentName(timeline.id, segment, this.#parts.archive.linkCipher);
+    return { segment: { ...segment, name }, blocks };
   }
 
   async #write(stint: Stint, segment: SegmentName, blocks: readonly Block[]): Promise<void> {

@@ -123,12 +123,13 @@ export class Tasks {
     this.#view = firstView ?? (await source.view());
     const { records, point } = this.#view;
     const fields = { ...point, writer: source.writer, ageMs: Math.floor(++tail.ageMs) };
-    const name = baseName(id, fields);
+    const isEncrypted = archive.linkCipher !== undefined;
+    const name = baseName(id, isEncrypted ? { ...fields, link: '' } : fields);
     const manifest = await writeParts(archive, source, name, records).finally(() => this.#closeView());
     const tookMs = source.clock.now() - began;
     const current = await this.#tailWith(id, point.index);
     if (current === undefined) return removeParts(archive, name, manifest.parts).then(() => 0);
-    await archive.writeRecord(name, manifest);
+    await archive.writeRecord(name, isEncrypted ? { ...manifest, link: point.link } : manifest);
     if (point.index >= (current.base?.index ?? 0)) current.base = { ...fields, name };
     this.#baseBytes = manifest.bytes;
     this.#isBaseSuspect = false;
