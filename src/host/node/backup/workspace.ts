@@ -1,6 +1,6 @@
 /** The temporary files of a replay, in a directory of their own. */
 import { randomInt, randomUUID } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ import { FileBoltSource } from '../fs/bolt-source.js';
 import { makeFolder } from '../fs/make-folder.js';
 import { LmdbBackend } from '../lmdb/backend.js';
 import { hashPasswordSync } from '../password-hash-sync.js';
+import { removeTree, withCleanUp } from './clean-up.js';
 
 export class NodeWorkspace implements Workspace {
   readonly path: string;
@@ -67,26 +68,14 @@ export class NodeWorkspace implements Workspace {
   }
 }
 
-/** For tools: runs `work`, and then `cleanUp`. The files hold the cluster's data, so an interrupt removes them too. */
-export async function withCleanUp<T>(cleanUp: () => void, work: () => Promise<T>): Promise<T> {
-  const interrupt = (signal: NodeJS.Signals): void => {
-    cleanUp();
-    process.exit(signal === 'SIGINT' ? 130 : 143);
-  };
-  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
-  try {
-    return await work();
-  } finally {
-    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
-    cleanUp();
-  }
-}
-
 /** For tools: runs `work` with a workspace in a new temporary directory. */
 export function withWorkspace<T>(work: (workspace: NodeWorkspace) => Promise<T>): Promise<T> {
-  const path = mkdtempSync(join(tmpdir(), 'quoin-replay-'));
+  const path = join(tmpdir(), `quoin-replay-${randomUUID()}`);
   return withCleanUp(
-    () => rmSync(path, { recursive: true, force: true }),
-    () => work(new NodeWorkspace(path)),
+    () => removeTree(path),
+    () => {
+      mkdirSync(path, 0o700);
+      return work(new NodeWorkspace(path));
+    },
   );
 }

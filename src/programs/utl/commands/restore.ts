@@ -1,10 +1,11 @@
 /** `restore`: a state from an archive, as the data directory of a new member or as a snapshot file. It only reads the archive. */
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { timeText } from '../../../base/platform/index.js';
 import { restoreDrafts, restoreFolder } from '../../../host/data-dir/backup/folders.js';
 import { installState } from '../../../host/data-dir/backup/install.js';
-import { NodeWorkspace, withCleanUp } from '../../../host/node/backup/workspace.js';
+import { removeTree, withCleanUp } from '../../../host/node/backup/clean-up.js';
+import { NodeWorkspace } from '../../../host/node/backup/workspace.js';
 import { NodeDisk } from '../../../host/node/fs/disk.js';
 import {
   choose,
@@ -145,7 +146,7 @@ async function checkDestination(call: Call, flags: RestoreFlags, path: string): 
 function toFile(path: string, replay: Replay): Promise<Replayed> {
   // The name is fixed, so that the next run removes what a killed one has left.
   const workspace = new NodeWorkspace(`${path}.restore.tmp`);
-  const cleanUp = (): void => rmSync(workspace.path, { recursive: true, force: true });
+  const cleanUp = (): void => removeTree(workspace.path);
   return withCleanUp(cleanUp, async () => {
     cleanUp();
     mkdirSync(workspace.path, 0o700);
@@ -163,7 +164,7 @@ function toFile(path: string, replay: Replay): Promise<Replayed> {
 function toDataDir(folders: DataDir, flags: RestoreFlags, replay: Replay, call: Call): Promise<Replayed> {
   const workspace = new NodeWorkspace(restoreFolder(folders));
   const cleanUp = (): void => {
-    for (const path of restoreDrafts(folders)) rmSync(path, { recursive: true, force: true });
+    for (const path of restoreDrafts(folders)) removeTree(path);
   };
   return withCleanUp(cleanUp, async () => {
     const { replica, origin } = await replay(workspace);
