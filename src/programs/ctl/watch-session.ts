@@ -1,5 +1,6 @@
 /** A watch that survives lost connections by resuming after the last event received. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Status } from '../../base/stdx/index.js';
 import type { Draft, MessageStream } from '../../clients/client/index.js';
 import type { RpcClient } from '../../host/node/client/rpc-client.js';
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../../rpc/wire/index.js';
@@ -33,7 +34,9 @@ export class WatchSession {
           if (response.canceled) return;
         }
       } catch (error) {
-        if (!isEtcdError(error) || !isPassing(error.reason)) throw error;
+        // A stream that must log in again ends with UNAVAILABLE, too.
+        if (!isEtcdError(error) || !(isPassing(error.reason) || error.code === Status.UNAVAILABLE))
+          throw error;
         if (error.reason === 'UNREACHABLE') this.#note(`${error.message}; trying again`);
       } finally {
         stream.cancel();

@@ -84,6 +84,8 @@ export class AuthStore {
   #enabled = false;
   #revision = 1;
   #switchCount = 0;
+  /** Grows whenever a permission may have changed. Unlike the revision, it also counts enabling and restoring. */
+  changeCount = 0;
 
   /** How often auth was enabled or disabled in this process. */
   get switchCount(): number {
@@ -106,6 +108,7 @@ export class AuthStore {
     this.#users.clear();
     this.#roles.clear();
     this.#granted.clear();
+    this.changeCount++;
     for (const user of users) this.#users.set(user.name, user);
     for (const role of roles) this.#roles.set(role.name, role);
   }
@@ -116,6 +119,7 @@ export class AuthStore {
     if (root === undefined) return 'root-user-missing';
     if (!root.roles.includes(ROOT)) return 'root-role-missing';
     this.#enabled = true;
+    this.changeCount++;
     this.#switchCount++;
     return undefined;
   }
@@ -332,6 +336,7 @@ export class AuthStore {
 
   #changed(): void {
     this.#revision++;
+    this.changeCount++;
     this.#granted.clear();
   }
 }

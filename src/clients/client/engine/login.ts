@@ -85,6 +85,11 @@ export class Login {
     return this.#pending;
   }
 
+  /** Makes the next call log in first, unless that was done since the request that was made with `used`. */
+  forget(used: string | undefined): void {
+    if (this.#user !== undefined && this.#token === used) this.#token = undefined;
+  }
+
   async #logIn(): Promise<void> {
     const user = this.#user;
     if (user === undefined) return;

@@ -160,6 +160,8 @@ export class StreamCall {
     const reason = host.isClosed ? 'CLOSED' : reasonOf(code, text);
     const error = new EtcdError(code, text, { reason, endpoint: this.endpoint });
     if (this.#link !== undefined && isMemberUnfit(reason)) host.links.rest(this.#link);
+    // The owner may open another stream, which would fail only in its messages.
+    if (reason === 'INVALID_AUTH_TOKEN') host.login.forget(this.#token);
     const canLogIn = host.login.hasUser && this.#logins < LOGINS_MAX;
     const step = nextStep({ code, reason, untouched }, this.#method.isRepeatable, canLogIn);
     if (step === 'give-up' || this.#unanswered === undefined || reason === 'CLOSED') this.#end(error);

@@ -16,9 +16,12 @@ import type { Engine } from '../engine/engine.js';
 import type { StreamCall } from '../engine/stream-call.js';
 import { backOffMs } from '../engine/timers.js';
 import { CompactedError, EtcdError } from '../errors.js';
-import { reasonOf } from '../reasons.js';
+import { type ErrorReason, reasonOf } from '../reasons.js';
 import { KV_METHODS, WATCH } from '../rpc/methods.js';
 import { callMethod } from '../rpc/rpc.js';
+
+/** A client that connected before auth was enabled has no token, and gets `USER_EMPTY`. */
+const NEEDS_LOGIN: readonly ErrorReason[] = ['INVALID_AUTH_TOKEN', 'AUTH_OLD_REVISION', 'USER_EMPTY'];
 
 export type WatchSpec = Pick<WatchCreateRequest, 'key' | 'rangeEnd'> &
   Partial<Pick<WatchCreateRequest, 'prevKv' | 'filters'>>;
@@ -224,11 +227,10 @@ export class WatchHub {
     const text = response.cancelReason.replace(/^rpc error: code = \w+ desc = /, '');
     const reason = reasonOf(Status.UNKNOWN, text);
     const { login } = this.#engine;
-    const isAuthChange = reason === 'AUTH_OLD_REVISION';
     if (
       login.hasUser
-        ? isAuthChange || reason === 'INVALID_AUTH_TOKEN'
-        : isAuthChange && login.survivesAuthChange(undefined)
+        ? NEEDS_LOGIN.includes(reason)
+        : reason === 'AUTH_OLD_REVISION' && login.survivesAuthChange(undefined)
     ) {
       // The token belongs to the stream: all its watches move to another one.
       this.#stream?.cancel();
@@ -273,7 +275,7 @@ export class WatchHub {
     const { login } = this.#engine;
     const usedToken = login.token;
     this.#reopening = clock.setTimer(pauseMs, () => {
-      if (error?.reason !== 'INVALID_AUTH_TOKEN' && error?.reason !== 'AUTH_OLD_REVISION') this.#reopen();
+      if (error === undefined || !NEEDS_LOGIN.includes(error.reason)) this.#reopen();
       else
         login.renew(usedToken).then(
           () => this.#reopen(),

@@ -54,6 +54,13 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ),
   },
   {
+    row: 'An open watch or `Observe` whose user loses the permission, or that began before auth was enabled',
+    accepts: ({ name, etcd, quoin }) =>
+      name.endsWith('a running watch loses the rights to it') &&
+      etcd.includes('"events"') &&
+      /"canceled":true.*permission denied/.test(quoin),
+  },
+  {
     row: '`Status` by a user who is not root',
     accepts: ({ what, etcd, quoin }) =>
       what.startsWith('u: Maintenance/Status') &&

@@ -8,8 +8,8 @@ import { type WatchMessage, watchIdField, writeControl } from './watch-message.j
 import type { SourceWatch, WatchSink } from './watch-source.js';
 import type { WatchSpec } from './watch-spec.js';
 
-/** The errors for an expired token. Clients then get a new token and continue. */
-const OLD_TOKEN = /etcdserver: (invalid auth token|revision of auth store is old)/;
+/** The errors for an expired token, or for none once auth is enabled. Clients then get a new token and continue. */
+const OLD_TOKEN = /etcdserver: (invalid auth token|revision of auth store is old|user name is empty)/;
 
 /** The stream that the watch was asked for on. */
 export interface WatchOwner {

@@ -6,7 +6,7 @@
 
 import { type ServerCall, Status, type StreamCall } from '../../../../rpc/transport/index.js';
 import { Reason, type Refusal } from '../../../../rpc/wire/index.js';
-import type { AuthRefusal, Credentials } from '../../../../store/auth/index.js';
+import type { AuthRefusal, AuthStore, Credentials } from '../../../../store/auth/index.js';
 import { authReason } from '../../../../store/state-machine/index.js';
 import { type ApiContext, type ReadContext, refuse } from '../context.js';
 
@@ -121,7 +121,12 @@ export function refusalNow(
   return authReason(ask(caller));
 }
 
-/** Returns the Go error text that clients expect if the caller may not watch, or else undefined. */
+/** The text of a Go error, which clients expect in the `cancel_reason` of a watch. */
+export function cancelReasonOf({ code, message }: Refusal): string {
+  return `rpc error: code = ${CODE_NAMES[code] ?? 'Unknown'} desc = ${message}`;
+}
+
+/** Returns the `cancel_reason` if the caller may not watch, or else undefined. */
 export function watchRefusal(
   context: ApiContext,
   call: ServerCall,
@@ -130,8 +135,24 @@ export function watchRefusal(
 ): string | undefined {
   const { permissions } = context.machine;
   const refusal = refusalNow(context, call, (caller) => permissions.range(caller, { key, rangeEnd }));
-  if (refusal === undefined) return undefined;
-  return `rpc error: code = ${CODE_NAMES[refusal.code] ?? 'Unknown'} desc = ${refusal.message}`;
+  return refusal && cancelReasonOf(refusal);
+}
+
+/** The code makes clients open another stream, and the text makes them log in first. */
+export const LOG_IN_AGAIN: Refusal = { code: Status.UNAVAILABLE, message: Reason.INVALID_AUTH_TOKEN.message };
+
+/**
+ * Checks that an open stream may still read an interval. Only the present roles of its user count, so it outlasts its
+ * token, as in etcd. A stream has no user if it was admitted while auth was disabled.
+ */
+export function refusalOfOpenStream(
+  auth: AuthStore,
+  user: string | undefined,
+  { key, rangeEnd }: { readonly key: Uint8Array; readonly rangeEnd: Uint8Array },
+): Refusal | undefined {
+  if (!auth.enabled) return undefined;
+  if (user === undefined) return LOG_IN_AGAIN;
+  return authReason(auth.check({ user, revision: auth.revision }, 'read', key, rangeEnd));
 }
 
 /**

@@ -23,6 +23,7 @@ import {
   type WatchReader,
   type WatchSink,
 } from '../../../../store/mvcc/index.js';
+import { knownUser, refusalOfOpenStream } from '../auth/credentials.js';
 import { always, type CallerKv, firstFound } from '../kv/caller-kv.js';
 import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.js';
 import { type KeyInterval, oldestIn } from './queue-keys.js';
@@ -45,6 +46,8 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
   readonly #parts: LeaderObserverParts;
   readonly #keys: KeyInterval;
   #watcher: Watcher | undefined;
+  /** The user for whom the election was read. */
+  #user: string | undefined;
   /** True while watching one leader's key, rather than waiting for the election's first key. */
   #isFollowing = false;
   /** True while the events of the current watcher are ignored. */
@@ -77,12 +80,18 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
   }
 
   onLeaderLost(): void {
+    this.#fail(Reason.NO_LEADER);
+  }
+
+  #fail({ code, message }: Refusal): void {
     this.#end();
-    this.#call.finish(Reason.NO_LEADER.code, Reason.NO_LEADER.message);
+    this.#call.finish(code, message);
   }
 
   deliver(revision: number, pieces: EventPieces): void {
     if (this.#isMovingOn) return;
+    const refusal = refusalOfOpenStream(this.#kv.context.machine.auth, this.#user, this.#keys);
+    if (refusal !== undefined) return this.#fail(refusal);
     for (const { type, kv } of eventsOf(pieces)) {
       if (type === EventType.DELETE) return this.#moveOn(() => this.#read());
       if (!this.#isFollowing) {
@@ -101,6 +110,7 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
   #read(): void {
     this.#kv.txn(always(oldestIn(this.#keys)), (response) => {
       if (this.#isOver) return;
+      this.#user ??= knownUser(this.#kv.context, this.#call);
       const { revision } = response.header!;
       const kv = firstFound(response, 0);
       if (kv === undefined) {
@@ -144,10 +154,8 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
   }
 
   /** etcd ends the stream silently, but a client that could retry elsewhere or later should get the error. */
-  #refused({ code, message }: Refusal): void {
-    this.#end();
-    if (code === Status.UNAVAILABLE) this.#call.finish(code, message);
-    else this.#call.finish(Status.OK, '');
+  #refused(refusal: Refusal): void {
+    this.#fail(refusal.code === Status.UNAVAILABLE ? refusal : { code: Status.OK, message: '' });
   }
 
   #stopWatching(): void {

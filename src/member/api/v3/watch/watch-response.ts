@@ -77,6 +77,11 @@ export class WatchResponses {
     return this.#send(call);
   }
 
+  /** Ends a watcher whose events are withheld. Some clients resume after the header's revision, so it has none. */
+  denied(call: ServerCall, watchId: WatchId, reason: string): boolean {
+    return this.compacted(call, watchId, 0, reason);
+  }
+
   /** Reports that the watcher needs compacted revisions. As in etcd, the header carries no revision. */
   compacted(call: ServerCall, watchId: WatchId, compactRevision: number, reason = ''): boolean {
     const out = this.#begin(watchId, 0);

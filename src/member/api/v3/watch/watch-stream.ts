@@ -1,7 +1,8 @@
 /**
  * One Watch stream: a client's watchers, its control requests and its periodic progress responses. Deliveries come
  * from the watchable store; when the client reads too slowly, the stream stops taking them (and requests) until the
- * transport drains, and the store lets its watchers fall behind.
+ * transport drains, and the store lets its watchers fall behind. A watcher's permission is checked when it is created,
+ * and again before its first event after any change of users or roles.
  */
 
 import type { Clock, Random, Timer } from '../../../../base/platform/index.js';
@@ -16,6 +17,7 @@ import type { StreamCall } from '../../../../rpc/transport/index.js';
 import { Status } from '../../../../rpc/transport/index.js';
 import type { WatchCreateRequest } from '../../../../rpc/wire/index.js';
 import { FilterType, Reason } from '../../../../rpc/wire/index.js';
+import type { AuthStore } from '../../../../store/auth/index.js';
 import type {
   EventPieces,
   LongEvents,
@@ -27,6 +29,7 @@ import type {
 import { bytesOfWatcher, EVENT_DELETE, EVENT_PUT } from '../../../../store/mvcc/index.js';
 import type { ResponseFile } from '../../fairness/response-files.js';
 import type { Traffic } from '../../fairness/traffic.js';
+import { cancelReasonOf, LOG_IN_AGAIN, refusalOfOpenStream } from '../auth/credentials.js';
 import { tooLongFor } from '../context.js';
 import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.js';
 import { WATCH_QUEUE_BYTES_HIGH } from '../limits.js';
@@ -51,6 +54,7 @@ export interface WatchStreamParts {
   readonly responses: WatchResponses;
   readonly clock: Clock;
   readonly traffic: Traffic;
+  readonly auth: AuthStore;
   readonly userOf: (call: StreamCall) => string | undefined;
   readonly random: Random;
   readonly leaderMonitor: LeaderMonitor;
@@ -73,6 +77,8 @@ class StreamWatcher implements WatchSink {
   readonly progressNotify: boolean;
   /** Has had no events since the last progress tick. */
   quiet = true;
+  /** The `changeCount` of the auth store when its permission was last checked. */
+  checkedAt: number;
   /** Undefined once it has been dropped. Like a compacted one it stays registered, because proxies wait for a response to its cancel. */
   watcher: Watcher | undefined;
   /** The file of the long response that is being assembled. */
@@ -80,14 +86,16 @@ class StreamWatcher implements WatchSink {
   /** Set if the stream is traced. */
   endSpan: (() => void) | undefined;
 
-  constructor(reader: WatchStream, id: bigint, request: WatchCreateRequest) {
+  constructor(reader: WatchStream, id: bigint, request: WatchCreateRequest, checkedAt: number) {
     this.reader = reader;
+    this.checkedAt = checkedAt;
     this.id = compactWatchId(id);
     this.mayFragment = request.fragment;
     this.progressNotify = request.progressNotify;
   }
 
   deliver(revision: number, events: EventPieces): void {
+    if (!this.reader.mayRead(this)) return;
     this.quiet = false;
     this.reader.sendEvents(this, revision, events);
   }
@@ -110,8 +118,10 @@ class StreamWatcher implements WatchSink {
   }
 
   deliverLong(revision: number, events: LongEvents): void {
-    this.file?.detach();
+    const { file } = this;
     this.file = undefined;
+    if (!this.reader.mayRead(this)) return file?.close();
+    file?.detach();
     this.quiet = false;
     this.reader.sendLongEvents(this, revision, events);
   }
@@ -130,6 +140,8 @@ export class WatchStream implements WatchReader, LeaderDependent {
   readonly #parts: WatchStreamParts;
   readonly #memory: WatchMemory;
   readonly #watchers = new Map<bigint, StreamWatcher>();
+  /** The user for whom watchers were authorized. It is kept, because the token may expire. */
+  #user: string | undefined;
   #nextId = 0n;
   #ready = true;
   #ended = false;
@@ -174,6 +186,27 @@ export class WatchStream implements WatchReader, LeaderDependent {
   onLeaderLost(): void {
     this.#end();
     this.#call.finish(Status.UNAVAILABLE, NO_LEADER);
+  }
+
+  /** After false, the watcher or the whole stream has ended. */
+  mayRead(watcher: StreamWatcher): boolean {
+    return watcher.checkedAt === this.#parts.auth.changeCount || this.#checkAgain(watcher);
+  }
+
+  #checkAgain(watcher: StreamWatcher): boolean {
+    const { auth, responses } = this.#parts;
+    watcher.checkedAt = auth.changeCount;
+    const refusal = refusalOfOpenStream(auth, this.#user, watcher.watcher!.spec);
+    if (refusal === undefined) return true;
+    if (refusal === LOG_IN_AGAIN) {
+      this.#end();
+      this.#call.finish(refusal.code, refusal.message);
+    } else {
+      this.#memory.release();
+      this.#remove(watcher);
+      this.#sent(responses.denied(this.#call, watcher.id, cancelReasonOf(refusal)));
+    }
+    return false;
   }
 
   sendEvents(watcher: StreamWatcher, revision: number, events: EventPieces): void {
@@ -253,7 +286,8 @@ export class WatchStream implements WatchReader, LeaderDependent {
       return;
     }
     const id = requestedId === 0n ? this.#takeId() : requestedId;
-    const watcher = new StreamWatcher(this, id, request);
+    this.#user ??= this.#parts.userOf(this.#call);
+    const watcher = new StreamWatcher(this, id, request, this.#parts.auth.changeCount);
     this.#watchers.set(id, watcher);
     watcher.endSpan = this.#call.trace?.child('watch', {
       key,
@@ -304,10 +338,14 @@ export class WatchStream implements WatchReader, LeaderDependent {
   #cancel(id: bigint): void {
     const watcher = this.#watchers.get(id);
     if (watcher === undefined) return;
-    this.#watchers.delete(id);
+    this.#remove(watcher);
+    this.#sent(this.#parts.responses.canceled(this.#call, watcher.id, this.#parts.store.revision));
+  }
+
+  #remove(watcher: StreamWatcher): void {
+    this.#watchers.delete(BigInt(watcher.id));
     watcher.endSpan?.();
     if (watcher.watcher !== undefined) this.#parts.store.cancel(watcher.watcher);
-    this.#sent(this.#parts.responses.canceled(this.#call, watcher.id, this.#parts.store.revision));
   }
 
   /** Responds only if every watcher of the stream is caught up. Otherwise the client must ask again. */

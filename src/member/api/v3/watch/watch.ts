@@ -42,6 +42,7 @@ export function watchService(
     ),
     clock,
     traffic: context.traffic,
+    auth: machine.auth,
     userOf: (call) => knownUser(context, call),
     random,
     leaderMonitor:

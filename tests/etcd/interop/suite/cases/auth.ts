@@ -285,7 +285,7 @@ list.add('tokens end with the user, and with the password', async (t) => {
   await t.call('KV/Range', { key: 'a' }, { token: v, label: 'v' });
 });
 list.add(
-  'a running watch outlives the rights to it',
+  'a running watch loses the rights to it',
   async (t) => {
     const root = await enableAuth(t, { users: { u: ['r'] }, roles: { r: [[READ, 'a']] } });
     t.token = await login(t, 'u');

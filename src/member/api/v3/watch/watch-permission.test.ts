@@ -1,0 +1,155 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FakeTemporaryFiles } from '../../../../../tests/support/fixtures/api/fake-temporary-files.js';
+import { limitedTraffic } from '../../../../../tests/support/fixtures/api/traffic-fixture.js';
+import {
+  brief,
+  type FakeCall,
+  key,
+  WatchFixture,
+} from '../../../../../tests/support/fixtures/api/watch-fixture.js';
+import { Status } from '../../../../base/stdx/index.js';
+import type { AuthStore } from '../../../../store/auth/index.js';
+
+const NONE = new Uint8Array();
+const DENIED = {
+  rev: 0,
+  id: 0,
+  canceled: true,
+  reason: 'rpc error: code = PermissionDenied desc = etcdserver: permission denied',
+};
+
+/** The user `ann` may read the keys from `a` to `b`, and the key `z`. */
+function setUp(isEnabled = true) {
+  const f = new WatchFixture();
+  const { auth } = f;
+  for (const name of ['root', 'ann']) {
+    auth.addUser(name, NONE, false);
+    auth.addRole(name);
+    auth.grantRole(name, name);
+  }
+  auth.grantPermission('ann', { access: 'read', key: key('a'), rangeEnd: key('b') });
+  auth.grantPermission('ann', { access: 'read', key: key('z'), rangeEnd: NONE });
+  if (isEnabled) auth.enable();
+  const watch = (user = 'ann'): FakeCall => {
+    const call = f.open({ user });
+    f.create(call, { key: key('a'), rangeEnd: key('b'), prevKv: true });
+    call.take();
+    return call;
+  };
+  const taken = (call: FakeCall) => {
+    f.clock.turns();
+    return call.take().map(brief);
+  };
+  return { f, auth, watch, taken };
+}
+
+const revoke = (auth: AuthStore) => auth.revokePermission('ann', key('a'), key('b'));
+
+const LOSSES: Record<string, (auth: AuthStore) => unknown> = {
+  'the user is deleted': (auth) => auth.deleteUser('ann'),
+  'the role is revoked': (auth) => auth.revokeRole('ann', 'ann'),
+  'the role is deleted': (auth) => auth.deleteRole('ann'),
+  'the permission is revoked': revoke,
+  'only writing remains': (auth) =>
+    auth.grantPermission('ann', { access: 'write', key: key('a'), rangeEnd: key('b') }),
+  'only a part remains': (auth) => {
+    revoke(auth);
+    auth.grantPermission('ann', { access: 'read', key: key('a'), rangeEnd: key('a5') });
+  },
+  'a snapshot lacks the user': (auth) => auth.restore(true, auth.revision, [auth.user('root')!], []),
+};
+
+for (const [name, lose] of Object.entries(LOSSES)) {
+  test(`the next event cancels a watch if ${name}, and those of others go on`, () => {
+    const { f, auth, watch, taken } = setUp();
+    const [ann, root] = [watch(), watch('root')];
+    lose(auth);
+    assert.deepEqual(taken(ann), []);
+    for (const value of ['1', '2']) f.history.put('a1', value);
+    assert.deepEqual(taken(ann), [DENIED]);
+    assert.deepEqual([taken(root).length, f.store.watcherCount, ann.status], [2, 1, undefined]);
+  });
+}
+
+test("the stream's other watchers go on, and the ID is free again", () => {
+  const { f, auth, watch, taken } = setUp();
+  const call = watch();
+  f.create(call, { key: key('z') });
+  f.create(call, { key: key('a1'), watchId: 7 });
+  call.take();
+  revoke(auth);
+  f.history.put('a1', 'secret');
+  f.history.put('z', '1');
+  const responses = taken(call);
+  assert.deepEqual(responses.pop(), { rev: 3, id: 1, events: ['put z=1@3'] });
+  assert.deepEqual(new Set(responses), new Set([DENIED, { ...DENIED, id: 7 }]));
+  f.create(call, { key: key('z'), watchId: 7 });
+  assert.deepEqual(taken(call), [{ rev: 3, id: 7, created: true }]);
+});
+
+test('a watcher that lags gets nothing of its backlog, and the store serves the next one', () => {
+  const { f, auth, watch, taken } = setUp();
+  const call = watch();
+  call.room = 1;
+  for (let i = 0; i < 5; i++) f.history.put('a1', String(i));
+  assert.equal(taken(call).length, 1);
+  revoke(auth);
+  call.drain();
+  assert.deepEqual(taken(call), [DENIED]);
+  assert.deepEqual([f.store.watcherCount, f.store.slowWatcherCount], [0, 0]);
+  const next = f.open({ user: 'root' });
+  f.create(next, { key: key('a1'), startRevision: 6 });
+  assert.deepEqual(taken(next)[1], { rev: 6, id: 0, events: ['put a1=4@6'] });
+});
+
+test('a long response that is being assembled is withheld, and its file and memory are freed', () => {
+  const { f, auth, watch, taken } = setUp();
+  const disk = new FakeTemporaryFiles();
+  const traffic = limitedTraffic(f, { responseBytesMax: 8e6, files: { disk, bytesMax: 1e8 } });
+  Object.assign(f.parts, { traffic });
+  const putAll = (bytes: number) =>
+    f.history.txn(
+      Array.from({ length: 9 }, (_, i) => ({ kind: 'put', key: key(`a${i}`), value: new Uint8Array(bytes) })),
+    );
+  putAll(1e6);
+  const call = watch();
+  putAll(1);
+  f.clock.turns(3);
+  revoke(auth);
+  assert.deepEqual(taken(call), [DENIED]);
+  assert.deepEqual([disk.openedCount, disk.openCount, traffic.room.usedBytes], [1, 0, 0]);
+});
+
+test('a watch outlasts its token and every change that leaves its permission, and is checked once for each', (t) => {
+  const { f, auth, watch, taken } = setUp();
+  const call = watch();
+  Object.assign(f.parts, { userOf: () => undefined });
+  const check = t.mock.method(auth, 'check');
+  const changes = [
+    () => auth.changePassword('ann', key('new')),
+    () => auth.addUser('bob', NONE, false),
+    () => [auth.revokeRole('ann', 'ann'), auth.grantRole('ann', 'ann')],
+    () => [auth.disable(), auth.enable()],
+  ];
+  for (const change of changes) {
+    change();
+    for (const value of ['1', '2']) f.history.put('a1', value);
+    assert.equal(taken(call).filter(({ events }) => events !== undefined).length, 2);
+  }
+  assert.equal(check.mock.callCount(), changes.length);
+});
+
+test('a stream from before auth ends with UNAVAILABLE, also if a snapshot enables auth', () => {
+  const restore = (auth: AuthStore) =>
+    auth.restore(true, auth.revision, [...auth.users().values()], [...auth.roles().values()]);
+  for (const enable of [(auth: AuthStore) => auth.enable(), restore]) {
+    const { f, auth, watch, taken } = setUp(false);
+    const call = watch();
+    f.create(call, { key: key('a1') });
+    call.take();
+    enable(auth);
+    f.history.put('a1', 'secret');
+    assert.deepEqual([taken(call), call.status?.[0], f.store.watcherCount], [[], Status.UNAVAILABLE, 0]);
+  }
+});
