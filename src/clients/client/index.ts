@@ -20,11 +20,12 @@ export {
 export { Client, type ClientOptions } from './client.js';
 export { CLIENT_CRITICAL, CLIENT_RULES } from './client-rules.js';
 export type { CallOptions } from './engine/call-options.js';
-export { type Endpoint, parseEndpoint } from './engine/endpoint.js';
+export { type Endpoint, mayFollow, parseEndpoint } from './engine/endpoint.js';
 export { Engine, type EngineOptions } from './engine/engine.js';
 export { isMemberUnfit, nextStep } from './engine/fate.js';
 export type { Link } from './engine/link.js';
 export type { User } from './engine/login.js';
+export { syncEndpoints } from './engine/member-sync.js';
 export {
   type CallTrace,
   type ClientPorts,

@@ -100,6 +100,11 @@ export class Call extends Arguments {
     return members.flatMap((member) => member.clientUrls);
   }
 
+  /** Resolves with a test of whether the login may be sent to a URL that a member advertises. */
+  mayAsk(): Promise<(url: string) => boolean> {
+    return this.#connection.mayAsk();
+  }
+
   /** Options of a request to one endpoint alone. */
   only(endpoint: string): { readonly endpoint: string } {
     return { endpoint: this.#connection.addressOf(endpoint) };

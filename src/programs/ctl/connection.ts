@@ -2,7 +2,7 @@
 import { accessSync, constants } from 'node:fs';
 import type { ToolFlagValue } from '../../base/flags/pflag.js';
 import type { HttpClient } from '../../base/platform/index.js';
-import type { Client } from '../../clients/client/index.js';
+import { type Client, mayFollow, parseEndpoint } from '../../clients/client/index.js';
 import type { ClientOptions } from '../../host/node/client/client-options.js';
 import { connectRpc, type RpcClient } from '../../host/node/client/rpc-client.js';
 import type { ReloadingFiles } from '../../host/node/tls/reloading-files.js';
@@ -48,7 +48,7 @@ export class Connection {
 
   /** The endpoints of `--endpoints` or DNS, as they are written there. */
   get endpoints(): Promise<readonly string[]> {
-    return endpointsOf(this.#settings, this.#terminal);
+    return endpointsOf(this.#settings, this.#given, this.#terminal);
   }
 
   /** Returns the address for a request to one endpoint, with TLS if the flags ask for it. */
@@ -57,6 +57,15 @@ export class Connection {
     return isPlain || tlsOptions(this.#settings, this.#given) === undefined
       ? endpoint
       : `https://${endpoint}`;
+  }
+
+  /** Resolves with a test of whether the login may be sent to a URL that a member advertises. */
+  async mayAsk(): Promise<(url: string) => boolean> {
+    if (!hasLogin(this.#settings)) return () => true;
+    const parsed = (endpoint: string) => parseEndpoint(this.addressOf(endpoint));
+    const named = (await this.endpoints).map(parsed);
+    const hasTlsSettings = tlsOptions(this.#settings, this.#given) !== undefined;
+    return (url) => mayFollow(parsed(url), named, hasTlsSettings);
   }
 
   /** With the same files as the client. */
@@ -105,7 +114,7 @@ async function clientOptions(
   given: ReadonlySet<string>,
   terminal: Terminal,
 ): Promise<ClientOptions> {
-  const endpoints = await endpointsOf(settings, terminal);
+  const endpoints = await endpointsOf(settings, given, terminal);
   if (endpoints.length === 0) throw new CommandError('etcdclient: no available endpoints', 2);
   const number = (name: string): number => settings.get(name) as number;
   const limit = (name: string): number => (number(name) > 0 ? number(name) : Number.POSITIVE_INFINITY);
@@ -133,8 +142,15 @@ export function listedEndpoints(items: readonly string[]): string[] {
   return items.map((item) => item.trim()).filter((item) => item !== '');
 }
 
+const hasLogin = (settings: Settings): boolean =>
+  settings.get('user') !== '' || settings.get('auth-jwt-token') !== '';
+
 /** The endpoints of `--endpoints`, or those that DNS has for the domain. */
-export async function endpointsOf(settings: Settings, terminal: Terminal): Promise<readonly string[]> {
+export async function endpointsOf(
+  settings: Settings,
+  given: ReadonlySet<string>,
+  terminal: Terminal,
+): Promise<readonly string[]> {
   const domain = settings.get('discovery-srv') as string;
   const listed = listedEndpoints(settings.get('endpoints') as readonly string[]);
   if (domain === '') return listed;
@@ -146,7 +162,10 @@ export async function endpointsOf(settings: Settings, terminal: Terminal): Promi
   } catch (error) {
     throw new CommandError((error as Error).message);
   }
-  if (settings.get('insecure-discovery') !== true) {
+  // The flag is on by default, which is no consent to send a login in plain text when TLS was asked for.
+  const guardsLogin =
+    !given.has('insecure-discovery') && hasLogin(settings) && tlsOptions(settings, given) !== undefined;
+  if (guardsLogin || settings.get('insecure-discovery') !== true) {
     for (const endpoint of found.filter((each) => !each.startsWith('https://'))) {
       // Add the trailing dot of a fully qualified DNS name.
       const written = JSON.stringify(endpoint.replace(/(?=:\d+$)/, '.'));

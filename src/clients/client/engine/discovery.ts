@@ -1,24 +1,30 @@
 /** Endpoints that are looked up: when the first request needs them, and again when none of them can be reached. */
 import type { Clock } from '../../../base/platform/index.js';
 import { DISCOVERY_PAUSE_MS } from '../limits.js';
-import { parseEndpoint } from './endpoint.js';
 import type { Links } from './links.js';
 
 /** Rejects, or gives none, if nothing is known. */
 export type FindEndpoints = () => Promise<readonly string[]>;
 
+interface Owner {
+  readonly links: Links;
+  setEndpoints(endpoints: readonly string[]): void;
+}
+
 export class Discovery {
   readonly #find: FindEndpoints;
+  readonly #owner: Owner;
   readonly #links: Links;
   readonly #clock: Clock;
   #isBusy = false;
   #notBefore = 0;
 
-  constructor(find: FindEndpoints, links: Links, clock: Clock) {
+  constructor(find: FindEndpoints, owner: Owner, clock: Clock) {
     this.#find = find;
-    this.#links = links;
+    this.#owner = owner;
+    this.#links = owner.links;
     this.#clock = clock;
-    links.onUnreachable = () => void this.#look();
+    owner.links.onUnreachable = () => void this.#look();
   }
 
   async #look(): Promise<void> {
@@ -26,7 +32,7 @@ export class Discovery {
     this.#isBusy = true;
     try {
       const found = await this.#find();
-      if (found.length > 0) this.#links.setEndpoints(found.map(parseEndpoint));
+      if (found.length > 0) this.#owner.setEndpoints(found);
       else this.#links.problem = 'the lookup found no endpoint';
     } catch (error) {
       this.#links.problem = (error as Error).message;

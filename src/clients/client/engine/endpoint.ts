@@ -14,6 +14,15 @@ export interface Endpoint {
   readonly isSecure: boolean;
 }
 
+/**
+ * True if credentials may go to an endpoint that was learned from the cluster. A user who asked for TLS, by a setting or
+ * by one of the `named` endpoints, has agreed to plain text only for those among them that are plain.
+ */
+export function mayFollow(learned: Endpoint, named: readonly Endpoint[], hasTlsSettings: boolean): boolean {
+  if (learned.isSecure || !(hasTlsSettings || named.some(({ isSecure }) => isSecure))) return true;
+  return named.some(({ name, isSecure }) => name === learned.name && !isSecure);
+}
+
 const TCP = /^(?:(https?):\/\/)?(?:\[([0-9a-fA-F:.%\w]+)\]|([^:/[\]@?#\s]+)|(?=:\d))(?::(\d{1,5}))?\/?$/;
 const URL_PARTS = /^(https?:\/\/)([^/?#]+).*$/i;
 const UNIX = /^(unixs?):(?:\/\/)?(.+)$/;

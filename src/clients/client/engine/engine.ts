@@ -43,6 +43,8 @@ export class Engine implements CallHost {
   readonly offlineMs: number;
   waitsForFirstDial = false;
   isClosed = false;
+  /** The endpoints that the user gave or had looked up, as opposed to those from the member list. */
+  named: readonly Endpoint[] = [];
   /** The time limit of requests that have none of their own; Infinity for none. */
   readonly timeoutMs: number;
   readonly #maxSendMessageBytes: number;
@@ -56,9 +58,10 @@ export class Engine implements CallHost {
     const { endpoints } = options;
     if (typeof endpoints === 'function') {
       this.links = new Links([], ports, options);
-      new Discovery(endpoints, this.links, ports.clock);
+      new Discovery(endpoints, this, ports.clock);
     } else {
-      this.links = new Links(parseEndpoints(endpoints), ports, options);
+      this.named = parseEndpoints(endpoints);
+      this.links = new Links(this.named, ports, options);
     }
     this.login = new Login(options.user, options.token, async ({ name, password }) => {
       const request = AuthenticateRequest.toBytes({ name, password });
@@ -100,7 +103,8 @@ export class Engine implements CallHost {
   }
 
   setEndpoints(endpoints: readonly string[]): void {
-    this.links.setEndpoints(parseEndpoints(endpoints));
+    this.named = parseEndpoints(endpoints);
+    this.links.setEndpoints(this.named);
   }
 
   closedError(): EtcdError {

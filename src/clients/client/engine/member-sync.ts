@@ -2,7 +2,7 @@
 import type { Member } from '../../../rpc/wire/index.js';
 import { CALL_TIMEOUT_MS } from '../limits.js';
 import type { CallOptions } from './call-options.js';
-import { type Endpoint, parseEndpoint } from './endpoint.js';
+import { type Endpoint, mayFollow, parseEndpoint } from './endpoint.js';
 import type { Engine } from './engine.js';
 import { sleep } from './timers.js';
 
@@ -11,11 +11,9 @@ export type ListMembers = (options: CallOptions) => Promise<readonly Member[]>;
 /** As Go's client does: the client URLs of the members that have started and are not learners. */
 export async function syncEndpoints(engine: Engine, list: ListMembers, options: CallOptions): Promise<void> {
   const members = (await list(options)).filter(({ name, isLearner }) => name !== '' && !isLearner);
-  // A client that uses TLS must not be led to send its credentials in plain text.
-  const needsTls = engine.endpoints.every(({ isSecure }) => isSecure);
   const endpoints = members
     .flatMap(({ clientUrls }) => clientUrls.flatMap(parsed))
-    .filter(({ isSecure }) => isSecure || !needsTls);
+    .filter((endpoint) => mayFollow(endpoint, engine.named, engine.ports.hasTlsSettings === true));
   if (endpoints.length > 0 && !engine.isClosed) engine.links.setEndpoints(endpoints, CALL_TIMEOUT_MS);
 }
 

@@ -13,6 +13,8 @@ export interface ClientPorts {
    * describes the problem; with a {@link MisconfiguredError} if waiting will not solve it.
    */
   connect(endpoint: Endpoint, signal: AbortSignal): Promise<ByteStream>;
+  /** True if the user has configured TLS, whatever the schemes of the endpoints are. */
+  readonly hasTlsSettings?: boolean | undefined;
   /** Called when a server accepted the connection but did not speak HTTP/2. Resolves with the reason, if it finds one. */
   readonly diagnose?: ((endpoint: Endpoint, signal: AbortSignal) => Promise<string | undefined>) | undefined;
   /** Reports a mistake of the program that does not stop it. */

@@ -59,7 +59,11 @@ export function memberSource(parts: MemberSourceParts): Source {
       };
     },
     optionsFor: ({ id }) => (id === memberId ? {} : undefined),
-    lineOf: (command, user) => offeredLine({ endpoints: clientUrls[0] ?? '', user }, command),
+    lineOf: (command, user) =>
+      offeredLine(
+        { endpoints: clientUrls.find((url) => url.startsWith('https:')) ?? clientUrls[0] ?? '', user },
+        command,
+      ),
   };
 }
 

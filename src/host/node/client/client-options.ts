@@ -26,7 +26,7 @@ export type { TlsOptions } from './tls-options.js';
 export interface ClientOptions extends Omit<CoreOptions, 'endpoints'> {
   /** `host:port`, `http://...`, `https://...` or `unix:///...`, in an array or separated by commas. Default: `127.0.0.1:2379`. */
   readonly endpoints?: string | readonly string[];
-  /** Finds the endpoints in the DNS SRV records of this domain. Cannot be combined with `endpoints`. */
+  /** Finds the endpoints in the DNS SRV records of this domain. With `tls`, plain ones are ignored. Cannot be combined with `endpoints`. */
   readonly discovery?: string | ServiceRecords;
   /** Where spans of requests are recorded. Default: `@opentelemetry/api`, if it is installed. `false` turns tracing off. */
   readonly openTelemetry?: OpenTelemetryApi | false;
@@ -60,13 +60,20 @@ export function settled(
   const ports = nodePorts({
     files: sourceOf(tlsOptions),
     serverName: tlsOptions.serverName ?? tlsOptions.servername,
+    hasTlsSettings: Boolean(tls),
     tracer: openTelemetry ? tracerOf(openTelemetry) : undefined,
   });
   if (discovery === undefined) return [{ ...rest, endpoints: listOf(endpoints, Boolean(tls)) }, ports];
   if (endpoints !== undefined) throw invalidArgument('connect: give either endpoints or discovery, not both');
   const records = typeof discovery === 'string' ? { domain: discovery } : discovery;
-  const find = async (): Promise<string[]> =>
-    (await import('./service-records.js')).findByServiceRecords(records);
+  const find = async (): Promise<string[]> => {
+    const found = await (await import('./service-records.js')).findByServiceRecords(records);
+    const usable = found.filter((endpoint) => !tls || endpoint.startsWith('https://'));
+    if (usable.length > 0 || found.length === 0) return usable;
+    throw new Error(
+      `the tls option is set, but the SRV records name only plain endpoints: ${found.join(', ')}`,
+    );
+  };
   return [{ ...rest, endpoints: find }, ports];
 }
 

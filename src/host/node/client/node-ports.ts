@@ -19,6 +19,7 @@ export interface NodePortsOptions {
   readonly files: () => TlsSource | Promise<TlsSource>;
   /** Default: the endpoint's host. */
   readonly serverName?: string | undefined;
+  readonly hasTlsSettings?: boolean;
   readonly tracer?: Tracer | undefined;
   /** Sockets do not keep the process alive. */
   readonly isUnref?: boolean;
@@ -28,7 +29,8 @@ export interface NodePortsOptions {
 const HTTP2_GREETING = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0';
 const SETTINGS_FRAME = 4;
 
-export function nodePorts({ files, serverName, tracer, isUnref = false }: NodePortsOptions): ClientPorts {
+export function nodePorts(options: NodePortsOptions): ClientPorts {
+  const { files, serverName, hasTlsSettings, tracer, isUnref = false } = options;
   /** Runs `use` on a new connection, which is destroyed if the signal is aborted meanwhile. */
   const withSocket = async <T>(
     { address }: Endpoint,
@@ -73,6 +75,7 @@ export function nodePorts({ files, serverName, tracer, isUnref = false }: NodePo
 
   return {
     clock: systemClock,
+    hasTlsSettings,
     random: systemRandom,
     tracer,
     warn: warnOnce,

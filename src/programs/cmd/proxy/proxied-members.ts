@@ -1,7 +1,7 @@
 /** The members behind a gRPC proxy, and the connections to them. */
 
 import type { LogSink } from '../../../base/platform/index.js';
-import { Client, Engine, type EngineOptions } from '../../../clients/client/index.js';
+import { Client, Engine, type EngineOptions, syncEndpoints } from '../../../clients/client/index.js';
 import { nodePorts } from '../../../host/node/client/node-ports.js';
 import { ReloadingFiles } from '../../../host/node/tls/reloading-files.js';
 import { settingsToConnect } from '../../../host/node/tls/settings.js';
@@ -22,8 +22,13 @@ export class ProxiedMembers {
   readonly #log: LogSink;
   #syncing: NodeJS.Timeout | undefined;
 
-  private constructor(options: EngineOptions, files: () => ReloadingFiles, log: LogSink) {
-    const ports = nodePorts({ files });
+  private constructor(
+    options: EngineOptions,
+    files: () => ReloadingFiles,
+    hasTlsSettings: boolean,
+    log: LogSink,
+  ) {
+    const ports = nodePorts({ files, hasTlsSettings });
     this.engine = new Engine(options, ports);
     this.client = new Client(options, ports);
     this.#files = files;
@@ -51,6 +56,7 @@ export class ProxiedMembers {
     const members = new ProxiedMembers(
       options,
       () => (files ??= new ReloadingFiles(settingsToConnect(plain), log)),
+      given !== undefined,
       log,
     );
     members.#sync(settings.number('endpoints-auto-sync-interval'));
@@ -65,18 +71,10 @@ export class ProxiedMembers {
   /** Asks the members for their list, now and then. */
   #sync(everyMs: number): void {
     if (everyMs === 0) return;
-    // The member list must not lead the callers' tokens and values onto a plain connection.
-    const needsTls = this.engine.endpoints.every(({ isSecure }) => isSecure);
     this.#syncing = setInterval(async () => {
       try {
-        const members = await this.client.members.list();
-        const urls = members
-          .filter(({ isLearner }) => !isLearner)
-          .flatMap(({ clientUrls }) => clientUrls)
-          .filter((url) => !needsTls || /^(https|unixs):/.test(url));
-        if (urls.length === 0) return;
-        this.engine.setEndpoints(urls);
-        this.client.setEndpoints(urls);
+        await this.client.syncEndpoints();
+        await syncEndpoints(this.engine, (options) => this.client.members.list(options), {});
       } catch (error) {
         this.#log.log('warn', 'failed to sync endpoints', { error: (error as Error).message });
       }

@@ -144,7 +144,7 @@ export class Observer {
     return (
       this.#known.get(id) ??
       this.#given.find((each) => advertised.includes(addressKey(each))) ??
-      clientUrls[0]
+      this.#probe.askable(clientUrls)[0]
     );
   }
 

@@ -105,7 +105,7 @@ async function lookFor(
   const addresses = new Set(clientUrls.map(addressKey));
   const known = given.filter((each) => responds(each) || addresses.has(addressKey(each.endpoint)));
   const asked = new Set(known.map(({ endpoint }) => addressKey(endpoint)));
-  const others = clientUrls.filter((url) => !asked.has(addressKey(url)));
+  const others = probe.askable(clientUrls).filter((url) => !asked.has(addressKey(url)));
   const endpoints = [...known, ...(await Promise.all(others.map((url) => probe.look(url))))];
   const status = endpoints.find(responds)?.status;
   return { id, name, isLearner, peerUrls, clientUrls, endpoints, status };

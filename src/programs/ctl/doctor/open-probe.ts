@@ -7,6 +7,7 @@ export async function openProbe(call: Call, timeoutMs = call.number('command-tim
     client: await call.connect(),
     http: await call.http(),
     addressOf: (endpoint) => call.only(endpoint).endpoint,
+    mayAsk: await call.mayAsk(),
     timeoutMs,
     certificateFiles: ['cert', 'cacert'].map((flag) => call.text(flag)).filter((path) => path !== ''),
   });

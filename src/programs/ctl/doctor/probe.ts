@@ -31,6 +31,8 @@ export interface ProbeOptions {
   readonly http: HttpClient;
   /** The endpoint as the client takes it, with the scheme that the flags ask for. */
   readonly addressOf: (endpoint: string) => string;
+  /** False for an advertised URL that must not get the login. */
+  readonly mayAsk: (url: string) => boolean;
   readonly timeoutMs: number;
   /** Paths of PEM files. */
   readonly certificateFiles: readonly string[];
@@ -43,6 +45,11 @@ export class Probe {
 
   constructor(options: ProbeOptions) {
     this.#options = options;
+  }
+
+  /** Returns those of a member's advertised URLs to which requests may go. */
+  askable(clientUrls: readonly string[]): string[] {
+    return clientUrls.filter(this.#options.mayAsk);
   }
 
   /** Its certificate, its condition and its status, or why there is none. */

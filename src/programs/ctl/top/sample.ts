@@ -17,6 +17,8 @@ export interface MemberSample {
   readonly id: bigint;
   readonly name: string;
   readonly isLearner?: boolean;
+  /** True if it was not asked, because its URLs are plain and must not get the login. */
+  readonly isSkipped?: boolean;
   /** Where it has responded. */
   readonly endpoint?: string;
   readonly status: StatusResponse | undefined;
@@ -48,9 +50,10 @@ export class Sampler {
       const { members } = await this.#list();
       const inOrder = [...members].sort((a, b) => (a.name < b.name ? -1 : 1));
       const samples = inOrder.map(async ({ id, name, clientUrls, isLearner }) => {
-        const endpoint = this.#known.get(id) ?? clientUrls[0];
+        const endpoint = this.#known.get(id) ?? this.#probe.askable(clientUrls)[0];
         const shown = name === '' ? id.toString(16) : name;
-        return { id, name: shown, isLearner, ...(await this.#ask(endpoint)) };
+        const isSkipped = endpoint === undefined && clientUrls.length > 0;
+        return { id, name: shown, isLearner, isSkipped, ...(await this.#ask(endpoint)) };
       });
       const atMs = performance.now();
       const sampled = await Promise.all(samples);

@@ -136,7 +136,8 @@ function busyLines(busy: Busy | undefined, width: number): string[] {
   return rows.length === 0 ? [] : tableLines(PREFIX_COLUMNS, rows, width);
 }
 
-function roleOf({ sample: { id, status, metrics } }: MemberRates): string {
+function roleOf({ sample: { id, status, metrics, isSkipped } }: MemberRates): string {
+  if (isSkipped) return 'no TLS';
   if (status === undefined) return metrics === undefined ? 'no answer' : 'no leader';
   if (status.isLearner) return 'learner';
   return status.leader === id ? 'leader' : 'follower';
@@ -168,16 +169,18 @@ function msText(ms: number): string {
 
 /** For programs: one object a frame. */
 export function frameJson({ sample, rates, busy, time }: Frame): string {
-  const members = rates.members.map(({ sample: { id, name, status, metrics, answerMs }, ...rest }) => ({
-    id: id.toString(16),
-    name,
-    role: roleOf({ sample: { id, status, metrics } } as MemberRates),
-    answerMs,
-    dbSize: status?.dbSize,
-    dbSizeInUse: status?.dbSizeInUse,
-    raftAppliedIndex: status?.raftAppliedIndex,
-    ...rest,
-  }));
+  const members = rates.members.map(
+    ({ sample: { id, name, status, metrics, answerMs, isSkipped }, ...rest }) => ({
+      id: id.toString(16),
+      name,
+      role: roleOf({ sample: { id, status, metrics, isSkipped } } as MemberRates),
+      answerMs,
+      dbSize: status?.dbSize,
+      dbSizeInUse: status?.dbSizeInUse,
+      raftAppliedIndex: status?.raftAppliedIndex,
+      ...rest,
+    }),
+  );
   const { problem } = sample;
   const result = { time: time.toISOString(), problem: problem || undefined, members };
   return JSON.stringify({
