@@ -121,7 +121,7 @@ export function metricsPage(): string {
   writeHostMetrics(out, ANYTHING);
   writeAnonymousMemoryMetrics(out, ANYTHING);
   writeAuditMetrics(out, ANYTHING, ANYTHING);
-  writeBackupMetrics(out, ANYTHING, 1);
+  writeBackupMetrics(out, ANYTHING, ANYTHING);
   writeStandbyMetrics(out, ANYTHING);
   const names = [...out.rows.keys()].sort();
   const section = (pattern: RegExp): string =>

@@ -1,7 +1,7 @@
 /** The console's calls: who may make them, and where each goes. It outlives a source, which is one opening of a member. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogSink } from '../../base/platform/index.js';
-import { nameOf, quorumOf, recentSlowRequests, votersOf } from '../doctor/index.js';
+import { nameOf, notesOf, quorumOf, recentSlowRequests, votersOf } from '../doctor/index.js';
 import { Inspector } from '../inspect/index.js';
 import { ACCESS_WRITES } from './access-calls.js';
 import type { Context, PlannedUndo, Workspace } from './context.js';
@@ -172,7 +172,9 @@ export class Console {
     const compacted = facts.members.map(
       ({ metrics }) => metrics?.sum('etcd_debugging_mvcc_compact_revision') ?? 0,
     );
-    const findings = picture.findings.filter(({ code }) => isRoot || !code.startsWith('backup'));
+    const findings = [...picture.findings, ...notesOf(facts)].filter(
+      ({ code }) => isRoot || !code.startsWith('backup'),
+    );
     return {
       ...{ nowMs: facts.nowMs, state, aliveVoters, revision, electionMs, alarms, members },
       ...{

@@ -196,7 +196,7 @@ export interface MemberRow {
 }
 
 export interface FindingRow {
-  readonly severity: 'error' | 'warning';
+  readonly severity: 'error' | 'warning' | 'note';
   readonly code: string;
   readonly variant?: string;
   readonly subjects: readonly string[];

@@ -1,12 +1,12 @@
 /** All checks, errors first. */
 import { checkAudit } from './checks/audit.js';
 import { checkAutopilot } from './checks/autopilot.js';
-import { checkBackup } from './checks/backup.js';
+import { checkBackup, notePlainBackup } from './checks/backup.js';
 import { checkCertificates } from './checks/certificates.js';
 import { checkClocks } from './checks/clocks.js';
 import { checkClusters } from './checks/clusters.js';
 import { checkDisks } from './checks/disks.js';
-import { checkExposure } from './checks/exposure.js';
+import { checkExposure, checkPeerTrust } from './checks/exposure.js';
 import { checkCorruption, checkHashes } from './checks/hashes.js';
 import { checkHistories, isSplit } from './checks/histories.js';
 import { checkLimits } from './checks/limits.js';
@@ -38,6 +38,7 @@ const CHECKS: readonly Check[] = [
   checkBackup,
   checkCertificates,
   checkExposure,
+  checkPeerTrust,
   checkAudit,
   checkProgress,
   checkDisks,
@@ -60,6 +61,11 @@ export function diagnose(facts: Facts): Finding[] {
   });
   const rank = ({ severity }: Finding): number => (severity === 'error' ? 0 : 1);
   return findings.sort((a, b) => rank(a) - rank(b));
+}
+
+/** What an operator should know, although it may be intended. */
+export function notesOf(facts: Facts): Finding[] {
+  return notePlainBackup(facts);
 }
 
 /** Why no change can be advised now. */

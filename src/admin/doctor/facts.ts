@@ -131,6 +131,13 @@ export function responding({ members }: Facts): readonly MemberFacts[] {
   return members.filter(({ status }) => status !== undefined);
 }
 
+/** True if the member was not asked, because its client URLs are plain and must not get the login. */
+export function isSkipped({ clientUrls, endpoints, seenByPeer }: MemberFacts, { seenFrom }: Facts): boolean {
+  return (
+    seenFrom === undefined && clientUrls.length > 0 && endpoints.length === 0 && seenByPeer !== 'starting'
+  );
+}
+
 export function isQuoin({ metrics }: MemberFacts): boolean {
   return metrics?.sum('nodejs_version_info') !== undefined;
 }

@@ -2,8 +2,11 @@ import type { Facts } from './facts.js';
 
 /** One problem of a cluster: what it is, why it matters, and how to fix it. */
 export interface Finding {
-  /** `error`: something does not work, or is about to fail. `warning`: it works, but not as it should. */
-  readonly severity: 'error' | 'warning';
+  /**
+   * `error`: something does not work, or is about to fail. `warning`: it works, but not as it should. `note`: it may be
+   * intended, so the cluster counts as healthy.
+   */
+  readonly severity: 'error' | 'warning' | 'note';
   /** A stable identifier for scripts. */
   readonly code: string;
   /** Distinguishes cases of one code that need different remedies. */

@@ -43,6 +43,11 @@ function isIn(list: BlockList, host: string): boolean {
   return family !== 0 && list.check(host, family === 4 ? 'ipv4' : 'ipv6');
 }
 
+/** The URL for a command line that is offered to the user, who may add a login to it. */
+export function preferredUrl(urls: readonly string[]): string | undefined {
+  return urls.find((url) => url.startsWith('https:')) ?? urls[0];
+}
+
 /** The same text for the same address, however it is written. */
 export function addressKey(endpoint: string): string {
   const withoutScheme = endpoint.replace(/^https?:\/\//, '').replace(/\/$/, '');

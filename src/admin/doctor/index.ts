@@ -4,7 +4,7 @@ export { checkHashes } from './checks/hashes.js';
 export { countedBytes, quotaOf } from './checks/space.js';
 export { respondingAt } from './commands.js';
 export { voicesOf } from './conditions.js';
-export { diagnose } from './diagnose.js';
+export { diagnose, notesOf } from './diagnose.js';
 export { isCertificateProblem, mayBeCutOff, type Rejection, rejectionBy, rejectionOf } from './evidence.js';
 export {
   alarmed,
@@ -15,6 +15,7 @@ export {
   idlePhaseOf,
   isAlive,
   isQuoin,
+  isSkipped,
   leaderOf,
   type MemberFacts,
   nameOf,

@@ -28,7 +28,7 @@ test('each volume is reported once, and only if it is there', async () => {
   assert.equal(readHostFacts({ folders: moved, copies }, tls).volumes.length, 1);
   assert.deepEqual(
     readHostFacts({ folders }, tls),
-    { volumes: [], certificates: [], droppedLogLines: 0 },
+    { volumes: [], certificates: [], admitsClientsAsPeers: false, droppedLogLines: 0 },
     'a member in memory',
   );
 });
@@ -59,4 +59,25 @@ test('a file expires with its earliest certificate, and a renewal counts without
     await refreshHostFacts(tls);
     assert.equal(expiries()['cert-file'], +renewed);
   });
+});
+
+test('clients could join if the peers trust their CA or its issuer, and allow any name', async () => {
+  const [root, other] = [await TestAuthority.make('root'), await TestAuthority.make('root')];
+  const below = await TestAuthority.make('below', { issuer: root });
+  const bundle = join(tempDir('bundle'), 'ca.crt');
+  for (const { ca } of [other, root]) appendFileSync(bundle, `${readFileSync(ca)}\n`);
+  const { cert, key } = await root.issue();
+  const admits = async (clientCa: string, peerCa: string, ...more: string[]): Promise<boolean> => {
+    const tls = await tlsOf(
+      ...['--listen-client-urls=https://127.0.0.1:1', '--advertise-client-urls=https://127.0.0.1:1'],
+      ...[`--cert-file=${cert}`, `--key-file=${key}`, `--peer-cert-file=${cert}`, `--peer-key-file=${key}`],
+      ...[`--trusted-ca-file=${clientCa}`, `--peer-trusted-ca-file=${peerCa}`, ...more],
+    );
+    return readHostFacts({ folders }, tls).admitsClientsAsPeers;
+  };
+  for (const clientCa of [root.ca, bundle, below.ca]) assert.ok(await admits(clientCa, root.ca), clientCa);
+  for (const clientCa of [other.ca, '']) assert.ok(!(await admits(clientCa, root.ca)), clientCa);
+  assert.ok(!(await admits(root.ca, below.ca)));
+  for (const flag of ['--peer-cert-allowed-cn=member', '--peer-cert-allowed-hostname=member'])
+    assert.ok(!(await admits(root.ca, root.ca, flag)), flag);
 });

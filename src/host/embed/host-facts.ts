@@ -5,6 +5,7 @@ import type { LogSink } from '../../base/platform/index.js';
 import type { CertificateValidity, HostFacts, VolumeSpace } from '../../member/api/index.js';
 import type { MemberFiles } from '../../member/lifecycle/index.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
+import { admitsClientsAsPeers } from '../node/tls/shared-authority.js';
 import type { MemberTls } from './listeners/tls-files.js';
 
 export function readHostFacts(
@@ -18,6 +19,7 @@ export function readHostFacts(
   return {
     volumes: isOnDisk ? volumesOf(files.folders) : [],
     certificates: [...certificatesOf(tls.clients, ''), ...certificatesOf(tls.peers, 'peer-')],
+    admitsClientsAsPeers: tls.clients !== undefined && admitsClientsAsPeers(tls.clients, tls.peers),
     droppedLogLines: log?.droppedCount ?? 0,
   };
 }

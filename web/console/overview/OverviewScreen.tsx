@@ -43,6 +43,7 @@ export function OverviewScreen(): JSX.Element {
             <MemberTable />
           </Show>
           <Findings severity="warning" />
+          <Findings severity="note" />
         </div>
       </div>
       <Charts />

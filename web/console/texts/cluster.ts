@@ -84,6 +84,7 @@ export const CLUSTER_TEXTS = {
   'member.down-for': ['silent for {age}', '已 {age}无响应'],
   'finding.error': ['Error', '错误'],
   'finding.warning': ['Warning', '警告'],
+  'finding.note': ['Note', '提示'],
   'finding.past': ['Earlier problems: {n}', '此前出现过的问题：{n} 个'],
   'finding.original': ['Details', '详细数据（英文原文）'],
   'finding.see-usage': ['See what takes the space', '查看空间占用'],

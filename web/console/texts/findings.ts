@@ -238,6 +238,14 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   'schemes-differ': ['部分成员使用 TLS，部分没有', '请让所有成员使用相同的协议。'],
   'certificate-expired': ['证书已过期', '请把新的证书和密钥写入原来的文件，无需重启。'],
   'certificate-ends-soon': ['证书即将过期', '请把新的证书和密钥写入原来的文件，无需重启。'],
+  'client-can-join': [
+    '对等端口接受客户端 CA 签发的任意名称的证书',
+    '客户端可以凭自己的证书加入集群，从而绕过角色读写所有键。请在 --peer-trusted-ca-file 中为成员使用单独的 CA，或在 --peer-cert-allowed-cn 或 --peer-cert-allowed-hostname 中列出成员的名称。',
+  ],
+  'member-not-asked': [
+    '只公布了不使用 TLS 的地址，因此没有向其发送登录凭据',
+    '没有其他成员报告与它保持连接，它可能已停止。请把它的地址加入 --endpoints。使用 http:// 地址时，登录凭据会以明文发送。',
+  ],
   'open-to-everybody': [
     '在公网地址上提供服务，且没有 TLS 或认证',
     '请先禁止外部访问该端口，再启用 TLS 或认证：',
@@ -255,6 +263,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   'backup-lost': [
     '先前的备份已从归档中消失',
     '更早的状态无法恢复。请确认备份卷已挂载，且没有其他程序删除存储桶中的对象。',
+  ],
+  'backup-not-encrypted': [
+    '备份归档未加密',
+    '能读取归档的人可以得到所有值、密码哈希和近期的登录令牌。如需加密，请用 --backup-key-file 和一个空的 --backup-url 位置启动每个成员。使用 --config-file 时，请把两项都写在该文件中。',
   ],
   'backup-clock': [
     '成员的时钟发生过跳变，或与上一个上传成员、存储桶的时钟不一致',

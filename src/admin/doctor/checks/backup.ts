@@ -46,6 +46,24 @@ export function isBackupLearner({ members }: Facts, member: MemberFacts): boolea
   return isBacking(member) && members.filter(isBacking).every(({ isLearner }) => isLearner);
 }
 
+/** etcd and releases up to 0.6 do not report whether they encrypt. */
+export function notePlainBackup({ members }: Facts): Finding[] {
+  const subjects = members.filter((member) => metricOf(member, 'encrypted') === 0).map(nameOf);
+  if (subjects.length === 0) return [];
+  return [
+    {
+      severity: 'note',
+      code: 'backup-not-encrypted',
+      subjects,
+      problem: 'the archive of the backup is not encrypted',
+      reason: 'Whoever can read it has every value, the password hashes and recent login tokens.',
+      remedy:
+        'To encrypt it, give every member --backup-key-file, and a --backup-url with no archive yet. With --config-file, set both in that file.',
+      commands: [],
+    },
+  ];
+}
+
 export function checkBackup({ members, nowMs }: Facts): Finding[] {
   const backing = members.filter((member) => metricOf(member, 'lag_seconds') !== undefined);
   if (backing.length === 0) return [];

@@ -1,7 +1,26 @@
-/** Clusters that are open to every client. */
+/** Clusters that are open to every client, or whose clients could pass as members. */
 import { type Facts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 import { isPublic } from '../hosts.js';
+
+/** etcd and releases up to 0.6 do not report whom their peer port trusts. */
+export function checkPeerTrust({ members }: Facts): Finding[] {
+  const trusting = members.filter(({ metrics }) => metrics?.sum('quoin_certificate_authority_shared') === 1);
+  if (trusting.length === 0) return [];
+  return [
+    {
+      severity: 'warning',
+      code: 'client-can-join',
+      subjects: trusting.map(nameOf),
+      problem: "the peer port accepts certificates from the clients' CA, with any name",
+      reason:
+        "A client's certificate could join as a peer, and then read and change all keys whatever its role.",
+      remedy:
+        "Give the peers a CA of their own in --peer-trusted-ca-file, or list the members' names in --peer-cert-allowed-cn or --peer-cert-allowed-hostname.",
+      commands: [],
+    },
+  ];
+}
 
 export function checkExposure({ members, isAuthEnabled }: Facts): Finding[] {
   if (isAuthEnabled !== false) return [];

@@ -15,6 +15,7 @@ import {
   votersOf,
 } from '../facts.js';
 import type { Finding } from '../finding.js';
+import { preferredUrl } from '../hosts.js';
 
 type Advice = Pick<Finding, 'variant' | 'reason' | 'remedy'>;
 
@@ -66,7 +67,7 @@ export function withoutMajority(facts: Facts): Finding {
   const first = missing.some((member) => idlePhaseOf(member) !== undefined)
     ? 'Members that wait or repair keep their data, which may be the newest, so read their reasons first. '
     : '';
-  const urls = voters.flatMap(({ clientUrls }) => clientUrls.slice(0, 1));
+  const urls = voters.flatMap(({ clientUrls }) => preferredUrl(clientUrls) ?? []);
   return {
     ...finding,
     subjects: missing.map(nameOf),

@@ -3,7 +3,16 @@ import { shellWord } from '../../../base/stdx/index.js';
 import { addition, replacement, throughSoundMembers } from '../commands.js';
 import { isKnownDown, mayBeCutOff } from '../evidence.js';
 import type { EndpointFacts, Facts, MemberFacts } from '../facts.js';
-import { conditionOf, hasQuorum, idlePhaseOf, isAlive, isQuoin, leaderOf, nameOf } from '../facts.js';
+import {
+  conditionOf,
+  hasQuorum,
+  idlePhaseOf,
+  isAlive,
+  isQuoin,
+  isSkipped,
+  leaderOf,
+  nameOf,
+} from '../facts.js';
 import type { Finding } from '../finding.js';
 import { addressKey, hostOf, isLoopback } from '../hosts.js';
 import { damagedMembers } from './hashes.js';
@@ -16,6 +25,7 @@ export function checkMembers(facts: Facts): Finding[] {
   const findings = facts.members.flatMap((member) => {
     if (idlePhaseOf(member) !== undefined) return [notServing(nameOf(member), conditionOf(member))];
     if (member.name === '' && member.clientUrls.length === 0) return [unstarted(facts, member)];
+    if (isSkipped(member, facts) && !isAlive(facts, member)) return [skipped(member)];
     // The finding about the quorum or the leader covers a member that cannot grant a login.
     if (member.endpoints.some(({ state }) => state === 'leaderless')) return [];
     const denial = member.endpoints.find(({ state }) => state === 'denied');
@@ -125,6 +135,18 @@ function denied({ endpoint, problem }: EndpointFacts): Finding {
     reason: 'The cluster cannot be diagnosed without it.',
     remedy: 'Run the command as a user with the root role:',
     commands: ['doctor --user=root'],
+  };
+}
+
+function skipped(member: MemberFacts): Finding {
+  return {
+    severity: 'warning',
+    code: 'member-not-asked',
+    subjects: [nameOf(member)],
+    problem: `advertises only ${member.clientUrls.join(', ')}, without TLS, so the login was not sent there`,
+    reason: 'It may be down, because no other member reports a connection to it.',
+    remedy: 'Add an address of it to --endpoints. One with http:// gets the login in plain text.',
+    commands: [],
   };
 }
 

@@ -61,11 +61,15 @@ export async function openBackup(
   });
   return {
     start: () => uploader.start(),
-    writeMetrics: (out) => writeBackupMetrics(out, uploader.status, config.intervalMs),
+    writeMetrics: (out) => writeBackupMetrics(out, uploader.status, config),
   };
 }
 
-export function writeBackupMetrics(out: Exposition, status: BackupStatus, intervalMs: number): void {
+export function writeBackupMetrics(
+  out: Exposition,
+  status: BackupStatus,
+  { intervalMs, keyFile }: NonNullable<BackupConfig['backup']>,
+): void {
   const gauge = (name: string, help: string, value: number | boolean): void =>
     out.gauge(`quoin_backup_${name}`, help, Number(value));
   const counter = (name: string, help: string, value: number): void =>
@@ -77,6 +81,7 @@ export function writeBackupMetrics(out: Exposition, status: BackupStatus, interv
     lagSeconds,
   );
   gauge('interval_seconds', 'How often new changes are uploaded.', intervalMs / 1000);
+  gauge('encrypted', 'Whether this member encrypts what it uploads.', keyFile !== '');
   gauge('uploader', 'Whether this member is the one that uploads.', status.isUploader);
   gauge('failing', "Whether this member's last attempt at a backup task has failed.", status.errors.size > 0);
   gauge(

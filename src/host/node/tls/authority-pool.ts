@@ -23,6 +23,18 @@ export class AuthorityPool {
     return this.#known.has(certificate.source.fingerprint256);
   }
 
+  /** True if one of the other pool's authorities is also here, even as a renewed certificate, or was signed by one here. */
+  vouchesForAny(other: AuthorityPool): boolean {
+    return [...other.#bySubject.values()].flat().some((authority) => {
+      const { source, subject } = authority;
+      const namesakes = this.#bySubject.get(subject) ?? [];
+      return (
+        namesakes.some((each) => each.source.publicKey.equals(source.publicKey)) ||
+        this.issuersOf(authority).some((issuer) => source.verify(issuer.source.publicKey))
+      );
+    });
+  }
+
   /**
    * All authorities with the certificate's issuer name. There may be one with an old key and one with a new
    * key.

@@ -18,12 +18,13 @@ export interface CertificateValidity {
 export interface HostFacts {
   readonly volumes: readonly VolumeSpace[];
   readonly certificates: readonly CertificateValidity[];
+  readonly admitsClientsAsPeers: boolean;
   readonly droppedLogLines: number;
 }
 
 export function writeHostMetrics(
   out: Exposition,
-  { volumes, certificates, droppedLogLines }: HostFacts,
+  { volumes, certificates, admitsClientsAsPeers, droppedLogLines }: HostFacts,
 ): void {
   out.counter(
     'quoin_log_lines_dropped_total',
@@ -53,6 +54,11 @@ export function writeHostMetrics(
     'gauge',
     'The Unix time from which the certificate that expires first is valid.',
     certificates.map(({ flag, fromMs }): [Labels, number] => [{ flag }, fromMs / 1000]),
+  );
+  out.gauge(
+    'quoin_certificate_authority_shared',
+    'Whether the peer port trusts an authority that signs clients, and allows any name.',
+    Number(admitsClientsAsPeers),
   );
 }
 

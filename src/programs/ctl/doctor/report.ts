@@ -4,9 +4,11 @@ import {
   type Facts,
   type Finding,
   idlePhaseOf,
+  isSkipped,
   leaderOf,
   type MemberFacts,
   nameOf,
+  notesOf,
   quotaOf,
   type RecentSlowRequest,
   recentActions,
@@ -56,7 +58,7 @@ function writeReport(out: Output, { facts, findings, gaps, lineOf }: Report): vo
       ),
     );
   }
-  for (const { severity, subjects, problem, reason, remedy, commands } of findings) {
+  for (const { severity, subjects, problem, reason, remedy, commands } of [...findings, ...notesOf(facts)]) {
     const subject = subjects.length === 0 ? '' : `${subjects.join(', ')}: `;
     out.line(`\n${severity.toUpperCase()}  ${printable(subject + problem)}`);
     out.line(`  ${reason}`);
@@ -152,6 +154,7 @@ function memoryOf({ metrics }: MemberFacts) {
 }
 
 function roleOf(facts: Facts, member: MemberFacts): string {
+  if (isSkipped(member, facts)) return 'not asked';
   if (member.status === undefined)
     return idlePhaseOf(member) ?? (member.name === '' ? 'unstarted' : 'no answer');
   if (member.isLearner) return 'learner';
@@ -180,7 +183,15 @@ function reportJson({ facts, findings, gaps, lineOf }: Report): string {
     ...rest,
   }));
   const slowRequests = recentSlowRequests(facts.members);
-  return JSON.stringify({ members, findings: shown, gaps, actions, slowRequests, copies: copiesOf(facts) });
+  return JSON.stringify({
+    members,
+    findings: shown,
+    notes: notesOf(facts),
+    gaps,
+    actions,
+    slowRequests,
+    copies: copiesOf(facts),
+  });
 }
 
 /** The facts that the checks lacked. */
@@ -191,7 +202,9 @@ export function gapsOf(facts: Facts, hashes: boolean): string[] {
       .filter((member) => !isKnown(member))
       .map(nameOf)
       .join(', ');
+  const skipped = facts.members.filter((member) => isSkipped(member, facts)).map(nameOf);
   const lacks = [
+    [skipped.join(', '), 'the login is not sent to a URL without TLS, unless --endpoints names it'],
     [
       without(({ metrics }) => metrics !== undefined),
       'disks, leader changes and quota: /metrics cannot be read',

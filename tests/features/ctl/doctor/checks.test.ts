@@ -1,7 +1,7 @@
 /** Every trouble as the facts show it: exactly its findings come, and none in a cluster that is well. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { diagnose } from '../../../../src/admin/doctor/diagnose.js';
+import { diagnose, notesOf } from '../../../../src/admin/doctor/diagnose.js';
 import type { Facts, MemberFacts } from '../../../../src/admin/doctor/facts.js';
 import { gapsOf } from '../../../../src/programs/ctl/doctor/report.js';
 import {
@@ -319,6 +319,11 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
     withCounters({ quoin_backup_lag_seconds: 1, quoin_backup_clock_suspect: 1 }),
     'backup-clock',
   ],
+  [
+    'one CA for clients and peers',
+    withCounters({ quoin_certificate_authority_shared: 1 }),
+    'client-can-join',
+  ],
   ['a disk that hangs', withCounters({ quoin_disk_wal_fsync_pending_seconds: 9 }), 'disk-stalled'],
   [
     'an etcd member whose disk has become slow',
@@ -439,4 +444,21 @@ test('no restart is advised if it is the data that keeps the memory high', () =>
     )!.remedy;
   assert.match(remedyAt(5), /restart/);
   assert.doesNotMatch(remedyAt(90), /restart/);
+});
+
+test('a plain archive is a note and no finding, and a member that does not say gets neither', () => {
+  const codesWith = (metrics: Record<string, number>): string[][] => {
+    const facts = withCounters({ quoin_backup_lag_seconds: 1, ...metrics });
+    return [diagnose(facts), notesOf(facts)].map((each) => each.map(({ code }) => code));
+  };
+  assert.deepEqual(codesWith({ quoin_backup_encrypted: 0 }), [[], ['backup-not-encrypted']]);
+  assert.deepEqual(codesWith({ quoin_backup_encrypted: 1, quoin_certificate_authority_shared: 0 }), [[], []]);
+  assert.deepEqual(codesWith({}), [[], []]);
+});
+
+test('a member that was not asked is not called down', () => {
+  const skipped = { endpoints: [], status: undefined, metrics: undefined };
+  assert.deepEqual(diagnose(withC({ ...skipped, seenByPeer: 'running' })), []);
+  const codes = diagnose(withC(skipped)).map(({ code }) => code);
+  assert.deepEqual(codes, ['quorum-at-risk', 'member-not-asked']);
 });
