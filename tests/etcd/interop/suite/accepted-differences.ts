@@ -58,7 +58,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     accepts: ({ name, etcd, quoin }) =>
       name.endsWith('a running watch loses the rights to it') &&
       etcd.includes('"events"') &&
-      /"canceled":true.*permission denied/.test(quoin),
+      /permission denied","canceled":true/.test(quoin),
   },
   {
     row: '`Status` by a user who is not root',
