@@ -116,7 +116,8 @@ test('nor does the gRPC proxy', async (t) => {
   t.after(() => proxy.stop('SIGKILL'));
   await using client = connect(proxy.endpoint);
   await eventually(async () => {
-    await client.put('key', 'value');
+    // Each sync makes the proxy begin with the first member again.
+    await Promise.all(members.map(({ name }) => client.put(name, 'value')));
     return (await callsAtSecond('Put')) > 0;
   });
   assert.equal(plainConnections, 0);
