@@ -4,7 +4,7 @@
  */
 import { setMaxListeners } from 'node:events';
 import type { HttpRequest, HttpResponse, Respond } from '../../base/platform/index.js';
-import { includesUrl } from '../../base/stdx/index.js';
+import { ByteWriter, includesUrl } from '../../base/stdx/index.js';
 import { isLoopback } from '../doctor/index.js';
 import type { Console } from './console.js';
 import { ConsoleError, failureOf } from './failure.js';
@@ -99,17 +99,18 @@ async function call({ console, source }: HttpParts, request: HttpRequest): Promi
 
 function readJson(request: HttpRequest, bytesMax: number): Promise<unknown> {
   return new Promise((resolve, reject) => {
-    const chunks: Uint8Array[] = [];
+    // Small chunks would cost far more than their content.
+    const body = new ByteWriter(256);
     let bytes = 0;
     request.readBody({
       onChunk(chunk) {
         bytes += chunk.length;
-        if (bytes <= bytesMax) chunks.push(chunk);
+        if (bytes <= bytesMax) body.raw(chunk);
         else reject(new ConsoleError('invalid', 'the request is too large'));
       },
       onEnd() {
         try {
-          resolve(JSON.parse(Buffer.concat(chunks).toString('utf8')));
+          resolve(JSON.parse(Buffer.from(body.buf.buffer, 0, body.len).toString('utf8')));
         } catch {
           reject(new ConsoleError('invalid', 'the request is not JSON'));
         }

@@ -100,9 +100,24 @@ export function toHex(bytes: Uint8Array): string {
   return out;
 }
 
+/** V8 copies a string below this length when it appends to it. A longer one would become a list of its parts. */
+const FLAT_CHARACTERS_MAX = 12;
+const ARGUMENTS_MAX = 4096;
+
 /** One character per byte: a string that is equal exactly for equal bytes, to serve as a map's key. */
 export function decodeLatin1(bytes: Uint8Array): string {
+  return decodeLatin1Range(bytes, 0, bytes.length);
+}
+
+export function decodeLatin1Range(bytes: Uint8Array, start: number, end: number): string {
   let out = '';
-  for (let i = 0; i < bytes.length; i++) out += String.fromCharCode(bytes[i]!);
+  if (end - start <= FLAT_CHARACTERS_MAX) {
+    for (let i = start; i < end; i++) out += String.fromCharCode(bytes[i]!);
+    return out;
+  }
+  for (let i = start; i < end; i += ARGUMENTS_MAX) {
+    const run = bytes.subarray(i, Math.min(end, i + ARGUMENTS_MAX));
+    out += String.fromCharCode.apply(null, run as unknown as number[]);
+  }
   return out;
 }

@@ -27,6 +27,7 @@ export {
   copyBytes,
   copyOf,
   decodeLatin1,
+  decodeLatin1Range,
   EMPTY_BYTES,
   equalBytes,
   successorOf,
@@ -77,5 +78,5 @@ export { RecentMap } from './recent-map.js';
 export { hexEscapes, portableWord, printable, shellWord } from './safe-text.js';
 export { asciiLowerCase, firstLiteralOf, nameOfShown, patternOfShown, shownName } from './shown-name.js';
 export { Slab, type SlabSizes } from './slab.js';
-export { decodeUtf8, encodeUtf8, isUtf8 } from './utf8.js';
+export { decodeUtf8, EXCERPT_CHARACTERS_MAX, encodeUtf8, excerptOf, isUtf8 } from './utf8.js';
 export { Wildcard } from './wildcard.js';

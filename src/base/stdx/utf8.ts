@@ -1,9 +1,15 @@
 /** UTF-8 without a platform: pure code has no `TextEncoder`. */
+import { allocateBytes } from './activity.js';
 import { copyOf } from './bytes.js';
 
 /** Encodes a string; a lone surrogate becomes U+FFFD. */
 export function encodeUtf8(text: string): Uint8Array {
-  const out = new Uint8Array(text.length * 3);
+  return encodeText(text, false);
+}
+
+/** With `isLossless`, U+DC80 to U+DCFF stand for single bytes. */
+export function encodeText(text: string, isLossless: boolean): Uint8Array {
+  const out = allocateBytes(text.length * 3);
   let at = 0;
   for (let i = 0; i < text.length; i++) {
     let c = text.charCodeAt(i);
@@ -16,6 +22,9 @@ export function encodeUtf8(text: string): Uint8Array {
       if (c < 0xdc00 && low >= 0xdc00 && low <= 0xdfff) {
         c = 0x10000 + ((c - 0xd800) << 10) + (low - 0xdc00);
         i++;
+      } else if (isLossless && c >= 0xdc80 && c <= 0xdcff) {
+        out[at++] = c & 0xff;
+        continue;
       } else {
         c = 0xfffd;
       }
@@ -53,35 +62,33 @@ function decodeAt(bytes: Uint8Array, i: number, end: number): number {
   return c * 8 + length;
 }
 
-/** The shortest run of ASCII that is worth converting at once, and the longest that fits the arguments of a call. */
-const RUN_MIN = 16;
+/** The code units that are converted at once. They must fit the arguments of a call. */
 const RUN_MAX = 4096;
-
-function asciiLength(bytes: Uint8Array, start: number, end: number): number {
-  const limit = Math.min(end, start + RUN_MAX);
-  let i = start;
-  while (i < limit && bytes[i]! < 0x80) i++;
-  return i - start;
-}
 
 /** Decodes `bytes[start, end)`; each malformed byte becomes U+FFFD. */
 export function decodeUtf8(bytes: Uint8Array, start = 0, end = bytes.length): string {
+  return decodeText(bytes, start, end, false);
+}
+
+/** With `isLossless`, a malformed byte becomes one of U+DC80 to U+DCFF. */
+export function decodeText(bytes: Uint8Array, start: number, end: number, isLossless: boolean): string {
   let out = '';
-  let i = start;
-  // Appending single characters costs some 30 bytes each until the string is used.
-  for (let length = asciiLength(bytes, i, end); length >= RUN_MIN; length = asciiLength(bytes, i, end)) {
-    out += String.fromCharCode.apply(null, bytes.subarray(i, i + length) as unknown as number[]);
-    i += length;
-  }
-  while (i < end) {
-    const r = decodeAt(bytes, i, end);
-    if (r < 0) {
-      out += '\ufffd';
-      i++;
-    } else {
-      out += String.fromCodePoint(Math.floor(r / 8));
-      i += r % 8;
+  // Appending single characters would cost some 30 bytes each until the string is used.
+  const units: number[] = [];
+  for (let i = start; i < end; ) {
+    let count = 0;
+    while (i < end && count < RUN_MAX) {
+      const r = decodeAt(bytes, i, end);
+      if (r < 0) units[count++] = isLossless ? 0xdc00 + bytes[i]! : 0xfffd;
+      else if (r >> 3 < 0x10000) units[count++] = r >> 3;
+      else {
+        units[count++] = 0xd7c0 + (r >> 13);
+        units[count++] = 0xdc00 + ((r >> 3) & 1023);
+      }
+      i += r < 0 ? 1 : r & 7;
     }
+    if (count < units.length) units.length = count;
+    out += String.fromCharCode.apply(null, units);
   }
   return out;
 }
@@ -90,7 +97,14 @@ export function isUtf8(bytes: Uint8Array, start = 0, end = bytes.length): boolea
   for (let i = start; i < end; ) {
     const r = decodeAt(bytes, i, end);
     if (r < 0) return false;
-    i += r % 8;
+    i += r & 7;
   }
   return true;
+}
+
+/** What an error or a log line repeats of a caller's text. */
+export const EXCERPT_CHARACTERS_MAX = 256;
+
+export function excerptOf(text: string): string {
+  return text.length <= EXCERPT_CHARACTERS_MAX ? text : `${text.slice(0, EXCERPT_CHARACTERS_MAX)}...`;
 }

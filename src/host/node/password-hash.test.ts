@@ -66,3 +66,12 @@ test('a queue that is longer than its callers wait wastes few turns, and a patie
   }
   assert.ok(inTime >= 150 && isPatientIn, `${inTime} of 200 turns were useful`);
 });
+
+test('callers that have left are dropped from the middle of the queue', async () => {
+  const turns = new Turns(1);
+  const endless = (): Promise<void> => new Promise(() => {});
+  let droppedCount = 0;
+  for (let i = 0; i <= 128; i++) void turns.run(endless, () => i % 2 === 1).then(() => droppedCount++);
+  await new Promise((resolve) => setImmediate(resolve));
+  assert.equal(droppedCount, 64);
+});

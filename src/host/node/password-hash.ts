@@ -13,6 +13,8 @@ const { compare, hash } = loadPackage<typeof import('bcrypt')>('bcrypt');
 
 /** One turn in this many goes to the oldest task. */
 const OLDEST_EACH = 4;
+/** A task keeps its call in memory, so those whose callers have left are dropped after this many new ones. */
+const SWEEP_EACH = 64;
 
 /** A password need not be UTF-8. */
 const bytesOf = (password: string): Buffer => Buffer.from(encodeLossless(password));
@@ -43,7 +45,8 @@ interface Waiting {
 export class Turns {
   #free: number;
   #givenCount = 0;
-  readonly #waiting: Waiting[] = [];
+  #queuedCount = 0;
+  #waiting: Waiting[] = [];
 
   constructor(atOnce: number) {
     this.#free = atOnce;
@@ -52,13 +55,18 @@ export class Turns {
   /** Resolves with undefined if the caller has left before its turn. */
   async run<T>(work: () => Promise<T>, hasLeft = (): boolean => false): Promise<T | undefined> {
     if (this.#free > 0) this.#free--;
-    else if (!(await new Promise((resolve) => void this.#waiting.push({ hasLeft, resolve }))))
-      return undefined;
+    else if (!(await new Promise((resolve) => this.#queue({ hasLeft, resolve })))) return undefined;
     try {
       return await work();
     } finally {
       this.#passOn();
     }
+  }
+
+  #queue(waiting: Waiting): void {
+    this.#waiting.push(waiting);
+    if (++this.#queuedCount % SWEEP_EACH !== 0) return;
+    this.#waiting = this.#waiting.filter(({ hasLeft, resolve }) => !hasLeft() || void resolve(false));
   }
 
   #passOn(): void {

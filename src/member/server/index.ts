@@ -24,7 +24,7 @@ export {
   SNAPSHOT_SLICE_RECORDS,
 } from './limits.js';
 export { StorageGuard } from './log/storage-guard.js';
-export { type LoginOptions, Logins } from './logins.js';
+export { comparedPartOf, type LoginOptions, Logins } from './logins.js';
 export { type AutoCompaction, AutoCompactor } from './maintenance/auto-compactor.js';
 export { BackgroundWork } from './maintenance/background-work.js';
 export { FormatConverter } from './maintenance/format-converter.js';

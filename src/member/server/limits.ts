@@ -277,3 +277,6 @@ export const HALF_CLOSE_MS = 100;
 export const SHARED_SAMPLES_MAX = 32;
 /** A member that has started asks for them this many times, a step of its auto-compaction apart, because a peer may be away. */
 export const SAMPLE_REQUESTS_MAX = 3;
+
+/** The logins that may wait for their hash. Each takes about 3 kB, and the last would wait for minutes. */
+export const LOGINS_WAITING_MAX = 8192;

@@ -14,17 +14,29 @@ import type {
   Timer,
   TokenSigner,
 } from '../../base/platform/index.js';
-import { decodeUtf8, encodeBase64, encodeLossless, encodeUtf8 } from '../../base/stdx/index.js';
+import {
+  decodeLossless,
+  decodeUtf8,
+  encodeBase64,
+  encodeLossless,
+  encodeUtf8,
+} from '../../base/stdx/index.js';
 import { AuthenticateResponse, Reason, type Refusal, RequestKind, TokenIssue } from '../../rpc/wire/index.js';
 import type { AuthStore, Credentials } from '../../store/auth/index.js';
 import { randomTokenPart, SimpleTokens, tokenIndex } from '../../store/auth/index.js';
 import type { LoginListener } from '../../store/state-machine/index.js';
-import { LOGIN_TRIES_MAX, SIGNED_LOGINS_MAX, TOKEN_SWEEP_MS } from './limits.js';
+import { LOGIN_TRIES_MAX, LOGINS_WAITING_MAX, SIGNED_LOGINS_MAX, TOKEN_SWEEP_MS } from './limits.js';
 import type { Member } from './member.js';
 import type { Requester } from './waiter.js';
 
 /** bcrypt reads only this many bytes of a password. Longer passwords are rejected, as in etcd. */
 const PASSWORD_BYTES_MAX = 72;
+
+/** Returns what bcrypt reads of a password, so that a login that waits keeps no more than that. */
+export function comparedPartOf(password: string): string {
+  if (password.length <= PASSWORD_BYTES_MAX) return password;
+  return decodeLossless(encodeLossless(password.slice(0, PASSWORD_BYTES_MAX + 1)), 0, PASSWORD_BYTES_MAX);
+}
 
 export interface LoginOptions {
   readonly hasher: PasswordHasher;
@@ -62,6 +74,7 @@ export class Logins implements LoginListener {
   readonly #clock: Clock;
   readonly #tokens: SimpleTokens;
   readonly #signed = new Map<string, KnownLogin>();
+  #checkingCount = 0;
   #sweep: Timer | undefined;
 
   constructor(member: LoginMember, options: LoginOptions) {
@@ -183,8 +196,14 @@ export class Logins implements LoginListener {
     const deadline = (call?.arrivedAt ?? this.#clock.now()) + (call?.timeoutMs ?? Number.POSITIVE_INFINITY);
     const hasLeft = (): boolean => call?.finished === true || this.#clock.now() >= deadline;
     let isDropped = false;
-    if (await this.#options.hasher.matches(password, user.passwordHash, () => (isDropped = hasLeft())))
-      return undefined;
+    if (this.#checkingCount >= LOGINS_WAITING_MAX) return Reason.TOO_MANY_REQUESTS;
+    this.#checkingCount++;
+    try {
+      if (await this.#options.hasher.matches(password, user.passwordHash, () => (isDropped = hasLeft())))
+        return undefined;
+    } finally {
+      this.#checkingCount--;
+    }
     return isDropped ? Reason.DEADLINE_EXCEEDED : Reason.AUTH_FAILED;
   }
 

@@ -5,6 +5,7 @@
  */
 import type { Clock } from '../../base/platform/index.js';
 import { assert } from '../../base/stdx/index.js';
+import { InflationTurns } from './grpc/inflation-turns.js';
 import { WindowShares } from './window-shares.js';
 
 /** A message up to this size, which is one frame of HTTP/2, needs no grant. */
@@ -86,6 +87,7 @@ export interface Claim {
 
 export class Intake {
   readonly windows: WindowShares;
+  readonly inflations: InflationTurns;
   readonly #options: IntakeOptions;
   readonly #accounts = new WeakMap<object, Account>();
   /** The accounts with waiting messages, in the order of their turns. */
@@ -107,6 +109,7 @@ export class Intake {
 
   constructor(options: IntakeOptions) {
     this.#options = options;
+    this.inflations = new InflationTurns(options.clock);
     this.windows = new WindowShares(options.clock, () => options.overdraftBytes);
   }
 

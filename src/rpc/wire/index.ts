@@ -14,7 +14,7 @@ export { decodeTimeToLive, encodeLeaseKeys, LEASE_KEY_FIELD } from './lease-keys
 export { LeaseExpiry, LeaseRecord, LeaseRenewals, LeaseRenewalTtls, LeaseTimes } from './lease-messages.js';
 export { beginLength, endLength } from './length-prefix.js';
 export { MESSAGE_DEPTH_MAX } from './limits.js';
-export { type MessageField, MessageType } from './message.js';
+export { isDefault, type MessageField, MessageType, writeValue } from './message.js';
 export { Reason, type Refusal } from './refusal.js';
 export {
   AS_OF_ENTRY,

@@ -16,6 +16,7 @@ import {
   encodeLossless,
   isUtf8,
   MalformedError,
+  noteActivity,
   ByteWriter as Writer,
 } from '../../base/stdx/index.js';
 import { type EnumType, type Field, type FieldTable, Kind, type MessageCodec } from './field.js';
@@ -25,12 +26,17 @@ import { readEnum, readKey, readLength, skipValue, WIRE_LENGTH, WIRE_VARINT, wro
 
 type Rec = Record<string, unknown>;
 
+/** An element of a list can take a byte or two in a message, and a growing array leaves dozens as garbage. */
+const ELEMENT_ACTIVITY = 4;
+
 const INT64_MAX = 2n ** 63n - 1n;
 const UINT64_MAX = 2n ** 64n - 1n;
 
 /** A field with the names it goes by: what a JSON codec needs to be driven by the same table. */
 export interface MessageField {
   readonly number: number;
+  /** The number and the wire type, as they are written. */
+  readonly key: number;
   readonly kind: Kind;
   readonly property: string;
   readonly protoName: string;
@@ -42,7 +48,6 @@ export interface MessageField {
 
 /** A field prepared for the loops below. */
 interface BoundField extends MessageField {
-  readonly key: number;
   /** The name in error texts: `range_end` is `RangeEnd`. */
   readonly errorName: string;
   /** The other members of its oneof. */
@@ -222,11 +227,17 @@ function readElements(
   let elements = target[field.property] as unknown[];
   // The default is one frozen array for all.
   if (elements.length === 0) target[field.property] = elements = [];
+  noteActivity(ELEMENT_ACTIVITY);
   if (packed) {
     const length = readLength(reader);
+    noteActivity(ELEMENT_ACTIVITY * length);
     const end = reader.end;
     reader.end = reader.pos + length;
-    while (reader.pos < reader.end) elements.push(readScalar(reader, field.kind));
+    // An array that grows step by step would leave twice its size as garbage.
+    let count = elements.length;
+    if (count === 0) elements.length = length;
+    while (reader.pos < reader.end) elements[count++] = readScalar(reader, field.kind);
+    elements.length = count;
     reader.end = end;
   } else if (field.kind === Kind.MESSAGE) {
     const type = field.message!();
@@ -287,7 +298,7 @@ function readString(reader: ByteReader): string {
   return decodeUtf8(reader.buf, start, reader.pos);
 }
 
-function isDefault(kind: Kind, value: unknown): boolean {
+export function isDefault(kind: Kind, value: unknown): boolean {
   switch (kind) {
     case Kind.BOOL:
       return value === false;
@@ -320,7 +331,8 @@ function writeElements(out: ByteWriter, field: BoundField, elements: readonly un
   }
 }
 
-function writeValue(out: ByteWriter, field: BoundField, value: unknown): void {
+/** Appends a value without its key. */
+export function writeValue(out: ByteWriter, field: MessageField, value: unknown): void {
   switch (field.kind) {
     case Kind.BOOL:
       out.byte(value === true ? 1 : 0);

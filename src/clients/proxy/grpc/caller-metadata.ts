@@ -1,6 +1,6 @@
 /** The caller's metadata that is forwarded to the members: its token, its requirements and its trace. */
 import type { Metadata, ServerCall } from '../../../rpc/transport/index.js';
-import { METADATA_REMEMBERED_MAX } from './limits.js';
+import { METADATA_CHARACTERS_MAX, METADATA_REMEMBERED_MAX } from './limits.js';
 
 const PASSED_ON = ['token', 'authorization', 'hasleader', 'client-api-version', 'traceparent', 'tracestate'];
 
@@ -15,6 +15,7 @@ const NONE: Metadata = Object.freeze([]);
  */
 export class CallerMetadata {
   #known = new Map<string, Metadata>();
+  #characters = 0;
 
   of(call: ServerCall): Metadata {
     let fields: (readonly [string, string])[] | undefined;
@@ -39,7 +40,11 @@ export class CallerMetadata {
     const key = JSON.stringify(fields);
     let known = this.#known.get(key);
     if (known === undefined) {
-      if (this.#known.size >= METADATA_REMEMBERED_MAX) this.#known = new Map();
+      if (this.#known.size >= METADATA_REMEMBERED_MAX || this.#characters >= METADATA_CHARACTERS_MAX) {
+        this.#known = new Map();
+        this.#characters = 0;
+      }
+      this.#characters += key.length;
       this.#known.set(key, (known = Object.freeze(fields)));
     }
     return known;

@@ -12,6 +12,11 @@ export const RETRY_MS_MAX = 500;
 
 /** Callers' tokens, and what else they send along, that are remembered; a token takes some hundred bytes. */
 export const METADATA_REMEMBERED_MAX = 10_000;
+/** Their length in all, because anybody can send long ones. */
+export const METADATA_CHARACTERS_MAX = 8_388_608;
+
+/** The memory of a watch that no member has accepted yet, without its range. */
+export const PENDING_WATCH_BYTES = 700;
 
 /** Responses of at least this size are forwarded without a copy. */
 export const LONG_RESPONSE_BYTES = 65_536;

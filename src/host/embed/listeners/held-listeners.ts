@@ -17,6 +17,7 @@ import { addressOf, isSecure, type MemberUrl } from '../../config/urls.js';
 import { serverClock } from '../../node/clock.js';
 import type { ConnectionHandlers } from '../../node/http/protocol-choice.js';
 import { ShortRequests, type ShortRequestsOwner } from '../../node/http/short-requests.js';
+import { clientInputOf } from '../../node/net/client-input.js';
 import { heldSince, holdInput, releaseInput } from '../../node/net/held-input.js';
 import { type Listener, listenClient } from '../../node/net/listener.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
@@ -183,7 +184,9 @@ export class HeldListeners {
   #handlersOf(url: MemberUrl): ConnectionHandlers {
     const traffic = this.#trafficOf(url);
     const servesHttp = isSecure(url) && traffic === 'grpc+http';
+    const { side, connections } = this.#options;
     return {
+      onSocket: (socket) => void (side === 'client' && connections?.meter(socket)),
       onHttp2: (stream, socket) =>
         traffic === 'http' ? stream.destroy() : this.#onHttp2(stream, socket, servesHttp),
       onHttp1: (socket) => (traffic === 'grpc' ? void socket.destroy() : this.#onHttp1(socket)),
@@ -287,10 +290,12 @@ export class HeldListeners {
     releaseInput(socket);
     const { services } = this.#serving.options;
     const reserve = this.#options.connections?.overflow;
+    const input = clientInputOf(socket);
     const connection: ServerConnection = new ServerConnection(stream, {
       ...this.#serving.options,
       services: reserve?.has(socket) ? forShortCalls(services, () => reserve.has(socket)) : services,
       heldSince: () => heldSince(socket),
+      onHeld: input && (() => input.note()),
       certifiedName: stream.certifiedName,
       onHttpCall: servesHttp ? this.#serving.onHttpCall : undefined,
       clock: serverClock,
@@ -307,6 +312,7 @@ export class HeldListeners {
       },
     });
     this.#connections.add(connection);
+    if (input !== undefined) input.measure = () => connection.heldBytes;
     reserve?.attach(socket, {
       hasShortCall: () => connection.hasCall(isShortCall),
       drain: () => connection.goAway(),

@@ -15,10 +15,10 @@ const HOP_FIELDS = new Set(['connection', 'keep-alive', 'proxy-connection', 'tra
 class Http2Exchange implements HttpRequest {
   readonly method: string;
   readonly path: string;
-  readonly query: URLSearchParams;
   readonly headers: readonly (readonly [string, string])[];
   readonly isSecure = true;
   onGone: (() => void) | undefined;
+  readonly #queryText: string;
   readonly #call: HttpCall;
 
   constructor(call: HttpCall) {
@@ -35,9 +35,13 @@ class Http2Exchange implements HttpRequest {
     const question = url.indexOf('?');
     this.method = pseudo.get(':method') ?? 'GET';
     this.path = question < 0 ? url : url.slice(0, question);
-    this.query = new URLSearchParams(question < 0 ? '' : url.slice(question + 1));
+    this.#queryText = question < 0 ? '' : url.slice(question + 1);
     this.headers = headers;
     call.onCancel = () => this.onGone?.();
+  }
+
+  get query(): URLSearchParams {
+    return new URLSearchParams(this.#queryText);
   }
 
   get remoteAddress(): string {

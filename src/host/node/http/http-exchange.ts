@@ -15,6 +15,7 @@ import { heldSince } from '../net/held-input.js';
 import { addressOf } from '../net/socket-address.js';
 import { SocketWriter } from '../net/socket-writer.js';
 import { writeChunk } from '../write-chunk.js';
+import type { OpenRequests } from './open-requests.js';
 
 /** Writes an HTTP/1.1 response body. */
 export type HttpBodyWriter = BodyWriter & BytesWriter;
@@ -30,25 +31,32 @@ const ORIGIN = /^https?:\/\/[^/?]*/i;
 export class HttpExchange implements HttpRequest {
   readonly method: string;
   readonly path: string;
-  readonly query: URLSearchParams;
   readonly remoteAddress: string;
   readonly isSecure: boolean;
   readonly arrivedAt: number | undefined;
   onGone: (() => void) | undefined;
+  readonly #queryText: string;
   readonly #request: IncomingMessage;
+  readonly #others: OpenRequests | undefined;
   #isTaken = false;
 
-  constructor(request: IncomingMessage) {
+  constructor(request: IncomingMessage, others?: OpenRequests) {
+    this.#others = others;
     this.#request = request;
     const url = (request.url ?? '').replace(ORIGIN, '') || '/';
     const question = url.indexOf('?');
     const { socket } = request;
     this.method = request.method ?? 'GET';
     this.path = question < 0 ? url : url.slice(0, question);
-    this.query = new URLSearchParams(question < 0 ? '' : url.slice(question + 1));
+    this.#queryText = question < 0 ? '' : url.slice(question + 1);
     this.remoteAddress = addressOf(socket);
     this.arrivedAt = heldSince(socket);
     this.isSecure = isTls(socket);
+  }
+
+  /** It is not kept, because it can take many times the memory of its text. */
+  get query(): URLSearchParams {
+    return new URLSearchParams(this.#queryText);
   }
 
   get headers(): readonly (readonly [string, string])[] {
@@ -78,8 +86,10 @@ export class HttpExchange implements HttpRequest {
   readBody(reader: BodyReader): BodyFlow {
     this.#isTaken = true;
     const request = this.#request;
+    const isChunked = request.headers['content-length'] === undefined;
     request.on('data', (chunk: Buffer) => {
       noteActivity(chunk.length);
+      if (isChunked) this.#others?.noteChunked(chunk.length);
       reader.onChunk(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length));
     });
     request.on('end', () => reader.onEnd());
@@ -179,5 +189,12 @@ export function writeResponse(method: string, response: ServerResponse, answer: 
   }
   const bytes = typeof body === 'string' ? Buffer.from(body, 'utf8') : body;
   response.writeHead(status, { ...headers, 'Content-Length': bytes.length });
-  response.end(method === 'HEAD' ? undefined : bytes);
+  const { req: request } = response;
+  if (method === 'HEAD') response.end();
+  else if (request.complete || response.shouldKeepAlive) response.end(bytes);
+  else {
+    // A client that is still sending would see the close as a broken pipe, and never read this response.
+    response.write(bytes);
+    request.once('end', () => response.end()).resume();
+  }
 }

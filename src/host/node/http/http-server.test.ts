@@ -379,3 +379,34 @@ describe('offers to speak something else', () => {
     }, echo);
   });
 });
+
+test('pipelined requests are served one at a time, also around an upgrade that is declined', async (t) => {
+  const events: string[] = [];
+  const http = createHttpServer(
+    ({ path }, respond) => {
+      events.push(`${path} begins`);
+      setImmediate(() => {
+        events.push(`${path} ends`);
+        respond(OK);
+      });
+    },
+    { upgrade: { handler: () => undefined, messageBytesMax: 100 } },
+  );
+  const listener = createServer((socket) => http.emit('connection', socket)).listen(0, '127.0.0.1');
+  t.after(() => listener.close());
+  await once(listener, 'listening');
+  const socket = connect((listener.address() as AddressInfo).port, '127.0.0.1');
+  const get = (path: string, more = ''): string => `GET ${path} HTTP/1.1\r\nHost: h\r\n${more}\r\n`;
+  socket.write(
+    get('/a') +
+      get('/odd', 'Expect: x\r\n') +
+      get('/b') +
+      get('/c', 'Connection: Upgrade, close\r\nUpgrade: h2c\r\n'),
+  );
+  const text = Buffer.concat(await socket.toArray()).toString();
+  assert.deepEqual(text.match(/(?<=HTTP\/1\.1 )\d+/g), ['200', '417', '200', '200']);
+  assert.deepEqual(
+    events,
+    ['/a', '/b', '/c'].flatMap((path) => [`${path} begins`, `${path} ends`]),
+  );
+});

@@ -2,8 +2,11 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { HttpRequest } from '../../../base/platform/index.js';
+import { clientInputOf } from '../net/client-input.js';
 import { noteIdle } from '../net/idle-connections.js';
+import { inputTurns } from '../net/input-turns.js';
 import { HttpExchange, type HttpReply, writeResponse } from './http-exchange.js';
+import { HEADER_BYTES_MAX, OpenRequests } from './open-requests.js';
 import { type NodeWebSocket, WebSocketAcceptor } from './web-socket.js';
 
 /** Returns the handler for a requested WebSocket, or undefined to serve the request without an upgrade. */
@@ -21,9 +24,6 @@ export type HttpHandler = (request: HttpRequest, respond: (response: HttpReply) 
 
 /** A request's head must have arrived after this long (etcd's ReadHeaderTimeout). */
 export const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
-
-/** Maximum total size of a request's headers, the same as for HTTP/2. */
-const HEADER_BYTES_MAX = 65_536;
 
 /** Node.js 26 and later consume the body of a request that offers an upgrade before they hand over the socket. */
 export const PARSES_OFFERED_BODY = Number.parseInt(process.versions.node, 10) >= 26;
@@ -81,9 +81,10 @@ export function createHttpServer(handler: HttpHandler, options: HttpServerOption
   const heads = new HeadTimeouts(options.headTimeoutMs ?? HEAD_TIMEOUT_MS);
   // Requests have no time limit, because a watch is a request.
   const limits = { maxHeaderSize: HEADER_BYTES_MAX, requestTimeout: 0, keepAliveTimeout: 0 };
-  const server = createServer(limits, (request: IncomingMessage, response: ServerResponse) => {
+  const take = (request: IncomingMessage, response: ServerResponse, serve: HttpHandler): void => {
     const { socket } = request;
-    const exchange = new HttpExchange(request);
+    const requests = openRequests.get(socket)!;
+    const exchange = new HttpExchange(request, requests);
     // Node.js drops the requests pipelined behind a declined upgrade. The client must not take later responses for theirs.
     if (offersUpgrade(request)) response.shouldKeepAlive = false;
     heads.responseBegins(socket);
@@ -94,12 +95,40 @@ export function createHttpServer(handler: HttpHandler, options: HttpServerOption
     // An aborted body is reported by the response's close event.
     request.on('error', () => {});
     response.on('error', () => {});
-    handler(exchange, (answer) => writeResponse(exchange.method, response, answer));
-    exchange.dropBodyUnlessTaken();
+    requests.add(request, response, () => {
+      (lacksHost(request) ? refuseWithoutHost : serve)(exchange, (answer) => {
+        writeResponse(exchange.method, response, answer);
+        clientInputOf(socket)?.note();
+      });
+      exchange.dropBodyUnlessTaken();
+    });
+  };
+  // Node.js would refuse these two kinds by itself, and they would wait for their turn without being counted.
+  const server = createServer({ ...limits, requireHostHeader: false }, (request, response) =>
+    take(request, response, handler),
+  );
+  server.on('checkExpectation', (request, response) => take(request, response, refuseExpectation));
+  server.on('connection', (socket: Socket) => {
+    heads.begin(socket);
+    openRequests.set(socket, new OpenRequests(socket));
   });
-  server.on('connection', (socket: Socket) => heads.begin(socket));
   if (options.upgrade !== undefined) takeUpgrades(server, heads, options.upgrade);
   return server;
+}
+
+const openRequests = new WeakMap<Socket, OpenRequests>();
+
+const lacksHost = ({ httpVersion, headers }: IncomingMessage): boolean =>
+  httpVersion === '1.1' && headers.host === undefined;
+const refuseWithoutHost: HttpHandler = (_request, respond) =>
+  respond({ status: 400, headers: { Connection: 'close' }, body: '' });
+const refuseExpectation: HttpHandler = (_request, respond) => respond({ status: 417, headers: {}, body: '' });
+
+/** Calls `next` once the connection has sent the responses to all earlier requests. */
+function afterResponses(socket: Socket, next: () => void): void {
+  const { _httpMessage: response } = socket as { _httpMessage?: ServerResponse | null };
+  if (response) response.once('close', () => socket.destroyed || afterResponses(socket, next));
+  else next();
 }
 
 /**
@@ -114,14 +143,24 @@ function takeUpgrades(
   const acceptor = new WebSocketAcceptor(messageBytesMax);
   // A consumed body cannot be handed back, so Node.js itself declines the upgrade of a request that has one.
   if (PARSES_OFFERED_BODY) Object.assign(server, { shouldUpgradeCallback: hasNoBody });
-  server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
-    heads.end(socket);
-    const isWebSocket = request.method === 'GET' && request.headers.upgrade?.toLowerCase() === 'websocket';
-    const use = isWebSocket ? handler(new HttpExchange(request)) : undefined;
-    if (use !== undefined) return acceptor.accept(request, socket, head, use);
-    socket.unshift(Buffer.concat([headWithoutOffer(request), head]));
-    server.emit('connection', socket);
-    socket.resume();
+  server.on('upgrade', (request: IncomingMessage, socket: Socket, rest: Buffer) => {
+    const head = Buffer.concat([rest, ...openRequests.get(socket)!.detach(request)]);
+    openRequests.delete(socket);
+    // A second parser would not know of the first one's responses, and an assertion of Node.js would end the process.
+    afterResponses(socket, () => {
+      heads.end(socket);
+      const isWebSocket = request.method === 'GET' && request.headers.upgrade?.toLowerCase() === 'websocket';
+      const use = isWebSocket ? handler(new HttpExchange(request)) : undefined;
+      if (use !== undefined) return acceptor.accept(request, socket, head, use);
+      socket.unshift(Buffer.concat([headWithoutOffer(request), head]));
+      // One chunk can hold a thousand such offers.
+      const takeTurn = (): void => {
+        if (socket.destroyed) return;
+        server.emit('connection', socket);
+        socket.resume();
+      };
+      inputTurns.wait({ takeTurn });
+    });
   });
 }
 

@@ -9,6 +9,8 @@ import { rememberCertifiedName } from '../net/certified-socket.js';
 import { SocketStream } from '../net/socket-stream.js';
 
 export interface ConnectionHandlers {
+  /** Called before anything is read from the socket. */
+  onSocket?(socket: Socket): void;
   onHttp2(stream: ByteStream, socket: Socket): void;
   /** `server.emit('connection', socket)` of a `node:http` server; what was read is back in the socket. */
   onHttp1(socket: Socket): void;
@@ -56,6 +58,7 @@ export function chooseProtocol(
   onDecided: () => void,
   certifiedName?: string,
 ): void {
+  handlers.onSocket?.(socket);
   let head: Buffer = Buffer.alloc(0);
   const giveUp = (): void => {
     socket.destroy();

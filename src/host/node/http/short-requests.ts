@@ -15,6 +15,7 @@ import type {
 import { noteActivity } from '../../../base/stdx/index.js';
 import { systemClock } from '../clock.js';
 import { certifiedNameOf } from '../net/certified-socket.js';
+import { type ClientInput, clientInputOf, unsentBytesOf } from '../net/client-input.js';
 import { heldSince } from '../net/held-input.js';
 import { noteIdle } from '../net/idle-connections.js';
 import { addressOf } from '../net/socket-address.js';
@@ -30,6 +31,9 @@ export interface ShortRequestsOwner {
   /** Takes the socket, which is paused and has its unread bytes back. */
   handOver(): void;
 }
+
+/** The memory of a parsed header beside its text. */
+const HEADER_BYTES = 200;
 
 const NOTHING = Buffer.alloc(0);
 const HEAD_END = Buffer.from('\r\n\r\n');
@@ -101,6 +105,7 @@ export class ShortRequests {
   readonly #socket: Socket;
   readonly #owner: ShortRequestsOwner;
   readonly #writer: SocketWriter;
+  readonly #meter: ClientInput | undefined;
   #input: Buffer = NOTHING;
   /** Clients repeat their heads byte for byte. */
   #last: { readonly text: string; readonly head: ShortHead } | undefined;
@@ -122,6 +127,8 @@ export class ShortRequests {
     this.#socket = socket;
     this.#owner = owner;
     this.#writer = new SocketWriter(socket);
+    this.#meter = clientInputOf(socket);
+    if (this.#meter !== undefined) this.#meter.measure = () => this.#heldBytes;
     this.remoteAddress = addressOf(socket);
     this.isSecure = 'encrypted' in socket;
     this.certificateName = certifiedNameOf(socket) ?? '';
@@ -131,6 +138,13 @@ export class ShortRequests {
 
   get isHalfClosed(): boolean {
     return this.#socket.readableEnded;
+  }
+
+  get #heldBytes(): number {
+    const inputBytes = this.#input.length === 0 ? 0 : this.#input.buffer.byteLength;
+    const last = this.#last;
+    const headBytes = last === undefined ? 0 : last.text.length + last.head.headers.length * HEADER_BYTES;
+    return inputBytes + headBytes + unsentBytesOf(this.#socket);
   }
 
   #onData(chunk: Buffer): void {
@@ -166,6 +180,7 @@ export class ShortRequests {
     else if (this.#input.length > SHORT_HEAD_BYTES_MAX + HEAD_END.length + SHORT_BODY_BYTES_MAX)
       socket.pause();
     else if (socket.isPaused()) socket.resume();
+    this.#meter?.note();
   }
 
   #parse(bytes: number): ShortHead | undefined {
@@ -238,6 +253,7 @@ export class ShortRequests {
     for (const [event, listener] of this.#listeners) socket.off(event, listener);
     socket.pause().setTimeout(0).unshift(this.#input);
     this.#input = NOTHING;
+    this.#last = undefined;
     this.#isReading = true;
     this.#owner.handOver();
   }

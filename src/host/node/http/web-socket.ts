@@ -3,6 +3,8 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { RawData, WebSocket, WebSocketServer } from 'ws';
 import { noteActivity } from '../../../base/stdx/index.js';
+import { CHUNK_BYTES, clientInputOf, unsentBytesOf } from '../net/client-input.js';
+import { headBytesOf } from './open-requests.js';
 
 /** Waiting writers resume when fewer bytes than this are unsent. */
 const DRAINED_BYTES = 32_768;
@@ -14,28 +16,53 @@ const CONTROL_HEADER_BYTES = 6;
 /** The sub-protocol by which browsers send a token. */
 const BEARER = 'Bearer';
 
+/** The library does not tell how many pieces it holds, and a piece of one byte costs as much as any other. */
+function pieceCountOf(socket: WebSocket): number {
+  const { _receiver: receiver } = socket as { _receiver?: { _fragments?: unknown[]; _buffers?: unknown[] } };
+  return (receiver?._fragments?.length ?? 0) + (receiver?._buffers?.length ?? 0);
+}
+
 export class NodeWebSocket {
   onMessage: ((bytes: Uint8Array) => void) | undefined;
   onPending: ((bytes: number) => void) | undefined;
   onClose: (() => void) | undefined;
   onDrain: (() => void) | undefined;
   readonly #socket: WebSocket;
-  /** The bytes that have arrived since the last message. The library holds them. */
+  /** The chunks that have brought a part of a message since the last one was complete. The library holds them. */
   #pendingBytes = 0;
 
-  constructor(socket: WebSocket, raw: Socket) {
+  /** `headBytes` is the memory of the request that opened it. */
+  constructor(socket: WebSocket, raw: Socket, headBytes = 0) {
     this.#socket = socket;
+    const input = clientInputOf(raw);
+    let controlBytes = 0;
+    let ping: Buffer | undefined;
+    socket.on('ping', (payload: Buffer) => {
+      ping = payload;
+    });
+    if (input !== undefined)
+      input.measure = () =>
+        headBytes +
+        pieceCountOf(socket) * CHUNK_BYTES +
+        Math.min(this.#pendingBytes, PENDING_BYTES_MIN) +
+        unsentBytesOf(raw);
     // The library's listener has run before this one.
     raw.on('data', ({ length }: Buffer) => {
       noteActivity(length);
-      this.#pendingBytes += length;
+      if (pieceCountOf(socket) === 0 && socket.readyState === socket.OPEN) this.#pendingBytes = 0;
+      else if (length !== controlBytes) this.#pendingBytes += length;
+      controlBytes = 0;
+      // A chunk can hold ten thousand pings, and only the last needs an answer (RFC 6455, section 5.5.3).
+      if (ping !== undefined && socket.readyState === socket.OPEN) socket.pong(Buffer.from(ping));
+      ping = undefined;
+      input?.note();
       if (this.#pendingBytes <= PENDING_BYTES_MIN) return;
       if (socket.readyState === socket.OPEN) this.onPending?.(this.#pendingBytes);
       else socket.terminate();
     });
     for (const control of ['ping', 'pong'])
       socket.on(control, ({ length }: Buffer) => {
-        this.#pendingBytes -= length + CONTROL_HEADER_BYTES;
+        controlBytes += length + CONTROL_HEADER_BYTES;
       });
     socket.on('message', (message: RawData) => {
       this.#pendingBytes = 0;
@@ -90,7 +117,9 @@ export class WebSocketAcceptor {
     socket.on('error', () => {});
     this.#load().then(
       (server) =>
-        server.handleUpgrade(request, socket, head, (opened) => use(new NodeWebSocket(opened, socket))),
+        server.handleUpgrade(request, socket, head, (opened) =>
+          use(new NodeWebSocket(opened, socket, headBytesOf(request))),
+        ),
       // There may be no descriptor to read it with. The next handshake tries again.
       () => socket.destroy(),
     );
@@ -101,6 +130,7 @@ export class WebSocketAcceptor {
     this.#server ??= new WebSocketServer({
       noServer: true,
       clientTracking: false,
+      autoPong: false,
       perMessageDeflate: false,
       maxPayload: this.#messageBytesMax,
       handleProtocols: (protocols) => (protocols.has(BEARER) ? BEARER : false),

@@ -5,6 +5,7 @@ import { type ConnectionHandlers, chooseProtocol, chooseSecurity } from '../http
 import { TlsAcceptor, type TlsAcceptorOptions } from '../tls/acceptor.js';
 import { bind, type ListenTarget } from './bind-address.js';
 import { noteIdle } from './idle-connections.js';
+import { inputTurns } from './input-turns.js';
 import type { ConnectionSide } from './open-connections.js';
 import { hostPort } from './socket-address.js';
 import { loadTcpKeepalive } from './tcp-keepalive.js';
@@ -89,6 +90,7 @@ export async function listenClient(
   // A connection that waits must buffer nothing, and TLS reads the socket itself.
   const server = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
     keepAlive(socket);
+    inputTurns.noteAccepted();
     if (admit(socket, () => serve(socket))) serve(socket);
     else if (!socket.destroyed) undecided.add(socket.once('close', () => undecided.delete(socket)));
   });

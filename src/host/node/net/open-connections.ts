@@ -9,7 +9,9 @@ import type { Socket } from 'node:net';
 import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
 import type { LogSink } from '../../../base/platform/index.js';
 import { systemClock } from '../clock.js';
+import { ClientInput } from './client-input.js';
 import { ConnectionReserve } from './connection-reserve.js';
+import { HeldMemory } from './held-memory.js';
 import { closeIdle } from './idle-connections.js';
 
 /** Descriptors that connections from each side leave free. */
@@ -39,8 +41,6 @@ export interface ConnectionKind {
 
 export class OpenConnections {
   readonly plan: () => MemoryPlan;
-  /** The memory of the clients' connections. */
-  bytes = 0;
   /** A member replaces this, because its data and its watchers share the room. */
   hasRoom = (bytes: number, heapBytes: number): boolean => {
     const { dataBytes, burstBytes, leaseBytes, heapBurstBytes } = this.plan();
@@ -54,6 +54,17 @@ export class OpenConnections {
   readonly overflow = new ConnectionReserve(systemClock);
   /** The clients' connections with their sizes, oldest first. */
   readonly #counted = new Map<Socket, number>();
+  #idleBytes = 0;
+  readonly #held = new HeldMemory({
+    plan: () => this.plan(),
+    hasRoom: (bytes) => this.hasRoom(bytes, bytes),
+    onEvicted: () =>
+      this.#warn(
+        'closed the client connections that held most memory',
+        'memory',
+        'headers, open calls and unread responses do not fit',
+      ),
+  });
   #probes = 0;
   readonly #descriptorsMax: number;
   readonly #log: LogSink;
@@ -69,9 +80,14 @@ export class OpenConnections {
     this.#log = log;
   }
 
+  /** The memory of the clients' connections. */
+  get bytes(): number {
+    return this.#idleBytes + this.#held.borrowedBytes;
+  }
+
   /** The part of {@link bytes} that is in the heap. */
   get heapBytes(): number {
-    return this.#counted.size * PLAIN_BYTES;
+    return this.#counted.size * PLAIN_BYTES + this.#held.borrowedBytes;
   }
 
   /**
@@ -102,11 +118,17 @@ export class OpenConnections {
     return !waits;
   }
 
+  /** Counts what an admitted client makes its connection hold. With TLS, `socket` is the one that has the plain text. */
+  meter(socket: Socket): ClientInput {
+    return new ClientInput(socket, this.#held);
+  }
+
   readonly closeIdle = closeIdle;
 
   /** Closes the newest connections of clients. */
   shed(bytes: number): void {
     const wantedBytes = this.bytes - bytes;
+    this.#held.relieve();
     for (const socket of [...this.#counted.keys()].reverse()) {
       if (this.bytes <= wantedBytes) return;
       this.#uncount(socket);
@@ -136,12 +158,12 @@ export class OpenConnections {
     const bytes = isSecure === true ? SECURE_BYTES : PLAIN_BYTES;
     if (!this.hasRoom(bytes, PLAIN_BYTES) && !closeIdle()) return false;
     this.#counted.set(socket, bytes);
-    this.bytes += bytes;
+    this.#idleBytes += bytes;
     return true;
   }
 
   #uncount(socket: Socket): void {
-    this.bytes -= this.#counted.get(socket) ?? 0;
+    this.#idleBytes -= this.#counted.get(socket) ?? 0;
     this.#counted.delete(socket);
   }
 
@@ -151,12 +173,12 @@ export class OpenConnections {
     return false;
   }
 
-  #warn(message: string, limit: Limit): void {
+  #warn(message: string, limit: Limit, error = `too many open connections for the ${limit}`): void {
     const now = performance.now();
     if (now - (this.#notedAt.get(message) ?? Number.NEGATIVE_INFINITY) < NOTE_INTERVAL_MS) return;
     this.#notedAt.set(message, now);
     this.#log.log('warn', message, {
-      error: `too many open connections for the ${limit}`,
+      error,
       'open-connections': this.#open,
       ...(limit !== 'memory' && { 'open-files-limit': this.#descriptorsMax }),
     });

@@ -5,6 +5,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
+import { realImmediate } from './deferred-work.js';
 
 /** The library samples the event loop every 10 ms by default, which would be most of an idle member's CPU time. */
 const LAG_SAMPLE_MS = 500;
@@ -75,6 +76,8 @@ export class RuntimeMetrics {
 
   /** Returns these metrics in the Prometheus text format. */
   async text(): Promise<string> {
+    // The scrapes that arrive in this event-loop iteration share the result.
+    await new Promise((resolve) => realImmediate(resolve));
     return `${withUsualLag(await this.#registry.metrics())}\n${networkText()}`;
   }
 

@@ -113,6 +113,40 @@ describe('unary methods', () => {
     assert.equal(endless.answer[0], 429);
   });
 
+  test('a request is refused as soon as it is certain to be too large', () => {
+    const start = (headers = {}): Exchange =>
+      new Exchange({ [PUT]: replies }, '/v3/kv/put', {
+        headers,
+        maxRecvMessageBytes: 20_000,
+        intake: intakeOf(1e6, 1e6),
+      });
+    const refusal = (bytes: number) => [
+      429,
+      errorBody(8, `grpc: received message larger than max (${bytes} vs. 20000)`),
+    ];
+    const long = start({ 'Content-Length': '80012' }).send(`{"value":"${'A'.repeat(26_000)}`);
+    assert.equal(long.answers.length, 0);
+    assert.deepEqual(long.send('A'.repeat(1000)).answer, refusal(60_004));
+    assert.equal(long.intake.heldBytes, 0);
+    // None of this is a part of the message.
+    const padded = start()
+      .send(`{"other":"${'A'.repeat(30_000)}`)
+      .send(`","value":"${'\\n'.repeat(30_000)}`);
+    assert.deepEqual(padded.send('AAAA"}').answer, [200, {}]);
+  });
+
+  test('a long text is read over several iterations, and its error is short', () => {
+    const exchange = new Exchange({ [PUT]: replies }, '/v3/kv/put', {
+      maxRecvMessageBytes: 1e6,
+      intake: intakeOf(1e7, 1e7),
+    });
+    exchange.send(`{"value":"${'é'.repeat(200_000)}"}`).close();
+    assert.deepEqual([exchange.answers.length, exchange.isPaused], [0, true]);
+    exchange.clock.settle();
+    const text = `proto: (line 1:10): invalid value for bytes field value: "${'é'.repeat(255)}...`;
+    assert.deepEqual(exchange.answer, [400, errorBody(3, text)]);
+  });
+
   test('headers become metadata', () => {
     let seen: ServerCall | undefined;
     const headers = {
@@ -369,13 +403,14 @@ test('a long message is converted as the client reads, and later messages and th
 
 test('incoming bodies share one memory limit across connections', () => {
   const handlers = { [PUT]: unary((call) => call.reply(new Uint8Array(0), 0, 0)) };
-  const intake = intakeOf(0, 100);
+  const intake = intakeOf(0, 500);
   const begin = (): Exchange =>
     new Exchange(handlers, '/v3/kv/put', { intake }).send(`{"key":"${'x'.repeat(60)}`);
   const first = begin();
-  assert.equal(intake.heldBytes, 68);
+  // The text, and one level of nesting.
+  assert.equal(intake.heldBytes, 336);
   assert.deepEqual(begin().answer, [500, errorBody(2, 'too many')]);
-  assert.equal(intake.heldBytes, 68);
+  assert.equal(intake.heldBytes, 336);
   first.send('"}').close();
   assert.equal(first.answer[0], 200);
   assert.equal(intake.heldBytes, 0);

@@ -14,7 +14,7 @@ import {
   RPC_METHODS,
   TxnRequest,
 } from '../../../rpc/wire/index.js';
-import { readJson } from './json-reader.js';
+import { JsonReader } from './json-reader.js';
 import { JsonError } from './json-tokens.js';
 import { JsonWriter, writeJson } from './json-writer.js';
 
@@ -68,6 +68,8 @@ function plain(value: unknown): unknown {
   return Object.is(value, -0) ? 0 : value;
 }
 
+const readJson = (type: AnyType, json: Uint8Array): Rec =>
+  type.decode(new JsonReader(type).finish(json)) as Rec;
 const read = (type: AnyType, json: string): Rec => readJson(type, encodeUtf8(json));
 
 /** The same JSON as a client might write it just as well: other names, numbers bare, URL alphabet, no padding. */
@@ -254,7 +256,7 @@ describe("input that etcd rejects is rejected with etcd's error", () => {
 
 test('messages nested without end cost neither the stack nor the process', () => {
   const json = `${'{"success":[{"requestTxn":'.repeat(3000)}{}${'}]}'.repeat(3000)}`;
-  const bytes = TxnRequest.toBytes(read(TxnRequest as AnyType, json) as never);
+  const bytes = new JsonReader(TxnRequest as AnyType).finish(encodeUtf8(json));
   assert.throws(() => TxnRequest.decode(bytes), /exceeded maximum recursion depth/);
 });
 

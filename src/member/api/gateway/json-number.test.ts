@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { integerOf, quotedIntegerOf } from './json-number.js';
+import { encodeUtf8 } from '../../../base/stdx/index.js';
+import * as numbers from './json-number.js';
+
+const integerOf = (text: string): bigint | undefined => numbers.integerOf(encodeUtf8(text));
+const quotedIntegerOf = (text: string): bigint | undefined => numbers.quotedIntegerOf(encodeUtf8(text));
 
 test('fractions and exponents count as long as the value is whole', () => {
   const cases: [string, bigint | undefined][] = [

@@ -1,48 +1,63 @@
-/** Parses JSON integers, which may have a fraction or an exponent as long as the value is whole. */
+/**
+ * Parses JSON integers, which may have a fraction or an exponent as long as the value is whole. A request can hold millions of
+ * zeros, so only the significant digits are copied.
+ */
+import { decodeLatin1Range, decodeUtf8 } from '../../../base/stdx/index.js';
 import { INTEGER_DIGITS_MAX } from './limits.js';
 
-const NUMBER = /^(-?)(0|[1-9][0-9]*)(?:\.([0-9]+))?(?:[eE]([+-]?[0-9]+))?$/;
+const [PLUS, MINUS, POINT, ZERO, NINE, LETTER_E, UNDERSCORE] = [0x2b, 0x2d, 0x2e, 0x30, 0x39, 0x65, 0x5f];
+const CHARACTER_BYTES_MAX = 4;
 
-/** Matches a leading number. As in etcd, whatever follows it is ignored. */
-const NUMBER_FIRST = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?(?![-+._0-9A-Za-z])/;
-
-const DIGIT_ZERO = 0x30;
-
-/** Returns the integer that a number denotes, or undefined if it is not whole or exceeds 64 bits. */
-export function integerOf(text: string): bigint | undefined {
-  const parts = NUMBER.exec(text);
-  if (parts === null) return undefined;
-  const [, minus, whole, fraction, exponentText] = parts;
-  const decimals = withoutZerosAtEnd(fraction ?? '');
-  const exponent = Number(exponentText ?? 0);
-  const digits = shifted(whole!, decimals, exponent);
-  if (digits === undefined || digits.length > INTEGER_DIGITS_MAX) return undefined;
-  return minus === '-' ? -BigInt(digits) : BigInt(digits);
+/** True for the characters of numbers, `true`, `false` and `null`. */
+export function isInWord(c: number): boolean {
+  return (
+    (c >= ZERO && c <= NINE) ||
+    ((c | 0x20) >= 0x61 && (c | 0x20) <= 0x7a) ||
+    c === PLUS ||
+    c === MINUS ||
+    c === POINT
+  );
 }
 
-/**
- * A regular expression would scan to the end from every zero, which takes hours for the millions that fit a request.
- */
-function withoutZerosAtEnd(digits: string): string {
-  let end = digits.length;
-  while (end > 0 && digits.charCodeAt(end - 1) === DIGIT_ZERO) end--;
-  return digits.slice(0, end);
+function digitsEnd(text: Uint8Array, at: number, end: number): number {
+  while (at < end && text[at]! >= ZERO && text[at]! <= NINE) at++;
+  return at;
 }
 
-/** `whole.decimals` times ten to the `exponent`, without leading zeros. */
-function shifted(whole: string, decimals: string, exponent: number): string | undefined {
-  const digits = (whole + decimals).replace(/^0+/, '');
-  if (digits === '') return '0';
-  const zeros = exponent - decimals.length;
-  if (zeros >= 0) return zeros > INTEGER_DIGITS_MAX ? undefined : digits + '0'.repeat(zeros);
-  const kept = digits.length + zeros;
-  return kept > 0 && /^0*$/.test(digits.slice(kept)) ? digits.slice(0, kept) : undefined;
+/** The exponent in `text[at, end)`, which is 0 if there is none, and undefined if something else is there. */
+function exponentOf(text: Uint8Array, at: number, end: number): number | undefined {
+  if (at === end) return 0;
+  const sign = text[at + 1];
+  const first = sign === PLUS || sign === MINUS ? at + 2 : at + 1;
+  if ((text[at]! | 0x20) !== LETTER_E || first >= end || digitsEnd(text, first, end) < end) return undefined;
+  let exponent = 0;
+  for (let i = first; i < end; i++) exponent = 10 * exponent + text[i]! - ZERO;
+  return sign === MINUS ? -exponent : exponent;
 }
 
-/** The integer in a string. */
-export function quotedIntegerOf(text: string): bigint | undefined {
-  // Go trims what Unicode calls white space; so does this.
-  if (text.trim() !== text) return undefined;
-  const number = NUMBER_FIRST.exec(text);
-  return number === null ? undefined : integerOf(number[0]);
+/** Returns the integer that `text[start, end)` denotes, or undefined if it is no number, not whole, or exceeds 20 digits. */
+export function integerOf(text: Uint8Array, start = 0, end = text.length): bigint | undefined {
+  let first = text[start] === MINUS ? start + 1 : start;
+  const point = digitsEnd(text, first, end);
+  if (point === first || (text[first] === ZERO && point > first + 1)) return undefined;
+  let last = point < end && text[point] === POINT ? digitsEnd(text, point + 1, end) : point;
+  const exponent = last === point + 1 ? undefined : exponentOf(text, last, end);
+  if (exponent === undefined) return undefined;
+  while (first < last && text[first]! <= ZERO) first++;
+  while (first < last && text[last - 1]! <= ZERO) last--;
+  if (first === last) return 0n;
+  const zeros = exponent + point - last + (last > point ? 1 : 0);
+  const hasPoint = first < point && point < last;
+  if (zeros < 0 || last - first - (hasPoint ? 1 : 0) + zeros > INTEGER_DIGITS_MAX) return undefined;
+  const written = decodeLatin1Range(text, first, last);
+  const value = BigInt((hasPoint ? written.replace('.', '') : written) + '0'.repeat(zeros));
+  return text[start] === MINUS ? -value : value;
+}
+
+/** The integer in a string. As in etcd, whatever follows it is ignored, unless that ends with white space. */
+export function quotedIntegerOf(text: Uint8Array): bigint | undefined {
+  let end = 0;
+  while (end < text.length && (isInWord(text[end]!) || text[end] === UNDERSCORE)) end++;
+  if (/\s$/.test(decodeUtf8(text, Math.max(end, text.length - CHARACTER_BYTES_MAX)))) return undefined;
+  return integerOf(text, 0, end);
 }

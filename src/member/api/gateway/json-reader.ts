@@ -1,14 +1,22 @@
 /**
- * JSON to messages, driven by the tables of `wire`: proto3's JSON mapping as etcd's gateway reads it. Fields go by the
- * name of the protocol or by its lowerCamelCase form, unknown ones are skipped, and so are unknown names of enums.
+ * JSON to protobuf, driven by the tables of `wire`: proto3's JSON mapping as etcd's gateway reads it. Fields go by the
+ * name of the protocol or by its lowerCamelCase form, unknown ones are skipped, and so are unknown names of enums. The text is
+ * converted as it arrives, so the work comes in small steps and the size of the message is known early.
  */
-import { decodeBase64, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { Kind, type MessageCodec, type MessageField, type MessageType } from '../../../rpc/wire/index.js';
-import { integerOf, quotedIntegerOf } from './json-number.js';
-import { type JsonError, JsonTokens, Token } from './json-tokens.js';
-import { JSON_MESSAGE_DEPTH_MAX } from './limits.js';
-
-type Rec = Record<string, unknown>;
+import { ByteWriter, varintLength } from '../../../base/stdx/index.js';
+import {
+  beginLength,
+  endLength,
+  isDefault,
+  Kind,
+  type MessageCodec,
+  type MessageField,
+  type MessageType,
+  writeValue,
+} from '../../../rpc/wire/index.js';
+import { IGNORED, scalarOf } from './json-scalars.js';
+import { JsonError, JsonTokens, Token } from './json-tokens.js';
+import { BASE64_BYTES_PER_BYTE, JSON_MESSAGE_DEPTH_MAX, OPEN_MESSAGE_BYTES } from './limits.js';
 
 interface NamedField extends MessageField {
   readonly jsonName: string;
@@ -16,16 +24,6 @@ interface NamedField extends MessageField {
 
 /** Fields by each of their names; made once for each type. */
 const fieldsOf = new WeakMap<MessageCodec, ReadonlyMap<string, NamedField>>();
-
-/** Marks a value that is ignored, namely an unknown enum name. */
-const IGNORED = Symbol('ignored');
-
-const INT64_MIN = -(2n ** 63n);
-const INT64_MAX = 2n ** 63n - 1n;
-const UINT64_MAX = 2n ** 64n - 1n;
-const UINT32_MAX = 2n ** 32n - 1n;
-const INT32_MIN = -(2n ** 31n);
-const INT32_MAX = 2n ** 31n - 1n;
 
 const KIND_NAMES: Readonly<Record<Kind, string>> = {
   [Kind.BOOL]: 'bool',
@@ -63,157 +61,180 @@ function namesOf(codec: MessageCodec): ReadonlyMap<string, NamedField> {
 /** The lists of a message have more elements in all than the caller has memory for. Only transactions have lists of messages. */
 export class TooManyElements extends Error {}
 
-let elementsLeft = 0;
-
-/** Reads one JSON value as a message. @throws JsonError, TooManyElements */
-export function readJson(
-  type: MessageType<unknown>,
-  json: Uint8Array,
-  elementsMax = Number.POSITIVE_INFINITY,
-): Rec {
-  elementsLeft = elementsMax;
-  const record = type.blank() as Rec;
-  const tokens = new JsonTokens(json);
-  readMessage(tokens, type, record, 0);
-  return record;
+/** A message whose end has not come. */
+interface OpenMessage {
+  readonly codec: MessageCodec;
+  readonly names: ReadonlyMap<string, NamedField>;
+  /** The fields and oneofs that have been given. */
+  readonly seen: string[];
+  /** Where its content begins in the output. */
+  readonly start: number;
+  /** The field whose value or elements come next. */
+  field: NamedField | undefined;
+  isInList: boolean;
 }
 
-function readMessage(tokens: JsonTokens, codec: MessageCodec, record: Rec, depth: number): void {
-  if (tokens.next() !== Token.OBJECT) throw tokens.unexpected();
-  if (depth > JSON_MESSAGE_DEPTH_MAX) return skipRest(tokens);
-  const names = namesOf(codec);
-  const seen = new Set<string>();
-  while (tokens.next() !== Token.OBJECT_END) {
-    const field = names.get(tokens.text());
-    if (field === undefined) {
-      tokens.skip();
-      continue;
+const NO_NAMES: ReadonlyMap<string, NamedField> = new Map();
+
+/** Reads one JSON value, whose syntax the scanner has verified, as a message. */
+export class JsonReader {
+  readonly #type: MessageCodec;
+  readonly #tokens = new JsonTokens();
+  readonly #out = new ByteWriter(64);
+  readonly #open: OpenMessage[] = [];
+  #elementsLeft: number;
+  /** True within the value of an unknown field, of which so many objects and arrays are open. */
+  #isSkipping = false;
+  #skippedDepth = 0;
+  /** Where the last field name is in the text. */
+  #nameStart = 0;
+  #nameEnd = 0;
+  /** Where the elements of a packed list begin in the output; 0 outside of one. */
+  #packedStart = 0;
+  #error: JsonError | undefined;
+
+  constructor(type: MessageType<unknown>, elementsMax = Number.POSITIVE_INFINITY) {
+    this.#type = type;
+    this.#elementsLeft = elementsMax;
+  }
+
+  get heldBytes(): number {
+    return this.#out.len + this.#open.length * OPEN_MESSAGE_BYTES;
+  }
+
+  /** The message will have at least this size, unless the text is wrong. */
+  get leastBytes(): number {
+    return this.expectedBytes(0);
+  }
+
+  /** The size of the message if an unfinished string takes the rest of the text, as the value of a large put does. */
+  expectedBytes(restBytes: number): number {
+    const kind = this.#error === undefined ? this.#open.at(-1)?.field?.kind : undefined;
+    const { begunBytes } = this.#tokens;
+    if (begunBytes === 0 || (kind !== Kind.BYTES && kind !== Kind.STRING)) return this.#out.len;
+    const textBytes = begunBytes + Math.max(0, restBytes - 1 - this.#open.length);
+    // Up to two characters of base64 may be padding.
+    const digits = restBytes > 0 ? textBytes : Math.max(0, textBytes - 2);
+    const length = kind === Kind.STRING ? textBytes : Math.floor(digits / BASE64_BYTES_PER_BYTE);
+    return this.#out.len + (length === 0 ? 0 : 1 + varintLength(length) + length);
+  }
+
+  /**
+   * Goes on with the text that has arrived so far. A mistake is kept for {@link finish}, because etcd reports a later error
+   * of syntax instead.
+   * @throws TooManyElements
+   */
+  advance(text: Uint8Array, isWhole = false): void {
+    if (this.#error !== undefined) return;
+    const tokens = this.#tokens;
+    tokens.extend(text, isWhole);
+    try {
+      for (let token = tokens.next(); token !== Token.MORE; token = tokens.next()) this.#take(token);
+    } catch (error) {
+      if (!(error instanceof JsonError)) throw error;
+      this.#error = error;
     }
-    if (seen.has(field.property)) throw tokens.error(`duplicate field ${tokens.raw()}`);
-    seen.add(field.property);
-    if (tokens.peek() === Token.NULL) {
-      tokens.next();
-      continue;
+  }
+
+  /** Takes the whole text, and returns the message. @throws JsonError, TooManyElements */
+  finish(text: Uint8Array): Uint8Array {
+    this.advance(text, true);
+    if (this.#error !== undefined) throw this.#error;
+    return this.#out.finish();
+  }
+
+  #take(token: Token): void {
+    if (this.#isSkipping) return this.#skip(token);
+    const message = this.#open.at(-1);
+    if (message === undefined) return this.#begin(token, this.#type);
+    const { field } = message;
+    if (field === undefined) return token === Token.OBJECT_END ? this.#end(message) : this.#takeName(message);
+    if (message.isInList) return this.#takeElement(token, message, field);
+    message.field = undefined;
+    if (token === Token.NULL) return;
+    if (field.oneof !== undefined) this.#choose(message, field.oneof);
+    if (!field.repeated) return this.#takeValue(token, field);
+    if (token !== Token.ARRAY) throw this.#tokens.unexpected();
+    message.field = field;
+    message.isInList = true;
+  }
+
+  /** Strings are validated even in unknown fields. */
+  #skip(token: Token): void {
+    if (token === Token.OBJECT || token === Token.ARRAY) this.#skippedDepth++;
+    else if (token === Token.OBJECT_END || token === Token.ARRAY_END) this.#skippedDepth--;
+    else if (token === Token.STRING) this.#tokens.check();
+    this.#isSkipping = this.#skippedDepth > 0;
+  }
+
+  #begin(token: Token, codec: MessageCodec): void {
+    if (token !== Token.OBJECT) throw this.#tokens.unexpected();
+    const names = this.#open.length > JSON_MESSAGE_DEPTH_MAX ? NO_NAMES : namesOf(codec);
+    this.#open.push({ codec, names, seen: [], start: this.#out.len, field: undefined, isInList: false });
+  }
+
+  #end({ start }: OpenMessage): void {
+    this.#open.pop();
+    if (this.#open.length > 0) endLength(this.#out, start);
+  }
+
+  #takeName(message: OpenMessage): void {
+    const tokens = this.#tokens;
+    const field = message.names.get(tokens.name() ?? '');
+    this.#isSkipping = field === undefined;
+    if (field === undefined) return;
+    if (message.seen.includes(field.property)) throw tokens.error(`duplicate field ${tokens.shown()}`);
+    message.seen.push(field.property);
+    message.field = field;
+    this.#nameStart = tokens.start;
+    this.#nameEnd = tokens.end;
+  }
+
+  #choose({ seen, codec }: OpenMessage, oneof: string): void {
+    if (!seen.includes(`oneof ${oneof}`)) return void seen.push(`oneof ${oneof}`);
+    const name = this.#tokens.shown(this.#nameStart, this.#nameEnd);
+    throw this.#tokens.error(
+      `error parsing ${name}, oneof ${codec.protoName}.${oneof} is already set`,
+      this.#nameStart,
+    );
+  }
+
+  #takeElement(token: Token, message: OpenMessage, field: NamedField): void {
+    if (token !== Token.ARRAY_END) {
+      if (field.kind === Kind.MESSAGE && --this.#elementsLeft < 0) throw new TooManyElements();
+      return this.#takeValue(token, field);
     }
-    if (field.oneof !== undefined) {
-      if (seen.has(`oneof ${field.oneof}`)) throw oneofError(tokens, codec, field.oneof);
-      seen.add(`oneof ${field.oneof}`);
+    if (this.#packedStart > 0) endLength(this.#out, this.#packedStart);
+    this.#packedStart = 0;
+    message.field = undefined;
+    message.isInList = false;
+  }
+
+  #takeValue(token: Token, field: NamedField): void {
+    const out = this.#out;
+    if (field.kind === Kind.MESSAGE) {
+      out.varint(field.key);
+      beginLength(out);
+      return this.#begin(token, field.message!());
     }
-    if (field.repeated) record[field.property] = readElements(tokens, field, depth);
-    else readSingle(tokens, field, record, depth);
+    const tokens = this.#tokens;
+    const value = scalarOf(tokens, token, field);
+    if (value === undefined) {
+      // A string that is malformed is reported as such.
+      if (token === Token.STRING) tokens.check();
+      throw tokens.error(
+        `invalid value for ${KIND_NAMES[field.kind]} field ${field.jsonName}: ${tokens.shown()}`,
+      );
+    }
+    if (value === IGNORED) return;
+    const isBytes = value instanceof Uint8Array;
+    if (!field.repeated && field.oneof === undefined && isDefault(isBytes ? Kind.BYTES : field.kind, value))
+      return;
+    if (isBytes) return out.bytesFieldAlways(field.number, value);
+    if (this.#packedStart === 0) {
+      out.varint(field.key);
+      if (field.repeated) this.#packedStart = beginLength(out);
+    }
+    writeValue(out, field, value);
   }
-}
-
-/** The current token must still be the field name. */
-function oneofError(tokens: JsonTokens, codec: MessageCodec, oneof: string): JsonError {
-  return tokens.error(`error parsing ${tokens.raw()}, oneof ${codec.protoName}.${oneof} is already set`);
-}
-
-/** Skips the rest of an object whose beginning has been read. */
-function skipRest(tokens: JsonTokens): void {
-  while (tokens.next() !== Token.OBJECT_END) tokens.skip();
-}
-
-function readSingle(tokens: JsonTokens, field: NamedField, record: Rec, depth: number): void {
-  const value = field.kind === Kind.MESSAGE ? readNested(tokens, field, depth) : readScalar(tokens, field);
-  if (value !== IGNORED) record[field.property] = value;
-}
-
-function readNested(tokens: JsonTokens, field: NamedField, depth: number): Rec {
-  const codec = field.message!();
-  const record = codec.blank();
-  readMessage(tokens, codec, record, depth + 1);
-  return record;
-}
-
-function readElements(tokens: JsonTokens, field: NamedField, depth: number): readonly unknown[] {
-  if (tokens.next() !== Token.ARRAY) throw tokens.unexpected();
-  const elements: unknown[] = [];
-  while (tokens.peek() !== Token.ARRAY_END) {
-    if (field.kind === Kind.MESSAGE && --elementsLeft < 0) throw new TooManyElements();
-    const value = field.kind === Kind.MESSAGE ? readNested(tokens, field, depth) : readScalar(tokens, field);
-    if (value !== IGNORED) elements.push(value);
-  }
-  tokens.next();
-  return elements;
-}
-
-function readScalar(tokens: JsonTokens, field: NamedField): unknown {
-  const token = tokens.next();
-  const value = scalarOf(tokens, token, field);
-  if (value !== undefined) return value;
-  // The token is a string that may be malformed: then that is reported.
-  throw tokens.error(
-    `invalid value for ${KIND_NAMES[field.kind]} field ${field.jsonName}: ${token === Token.STRING ? shown(tokens) : tokens.raw()}`,
-  );
-}
-
-function shown(tokens: JsonTokens): string {
-  tokens.text();
-  return tokens.raw();
-}
-
-/** Undefined if the token cannot be the field's value. */
-function scalarOf(tokens: JsonTokens, token: Token, field: NamedField): unknown {
-  switch (field.kind) {
-    case Kind.BOOL:
-      return token === Token.TRUE ? true : token === Token.FALSE ? false : undefined;
-    case Kind.INT64:
-      return numberOf(within(integerToken(tokens, token), INT64_MIN, INT64_MAX));
-    case Kind.UINT64:
-      return numberOf(within(integerToken(tokens, token), 0n, UINT64_MAX));
-    case Kind.INT64_ID:
-      return within(integerToken(tokens, token), INT64_MIN, INT64_MAX);
-    case Kind.UINT64_ID:
-      return within(integerToken(tokens, token), 0n, UINT64_MAX);
-    case Kind.UINT32:
-      return numberOf(within(integerToken(tokens, token), 0n, UINT32_MAX));
-    case Kind.ENUM:
-      return enumOf(tokens, token, field);
-    case Kind.BYTES:
-      return token === Token.STRING ? bytesOf(tokens.text()) : undefined;
-    case Kind.STRING:
-      // A lone surrogate would be encoded as a byte that is no UTF-8.
-      return token === Token.STRING ? tokens.text().replace(/\p{Surrogate}/gu, '\ufffd') : undefined;
-    default:
-      return undefined;
-  }
-}
-
-function integerToken(tokens: JsonTokens, token: Token): bigint | undefined {
-  if (token === Token.NUMBER) return integerOf(tokens.raw());
-  return token === Token.STRING ? quotedIntegerOf(tokens.text()) : undefined;
-}
-
-function within(value: bigint | undefined, least: bigint, greatest: bigint): bigint | undefined {
-  return value === undefined || value < least || value > greatest ? undefined : value;
-}
-
-function numberOf(value: bigint | undefined): number | undefined {
-  return value === undefined ? undefined : Number(value);
-}
-
-function enumOf(tokens: JsonTokens, token: Token, field: NamedField): unknown {
-  if (token === Token.NUMBER) return numberOf(within(integerOf(tokens.raw()), INT32_MIN, INT32_MAX));
-  if (token !== Token.STRING) return undefined;
-  const { values } = field.enumType!;
-  const name = tokens.text();
-  return Object.hasOwn(values, name) ? values[name] : IGNORED;
-}
-
-/**
- * Accepts either base64 alphabet, with or without padding. Padded text must have a length that is a multiple of four.
- */
-function bytesOf(text: string): Uint8Array | undefined {
-  if (text === '') return EMPTY_BYTES;
-  let standard = text;
-  if (/[-_]/.test(text)) {
-    if (/[+/]/.test(text)) return undefined;
-    standard = text.replaceAll('-', '+').replaceAll('_', '/');
-  }
-  if (text.length % 4 === 0) return decodeBase64(standard);
-  if (standard.includes('=')) return undefined;
-  const unpadded = standard.replace(/[\r\n]/g, '');
-  if (unpadded.length % 4 === 1) return undefined;
-  return decodeBase64(unpadded.padEnd(Math.ceil(unpadded.length / 4) * 4, '='));
 }

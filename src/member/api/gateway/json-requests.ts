@@ -3,7 +3,7 @@
  * for a bidirectional stream. They are delivered as they arrive, so that client and server can take turns. While the
  * service is paused, or a large request waits for memory, the client is held back.
  */
-import type { BodyFlow, BodyReader, HttpRequest } from '../../../base/platform/index.js';
+import type { BodyFlow, BodyReader, Clock, HttpRequest } from '../../../base/platform/index.js';
 import { EMPTY_BYTES } from '../../../base/stdx/index.js';
 import {
   type Claim,
@@ -13,10 +13,15 @@ import {
 } from '../../../rpc/transport/index.js';
 import { Reason, type RpcMethod } from '../../../rpc/wire/index.js';
 import type { GatewayCall } from './gateway-call.js';
-import { readJson, TooManyElements } from './json-reader.js';
+import { JsonReader, TooManyElements } from './json-reader.js';
 import { JsonSplitter, Split } from './json-splitter.js';
 import { JsonError } from './json-tokens.js';
-import { BASE64_BYTES_PER_BYTE, JSON_BYTES_PER_MESSAGE_BYTE } from './limits.js';
+import {
+  BASE64_BYTES_PER_BYTE,
+  JSON_BYTES_PER_MESSAGE_BYTE,
+  JSON_REQUEST_COST_BYTES,
+  JSON_TURN_BYTES,
+} from './limits.js';
 
 export interface RequestLimits {
   /** Largest request message, as over gRPC. */
@@ -35,25 +40,37 @@ export class JsonRequests implements BodyReader {
   readonly #splitter: JsonSplitter;
   readonly #refuse: (code: number, message: string) => void;
   readonly #intake: Intake | undefined;
+  readonly #clock: Clock;
+  #reader: JsonReader | undefined;
   #claim: Claim | undefined;
   #sender: object = this;
   /** The size that a large request is expected to have. */
   #expectedBytes: number;
+  /** The announced length of a large body with one request; otherwise 0. */
+  #bodyBytes = 0;
   #pendingBytes = 0;
   #flow: BodyFlow | undefined;
   /** True once all requests have been delivered. */
   #isDone = false;
   #isPumping = false;
+  /** True while the rest of the text waits for the next event-loop iteration. */
+  #isYielding = false;
 
   /** `refuse` is called if the method takes one message, and the body has none. */
   constructor(
     call: GatewayCall,
     method: RpcMethod,
-    { maxRecvMessageBytes: messageBytesMax, intake, txnItemsMax }: RequestLimits,
+    {
+      maxRecvMessageBytes: messageBytesMax,
+      intake,
+      txnItemsMax,
+      clock,
+    }: RequestLimits & { readonly clock: Clock },
     refuse: (code: number, message: string) => void,
   ) {
     this.#itemsMax = txnItemsMax?.();
     this.#intake = intake;
+    this.#clock = clock;
     this.#call = call;
     this.#method = method;
     this.#messageBytesMax = messageBytesMax;
@@ -69,7 +86,9 @@ export class JsonRequests implements BodyReader {
     const bodyBytes = Number(request.header('content-length'));
     const isKnownLarge = bodyBytes > UNGRANTED_MESSAGE_BYTES_MAX && this.#method.kind !== 'bidiStream';
     if (isKnownLarge) {
+      // The length alone refuses nothing, because what surrounds the value is not kept.
       this.#expectedBytes = Math.min(bodyBytes, this.#messageBytesMax * JSON_BYTES_PER_MESSAGE_BYTE);
+      this.#bodyBytes = bodyBytes;
       this.#hold(0, 0, true);
     }
     this.#flow = request.readBody(this);
@@ -96,10 +115,14 @@ export class JsonRequests implements BodyReader {
   #noteInput(pendingBytes: number, arrivedBytes: number): void {
     if (this.#isOver) return;
     this.#pendingBytes = pendingBytes;
-    const bytes = this.#splitter.heldBytes + pendingBytes;
+    const bytes = this.#heldBytes;
     // The backlog of a paused service may stay for long, so it gets no grant.
     this.#hold(bytes, arrivedBytes, bytes > UNGRANTED_MESSAGE_BYTES_MAX && !this.#call.paused);
     if (this.#mustWait) this.#flow?.pause();
+  }
+
+  get #heldBytes(): number {
+    return this.#splitter.heldBytes + (this.#reader?.heldBytes ?? 0) + this.#pendingBytes;
   }
 
   /** Counts the buffered bytes against the limit that all connections share. */
@@ -114,7 +137,7 @@ export class JsonRequests implements BodyReader {
   #openClaim(intake: Intake): Claim {
     return intake.open(this.#sender, {
       onGranted: () => this.#resumeFlow(),
-      onLapsed: () => this.#splitter.heldBytes + this.#pendingBytes,
+      onLapsed: () => this.#heldBytes,
       onRefused: (code, message) => this.#call.fail(code, message),
     });
   }
@@ -122,6 +145,7 @@ export class JsonRequests implements BodyReader {
   /** Forgets the input. The HTTP request keeps this object for as long as its response is sent. */
   #drop(keptBytes: number): void {
     this.#splitter.clear();
+    this.#reader = undefined;
     this.#complete(keptBytes);
   }
 
@@ -135,7 +159,7 @@ export class JsonRequests implements BodyReader {
   }
 
   get #mustWait(): boolean {
-    return !this.#isOver && (this.#call.paused || this.#claim?.state === 'waiting');
+    return !this.#isOver && (this.#call.paused || this.#isYielding || this.#claim?.state === 'waiting');
   }
 
   #resumeFlow(): void {
@@ -153,16 +177,27 @@ export class JsonRequests implements BodyReader {
   }
 
   #pump(): void {
-    if (this.#isPumping) return;
+    if (this.#isPumping || this.#isYielding) return;
+    let scannedMax = this.#splitter.scannedBytes + JSON_TURN_BYTES;
     this.#isPumping = true;
-    while (!this.#isOver && !this.#call.paused) if (!this.#next()) break;
+    while (!this.#isOver && !this.#call.paused) {
+      if (!this.#next(scannedMax)) break;
+      scannedMax -= JSON_REQUEST_COST_BYTES;
+    }
     this.#isPumping = false;
+    if (this.#isOver || this.#splitter.scannedBytes < scannedMax) return;
+    this.#isYielding = true;
+    this.#clock.defer(() => {
+      this.#isYielding = false;
+      this.#resume();
+    });
   }
 
   /** Returns whether there may be more. */
-  #next(): boolean {
-    switch (this.#splitter.next()) {
+  #next(scannedMax: number): boolean {
+    switch (this.#splitter.next(scannedMax)) {
       case Split.MORE:
+        this.#advance();
         return false;
       case Split.VALUE:
         this.#take(this.#splitter.value);
@@ -171,7 +206,6 @@ export class JsonRequests implements BodyReader {
         this.#ended();
         return false;
       case Split.TOO_LARGE:
-        this.#isDone = true;
         this.#tooLarge(this.#messageBytesMax * JSON_BYTES_PER_MESSAGE_BYTE + 1);
         return false;
       default:
@@ -180,20 +214,36 @@ export class JsonRequests implements BodyReader {
     }
   }
 
+  #advance(): void {
+    const { begun } = this.#splitter;
+    if (begun === undefined) return;
+    const reader = (this.#reader ??= new JsonReader(this.#method.request, this.#itemsMax));
+    try {
+      reader.advance(begun);
+    } catch (error) {
+      return this.#unreadable(error);
+    }
+    if (reader.leastBytes <= this.#messageBytesMax) return;
+    this.#tooLarge(reader.expectedBytes(this.#bodyBytes - this.#splitter.scannedBytes));
+  }
+
+  #unreadable(error: unknown): void {
+    if (error instanceof TooManyElements)
+      this.#call.fail(Reason.TOO_MANY_OPS.code, Reason.TOO_MANY_OPS.message);
+    else if (error instanceof JsonError) this.#malformed(error.message);
+    else throw error;
+  }
+
   #take(json: Uint8Array): void {
+    const reader = this.#reader ?? new JsonReader(this.#method.request, this.#itemsMax);
+    this.#reader = undefined;
     let message: Uint8Array;
     try {
-      message = this.#method.request.toBytes(readJson(this.#method.request, json, this.#itemsMax));
+      message = reader.finish(json);
     } catch (error) {
-      if (error instanceof TooManyElements)
-        return this.#call.fail(Reason.TOO_MANY_OPS.code, Reason.TOO_MANY_OPS.message);
-      if (!(error instanceof JsonError)) throw error;
-      return this.#malformed(error.message);
+      return this.#unreadable(error);
     }
-    if (message.length > this.#messageBytesMax) {
-      this.#isDone = true;
-      return this.#tooLarge(message.length);
-    }
+    if (message.length > this.#messageBytesMax) return this.#tooLarge(message.length);
     if (this.#method.kind !== 'bidiStream') this.#isDone = true;
     // A unary request stays in memory until it is answered.
     if (this.#isDone) this.#drop(this.#method.kind === 'unary' ? message.length : 0);
@@ -225,6 +275,7 @@ export class JsonRequests implements BodyReader {
   }
 
   #tooLarge(bytes: number): void {
+    this.#isDone = true;
     this.#call.fail(
       Status.RESOURCE_EXHAUSTED,
       `grpc: received message larger than max (${bytes} vs. ${this.#messageBytesMax})`,

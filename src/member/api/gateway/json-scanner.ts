@@ -89,6 +89,10 @@ export class JsonScanner {
     return this.#hasBegun;
   }
 
+  get depth(): number {
+    return this.#open.length;
+  }
+
   /** Looks at further bytes of the value, up to its end. */
   scan(bytes: Uint8Array, start: number, end: number): Scan {
     let at = start;

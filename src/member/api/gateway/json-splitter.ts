@@ -1,6 +1,7 @@
 /** Cuts a body that arrives in pieces into JSON values: requests may follow each other with or without white space. */
 import { ByteWriter, EMPTY_BYTES } from '../../../base/stdx/index.js';
 import { JsonScanner, Scan } from './json-scanner.js';
+import { JSON_TURN_BYTES, OPEN_VALUE_BYTES, WAITING_CHUNK_BYTES } from './limits.js';
 
 /** Outcomes of {@link JsonSplitter.next}. */
 export const Split = { MORE: 0, VALUE: 1, END: 2, ERROR: 3, TOO_LARGE: 4 } as const;
@@ -11,7 +12,10 @@ export class JsonSplitter {
   value: Uint8Array = EMPTY_BYTES;
   /** After `ERROR`, Go's error text. The rest of the body is unusable. */
   error = '';
+  /** All bytes that have been scanned. */
+  scannedBytes = 0;
   readonly #bytesMax: number;
+  #unscannedBytes = 0;
   #scanner = new JsonScanner();
   /** Received and not scanned yet. */
   #chunks: Uint8Array[] = [];
@@ -26,10 +30,18 @@ export class JsonSplitter {
 
   /** The buffered bytes of values that are incomplete or not read yet. */
   get heldBytes(): number {
-    return this.#chunks.reduce((bytes, chunk) => bytes + chunk.length, this.#begun?.len ?? 0);
+    const overhead =
+      Math.max(0, this.#chunks.length - 1) * WAITING_CHUNK_BYTES + this.#scanner.depth * OPEN_VALUE_BYTES;
+    return this.#unscannedBytes + (this.#begun?.len ?? 0) + overhead;
+  }
+
+  /** After `MORE`: the start of a value that is incomplete. */
+  get begun(): Uint8Array | undefined {
+    return this.#begun?.view();
   }
 
   feed(chunk: Uint8Array): void {
+    this.#unscannedBytes += chunk.length;
     if (chunk.length > 0) this.#chunks.push(chunk);
   }
 
@@ -37,7 +49,9 @@ export class JsonSplitter {
   clear(): void {
     this.value = EMPTY_BYTES;
     this.#chunks.length = 0;
+    this.#unscannedBytes = 0;
     this.#begun = undefined;
+    if (this.#scanner.hasBegun) this.#scanner = new JsonScanner();
   }
 
   /** Ends the input. */
@@ -45,26 +59,38 @@ export class JsonSplitter {
     this.#isEnded = true;
   }
 
-  next(): Split {
-    for (;;) {
-      const chunk = this.#chunks.shift();
+  /** Stops with `MORE` when {@link scannedBytes} reaches `scannedMax`. */
+  next(scannedMax = Number.POSITIVE_INFINITY): Split {
+    this.value = EMPTY_BYTES;
+    while (this.scannedBytes < scannedMax) {
+      const chunk = this.#chunks[0];
       if (chunk === undefined) return this.#isEnded ? this.#atEnd() : Split.MORE;
-      const scan = this.#scanner.scan(chunk, 0, chunk.length);
+      const length = Math.min(chunk.length, scannedMax - this.scannedBytes);
+      const scan = this.#scanner.scan(chunk, 0, length);
       if (scan === Scan.ERROR) {
         this.error = this.#scanner.error;
         return Split.ERROR;
       }
-      if (scan === Scan.VALUE) {
-        const { end } = this.#scanner;
-        if (end < chunk.length) this.#chunks.unshift(chunk.subarray(end));
-        return this.#found(chunk.subarray(0, end));
-      }
+      const scanned = this.#consume(chunk, scan === Scan.VALUE ? this.#scanner.end : length);
+      if (scan === Scan.VALUE) return this.#found(scanned);
       // White space before a value need not be kept.
       if (!this.#scanner.hasBegun) continue;
-      this.#begun ??= new ByteWriter(2 * chunk.length);
-      this.#begun.raw(chunk);
-      if (this.#begun.len > this.#bytesMax) return Split.TOO_LARGE;
+      if ((this.#begun?.len ?? 0) + length > this.#bytesMax) return Split.TOO_LARGE;
+      this.#begun ??= new ByteWriter(2 * length);
+      this.#begun.raw(scanned);
     }
+    return Split.MORE;
+  }
+
+  #consume(chunk: Uint8Array, length: number): Uint8Array {
+    this.scannedBytes += length;
+    this.#unscannedBytes -= length;
+    if (length === chunk.length) return this.#chunks.shift()!;
+    const rest = chunk.subarray(length);
+    // A short rest must not keep a large buffer alive.
+    const isShort = rest.buffer.byteLength > Math.max(JSON_TURN_BYTES, 2 * rest.length);
+    this.#chunks[0] = isShort ? rest.slice() : rest;
+    return chunk.subarray(0, length);
   }
 
   #atEnd(): Split {

@@ -18,6 +18,16 @@ export const JSON_BYTES_PER_MESSAGE_BYTE = 6;
 /** What a body of unknown length is expected to have for each byte of the largest message. */
 export const BASE64_BYTES_PER_BYTE = 4 / 3;
 
+/** The text that one call reads in an event-loop iteration. A WebSocket delivers megabytes at once. */
+export const JSON_TURN_BYTES = 72 * 1024;
+/** Each request of a stream counts as so much text besides its own. */
+export const JSON_REQUEST_COST_BYTES = 512;
+
+/** The memory of a level of nesting in the scanner, of one in the reader, and of a piece of text that waits. */
+export const OPEN_VALUE_BYTES = 12;
+export const OPEN_MESSAGE_BYTES = 256;
+export const WAITING_CHUNK_BYTES = 200;
+
 /** Digits of an integer: 64 bits have twenty. */
 export const INTEGER_DIGITS_MAX = 20;
 

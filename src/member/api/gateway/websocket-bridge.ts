@@ -71,7 +71,8 @@ function authorizationOf(request: HttpRequest): string | undefined {
 class BridgedRequest implements HttpRequest {
   readonly method = 'POST';
   readonly path: string;
-  readonly query: HttpRequest['query'];
+  /** The gateway takes no parameters. */
+  readonly query: HttpRequest['query'] = { get: () => null, getAll: () => [], has: () => false };
   readonly headers: readonly (readonly [string, string])[];
   readonly remoteAddress: string;
   readonly connection: object;
@@ -82,7 +83,6 @@ class BridgedRequest implements HttpRequest {
 
   constructor(upgrade: HttpRequest, socket: WebSocketPort) {
     this.path = upgrade.path;
-    this.query = upgrade.query;
     this.remoteAddress = upgrade.remoteAddress;
     this.isSecure = upgrade.isSecure;
     this.certificateName = upgrade.certificateName;

@@ -1,7 +1,8 @@
 /** `/metrics`: a scrape, which is counted, too, as Go's handler does it. */
-import type { Respond } from '../../../base/platform/index.js';
+import type { HttpResponse } from '../../../base/platform/index.js';
 import { EXPOSITION_CONTENT_TYPE, Exposition } from '../metrics/exposition.js';
 import { type Endpoint, TEXT_HEADERS } from './endpoint.js';
+import { SharedScrapes } from './shared-scrapes.js';
 
 /** Writes the metrics of the moment. */
 export type MetricsWriter = (out: Exposition) => void;
@@ -13,31 +14,32 @@ export function metricsEndpoint(write: MetricsWriter, runtime: () => Promise<str
     ['500', 0],
     ['503', 0],
   ]);
-  let underWay = 0;
-  const scrape = async (): Promise<string> => {
+  const scrape = async (): Promise<HttpResponse> => {
     const more = await runtime();
     const out = new Exposition();
     write(out);
-    out.gauge('promhttp_metric_handler_requests_in_flight', 'Number of scrapes in progress.', underWay);
+    out.gauge('promhttp_metric_handler_requests_in_flight', 'Number of scrapes in progress.', scrapes.count);
     out.series(
       'promhttp_metric_handler_requests_total',
       'counter',
       'Scrapes by their HTTP status.',
       [...answered].map(([code, count]) => [{ code }, count]),
     );
-    return out.text(more);
+    return { status: 200, headers: { 'Content-Type': EXPOSITION_CONTENT_TYPE }, body: out.text(more) };
   };
-  const answer = (respond: Respond): void => {
-    underWay++;
-    const end = (status: number, contentType: string, body: string): void => {
-      underWay--;
-      answered.set(String(status), (answered.get(String(status)) ?? 0) + 1);
-      respond({ status, headers: { 'Content-Type': contentType }, body });
-    };
-    scrape().then(
-      (text) => end(200, EXPOSITION_CONTENT_TYPE, text),
-      (error: Error) => end(500, TEXT_HEADERS['Content-Type'], `cannot gather metrics: ${error.message}\n`),
-    );
-  };
-  return ['/metrics', (_request, respond) => answer(respond)];
+  const scrapes: SharedScrapes = new SharedScrapes(() =>
+    scrape().catch((error: Error) => ({
+      status: 500,
+      headers: { 'Content-Type': TEXT_HEADERS['Content-Type'] },
+      body: `cannot gather metrics: ${error.message}\n`,
+    })),
+  );
+  return [
+    '/metrics',
+    (_request, respond) =>
+      scrapes.add((response) => {
+        answered.set(String(response.status), answered.get(String(response.status))! + 1);
+        respond(response);
+      }),
+  ];
 }

@@ -25,6 +25,8 @@ export const OPEN_ENDED_METHODS: readonly string[] = [
 const FORGET_AT_MIN = 64;
 /** A recount checks this many calls, and the next one goes on from there. */
 const RECOUNTED_MAX = 2000;
+/** A finished call keeps its headers, which are no longer counted, so there is a recount after this many new calls. */
+const RECOUNT_EACH = 16;
 /** What an idle call adds to the RSS, in the transport and in its service. */
 const CALL_BYTES = 3000;
 
@@ -34,6 +36,7 @@ export class OpenEndedCalls {
   readonly #assured = new WeakMap<object, ServerCall>();
   #forgetAt = FORGET_AT_MIN;
   #isOver = false;
+  #begunCount = 0;
   #recounted = this.#calls.values();
   readonly #hasRoom: (bytes: number) => boolean;
 
@@ -120,6 +123,7 @@ export class OpenEndedCalls {
     if (path === KEEP_ALIVE && source !== undefined && this.#assured.get(source)?.finished !== false)
       this.#assured.set(source, call);
     if (this.#calls.size >= this.#forgetAt) this.#forgetEnded();
+    else if (++this.#begunCount % RECOUNT_EACH === 0) this.recount();
     if (this.#isOver || !(this.#isAssured(call) || this.#hasRoom(CALL_BYTES))) {
       refuse(call, this.#isOver ? Reason.STOPPED : Reason.TOO_MANY_REQUESTS);
       return false;

@@ -9,7 +9,6 @@ import {
   Status,
 } from '../../../rpc/transport/index.js';
 import {
-  AuthenticateRequest,
   AuthenticateResponse,
   Reason,
   type Refusal,
@@ -28,7 +27,7 @@ import {
 import { type LoginOptions, Logins, type Member } from '../../server/index.js';
 import type { RateLimits } from '../fairness/rate-limits.js';
 import type { Traffic } from '../fairness/traffic.js';
-import { logIn, passwordMethod } from './auth/auth.js';
+import { logIn, loginMethod } from './auth/auth.js';
 import { knownUser } from './auth/credentials.js';
 import { type ApiOptions, type ReadContext, refuse, refuseMalformed } from './context.js';
 import { decodeTxn } from './kv/kv.js';
@@ -176,9 +175,7 @@ function methodsOf(
     if (refusal !== undefined) refuse(call, refusal);
     else readTxn(context, call, request, end - start);
   };
-  const authenticate = passwordMethod(context, AuthenticateRequest, (call, request) =>
-    logIn(context, call, request, header),
-  );
+  const authenticate = loginMethod(context, (call, request) => logIn(context, call, request, header));
   const reportStatus = (call: ServerCall): void => {
     const { allocatedBytes: dbSize, inUseBytes: dbSizeInUse } = backend.size();
     const { appliedIndex, appliedTerm: raftTerm } = machine;

@@ -109,6 +109,10 @@ class LoggedCall implements StreamCall {
     this.#call.finish(code, message);
   }
 
+  noteKept(bytes: number): void {
+    this.#call.noteKept?.(bytes);
+  }
+
   pause(): void {
     this.#call.pause();
   }

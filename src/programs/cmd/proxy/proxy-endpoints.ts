@@ -5,6 +5,7 @@ import { EtcdError } from '../../../clients/client/index.js';
 import type { ProxyCounters } from '../../../clients/proxy/index.js';
 import { NodeHttpClient } from '../../../host/node/http/http-client.js';
 import { RuntimeMetrics } from '../../../host/node/runtime/runtime-metrics.js';
+import { SharedScrapes } from '../../../member/api/http/shared-scrapes.js';
 import { type Endpoint, METHOD_NOT_ALLOWED, metricsEndpoint } from '../../../member/api/index.js';
 import { CallMetrics } from '../../../member/api/metrics/call-metrics.js';
 import type { Exposition } from '../../../member/api/metrics/exposition.js';
@@ -103,10 +104,11 @@ export function proxyEndpoints(parts: ProxyEndpointParts): Endpoint[] {
     },
     () => runtime.text(),
   );
+  const scrapes = new SharedScrapes(() => memberMetrics(members));
   return [
     healthEndpoint('/health', range),
     healthEndpoint('/proxy/health', range),
     ['/proxy/metrics', serveMetrics],
-    ['/metrics', (_request, respond) => void memberMetrics(members).then(respond)],
+    ['/metrics', (_request, respond) => scrapes.add(respond)],
   ];
 }

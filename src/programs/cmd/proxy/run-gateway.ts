@@ -1,5 +1,5 @@
 /** `quoin gateway start`. */
-import { createServer } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import type { LogSink } from '../../../base/platform/index.js';
 import { addressOf, Gateway, type Target } from '../../../clients/proxy/index.js';
 import { systemClock } from '../../../host/node/clock.js';
@@ -10,11 +10,15 @@ import { OpenConnections } from '../../../host/node/net/open-connections.js';
 import { SocketStream } from '../../../host/node/net/socket-stream.js';
 import { loadTcpKeepalive } from '../../../host/node/net/tcp-keepalive.js';
 import { systemRandom } from '../../../host/node/random.js';
+import { followPlan } from '../../../host/node/runtime/memory-limit.js';
 import { fileDescriptorLimit } from '../../../host/node/runtime/runtime-metrics.js';
 import { CommandLineError, type Settings } from './command-line.js';
 import { discoveredMembers } from './discovered-members.js';
 import { type HostPort, parseHostPort, withoutScheme } from './host-port.js';
 import { noteIgnored } from './ignored-flags.js';
+
+/** A socket is paused while about this much of its input waits to be written to the other one. */
+const UNRELAYED_BYTES = 96 * 1024;
 
 /**
  * Resolves with a stop function once it listens. Rejects with {@link CommandLineError} for invalid settings.
@@ -36,18 +40,22 @@ export async function runGateway(settings: Settings, log: LogSink): Promise<() =
   await checkNotItself(listen, targets, address);
   // The client loses its connection with either of the two.
   const keepAlive = loadTcpKeepalive();
+  const connections = new OpenConnections(fileDescriptorLimit() / 2, log, followPlan());
+  const streamOf = (socket: Socket): SocketStream => {
+    connections.meter(socket).measure = () => (socket.isPaused() ? UNRELAYED_BYTES : 0);
+    return new SocketStream(keepAlive(socket));
+  };
   const gateway = new Gateway(
     { targets, retryMs: settings.number('retry-delay') },
     {
       clock: systemClock,
       random: systemRandom,
       log,
-      connect: async (target, signal) => new SocketStream(keepAlive(await dial(target, signal))),
+      connect: async (target, signal) => streamOf(await dial(target, signal)),
     },
   );
-  const connections = new OpenConnections(fileDescriptorLimit() / 2, log);
   const server = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
-    if (connections.admit(socket, 'client')) void gateway.serve(new SocketStream(keepAlive(socket)));
+    if (connections.admit(socket, 'client')) void gateway.serve(streamOf(socket));
   });
   await bind(server, { host: listen.host === '' ? '0.0.0.0' : listen.host, port: listen.port });
   server.on('error', () => {});

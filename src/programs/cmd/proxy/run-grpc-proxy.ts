@@ -135,7 +135,11 @@ export async function runGrpcProxy(settings: Settings, log: LogSink): Promise<()
     ordersReads: settings.isOn('experimental-serializable-ordering'),
   };
   const proxy = new GrpcProxy(new Upstream(members.engine, log), options, counters);
-  const openEnded = new OpenEndedCalls();
+  const plan = followPlan();
+  // The other half is for the calls that the proxy makes for them.
+  const openEnded: OpenEndedCalls = new OpenEndedCalls(
+    (bytes) => openEnded.bytes + bytes <= plan().dataBytes / 2,
+  );
   const served = withMemberList(proxy.services, settings, client, log);
   const isLogged = settings.isOn('experimental-enable-grpc-logging');
   const services = openEnded.follow(isLogged ? loggedServices(served, log) : served);

@@ -4,6 +4,7 @@
  */
 
 import type { LogSink } from '../../../base/platform/index.js';
+import { guardMemory } from '../../../host/node/runtime/memory-guard.js';
 import { followPlan } from '../../../host/node/runtime/memory-limit.js';
 import { boundYoungGeneration } from '../../../host/node/runtime/young-generation.js';
 import { notifyServiceManager } from '../../../host/node/service-manager.js';
@@ -47,6 +48,7 @@ export async function runProxy([name, ...argv]: readonly string[]): Promise<void
 async function start(settings: Settings, run: Program['run']): Promise<void> {
   const plan = followPlan();
   boundYoungGeneration(() => plan().youngHalfBytes);
+  guardMemory(plan);
   const level = settings.isOn('debug') ? 'debug' : 'info';
   const { log } = openReadableLog({ level, format: 'json', outputs: ['stderr'] }, true);
   noteEmptyProtections(settings, log);

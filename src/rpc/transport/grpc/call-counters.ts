@@ -4,7 +4,7 @@
  */
 import { BucketHistogram } from '../../../base/stdx/index.js';
 import { CallTimes } from './call-times.js';
-import { CLIENT_VERSIONS_MAX } from './limits.js';
+import { CLIENT_VERSION_CHARACTERS_MAX, CLIENT_VERSIONS_MAX } from './limits.js';
 
 /** Status codes are 0 to 16. */
 const STATUS_CODES = 17;
@@ -63,6 +63,8 @@ export class CallCounters {
 
   /** Clients choose their version strings, so their number is limited; further ones count as unknown. */
   client(kind: ClientCounter['kind'], version: string | undefined): ClientCounter {
+    if (version !== undefined && version.length > CLIENT_VERSION_CHARACTERS_MAX)
+      return this.client(kind, undefined);
     const key = `${kind} ${version ?? 'unknown'}`;
     let counter = this.#clients.get(key);
     if (counter !== undefined) return counter;

@@ -102,6 +102,8 @@ export interface StreamCall extends ServerCall {
   readonly roomBytes?: number | undefined;
   /** After `send` returned false: there is room again. */
   onDrain: (() => void) | undefined;
+  /** Counts what the handler keeps of the caller's messages, or with a negative count has dropped, until the call ends. */
+  noteKept?(bytes: number): void;
   /** Stops and resumes reading the caller's messages (flow control holds the caller back). */
   pause(): void;
   resume(): void;

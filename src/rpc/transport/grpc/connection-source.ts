@@ -5,6 +5,7 @@ import type { Outlet, UnsentBytes } from '../unsent-bytes.js';
 import type { CallSource } from './call.js';
 import type { RequestHead } from './request-head.js';
 import type { GrpcServerCall } from './server-call.js';
+import type { ServerOptions } from './server-options.js';
 
 /** Shorter responses that need not wait are not reported. The connection's own buffer limits them. */
 const REPORTED_BYTES_MIN = 16_384;
@@ -12,8 +13,10 @@ const REPORTED_BYTES_MIN = 16_384;
 export class ConnectionSource implements CallSource, Outlet {
   readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
   readonly #unsent: UnsentBytes | undefined;
+  readonly #onHeld: (() => void) | undefined;
 
-  constructor(connection: Http2Connection<GrpcServerCall, RequestHead>, unsent: UnsentBytes | undefined) {
+  constructor(connection: Http2Connection<GrpcServerCall, RequestHead>, { unsent, onHeld }: ServerOptions) {
+    this.#onHeld = onHeld;
     this.#connection = connection;
     this.#unsent = unsent;
     connection.sender.onLoaded = (bytes) => unsent?.add(this, bytes);
@@ -38,6 +41,12 @@ export class ConnectionSource implements CallSource, Outlet {
 
   noteSent(call: GrpcServerCall, bytes: number): void {
     if (bytes >= REPORTED_BYTES_MIN || call.queue !== undefined) this.#unsent?.add(this, bytes);
+  }
+
+  /** A call holds more or less, and perhaps not in answer to a chunk. */
+  noteKept(bytes: number): void {
+    this.#connection.noteKept(bytes);
+    if (bytes >= 0) this.#onHeld?.();
   }
 
   close(): void {

@@ -3,21 +3,29 @@
  * them. Clients interleave their streams, so the connection's window cannot do that: it would fill with the halves of
  * messages. Instead the window of all streams is narrowed, and opened for those whose message is granted.
  */
+import { copyOf } from '../../../base/stdx/index.js';
 import type { Http2Connection } from '../http2/connection.js';
 import { type Claim, type Intake, UNGRANTED_MESSAGE_BYTES_MAX } from '../intake.js';
 import { GRANTED_AHEAD_BYTES } from './limits.js';
+import { type EncodingError, inflateMessage, isTooLarge } from './message-encoding.js';
 import type { RequestHead } from './request-head.js';
 import type { GrpcServerCall } from './server-call.js';
 import { assemblyBytesMaxOf, type ServerOptions } from './server-options.js';
+
+function heldBytesOf({ assembler, compressed }: GrpcServerCall): number {
+  return assembler!.heldBytes + (compressed?.bytes.length ?? 0);
+}
 
 export class HeldRequests {
   readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
   readonly #intake: Intake | undefined;
   readonly #bytesMax: number;
+  readonly #options: ServerOptions;
   #bytes = 0;
 
   constructor(connection: Http2Connection<GrpcServerCall, RequestHead>, options: ServerOptions) {
     this.#connection = connection;
+    this.#options = options;
     this.#intake = options.intake;
     this.#bytesMax = assemblyBytesMaxOf(options);
   }
@@ -31,19 +39,24 @@ export class HeldRequests {
   noteInput(call: GrpcServerCall, arrivedBytes: number): void {
     const assembler = call.assembler!;
     const intake = this.#intake;
-    if (intake !== undefined && (assembler.heldBytes > 0 || call.claim !== undefined)) {
+    assembler.trim();
+    const heldBytes = heldBytesOf(call);
+    if (intake !== undefined && (heldBytes > 0 || call.claim !== undefined)) {
       const claim = (call.claim ??= this.#open(intake, call));
       if (
-        !call.paused &&
+        !call.isHeld &&
         assembler.missingBytes > 0 &&
         assembler.announcedBytes > UNGRANTED_MESSAGE_BYTES_MAX
       )
-        intake.ask(claim, assembler.announcedBytes);
+        intake.ask(
+          claim,
+          assembler.flag === 0 ? assembler.announcedBytes : this.#options.maxRecvMessageBytes,
+        );
       if (claim.state !== 'none' && intake.waitingCount > 0) this.#narrow(intake);
-      intake.hold(claim, assembler.heldBytes, arrivedBytes);
+      intake.hold(claim, heldBytes, arrivedBytes);
       if (call.finished) return;
     }
-    this.#set(call, call.claim?.state === 'granted' ? 0 : assembler.heldBytes);
+    this.#set(call, call.claim?.state === 'granted' ? 0 : heldBytes);
     this.#credit(call);
   }
 
@@ -51,9 +64,39 @@ export class HeldRequests {
   noteMessage(call: GrpcServerCall, keptBytes: number): void {
     const { claim } = call;
     if (claim === undefined || claim.state === 'none' || claim.state === 'handled') return;
-    // The intake has not seen the inflated size of a compressed message.
-    call.isMetered = keptBytes > 0 && call.assembler!.flag === 0;
+    call.isMetered = keptBytes > 0;
     this.#intake!.complete(claim, keptBytes);
+  }
+
+  /**
+   * Inflates a message, or returns undefined and calls `retry` later. Only inflating shows the size, so a message that is not
+   * small needs a grant for the largest one.
+   */
+  inflate(
+    call: GrpcServerCall,
+    bytes: Uint8Array,
+    retry: () => void,
+  ): Uint8Array | EncodingError | undefined {
+    const { gunzip, maxRecvMessageBytes, intake } = this.#options;
+    if (intake === undefined) return inflateMessage(bytes, this.#options);
+    const { inflations } = intake;
+    while (inflations.hasRoom && call.claim?.state !== 'waiting') {
+      const isGranted = call.claim?.state === 'granted';
+      const bytesMax = Math.min(
+        maxRecvMessageBytes,
+        isGranted ? maxRecvMessageBytes : UNGRANTED_MESSAGE_BYTES_MAX,
+      );
+      const inflated = inflateMessage(bytes, { gunzip, maxRecvMessageBytes: bytesMax });
+      inflations.spend(bytes.length + (inflated instanceof Uint8Array ? inflated.length : bytesMax));
+      if (bytesMax === maxRecvMessageBytes || !isTooLarge(inflated)) {
+        this.#forgetCompressed(call);
+        return inflated;
+      }
+      intake.ask((call.claim ??= this.#open(intake, call)), maxRecvMessageBytes);
+    }
+    call.compressed ??= { bytes: copyOf(bytes, 0, bytes.length), retry };
+    if (call.claim?.state !== 'waiting') inflations.wait(call.compressed.retry);
+    return undefined;
   }
 
   /** The reader of a plain HTTP body asks the intake itself, and pauses the call while it waits. */
@@ -64,8 +107,14 @@ export class HeldRequests {
 
   release(call: GrpcServerCall): void {
     call.assembler = undefined;
+    this.#forgetCompressed(call);
     if (call.heldBytes > 0) this.#set(call, 0);
     if (call.claim !== undefined) this.#intake!.release(call.claim);
+  }
+
+  #forgetCompressed(call: GrpcServerCall): void {
+    if (call.compressed !== undefined) this.#intake!.inflations.cancel(call.compressed.retry);
+    call.compressed = undefined;
   }
 
   #set(call: GrpcServerCall, bytes: number): void {
@@ -77,12 +126,12 @@ export class HeldRequests {
     return intake.open(this, {
       onGranted: () => {
         this.#set(call, 0);
-        this.#credit(call);
+        if (call.compressed === undefined) this.#credit(call);
+        else intake.inflations.wait(call.compressed.retry);
       },
       onLapsed: () => {
-        const assembler = call.assembler!;
-        assembler.shrink();
-        return assembler.heldBytes;
+        call.assembler!.shrink();
+        return heldBytesOf(call);
       },
       onRefused: (code, message) => call.owner.abort(call, code, message),
     });
@@ -92,14 +141,14 @@ export class HeldRequests {
     const { windows, closed } = this.#connection;
     const { assembler, claim } = call;
     if (closed || claim?.state === 'waiting') return;
-    if (claim?.state === 'granted' && !call.paused) {
+    if (claim?.state === 'granted' && !call.isHeld) {
       const { missingBytes } = assembler!;
       assembler!.expectRest();
       // A sender that stalls and loses its grant keeps its credit, so it gets little at a time while memory is short.
       return windows.invite(call, missingBytes, windows.isNarrow ? GRANTED_AHEAD_BYTES : 2 * missingBytes);
     }
     windows.consume(call, 0);
-    if (!windows.isNarrow || call.paused) return;
+    if (!windows.isNarrow || call.isHeld) return;
     if (call.head.isHttp) {
       const aheadBytes = call.hasLargeBody ? GRANTED_AHEAD_BYTES : UNGRANTED_MESSAGE_BYTES_MAX;
       windows.invite(call, aheadBytes, aheadBytes);

@@ -9,6 +9,11 @@ export const ASSEMBLY_BYTES_INITIAL = 65_536;
 /** The credit of a granted message while others wait. Several messages are granted at once, which fills a long link. */
 export const GRANTED_AHEAD_BYTES = 262_144;
 
+/** The memory of an open call without its headers, of a plain HTTP request, and of a header field beside its text. */
+export const CALL_BYTES = 1000;
+export const HTTP_CALL_BYTES = 4000;
+export const FIELD_BYTES = 80;
+
 /** Longer time-outs count as unlimited, because timers hold 31 bits of milliseconds. */
 export const TIMEOUT_MS_MAX = 2_000_000_000;
 
@@ -29,6 +34,15 @@ export const WAITING_CALLS_MAX = 100_000;
 
 /** Maximum number of distinct client version strings that are counted separately. */
 export const CLIENT_VERSIONS_MAX = 64;
+/** A longer one counts as unknown, because every scrape repeats it. */
+export const CLIENT_VERSION_CHARACTERS_MAX = 128;
+
+/**
+ * The bytes that a server inflates in an event-loop iteration, on average. A small message
+ * counts as the second size, because setting up its decompressor takes as long.
+ */
+export const INFLATED_TURN_BYTES = 262_144;
+export const INFLATED_BYTES_MIN = 1024;
 
 /** Distinct method paths for which a client connection remembers the encoded header block. */
 export const CACHED_PATHS_MAX = 256;

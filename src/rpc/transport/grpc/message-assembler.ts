@@ -7,11 +7,15 @@ import {
   allocateWithHeadroom,
   ByteWriter,
   copyBytes,
+  copyOf,
   EMPTY_BYTES,
   readUint32BE,
 } from '../../../base/stdx/index.js';
 import { MESSAGE_PREFIX_BYTES } from '../http2/sender.js';
 import { ASSEMBLY_BYTES_INITIAL } from './limits.js';
+
+/** Unread input is copied if its buffer is larger than this multiple of it. A new backlog has twice the size. */
+const KEPT_INPUT_FACTOR = 3;
 
 export const Assembly = { NONE: 0, MESSAGE: 1, TOO_LARGE: 2 } as const;
 
@@ -119,6 +123,17 @@ export class MessageAssembler {
     return this.#collect(this.#partial);
   }
 
+  /** Lets go of what has been read. A call that waits must keep neither its last message nor the socket's chunk alive. */
+  trim(): void {
+    this.message = EMPTY_BYTES;
+    const { unreadBytes } = this;
+    if (this.#input.length <= KEPT_INPUT_FACTOR * unreadBytes) return;
+    this.#input = unreadBytes === 0 ? EMPTY_BYTES : copyOf(this.#input, this.#at, this.#inputEnd);
+    this.#backlog = undefined;
+    this.#at = 0;
+    this.#inputEnd = unreadBytes;
+  }
+
   #readPrefix(): boolean {
     const prefix = this.#prefix;
     while (this.#prefixFill < MESSAGE_PREFIX_BYTES) {
@@ -145,12 +160,7 @@ export class MessageAssembler {
     copyBytes(partial, this.#fill, this.#input, this.#at, this.#at + n);
     this.#fill += n;
     this.#at += n;
-    if (this.#fill < length) {
-      // A message that waits must not keep the socket's whole chunk alive.
-      this.#input = EMPTY_BYTES;
-      this.#backlog = undefined;
-      return Assembly.NONE;
-    }
+    if (this.#fill < length) return Assembly.NONE;
     this.message = partial;
     this.start = 0;
     this.end = length;

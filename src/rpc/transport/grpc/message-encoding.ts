@@ -33,6 +33,10 @@ export function inflateMessage(
   return { code: Status.RESOURCE_EXHAUSTED, message };
 }
 
+export function isTooLarge(inflated: Uint8Array | EncodingError): boolean {
+  return !(inflated instanceof Uint8Array) && inflated.code === Status.RESOURCE_EXHAUSTED;
+}
+
 function whyMalformed(bytes: Uint8Array): string {
   const open = 'grpc: failed to decompress the message';
   if (bytes.length === 0) return `${open}: EOF`;

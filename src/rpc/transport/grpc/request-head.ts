@@ -3,12 +3,12 @@
  * section 8.3; gRPC over HTTP/2, "Requests"; the error texts are grpc-go's).
  */
 
-import { badBase64At, Status } from '../../../base/stdx/index.js';
+import { badBase64At, excerptOf, Status } from '../../../base/stdx/index.js';
 import { ErrorCode } from '../http2/frame.js';
 import type { HeaderField } from '../http2/hpack-table.js';
 import type { MethodHandler, ServiceTable } from './call.js';
 import type { CallCounters, ClientCounter, MethodCounters } from './call-counters.js';
-import { TIMEOUT_MS_MIN } from './limits.js';
+import { CALL_BYTES, FIELD_BYTES, HTTP_CALL_BYTES, TIMEOUT_MS_MIN } from './limits.js';
 import { decodeBinary, findMetadata, isBinaryKey } from './metadata.js';
 import { parseTimeout } from './timeout.js';
 
@@ -38,6 +38,8 @@ export interface RequestHead {
   /** True if there were pseudo-header fields: trailers have none. */
   readonly hasPseudo: boolean;
   readonly fields: readonly HeaderField[];
+  /** The memory of a call with this head, if it shares no field with another. */
+  readonly bytes: number;
   /** The counters for its calls, by method and by the client's reported version. */
   readonly counters: MethodCounters;
   readonly client: ClientCounter | undefined;
@@ -59,6 +61,7 @@ interface RequestFields {
   badBinary: HeaderField | undefined;
   malformed: boolean;
   hasPseudo: boolean;
+  bytes: number;
 }
 
 export function parseRequestHead(
@@ -92,6 +95,7 @@ export function parseRequestHead(
     errorCode,
     hasPseudo: found.hasPseudo,
     fields,
+    bytes: isHttp ? HTTP_CALL_BYTES + 2 * found.bytes : CALL_BYTES + found.bytes,
     counters: handler === undefined ? counters.unserved : counters.of(path),
     client:
       handler === undefined
@@ -133,9 +137,11 @@ function collect(fields: readonly HeaderField[]): RequestFields {
     badBinary: undefined,
     malformed: false,
     hasPseudo: false,
+    bytes: 0,
   };
   let regular = false;
   for (const field of fields) {
+    found.bytes += field.name.length + field.value.length + FIELD_BYTES;
     if (!field.valid) found.malformed = true;
     if (field.name[0] === ':') {
       if (regular || !takePseudo(found, field)) found.malformed = true;
@@ -193,8 +199,19 @@ function takeRegular(found: RequestFields, field: HeaderField): void {
       found.malformed = true;
       break;
     default:
-      if (isBinaryKey(field.name) && decodeBinary(field.value) === undefined) found.badBinary ??= field;
+      if (isBinaryKey(field.name) && found.badBinary === undefined && !isBase64(field))
+        found.badBinary = field;
   }
+}
+
+/** One byte can refer to a value of kilobytes in the HPACK table, so a long one is checked only once. */
+const verdicts = new WeakMap<HeaderField, boolean>();
+const RECHECKED_CHARACTERS_MAX = 16;
+
+function isBase64(field: HeaderField): boolean {
+  const verdict = verdicts.get(field) ?? decodeBinary(field.value) !== undefined;
+  if (field.value.length > RECHECKED_CHARACTERS_MAX) verdicts.set(field, verdict);
+  return verdict;
 }
 
 function refuse(
@@ -203,25 +220,29 @@ function refuse(
   path: string,
   services: ServiceTable,
 ): CallRefusal | undefined {
-  return refuseFields(found, timeout) ?? refusePath(path, services) ?? refuseCall(found, timeout);
+  return refuseFields(found, timeout) ?? refusePath(excerptOf(path), services) ?? refuseCall(found, timeout);
 }
 
 function refuseFields(found: RequestFields, timeout: number | string): CallRefusal | undefined {
   if (!isGrpcContentType(found.contentType)) {
-    const message = `invalid gRPC request content-type "${found.contentType}"`;
+    const message = `invalid gRPC request content-type "${excerptOf(found.contentType)}"`;
     return { httpStatus: 415, code: Status.INVALID_ARGUMENT, message };
   }
   if (typeof timeout === 'string') {
-    return { httpStatus: 400, code: Status.INTERNAL, message: `malformed grpc-timeout: ${timeout}` };
+    return {
+      httpStatus: 400,
+      code: Status.INTERNAL,
+      message: `malformed grpc-timeout: ${excerptOf(timeout)}`,
+    };
   }
   if (found.badBinary !== undefined) {
     const { name, value } = found.badBinary;
     const why = `illegal base64 data at input byte ${badBase64At(value)}`;
-    const message = `malformed binary metadata "${value}" in header "${name}": ${why}`;
+    const message = `malformed binary metadata "${excerptOf(value)}" in header "${excerptOf(name)}": ${why}`;
     return { httpStatus: 400, code: Status.INTERNAL, message };
   }
   if (found.method !== 'POST') {
-    const message = `Received a HEADERS frame with :method "${found.method}" which should be POST`;
+    const message = `Received a HEADERS frame with :method "${excerptOf(found.method!)}" which should be POST`;
     return { httpStatus: 405, code: Status.INTERNAL, message };
   }
   return undefined;
@@ -249,7 +270,7 @@ function refuseCall(found: RequestFields, timeout: number | string): CallRefusal
     return { httpStatus: 200, code: Status.DEADLINE_EXCEEDED, message: 'context deadline exceeded' };
   }
   if (isKnownEncoding(found.encoding)) return undefined;
-  const message = `grpc: Decompressor is not installed for grpc-encoding "${found.encoding}"`;
+  const message = `grpc: Decompressor is not installed for grpc-encoding "${excerptOf(found.encoding)}"`;
   return { httpStatus: 200, code: Status.UNIMPLEMENTED, message };
 }
 
@@ -273,6 +294,6 @@ function responseType(contentType: string): string {
 export function isGrpcContentType(value: string): boolean {
   const type = PLAIN_CONTENT_TYPE;
   if (value === type) return true;
-  if (value === '' || !value.toLowerCase().startsWith(type)) return false;
+  if (value === '' || value.slice(0, type.length).toLowerCase() !== type) return false;
   return value.length === type.length || value[type.length] === '+' || value[type.length] === ';';
 }

@@ -128,6 +128,7 @@ export class ResponseSender {
     if (call.gone || bytes.length === 0) return true;
     this.#sender.data(call, bytes);
     this.#source.noteSent(call, bytes.length);
+    this.#source.noteKept(0);
     return !this.#sender.shouldWait(call);
   }
 

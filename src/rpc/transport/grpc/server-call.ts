@@ -15,7 +15,7 @@ export interface ServerCallOwner {
   readonly remoteAddress: string;
   readonly certifiedName: string | undefined;
   readonly slowCalls: SlowCalls | undefined;
-  readonly source: CallSource & Outlet & { reset(call: GrpcServerCall): void };
+  readonly source: CallSource & Outlet & { reset(call: GrpcServerCall): void; noteKept(bytes: number): void };
   reply(call: GrpcServerCall, message: Uint8Array, start: number, end: number): void;
   readonly hasRoom: boolean;
   replyPieces(call: GrpcServerCall, pieces: readonly Piece[]): void;
@@ -36,7 +36,6 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   readonly head: RequestHead;
   readonly owner: ServerCallOwner;
   finished = false;
-  /** The response headers have been sent. */
   /** The handler of a unary call has its message. */
   dispatched = false;
   paused = false;
@@ -64,6 +63,9 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   claim: Claim | undefined = undefined;
   isMetered = false;
   assembler: MessageAssembler | undefined = undefined;
+  /** A compressed message that waits for memory or for its turn. */
+  compressed: { readonly bytes: Uint8Array; readonly retry: () => void } | undefined = undefined;
+  #keptBytes = 0;
   endCode = 0;
   endMessage = '';
   onCancel: (() => void) | undefined = undefined;
@@ -75,6 +77,21 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
     super(id, sendWindow, recvWindow);
     this.head = head;
     this.owner = owner;
+  }
+
+  override get ownBytes(): number {
+    return this.head.bytes + this.#keptBytes;
+  }
+
+  noteKept(bytes: number): void {
+    if (this.gone) return;
+    this.#keptBytes += bytes;
+    this.owner.source.noteKept(bytes);
+  }
+
+  /** True while further messages must wait. */
+  get isHeld(): boolean {
+    return this.paused || this.compressed !== undefined;
   }
 
   get path(): string {

@@ -22,6 +22,7 @@ const KEEPALIVE_PING = 0x6b656570;
 export class ServerConnection {
   readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
   readonly #options: ServerOptions;
+  readonly #host: ServerHost;
   #draining = false;
   #goAwayTimer: Timer | undefined;
 
@@ -53,6 +54,7 @@ export class ServerConnection {
       streamWindowBytes: streamWindowBytesOf(options),
       windowSizer: options.intake?.windows.open(),
     });
+    this.#host = host;
     host.attach(this.#connection);
     const handshake = options.clock.setTimer(HANDSHAKE_MS_MAX, () => {
       if (!this.#connection.established) this.#connection.destroy('no HTTP/2 handshake');
@@ -71,6 +73,11 @@ export class ServerConnection {
 
   get streamCount(): number {
     return this.#connection.streamCount;
+  }
+
+  /** The memory that the client has made the connection hold, without request messages and long responses. */
+  get heldBytes(): number {
+    return this.#connection.heldBytes + this.#host.lastHeadBytes;
   }
 
   /** True if a call with such a path is open. */

@@ -22,7 +22,7 @@ import { HeldCalls } from './held-calls.js';
 import { HeldRequests } from './held-requests.js';
 import { HttpServerCall } from './http-call.js';
 import { Assembly, MessageAssembler } from './message-assembler.js';
-import { inflateMessage, isOneMessage, refuseFlag } from './message-encoding.js';
+import { isOneMessage, refuseFlag } from './message-encoding.js';
 import { parseRequestHead, type RequestHead, withOtherTimeout } from './request-head.js';
 import { ResponseSender } from './response-sender.js';
 import { GrpcServerCall, type ServerCallOwner } from './server-call.js';
@@ -60,7 +60,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   attach(connection: Http2Connection<GrpcServerCall, RequestHead>): void {
     this.#connection = connection;
     this.#requests = new HeldRequests(connection, this.#options);
-    this.source = new ConnectionSource(connection, this.#options.unsent);
+    this.source = new ConnectionSource(connection, this.#options);
     this.#responses = new ResponseSender(connection, this.source, this.#onIdle);
     this.#held = new HeldCalls(connection, (call, buf, start, end) => this.#handle(call, buf, start, end));
   }
@@ -71,6 +71,10 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
 
   get certifiedName(): string | undefined {
     return this.#options.certifiedName;
+  }
+
+  get lastHeadBytes(): number {
+    return this.#lastHead?.bytes ?? 0;
   }
 
   // --- requests --------------------------------------------------------------------------------------------------
@@ -154,7 +158,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       this.#cancel(call);
       return;
     }
-    this.#ended(call);
+    if (!call.isHeld) this.#ended(call);
   }
 
   onData(call: GrpcServerCall, buf: Uint8Array, start: number, end: number, endStream: boolean): void {
@@ -180,7 +184,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       return;
     }
     this.#assemble(call, buf, start, end);
-    if (endStream && !call.paused) this.#ended(call);
+    if (endStream && !call.isHeld) this.#ended(call);
   }
 
   #dispatch(call: GrpcServerCall, handle: UnaryHandler, buf: Uint8Array, start: number, end: number): void {
@@ -228,7 +232,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       this.#options.intake !== undefined,
     );
     call.assembler.feed(buf, start, end);
-    if (call.paused) call.uncreditedBytes += end - start;
+    if (call.isHeld) call.uncreditedBytes += end - start;
     else call.recvConsumed += end - start;
     this.#deliver(call, call.assembler, end - start);
     if (!call.dispatched && call.mark === undefined && call.head.handler?.kind === 'unary')
@@ -237,7 +241,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
 
   /** Hands on the whole messages there are, as long as the call takes them. */
   #deliver(call: GrpcServerCall, assembler: MessageAssembler, arrivedBytes: number): void {
-    while (!call.finished && !call.paused && !this.#connection.closed) {
+    while (!call.finished && !call.isHeld && !this.#connection.closed) {
       const result = assembler.next();
       if (result === Assembly.NONE) break;
       if (result === Assembly.TOO_LARGE) {
@@ -260,24 +264,25 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     assert(handler !== undefined, 'calls that take messages have a handler');
     // Further messages on a unary call are ignored, as by grpc-go.
     if (handler.kind === 'unary' && call.dispatched) return;
-    let { message, start, end } = assembler;
+    const { flag, message, start, end } = assembler;
+    const refusal = flag === 0 ? undefined : refuseFlag(flag, call.head.encoding);
+    if (refusal !== undefined) this.finish(call, refusal.code, refusal.message);
+    else if (flag === 0) this.#take(call, message, start, end);
+    else this.#inflate(call, message.subarray(start, end));
+  }
+
+  #inflate(call: GrpcServerCall, bytes: Uint8Array): void {
+    const inflated = this.#requests.inflate(call, bytes, () => {
+      this.#inflate(call, call.compressed!.bytes);
+      if (call.compressed === undefined) this.resumeCall(call);
+    });
+    if (inflated instanceof Uint8Array) this.#take(call, inflated, 0, inflated.length);
+    else if (inflated !== undefined) this.abort(call, inflated.code, inflated.message);
+  }
+
+  #take(call: GrpcServerCall, message: Uint8Array, start: number, end: number): void {
+    const handler = call.head.handler!;
     this.#requests.noteMessage(call, handler.kind === 'unary' ? end - start : 0);
-    const encoding = call.head.encoding;
-    const refusal = assembler.flag === 0 ? undefined : refuseFlag(assembler.flag, encoding);
-    if (refusal !== undefined) {
-      this.finish(call, refusal.code, refusal.message);
-      return;
-    }
-    if (assembler.flag === 1) {
-      const inflated = inflateMessage(message.subarray(start, end), this.#options);
-      if (!(inflated instanceof Uint8Array)) {
-        this.finish(call, inflated.code, inflated.message);
-        return;
-      }
-      message = inflated;
-      start = 0;
-      end = inflated.length;
-    }
     if (handler.kind === 'unary') {
       this.#dispatch(call, handler.handle, message, start, end);
       return;
@@ -321,7 +326,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       if (call.finished) return;
       this.#creditDelivered(call, assembler);
     }
-    if (call.remoteClosed && !call.paused && !call.finished) this.#ended(call);
+    if (call.remoteClosed && !call.isHeld && !call.finished) this.#ended(call);
   }
 
   /**
@@ -329,7 +334,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
    * pauses again after each message takes no more than a window at a time.
    */
   #creditDelivered(call: GrpcServerCall, assembler: MessageAssembler): void {
-    const delivered = call.uncreditedBytes - (call.paused ? assembler.unreadBytes : 0);
+    const delivered = call.uncreditedBytes - (call.isHeld ? assembler.unreadBytes : 0);
     if (delivered <= 0) return;
     call.uncreditedBytes -= delivered;
     call.recvConsumed += delivered;

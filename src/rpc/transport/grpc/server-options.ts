@@ -23,6 +23,8 @@ export interface ServerKeepaliveOptions extends Pick<KeepaliveOptions, 'tolerate
 export interface ServerOptions {
   /** Returns when the input that is being read arrived, if the connection was held then. */
   readonly heldSince?: (() => number | undefined) | undefined;
+  /** Called when a handler has added to the connection's `heldBytes`. */
+  readonly onHeld?: (() => void) | undefined;
   readonly services: ServiceTable;
   readonly clock: Clock;
   readonly maxRecvMessageBytes: number;

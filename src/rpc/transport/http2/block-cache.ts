@@ -26,6 +26,8 @@ export class BlockCache<H> {
 
   add(buf: Uint8Array, start: number, end: number, generation: number, head: H): void {
     if (end - start > CACHED_BLOCK_BYTES_MAX) return;
+    // Older blocks will never match again, and would keep the fields that the table has dropped.
+    if (this.#blocks[0]?.generation !== generation) this.#blocks.length = this.#oldest = 0;
     const block = { bytes: copyOf(buf, start, end), generation, head };
     if (this.#blocks.length < CACHED_BLOCKS_MAX) {
       this.#blocks.push(block);

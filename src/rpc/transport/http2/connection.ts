@@ -102,6 +102,13 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     return this.#stream.remoteAddress;
   }
 
+  /** The memory of the streams with their headers, of unfinished frames and blocks, and of short responses that wait. */
+  get heldBytes(): number {
+    const { queuedBytes, out } = this.sender;
+    const inputBytes = this.#reader.heldBytes + this.#block.buf.length + this.#decoder.table.bytes;
+    return this.#streams.ownBytes + inputBytes + queuedBytes + out.backlogBytes;
+  }
+
   // --- streams ---------------------------------------------------------------------------------------------------
 
   get streamCount(): number {
@@ -115,6 +122,11 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
 
   addStream(stream: S): void {
     this.#streams.add(stream);
+  }
+
+  /** The `ownBytes` of an open stream have changed by this much. */
+  noteKept(bytes: number): void {
+    this.#streams.ownBytes += bytes;
   }
 
   /** The stream is over for both sides. */
@@ -337,8 +349,9 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
       return this.fail(ErrorCode.ENHANCE_YOUR_CALM, 'header block too large');
     }
     if ((flags & Flag.END_HEADERS) === 0) return true;
+    const { buf: whole, length } = block;
     block.close();
-    return this.#onBlock(id, block.buf, 0, block.length, block.endStream);
+    return this.#onBlock(id, whole, 0, length, block.endStream);
   }
 
   #onBlock(id: number, buf: Uint8Array, start: number, end: number, endStream: boolean): boolean {
@@ -351,7 +364,8 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
       }
       head = this.#host.parseHead(this.#decoder.fields, this.#decoder.overflowed);
       // A block that changes the table means something else the next time.
-      if (table.generation === generation) this.#blocks.add(buf, start, end, generation, head);
+      if (table.generation === generation && this.#decoder.fields.length <= limits.CACHED_FIELDS_MAX)
+        this.#blocks.add(buf, start, end, generation, head);
     }
     const stream = this.#streams.find(id);
     if (stream === undefined) return this.#headOnUnknown(id, head, endStream);

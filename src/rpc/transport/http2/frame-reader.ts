@@ -32,6 +32,11 @@ export class FrameReader {
     this.#sink = sink;
   }
 
+  /** The buffer of a frame whose end has not come. */
+  get heldBytes(): number {
+    return this.#payload.length;
+  }
+
   stop(): void {
     this.#stopped = true;
   }

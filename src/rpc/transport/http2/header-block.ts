@@ -11,11 +11,13 @@ export function headersPrefixBytes(flags: number): number {
   return ((flags & Flag.PADDED) === 0 ? 0 : 1) + ((flags & Flag.PRIORITY) === 0 ? 0 : 5);
 }
 
+const KEPT_BYTES = 64;
+
 export class HeaderBlock {
   /** The stream whose block is open; 0 for none. Until its end no other frame may come. */
   streamId = 0;
   endStream = false;
-  readonly #bytes = new ByteWriter(64);
+  readonly #bytes = new ByteWriter(KEPT_BYTES);
   #continuations = 0;
 
   get buf(): Uint8Array {
@@ -45,5 +47,6 @@ export class HeaderBlock {
 
   close(): void {
     this.streamId = 0;
+    this.#bytes.resetWithin(KEPT_BYTES);
   }
 }

@@ -1,11 +1,20 @@
 /** Decoding of header blocks (RFC 7541, sections 3 and 6). */
 
+import { decodeLatin1Range, EMPTY_BYTES } from '../../../base/stdx/index.js';
 import { DynamicTable, fieldBytes, type HeaderField, STATIC_ENTRIES, STATIC_TABLE } from './hpack-table.js';
 import { huffmanDecode, huffmanDecodedMax } from './huffman.js';
 import { HEADER_BLOCK_BYTES_MAX, HEADER_LIST_BYTES_MAX, HEADER_TABLE_BYTES } from './limits.js';
 
 const LITERAL_INDEXED = 0x40;
 const INTEGER_LIMIT = 0x0fffffff;
+
+/** All connections share it, because it is in use only within one call. */
+let scratch = new Uint8Array(256);
+
+/** Two bytes can refer to a name of kilobytes in the table, so a name is checked only once. */
+interface DecodedField extends HeaderField {
+  readonly hasValidName?: boolean;
+}
 
 /**
  * One connection's decoder. `decode` fills `fields`; a list above the size limit is decoded to its end all the same,
@@ -18,11 +27,10 @@ export class HpackDecoder {
   readonly #tableBytesMax: number;
   readonly #listBytesMax: number;
   #listBytes = 0;
-  #buf: Uint8Array = new Uint8Array(0);
+  #buf: Uint8Array = EMPTY_BYTES;
   #at = 0;
   #end = 0;
   #failed = false;
-  #scratch: Uint8Array = new Uint8Array(256);
 
   constructor(tableBytesMax = HEADER_TABLE_BYTES, listBytesMax = HEADER_LIST_BYTES_MAX) {
     this.table = new DynamicTable(tableBytesMax);
@@ -39,9 +47,15 @@ export class HpackDecoder {
     this.#buf = buf;
     this.#at = start;
     this.#end = end;
-    if (!this.#sizeUpdates()) return false;
-    while (this.#at < end) {
-      const field = this.#field(buf[this.#at]!);
+    const isValid = this.#sizeUpdates() && this.#readFields();
+    // An idle connection must not keep the socket's chunk alive.
+    this.#buf = EMPTY_BYTES;
+    return isValid;
+  }
+
+  #readFields(): boolean {
+    while (this.#at < this.#end) {
+      const field = this.#field(this.#buf[this.#at]!);
       if (field === undefined) return false;
       this.#listBytes += fieldBytes(field);
       if (this.#listBytes <= this.#listBytesMax) this.fields.push(field);
@@ -71,14 +85,14 @@ export class HpackDecoder {
     return first >= 0x20 ? undefined : this.#literal(15);
   }
 
-  #indexed(index: number): HeaderField | undefined {
+  #indexed(index: number): DecodedField | undefined {
     if (this.#failed || index === 0) return undefined;
     if (index <= STATIC_ENTRIES) return STATIC_TABLE[index];
     const distance = index - STATIC_ENTRIES - 1;
     return distance < this.table.count ? this.table.at(distance) : undefined;
   }
 
-  #literal(prefixMax: number): HeaderField | undefined {
+  #literal(prefixMax: number): DecodedField | undefined {
     const index = this.#integer(prefixMax);
     if (this.#failed) return undefined;
     let name: string;
@@ -90,11 +104,11 @@ export class HpackDecoder {
       const entry = this.#indexed(index);
       if (entry === undefined) return undefined;
       name = entry.name;
-      valid = entry.valid || isFieldName(name);
+      valid = entry.hasValidName !== false;
     }
     const value = this.#string();
     if (this.#failed) return undefined;
-    return { name, value, valid: valid && isFieldValue(value) };
+    return valid ? { name, value, valid: isFieldValue(value) } : { name, value, valid, hasValidName: false };
   }
 
   /** An integer whose prefix is all of `prefixMax` (section 5.1). Sets `#failed` on overflow or early end. */
@@ -125,33 +139,25 @@ export class HpackDecoder {
     }
     const start = this.#at;
     this.#at = start + length;
-    if (!huffman) return latin1(this.#buf, start, this.#at);
+    if (!huffman) return decodeLatin1Range(this.#buf, start, this.#at);
     return this.#huffmanString(start, this.#at);
   }
 
   #huffmanString(start: number, end: number): string {
     const room = huffmanDecodedMax(end - start);
-    if (room > this.#scratch.length)
-      this.#scratch = new Uint8Array(huffmanDecodedMax(HEADER_BLOCK_BYTES_MAX));
-    const n = huffmanDecode(this.#buf, start, end, this.#scratch);
+    if (room > scratch.length) scratch = new Uint8Array(huffmanDecodedMax(HEADER_BLOCK_BYTES_MAX));
+    const n = huffmanDecode(this.#buf, start, end, scratch);
     if (n < 0) {
       this.#fail();
       return '';
     }
-    return latin1(this.#scratch, 0, n);
+    return decodeLatin1Range(scratch, 0, n);
   }
 
   #fail(): number {
     this.#failed = true;
     return 0;
   }
-}
-
-/** One character a byte. */
-function latin1(bytes: Uint8Array, start: number, end: number): string {
-  let text = '';
-  for (let i = start; i < end; i++) text += String.fromCharCode(bytes[i]!);
-  return text;
 }
 
 /** Not empty, no capitals, blanks, controls or bytes above ASCII; a colon only at the front (RFC 9113, 8.2.1). */

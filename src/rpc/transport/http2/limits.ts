@@ -133,8 +133,9 @@ export const RESET_STREAMS_REMEMBERED = 256;
 /** Distinct header blocks remembered per connection: a client uses a few methods, each with one block. */
 export const CACHED_BLOCKS_MAX = 8;
 
-/** Longest header block worth remembering. */
+/** Longest header block worth remembering, in bytes and in fields. */
 export const CACHED_BLOCK_BYTES_MAX = 512;
+export const CACHED_FIELDS_MAX = 32;
 
 /** Debug text of a GOAWAY that is kept for messages. */
 export const GOAWAY_TEXT_BYTES_MAX = 256;

@@ -6,6 +6,8 @@ import type { Http2Stream } from './stream.js';
 const placeOf = (id: number): number => id >>> 1;
 
 export class StreamTable<S extends Http2Stream> {
+  /** The sum of the streams' `ownBytes`. */
+  ownBytes = 0;
   readonly #streams = new RecentMap<S>();
   #newest: S | undefined;
 
@@ -14,6 +16,7 @@ export class StreamTable<S extends Http2Stream> {
   }
 
   add(stream: S): void {
+    this.ownBytes += stream.ownBytes;
     if (this.#newest !== undefined) this.#streams.add(placeOf(this.#newest.id), this.#newest);
     this.#newest = stream;
   }
@@ -25,6 +28,7 @@ export class StreamTable<S extends Http2Stream> {
   }
 
   remove(stream: S): void {
+    this.ownBytes -= stream.ownBytes;
     if (this.#newest === stream) this.#newest = undefined;
     else this.#streams.delete(placeOf(stream.id));
   }
@@ -37,6 +41,7 @@ export class StreamTable<S extends Http2Stream> {
   }
 
   clear(): void {
+    this.ownBytes = 0;
     this.#streams.clear();
     this.#newest = undefined;
   }

@@ -31,6 +31,11 @@ export abstract class Http2Stream {
   /** `drained` is due when the queue is short. */
   wantsDrain = false;
 
+  /** The memory of the stream with its headers, if the peer chose them. */
+  get ownBytes(): number {
+    return 0;
+  }
+
   constructor(id: number, sendWindow: number, recvWindow: number) {
     this.id = id;
     this.sendWindow = sendWindow;

@@ -43,9 +43,11 @@ export class StreamForward {
     this.#since = upstream.clock.now();
     caller.onMessage = (message, start, end) => {
       if (this.#request !== undefined) return;
-      const request = message.subarray(start, end);
+      // A view would keep the socket's chunk alive. The transport to the member makes a second copy.
+      const request = message.slice(start, end);
       this.#request = options.rewriteRequest?.(request) ?? request;
       this.#open();
+      caller.noteKept?.(2 * request.length);
     };
     // A caller that closes its side without a request gets the member's response to that.
     caller.onHalfClose = () => {

@@ -10,6 +10,7 @@ import { NO_WATCH_ID, type WatchMessage, writeControl } from './watch-message.js
 import type { WatchPool } from './watch-pool.js';
 import { readWatchRequest } from './watch-request.js';
 import type { SourceWatch, WatchSource, WatchSourceOwner } from './watch-source.js';
+import { pendingBytesOf } from './watch-spec.js';
 
 const DUPLICATE_ID = 'mvcc: duplicate watch ID provided on the WatchStream';
 
@@ -58,6 +59,7 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   #create(request: WatchCreateRequest, id: bigint): void {
     const watch = new ClientWatch(this, this.#pool.specOf(request), id, request.progressNotify);
     this.#watchAlone(watch, request.startRevision);
+    this.#call.noteKept?.(pendingBytesOf(watch.spec));
   }
 
   #watchAlone(watch: ClientWatch, from: number): void {
@@ -97,6 +99,7 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   }
 
   admit(watch: ClientWatch, message: WatchMessage): bigint | undefined {
+    this.#call.noteKept?.(-pendingBytesOf(watch.spec));
     if (message.canceled) {
       watch.isOver = true;
       this.send(message.withId(NO_WATCH_ID));

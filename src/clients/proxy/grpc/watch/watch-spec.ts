@@ -1,6 +1,7 @@
 /** The range, filters and options of a watch. Watches that agree in these can be shared. */
 import { decodeLatin1 } from '../../../../base/stdx/index.js';
 import type { WatchCreateRequest } from '../../../../rpc/wire/index.js';
+import { PENDING_WATCH_BYTES } from '../limits.js';
 
 export type SharedPart = Pick<WatchCreateRequest, 'key' | 'rangeEnd' | 'filters' | 'prevKv' | 'fragment'>;
 
@@ -10,10 +11,26 @@ export interface WatchSpec {
   readonly name: string;
 }
 
+/** The memory of a watch that waits for a member's verdict, with its request on the way there. */
+export function pendingBytesOf({ request, name }: WatchSpec): number {
+  return (
+    PENDING_WATCH_BYTES +
+    2 * (request.key.length + request.rangeEnd.length) +
+    16 * request.filters.length +
+    2 * name.length
+  );
+}
+
 export function specOf({ key, rangeEnd, filters, prevKv, fragment }: WatchCreateRequest): WatchSpec {
   // Copied: a view would keep the whole input alive.
-  const request = { key: key.slice(), rangeEnd: rangeEnd.slice(), filters: [...filters], prevKv, fragment };
+  const request = {
+    key: key.slice(),
+    rangeEnd: rangeEnd.slice(),
+    filters: [...new Set(filters)],
+    prevKv,
+    fragment,
+  };
   const [first, last] = [decodeLatin1(key), decodeLatin1(rangeEnd)];
-  const name = JSON.stringify([first, last, [...new Set(filters)].sort(), prevKv, fragment]);
+  const name = JSON.stringify([first, last, [...request.filters].sort(), prevKv, fragment]);
   return { request, name };
 }

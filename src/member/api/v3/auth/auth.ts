@@ -3,7 +3,13 @@
  * when they are applied. Reads are linearizable.
  */
 
-import { EMPTY_BYTES, encodeLossless, isUtf8, MalformedError } from '../../../../base/stdx/index.js';
+import {
+  EMPTY_BYTES,
+  encodeLossless,
+  excerptOf,
+  isUtf8,
+  MalformedError,
+} from '../../../../base/stdx/index.js';
 import type { MethodHandler, ServerCall } from '../../../../rpc/transport/index.js';
 import {
   AuthDisableRequest,
@@ -38,6 +44,7 @@ import {
 } from '../../../../rpc/wire/index.js';
 import { type Credentials, ROOT } from '../../../../store/auth/index.js';
 import { authReason, wirePermission } from '../../../../store/state-machine/index.js';
+import { comparedPartOf } from '../../../server/index.js';
 import { type ApiContext, type ReadContext, refuse, refuseMalformed } from '../context.js';
 import { propose } from '../propose.js';
 import { replyWith, unaryMethod } from '../unary.js';
@@ -60,7 +67,7 @@ export function authService(context: ApiContext): Methods {
  * Wraps a handler whose password may be any bytes, as in etcd 3.5 and 3.6. Its other strings enter the log, where one that is
  * not UTF-8 crashes etcd 3.7.
  */
-export function passwordMethod<T extends { readonly password: string }>(
+function passwordMethod<T extends { readonly password: string }>(
   context: ReadContext,
   type: MessageType<T>,
   handle: (call: ServerCall, request: T) => void,
@@ -76,6 +83,16 @@ export function passwordMethod<T extends { readonly password: string }>(
   return unaryMethod(context, type, check, { takesAnyBytes: true });
 }
 
+/** Wraps the handler of logins, which may wait for long and so keep only the part of the password that counts. */
+export function loginMethod(
+  context: ReadContext,
+  handle: (call: ServerCall, request: AuthenticateRequest) => void,
+): MethodHandler {
+  return passwordMethod(context, AuthenticateRequest, (call, { name, password }) =>
+    handle(call, { name, password: comparedPartOf(password) }),
+  );
+}
+
 /** Checks the password, and responds with a token. A failure is logged with the caller's address. */
 export function logIn(
   context: ReadContext,
@@ -88,7 +105,7 @@ export function logIn(
     if (typeof outcome === 'string')
       return replyWith(context, call, AuthenticateResponse, { header: header(), token: outcome });
     if (outcome !== Reason.DEADLINE_EXCEEDED) {
-      const fields = { user: name, remote: call.remoteAddress, error: outcome.message };
+      const fields = { user: excerptOf(name), remote: call.remoteAddress, error: outcome.message };
       context.log.log('warn', 'invalid authentication was requested', fields);
     }
     refuse(call, outcome);
@@ -257,6 +274,9 @@ function passwords(context: ApiContext): Methods {
     call: ServerCall,
     request: T,
   ): Promise<T | undefined> => {
+    // The change would be refused when it is applied, so a caller without a name gets no hash.
+    const isAnonymous = await new Promise((resolve) => identify(context, call, (caller) => resolve(!caller)));
+    if (isAnonymous && context.machine.auth.enabled) return void refuse(call, Reason.USER_EMPTY);
     const hashedPassword = await context.logins.hashPassword(request.password);
     if (typeof hashedPassword === 'string') return { ...request, password: '', hashedPassword };
     refuse(call, hashedPassword);
@@ -275,7 +295,7 @@ function passwords(context: ApiContext): Methods {
     const kind = RequestKind.AUTH_USER_CHANGE_PASSWORD;
     proposeAs(context, call, kind, AuthUserChangePasswordRequest, ready);
   });
-  const authenticate = passwordMethod(context, AuthenticateRequest, (call, request) => {
+  const authenticate = loginMethod(context, (call, request) => {
     context.member.readBarrier((refusal) => {
       if (call.finished) return;
       if (refusal !== undefined) return refuse(call, refusal);

@@ -163,21 +163,11 @@ export function refusalOfOpenStream(
 export function whenTokenKnown(context: ApiContext, call: StreamCall, open: () => void): void {
   const token = context.machine.auth.enabled ? tokenOf(call) : undefined;
   if (token === undefined || context.logins.known(token) !== undefined) return open();
-  const held: Uint8Array[] = [];
-  let isCancelled = false;
-  let isHalfClosed = false;
-  call.onMessage = (message, start, end) => void held.push(message.slice(start, end));
-  call.onHalfClose = () => {
-    isHalfClosed = true;
-  };
-  call.onCancel = () => {
-    isCancelled = true;
-  };
+  call.pause();
   context.logins.identify(token, () => {
-    if (isCancelled) return;
+    if (call.finished) return;
     open();
-    for (const message of held) call.onMessage?.(message, 0, message.length);
-    if (isHalfClosed) call.onHalfClose?.();
+    call.resume();
   });
 }
 

@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import type { Socket } from 'node:net';
+import { Duplex } from 'node:stream';
+import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { UNLIMITED_PLAN } from '../../../base/memory/index.js';
+import { createHttpServer } from '../http/http-server.js';
+import { ClientInput } from './client-input.js';
+import { HeldMemory } from './held-memory.js';
+import { InputTurns, TURN_MS } from './input-turns.js';
+
+const KB = 1000;
+
+function memoryOf(hasRoom = (): boolean => true): HeldMemory {
+  const plan = { ...UNLIMITED_PLAN, queueBytes: 80 * KB, dataBytes: 200 * KB };
+  return new HeldMemory({ plan: () => plan, hasRoom, onEvicted() {} });
+}
+
+function connectionOf(memory: HeldMemory, turns = new InputTurns(() => 0)) {
+  const handle = {
+    isReading: true,
+    readStart: () => void (handle.isReading = true),
+    readStop: () => void (handle.isReading = false),
+  };
+  const stream = new Duplex({ read() {}, write: (_bytes, _encoding, done) => done() });
+  const socket = Object.assign(stream, { _handle: handle }) as unknown as Socket;
+  return { socket, handle, input: new ClientInput(socket, memory, turns) };
+}
+
+test('the connections that hold most are closed, and only when all do not fit', () => {
+  let hasRoom = true;
+  const memory = memoryOf(() => hasRoom);
+  const hold = (bytes: number): Socket => {
+    const { socket, input } = connectionOf(memory);
+    input.measure = () => bytes;
+    input.note();
+    return socket;
+  };
+  const sockets = [hold(30 * KB), hold(100 * KB), hold(50 * KB)];
+  const closed = (): boolean[] => sockets.map(({ destroyed }) => destroyed);
+  assert.deepEqual(closed(), [false, false, false]);
+  assert.ok(memory.borrowedBytes > 90 * KB);
+  sockets.push(hold(20 * KB));
+  assert.deepEqual(closed(), [false, true, false, false]);
+  // Their own room stays when the data needs the rest.
+  hasRoom = false;
+  memory.relieve();
+  assert.deepEqual([closed(), memory.borrowedBytes], [[false, true, true, false], 0]);
+});
+
+test('large chunks take turns in order, small ones pass, and an end follows its data', async () => {
+  let now = 0;
+  const turns = new InputTurns(() => now);
+  const seen: string[] = [];
+  const [a, b, c] = [...'abc'].map((name) => {
+    const connection = connectionOf(memoryOf(), turns);
+    connection.input.push = (chunk) => {
+      now += TURN_MS;
+      return seen.push(`${name} ${chunk?.length ?? 'end'}`) > 0;
+    };
+    return connection;
+  });
+  for (const { socket } of [a!, b!, a!]) socket.push(Buffer.alloc(5000));
+  b!.socket.push(Buffer.alloc(1));
+  c!.socket.push(Buffer.alloc(100));
+  assert.deepEqual(seen.splice(0), ['a 5000', 'c 100']);
+  assert.deepEqual(
+    [a, b, c].map((each) => each!.handle.isReading),
+    [false, false, true],
+  );
+  while (seen.length === 0) await nextTurn();
+  assert.deepEqual([seen.splice(0), b!.handle.isReading], [['b 5000', 'b 1'], true]);
+  a!.socket.push(null);
+  assert.deepEqual(seen, ['a 5000', 'a end']);
+});
+
+test('an HTTP/1.1 connection counts its unfinished head and its open requests, and is not read behind many', async () => {
+  const { socket, handle, input } = connectionOf(
+    new HeldMemory({ plan: () => UNLIMITED_PLAN, hasRoom: () => true, onEvicted() {} }),
+  );
+  const responds: (() => void)[] = [];
+  createHttpServer(
+    (_request, respond) => void responds.push(() => respond({ status: 200, headers: {}, body: '' })),
+  ).emit('connection', socket);
+  const send = async (text: string): Promise<number> => {
+    socket.push(Buffer.from(text));
+    await nextTurn();
+    return input.heldBytes;
+  };
+  assert.ok(
+    (await send(`POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 2\r\nA: ${'b'.repeat(30 * KB)}`)) > 30 * KB,
+  );
+  assert.ok((await send('\r\n\r\n{}')) > 30 * KB);
+  assert.ok((await send('GET / HTTP/1.1\r\nHost: h\r\n\r\n'.repeat(40))) > 100 * KB);
+  assert.equal(handle.isReading, false);
+  for (let answered = 0; answered < 41; await nextTurn())
+    for (const respond of responds.splice(0)) {
+      respond();
+      answered++;
+    }
+  assert.deepEqual([input.heldBytes, handle.isReading], [0, true]);
+  socket.destroy();
+});

@@ -1,0 +1,104 @@
+/**
+ * Counts what clients' connections hold beyond their idle size: headers, open calls, input that waits, and short responses that
+ * are not read. None of that can be held back by flow control, so when it does not fit, the connections that hold most are
+ * closed. Request bodies and long responses have budgets of their own (docs/decisions/0013-fair-shares.md).
+ */
+import type { MemoryPlan } from '../../../base/memory/index.js';
+import { noteActivity } from '../../../base/stdx/index.js';
+
+/** This much is a part of an idle connection's size. */
+const INCLUDED_BYTES = 3072;
+/** Beyond their own room, the connections may borrow this share of the limit for the data, if it is free. */
+const BORROWED_SHARE = 1 / 2;
+/** An eviction frees this share of the own room as well, so that the next chunk does not need another. */
+const SLACK_SHARE = 1 / 8;
+/** Responses are also queued and sent without any input, so a change is followed by a recount. */
+const RECOUNT_MS = 100;
+
+export interface Holder {
+  readonly heldBytes: number;
+  /** What it counts for. Only {@link HeldMemory} changes it. */
+  countedBytes: number;
+  evict(): void;
+}
+
+export interface HeldMemoryParts {
+  plan(): MemoryPlan;
+  /** True if the memory has room for this much beyond what is counted. */
+  hasRoom(bytes: number): boolean;
+  onEvicted(): void;
+}
+
+export class HeldMemory {
+  readonly #parts: HeldMemoryParts;
+  readonly #holders = new Set<Holder>();
+  #bytes = 0;
+  #willRecount = false;
+
+  constructor(parts: HeldMemoryParts) {
+    this.#parts = parts;
+  }
+
+  /** What exceeds the own room, and so counts like the connections themselves. */
+  get borrowedBytes(): number {
+    return this.#bytes === 0 ? 0 : Math.max(0, this.#bytes - this.#ownBytes);
+  }
+
+  get #ownBytes(): number {
+    return this.#parts.plan().queueBytes;
+  }
+
+  /** Call this when a holder may have grown. `comingBytes` count until the next recount. */
+  note(holder: Holder, comingBytes = 0): void {
+    const before = holder.countedBytes;
+    this.#count(holder, holder.heldBytes + comingBytes);
+    if (holder.countedBytes <= before) return;
+    this.#recountLater();
+    if (!this.#fits(0)) this.relieve();
+    noteActivity(Math.max(0, holder.countedBytes - before));
+  }
+
+  forget(holder: Holder): void {
+    this.#count(holder, 0);
+  }
+
+  /** Counts anew, and closes connections until the others fit. */
+  relieve(): void {
+    for (const holder of this.#holders) this.#count(holder, holder.heldBytes);
+    const slackBytes = this.#ownBytes * SLACK_SHARE;
+    if (this.#bytes === 0 || this.#fits(slackBytes)) return;
+    for (const holder of [...this.#holders].sort((a, b) => b.countedBytes - a.countedBytes)) {
+      this.forget(holder);
+      holder.evict();
+      if (this.#fits(slackBytes)) break;
+    }
+    this.#parts.onEvicted();
+  }
+
+  #count(holder: Holder, heldBytes: number): void {
+    const bytes = Math.max(0, heldBytes - INCLUDED_BYTES);
+    if (bytes === holder.countedBytes) return;
+    if (bytes === 0) this.#holders.delete(holder);
+    else if (holder.countedBytes === 0) this.#holders.add(holder);
+    this.#bytes += bytes - holder.countedBytes;
+    holder.countedBytes = bytes;
+  }
+
+  #fits(moreBytes: number): boolean {
+    const { queueBytes, dataBytes } = this.#parts.plan();
+    const borrowed = this.#bytes + moreBytes - queueBytes;
+    return borrowed <= 0 || (borrowed <= dataBytes * BORROWED_SHARE && this.#parts.hasRoom(moreBytes));
+  }
+
+  /** An idle server needs no timer, unless it would go on lending memory that has been freed. */
+  #recountLater(): void {
+    if (this.#willRecount) return;
+    this.#willRecount = true;
+    setTimeout(() => {
+      this.#willRecount = false;
+      const before = this.#bytes;
+      this.relieve();
+      if (this.borrowedBytes > 0 || this.#bytes > before) this.#recountLater();
+    }, RECOUNT_MS).unref();
+  }
+}

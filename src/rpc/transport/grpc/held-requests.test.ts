@@ -1,0 +1,59 @@
+/** What a connection holds for its calls. The fuzzer checks the content and the order of compressed messages. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
+import { grpcMessage } from '../../../../tests/support/fixtures/transport/raw-peer.js';
+import { ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.js';
+import { Intake } from '../intake.js';
+import { MessageAssembler } from './message-assembler.js';
+
+const MB = 1_000_000;
+const LATER = '/test.Echo/Later';
+
+test('compressed messages wait for memory and for their turn, and count with their inflated size', () => {
+  const clock = new ManualClock();
+  const intake = new Intake({
+    clock,
+    bytesMax: 8 * MB,
+    overdraftBytes: 8 * MB,
+    refusal: { code: 2, message: 'full' },
+  });
+  const gunzip = (bytes: Uint8Array, maxBytes: number) => {
+    const content = gunzipSync(bytes);
+    return content.length > maxBytes ? 'too large' : content;
+  };
+  const { peer, log, serverEnd } = new ServerFixture({ intake, gunzip }, clock).open();
+  const message = grpcMessage(gzipSync(new Uint8Array(MB)), 1);
+  for (let id = 1; id < 40; id += 2)
+    for (const frame of [peer.request(id, LATER, [['grpc-encoding', 'gzip']]), peer.data(id, message)])
+      serverEnd.handlers.onData(frame);
+  assert.equal(log.later.length, 1);
+  for (let answered = 0; answered < 20; log.later[answered++]!.finish(0, '')) {
+    while (clock.runDeferred());
+    const keptCount = log.later.length - answered;
+    assert.ok(keptCount >= 1 && keptCount <= 6 && intake.heldBytes >= keptCount * MB);
+  }
+  assert.equal(intake.heldBytes, 0);
+});
+
+test('a connection counts the headers of its open calls', () => {
+  const fixture = new ServerFixture().open();
+  const { peer, server, log } = fixture;
+  const headers = Array.from({ length: 1000 }, (): [string, string] => ['allow', '']);
+  for (let id = 1; id < 20; id += 2) fixture.send(peer.request(id, LATER, headers));
+  assert.ok(server.heldBytes > 10 * 1000 * 40);
+  for (let id = 1; id < 20; id += 2) fixture.send(peer.data(id, grpcMessage(new Uint8Array(0))));
+  for (const call of log.later) call.finish(0, '');
+  fixture.send(peer.call(21, new Uint8Array(0)));
+  assert.ok(server.heldBytes < 3000);
+});
+
+test('an idle stream does not keep its last message', () => {
+  const assembler = new MessageAssembler(MB);
+  const bytes = grpcMessage(new Uint8Array(1000));
+  assembler.feed(bytes, 0, bytes.length);
+  assembler.next();
+  assembler.trim();
+  assert.equal(assembler.message.buffer.byteLength, 0);
+});
