@@ -1,13 +1,10 @@
 /**
  * Seeded mutation fuzzing of both halves of the engine: valid conversations, mutated, in random pieces.
  *
- *   node dist/src/rpc/transport/http2.fuzz.js --count 1000000 --seed 1
- *
- * Each sequence has a seed of its own (`--seed N --count 1` replays one). What must hold: nothing is thrown out of the
+ * `npm run fuzz` runs it. What must hold: nothing is thrown out of the
  * engine, what it sends is well-formed, what it keeps is bounded, and when the connection is gone every call has ended
  * and no timer is left. A second connection beside it is served all the time.
  */
-import { pathToFileURL } from 'node:url';
 import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
 import {
   clientConversation,
@@ -17,13 +14,11 @@ import {
 import { MemoryStream } from '../../../tests/support/fixtures/transport/memory-stream.js';
 import { RawPeer } from '../../../tests/support/fixtures/transport/raw-peer.js';
 import { ServerFixture } from '../../../tests/support/fixtures/transport/server-fixture.js';
-import { assert, concatBytes, Prng } from '../../base/stdx/index.js';
+import { assert, concatBytes, type Prng } from '../../base/stdx/index.js';
 import { ClientConnection } from './grpc/client-connection.js';
 
 const HELLO = Uint8Array.of(104, 105);
 const UNREAD_BYTES_MAX = 40_000_000;
-/** No sequence may grow the process beyond this. */
-const RSS_MIB_MAX = 700;
 
 function runDeferred(clock: ManualClock): void {
   let turns = 0;
@@ -111,40 +106,14 @@ function clientSequence(prng: Prng): void {
   assert(clock.timerCount === 0, 'no timer is left');
 }
 
-/** Runs `count` sequences from a seed on; throws with the seed of the sequence that failed. */
-export function runFuzz(count: number, seed: number, progress?: (done: number) => void): void {
-  const witness = new ServerFixture().open();
-  for (let i = 0; i < count; i++) {
-    const prng = new Prng(seed + i);
-    try {
-      if (prng.chance(0.7)) serverSequence(prng);
-      else clientSequence(prng);
-    } catch (error) {
-      throw new Error(`sequence with --seed ${seed + i} --count 1 failed`, { cause: error });
-    }
-    if (i % 1000 !== 0) continue;
-    assert(witness.send(witness.peer.call(2 * i + 1, HELLO)).length === 3, 'others are served');
-    progress?.(i);
-  }
-}
+const WITNESS_EACH = 1000;
+let sequences = 0;
+let witness: ServerFixture | undefined;
 
-function argument(name: string, fallback: number): number {
-  const at = process.argv.indexOf(`--${name}`);
-  return at < 0 ? fallback : Number(process.argv[at + 1]);
-}
-
-if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
-  const count = argument('count', 100_000);
-  const seed = argument('seed', 1);
-  const startedAt = performance.now();
-  runFuzz(count, seed, (done) => {
-    const mib = Math.round(process.memoryUsage.rss() / 1_048_576);
-    assert(mib < RSS_MIB_MAX, () => `resident set of ${mib} MiB near seed ${seed + done}`);
-    if (done > 0 && done % 50_000 === 0) {
-      console.log(
-        `${done} sequences, ${Math.round((performance.now() - startedAt) / 1000)} s, rss ${mib} MiB`,
-      );
-    }
-  });
-  console.log(`${count} sequences from seed ${seed}: ok, ${Math.round(performance.now() - startedAt)} ms`);
+export function fuzzHttp2(prng: Prng): void {
+  witness ??= new ServerFixture().open();
+  if (prng.chance(0.7)) serverSequence(prng);
+  else clientSequence(prng);
+  if (sequences++ % WITNESS_EACH !== 0) return;
+  assert(witness.send(witness.peer.call(2 * sequences + 1, HELLO)).length === 3, 'others are served');
 }
