@@ -3,6 +3,7 @@
  * polite client must see no error. It needs the right to create a cgroup.
  *
  * usage: npm run overload -- [--seconds 600] [--mebibytes 256] [--connections 100] [--seed N] [--only REGEXP] [--verbose]
+ *        npm run overload -- --anonymous [--seconds 8] [--mebibytes 256] [--keys 0] [--only REGEXP]
  */
 import { once } from 'node:events';
 import { rmdirSync } from 'node:fs';
@@ -21,6 +22,7 @@ import { connectForLoad } from '../../../src/programs/cmd/bench-connect.js';
 import { LeaseGrantRequest } from '../../../src/rpc/wire/index.js';
 import { describeExit, MemberProcess, skipUnless, sleep } from '../../support/harness/index.js';
 import { type MemoryGroup, makeMemoryGroup } from '../../support/harness/memory-group.js';
+import { floodAnonymously } from './anonymous.js';
 import type { FloodOptions, FloodResult } from './flood.js';
 import {
   LARGE_KEYS,
@@ -36,7 +38,9 @@ import { PoliteClient } from './polite-client.js';
 
 const { values: flags } = parseArgs({
   options: {
-    seconds: { type: 'string', default: '600' },
+    anonymous: { type: 'boolean', default: false },
+    keys: { type: 'string', default: '0' },
+    seconds: { type: 'string', default: process.argv.includes('--anonymous') ? '8' : '600' },
     mebibytes: { type: 'string', default: '256' },
     connections: { type: 'string', default: '100' },
     seed: { type: 'string', default: String(Date.now() % 1_000_000) },
@@ -154,7 +158,12 @@ function limitMemory(): MemoryGroup | undefined {
 }
 
 const limit = limitMemory();
-if (limit !== undefined) {
+if (limit !== undefined && flags.anonymous) {
+  const [seconds, mebibytes, keys] = [Number(flags.seconds), Number(flags.mebibytes), Number(flags.keys)];
+  const failures = await floodAnonymously(limit, { seconds, mebibytes, keys, only: flags.only });
+  if (failures.length > 0) console.error(`FAILED\n${failures.join('\n')}`);
+  process.exit(failures.length === 0 ? 0 : 1);
+} else if (limit !== undefined) {
   console.log(`seed ${flags.seed}`);
   const member = await MemberProcess.launch('quoin', {
     launcher: limit.launcher,
