@@ -101,3 +101,14 @@ test('an HTTP/1.1 connection counts its unfinished head and its open requests, a
   assert.deepEqual([input.heldBytes, handle.isReading], [0, true]);
   socket.destroy();
 });
+
+test('a socket goes on after a full chunk has been looked at and put back', async () => {
+  const { socket } = connectionOf(memoryOf());
+  socket.once('data', (chunk: Buffer) => {
+    socket.pause().unshift(chunk);
+    socket.unshift(socket.read());
+  });
+  await nextTurn();
+  assert.equal(socket.push(Buffer.alloc(socket.readableHighWaterMark)), true);
+  assert.equal(socket.push(Buffer.alloc(1)), false);
+});

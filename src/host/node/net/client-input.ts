@@ -14,7 +14,7 @@ export const CHUNK_BYTES = 250;
 /** Node.js has no public way to stop reading without pausing the stream, which is the protocol's business. */
 interface Internals {
   readonly _handle?: { readonly reading?: boolean; readStart?(): void; readStop?(): void } | null;
-  readonly _readableState?: { readonly buffer: { readonly length: number } };
+  readonly _readableState?: { readonly reading: boolean; readonly buffer: { readonly length: number } };
   readonly _writableState?: { readonly bufferedRequestCount: number };
 }
 
@@ -95,7 +95,7 @@ export class ClientInput implements Holder, WaitingInput {
     this.#waiting = undefined;
     this.#waitingBytes = 0;
     let wantsMore = true;
-    for (const chunk of chunks) if (!this.#socket.destroyed) wantsMore = this.push(chunk);
+    for (const chunk of chunks) if (!this.#socket.destroyed) wantsMore = this.#deliver(chunk);
     // This is what Node.js does with the result, and it then starts again by itself.
     const handle = (this.#socket as Internals)._handle;
     if (!wantsMore && handle) Object.assign(handle, { reading: false });
@@ -114,7 +114,12 @@ export class ClientInput implements Holder, WaitingInput {
       return true;
     }
     if (this.#isStopped) this.#follow();
-    return this.push(chunk);
+    return this.#deliver(chunk);
+  }
+
+  /** A stream that has asked for more during the push will not ask again, so its socket must go on even if the buffer is full. */
+  #deliver(chunk: Buffer | null): boolean {
+    return this.push(chunk) || (this.#socket as Internals)._readableState?.reading === true;
   }
 
   #follow(): void {
