@@ -52,6 +52,7 @@ const ROWS: Readonly<Record<string, (column: Column) => string>> = {
   'Parts of requests that were sent': ({ plan }) => size(plan.waitingBytes),
   'Snapshots that are being downloaded': ({ plan }) =>
     exact(Math.ceil(snapshotStreamsFor(plan.responseBytes))),
+  'A defragmentation': ({ plan }) => size(plan.defragmentationBytes),
   'The log that a leader keeps': ({ plan }) => size(plan.followerLogBytes),
 };
 

@@ -44,6 +44,14 @@ test('the program, the data, the log and all buffers at their limits fit into th
   }
 });
 
+test('a defragmentation takes its memory from the record cache', () => {
+  for (const memory of memories()) {
+    const use = { heldBytes: 0, heapBytes: 0, logBytes: 0 };
+    const [usual, plan] = [memoryPlan(memory, use), memoryPlan(memory, { ...use, isDefragmenting: true })];
+    assert.ok(plan.recordCacheBytes + plan.defragmentationBytes <= usual.recordCacheBytes);
+  }
+});
+
 test('what is lent beyond the limit for the data leaves the program and the traffic their own parts', () => {
   for (const memory of memories()) {
     if (memory.bytes < 256 * MIB) continue;

@@ -32,6 +32,7 @@ export interface MemoryUse {
   readonly heapBytes: number;
   /** The applied entries that the log holds in memory. */
   readonly logBytes: number;
+  readonly isDefragmenting?: boolean;
 }
 
 /** The limits of what stays until a client removes it. */
@@ -73,6 +74,8 @@ interface Buffers {
   /** The newest records. Those that the backend has not committed yet may take `backlogBytes` of it. */
   readonly recordCacheBytes: number;
   readonly backlogBytes: number;
+  /** A defragmentation, which takes this from the record cache while it runs. */
+  readonly defragmentationBytes: number;
   /** The events for watchers that lag slightly. */
   readonly eventLogBytes: number;
   /** The entries that the backup has not uploaded yet. */
@@ -121,6 +124,7 @@ const BLOCK_POOL = { units: 1 / 2, max: 64 };
 const CACHE_UNITS = RECORD_CACHE.units + EVENT_LOG.units + BACKUP.units + 1.5 * BLOCK_POOL.units;
 const LOG = { units: 1, max: 16 };
 const BACKLOG = { units: 1, max: 64 };
+const DEFRAGMENTATION = { units: 1, max: 16 };
 const FOLLOWER_LOG_UNITS = 4;
 
 const NOTHING: MemoryUse = { heldBytes: 0, heapBytes: 0, logBytes: 0 };
@@ -130,6 +134,7 @@ export function memoryPlan({ bytes, heapBytes, scale = 1 }: Memory, use = NOTHIN
   const [memory, heap] = [bytes / unitBytes, heapBytes / unitBytes];
   const [held, heldInHeap, log] = [use.heldBytes, use.heapBytes, use.logBytes].map((n) => n / unitBytes);
   const sizes = { ...capacityOf(memory, heap), ...buffersOf(memory, heap, held!, heldInHeap!, log!) };
+  if (use.isDefragmenting === true) sizes.recordCacheBytes -= sizes.defragmentationBytes;
   for (const name of Object.keys(sizes) as (keyof MemoryPlan)[])
     sizes[name] = Math.floor(sizes[name] * unitBytes);
   return sizes;
@@ -202,6 +207,7 @@ function buffersOf(memory: number, heap: number, held: number, heldInHeap: numbe
     txnHeapBytes: Math.max(UNIT_MIN, (spareHeap - heldInHeap) / 2),
     recordCacheBytes: cache(RECORD_CACHE),
     backlogBytes: cache(BACKLOG),
+    defragmentationBytes: cache(DEFRAGMENTATION),
     eventLogBytes: cache(EVENT_LOG),
     backupBytes: cache(BACKUP),
     blockPoolBytes: cache(BLOCK_POOL),

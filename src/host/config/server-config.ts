@@ -86,6 +86,7 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly stateComparisonMs: number | undefined;
   /** A start defragments the backend if it has this much free space. 0 disables that. */
   readonly defragmentAboveBytes: number;
+  readonly autoDefragment: boolean;
   /** Lets listeners share their ports with other processes. */
   readonly reusePort: boolean;
   /** Undefined if automatic compaction is off. */
@@ -242,6 +243,8 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     watchProgressNotifyMs: Math.max(positiveOr(600_000, 'watch-progress-notify-interval'), 100),
     stateComparisonMs: number('corrupt-check-time') > 0 ? number('corrupt-check-time') : undefined,
     defragmentAboveBytes: BYTES_PER_MEGABYTE * number('bootstrap-defrag-threshold-megabytes'),
+    // Windows cannot replace an open file.
+    autoDefragment: flags.value('auto-defrag') === true && process.platform !== 'win32',
     reusePort: flags.value('socket-reuse-port') as boolean,
     jwt: parseAuthToken(text('auth-token')),
     simpleTokenTtlMs: 1000 * number('auth-token-ttl'),

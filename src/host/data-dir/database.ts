@@ -1,4 +1,5 @@
 import { DamageError } from '../../base/stdx/index.js';
+import type { DefragmentationControl } from '../../store/mvcc/index.js';
 import { VerifiedBackend } from '../../store/storage/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { LmdbBackend } from '../node/lmdb/backend.js';
@@ -41,8 +42,8 @@ export class Database extends VerifiedBackend {
   }
 
   /** The copy has the records with their old checksums, so it hides no damage. */
-  override defragment(): Promise<boolean> {
-    return this.#file.defragment().catch((error: unknown) => {
+  override defragment(control?: DefragmentationControl): Promise<boolean> {
+    return this.#file.defragment(control).catch((error: unknown) => {
       if (error instanceof DamageError) this.#report(error);
       throw error;
     });

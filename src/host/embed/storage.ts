@@ -22,7 +22,6 @@ import { closingFields } from './start-note.js';
 export interface ServedBackend extends ReplaceableBackend {
   /** The number of open views of the current content. */
   readonly snapshotCount: number;
-  defragment(): Promise<boolean>;
 }
 
 export interface MemberStorage {

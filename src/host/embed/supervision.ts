@@ -49,6 +49,7 @@ export function supervisorSettingsOf(config: ServerConfig, log: LogSink): Superv
     initialCluster,
     electionMs,
     forceNewCluster,
+    autoDefragment: config.autoDefragment,
     authenticatesPeers: config.listenPeerUrls.every(isSecure) && asksForCertificate(config.peerTls),
     autopilot: autopilot && {
       name,

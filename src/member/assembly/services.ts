@@ -45,7 +45,6 @@ export function servicesOf(settings: MemberSettings, parts: ServiceParts): Servi
       path: settings.backendPath,
       size: () => backend.size(),
       snapshot: () => backend.snapshot(),
-      defragment: async () => backend.defragment?.(),
     }),
     ...(newSha256 === undefined ? [] : snapshotService(context, { backend, newSha256 })),
     ...healthService(context),

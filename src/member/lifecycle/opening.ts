@@ -8,13 +8,13 @@ import { Autopilot } from './autopilot/autopilot.js';
 import { Enrolment } from './autopilot/enrolment.js';
 import type { FoundingParts } from './autopilot/founding.js';
 import { hasUrlIn, labelOf } from './autopilot/settings.js';
-import { SpaceKeeper, type SpaceKeeperParts } from './autopilot/space-keeper.js';
 import type { Closing } from './closing.js';
 import { seekHistory } from './history/history-seeker.js';
 import { admitOwnMembers, keepOutUnpublished } from './history/old-members.js';
 import { needsRestoreGuard, RestoreGuard } from './history/restore-guard.js';
 import { SnapshotGuard } from './history/snapshot-guard.js';
 import type { PeerClient, Shared } from './ports.js';
+import { SpaceKeeper, type SpaceKeeperParts } from './space/space-keeper.js';
 import type { BootstrapPorts } from './start/bootstrap.js';
 import { AbandonedError, CancellableWait } from './start/cancellable-wait.js';
 import { type OwnReport, parseReport, REPORT_HEADER } from './start/member-report.js';
@@ -101,7 +101,7 @@ export class Opening {
   /** Called when the member is open, before it starts. Rejects if it must not start. */
   async attach(member: Member, backend: SpaceKeeperParts['backend']): Promise<void> {
     const { report } = this;
-    const { intention, room, history, files, readMemory } = this.#shared;
+    const { intention, history, files, readMemory } = this.#shared;
     this.#stopAtClosing();
     // A sole voter would elect itself, and serve again before the other leader could contradict it.
     if (history.wasContradicted && !this.isForced && isAloneIn(member)) {
@@ -133,15 +133,13 @@ export class Opening {
         onWithdrawal: this.#onWithdrawal,
       });
     }
-    if (intention === undefined) return;
-    this.#autopilot = new Autopilot(intention, {
-      ...parts,
-      poller: this.#newCursor(),
-      onRemoved: this.events.onRemoved,
-    });
-    const freeBytes = async (): Promise<number> => (await room?.freeBytes()) ?? Number.POSITIVE_INFINITY;
-    this.#follow(this.#autopilot.run());
-    this.#follow(new SpaceKeeper({ ...parts, backend, freeBytes, poller: this.#newCursor() }).run());
+    const hasAutopilot = intention !== undefined;
+    if (hasAutopilot) {
+      const { onRemoved } = this.events;
+      this.#autopilot = new Autopilot(intention, { ...parts, poller: this.#newCursor(), onRemoved });
+      this.#follow(this.#autopilot.run());
+    }
+    this.#follow(new SpaceKeeper({ ...parts, backend, hasAutopilot, poller: this.#newCursor() }).run());
   }
 
   /** Called by the supervisor once the member serves. */

@@ -68,6 +68,7 @@ export interface Shared extends Environment {
   /** Undefined without the autopilot. */
   readonly intention: Intention | undefined;
   readonly room: Room | undefined;
+  readonly autoDefragment: boolean;
   /** True if `--force-new-cluster` applies to this opening. */
   readonly isForced: boolean;
   /** True if the member had withdrawn for lack of memory, and has not served since. */

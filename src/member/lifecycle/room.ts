@@ -50,15 +50,11 @@ export class Room {
     return copies;
   }
 
-  freeBytes(): Promise<number> {
-    return this.#parts.copies.freeBytes();
-  }
-
   /** Makes room for a snapshot from `holder`. Resolves with the reason if it does not fit. */
   async prepareFor(holder: Holdings): Promise<string | undefined> {
     const { databaseBytes = 0 } = holder;
     await this.#free(SNAPSHOT_ROOM_FACTOR * databaseBytes + LOG_ROOM_BYTES, holder);
-    if ((await this.freeBytes()) >= SNAPSHOT_ROOM_FACTOR_MIN * databaseBytes) return undefined;
+    if ((await this.#parts.copies.freeBytes()) >= SNAPSHOT_ROOM_FACTOR_MIN * databaseBytes) return undefined;
     const { report, folderFlags } = this.#parts;
     const kept =
       report.copies.count === 0 ? '' : `, or delete a copy that "quoinutl copies list ${folderFlags}" shows`;
@@ -71,7 +67,7 @@ export class Room {
       await waits.within(ROOM_CHECK_MS);
       const neededBytes = (holdings().databaseBytes ?? 0) + LOG_ROOM_BYTES;
       if (round % ROOM_CHECKS_PER_LIST === 0) await this.list();
-      if ((await this.freeBytes()) >= neededBytes) continue;
+      if ((await this.#parts.copies.freeBytes()) >= neededBytes) continue;
       const isCurrent = await waits.succeeds(member.options.electionMs, (done) => member.readBarrier(done));
       if (isCurrent) await this.#free(neededBytes, holdings());
     }
@@ -80,7 +76,7 @@ export class Room {
   async #free(neededBytes: number, holder: Holdings): Promise<void> {
     const { copies, actions } = this.#parts;
     for (const copy of (await this.list()).filter((each) => isSuperseded(each, holder))) {
-      if ((await this.freeBytes()) >= neededBytes) break;
+      if ((await this.#parts.copies.freeBytes()) >= neededBytes) break;
       assert(copy.history === holder.history && copy.isKept !== true, 'only a superseded copy is deleted');
       await copies.remove(copy.name);
       const proof = `history ${copy.history} holds its entries up to index ${copy.index}`;

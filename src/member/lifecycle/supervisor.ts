@@ -36,6 +36,7 @@ export interface SupervisorSettings {
   /** True if every peer needs a certificate. */
   readonly authenticatesPeers: boolean;
   readonly autopilot: AutopilotSettings | undefined;
+  readonly autoDefragment: boolean;
 }
 
 /** Everything that a method opens is added to `closing`. */
@@ -180,7 +181,7 @@ export class Supervisor<Files extends MemberFiles> {
     report.history = history;
     const room = copies && new Room({ copies, actions, report, folderFlags });
     await room?.list();
-    const { name, initialCluster, autopilot } = this.#settings;
+    const { name, initialCluster, autopilot, autoDefragment } = this.#settings;
     return {
       ...this.#ports,
       files,
@@ -189,6 +190,7 @@ export class Supervisor<Files extends MemberFiles> {
       report,
       actions,
       room,
+      autoDefragment,
       intention: this.#intention,
       isForced: this.#isForced,
       isReturning: this.#isReturning,

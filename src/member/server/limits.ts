@@ -47,9 +47,6 @@ export const SMALL_COMMIT_BYTES = 2 * 1024 * 1024;
 export const SMALL_COMMITS_IN_A_ROW = 8;
 export const SMALL_COMMIT_INTERVAL_MS = 3000;
 
-/** Slow commits are spaced out to take this share of the time. In a file with many gaps, even a small one takes 100 ms of CPU time. */
-export const COMMIT_TIME_SHARE = 1 / 4;
-
 /** A commit is postponed only while it is below this share of the backlog, so that proposals never wait for it. */
 export const POSTPONED_BACKLOG_SHARE = 1 / 4;
 /** It must also be below this share of the store, or the minimum, because Status and the quota count only what is committed. */
@@ -58,6 +55,9 @@ export const POSTPONED_BYTES_MIN = 256 * 1024;
 
 /** Proposals wait once the backend lags by this many bytes of changes. */
 export const BACKEND_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
+
+/** The memory of a defragmentation in a member that is told no limit. */
+export const DEFRAGMENTATION_BYTES_MAX = 16 * 1024 * 1024;
 
 /** The most bytes of applied entries kept in memory, regardless of `snapshot-count`. An entry may be 1.5 MiB. */
 export const LOG_BYTES_MAX = 16 * 1024 * 1024;

@@ -48,4 +48,6 @@ export class MemberCounters {
   readonly snapshotSeconds = new BucketHistogram(exponentialBounds(0.01, 2, 17));
   readonly defragmentSeconds = new BucketHistogram(exponentialBounds(0.1, 2, 13));
   defragmentsUnderWay = 0;
+  /** Automatic ones that gave up or failed. */
+  failedDefragmentations = 0;
 }

@@ -128,7 +128,8 @@ export class Member {
     });
     this.#writer = writer;
     this.maintenance = new StateMaintenance(options, parts, {
-      onCompacted: () => this.#batcher.noteCompacted(),
+      onProgress: () => this.#batcher.noteProgress(),
+      isReceivingSnapshot: () => this.#snapshots.isReceiving,
       followersHave: (withAbsent) => this.#snapshots.followersHave(withAbsent),
       onDurable: (index) => {
         this.#snapshots.noteDurable(index);
@@ -158,6 +159,7 @@ export class Member {
       proposals: this.#proposals,
       reconfiguration: this.reconfiguration,
       snapshots: this.#snapshots,
+      defragmenter: this.maintenance.defragmenter,
       roster: this.#roster,
       leases: this.leases,
       isStopped: () => this.#stopped,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { heartbeat } from '../../../tests/support/fixtures/peer/recorders.js';
 import { EntryKind, type Message } from '../../raft/index.js';
+import { Cluster } from '../../store/membership/index.js';
 import { PeerIntake, type PeerIntakeParts } from './peer-intake.js';
 
 /** Returns the steps that the intake takes synchronously for a forwarded proposal. */
@@ -14,6 +15,7 @@ function stepsOfProposal(role: 'leader' | 'follower', history?: object): string[
     guard: (work: () => void) => work(),
     schedule: () => steps.push('schedule'),
     machine: {},
+    defragmenter: {},
     network: {},
     history,
     process: () => steps.push('process'),
@@ -35,11 +37,37 @@ test('a restored leader takes a proposal from an unlisted ID, as a member withou
   assert.deepEqual(stepsOfProposal('leader', { peers: { ...peers, admits: () => false } }), []);
 });
 
+test('while a defragmentation is outpaced, a leader queues forwarded writes and a follower ignores entries', () => {
+  const entries = [{ kind: EntryKind.NORMAL, data: new Uint8Array([1]) }];
+  const outcomeOf = (role: string, message: object): string[] => {
+    const steps: string[] = [];
+    const parts = {
+      node: { role, term: 4, step: () => (steps.push('step') ? 'ok' : undefined) },
+      proposals: { adopt: () => steps.push('adopt'), hold: () => steps.push('hold') },
+      reconfiguration: { judgeForwarded: (each: Message) => each },
+      ...{
+        defragmenter: { holdsWrites: true },
+        clock: { now: () => 0 },
+        machine: { cluster: new Cluster() },
+      },
+      ...{ network: {}, isStopped: () => false, guard: (work: () => void) => work(), schedule() {} },
+    };
+    const intake = new PeerIntake({ electionMs: 1000 }, parts as unknown as PeerIntakeParts);
+    intake.receive({ from: 2n, to: 1n, term: 3, entries, ...message } as unknown as Message);
+    return steps;
+  };
+  assert.deepEqual(outcomeOf('leader', { kind: 'propose' }), ['adopt']);
+  assert.deepEqual(outcomeOf('leader', { kind: 'propose', boundTerm: 4 }), ['hold']);
+  assert.deepEqual(outcomeOf('follower', { kind: 'append' }), []);
+  assert.deepEqual(outcomeOf('follower', { kind: 'append', entries: [] }), ['step']);
+});
+
 /** Member 1 in term 3. It has only the parts that the checks of a peer's process and of its own log read. */
 function intakeOf(node: object, admitsInstance = (_peer: bigint, _instance: string) => true): PeerIntake {
   const parts = {
     node: { term: 3, ...node },
     machine: {},
+    defragmenter: {},
     network: {},
     history: { peers: { admitsInstance, admits: () => true, isUnlisted: () => false } },
     isStopped: () => false,

@@ -7,6 +7,8 @@ import type { Failover } from './failover/failover.js';
 import { EntryComparison } from './history/entry-comparison.js';
 import { LeaderCheck } from './history/leader-check.js';
 import type { LeaseResponder } from './lease/lease-forwarder.js';
+import { REQUEST_TIMEOUT_BASE_MS } from './limits.js';
+import type { Defragmenter } from './maintenance/defragmenter.js';
 import type { PeerComparison } from './maintenance/peer-comparison.js';
 import type { MemberOptions, MemberParts } from './member-parts.js';
 import { PeerResponder } from './membership/peer-responder.js';
@@ -28,6 +30,7 @@ export interface PeerIntakeParts extends Pick<MemberParts, 'backend' | 'events' 
   readonly proposals: Proposals;
   readonly reconfiguration: Reconfiguration;
   readonly snapshots: SnapshotExchange;
+  readonly defragmenter: Pick<Defragmenter, 'holdsWrites'>;
   readonly roster: Roster;
   readonly ticker: Ticker;
   readonly failover: Failover | undefined;
@@ -93,6 +96,7 @@ export class PeerIntake implements PeerReceiver {
       else if (message.kind === 'heartbeat' && !this.#check.heartbeat(message)) return;
       const isOfLeader = message.kind === 'append' || message.kind === 'heartbeat';
       if (isOfLeader && this.#entries?.holds(message) === true) return;
+      if (this.#parts.defragmenter.holdsWrites && this.#holdBack(message, usesEtcdFormat)) return;
       if (message.kind === 'propose' && message.boundTerm !== undefined)
         return this.#receiveBound(message, message.boundTerm);
       const taken = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
@@ -139,6 +143,20 @@ export class PeerIntake implements PeerReceiver {
     if (kind !== 'append' && kind !== 'append-response' && kind !== 'vote' && kind !== 'vote-response')
       return;
     if (!this.#heardFrom.has(from) && this.#parts.machine.cluster.knows(from)) this.#heardFrom.add(from);
+  }
+
+  /**
+   * Slows down the writes that come from other members, and returns false for any other message. A leader queues them behind its own.
+   * A follower ignores them, and its leader sends them again.
+   */
+  #holdBack(message: Message, usesEtcdFormat: boolean): boolean {
+    const { node, proposals, clock } = this.#parts;
+    if (message.kind === 'append') return message.entries.length > 0;
+    if (message.kind !== 'propose' || node.role !== 'leader') return false;
+    const expiresAt = clock.now() + REQUEST_TIMEOUT_BASE_MS;
+    if (message.boundTerm === undefined) proposals.adopt(message.entries, expiresAt, usesEtcdFormat);
+    else proposals.hold(message.entries, expiresAt, message.boundTerm);
+    return true;
   }
 
   /** A transfer of the leadership may fail. No new term would then tell the sender to propose again, so the leader holds on. */

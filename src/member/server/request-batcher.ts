@@ -34,7 +34,7 @@ export class RequestBatcher {
   readonly #parts: RequestBatcherParts;
   #isScheduled = false;
   #isUrgent = false;
-  #waitsForCompaction = false;
+  #waitsForMaintenance = false;
   /** Why the leader holds proposals back, unless it is for its log. */
   #hold: Periods | undefined;
 
@@ -49,14 +49,14 @@ export class RequestBatcher {
     this.#parts.clock.defer(this.#run);
   }
 
-  /** Like {@link schedule}, for the entries of leases. Renewals may wait for those, so no compaction holds them back. */
+  /** Like {@link schedule}, for the entries of leases. Renewals may wait for those, so no maintenance holds them back. */
   hurry(): void {
     this.#isUrgent = true;
     this.schedule();
   }
 
-  noteCompacted(): void {
-    if (this.#waitsForCompaction) this.schedule();
+  noteProgress(): void {
+    if (this.#waitsForMaintenance) this.schedule();
   }
 
   /** Flushes now, unless a flush is scheduled already. */
@@ -115,7 +115,7 @@ export class RequestBatcher {
       proposals.queuedCount > 0 &&
       node.role === 'leader' &&
       !writer.busy &&
-      (maintenance.isBehind || this.#waitsForCompaction)
+      (maintenance.isBehind || this.#waitsForMaintenance)
     );
   }
 
@@ -130,12 +130,12 @@ export class RequestBatcher {
   /** A leader collects the proposals that arrive during a log write for the next write. A follower need not wait. */
   #mayPropose(): boolean {
     const { node, proposals, writer, maintenance } = this.#parts;
-    this.#waitsForCompaction = false;
+    this.#waitsForMaintenance = false;
     if (proposals.queuedCount === 0 || node.leader === NOBODY) return false;
     if (node.role !== 'leader') return true;
     if (writer.busy || maintenance.isBehind) return false;
-    this.#waitsForCompaction = !this.#isUrgent && maintenance.holdsProposals();
-    return !this.#waitsForCompaction;
+    this.#waitsForMaintenance = !this.#isUrgent && maintenance.holdsProposals();
+    return !this.#waitsForMaintenance;
   }
 
   #askForReads(): void {

@@ -29,7 +29,7 @@ export const FLAG_GROUPS: readonly HelpGroup[] = [
   [
     'Storage and compaction',
     ...['wal-dir', 'quota-*', '*compaction-*', 'snapshot-*', 'backend-*', 'bootstrap-*', 'corrupt-*'],
-    ...['unsafe-no-fsync', 'memory-*'],
+    ...['auto-defrag', 'unsafe-no-fsync', 'memory-*'],
   ],
   [
     'Logging and monitoring',

@@ -139,5 +139,24 @@ export interface ReplaceableBackend extends Backend {
    */
   leftover(): Promise<StagedBackend | undefined>;
   /** Returns free space to the system while the backend stays in use. Resolves with whether that was worthwhile. */
-  defragment?(): Promise<boolean>;
+  defragment?(control?: DefragmentationControl): Promise<boolean>;
+}
+
+/** Limits and paces a defragmentation. */
+export interface DefragmentationControl {
+  readonly memoryBytes: number;
+  /** It fails instead of leaving less than this free on the disk. With 0 it tries until the disk is full. */
+  readonly spareBytes: number;
+  onBegin(running: RunningDefragmentation): void;
+  /** Is called after each slice of work, and resolves when the next may begin. */
+  rest(workedMs: number): Promise<void>;
+}
+
+export interface RunningDefragmentation {
+  /** True if it would never end, or would exceed its memory, if the changes went on at their rate. */
+  readonly isOutpaced: boolean;
+  /** True during its last step, for which commits wait. */
+  readonly holdsCommits: boolean;
+  /** Makes it fail soon, which changes nothing. Commits that were waiting go ahead at once. */
+  abandon(reason: string): void;
 }

@@ -94,7 +94,10 @@ function repeatedRepairs({ label, condition }: Voice): Finding[] {
 
 function repeatedActions({ nowMs }: Facts, member: MemberFacts): Finding[] {
   if (keepsRecovering(member)) return [];
-  const recent = (member.actions ?? []).filter(({ atMs }) => nowMs - atMs < HOUR_MS);
+  // A busy member defragments as a matter of routine.
+  const recent = (member.actions ?? []).filter(
+    ({ action, atMs }) => action !== 'defragment' && nowMs - atMs < HOUR_MS,
+  );
   return groupsOf(recent, ({ action }) => action)
     .filter((same) => same.length >= ACTIONS_PER_HOUR_MIN)
     .map((same) => {

@@ -154,7 +154,7 @@ function mostlyFree(facts: Facts): Finding[] {
       problem: `${bytesText(free(first))} of the ${bytesText(first.status!.dbSize)} of the database file are free`,
       reason: 'The free pages occupy disk space, and etcd counts them towards the quota.',
       remedy: found.every(isQuoin)
-        ? 'Defragment one member at a time. With --autopilot, the members do that themselves:'
+        ? 'A member defragments by itself, unless writes refill the file or its log says "failed to defragment". To do it now, one member at a time:'
         : 'Defragment one member at a time. An etcd member serves no requests while it defragments:',
       commands: found.map((member) => defragmentation([member])),
     },

@@ -89,6 +89,13 @@ const ROWS: readonly Row[] = [
     'works',
     'Defragment at startup if that frees at least this many megabytes; 0 disables it.',
   ],
+  [
+    'auto-defrag',
+    'bool',
+    'true',
+    'works',
+    'Defragment in the background when the database file has space that writes do not use. Quoin only.',
+  ],
   ['unsafe-no-fsync', 'bool', 'false', 'accepted', 'Quoin always syncs.'],
   ['force-new-cluster', 'bool', 'false', 'works', 'Create a new one-member cluster from the existing data.'],
   ['pre-vote', 'bool', 'true', 'works', 'Hold a pre-vote before each election.'],

@@ -10,13 +10,14 @@ import type {
   BackendReader,
   BackendSnapshot,
   BackendTransaction,
+  DefragmentationControl,
   ReplaceableBackend,
   StagedBackend,
   Table,
 } from '../../../store/mvcc/index.js';
 import { publish, syncDirOf } from '../fs/publish.js';
 import { CorruptBackendError } from './check.js';
-import { LmdbCopy } from './copy.js';
+import { changesOf, LmdbCopy, writeChanges } from './copy.js';
 import { LmdbDisk } from './disk.js';
 import { LmdbEnvironment } from './environment.js';
 import { holdLargeFile, isUnbegun, LOCK_SUFFIX, removeLmdbFiles } from './files.js';
@@ -25,6 +26,13 @@ const STAGED_SUFFIX = '.staged';
 const COPY_SUFFIX = '.copy';
 /** Defragmentation is skipped if it would free less than this. */
 const FREE_BYTES_WORTHWHILE = 1024 * 1024;
+/** For a backend that serves nobody meanwhile. */
+const AT_FULL_SPEED: DefragmentationControl = {
+  memoryBytes: 8 * 1024 * 1024,
+  spareBytes: 0,
+  onBegin: () => {},
+  rest: async () => {},
+};
 
 export class LmdbBackend implements ReplaceableBackend {
   readonly disk = new LmdbDisk(() => this.#environment);
@@ -66,17 +74,15 @@ export class LmdbBackend implements ReplaceableBackend {
 
   commit(fill: (tx: BackendTransaction) => void): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    return this.#copy === undefined ? this.#environment.commit(fill) : this.#copy.commit(fill);
+    if (this.#copy?.holdsCommits !== true) return this.#environment.commit(fill);
+    const changes = changesOf(fill);
+    return this.#copy.hold((to) => to.commit((tx) => writeChanges(tx, changes)));
   }
 
-  /**
-   * See the port. A running copy records whole commits and may take minutes, so it gets all parts at once.
-   */
   commitInParts(fill: (tx: BackendTransaction) => boolean): Promise<void> {
-    if (this.#copy === undefined && this.#failure === undefined) return this.#environment.commitInParts(fill);
-    return this.commit((tx) => {
-      while (fill(tx));
-    });
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
+    if (this.#copy?.holdsCommits !== true) return this.#environment.commitInParts(fill);
+    return this.#copy.hold((to) => to.commitInParts(fill));
   }
 
   get path(): string {
@@ -105,9 +111,9 @@ export class LmdbBackend implements ReplaceableBackend {
    * Copies the content to a compact file while serving traffic. Resolves with whether that was worthwhile. On
    * failure it rejects and leaves the database unchanged. Concurrent calls share one result.
    */
-  defragment(): Promise<boolean> {
+  defragment(control = AT_FULL_SPEED): Promise<boolean> {
     assert(!this.#closed, 'a closed backend is left alone');
-    this.#defragmenting ??= this.#defragment().finally(() => {
+    this.#defragmenting ??= this.#defragment(control).finally(() => {
       this.#defragmenting = undefined;
     });
     return this.#defragmenting;
@@ -119,24 +125,21 @@ export class LmdbBackend implements ReplaceableBackend {
    */
   async defragmentAndClose(progress?: Progress): Promise<ReturnType<LmdbBackend['size']>> {
     const path = this.#path + COPY_SUFFIX;
-    let target: LmdbEnvironment | undefined;
     try {
-      if (!this.#hasGaps()) return this.size();
-      target = await openFresh(path);
-      const copy = new LmdbCopy(this.#environment, target);
-      const { inUseBytes } = this.size();
-      let copied = 0;
-      copy.onCopied = progress && ((bytes) => progress.show('defragmenting', (copied += bytes) / inUseBytes));
-      await copy.run(() => {});
-      const size = target.size();
-      await target.close();
-      await this.close();
-      const previous = statsOf(this.#path);
-      publish(path, this.#path);
-      this.onReplaced?.(previous);
+      let size = this.size();
+      if (!this.#hasGaps()) return size;
+      const rest = async (): Promise<void> => progress?.show('defragmenting', copy.share);
+      const copy = new LmdbCopy(this.#environment, path, { ...AT_FULL_SPEED, rest });
+      await copy.run(async (target) => {
+        size = target.size();
+        await target.close();
+        await this.close();
+        const previous = statsOf(this.#path);
+        publish(path, this.#path);
+        this.onReplaced?.(previous);
+      });
       return size;
     } finally {
-      await target?.close();
       await this.close();
       removeLmdbFiles(path);
     }
@@ -147,31 +150,24 @@ export class LmdbBackend implements ReplaceableBackend {
     return allocatedBytes - inUseBytes >= FREE_BYTES_WORTHWHILE;
   }
 
-  async #defragment(): Promise<boolean> {
+  async #defragment(control: DefragmentationControl): Promise<boolean> {
     if (!this.#hasGaps()) return false;
     if (process.platform === 'win32') {
       const reason = 'Windows cannot replace an open file: stop the member and run quoinutl defrag';
       throw new DiskError('ENOTSUP', 'rename', this.#path, reason);
     }
     const path = this.#path + COPY_SUFFIX;
-    removeLmdbFiles(path);
-    const original = this.#environment;
-    const target = await openFresh(path);
-    const copy = new LmdbCopy(original, target);
-    if (this.#closed) copy.abandon('the backend is closed');
-    if (this.#environment !== original) copy.abandon('the database was replaced');
+    const copy = new LmdbCopy(this.#environment, path, control);
     this.#copy = copy;
+    control.onBegin(copy);
     try {
-      await copy.run(() => {
-        this.#copy = undefined;
-        this.#takeOver(target, path);
-      });
+      await copy.run((target) => this.#takeOver(target, path));
       return true;
     } catch (error) {
-      this.#copy = undefined;
-      await target.close();
       if (this.#failure === undefined) removeLmdbFiles(path);
       throw error;
+    } finally {
+      this.#copy = undefined;
     }
   }
 
@@ -239,9 +235,8 @@ export class LmdbBackend implements ReplaceableBackend {
     assert(this.#staged === environment, 'what is staged is promoted');
     this.#takeOver(environment, this.#stagedPath);
     this.#staged = undefined;
-    this.#copy?.abandon('the database was replaced');
     this.#copy?.dropHeld();
-    this.#copy = undefined;
+    this.#copy?.abandon('the database was replaced');
   }
 
   /** Makes the environment in the file at `from` the backend's content. */

@@ -1,37 +1,29 @@
 /**
- * Copies an environment into a new one while serving traffic, because lmdb reuses free pages but never
- * shrinks its file. A view is copied in slices. Concurrent commits are recorded, and replayed into the copy
- * in order. New commits are held back while the last batch is written; then the copy takes over.
+ * Copies an environment into a new file while it serves traffic, because lmdb reuses free pages but never shrinks its file. The copy
+ * is synced only now and then, and holds back commits only while it takes its last records (decision 22).
  */
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { assert, EMPTY_BYTES, Slab, successorOf } from '../../../base/stdx/index.js';
-import {
-  type BackendReader,
-  type BackendTransaction,
-  TABLES,
-  type Table,
+import { statfsSync } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { bytesText, DiskError } from '../../../base/platform/index.js';
+import type {
+  BackendTransaction,
+  DefragmentationControl,
+  RunningDefragmentation,
 } from '../../../store/mvcc/index.js';
-import type { LmdbEnvironment } from './environment.js';
+import { type Change, CopyReader } from './copy-reader.js';
+import { LmdbEnvironment } from './environment.js';
+import { toDiskError } from './errors.js';
+import { removeLmdbFiles } from './files.js';
 
-/** The size of one commit to the copy. It is read over several event-loop iterations. */
-const SLICE_BYTES = 1024 * 1024;
-const SLICE_RECORDS = 2000;
-const TURN_RECORDS = 500;
-const SLAB_SIZES = { first: 64 * 1024, others: SLICE_BYTES, pieceMax: 64 * 1024 };
-/** Limit on the changes recorded while the view is copied. A copy that cannot catch up is abandoned. */
-const NOTED_BYTES_MAX = 256 * 1024 * 1024;
-/** Maximum number of rounds in which recorded changes are written without holding commits back. */
-const ROUNDS_MAX = 20;
-
-interface Change {
-  readonly table: Table;
-  readonly key: Uint8Array;
-  /** Undefined: deleted. */
-  readonly value: Uint8Array | undefined;
-}
+/** Unsynced pages count towards a container's memory, and a long sync delays those of the log. etcd syncs about every 12 MB. */
+const SYNC_BYTES = 16 * 1024 * 1024;
+/** The copy ends if writes add at most this much for each byte that it takes, after a head start of this share of the data. */
+const WRITTEN_PER_COPIED_MAX = 3 / 4;
+const HEAD_START_SHARE = 1 / 4;
 
 interface HeldCommit {
-  readonly changes: readonly Change[];
+  readonly send: (to: LmdbEnvironment) => Promise<void>;
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
 }
@@ -39,104 +31,154 @@ interface HeldCommit {
 /** The copy was abandoned, and the original is unchanged. */
 export class CopyAbandonedError extends Error {}
 
-export class LmdbCopy {
+export class LmdbCopy implements RunningDefragmentation {
   readonly #from: LmdbEnvironment;
-  readonly #to: LmdbEnvironment;
-  readonly #slab = new Slab(SLAB_SIZES);
-  #noted: Change[] = [];
-  #notedBytes = 0;
+  readonly #path: string;
+  readonly #control: DefragmentationControl;
+  readonly #reader: CopyReader;
+  readonly #dataBytes: number;
+  #copiedBytes = 0;
+  #syncedBytes = 0;
   #held: HeldCommit[] | undefined;
   #reason: string | undefined;
-  /** Receives the size of each slice of the view that has been copied. */
-  onCopied: ((bytes: number) => void) | undefined;
 
-  constructor(from: LmdbEnvironment, to: LmdbEnvironment) {
+  constructor(from: LmdbEnvironment, path: string, control: DefragmentationControl) {
     this.#from = from;
-    this.#to = to;
+    this.#path = path;
+    this.#control = control;
+    this.#dataBytes = from.size().inUseBytes;
+    // A slice is held once here, and up to twice in lmdb's pages. The fourth part is for the keys that have changed.
+    this.#reader = new CopyReader(from, control.memoryBytes / 4);
   }
 
-  /** Replaces the original's `commit` while the copy runs. */
-  commit(fill: (tx: BackendTransaction) => void): Promise<void> {
-    if (this.#held !== undefined) return this.#hold(this.#held, fill);
-    return this.#from.commit((tx) => {
-      fill({
-        put: (table, key, value) => {
-          tx.put(table, key, value);
-          // The caller may reuse the bytes after the commit.
-          this.#note({ table, key: key.slice(), value: value.slice() });
-        },
-        delete: (table, key) => {
-          tx.delete(table, key);
-          this.#note({ table, key: key.slice(), value: undefined });
-        },
-      });
-    });
+  get share(): number {
+    return this.#copiedBytes / this.#dataBytes;
   }
 
-  /** Cancels the copy. {@link run} settles soon afterwards. */
+  get isOutpaced(): boolean {
+    const allowed =
+      SYNC_BYTES + this.#dataBytes * HEAD_START_SHARE + this.#copiedBytes * WRITTEN_PER_COPIED_MAX;
+    return this.#reader.addedBytes > allowed || this.#reader.isFull;
+  }
+
+  get holdsCommits(): boolean {
+    return this.#held !== undefined;
+  }
+
+  /** Commits to whichever file is the database when the copy has ended. Call it only while {@link holdsCommits}. */
+  hold(send: HeldCommit['send']): Promise<void> {
+    return new Promise((resolve, reject) => void this.#held!.push({ send, resolve, reject }));
+  }
+
+  /** {@link run} rejects soon afterwards. */
   abandon(reason: string): void {
     this.#reason ??= reason;
+    this.#from.observer = undefined;
+    this.#release(this.#from);
+  }
+
+  /** The original's content has been replaced, so the commits that are held back do not matter any more. */
+  dropHeld(): void {
+    this.#settleHeld(({ resolve }) => resolve());
   }
 
   /**
-   * Runs the copy. Once it has every commit, calls `takeOver` to make it the backend's content, and resolves.
-   * On an earlier failure it passes held-back commits to the original and rejects. An exception from
-   * `takeOver` fails all commits.
+   * Once the copy is durable and has every commit, calls `takeOver` to make it the backend's content. After an earlier failure the
+   * original is unchanged and the copy is removed. An exception from `takeOver` fails all commits that were held back.
    */
-  async run(takeOver: () => void): Promise<void> {
+  async run(takeOver: (copy: LmdbEnvironment) => void | Promise<void>): Promise<void> {
+    let copy: LmdbEnvironment | undefined;
     try {
-      // Flush the commits submitted before recording began, so that the view includes them.
-      await this.#from.commit(() => {});
+      await this.#write();
+      copy = await LmdbEnvironment.open(this.#path, 'finished');
       this.#check();
-      await this.#copyView();
-      for (let round = 0; round < ROUNDS_MAX && this.#noted.length > SLICE_RECORDS; round++) {
-        await this.#writeNoted();
-      }
-      this.#held = [];
-      await this.#writeNoted();
     } catch (error) {
-      this.#release(this.#from);
-      throw error;
+      this.abandon('it has failed');
+      await copy?.close();
+      removeLmdbFiles(this.#path);
+      throw toDiskError(error, this.#path);
     }
+    this.#from.observer = undefined;
     try {
-      takeOver();
+      const taking = takeOver(copy);
+      if (taking !== undefined) await taking;
     } catch (error) {
       // A restart could find either file, so no further commit may be acknowledged.
       this.#settleHeld(({ reject }) => reject(error));
+      await copy.close();
       throw error;
     }
-    this.#release(this.#to);
+    this.#release(copy);
   }
 
-  /** The original's content has been replaced: held-back commits do not matter any more. */
-  dropHeld(): void {
-    this.#settleHeld(({ resolve }) => resolve());
+  async #write(): Promise<void> {
+    removeLmdbFiles(this.#path);
+    this.#check();
+    this.#checkRoom(this.#dataBytes);
+    this.#from.observer = this.#reader;
+    const draft = await LmdbEnvironment.open(this.#path, 'draft');
+    let file: FileHandle | undefined;
+    try {
+      // The kernel reports a failed write-back only to descriptors that were open then.
+      file = await open(this.#path, 'r+');
+      // A commit that began before was not observed.
+      await this.#awaitCommits();
+      await this.#catchUp(draft, file);
+      await this.#sync(file);
+      await this.#catchUp(draft, file);
+      this.#check();
+      this.#held = [];
+      await this.#awaitCommits();
+      await this.#catchUp(draft, file);
+      await this.#sync(file);
+    } finally {
+      await draft.close();
+      await file?.close();
+    }
+  }
+
+  async #awaitCommits(): Promise<void> {
+    this.#check();
+    await this.#from.commit(() => {});
+  }
+
+  async #catchUp(draft: LmdbEnvironment, file: FileHandle): Promise<void> {
+    for (let isDone = false; !isDone; ) {
+      this.#check();
+      const began = performance.now();
+      const { changes, bytes, isLast } = this.#reader.read();
+      const committing = draft.commit((tx) => writeChanges(tx, changes));
+      const workedMs = performance.now() - began;
+      await committing;
+      this.#copiedBytes += bytes;
+      isDone = isLast;
+      this.#checkRoom(0);
+      if (this.#copiedBytes - this.#syncedBytes >= SYNC_BYTES) await this.#sync(file);
+      if (!this.holdsCommits) await this.#control.rest(workedMs);
+    }
+  }
+
+  async #sync(file: FileHandle): Promise<void> {
+    this.#check();
+    this.#syncedBytes = this.#copiedBytes;
+    await file.datasync();
   }
 
   #check(): void {
     if (this.#reason !== undefined) throw new CopyAbandonedError(this.#reason);
   }
 
-  #note(change: Change): void {
-    this.#notedBytes += change.key.length + (change.value?.length ?? 0);
-    if (this.#notedBytes > NOTED_BYTES_MAX) this.abandon('writes arrived faster than they could be copied');
-    if (this.#reason === undefined) this.#noted.push(change);
-    else this.#noted = [];
+  #checkRoom(neededBytes: number): void {
+    const { spareBytes } = this.#control;
+    if (spareBytes === 0) return;
+    const { bavail, bsize } = statfsSync(dirname(this.#path));
+    if (bavail * bsize >= neededBytes + spareBytes) return;
+    const detail = `the volume has no room for a second copy of the data (${bytesText(this.#dataBytes)}) and the log`;
+    throw new DiskError('ENOSPC', 'write', this.#path, detail);
   }
 
-  #hold(held: HeldCommit[], fill: (tx: BackendTransaction) => void): Promise<void> {
-    const changes: Change[] = [];
-    fill({
-      put: (table, key, value) => void changes.push({ table, key, value }),
-      delete: (table, key) => void changes.push({ table, key, value: undefined }),
-    });
-    return new Promise((resolve, reject) => void held.push({ changes, resolve, reject }));
-  }
-
-  #release(target: LmdbEnvironment): void {
-    this.#settleHeld(({ changes, resolve, reject }) => {
-      target.commit((tx) => write(tx, changes)).then(resolve, reject);
-    });
+  #release(to: LmdbEnvironment): void {
+    this.#settleHeld(({ send, resolve, reject }) => void send(to).then(resolve, reject));
   }
 
   #settleHeld(settle: (commit: HeldCommit) => void): void {
@@ -144,66 +186,20 @@ export class LmdbCopy {
     this.#held = undefined;
     for (const commit of held) settle(commit);
   }
-
-  async #copyView(): Promise<void> {
-    const view = this.#from.snapshot();
-    try {
-      for (const table of TABLES) {
-        let from: Uint8Array | undefined = EMPTY_BYTES;
-        while (from !== undefined) {
-          const slice: Change[] = [];
-          from = await this.#readSlice(view, table, from, slice);
-          if (slice.length > 0) await this.#to.commit((tx) => write(tx, slice));
-          this.onCopied?.(slice.reduce((sum, { key, value }) => sum + key.length + value!.length, 0));
-          this.#check();
-        }
-      }
-    } finally {
-      view.close();
-    }
-  }
-
-  /** Fills `slice`, and returns the key to resume from if there may be more. */
-  async #readSlice(
-    view: BackendReader,
-    table: Table,
-    first: Uint8Array,
-    slice: Change[],
-  ): Promise<Uint8Array | undefined> {
-    let from = first;
-    let bytes = 0;
-    while (bytes < SLICE_BYTES && slice.length < SLICE_RECORDS) {
-      await nextTurn();
-      this.#check();
-      const before = slice.length;
-      view.scan(table, from, undefined, (key, value) => {
-        slice.push({ table, key: this.#keep(key), value: this.#keep(value) });
-        bytes += key.length + value.length;
-        return bytes < SLICE_BYTES && slice.length - before < TURN_RECORDS;
-      });
-      if (slice.length === before) return undefined;
-      from = successorOf(slice[slice.length - 1]!.key);
-    }
-    return from;
-  }
-
-  #keep(bytes: Uint8Array): Uint8Array {
-    this.#slab.begin(bytes.length).raw(bytes);
-    return this.#slab.finish();
-  }
-
-  async #writeNoted(): Promise<void> {
-    const changes = this.#noted;
-    this.#noted = [];
-    this.#notedBytes = 0;
-    if (changes.length > 0) await this.#to.commit((tx) => write(tx, changes));
-    this.#check();
-  }
 }
 
-function write(tx: BackendTransaction, changes: readonly Change[]): void {
+/** Runs `fill` now, and returns what it wrote. */
+export function changesOf(fill: (tx: BackendTransaction) => void): Change[] {
+  const changes: Change[] = [];
+  fill({
+    put: (table, key, value) => void changes.push({ table, key, value }),
+    delete: (table, key) => void changes.push({ table, key, value: undefined }),
+  });
+  return changes;
+}
+
+export function writeChanges(tx: BackendTransaction, changes: readonly Change[]): void {
   for (const { table, key, value } of changes) {
-    assert(key.length > 0, 'records have keys');
     if (value === undefined) tx.delete(table, key);
     else tx.put(table, key, value);
   }

@@ -3,7 +3,7 @@
  * one transaction, which a thread of the pool commits with `fdatasync` before the promise resolves; it takes
  * the address of each value, not a copy.
  *
- * Settings that matter, each measured: `overlappingSync` off and `noSync` never, for power failures; values
+ * Settings that matter, each measured: `overlappingSync` off and `noSync` only for a draft, for power failures; values
  * go through an encoder that does nothing and are read by `getBinaryFast`, or every read would copy twice;
  * `maxReaders` far above the default of 126, since each snapshot takes a slot. No synchronous transaction may
  * run while asynchronous writes are outstanding: the library would commit the first half of a batch to let it
@@ -28,14 +28,13 @@ import { withRoomForAnyKey } from './key-buffer.js';
 import { LastKeys } from './last-keys.js';
 import { TREE_BYTES } from './layout.js';
 import { commitParts, FinishedReader, removeUnfinished } from './parts.js';
+import { KEY_BYTES_MAX, Recorder } from './recorder.js';
 import { RootPages } from './root-pages.js';
 import { type HeldTransaction, LmdbSnapshot } from './snapshot.js';
 import { LmdbTrees, treeAt } from './trees.js';
 
 const { open } = loadPackage<typeof import('lmdb')>('lmdb');
 
-/** lmdb's limit with pages of 4 KiB. Revision keys have 17 bytes. */
-const KEY_BYTES_MAX = 1978;
 const MAX_READERS = 1024;
 const NOTHING = (): void => {};
 /** For a key that comes after all others of its table. */
@@ -87,6 +86,9 @@ const ROOT_OPTIONS = {
   noMemInit: false,
   // See `disk.ts`.
   noReadAhead: true,
+  // Each commit verifies the free pages that it has loaded, in a time that grows with the square of their number (decision 21).
+  maxFreeSpaceToLoad: 10_000,
+  maxFreeSpaceToRetain: 1,
   maxReaders: MAX_READERS,
   maxDbs: TABLES.length + 2,
 } as unknown as Omit<RootDatabaseOptionsWithPath, 'path'>;
@@ -98,10 +100,25 @@ function openTable(root: RootDatabase<Uint8Array, Uint8Array>, table: Table): St
   return store;
 }
 
+/**
+ * The commits to a `draft` are not synced. A `finished` file is a draft that this process has just written and synced, and needs
+ * no check.
+ */
+export type OpenMode = 'durable' | 'draft' | 'finished';
+
+/** Is told of each write when lmdb gets it, and then of the end of its transaction. */
+export interface CommitObserver {
+  /** The record's key is greater than any that its table has had. */
+  noteAppended(bytes: number): void;
+  noteChanged(table: Table, key: Uint8Array): void;
+  noteCommitted(): void;
+}
+
 /** One open lmdb file. It holds either a backend's current content or its staged content. */
 export class LmdbEnvironment {
   /** Where the file is; it may have been moved since it was opened. */
   path: string;
+  observer: CommitObserver | undefined;
   readonly #root: RootDatabase<Uint8Array, Uint8Array>;
   readonly #stores: Record<Table, Store>;
   /**
@@ -147,16 +164,18 @@ export class LmdbEnvironment {
    * Opens the database at `path` (a file; lmdb keeps `<path>-lock` beside it), or makes it. Rejects with
    * {@link CorruptBackendError} when the file is damaged.
    */
-  static async open(path: string): Promise<LmdbEnvironment> {
+  static async open(path: string, mode: OpenMode = 'durable'): Promise<LmdbEnvironment> {
     prepareLmdbFiles(path);
     const isNew = !existsSync(path);
-    const metaPages = isNew ? undefined : checkLmdbFile(path);
+    const metaPages = isNew || mode === 'finished' ? undefined : checkLmdbFile(path);
     let root: RootDatabase<Uint8Array, Uint8Array> | undefined;
     let fd: number;
     const stores: Partial<Record<Table, Store>> = {};
     try {
       if (metaPages !== undefined) rewriteMetaPages(path, metaPages);
-      root = withRoomForAnyKey(() => open<Uint8Array, Uint8Array>({ path, ...ROOT_OPTIONS }));
+      root = withRoomForAnyKey(() =>
+        open<Uint8Array, Uint8Array>({ path, ...ROOT_OPTIONS, noSync: mode === 'draft' }),
+      );
       for (const table of TABLES) stores[table] = openTable(root, table);
       fd = openSync(path, 'r');
     } catch (error) {
@@ -168,7 +187,7 @@ export class LmdbEnvironment {
       chmodSync(`${path}-lock`, 0o600);
     }
     // An existing file may have got its name from a process that was killed before this sync.
-    syncDirOf(path);
+    if (mode === 'durable') syncDirOf(path);
     const environment = new LmdbEnvironment(path, root, stores as Record<Table, Store>, fd);
     await removeUnfinished(environment.#raw, (fill) => environment.#commit(fill));
     return environment;
@@ -255,12 +274,14 @@ export class LmdbEnvironment {
     await this.#write(this.#recorder)?.catch((error: unknown) => commitFailure(error, this.path));
     this.#rootPages.remember(this.path);
     this.#uncommitted--;
+    this.observer?.noteCommitted();
   }
 
   /** Hands a transaction to the library. Returns its promise; undefined if there was nothing to write. */
   #write(recorder: Recorder): Promise<boolean> | undefined {
     const { tables, keys, values, count } = recorder;
     const lastKeys = this.#lastKeys;
+    const { observer } = this;
     const promises: Promise<boolean>[] = [];
     let committed: Promise<boolean> | undefined;
     for (let i = 0; i < count; i++) {
@@ -268,9 +289,13 @@ export class LmdbEnvironment {
       const key = keys[i]!;
       const value = values[i];
       let promise: Promise<boolean>;
-      if (value === undefined) promise = store.remove(key);
-      else if (lastKeys.follows(tables[i]!, key)) promise = store.put(key, value, BEHIND_ALL);
-      else promise = store.put(key, value);
+      if (value !== undefined && lastKeys.follows(tables[i]!, key)) {
+        promise = store.put(key, value, BEHIND_ALL);
+        observer?.noteAppended(key.length + value.length);
+      } else {
+        promise = value === undefined ? store.remove(key) : store.put(key, value);
+        observer?.noteChanged(tables[i]!, key);
+      }
       if (promise !== committed) promises.push(promise);
       committed = promise;
     }
@@ -371,50 +396,6 @@ export class LmdbEnvironment {
 
 function pagesOf(stats: TreeStats): number {
   return stats.treeBranchPageCount + stats.treeLeafPageCount + stats.overflowPages;
-}
-
-/** Collects the next writes in reused parallel arrays, so that nothing is allocated per operation. */
-class Recorder implements BackendTransaction {
-  readonly tables: Table[] = [];
-  readonly keys: (Uint8Array | undefined)[] = [];
-  readonly values: (Uint8Array | undefined)[] = [];
-  count = 0;
-  #open = false;
-
-  begin(): void {
-    assert(!this.#open, 'a transaction is not filled within another');
-    this.#open = true;
-  }
-
-  end(): void {
-    this.#open = false;
-  }
-
-  put(table: Table, key: Uint8Array, value: Uint8Array): void {
-    this.#add(table, key, value);
-  }
-
-  delete(table: Table, key: Uint8Array): void {
-    this.#add(table, key, undefined);
-  }
-
-  cutTo(count: number): void {
-    this.keys.fill(undefined, count, this.count);
-    this.values.fill(undefined, count, this.count);
-    this.count = count;
-  }
-
-  #add(table: Table, key: Uint8Array, value: Uint8Array | undefined): void {
-    assert(this.#open, 'a transaction is written only while it is filled');
-    assert(
-      key.length > 0 && key.length <= KEY_BYTES_MAX,
-      'backend keys are neither empty nor longer than lmdb allows',
-    );
-    const at = this.count++;
-    this.tables[at] = table;
-    this.keys[at] = key;
-    this.values[at] = value;
-  }
 }
 
 function getFrom(

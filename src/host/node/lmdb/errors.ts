@@ -71,3 +71,10 @@ function damageIn(path: string): CorruptBackendError | undefined {
     return error instanceof CorruptBackendError ? error : undefined;
   }
 }
+
+/** Turns an error of a system call on one of lmdb's files into the port's, and returns any other as it is. */
+export function toDiskError(error: unknown, path: string): unknown {
+  const { code, syscall, message } = error as NodeJS.ErrnoException;
+  if (syscall === undefined) return error;
+  return new DiskError(code === 'ENOSPC' || code === 'EDQUOT' ? 'ENOSPC' : 'EIO', 'write', path, message);
+}

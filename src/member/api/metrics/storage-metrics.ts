@@ -86,6 +86,11 @@ function writeDiskMetrics(out: Exposition, counters: MemberCounters, storage: Me
     'Number of defragmentations in progress.',
     counters.defragmentsUnderWay,
   );
+  out.counter(
+    'quoin_disk_auto_defrag_failures_total',
+    'Number of automatic defragmentations that gave up or failed.',
+    counters.failedDefragmentations,
+  );
   out.histogram(
     'etcd_mvcc_hash_duration_seconds',
     'Time to hash the backend, in seconds.',

@@ -10,6 +10,7 @@ import type { Member as ClusterMember, Sha1 } from '../../../store/membership/in
 import type { AutomaticActions, Member, MemberHistory } from '../../server/index.js';
 import { Backoff } from '../backoff.js';
 import { RECOVERY_PAUSE_MS_MAX, WAIT_LOG_MS } from '../limits.js';
+import { ROOM_SHARE } from '../space/limits.js';
 import type { CancellableWait } from '../start/cancellable-wait.js';
 import type { OwnReport } from '../start/member-report.js';
 import { runningIn } from '../start/never-ran.js';
@@ -30,7 +31,6 @@ import {
   GONE_ELECTIONS,
   LEADERLESS_ELECTIONS,
   MISSING_ELECTIONS,
-  ROOM_SHARE,
 } from './limits.js';
 import { isMarked } from './member-id.js';
 import { type AutopilotSettings, hasUrlIn, isWanted, labelOf, type MemberList, urlsOf } from './settings.js';

@@ -29,19 +29,3 @@ export const MISSING_ELECTIONS = 5;
 
 /** The result of asking the archive, or of asking peers to reach this process, counts for this long. */
 export const EVIDENCE_MS = 3000;
-
-/** NOSPACE that comes back is lifted after a pause that doubles up to this. */
-export const DISARM_PAUSE_MS_MAX = 5 * 60_000;
-
-/** The interval of the checks for free space, each of which reads a few counters of the backend. */
-export const SPACE_CHECK_MS = 2000;
-
-/** The file is defragmented if more than this share and this many bytes of it are free. Less is not worth a copy. */
-export const FREE_SHARE_MIN = 0.5;
-export const FREE_BYTES_MIN = 8 * 1024 * 1024;
-
-/** A store that is compacted regularly refills its file, and would otherwise be copied after each compaction. */
-export const DEFRAGMENT_REST_MS = 10 * 60_000;
-
-/** NOSPACE is lifted below this share of the quota and of the memory for data, so that the next few writes do not raise it again. */
-export const ROOM_SHARE = 0.9;

@@ -1,8 +1,8 @@
 /**
  * Decides when the backend commits: after a number of changes or bytes, when a compaction waits, or a fixed time after
  * the first change. The write-ahead log makes requests durable. A backend commit only limits how much of the log a
- * restart replays, and releases segments. It costs as much CPU time as two requests, and many times that once compactions have
- * left free pages, so small commits and slow ones are spaced out (decision 21).
+ * restart replays, and releases segments. It costs as much CPU time as two requests, so a lasting trickle of changes is
+ * committed less often (decision 12).
  */
 
 import type { Clock, Timer } from '../../../base/platform/index.js';
@@ -13,7 +13,6 @@ import {
   BACKEND_BACKLOG_BYTES_MAX,
   BACKEND_COMMITS_MAX,
   BACKEND_PENDING_BYTES,
-  COMMIT_TIME_SHARE,
   POSTPONED_BACKLOG_SHARE,
   POSTPONED_BYTES_MIN,
   POSTPONED_STORE_SHARE,
@@ -26,7 +25,7 @@ import { MemberCounters } from '../member-counters.js';
 export interface FlushOptions {
   readonly batchLimit: number;
   readonly batchMs: number;
-  /** The average time between small commits, and the longest rest after a slow one. Without it, no commit is postponed. */
+  /** The average time between small commits. Without it, no commit is postponed. */
   readonly trickleMs?: number | undefined;
   /** Lowers {@link BACKEND_BACKLOG_BYTES_MAX}. */
   readonly backlogBytesMax?: number | undefined;
@@ -40,15 +39,9 @@ export class BackendFlusher {
   readonly #onFailure: (error: Error) => void;
   #timer: Timer | undefined;
   /** True if the timer waits for longer than `batchMs`. */
-  #isPostponed = false;
-  /** True if it does so because the commit is small. */
   #isTrickle = false;
   /** Each small commit moves this on by `trickleMs`. The next one waits while it is far ahead of the clock. */
   #paidUntil = Number.NEGATIVE_INFINITY;
-  /** How long the last commit took without its wait for the one before, and when it ended. */
-  #tookMs = 0;
-  #endedAt = Number.NEGATIVE_INFINITY;
-  #restsUntil = Number.NEGATIVE_INFINITY;
   /** True if a commit was due, but could not begin. It is not postponed. */
   #isWanted = false;
   #outstanding = 0;
@@ -81,8 +74,13 @@ export class BackendFlusher {
 
   /** True if the backend lags so far that proposals should wait. */
   get isBehind(): boolean {
+    return this.backlogShare > 1;
+  }
+
+  /** The changes that are not durable in the backend, as a share of their limit. */
+  get backlogShare(): number {
     const bytes = this.#outstandingBytes + this.#machine.store.pendingBytes;
-    return bytes > BACKEND_BACKLOG_BYTES_MAX || bytes > (this.#options.backlogBytesMax ?? bytes);
+    return bytes / this.#backlogBytesMax;
   }
 
   get isTrickle(): boolean {
@@ -92,45 +90,38 @@ export class BackendFlusher {
   /** Called after entries were applied or a compaction slice has run. */
   noteChanges(): void {
     const store = this.#machine.store;
-    const isUrgent = store.pendingCount >= this.#options.batchLimit || store.needsFlush;
-    const isDue =
-      store.pendingBytes >= BACKEND_PENDING_BYTES ||
-      (this.#isPostponed && !(this.#isTrickle ? this.#isSmall() : this.#mayWait()));
-    if (isUrgent || (isDue && this.#restMs() <= 0)) this.flush();
+    const isFull =
+      store.pendingCount >= this.#options.batchLimit || store.pendingBytes >= BACKEND_PENDING_BYTES;
+    // Behind another commit, that of a compaction would only wait, and make the next one wait twice as long.
+    const isNeeded = store.needsFlush && this.#outstanding === 0;
+    if (isFull || isNeeded || (this.#isTrickle && !this.#isSmall())) this.flush();
     else if (this.#timer === undefined && !this.#stopped && this.#isDirty()) this.#arm();
   }
 
   /** Commits now if the changes would otherwise wait for longer than the batch interval. */
   hurry(): void {
-    if (this.#isPostponed) this.flush();
-  }
-
-  #mayWait(): boolean {
-    const backlogBytes = Math.min(BACKEND_BACKLOG_BYTES_MAX, this.#options.backlogBytesMax ?? Infinity);
-    const { pendingBytes, sizeBytes } = this.#machine.store;
-    return (
-      !this.#isWanted &&
-      pendingBytes < backlogBytes * POSTPONED_BACKLOG_SHARE &&
-      pendingBytes < Math.max(POSTPONED_BYTES_MIN, sizeBytes * POSTPONED_STORE_SHARE)
-    );
+    if (this.#isTrickle) this.flush();
   }
 
   #isSmall(): boolean {
-    const { pendingCount, pendingBytes } = this.#machine.store;
-    return pendingCount < SMALL_COMMIT_CHANGES && pendingBytes < SMALL_COMMIT_BYTES && this.#mayWait();
+    const { pendingCount, pendingBytes, sizeBytes } = this.#machine.store;
+    const bytesMax = Math.min(
+      SMALL_COMMIT_BYTES,
+      this.#backlogBytesMax * POSTPONED_BACKLOG_SHARE,
+      Math.max(POSTPONED_BYTES_MIN, sizeBytes * POSTPONED_STORE_SHARE),
+    );
+    return !this.#isWanted && pendingCount < SMALL_COMMIT_CHANGES && pendingBytes < bytesMax;
   }
 
-  #restMs(): number {
-    return this.#mayWait() ? this.#restsUntil - this.#clock.now() : 0;
+  get #backlogBytesMax(): number {
+    return Math.min(BACKEND_BACKLOG_BYTES_MAX, this.#options.backlogBytesMax ?? Infinity);
   }
 
   #arm(): void {
     const { batchMs, trickleMs = 0 } = this.#options;
     const smallMs = this.#paidUntil - SMALL_COMMITS_IN_A_ROW * trickleMs - this.#clock.now();
     this.#isTrickle = smallMs > batchMs && this.#isSmall();
-    const waitMs = Math.max(this.#isTrickle ? smallMs : batchMs, this.#restMs());
-    this.#isPostponed = waitMs > batchMs;
-    this.#timer = this.#clock.setTimer(waitMs, () => {
+    this.#timer = this.#clock.setTimer(this.#isTrickle ? smallMs : batchMs, () => {
       this.#timer = undefined;
       if (this.#isSmall()) this.#paidUntil = Math.max(this.#paidUntil, this.#clock.now()) + trickleMs;
       this.flush();
@@ -190,7 +181,6 @@ export class BackendFlusher {
     this.#isWanted = false;
     this.#timer?.cancel();
     this.#timer = undefined;
-    this.#isPostponed = false;
     this.#isTrickle = false;
     void this.#commit();
   }
@@ -203,18 +193,12 @@ export class BackendFlusher {
     const bytes = store.pendingBytes;
     const epoch = this.#epoch;
     const began = this.#clock.now();
-    const { batchMs, trickleMs = 0 } = this.#options;
-    const restMs = Math.min(trickleMs, this.#tookMs / COMMIT_TIME_SHARE);
-    this.#restsUntil = began + (restMs > batchMs ? restMs : 0);
     this.#handedIndex = appliedIndex;
     this.#outstanding++;
     this.#outstandingBytes += bytes;
     try {
       await store.flush((tx) => this.#machine.persist(tx));
-      const now = this.#clock.now();
-      this.#counters.commitSeconds.observe((now - began) / 1000);
-      this.#tookMs = now - Math.max(began, this.#endedAt);
-      this.#endedAt = now;
+      this.#counters.commitSeconds.observe((this.#clock.now() - began) / 1000);
       this.#outstanding--;
       this.#outstandingBytes -= bytes;
       assert(this.#outstanding >= 0 && this.#outstandingBytes >= 0, 'a commit completes once');

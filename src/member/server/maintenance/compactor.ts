@@ -21,6 +21,8 @@ import { workForSlice } from './time-slice.js';
 export interface CompactorOptions {
   readonly compactionBatchLimit: number;
   readonly compactionSleepMs: number | undefined;
+  /** True while nothing may be removed. */
+  readonly isHeld?: () => boolean;
 }
 
 /** Is notified when a compaction is applied, and again when its records are gone from the backend. */
@@ -208,6 +210,7 @@ export class Compactor {
 
   /** True if records were removed. */
   #work(): boolean {
+    if (this.#options.isHeld?.() === true) return false;
     const { compactedRecords } = this.#store.counters;
     const began = this.#clock.now();
     this.#beganAt ??= began;

@@ -121,6 +121,7 @@ export class MemoryBudget {
   isFull = false;
   /** The limit of the stored data. If the leases will fill the heap first, it is the size that the data will have then. */
   limitBytes = Number.POSITIVE_INFINITY;
+  isDefragmenting = false;
   readonly #parts: MemoryBudgetParts;
   readonly #holders: Readonly<Record<HolderName, MemoryHolder>>;
   #foundBytes = 0;
@@ -235,7 +236,8 @@ export class MemoryBudget {
     const reading = this.reading!;
     for (const holder of Object.values(this.#holders)) holder.recount?.();
     const logBytes = this.#parts.logBytes?.() ?? 0;
-    this.plan = memoryPlan(reading, { heldBytes: this.usedBytes, heapBytes: this.usedHeapBytes, logBytes });
+    const { usedBytes: heldBytes, usedHeapBytes: heapBytes, isDefragmenting } = this;
+    this.plan = memoryPlan(reading, { heldBytes, heapBytes, logBytes, isDefragmenting });
     if (before !== undefined && before.bytes !== reading.bytes) {
       sink.log('info', 'the memory limit has changed', limitFields(reading));
       this.#parts.onResize?.();

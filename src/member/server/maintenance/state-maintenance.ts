@@ -13,6 +13,7 @@ import { LogRetention, type RetentionOptions } from '../log/log-retention.js';
 import type { MemberCounters } from '../member-counters.js';
 import { BackendFlusher } from './backend-flusher.js';
 import { type CompactionContinuation, Compactor, type CompactorOptions } from './compactor.js';
+import { Defragmenter, type DefragmenterParts } from './defragmenter.js';
 import { MaintenanceLog, type MaintenanceLogParts } from './maintenance-log.js';
 import type { MemoryBudget } from './memory-budget.js';
 import type { Pacing } from './pacing.js';
@@ -31,7 +32,8 @@ export interface MaintenanceParts extends MaintenanceLogParts {
   readonly wal: MarkedLog & Pick<Wal, 'changeProtocol'>;
   readonly counters: MemberCounters;
   readonly pacing: Pacing;
-  readonly memory: Pick<MemoryBudget, 'plan'>;
+  readonly backend: MaintenanceLogParts['backend'] & DefragmenterParts['backend'];
+  readonly memory: Pick<MemoryBudget, 'plan' | 'isDefragmenting'>;
   readonly history?: MemberHistory | undefined;
 }
 
@@ -40,8 +42,9 @@ export interface MaintenanceOwner {
   followersHave(withAbsent?: boolean): number;
   /** The backend is durable up to this index. */
   onDurable(index: number): void;
-  /** A compaction has made progress, so proposals that it held back may be free. */
-  onCompacted(): void;
+  isReceivingSnapshot(): boolean;
+  /** A compaction or a defragmentation has made progress, so proposals that it held back may be free. */
+  onProgress(): void;
   /** The backend is broken. */
   onFailure(error: Error): void;
 }
@@ -64,6 +67,7 @@ function timedMarkers(wal: MarkedLog, clock: Clock, { markerSeconds }: MemberCou
 export class StateMaintenance {
   readonly pacing: Pacing;
   readonly samples: RevisionSamples;
+  readonly defragmenter: Defragmenter;
   readonly #flusher: BackendFlusher;
   readonly #retention: LogRetention;
   readonly #compactor: Compactor;
@@ -105,15 +109,31 @@ export class StateMaintenance {
       (error) => owner.onFailure(error),
       counters,
     );
-    this.#compactor = new Compactor(
+    this.defragmenter = new Defragmenter({
+      ...parts,
+      ...owner,
+      store: machine.store,
+      pace: this.pacing.newPace(),
+      needsCommit: () => this.#flusher.backlogShare > 3 / 4,
+    });
+    this.#compactor = this.#newCompactor(options, parts, owner, maintenanceLog);
+  }
+
+  #newCompactor(
+    options: CompactorOptions,
+    { machine, clock, counters }: MaintenanceParts,
+    owner: MaintenanceOwner,
+    maintenanceLog: MaintenanceLog,
+  ): Compactor {
+    return new Compactor(
       machine.store,
       clock,
-      options,
+      { ...options, isHeld: () => this.defragmenter.holdsWrites },
       this.pacing.newPace(),
       () => {
         this.#flusher.noteChanges();
         if (!this.#compactor.isWorking) this.#flusher.hurry();
-        owner.onCompacted();
+        owner.onProgress();
       },
       counters,
       {
@@ -144,9 +164,9 @@ export class StateMaintenance {
     return this.#flusher.isBehind;
   }
 
-  /** Returns whether proposals should wait, because the writes have outrun a compaction. */
+  /** Returns whether proposals should wait, because the writes have outrun a compaction or a defragmentation. */
   holdsProposals(): boolean {
-    return this.#compactor.holdsProposals();
+    return this.defragmenter.holdsWrites || this.#compactor.holdsProposals();
   }
 
   /** True while few changes arrive, but steadily. */
@@ -163,6 +183,7 @@ export class StateMaintenance {
     this.#retention.noteApplied(entries);
     this.#flusher.noteChanges();
     this.#compactor.noteChanges();
+    this.defragmenter.noteChanges();
   }
 
   /** A snapshot at this index is about to replace the log. Its marker is being written. */
@@ -200,6 +221,7 @@ export class StateMaintenance {
   /** Stops starting new work. */
   quiesce(): void {
     this.#compactor.stop();
+    this.defragmenter.stop();
   }
 
   /** Brings the backend up to date. Nothing is committed, or reported, afterwards. */

@@ -51,6 +51,10 @@ export class SnapshotExchange {
     parts.log.setSnapshotSource(() => this.#sender.offer());
   }
 
+  get isReceiving(): boolean {
+    return this.#receiver.isBusy;
+  }
+
   /** Why the last incoming snapshot could not be stored, until one is. */
   get problem(): string | undefined {
     return this.#receiver.problem;

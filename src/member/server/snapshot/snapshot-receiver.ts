@@ -60,6 +60,10 @@ export class SnapshotReceiver {
     this.#parts = parts;
   }
 
+  get isBusy(): boolean {
+    return this.#intake !== undefined || this.#state !== undefined;
+  }
+
   /** Returns undefined while another snapshot is being received, or if Raft does not need this one. */
   begin(message: SnapshotMessage): SnapshotWriter | undefined {
     if (this.#stopped || this.#state !== undefined) return undefined;

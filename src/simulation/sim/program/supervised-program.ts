@@ -65,6 +65,7 @@ export class SupervisedProgram {
     const name = flags.name ?? host.name;
     this.#host = host;
     this.#flags = flags;
+    const autopilot = autopilotOf(flags, name, electionMs);
     const settings = {
       name,
       token: flags.token ?? DEFAULT_TOKEN,
@@ -72,7 +73,9 @@ export class SupervisedProgram {
       electionMs,
       forceNewCluster: flags.forceNewCluster === true,
       authenticatesPeers: false,
-      autopilot: autopilotOf(flags, name, electionMs),
+      autopilot,
+      // Other runs store too little for it to act, and its timer would only add events to the Lab.
+      autoDefragment: autopilot !== undefined,
     };
     this.#supervisor = new Supervisor(settings, {
       clock: host.clock,
@@ -210,10 +213,7 @@ export class SupervisedProgram {
     });
     if (opened === undefined) return new Promise(() => {});
     const { member, backend } = opened;
-    await opening.attach(member, {
-      size: () => backend.size(),
-      defragment: async () => (await backend.defragment?.()) ?? false,
-    });
+    await opening.attach(member, backend);
     if (closing.hasBegun) return;
     await opened.start();
     if (closing.hasBegun || this.#isDead || host.fatal !== undefined) return;

@@ -8,6 +8,7 @@ import type {
   BackendReader,
   BackendSnapshot,
   BackendTransaction,
+  DefragmentationControl,
   ReplaceableBackend,
   StagedBackend,
   Table,
@@ -103,8 +104,8 @@ export class VerifiedBackend implements ReplaceableBackend {
     return this.#content.reporting(() => this.#inner.size());
   }
 
-  async defragment(): Promise<boolean> {
-    return (await this.#inner.defragment?.()) ?? false;
+  async defragment(control?: DefragmentationControl): Promise<boolean> {
+    return (await this.#inner.defragment?.(control)) ?? false;
   }
 
   close(): Promise<void> {

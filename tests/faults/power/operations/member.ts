@@ -82,6 +82,26 @@ export const MEMBER_OPERATIONS: Operations = {
     }),
     prepare: seedWithGaps,
   },
+  'auto-defrag': {
+    hasShortLog: true,
+    async prepare(site) {
+      for (let i = 0; i < 10; i++) await (i === 0 ? seedWithGaps(site) : load(site, `gap/${i}`, 100, 12_000));
+    },
+    async act(site) {
+      await site.start({ flags: ['--autopilot'] });
+      await site.client.delete('gap');
+      await compact(site);
+      const isCopying = (): boolean =>
+        site.log.some((line) => line.includes('defragmenting in the background'));
+      await replacingDatabase(site, async () => {
+        await eventually(() => isCopying() || void site.beginCuts(), { pollMs: 2 });
+        await write(site, 6);
+        await eventually(() => site.log.some((line) => line.includes('shrank the database')));
+      });
+      await write(site, 2);
+      await site.stop();
+    },
+  },
   kill: {
     hasShortLog: true,
     prepare: seed,

@@ -39,15 +39,15 @@ import { maintenanceService } from './maintenance.js';
 
 const SELF = { id: MEMBER_ID, name: 'm', peerUrls: ['http://p'], clientUrls: ['http://c'], isLearner: false };
 
-function maintenance(defragmented: Promise<unknown> = Promise.resolve()): ServiceFixture {
+function maintenance(defragmented: Promise<void> = Promise.resolve()): ServiceFixture {
   const fixture = new ServiceFixture((context) =>
     maintenanceService(context, {
       path: 'db',
       size: () => ({ allocatedBytes: 4096, inUseBytes: 1000 }),
       snapshot: () => fixture.state.backend.snapshot(),
-      defragment: () => defragmented,
     }),
   );
+  fixture.member.maintenance.defragmenter.request = () => defragmented;
   fixture.state.cluster.add(SELF);
   fixture.state.machine.version.apply('3.6.0');
   accepted(fixture.state.put({ key: 'a', value: '1' }));

@@ -35,8 +35,6 @@ const HASH_RECORDS_PER_TURN = 2000;
 export interface MaintainedBackend extends Pick<Backend, 'size' | 'snapshot'> {
   /** The file. */
   readonly path: string;
-  /** Returns free space to the system while the member keeps serving. */
-  defragment(): Promise<unknown>;
 }
 
 export function headerOf({ member, machine }: ApiContext): ResponseHeader {
@@ -144,7 +142,7 @@ function hashKvMethod(context: ApiContext): MethodHandler {
 
 /** The response has no header, as in etcd. */
 function defragmentMethod(context: ApiContext, backend: MaintainedBackend): MethodHandler {
-  const { clock, counters } = context.member;
+  const { clock, maintenance } = context.member;
   const { log } = context;
   const { path } = backend;
   const defragment = (call: ServerCall): void => {
@@ -152,22 +150,18 @@ function defragmentMethod(context: ApiContext, backend: MaintainedBackend): Meth
     const before = backend.size();
     log.log('info', 'starting defragment');
     log.log('info', 'defragmenting', { path, ...databaseSizeFields(before) });
-    counters.defragmentsUnderWay++;
-    backend.defragment().then(
+    maintenance.defragmenter.request().then(
       () => {
-        counters.defragmentsUnderWay--;
-        const tookMs = clock.now() - began;
-        counters.defragmentSeconds.observe(tookMs / 1000);
+        if (context.member.isStopped) return refuse(call, Reason.STOPPED);
         log.log('info', 'finished defragmenting directory', {
           path,
           ...defragmentationFields(before, backend.size()),
-          took: durationText(tookMs),
+          took: durationText(clock.now() - began),
         });
         log.log('info', 'finished defragment');
         if (!call.finished) replyWith(context, call, DefragmentResponse, { header: undefined });
       },
       (error: Error) => {
-        counters.defragmentsUnderWay--;
         log.log('warn', 'failed to defragment', { path, error: error.message });
         call.finish(Status.UNKNOWN, error.message);
       },
@@ -175,7 +169,7 @@ function defragmentMethod(context: ApiContext, backend: MaintainedBackend): Meth
   };
   // etcd's runbook defragments right after a compaction, whose records may not have been removed yet.
   const afterCompaction = (call: ServerCall): void =>
-    context.member.maintenance.whenCompacted(context.machine.store.compactedRevision, (refusal) => {
+    maintenance.whenCompacted(context.machine.store.compactedRevision, (refusal) => {
       if (refusal === undefined) defragment(call);
       else if (!call.finished) refuse(call, refusal);
     });

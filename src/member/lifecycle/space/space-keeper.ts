@@ -1,6 +1,12 @@
-/** Shrinks the database file when it is mostly free, and lifts NOSPACE when there is room again. It never compacts. */
+/** Shrinks the database file when it has space that writes do not use, and lifts NOSPACE when there is room again. It never compacts. */
 
-import { bytesText, type LogSink, type Random } from '../../../base/platform/index.js';
+import {
+  bytesText,
+  databaseSizeFields,
+  durationText,
+  type LogSink,
+  type Random,
+} from '../../../base/platform/index.js';
 import { AlarmType } from '../../../rpc/wire/index.js';
 import type { Backend } from '../../../store/mvcc/index.js';
 import type { AutomaticActions, Member } from '../../server/index.js';
@@ -9,25 +15,29 @@ import { LOG_ROOM_BYTES } from '../limits.js';
 import type { CancellableWait } from '../start/cancellable-wait.js';
 import type { OwnReport } from '../start/member-report.js';
 import type { PeerPoller } from '../start/peer-poller.js';
+import { FreeSpace } from './free-space.js';
 import {
+  AUTOPILOT_FREE_BYTES_MIN,
   DEFRAGMENT_REST_MS,
   DISARM_PAUSE_MS_MAX,
   FREE_BYTES_MIN,
-  FREE_SHARE_MIN,
   ROOM_SHARE,
   SPACE_CHECK_MS,
+  WRITTEN_PER_COPIED_MIN,
 } from './limits.js';
 
 export interface SpaceKeeperParts {
   readonly member: Member;
-  readonly backend: Pick<Backend, 'size'> & { defragment(): Promise<boolean> };
+  readonly backend: Pick<Backend, 'size'>;
   readonly poller: PeerPoller;
   readonly waits: CancellableWait;
   readonly report: OwnReport;
   readonly actions: AutomaticActions;
   readonly random: Random;
   readonly sink: LogSink;
-  freeBytes(): Promise<number>;
+  /** Only the autopilot lifts alarms. */
+  readonly hasAutopilot: boolean;
+  readonly autoDefragment: boolean;
 }
 
 export class SpaceKeeper {
@@ -35,18 +45,25 @@ export class SpaceKeeper {
   readonly #waits: CancellableWait;
   readonly #poller: PeerPoller;
   readonly #disarming: Backoff;
-  #restsUntil = Number.NEGATIVE_INFINITY;
+  readonly #space: FreeSpace;
+  /** The next attempt waits for this time, or until so many bytes have been put. */
+  #rest = { untilMs: Number.NEGATIVE_INFINITY, untilPutBytes: 0 };
 
   constructor(parts: SpaceKeeperParts) {
     this.#parts = parts;
     this.#waits = parts.waits;
     this.#poller = parts.poller;
     this.#disarming = new Backoff(parts.member.clock, SPACE_CHECK_MS, DISARM_PAUSE_MS_MAX);
+    this.#space = new FreeSpace(parts.hasAutopilot ? AUTOPILOT_FREE_BYTES_MIN : FREE_BYTES_MIN);
   }
 
   /** Runs until the member is closed. */
   async run(): Promise<void> {
-    await Promise.all([this.#repeat(() => this.#liftAlarms()), this.#repeat(() => this.#shrink())]);
+    const { hasAutopilot, autoDefragment } = this.#parts;
+    await Promise.all([
+      hasAutopilot && this.#repeat(() => this.#liftAlarms()),
+      autoDefragment && this.#repeat(() => this.#shrink()),
+    ]);
   }
 
   async #repeat(check: () => Promise<void>): Promise<void> {
@@ -87,48 +104,47 @@ export class SpaceKeeper {
   async #shrink(): Promise<void> {
     const { member, backend, report } = this.#parts;
     const { store, cluster } = member.machine;
-    if (member.clock.now() < this.#restsUntil || member.counters.defragmentsUnderWay > 0) return;
-    if (store.finishedCompactRevision < store.compactedRevision) return;
-    const { allocatedBytes, inUseBytes } = backend.size();
-    if (allocatedBytes - inUseBytes <= Math.max(FREE_BYTES_MIN, allocatedBytes * FREE_SHARE_MIN)) return;
-    if ((await this.#parts.freeBytes()) < inUseBytes + Math.min(inUseBytes, LOG_ROOM_BYTES)) {
-      this.#restsUntil = member.clock.now() + DEFRAGMENT_REST_MS;
-      return this.#parts.sink.log('warn', 'failed to defragment', {
-        error: 'the volume has no room for a second copy of the data',
-      });
-    }
+    const [atMs, compactedRevision] = [member.clock.now(), store.finishedCompactRevision];
+    this.#space.note({ atMs, compactedRevision, ...backend.size() });
+    const { reason } = this.#space;
+    if (reason === undefined || member.counters.defragmentsUnderWay > 0) return;
+    if (atMs < this.#rest.untilMs && store.counters.putBytes < this.#rest.untilPutBytes) return;
+    if (compactedRevision < store.compactedRevision) return;
     report.claimsDefragmentation = true;
     try {
       const others = cluster.list().filter(({ id }) => id !== member.options.memberId);
       const responses = await this.#poller.ask(others.flatMap(({ peerUrls }) => peerUrls));
       if (![...responses.values()].some((response) => response.report?.isDefragmenting))
-        await this.#defragment();
+        await this.#defragment(reason);
     } finally {
       report.claimsDefragmentation = false;
     }
   }
 
-  async #defragment(): Promise<void> {
+  async #defragment(reason: string): Promise<void> {
     const { member, backend, actions, sink } = this.#parts;
-    const { clock, counters } = member;
-    const began = clock.now();
-    const before = bytesText(backend.size().allocatedBytes);
-    counters.defragmentsUnderWay++;
-    // A failure leaves the database as it was. There may be no room for the copy, or a snapshot has replaced it.
-    const failure = await backend.defragment().then(
-      () => undefined,
-      (error: Error) => error,
-    );
-    counters.defragmentsUnderWay--;
-    this.#restsUntil = clock.now() + DEFRAGMENT_REST_MS;
-    if (failure !== undefined) return sink.log('warn', 'failed to defragment', { error: failure.message });
-    counters.defragmentSeconds.observe((clock.now() - began) / 1000);
+    // A request may have come while the peers were asked.
+    if (member.counters.defragmentsUnderWay > 0) return;
+    const before = backend.size();
+    sink.log('info', 'defragmenting in the background', { ...databaseSizeFields(before), reason });
+    const failure = await member.maintenance.defragmenter
+      .tryInBackground(Math.min(before.allocatedBytes, LOG_ROOM_BYTES))
+      .catch((error: Error) => error);
     // The backend may have been closed in the meantime, in which case this does not return.
     await this.#waits.within(0);
-    const after = bytesText(backend.size().allocatedBytes);
-    actions.record(
-      'defragment',
-      `shrank the database from ${before} to ${after}, because most of it was free`,
-    );
+    const untilMs = member.clock.now() + DEFRAGMENT_REST_MS;
+    if (failure !== undefined) {
+      this.#rest = { untilMs, untilPutBytes: Number.POSITIVE_INFINITY };
+      member.counters.failedDefragmentations++;
+      return sink.log('warn', 'failed to defragment', {
+        error: failure.message,
+        'retry-in': durationText(DEFRAGMENT_REST_MS),
+      });
+    }
+    const { allocatedBytes } = backend.size();
+    const { putBytes } = member.machine.store.counters;
+    this.#rest = { untilMs, untilPutBytes: putBytes + WRITTEN_PER_COPIED_MIN * allocatedBytes };
+    const sizes = `from ${bytesText(before.allocatedBytes)} to ${bytesText(allocatedBytes)}`;
+    actions.record('defragment', `shrank the database ${sizes}, because ${reason}`);
   }
 }

@@ -1,0 +1,80 @@
+/** Tells free space that the next writes will use from free space that they will not, by the sizes between compactions. */
+import {
+  COMPACTION_INTERVAL_MS,
+  FREE_SHARE_MIN,
+  REFILL_WATCH_MS,
+  UNUSED_COMPACTIONS,
+  UNUSED_SHARE_MIN,
+} from './limits.js';
+
+export interface SpaceSample {
+  readonly atMs: number;
+  readonly allocatedBytes: number;
+  readonly inUseBytes: number;
+  /** The last compaction that has finished. */
+  readonly compactedRevision: number;
+}
+
+/** The time from one compaction to the next. */
+interface Period {
+  readonly first: SpaceSample;
+  inUseBytesMax: number;
+}
+
+export class FreeSpace {
+  readonly #freeBytesMin: number;
+  /** The current period comes last. The first one began before the member looked. */
+  #periods: Period[] = [];
+  #compactions = 0;
+  /** The first of the latest samples that were all mostly free. */
+  #mostlyFree: SpaceSample | undefined;
+  #last: SpaceSample | undefined;
+
+  constructor(freeBytesMin: number) {
+    this.#freeBytesMin = freeBytesMin;
+  }
+
+  note(sample: SpaceSample): void {
+    const { allocatedBytes, inUseBytes, compactedRevision } = sample;
+    const current = this.#periods.at(-1);
+    if (current?.first.compactedRevision === compactedRevision) {
+      current.inUseBytesMax = Math.max(current.inUseBytesMax, inUseBytes);
+    } else {
+      if (current !== undefined) this.#compactions++;
+      this.#periods = [
+        ...this.#periods.slice(-UNUSED_COMPACTIONS),
+        { first: sample, inUseBytesMax: inUseBytes },
+      ];
+    }
+    if (inUseBytes >= allocatedBytes * (1 - FREE_SHARE_MIN)) this.#mostlyFree = undefined;
+    else this.#mostlyFree ??= sample;
+    this.#last = sample;
+  }
+
+  /** Says why a copy is worthwhile now, if it is. */
+  get reason(): string | undefined {
+    const last = this.#last;
+    if (last === undefined) return undefined;
+    const unusedBytes = last.allocatedBytes - Math.max(...this.#periods.map((each) => each.inUseBytesMax));
+    const isUnused = unusedBytes >= Math.max(this.#freeBytesMin, last.allocatedBytes * UNUSED_SHARE_MIN);
+    if (isUnused && this.#compactions >= UNUSED_COMPACTIONS)
+      return `a quarter of it had stayed free through ${UNUSED_COMPACTIONS} compactions`;
+    const freeBytes = last.allocatedBytes - last.inUseBytes;
+    const since = this.#mostlyFree;
+    if (since === undefined || last.atMs - since.atMs < REFILL_WATCH_MS) return undefined;
+    const isRefilled = this.#expectedBytes(since, last) >= freeBytes / 2;
+    return freeBytes > this.#freeBytesMin && !isRefilled ? 'most of it was free' : undefined;
+  }
+
+  /** What the writes will add until the next compaction: at their current rate, or as they did in both of the last periods. */
+  #expectedBytes(since: SpaceSample, last: SpaceSample): number {
+    const [before, previous, current] = [-3, -2, -1].map((at) => this.#periods.at(at));
+    const intervalMs =
+      this.#compactions < 2 ? COMPACTION_INTERVAL_MS : current!.first.atMs - previous!.first.atMs;
+    const from = since.atMs > current!.first.atMs ? since : current!.first;
+    const rate = (last.inUseBytes - from.inUseBytes) / Math.max(1, last.atMs - from.atMs);
+    const isRegular = before !== undefined && last.atMs - current!.first.atMs < 2 * intervalMs;
+    const growthOf = ({ first, inUseBytesMax }: Period): number => inUseBytesMax - first.inUseBytes;
+    return Math.max(rate * intervalMs, isRegular ? Math.min(growthOf(before), growthOf(previous!)) : 0);
+  }
+}

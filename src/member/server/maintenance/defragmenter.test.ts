@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
+import { UNLIMITED_PLAN } from '../../../base/memory/index.js';
+import type { Clock } from '../../../base/platform/index.js';
+import type { DefragmentationControl } from '../../../store/mvcc/index.js';
+import { MemberCounters } from '../member-counters.js';
+import { Defragmenter } from './defragmenter.js';
+
+function setUp() {
+  const copies: {
+    isOutpaced: boolean;
+    holdsCommits: boolean;
+    control: DefragmentationControl;
+    end(): void;
+  }[] = [];
+  const state = {
+    finishedCompactRevision: 0,
+    needsCommit: false,
+    isReceiving: false,
+    restsMs: [] as number[],
+  };
+  const defragment = (control?: DefragmentationControl): Promise<boolean> =>
+    new Promise((resolve, reject) => {
+      const abandon = (reason: string): void => reject(new Error(reason));
+      const copy = {
+        isOutpaced: false,
+        holdsCommits: false,
+        control: control!,
+        end: () => resolve(true),
+        abandon,
+      };
+      copies.push(copy);
+      control!.onBegin(copy);
+    });
+  const defragmenter = new Defragmenter({
+    backend: { defragment },
+    store: state,
+    memory: { plan: UNLIMITED_PLAN, isDefragmenting: false },
+    counters: new MemberCounters(),
+    clock: { now: () => 0, setTimer: (ms: number) => state.restsMs.push(ms) } as unknown as Clock,
+    pace: (workedMs) => 4 * workedMs,
+    needsCommit: () => state.needsCommit,
+    isReceivingSnapshot: () => state.isReceiving,
+    onProgress: () => {},
+  });
+  return { defragmenter, copies, state };
+}
+
+test('an automatic defragmentation gives up where a requested one goes on', async () => {
+  for (const [ofCopy, ofMember, reason] of [
+    [{ isOutpaced: true }, {}, /faster/],
+    [{ holdsCommits: true }, { needsCommit: true }, /wait/],
+    [{}, { isReceiving: true }, /snapshot/],
+  ] as const) {
+    const { defragmenter, copies, state } = setUp();
+    const automatic = defragmenter.tryInBackground(1);
+    Object.assign(copies[0]!, ofCopy);
+    Object.assign(state, ofMember);
+    assert.equal(defragmenter.holdsWrites, false);
+    defragmenter.noteChanges();
+    const requested = defragmenter.request();
+    await assert.rejects(automatic, reason);
+    await turn();
+    Object.assign(copies[1]!, ofCopy);
+    defragmenter.noteChanges();
+    assert.equal(defragmenter.holdsWrites, 'isOutpaced' in ofCopy);
+    copies[1]!.end();
+    await requested;
+    assert.equal(defragmenter.holdsWrites, false);
+  }
+});
+
+test('a request takes a running one over, which then needs no rests and no spare room', async () => {
+  const { defragmenter, copies, state } = setUp();
+  const automatic = defragmenter.tryInBackground(100);
+  const { control, end } = copies[0]!;
+  void control.rest(2);
+  assert.deepEqual([state.restsMs, control.spareBytes], [[8], 100]);
+  const requested = defragmenter.request();
+  await control.rest(2);
+  assert.deepEqual([state.restsMs, control.spareBytes], [[8], 0]);
+  end();
+  await Promise.all([automatic, requested]);
+  assert.equal(copies.length, 1);
+});
+
+test('a request copies again if the running copy began before the last compaction', async () => {
+  const { defragmenter, copies, state } = setUp();
+  void defragmenter.tryInBackground(1);
+  state.finishedCompactRevision = 5;
+  const requested = defragmenter.request();
+  copies[0]!.end();
+  await turn();
+  copies[1]!.end();
+  await requested;
+});

@@ -1,0 +1,38 @@
+/** Members without the autopilot keep their files in shape. */
+import assert from 'node:assert/strict';
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { eventually, type MemberProcess, put, RawClient, revisionNow } from '../../support/harness/index.js';
+import { ctl, logs, prepare } from './autopilot-support.js';
+
+const MIB = 1024 * 1024;
+const fileBytes = ({ dataDir }: MemberProcess, name = 'db'): number =>
+  statSync(join(dataDir, 'member', name)).size;
+
+test('after a clean-up the members shrink their files in turn, unless that is turned off', async (t) => {
+  const cluster = await prepare(t, {});
+  const [first, second, excepted] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
+  excepted.addFlags('--auto-defrag=false');
+  await cluster.start();
+  const client = new RawClient(first.endpoint);
+  t.after(() => client.close());
+  const value = 'v'.repeat(MIB / 2);
+  for (let i = 0; i < 100; i++)
+    await eventually(() => put(client, `${i % 5 === 0 ? 'kept' : 'old'}/${i}`, value));
+  await ctl(first, 'del', '--prefix', 'old/');
+  await ctl(first, 'compact', String(await revisionNow(client)));
+  const spans: number[][] = [];
+  for (const member of [first, second]) {
+    await logs(member, /"action":"defragment"/);
+    for (const name of ['db', 'snap/db']) assert.ok(fileBytes(member, name) < 15 * MIB, name);
+    const lines = member.log
+      .split('\n')
+      .filter((line) => /in the background|"action":"defragment"/.test(line));
+    spans.push(lines.map((line) => Date.parse(JSON.parse(line).ts)));
+  }
+  const [earlier, later] = spans.sort((a, b) => a[0]! - b[0]!);
+  assert.ok(earlier![1]! <= later![0]!, `${spans}`);
+  await cluster.agree();
+  assert.ok(fileBytes(excepted) >= 50 * MIB);
+});
