@@ -14,6 +14,8 @@ export interface Load {
   readonly isWatched: boolean;
   /** The tutorial's setup, and Kubernetes' requests instead of plain puts. */
   readonly isProduction: boolean;
+  /** So many times before the run, a third of the keys is overwritten and the history is compacted. */
+  readonly agingRounds?: number;
 }
 
 export const CLIENTS = 64;
@@ -47,6 +49,15 @@ export const LOADS: readonly Load[] = [
     writesPerSecond: 2000,
     seconds: 140,
     periodSeconds: 20,
+  },
+  {
+    ...SINGLE,
+    name: 'aged',
+    keys: 120_000,
+    writesPerSecond: 200,
+    seconds: 600,
+    periodSeconds: 150,
+    agingRounds: 4,
   },
 ];
 

@@ -36,6 +36,15 @@ export class Objects {
     );
   }
 
+  async overwrite(count: number): Promise<void> {
+    let left = count;
+    await Promise.all(
+      Array.from({ length: CLIENTS }, async () => {
+        while (left-- > 0) await this.put();
+      }),
+    );
+  }
+
   async put(index = this.#pick()): Promise<void> {
     const value = this.#valueOf(index);
     this.#revisions[index] = (await this.#space.put(this.#keyOf(index), value)).revision;

@@ -43,6 +43,8 @@ export interface Samples {
   /** Of the requests that were under way at the end. Without them, a final stall would not show. */
   readonly lateMs: Latencies;
   readonly failures: Failures;
+  /** Of one member's backend, over the whole run. */
+  readonly commitP99Ms?: number;
 }
 
 export interface Run extends Samples {

@@ -1,6 +1,7 @@
 /** One load on one new cluster: fills it, and then compacts and samples it under traffic. */
 import type { Client } from '../../src/programs/exports/client.js';
 import { cpuSeconds, machineTicks, memoryOf, stolenPercent } from '../process-usage.js';
+import { type CommitCounts, commitP99Ms, readCommitCounts } from './commit-times.js';
 import type { Load } from './loads.js';
 import { Objects } from './objects.js';
 import type { Program } from './programs.js';
@@ -35,12 +36,18 @@ export class Trial {
     await this.#root.get('ready');
     this.#objects = new Objects(this.#testbed.connect('app'), this.#load);
     await this.#objects.fill();
+    for (let round = 0; round < (this.#load.agingRounds ?? 0); round++) {
+      await this.#objects.overwrite(this.#load.keys / 3);
+      const { header } = await this.#root.maintenance.status();
+      await this.#root.rpc.kv.compact({ revision: header!.revision, physical: true });
+    }
     if (this.#load.isWatched)
       await this.#traffic.watch(this.#testbed.connect('app'), this.#objects.resources);
   }
 
   async measure(): Promise<Samples> {
     const traffic = this.#traffic;
+    const commitsBefore = await this.#readCommits();
     const beganMs = performance.now();
     const { uploads } = this.#testbed;
     traffic.start(this.#objects, this.#load);
@@ -53,7 +60,9 @@ export class Trial {
     } catch (error) {
       traffic.failures.fatal = (error as Error).message;
     }
+    const commits = commitsBefore && (await this.#readCommits());
     return {
+      ...(commits && { commitP99Ms: commitP99Ms(commitsBefore, commits) }),
       ticks: this.#ticks,
       database: this.#database,
       lateMs: traffic.take(),
@@ -63,6 +72,12 @@ export class Trial {
 
   close(): Promise<void> {
     return this.#testbed.close();
+  }
+
+  /** Undefined under TLS, or if the member has ended. */
+  async #readCommits(): Promise<CommitCounts | undefined> {
+    if (this.#load.isProduction) return undefined;
+    return readCommitCounts(this.#testbed.contender.clientUrls[0]!).catch(() => undefined);
   }
 
   async #sampleProcesses(beganMs: number): Promise<void> {

@@ -16,12 +16,12 @@
 import { assert, ByteWriter } from '../../base/stdx/index.js';
 import { type BackendTransaction, OUTLINED_BYTES_MAX } from './backend.js';
 import {
+  LARGE_DELETES_MIN,
+  LARGE_RECORD_BYTES,
   PENDING_DELETES_MAX,
   PENDING_DELETES_MIN,
   PENDING_DELETES_PER_PUT,
   SCANS_PER_DELETE,
-  UNPACKED_DELETES_FACTOR,
-  UNPACKED_RECORD_BYTES,
 } from './limits.js';
 import {
   mainOfRevisionKey,
@@ -78,12 +78,12 @@ export class Compaction {
 
   /** True if the pass is blocked until the next flush, or soon will be. */
   get needsFlush(): boolean {
-    return this.#isBlocked || this.#deleteCount > this.#deletesPerFlush() - PENDING_DELETES_MIN / 2;
+    return this.#isBlocked || this.#deleteCount > this.#deletesPerFlush() / 2;
   }
 
   #deletesPerFlush(): number {
-    const areLarge = this.#deleteBytes > this.#deleteCount * UNPACKED_RECORD_BYTES;
-    return PENDING_DELETES_MIN * (areLarge ? UNPACKED_DELETES_FACTOR : 1);
+    const areLarge = this.#deleteBytes > this.#deleteCount * LARGE_RECORD_BYTES;
+    return areLarge ? LARGE_DELETES_MIN : PENDING_DELETES_MIN;
   }
 
   get isIdle(): boolean {

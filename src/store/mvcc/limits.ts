@@ -96,9 +96,9 @@ export const PENDING_DELETES_MIN = 2048;
 export const PENDING_DELETES_PER_PUT = 2;
 export const PENDING_DELETES_MAX = 16_384;
 
-/** Records of this average size rarely share a pack that must be rewritten, so a flush takes this many times their deletions. */
-export const UNPACKED_RECORD_BYTES = 1000;
-export const UNPACKED_DELETES_FACTOR = 4;
+/** Few records of this average size share a page, so each deletion writes about one. A flush takes about as many as etcd's. */
+export const LARGE_RECORD_BYTES = 1000;
+export const LARGE_DELETES_MIN = 1024;
 
 /** How many log entries a compaction can scan for the cost of one deletion. Each takes a few nanoseconds. */
 export const SCANS_PER_DELETE = 16;

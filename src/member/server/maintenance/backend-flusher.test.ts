@@ -226,49 +226,39 @@ test('with little memory, proposals wait for a smaller backlog', () => {
   assert.equal(flusher.isBehind, true);
 });
 
-/** Two commits of 200 ms have just ended, one after the other. */
-async function afterSlowCommits(options: Partial<FlushOptions> = { trickleMs: 3000 }) {
-  const parts = setUp({ batchLimit: 10_000, ...options });
-  for (let i = 0; i < 2; i++) {
-    parts.apply(1, BACKEND_PENDING_BYTES);
-    parts.clock.advance(200);
+/** So many small commits have just ended that the next one is postponed. */
+async function inTrickle(options: Partial<FlushOptions> = {}) {
+  const parts = setUp({ batchLimit: 10_000, trickleMs: 3000, ...options });
+  for (let i = 0; i < 9; i++) {
+    parts.apply(1);
+    parts.clock.advance(100);
     parts.machine.commits.pop()!.done();
     await turn();
   }
   return parts;
 }
 
-test('slow commits are spaced out to a quarter of the time', async () => {
-  const { machine, clock, apply } = await afterSlowCommits();
-  apply(2, BACKEND_PENDING_BYTES);
-  clock.advance(599);
-  assert.equal(machine.commits.length, 0);
-  clock.advance(1);
-  assert.equal(machine.commits.length, 1);
-});
-
-test('the rest after a slow commit ends before proposals would have to wait', async () => {
-  for (const backlogBytesMax of [BACKEND_BACKLOG_BYTES_MAX, 1024 * 1024]) {
-    const { machine, apply } = await afterSlowCommits({ trickleMs: 3000, backlogBytesMax });
-    apply(1, backlogBytesMax / 8);
-    assert.equal(machine.commits.length, 0);
-    apply(1, backlogBytesMax / 8);
+test('a commit follows a slow one without a rest', async () => {
+  const { machine, clock, apply } = setUp({ trickleMs: 3000 });
+  for (let i = 0; i < 4; i++) {
+    apply(1, BACKEND_PENDING_BYTES);
     assert.equal(machine.commits.length, 1);
+    clock.advance(200);
+    machine.commits.pop()!.done();
+    await turn();
   }
 });
 
-test('a snapshot ends that rest, and a stated batch interval allows none', async () => {
-  const resting = await afterSlowCommits();
-  resting.apply(1);
-  resting.flusher.hurry();
-  const stated = await afterSlowCommits({});
-  stated.apply(1);
-  stated.clock.advance(100);
-  assert.deepEqual([resting.machine.commits.length, stated.machine.commits.length], [1, 1]);
+test('a trickle is committed before proposals would have to wait', async () => {
+  const { machine, apply } = await inTrickle({ backlogBytesMax: 800_000 });
+  apply(1, 100_000);
+  assert.equal(machine.commits.length, 0);
+  apply(1, 100_000);
+  assert.equal(machine.commits.length, 1);
 });
 
 test('little is postponed in a small store, whose quota may be small too', async () => {
-  const { machine, apply } = await afterSlowCommits();
+  const { machine, apply } = await inTrickle();
   machine.store.sizeBytes = 1_000_000;
   apply(1, 200_000);
   assert.equal(machine.commits.length, 0);
@@ -277,7 +267,7 @@ test('little is postponed in a small store, whose quota may be small too', async
 });
 
 test('a commit that is requested during a long entry begins when that is applied', async () => {
-  const { machine, flusher, apply } = await afterSlowCommits();
+  const { machine, flusher, apply } = await inTrickle();
   apply(1);
   Object.assign(machine, { isBusy: true });
   flusher.flush();
