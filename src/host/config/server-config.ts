@@ -194,6 +194,17 @@ function readElections(
   };
 }
 
+function readDefragmentation(
+  flags: ResolvedFlags,
+): Pick<ServerConfig, 'defragmentAboveBytes' | 'autoDefragment'> {
+  return {
+    defragmentAboveBytes:
+      BYTES_PER_MEGABYTE * (flags.value('bootstrap-defrag-threshold-megabytes') as number),
+    // Windows cannot replace an open file.
+    autoDefragment: flags.value('auto-defrag') === true && process.platform !== 'win32',
+  };
+}
+
 function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig | keyof RootConfig> {
   const text = (name: string): string => flags.value(name) as string;
   const number = (name: string): number => flags.value(name) as number;
@@ -242,9 +253,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     compactionSleepMs: positiveOr(0, 'compaction-sleep-interval') || undefined,
     watchProgressNotifyMs: Math.max(positiveOr(600_000, 'watch-progress-notify-interval'), 100),
     stateComparisonMs: number('corrupt-check-time') > 0 ? number('corrupt-check-time') : undefined,
-    defragmentAboveBytes: BYTES_PER_MEGABYTE * number('bootstrap-defrag-threshold-megabytes'),
-    // Windows cannot replace an open file.
-    autoDefragment: flags.value('auto-defrag') === true && process.platform !== 'win32',
+    ...readDefragmentation(flags),
     reusePort: flags.value('socket-reuse-port') as boolean,
     jwt: parseAuthToken(text('auth-token')),
     simpleTokenTtlMs: 1000 * number('auth-token-ttl'),

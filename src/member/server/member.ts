@@ -36,7 +36,7 @@ import type { MemberEvents, MemberObserver, MemberOptions, MemberParts } from '.
 import { beginsRestored, Publication } from './membership/publication.js';
 import { Reconfiguration } from './membership/reconfiguration.js';
 import { Roster } from './membership/roster.js';
-import { PeerIntake } from './peer-intake.js';
+import { PeerIntake, type PeerIntakeParts } from './peer-intake.js';
 import { NO_NETWORK, type PeerNetwork } from './peer-network.js';
 import { Proposals } from './proposals.js';
 import { ReadBarrier, type ReadContinuation } from './read-barrier.js';
@@ -49,6 +49,8 @@ import { UpdateHandler } from './update-handler.js';
 import type { Waiter } from './waiter.js';
 
 export type { MemberOptions, MemberParts } from './member-parts.js';
+
+type SharedPart = 'network' | 'proposals' | 'readBarrier' | 'schedule';
 
 export class Member {
   readonly options: MemberOptions;
@@ -146,27 +148,23 @@ export class Member {
       this.#failover = new Failover(options, { ...shared, writer, advance, locks: this.locks });
     this.departures = new Departures(this.clock, this.requestTimeoutMs);
     this.#ticker = this.#newTicker();
-    this.#intake = this.#newIntake(parts);
+    this.#intake = this.#newIntake(shared);
     this.#updates = this.#newUpdateHandler(parts);
     this.#batcher = this.#newBatcher();
   }
 
-  #newIntake(parts: MemberParts): PeerIntake {
+  #newIntake(parts: MemberParts & Pick<PeerIntakeParts, SharedPart>): PeerIntake {
     return new PeerIntake(this.options, {
       ...parts,
-      network: this.#network,
       comparison: this.guard.comparison,
-      proposals: this.#proposals,
       reconfiguration: this.reconfiguration,
       snapshots: this.#snapshots,
       defragmenter: this.maintenance.defragmenter,
       roster: this.#roster,
       leases: this.leases,
       isStopped: () => this.#stopped,
-      readBarrier: (read) => this.readBarrier(read),
       guard: (work) => this.#guard(work),
       process: () => this.#process(),
-      schedule: () => this.#batcher.schedule(),
       ticker: this.#ticker,
       failover: this.#failover,
       flushIfIdle: () => this.#batcher.flushIfIdle(),

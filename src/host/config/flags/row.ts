@@ -1,0 +1,9 @@
+import type { FlagKind, FlagSpec } from '../../../base/flags/go-flags.js';
+
+export type Row = readonly [
+  name: string,
+  kind: FlagKind,
+  fallback: string,
+  status: FlagSpec['status'],
+  usage: string,
+];
