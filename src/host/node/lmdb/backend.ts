@@ -76,13 +76,13 @@ export class LmdbBackend implements ReplaceableBackend {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     if (this.#copy?.holdsCommits !== true) return this.#environment.commit(fill);
     const changes = changesOf(fill);
-    return this.#copy.hold((to) => to.commit((tx) => writeChanges(tx, changes)));
+    return this.#copy.hold(() => this.commit((tx) => writeChanges(tx, changes)));
   }
 
   commitInParts(fill: (tx: BackendTransaction) => boolean): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     if (this.#copy?.holdsCommits !== true) return this.#environment.commitInParts(fill);
-    return this.#copy.hold((to) => to.commitInParts(fill));
+    return this.#copy.hold(() => this.commitInParts(fill));
   }
 
   get path(): string {

@@ -122,6 +122,19 @@ test('a copy that is abandoned in its last step lets the waiting commits go on, 
   assert.ok(backend.size().allocatedBytes >= before);
 });
 
+test('if the copy cannot get its name, the waiting commits go to the original', async (t) => {
+  const { backend, append, assertWhole, defragment, copy } = await open(t, 100);
+  const refuseRename = ({ kind }: { kind: string }): void => {
+    if (kind === 'rename') throw Object.assign(new Error('EBUSY'), { code: 'EBUSY' });
+  };
+  await observing(refuseRename, async () => {
+    const work = assert.rejects(defragment(), /EBUSY/);
+    while (!copy().holdsCommits) await new Promise((resolve) => setImmediate(resolve));
+    await Promise.all([backend.commit(append), work]);
+  });
+  assertWhole();
+});
+
 test('a copy gives up when the disk lacks its spare room, at the start or later', async (t) => {
   const { backend, assertWhole, defragment } = await open(t, 100);
   await assert.rejects(defragment({ spareBytes: 2 ** 60 }), /no room for a second copy/);

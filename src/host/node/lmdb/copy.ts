@@ -23,7 +23,7 @@ const WRITTEN_PER_COPIED_MAX = 3 / 4;
 const HEAD_START_SHARE = 1 / 4;
 
 interface HeldCommit {
-  readonly send: (to: LmdbEnvironment) => Promise<void>;
+  readonly send: () => Promise<void>;
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
 }
@@ -65,7 +65,7 @@ export class LmdbCopy implements RunningDefragmentation {
     return this.#held !== undefined;
   }
 
-  /** Commits to whichever file is the database when the copy has ended. Call it only while {@link holdsCommits}. */
+  /** Calls `send` when the copy has ended, whatever its outcome. Call this only while {@link holdsCommits}. */
   hold(send: HeldCommit['send']): Promise<void> {
     return new Promise((resolve, reject) => void this.#held!.push({ send, resolve, reject }));
   }
@@ -74,7 +74,7 @@ export class LmdbCopy implements RunningDefragmentation {
   abandon(reason: string): void {
     this.#reason ??= reason;
     this.#from.observer = undefined;
-    this.#release(this.#from);
+    this.#release();
   }
 
   /** The original's content has been replaced, so the commits that are held back do not matter any more. */
@@ -82,33 +82,21 @@ export class LmdbCopy implements RunningDefragmentation {
     this.#settleHeld(({ resolve }) => resolve());
   }
 
-  /**
-   * Once the copy is durable and has every commit, calls `takeOver` to make it the backend's content. After an earlier failure the
-   * original is unchanged and the copy is removed. An exception from `takeOver` fails all commits that were held back.
-   */
+  /** Once the copy is durable and has every commit, calls `takeOver` to make it the backend's content. The caller removes what a failure leaves. */
   async run(takeOver: (copy: LmdbEnvironment) => void | Promise<void>): Promise<void> {
     let copy: LmdbEnvironment | undefined;
     try {
       await this.#write();
       copy = await LmdbEnvironment.open(this.#path, 'finished');
       this.#check();
+      this.#from.observer = undefined;
+      await takeOver(copy);
+      this.#release();
     } catch (error) {
       this.abandon('it has failed');
       await copy?.close();
-      removeLmdbFiles(this.#path);
       throw toDiskError(error, this.#path);
     }
-    this.#from.observer = undefined;
-    try {
-      const taking = takeOver(copy);
-      if (taking !== undefined) await taking;
-    } catch (error) {
-      // A restart could find either file, so no further commit may be acknowledged.
-      this.#settleHeld(({ reject }) => reject(error));
-      await copy.close();
-      throw error;
-    }
-    this.#release(copy);
   }
 
   async #write(): Promise<void> {
@@ -177,8 +165,8 @@ export class LmdbCopy implements RunningDefragmentation {
     throw new DiskError('ENOSPC', 'write', this.#path, detail);
   }
 
-  #release(to: LmdbEnvironment): void {
-    this.#settleHeld(({ send, resolve, reject }) => void send(to).then(resolve, reject));
+  #release(): void {
+    this.#settleHeld(({ send, resolve, reject }) => void send().then(resolve, reject));
   }
 
   #settleHeld(settle: (commit: HeldCommit) => void): void {
