@@ -68,6 +68,8 @@ export class NodeWebSocket {
       this.#pendingBytes = 0;
       // The default binary type, `nodebuffer`, delivers a Buffer.
       const bytes = message as Buffer;
+      // The library has joined the chunks, which are garbage now.
+      noteActivity(bytes.length);
       this.onMessage?.(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
     });
     socket.on('close', () => this.onClose?.());

@@ -22,6 +22,9 @@ export interface ForwardedStream {
   readonly stateIn: ((message: Uint8Array) => Uint8Array) | undefined;
 }
 
+/** A request is held here and in the transport to the member, and each of the two leaves a copy as garbage. */
+const REQUEST_COPIES = 4;
+
 export class StreamForward {
   readonly #upstream: Upstream;
   readonly #caller: StreamCall;
@@ -43,11 +46,11 @@ export class StreamForward {
     this.#since = upstream.clock.now();
     caller.onMessage = (message, start, end) => {
       if (this.#request !== undefined) return;
-      // A view would keep the socket's chunk alive. The transport to the member makes a second copy.
+      // A view would keep the socket's chunk alive.
       const request = message.slice(start, end);
       this.#request = options.rewriteRequest?.(request) ?? request;
       this.#open();
-      caller.noteKept?.(2 * request.length);
+      caller.noteKept?.(REQUEST_COPIES * request.length);
     };
     // A caller that closes its side without a request gets the member's response to that.
     caller.onHalfClose = () => {
