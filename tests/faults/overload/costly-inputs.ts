@@ -288,6 +288,9 @@ const socket = (name: string, connections: number, make: () => Uint8Array, isDea
   });
 
 const HTTP1: readonly CostlyInput[] = [
+  http1('WebSocket messages that stall', 100, () => [
+    bytesOf(head('GET /v3/watch', UPGRADE), socketFrame(0x81, filled(TEXT_BYTES, ' ')).subarray(0, -1)),
+  ]),
   json('a table as a value', 'kv/put', '{"value":"', 'a,b\\n', '"}'),
   json('escapes in a value', 'kv/put', '{"key":"YQ==","value":"', '\\n', '"}'),
   json('a long password', 'auth/authenticate', '{"name":"root","password":"', '\\u0001', '"}', 9_000_000),

@@ -12,14 +12,20 @@ const DRAINED_BYTES = 32_768;
 /** A message of less than this is not reported while it arrives. It is more than one read returns. */
 const PENDING_BYTES_MIN = 65_536;
 const CONTROL_HEADER_BYTES = 6;
+/** The library makes several buffers for each frame, so tiny frames leave more garbage than other input. */
+const FRAME_GARBAGE_FACTOR = 8;
 
 /** The sub-protocol by which browsers send a token. */
 const BEARER = 'Bearer';
 
-/** The library does not tell how many pieces it holds, and a piece of one byte costs as much as any other. */
-function pieceCountOf(socket: WebSocket): number {
+/** The pieces of an unfinished message. The library does not expose them, and one of a byte costs as much as any other. */
+function piecesOf(socket: WebSocket): unknown[][] {
   const { _receiver: receiver } = socket as { _receiver?: { _fragments?: unknown[]; _buffers?: unknown[] } };
-  return (receiver?._fragments?.length ?? 0) + (receiver?._buffers?.length ?? 0);
+  return [receiver?._fragments ?? [], receiver?._buffers ?? []];
+}
+
+function pieceCountOf(socket: WebSocket): number {
+  return piecesOf(socket).reduce((count, { length }) => count + length, 0);
 }
 
 export class NodeWebSocket {
@@ -48,7 +54,7 @@ export class NodeWebSocket {
         unsentBytesOf(raw);
     // The library's listener has run before this one.
     raw.on('data', ({ length }: Buffer) => {
-      noteActivity(length);
+      noteActivity(FRAME_GARBAGE_FACTOR * length);
       if (pieceCountOf(socket) === 0 && socket.readyState === socket.OPEN) this.#pendingBytes = 0;
       else if (length !== controlBytes) this.#pendingBytes += length;
       controlBytes = 0;
@@ -72,7 +78,11 @@ export class NodeWebSocket {
       noteActivity(bytes.length);
       this.onMessage?.(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
     });
-    socket.on('close', () => this.onClose?.());
+    socket.on('close', () => {
+      // The finished call may be remembered for a while, and with it this socket.
+      for (const pieces of piecesOf(socket)) pieces.length = 0;
+      this.onClose?.();
+    });
     // An error in a frame ends the connection, with the reason.
     socket.on('error', () => {});
   }
@@ -89,6 +99,8 @@ export class NodeWebSocket {
 
   close(): void {
     this.#socket.close(1000);
+    // Nothing counts the begun message any more, and the library would keep it while it waits for the client's close frame.
+    if (this.#pendingBytes > PENDING_BYTES_MIN) this.#socket.terminate();
   }
 
   destroy(): void {
