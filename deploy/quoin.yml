@@ -39,7 +39,7 @@ peer-transport-security:
 
 # Without compaction, old revisions fill the quota.
 auto-compaction-retention: 24h
-# 2 GiB. The disk needs three times the quota, plus 1 GB.
+# 2 GiB. A full store needs a disk of up to 4.5 times the quota, plus 1 GB.
 quota-backend-bytes: 2147483648
 
 # A bucket, with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or a folder that all members share.

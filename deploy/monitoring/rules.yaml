@@ -108,13 +108,14 @@ groups:
           description: Run "quoinctl doctor", which names the member and prints the commands. For NOSPACE, delete keys, compact, and disarm the alarm.
           runbook: See "Alarms" in Quoin's operating manual.
       - alert: QuoinQuotaNearlyUsed
-        expr: max by (namespace, job) (etcd_mvcc_db_total_size_in_use_in_bytes / (etcd_server_quota_backend_bytes > 0)) > 0.8
+        # Quoin up to 0.6 counts the pages in use, and etcd counts its file.
+        expr: max by (namespace, job) ((quoin_quota_used_bytes or (etcd_mvcc_db_total_size_in_use_in_bytes and on (namespace, job, instance) nodejs_version_info) or etcd_mvcc_db_total_size_in_bytes) / (etcd_server_quota_backend_bytes > 0)) > 0.8
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: The data of {{ $labels.job }} takes {{ $value | humanizePercentage }} of the quota.
-          description: Writes stop at 100%. Delete keys and compact, set --auto-compaction-retention, or raise --quota-backend-bytes.
+          description: Writes stop at 100%. Delete keys and compact, set --auto-compaction-retention, or raise --quota-backend-bytes. A member of etcd also needs a defragmentation.
           runbook: See "Alarms" in Quoin's operating manual.
       - alert: QuoinMemoryNearlyUsed
         expr: quoin_memory_needed_bytes and (quoin_data_memory_bytes + quoin_watcher_memory_bytes + (quoin_connection_memory_bytes or 0 * quoin_data_memory_bytes)) / quoin_data_memory_limit_bytes > 0.75

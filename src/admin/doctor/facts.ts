@@ -138,7 +138,7 @@ export function isSkipped({ clientUrls, endpoints, seenByPeer }: MemberFacts, { 
   );
 }
 
-export function isQuoin({ metrics }: MemberFacts): boolean {
+export function isQuoin({ metrics }: Pick<MemberFacts, 'metrics'>): boolean {
   return metrics?.sum('nodejs_version_info') !== undefined;
 }
 

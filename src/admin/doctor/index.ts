@@ -1,7 +1,7 @@
 export { type RecentAction, recentActions } from './actions.js';
-export { recentSyncSeconds } from './checks/disks.js';
+export { recentSyncSeconds, repairShortage } from './checks/disks.js';
 export { checkHashes } from './checks/hashes.js';
-export { countedBytes, quotaOf } from './checks/space.js';
+export { countedBytes, countsPages, quotaOf } from './checks/space.js';
 export { respondingAt } from './commands.js';
 export { voicesOf } from './conditions.js';
 export { diagnose, notesOf } from './diagnose.js';

@@ -89,7 +89,7 @@ function converterOf(
     backend,
     clock,
     sink,
-    quotaBytes: member.guard.quota.bytes,
+    quota: member.guard.quota,
     peers: () => member.machine.cluster.list().filter(({ id }) => id !== member.options.memberId),
     isUpgraded: async (peer) => network.programOf?.(peer.id) === 'etcd' || knowsFormat(peer),
     fail: (error) => member.fail(error),

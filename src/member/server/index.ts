@@ -19,6 +19,7 @@ export { LeaseKeeper, leaseTtlMin } from './lease/lease-keeper.js';
 export {
   ASK_BEFORE_NEW_MS,
   ASK_TO_JOIN_MS,
+  QUOTA_BYTES_DEFAULT,
   SMALL_COMMIT_INTERVAL_MS,
   SNAPSHOT_CHUNK_BYTES,
   SNAPSHOT_SLICE_RECORDS,

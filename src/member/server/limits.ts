@@ -201,6 +201,9 @@ export const COMPARISON_PAUSE_MS = 20;
 /** etcd's default quota, 2 GiB. */
 export const QUOTA_BYTES_DEFAULT = 2 * 1024 * 1024 * 1024;
 
+/** The pages in use may reach this multiple of the quota, however few bytes their records have. That bounds the disk. */
+export const PAGES_PER_QUOTA_MAX = 1.5;
+
 /** etcd warns about a larger quota, because restarts and joins become slow. */
 export const QUOTA_BYTES_RECOMMENDED_MAX = 8 * 1024 * 1024 * 1024;
 
@@ -241,7 +244,7 @@ export const CONVERSION_SLICE_BYTES = 1024 * 1024;
 export const CONVERSION_REST_MS = 20;
 /** How often the conversion checks whether it may begin or go on. */
 export const CONVERSION_POLL_MS = 2000;
-/** The conversion pauses while more than this share of the quota is in use, so that it never causes NOSPACE. */
+/** The conversion pauses while more than this share of the quota is used, so that it never causes NOSPACE. */
 export const CONVERSION_QUOTA_SHARE = 0.9;
 
 /** A log outline has the latest so many terms. It travels in a header, and older terms are usually compacted. */

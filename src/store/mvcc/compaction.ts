@@ -234,7 +234,7 @@ export class Compaction {
     const state = this.#state;
     const log = state.log;
     const bytes = state.recordBytes();
-    state.sizeBytes -= bytes;
+    state.countRecord(bytes, -1);
     state.counters.compactedRecords++;
     if (seq >= state.flushedSeq) {
       state.pendingRecords--;

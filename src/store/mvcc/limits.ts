@@ -160,3 +160,9 @@ export const PASS_CHECK_BYTES = 128 * 1024;
 export const LONG_RECORD_BYTES = 32 * 1024;
 /** What a record takes in the backend besides its value. */
 export const PASS_RECORD_BYTES = 17;
+
+/**
+ * bbolt fits two records of these lengths, with their revision keys, into a page of 4 KiB. With its checksum, each takes a whole page
+ * of lmdb. At every other length, lmdb needs at most half as many pages again as bbolt.
+ */
+export const HALF_PAGE_RECORD_BYTES = { min: 2022, max: 2024 } as const;

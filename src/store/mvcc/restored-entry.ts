@@ -20,6 +20,6 @@ export function addRestored(
   const seq = log.append(id, isDelete, main, sub, previous, 0, 0, kvLength);
   table.setNewest(id, main, sub, seq, 0, 0, kvLength);
   if (wasLive === isDelete) state.keyCount += isDelete ? -1 : 1;
-  state.sizeBytes += (isDelete ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES) + kvLength;
+  state.countRecord((isDelete ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES) + kvLength, 1);
   state.revision = main;
 }

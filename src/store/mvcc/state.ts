@@ -2,6 +2,7 @@ import { assert } from '../../base/stdx/index.js';
 import type { Backend } from './backend.js';
 import { KeyIndex } from './key-index/key-index.js';
 import {
+  HALF_PAGE_RECORD_BYTES,
   RING_BYTES_DEFAULT,
   RING_BYTES_MIN,
   RING_BYTES_PER_LIVE_BYTE,
@@ -40,6 +41,8 @@ export class StoreState {
   compactedRevision = -1;
   keyCount = 0;
   sizeBytes = 0;
+  /** The number of records whose length is in {@link HALF_PAGE_RECORD_BYTES}. */
+  halfPageRecords = 0;
 
   isTxnOpen = false;
   /** True while the open transaction is paused between slices. Readers then see the state before it. */
@@ -106,6 +109,13 @@ export class StoreState {
     const changes = log.firstFrom(compactedRevision + 1) - log.firstFrom(compactedRevision);
     const keys = Math.min(changes, index.table.count - this.keyCount);
     return keys > 0 ? (keys * index.bytes) / index.table.count : 0;
+  }
+
+  /** Counts a record of this length, with its revision key, in (1) or out (−1). */
+  countRecord(bytes: number, sign: 1 | -1): void {
+    this.sizeBytes += sign * bytes;
+    if (bytes >= HALF_PAGE_RECORD_BYTES.min && bytes <= HALF_PAGE_RECORD_BYTES.max)
+      this.halfPageRecords += sign;
   }
 
   /** Bytes of key and value that the current entry of the log takes in the backend. */

@@ -158,6 +158,11 @@ export class Store extends ReadableStore {
     return this.#state.sizeBytes;
   }
 
+  /** The number of records that take half a page in etcd, and a whole one here. */
+  get halfPageRecords(): number {
+    return this.#state.halfPageRecords;
+  }
+
   /** Bytes of memory that the ring holds. */
   get ringBytes(): number {
     return this.#state.ring.bytes;

@@ -283,7 +283,7 @@ export class WriteTxn {
 
   #account(bytes: number): void {
     const state = this.#state;
-    state.sizeBytes += bytes;
+    state.countRecord(bytes, 1);
     state.pendingRecords++;
     state.pendingBytes += bytes;
   }

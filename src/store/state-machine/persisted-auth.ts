@@ -92,6 +92,8 @@ class WrittenRecords<T> {
   readonly #longKey: Uint8Array;
   readonly #encode: (record: T) => Uint8Array;
   #written = new Map<string, T>();
+  /** The total length of the encoded records. */
+  bytes = 0;
 
   constructor(letter: number, longKey: Uint8Array, encode: (record: T) => Uint8Array) {
     this.#letter = letter;
@@ -101,22 +103,31 @@ class WrittenRecords<T> {
 
   take(records: ReadonlyMap<string, T>): void {
     this.#written = new Map(records);
+    this.bytes = 0;
+    for (const record of records.values()) this.bytes += this.#bytesOf(record);
+  }
+
+  #bytesOf(record: T | undefined): number {
+    return record === undefined ? 0 : this.#encode(record).length;
   }
 
   write(tx: BackendTransaction, records: ReadonlyMap<string, T>): void {
     let hasLongChange = false;
     for (const [name, record] of records) {
-      if (this.#written.get(name) === record) continue;
+      const before = this.#written.get(name);
+      if (before === record) continue;
+      this.bytes += this.#bytesOf(record) - this.#bytesOf(before);
       if (isLongName(name)) hasLongChange = true;
       else tx.put(TABLE, keyOf(this.#letter, name), this.#encode(record));
     }
-    for (const name of this.#written.keys()) {
+    for (const [name, record] of this.#written) {
       if (records.has(name)) continue;
+      this.bytes -= this.#bytesOf(record);
       if (isLongName(name)) hasLongChange = true;
       else tx.delete(TABLE, keyOf(this.#letter, name));
     }
     if (hasLongChange) this.#writeLong(tx, records);
-    this.take(records);
+    this.#written = new Map(records);
   }
 
   #writeLong(tx: BackendTransaction, records: ReadonlyMap<string, T>): void {
@@ -135,6 +146,11 @@ export class PersistedAuth {
 
   constructor(auth: AuthStore) {
     this.#auth = auth;
+  }
+
+  /** The bytes of the users and roles that were last written or restored. */
+  get bytes(): number {
+    return this.#users.bytes + this.#roles.bytes;
   }
 
   /** Replaces the content of the auth store with that of the backend. */

@@ -71,6 +71,9 @@ import { choosePlainPath, chooseTxnPath } from './txn/choose-path.js';
  */
 const ETCD_CHECKS_ALL_RANGES = 7;
 
+/** The key and the typical record of a lease. The actual length varies with its checkpoints. */
+const LEASE_RECORD_BYTES = 24;
+
 /** The entry format with which the log began. See {@link LogProtocol}. */
 export type ApplyRules = 'quoin' | 'etcd';
 
@@ -191,6 +194,11 @@ export class StateMachine {
   /** The voting configuration as of the applied index. */
   get confState(): ConfState {
     return this.#persisted.confState;
+  }
+
+  /** The bytes of the revisions, leases, users and roles. They do not depend on how a database stores them. */
+  get recordBytes(): number {
+    return this.store.sizeBytes + this.lessor.count * LEASE_RECORD_BYTES + this.#persistedAuth.bytes;
   }
 
   /** Adds the state that belongs to the current applied index to a backend transaction. */

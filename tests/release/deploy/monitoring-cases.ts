@@ -24,6 +24,16 @@ const SIZE = 'quoin_disk_size_bytes,volume="data"';
 const DATA_VOLUME = { ...A, volume: 'data' };
 const PEER_C = 'etcd_network_active_peers,Local="1a",Remote="3c"';
 
+const PAGES = 'etcd_mvcc_db_total_size_in_use_in_bytes';
+const FILE = 'etcd_mvcc_db_total_size_in_bytes';
+const NODE = { 'nodejs_version_info,version="v24"': steady(1) };
+const quota = (series: AlertCase['series']): AlertCase =>
+  one(
+    { etcd_server_quota_backend_bytes: steady(100), ...series },
+    {},
+    'The data of quoin takes 90% of the quota.',
+  );
+
 /** The seconds that are left after 30 minutes, and the lifetimes. */
 function certificate(
   flag: string,
@@ -137,14 +147,12 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
     ),
   ],
   QuoinQuotaNearlyUsed: [
-    one(
-      {
-        etcd_mvcc_db_total_size_in_use_in_bytes: steady(90),
-        etcd_server_quota_backend_bytes: steady(0, 100),
-      },
-      {},
-      'The data of quoin takes 90% of the quota.',
-    ),
+    quota({ quoin_quota_used_bytes: steady(90), etcd_server_quota_backend_bytes: steady(0, 100) }),
+    quota({ quoin_quota_used_bytes: steady(70, 90), [PAGES]: steady(105), [FILE]: steady(150), ...NODE }),
+    // Release 0.6 counts the pages in use.
+    quota({ [PAGES]: steady(70, 90), [FILE]: steady(150), ...NODE }),
+    // etcd counts its file, also beside a Quoin member.
+    quota({ [PAGES]: steady(10), [FILE]: steady(70, 90), 'nodejs_version_info,instance="b"': steady(1) }),
   ],
   QuoinMemoryNearlyUsed: [
     one(

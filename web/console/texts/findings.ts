@@ -178,6 +178,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '配额即将用完',
     '用完后集群将拒绝写入。请删除不需要的键、提高 --quota-backend-bytes，或释放空间。',
   ],
+  'pages-exceed-quota': [
+    '数据未超出配额，但它占用的页已超出',
+    '对于这些数据，Quoin 0.6 及更早版本的成员会触发 NOSPACE 告警，etcd 成员也可能触发。在加入这类成员或回退之前，请提高所有成员的 --quota-backend-bytes。',
+  ],
   'quotas-differ': [
     '各成员的配额不同',
     '最小的配额对整个集群生效。请使用相同的 --quota-backend-bytes 重启成员。',
@@ -195,6 +199,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   'disk-nearly-full': [
     '磁盘即将写满',
     '请扩容磁盘或删除其他文件。quoinutl copies list 会列出成员保留的旧数据。',
+  ],
+  'no-room-for-repair': [
+    '磁盘的剩余空间不足以完成修复',
+    '修复需要两倍于已用数据的空间。请扩容磁盘或删除其他文件。quoinutl copies list 会列出成员保留的旧数据。',
   ],
   'disk-stalled': ['磁盘没有响应', '请检查磁盘是否已满，以及内核日志中是否有 I/O 错误。'],
   'leader-changes': [

@@ -92,7 +92,9 @@ function Database(): JSX.Element {
   return (
     <Show when={fullest()}>
       {(member) => {
-        const scale = () => Math.max(member().fileBytes!, member().quotaBytes ?? 0);
+        // The meter shows pages, of which more may be in use than the quota counts.
+        const pagesPerCounted = () => Math.max(1, member().usedBytes! / (member().countedBytes || 1));
+        const scale = () => Math.max(member().fileBytes!, (member().quotaBytes ?? 0) * pagesPerCounted());
         const free = () => Math.max(0, member().fileBytes! - member().usedBytes!);
         return (
           <section class="card stack database" data-testid="database">

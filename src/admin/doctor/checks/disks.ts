@@ -16,6 +16,8 @@ const LOW = { part: 0.2, bytes: 2 ** 30 };
 const CRITICAL = { part: 0.1, bytes: 2 ** 28 };
 /** A repair needs room for this many further copies of the database. */
 const SPARE_COPIES = 2;
+const MAKE_ROOM =
+  'Enlarge the disk, or delete other files on it. "quoinutl copies list" shows old data that the member keeps.';
 
 interface Operation {
   /** The common part of the names of its metrics. */
@@ -49,11 +51,14 @@ const COMMITS: Operation = {
 
 export function checkDisks({ members }: Facts): Finding[] {
   return members
-    .flatMap((member) => [
-      stalled(member) ?? slow(member, LOG_WRITES),
-      slow(member, COMMITS),
-      ...nearlyFull(member),
-    ])
+    .flatMap((member) => {
+      const full = nearlyFull(member);
+      return [
+        stalled(member) ?? slow(member, LOG_WRITES),
+        slow(member, COMMITS),
+        ...(full.length > 0 ? full : [repairShortage(member)]),
+      ];
+    })
     .filter((finding) => finding !== undefined);
 }
 
@@ -86,12 +91,27 @@ function nearlyFull(member: MemberFacts): Finding[] {
         subjects: [nameOf(member)],
         problem: `the disk of ${disk} has only ${bytesText(free)} of ${bytesText(size)} free`,
         reason: 'A member stops when its disk is full. A repair or a defragmentation needs room before that.',
-        remedy:
-          'Enlarge the disk, or delete other files on it. "quoinutl copies list" shows old data that the member keeps.',
+        remedy: MAKE_ROOM,
         commands: [],
       },
     ];
   });
+}
+
+/** A finding if the member's disk could not take a snapshot beside its database. etcd does not report its free space. */
+export function repairShortage(member: MemberFacts): Finding | undefined {
+  const free = member.metrics?.sum('quoin_disk_free_bytes', { volume: 'data' });
+  const needed = SPARE_COPIES * (member.status?.dbSizeInUse ?? 0);
+  if (free === undefined || free >= needed) return undefined;
+  return {
+    severity: 'warning',
+    code: 'no-room-for-repair',
+    subjects: [nameOf(member)],
+    problem: `a repair needs at least ${bytesText(needed)}, but the disk of the data directory has only ${bytesText(free)} free`,
+    reason: 'If its files are damaged, the member stays down until it has room for a snapshot beside them.',
+    remedy: MAKE_ROOM,
+    commands: [],
+  };
 }
 
 function stalled(member: MemberFacts): Finding | undefined {

@@ -6,6 +6,7 @@ import type { Finding } from '../finding.js';
 import { isDataInDoubt } from './hashes.js';
 import { memoryAdvice, nearMemoryLimit, shortOfMemory } from './memory.js';
 
+const QUOTA_USED = 'quoin_quota_used_bytes';
 const QUOTA_PART_MAX = 0.8;
 /** etcd's default, assumed for a member that does not report its quota. */
 const QUOTA_BYTES_DEFAULT = 2 ** 31;
@@ -20,19 +21,34 @@ export function checkSpace(facts: Facts): Finding[] {
   if (!findings.some(({ commands }) => commands.some((line) => line.startsWith('defrag')))) {
     findings.push(...mostlyFree(facts));
   }
+  findings.push(...pagesBeyondQuota(facts));
   if (!isDataInDoubt(facts)) return findings;
   const remedy = "First resolve the difference between the members' data, and then run doctor again.";
   return findings.map((finding) => ({ ...finding, variant: 'later', remedy, commands: [] }));
 }
 
+type Sizes = Pick<MemberFacts, 'status' | 'metrics'>;
+
 /** 0 if it is not known, and negative if there is none. */
-export function quotaOf({ status, metrics }: MemberFacts): number {
+export function quotaOf({ status, metrics }: Sizes): number {
   return status?.dbSizeQuota || (metrics?.sum('etcd_server_quota_backend_bytes') ?? 0);
 }
 
-/** etcd counts the file size against the quota; Quoin counts only the part in use. */
-export function countedBytes(member: MemberFacts): number {
-  return (isQuoin(member) ? member.status?.dbSizeInUse : member.status?.dbSize) ?? 0;
+/** What counts towards the quota. Quoin reports it, its releases up to 0.6 count the pages in use, and etcd counts the file. */
+export function countedBytes(member: Sizes): number {
+  const { status, metrics } = member;
+  return metrics?.sum(QUOTA_USED) ?? (isQuoin(member) ? status?.dbSizeInUse : status?.dbSize) ?? 0;
+}
+
+/** True for a release of Quoin up to 0.6. */
+export function countsPages(member: Sizes): boolean {
+  return isQuoin(member) && member.metrics?.sum(QUOTA_USED) === undefined;
+}
+
+/** A sentence to append to a reason, if an upgrade may give one of these members room. */
+function olderReleases(tight: readonly MemberFacts[]): string {
+  const names = tight.filter(countsPages).map(nameOf).join(', ');
+  return names && ` Quoin 0.6 and earlier (${names}) count whole pages, so an upgrade may make room.`;
 }
 
 function isTight(member: MemberFacts, bytes: number): boolean {
@@ -106,7 +122,8 @@ function noSpace(facts: Facts): Finding {
     advice.variant === 'fragmented'
       ? 'the database file is too large for the quota, although its data fits (alarm NOSPACE)'
       : 'the database has reached its quota (alarm NOSPACE)';
-  const finding = { ...common, subjects: tight.map(nameOf), problem, ...advice };
+  const reason = common.reason + olderReleases(tight);
+  const finding = { ...common, subjects: tight.map(nameOf), problem, reason, ...advice };
   if (advice.commands.length === 0) return finding;
   return {
     ...finding,
@@ -129,9 +146,30 @@ function nearQuota(facts: Facts): Finding[] {
       code: 'quota-nearly-used',
       subjects: tight.map(nameOf),
       problem: `the database uses ${bytesText(countedBytes(first))}, ${part}% of its quota of ${bytesText(quotaOf(first))}`,
-      reason: 'When it is full, the cluster refuses writes.',
+      reason: `When it is full, the cluster refuses writes.${olderReleases(tight)}`,
       ...advice,
       remedy: advice.commands.length === 0 ? advice.remedy : `${advice.remedy}:`,
+    },
+  ];
+}
+
+/** Not reported during NOSPACE, when the quota itself is the problem. */
+function pagesBeyondQuota(facts: Facts): Finding[] {
+  const pageBytes = ({ status }: MemberFacts): number => status!.dbSizeInUse;
+  const found = responding(facts).filter(
+    (member) => countedBytes(member) < quotaOf(member) && pageBytes(member) > quotaOf(member),
+  );
+  const [largest] = [...found].sort((a, b) => pageBytes(b) - pageBytes(a));
+  if (largest === undefined || alarmed(facts, 'NOSPACE').length > 0) return [];
+  return [
+    {
+      severity: 'warning',
+      code: 'pages-exceed-quota',
+      subjects: found.map(nameOf),
+      problem: `the data fits the quota of ${bytesText(quotaOf(largest))}, but its pages take ${bytesText(pageBytes(largest))}`,
+      reason: 'With this data, a member of Quoin 0.6 or earlier would raise NOSPACE, and one of etcd might.',
+      remedy: `Before you add such a member or go back to one, restart all members with --quota-backend-bytes=${Math.ceil(pageBytes(largest) / QUOTA_PART_MAX)} or more.`,
+      commands: [],
     },
   ];
 }

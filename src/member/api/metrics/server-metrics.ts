@@ -87,6 +87,11 @@ export function writeServerMetrics(out: Exposition, member: Member, version: str
   );
   out.gauge('etcd_server_quota_backend_bytes', 'Backend quota in bytes.', member.guard.quota.bytes);
   out.gauge(
+    'quoin_quota_used_bytes',
+    'The bytes that count towards the backend quota.',
+    member.guard.quota.measure(),
+  );
+  out.gauge(
     'etcd_debugging_auth_revision',
     'Revision of users, roles and permissions.',
     machine.auth.revision,

@@ -105,7 +105,7 @@ function writeDiskMetrics(out: Exposition, counters: MemberCounters, storage: Me
   out.gauge('etcd_mvcc_db_total_size_in_bytes', "Size of the backend's file.", allocatedBytes);
   out.gauge(
     'etcd_mvcc_db_total_size_in_use_in_bytes',
-    'Bytes of the backend in use, which is what the quota counts.',
+    "Bytes of the backend's pages that are in use.",
     inUseBytes,
   );
   out.gauge(

@@ -77,7 +77,7 @@ export class SpaceKeeper {
 
   /** Only a member knows its own quota, size and memory. An alarm of a removed member would otherwise stay for ever. */
   async #liftAlarms(): Promise<void> {
-    const { member, backend, actions } = this.#parts;
+    const { member, actions } = this.#parts;
     const { alarms, cluster } = member.machine;
     const alarm = alarms
       .list(AlarmType.NOSPACE)
@@ -86,17 +86,16 @@ export class SpaceKeeper {
           memberId === member.options.memberId || (member.isLeader && cluster.isRemoved(memberId)),
       );
     if (alarm === undefined || !this.#disarming.isDue) return;
-    const quotaBytes = member.guard.quota.bytes;
-    const { inUseBytes } = backend.size();
-    if (quotaBytes >= 0 && inUseBytes >= quotaBytes * ROOM_SHARE) return;
-    if (!member.guard.memory.isBelow(ROOM_SHARE)) return;
+    const { quota, memory } = member.guard;
+    if (!quota.isBelow(ROOM_SHARE) || !memory.isBelow(ROOM_SHARE)) return;
+    const usedBytes = quota.measure();
     const request = new Promise<boolean>((resolve) => member.guard.liftNoSpace(alarm.memberId, resolve));
     if ((await this.#waits.within(member.requestTimeoutMs, request)) !== true) return;
     this.#disarming.note();
-    const quota = quotaBytes < 0 ? 'there is no quota' : `the quota is ${bytesText(quotaBytes)}`;
+    const limit = quota.bytes < 0 ? 'there is no quota' : `the quota is ${bytesText(quota.bytes)}`;
     actions.record(
       'disarm-nospace',
-      `lifted the NOSPACE alarm of member ${alarm.memberId.toString(16)}, because ${bytesText(inUseBytes)} are in use and ${quota}`,
+      `lifted the NOSPACE alarm of member ${alarm.memberId.toString(16)}, because ${bytesText(usedBytes)} are in use and ${limit}`,
     );
   }
 

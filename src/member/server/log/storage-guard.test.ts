@@ -23,31 +23,47 @@ class FakeBackend {
 const lines: string[] = [];
 const sink = { log: (_level: string, message: string): void => void lines.push(message) };
 
-test('the quota counts the bytes in use at the last commit, and requests that add nothing pass', () => {
+/** Records that fill their pages, so that the pages are what counts. */
+const DENSE = { recordBytes: Number.POSITIVE_INFINITY, store: { halfPageRecords: 0 } };
+
+test('the quota measures once after a commit, and requests that add nothing pass', () => {
   const backend = new FakeBackend();
-  const quota = new Quota(1000, backend, sink);
-  assert.deepEqual([quota.hasRoomFor(999), quota.hasRoomFor(1000)], [true, false]);
+  const quota = new Quota(1000, backend, DENSE, sink);
+  assert.equal(quota.hasRoomFor(999), true);
   backend.inUseBytes = 2000;
-  assert.equal(quota.hasRoomFor(1), true, 'it is not asked for each request');
+  assert.deepEqual([quota.hasRoomFor(1), backend.asked], [true, 1]);
   quota.noteCommitted();
   assert.deepEqual([quota.hasRoomFor(1), quota.hasRoomFor(0)], [false, true]);
-  assert.equal(backend.asked, 2);
+  backend.inUseBytes = 500;
+  assert.deepEqual([quota.hasRoomFor(499), quota.hasRoomFor(500)], [true, false], 'room without a commit');
+});
+
+test('the quota counts the records, but at least two thirds of the pages in use and at most all', () => {
+  const backend = new FakeBackend();
+  backend.inUseBytes = 1200;
+  const quotaWith = (recordBytes: number): Quota => new Quota(1000, backend, { ...DENSE, recordBytes }, sink);
+  assert.deepEqual(
+    [100, 900, 1300].map((recordBytes) => quotaWith(recordBytes).measure()),
+    [800, 900, 1200],
+  );
+  assert.deepEqual([quotaWith(899).isBelow(0.9), quotaWith(900).isBelow(0.9)], [true, false]);
+  assert.equal(new Quota(-1, backend, DENSE, sink).isBelow(0.9), true);
 });
 
 test('0 is the default, and a negative quota is none', () => {
   const backend = new FakeBackend();
   backend.inUseBytes = QUOTA_BYTES_DEFAULT - 10;
   for (const bytes of [0, undefined]) {
-    const quota = new Quota(bytes, backend, sink);
+    const quota = new Quota(bytes, backend, DENSE, sink);
     assert.deepEqual(
       [quota.bytes, quota.hasRoomFor(9), quota.hasRoomFor(10)],
       [QUOTA_BYTES_DEFAULT, true, false],
     );
   }
-  const none = new Quota(-1, backend, sink);
+  const none = new Quota(-1, backend, DENSE, sink);
   assert.deepEqual([none.bytes, none.hasRoomFor(1e15)], [-1, true]);
   lines.length = 0;
-  void new Quota(9 * 2 ** 30, backend, sink);
+  void new Quota(9 * 2 ** 30, backend, DENSE, sink);
   assert.deepEqual(lines, ['quota exceeds the maximum value']);
 });
 

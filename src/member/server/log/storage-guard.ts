@@ -55,7 +55,7 @@ export class StorageGuard {
   constructor(options: StorageGuardOptions, parts: StorageGuardParts) {
     this.#memberId = options.memberId;
     this.#parts = parts;
-    this.quota = new Quota(options.quotaBackendBytes, parts.backend, parts.sink);
+    this.quota = new Quota(options.quotaBackendBytes, parts.backend, parts.machine, parts.sink);
     const { machine, clock, proposals, schedule } = parts;
     this.memory = parts.memory;
     // With the alarm raised, a restart must not make room.

@@ -13,13 +13,13 @@ import {
   CONVERSION_SLICE_BYTES,
 } from '../limits.js';
 import { Pauses } from './pauses.js';
+import type { Quota } from './quota.js';
 
 export interface FormatConverterParts {
-  readonly backend: Pick<VerifiedBackend, 'conversion' | 'convert' | 'size'>;
+  readonly backend: Pick<VerifiedBackend, 'conversion' | 'convert'>;
   readonly clock: Clock;
   readonly sink: LogSink;
-  /** Negative if there is no quota. */
-  readonly quotaBytes: number;
+  readonly quota: Pick<Quota, 'isBelow'>;
   peers(): readonly ClusterMember[];
   /** True if the peer is etcd, or a release that knows this format. */
   isUpgraded(peer: ClusterMember): Promise<boolean>;
@@ -66,13 +66,13 @@ export class FormatConverter {
   }
 
   async #obstacle(): Promise<string | undefined> {
-    const { backend, quotaBytes, peers, isUpgraded } = this.#parts;
+    const { backend, quota, peers, isUpgraded } = this.#parts;
     if (backend.conversion === 'complete') return CONVERTED;
     if (backend.conversion === 'not-begun' && (await Promise.all(peers().map(isUpgraded))).includes(false)) {
       return 'the database keeps its old format, without checksums, until all members are upgraded and reachable';
     }
     // Pages that were full are split when their records grow.
-    if (quotaBytes < 0 || backend.size().inUseBytes < quotaBytes * CONVERSION_QUOTA_SHARE) return undefined;
+    if (quota.isBelow(CONVERSION_QUOTA_SHARE)) return undefined;
     return 'the conversion of the database waits for room within the quota: compact and defragment, or raise the quota';
   }
 

@@ -1,23 +1,34 @@
 /**
- * Limits the size of the backend. The quota counts bytes in use rather than the file size, so deleting and compacting
- * frees space at once and the alarm can be cleared without defragmentation.
+ * Limits the size of the data. The quota counts the records' bytes, which etcd's file cannot be smaller than, whereas lmdb may need
+ * more pages for them than bbolt. Free pages do not count, so a compaction makes room without a defragmentation.
  */
 
 import { bytesText, type LogSink } from '../../../base/platform/index.js';
 import type { Backend } from '../../../store/mvcc/index.js';
-import { QUOTA_BYTES_DEFAULT, QUOTA_BYTES_RECOMMENDED_MAX } from '../limits.js';
+import { PAGES_PER_QUOTA_MAX, QUOTA_BYTES_DEFAULT, QUOTA_BYTES_RECOMMENDED_MAX } from '../limits.js';
+
+const HALF_PAGE_BYTES = 2048;
+
+/** What the state machine knows of its records. */
+interface Records {
+  readonly recordBytes: number;
+  readonly store: { readonly halfPageRecords: number };
+}
 
 export class Quota {
   /** The quota as Status reports it. A negative value means that there is none. */
   readonly bytes: number;
   readonly #backend: Pick<Backend, 'size'>;
-  #usedBytes = 0;
-  #isUsedKnown = false;
+  readonly #machine: Records;
+  /** The last measurement, or the whole quota if it is out of date. */
+  #usedBytes: number;
 
   /** `bytes` 0 or undefined is the default. */
-  constructor(bytes: number | undefined, backend: Pick<Backend, 'size'>, sink: LogSink) {
+  constructor(bytes: number | undefined, backend: Pick<Backend, 'size'>, machine: Records, sink: LogSink) {
     this.bytes = bytes === undefined || bytes === 0 ? QUOTA_BYTES_DEFAULT : bytes;
     this.#backend = backend;
+    this.#machine = machine;
+    this.#usedBytes = this.bytes;
     const size = { 'quota-size-bytes': this.bytes, 'quota-size': bytesText(this.bytes) };
     if (this.bytes < 0) {
       sink.log('info', 'disabled backend quota', { 'quota-size-bytes': this.bytes });
@@ -36,18 +47,35 @@ export class Quota {
     }
   }
 
+  /**
+   * What counts towards the quota. It never exceeds the pages in use, which releases up to 0.6 count, so a store that
+   * fitted their quota fits this one.
+   */
+  measure(): number {
+    const { inUseBytes } = this.#backend.size();
+    const { recordBytes, store } = this.#machine;
+    // Without this exception, a store of such records would be full at three quarters of what etcd takes.
+    const pageBytes = inUseBytes - store.halfPageRecords * HALF_PAGE_BYTES;
+    const leastBytes = Math.ceil(pageBytes / PAGES_PER_QUOTA_MAX);
+    return Math.min(inUseBytes, Math.max(recordBytes, leastBytes));
+  }
+
+  /** True if less than this share of the quota is used, or if there is no quota. */
+  isBelow(share: number): boolean {
+    return this.bytes < 0 || this.measure() < this.bytes * share;
+  }
+
   /** True if a request of this cost fits. One without cost always does. */
   hasRoomFor(costBytes: number): boolean {
     if (costBytes === 0 || this.bytes < 0) return true;
-    if (!this.#isUsedKnown) {
-      this.#usedBytes = this.#backend.size().inUseBytes;
-      this.#isUsedKnown = true;
-    }
+    if (this.#usedBytes + costBytes < this.bytes) return true;
+    // A defragmentation or a snapshot can make room without a commit, so only a new measurement refuses a request.
+    this.#usedBytes = this.measure();
     return this.#usedBytes + costBytes < this.bytes;
   }
 
-  /** Invalidates the cached backend size. */
+  /** Makes the next request measure again. */
   noteCommitted(): void {
-    this.#isUsedKnown = false;
+    this.#usedBytes = this.bytes;
   }
 }

@@ -1,6 +1,7 @@
 /** The doctor's output. */
 
 import {
+  countedBytes,
   type Facts,
   type Finding,
   idlePhaseOf,
@@ -31,6 +32,7 @@ const HEADERS = [
   'CLOCK',
   'DB SIZE',
   'IN USE',
+  'COUNTED',
   'QUOTA',
   'MEMORY',
 ];
@@ -137,6 +139,7 @@ function rowOf(facts: Facts, member: MemberFacts): string[] {
     clockAheadMs === undefined ? UNKNOWN : `${seconds > 0 ? '+' : ''}${seconds} s`,
     status === undefined ? UNKNOWN : humanBytes(status.dbSize),
     status === undefined ? UNKNOWN : humanBytes(status.dbSizeInUse),
+    status === undefined ? UNKNOWN : humanBytes(countedBytes(member)),
     quotaOf(member) === 0 ? UNKNOWN : humanBytes(quotaOf(member)),
     memory === undefined
       ? UNKNOWN
@@ -172,6 +175,7 @@ function reportJson({ facts, findings, gaps, lineOf }: Report): string {
     clockAheadSeconds: member.clockAheadMs === undefined ? undefined : Math.round(member.clockAheadMs / 1000),
     dbSize: member.status?.dbSize,
     dbSizeInUse: member.status?.dbSizeInUse,
+    quotaUsedBytes: member.status && countedBytes(member),
     dbSizeQuota: quotaOf(member) || undefined,
     ...memoryOf(member),
     clientURLs: member.clientUrls,

@@ -12,11 +12,11 @@ import {
 import { hasQuirk, QUIRKS, releaseProblem } from '../../../store/membership/index.js';
 import { dataBytesOf, memoryRemark } from '../../tool/preflight-memory.js';
 import { type PreflightReport, type Remark, takeoverSeconds } from '../../tool/preflight-report.js';
+import { DATABASE_GROWTH } from '../../tool/preflight-space.js';
 import { humanBytes } from '../../tool/size.js';
 import { ignoredSettings, isQuoin, refusedSettings } from './settings.js';
+import { assessSpace } from './space.js';
 
-/** Quoin's database can be this much larger than the part of etcd's that is in use. */
-const DATABASE_GROWTH = 1.5;
 const LOG_BYTES = 64e6;
 /** etcd does not report the length of its keys. Those of Kubernetes are shorter on average. */
 const ASSUMED_KEY_BYTES = 100;
@@ -41,11 +41,18 @@ export function assess(facts: Facts, v2KeyCount: number | undefined): PreflightR
     ...differences(facts),
     ...refusedSettings(facts),
   ];
+  const space = assessSpace(facts);
   return {
     facts: facts.members.map((member) => describe(facts, member)),
     blockers,
-    warnings: [...redundancy(facts), ...v2Keys(v2KeyCount), ...ignoredSettings(facts), ...gaps(facts)],
-    needs: needs(facts),
+    warnings: [
+      ...redundancy(facts),
+      ...v2Keys(v2KeyCount),
+      ...space.warnings,
+      ...ignoredSettings(facts),
+      ...gaps(facts),
+    ],
+    needs: needs(facts, space.needs),
   };
 }
 
@@ -217,7 +224,7 @@ function memory({ members }: Facts): Remark {
   );
 }
 
-function needs(facts: Facts): Remark[] {
+function needs(facts: Facts, space: readonly Remark[]): Remark[] {
   const [largest] = facts.members
     .filter(({ status }) => status !== undefined)
     .sort((a, b) => b.status!.dbSizeInUse - a.status!.dbSizeInUse);
@@ -234,6 +241,7 @@ function needs(facts: Facts): Remark[] {
       code: 'disk',
       message: `Free disk space: ${humanBytes(converted)} for a swap, ${humanBytes(converted + largest.status!.dbSize)} for a join.`,
     },
+    ...space,
     memory(facts),
     { code: 'time', message: `Time: a swapped member is down for about ${takeoverSeconds(bytes)} s.` },
     {

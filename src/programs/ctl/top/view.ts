@@ -1,11 +1,11 @@
 /** The state of the cluster, as lines of text. */
-import type { RecentSlowRequest } from '../../../admin/doctor/index.js';
+import { countedBytes, quotaOf, type RecentSlowRequest } from '../../../admin/doctor/index.js';
 import { printable } from '../../../base/stdx/index.js';
 import { humanBytes } from '../../tool/size.js';
 import type { Busy, BusyPrefix } from './busy-prefixes.js';
 import { type Column, cut, tableLines, wrapped } from './layout.js';
 import type { ClientRates, MemberRates, Rates, RequestRates } from './rates.js';
-import type { Sample } from './sample.js';
+import type { MemberSample, Sample } from './sample.js';
 
 export interface Frame {
   readonly sample: Sample;
@@ -35,6 +35,7 @@ const MEMBER_COLUMNS: readonly Column<MemberRates>[] = [
   { title: 'COMMIT', cell: ({ commitSeconds }) => secondsText(commitSeconds) },
   { title: 'OUT/S', cell: ({ sentBytesPerSecond }) => bytesText(sentBytesPerSecond) },
   { title: 'IN USE', cell: ({ sample }) => bytesText(sample.status?.dbSizeInUse) },
+  { title: 'QUOTA', cell: ({ sample }) => partText(quotaPartOf(sample)) },
   { title: 'INDEX', cell: ({ sample }) => countText(sample.status?.raftAppliedIndex) },
 ];
 
@@ -155,6 +156,10 @@ function bytesText(value: number | undefined): string {
   return value === undefined ? UNKNOWN : humanBytes(Math.round(value));
 }
 
+function quotaPartOf(sample: Pick<MemberSample, 'status' | 'metrics'>): number | undefined {
+  return sample.status && quotaOf(sample) > 0 ? countedBytes(sample) / quotaOf(sample) : undefined;
+}
+
 function partText(value: number | undefined): string {
   return value === undefined ? UNKNOWN : `${Math.round(value * 100)}%`;
 }
@@ -177,6 +182,7 @@ export function frameJson({ sample, rates, busy, time }: Frame): string {
       answerMs,
       dbSize: status?.dbSize,
       dbSizeInUse: status?.dbSizeInUse,
+      quotaPart: quotaPartOf({ status, metrics }),
       raftAppliedIndex: status?.raftAppliedIndex,
       ...rest,
     }),

@@ -10,6 +10,7 @@ import { NodeDisk } from '../../../host/node/fs/disk.js';
 import { makeFolder } from '../../../host/node/fs/make-folder.js';
 import { publish, syncDirOf, syncParents } from '../../../host/node/fs/publish.js';
 import { DAMAGE_MARK_NAME, readDamageMark } from '../../../member/lifecycle/index.js';
+import { QUOTA_BYTES_DEFAULT } from '../../../member/server/index.js';
 import {
   clusterVersionOf,
   FIRST_LOG_FILE,
@@ -25,6 +26,10 @@ import { handBack } from '../data-dir/hand-back.js';
 import { type EntryChoice, StoppedMember } from '../data-dir/stopped-member.js';
 import { writeSnapshotFile } from '../data-dir/write-snapshot.js';
 import { NEWEST_LOG_FLAG } from './export.js';
+
+/** The file then takes four fifths of the quota, which leaves etcd room to write and to compact. */
+const QUOTA_HEADROOM = 1.25;
+const MIB = 2 ** 20;
 
 export const exportDataDir: Command = {
   operands: '<new data dir | --in-place> --data-dir {data dir}',
@@ -59,7 +64,7 @@ export const exportDataDir: Command = {
       async (from, snapDir, walDir) => {
         const member = await StoppedMember.read(from, entries);
         try {
-          writeEtcdFiles(member, exportOf(member, call), snapDir, walDir);
+          writeEtcdFiles(member, exportOf(member, call), snapDir, walDir, call);
         } finally {
           await member.close();
         }
@@ -88,7 +93,7 @@ async function exportToNewDirectory(target: string, call: Call, entries: EntryCh
   try {
     const { machine } = member;
     const wanted = exportOf(member, call);
-    writeDirectory(resolve(target), member, wanted);
+    writeDirectory(resolve(target), member, wanted, call);
     call.log.log('info', 'exported', {
       path: target,
       'cluster-id': machine.identity!.clusterId,
@@ -159,7 +164,7 @@ function isEmptyOrUnfinished(target: string): boolean {
 }
 
 /** The draft of the log is made first and published last. Without it, a server would start an empty cluster on partial files. */
-function writeDirectory(target: string, member: StoppedMember, wanted: Export): void {
+function writeDirectory(target: string, member: StoppedMember, wanted: Export, call: Call): void {
   const { snapDir, walDir } = layoutOf(target);
   const draft = join(walDir, EXPORT_DRAFT_NAME);
   makeFolder(walDir, 0o700);
@@ -170,7 +175,7 @@ function writeDirectory(target: string, member: StoppedMember, wanted: Export): 
   syncDirOf(snapDir);
   // With --wal-dir, etcd does not see the draft. It cannot open this as a database either.
   writeDurably(join(snapDir, 'db.part'), join(snapDir, 'db'), Buffer.from('This export has not finished.\n'));
-  writeEtcdFiles(member, wanted, snapDir, walDir);
+  writeEtcdFiles(member, wanted, snapDir, walDir, call);
 }
 
 function writeEtcdFiles(
@@ -178,10 +183,11 @@ function writeEtcdFiles(
   { user, promises }: Export,
   snapDir: string,
   walDir: string,
+  call: Call,
 ): void {
   const { appliedIndex: index, appliedTerm: term, confState } = machine;
   const point = { index, term, confState };
-  writeSnapshotFile(backend, join(snapDir, 'db'), false);
+  logQuota(writeSnapshotFile(backend, join(snapDir, 'db'), false), call);
   const { name, content } = newEtcdSnapshot(point, machine.cluster, clusterVersionOf(backend));
   writeDurably(join(snapDir, `${name}.part`), join(snapDir, name), content);
   const identity = { clusterId: machine.identity!.clusterId, memberId: user.id };
@@ -189,6 +195,17 @@ function writeEtcdFiles(
     join(walDir, EXPORT_DRAFT_NAME),
     join(walDir, FIRST_LOG_FILE),
     newEtcdLog(identity, point, promises),
+  );
+}
+
+/** etcd counts its whole file. The member's quota is a flag, which its directory does not record. */
+function logQuota(fileBytes: number, call: Call): void {
+  const quotaBytes = Math.ceil((fileBytes * QUOTA_HEADROOM) / MIB) * MIB;
+  const isAboveDefault = quotaBytes > QUOTA_BYTES_DEFAULT;
+  call.log.log(
+    isAboveDefault ? 'warn' : 'info',
+    `etcd needs --quota-backend-bytes=${quotaBytes} or more; its default is ${isAboveDefault ? 'too small' : 'enough'}`,
+    { 'db-size-bytes': fileBytes },
   );
 }
 

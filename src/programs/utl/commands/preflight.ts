@@ -8,6 +8,7 @@ import {
   type Remark,
   takeoverSeconds,
 } from '../../tool/preflight-report.js';
+import { DATABASE_GROWTH, repairBytes, repairRemark, sizeAlertRemark } from '../../tool/preflight-space.js';
 import { humanBytes } from '../../tool/size.js';
 import { badArguments, type Command, flag } from '../command.js';
 import { FOLDER_FLAGS } from '../data-dir/folders.js';
@@ -65,12 +66,15 @@ function reportOf(inspection: Inspection, walDir: string): PreflightReport {
       ...etcd.warnings.map((message) => ({ code: 'v2-keys', message: `${message}.` })),
       ...(cluster.isRemoved(identity.memberId) ? [removed] : []),
       ...(cluster.list().length > 1 ? [peers] : []),
+      ...repairShortage(etcd.databaseBytes, etcd.space[0]!),
     ],
     needs: [
       ...etcd.space.map(({ dirs, neededBytes, freeBytes }) => ({
         code: 'disk',
         message: `Free disk space: up to ${humanBytes(neededBytes)} in ${dirs[0]}, which has ${humanBytes(freeBytes)}.`,
       })),
+      repairRemark(etcd.databaseBytes, 0),
+      sizeAlertRemark(DATABASE_GROWTH * etcd.databaseBytes, 0),
       memoryRemark(dataBytesOf(etcd.counts), 'with the present data'),
       { code: 'time', message: `Time: about ${takeoverSeconds(etcd.databaseBytes)} s.` },
       {
@@ -79,6 +83,21 @@ function reportOf(inspection: Inspection, walDir: string): PreflightReport {
       },
     ],
   };
+}
+
+/** `disk` is that of the database. The room of etcd's file counts as free, because it can be deleted after the swap. */
+function repairShortage(
+  databaseBytes: number,
+  disk: { readonly dirs: readonly string[]; readonly freeBytes: number },
+): Remark[] {
+  const neededBytes = repairBytes(databaseBytes) - databaseBytes;
+  if (disk.freeBytes >= neededBytes) return [];
+  return [
+    {
+      code: 'no-room-for-repair',
+      message: `${disk.dirs[0]} has ${humanBytes(disk.freeBytes)} free. A later repair may not fit with less than ${humanBytes(neededBytes)}.`,
+    },
+  ];
 }
 
 function blockersOf({ layout, contents, blockers, isEtcdRunning }: Inspection): Remark[] {

@@ -1,5 +1,6 @@
 /** From Quoin's data directories to etcd's: one member, and a cluster of three, one after the other or stopped as a whole. */
 import assert from 'node:assert/strict';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { Prng } from '../../../../src/base/stdx/index.js';
@@ -18,10 +19,10 @@ import { enableAuth, Load, ROOT } from '../../takeover/load.js';
 import { assertSameState, stateOf } from '../../takeover/state.js';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
+const QUOINUTL = join(REPOSITORY_ROOT, 'bin', 'quoinutl');
 
 async function utl(...args: string[]): Promise<string> {
-  const path = join(REPOSITORY_ROOT, 'bin', 'quoinutl');
-  const { code, stdout, stderr } = await runCommand(path, args, { timeoutMs: 60_000 });
+  const { code, stdout, stderr } = await runCommand(QUOINUTL, args, { timeoutMs: 60_000 });
   assert.equal(code, 0, stderr);
   return stdout;
 }
@@ -52,8 +53,15 @@ describe('etcd starts on what quoinutl export-data-dir makes', { skip }, () => {
     const { name, peerPort, clientPort } = quoin;
     for (const path of findEtcdServers()) {
       const dataDir = join(tempDir('exported'), 'data');
-      await utl('export-data-dir', dataDir, '--data-dir', quoin.dataDir);
-      const etcd = await MemberProcess.launch('etcd', { path, name, peerPort, clientPort, dataDir });
+      const { stderr } = await runCommand(
+        QUOINUTL,
+        ['export-data-dir', dataDir, '--data-dir', quoin.dataDir],
+        { timeoutMs: 60_000 },
+      );
+      const quota = /etcd needs (--quota-backend-bytes=(\d+))/.exec(stderr);
+      assert.ok(Number(quota?.[2]) > statSync(join(dataDir, 'member/snap/db')).size, stderr);
+      const flags = [quota![1]!];
+      const etcd = await MemberProcess.launch('etcd', { path, name, peerPort, clientPort, dataDir, flags });
       t.after(() => etcd.stop());
       assertSameState(await stateOf(etcd.endpoint, true), expected);
       await etcd.stop();

@@ -76,7 +76,7 @@ const backing = metricsWith({ quoin_backup_lag_seconds: 1 });
 const WELL: readonly (readonly [string, Facts])[] = [
   ['three members', factsOf([a, b, c])],
   ['data that takes half of its memory', withCounters(memoryUse(50))],
-  ['a small disk that is half empty', withDisk(50, 100)],
+  ['a small disk that is half empty', withDisk(70, 140)],
   ['a large disk with a small share but much room', withDisk(20_000, 1_000_000)],
   ['five members', factsOf([1, 2, 3, 4, 5].map((id) => memberWith(id)))],
   ['a single member', factsOf([a])],

@@ -1,0 +1,50 @@
+/** What a swap or a join means for the disks, the quota and etcd's alert on it. Only sizes are read, and no values. */
+import {
+  countsPages,
+  type Facts,
+  isQuoin,
+  nameOf,
+  quotaOf,
+  repairShortage,
+} from '../../../admin/doctor/index.js';
+import type { PreflightReport, Remark } from '../../tool/preflight-report.js';
+import {
+  DATABASE_GROWTH,
+  mayFireSizeAlert,
+  repairRemark,
+  sizeAlertRemark,
+} from '../../tool/preflight-space.js';
+
+export function assessSpace(facts: Facts): Pick<PreflightReport, 'warnings' | 'needs'> {
+  const members = facts.members.filter(({ status }) => status !== undefined);
+  if (members.length === 0) return { warnings: [], needs: [] };
+  // The pages of a Quoin member have already grown.
+  const fileBytes = Math.max(
+    ...members.map((member) => member.status!.dbSizeInUse * (isQuoin(member) ? 1 : DATABASE_GROWTH)),
+  );
+  const quotas = members.map(quotaOf);
+  const limited = quotas.filter((bytes) => bytes > 0);
+  const quotaBytes = Math.min(...(limited.length > 0 ? limited : quotas));
+  const warnings = [...olderReleases(facts), ...shortDisks(facts)];
+  const needs = [repairRemark(fileBytes / DATABASE_GROWTH, quotaBytes)];
+  const alerts = mayFireSizeAlert(fileBytes, quotaBytes) ? warnings : needs;
+  if (quotaBytes >= 0) alerts.push(sizeAlertRemark(fileBytes, quotaBytes));
+  return { warnings, needs };
+}
+
+function olderReleases({ members }: Facts): Remark[] {
+  const names = members.filter((member) => countsPages(member) && quotaOf(member) >= 0).map(nameOf);
+  if (names.length === 0) return [];
+  return [
+    {
+      code: 'quota-counts-pages',
+      message: `Quoin 0.6 and earlier count whole pages towards the quota, and can raise NOSPACE sooner than etcd. Upgrade ${names.join(', ')}.`,
+    },
+  ];
+}
+
+function shortDisks({ members }: Facts): Remark[] {
+  return members
+    .flatMap((member) => repairShortage(member) ?? [])
+    .map(({ code, subjects, problem }) => ({ code, message: `${subjects.join(', ')}: ${problem}.` }));
+}
