@@ -94,7 +94,9 @@ async function caughtUp(
 }
 
 async function measure(program: Program): Promise<Figures> {
-  const cluster = await ClusterProcess.launch(program, { size: 3, flags: SERVER_FLAGS });
+  // By default Quoin would keep the log for the stopped member.
+  const shortLog = program === 'quoin' ? ['--snapshot-catchup-entries=100'] : [];
+  const cluster = await ClusterProcess.launch(program, { size: 3, flags: [...SERVER_FLAGS, ...shortLog] });
   const seconds = Number(flags.seconds);
   try {
     const leader = await cluster.leader();

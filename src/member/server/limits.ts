@@ -138,6 +138,15 @@ export const FOLLOWER_LOG_BYTES_MAX = 256 * 1024 * 1024;
 /** For a large database the limit grows to this share of its size, because its snapshot takes longer to send. */
 export const FOLLOWER_LOG_SHARE_MAX = 1 / 16;
 
+/** How long a leader keeps entries for a follower that is away. It covers the restart of a machine. */
+export const FOLLOWER_ABSENCE_MS_MAX = 5 * 60_000;
+
+/** While entries are kept for a follower, the leader checks this often whether it still needs them. No write may follow. */
+export const FOLLOWER_LOG_CHECK_MS = 5000;
+
+/** The default of `snapshot-catchup-entries`. A lower value asks for a short log, and also holds for a follower that is away. */
+export const CATCHUP_ENTRIES_DEFAULT = 5000;
+
 /** The most leases and attached keys that one expiry entry removes, so that applying it does not delay requests. */
 export const EXPIRY_LEASES_MAX = 500;
 export const EXPIRY_KEYS_MAX = 1000;

@@ -132,7 +132,7 @@ export class Member {
     this.maintenance = new StateMaintenance(options, parts, {
       onProgress: () => this.#batcher.noteProgress(),
       isReceivingSnapshot: () => this.#snapshots.isReceiving,
-      followersHave: (withAbsent) => this.#snapshots.followersHave(withAbsent),
+      followers: () => this.#snapshots.followers(),
       onDurable: (index) => {
         this.#snapshots.noteDurable(index);
         this.guard.noteCommitted();

@@ -16,7 +16,7 @@ const ROWS: readonly Row[] = [
     'uint',
     '5000',
     'works',
-    'Number of log entries kept after a snapshot, so that slow followers can catch up.',
+    'Number of log entries kept after a snapshot, so that slow followers can catch up. They take at most 16 MiB, or more while a follower lacks them.',
   ],
   ['max-snapshots', 'uint', '5', 'accepted', 'Quoin writes no snapshot files.'],
   ['max-wals', 'uint', '5', 'accepted', 'Quoin keeps the log files that followers may need.'],

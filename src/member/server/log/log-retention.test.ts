@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
+import { UNLIMITED_PLAN } from '../../../base/memory/index.js';
 import {
   type ConfState,
   EMPTY_CONF_STATE,
@@ -8,14 +10,19 @@ import {
   MemoryStorage,
 } from '../../../raft/index.js';
 import type { SnapshotMarker } from '../../../store/storage/index.js';
-import { FOLLOWER_LOG_BYTES_MAX, FOLLOWER_LOG_SHARE_MAX, LOG_BYTES_MAX } from '../limits.js';
+import {
+  FOLLOWER_ABSENCE_MS_MAX,
+  FOLLOWER_LOG_BYTES_MAX,
+  FOLLOWER_LOG_CHECK_MS,
+  FOLLOWER_LOG_SHARE_MAX,
+  LOG_BYTES_MAX,
+} from '../limits.js';
 import { LogRetention } from './log-retention.js';
 
 const ALONE: ConfState = { ...EMPTY_CONF_STATE, voters: [1n] };
 const THREE: ConfState = { ...EMPTY_CONF_STATE, voters: [1n, 2n, 3n] };
 
-/** Reports that no follower lacks an entry. */
-const ALL = (): number => Number.POSITIVE_INFINITY;
+const UNUSED = { followers: () => [], onCut() {}, stateBytes: () => 0, plan: () => UNLIMITED_PLAN };
 
 function entries(from: number, to: number, bytes = 10): Entry[] {
   return Array.from({ length: to - from + 1 }, (_, i) => ({
@@ -41,19 +48,37 @@ function setUp(last: number, logBytes = Number.POSITIVE_INFINITY) {
     },
   };
   const options = { snapshotCount: 100, snapshotCatchupEntries: 30 };
-  const followers = { have: Number.POSITIVE_INFINITY, absentHas: Number.POSITIVE_INFINITY, stateBytes: 0 };
-  const retention = new LogRetention(
-    log,
-    wal,
-    options,
-    (withAbsent) => Math.min(followers.have, withAbsent ? followers.absentHas : followers.have),
-    () => {},
-    () => followers.stateBytes,
-    () => ({ logBytes, followerLogBytes: 4 * logBytes }),
-  );
+  const followers = { have: Number.POSITIVE_INFINITY, stateBytes: 0 };
+  const others: { id: bigint; has: number; isReachable: boolean }[] = [];
+  const clock = new ManualClock();
+  const retention = new LogRetention(options, {
+    ...{ ...UNUSED, log, wal, clock },
+    followers: () => [{ id: 2n, has: followers.have, isReachable: true }, ...others],
+    stateBytes: () => followers.stateBytes,
+    plan: () => ({ logBytes, followerLogBytes: 4 * logBytes }),
+  });
   const durable = (index: number, confState = ALONE): void =>
     retention.noteDurable({ index, term: 1, confState });
-  return { log, calls, done, retention, durable, followers };
+  return { log, calls, done, retention, durable, followers, others, options, clock };
+}
+
+/** A leader whose follower has left at index 3. It keeps 10 entries as a rule, and 40 for a follower. */
+function withAbsent(snapshotCatchupEntries = 5000, entryBytes = 100_000) {
+  const leader = setUp(500, 10 * entryBytes);
+  const away = { id: 3n, has: 3, isReachable: false };
+  leader.others.push(away);
+  leader.options.snapshotCatchupEntries = snapshotCatchupEntries;
+  const data = new Uint8Array(entryBytes);
+  let index = 0;
+  /** Returns the first index of the log afterwards. */
+  const writeTo = (last: number): number => {
+    while (index < last) {
+      leader.retention.noteApplied([{ index: ++index, term: 1, kind: EntryKind.NORMAL, data }]);
+      leader.durable(index, THREE);
+    }
+    return leader.log.firstIndex();
+  };
+  return { ...leader, away, writeTo };
 }
 
 test('a marker goes out every snapshot-count entries, and segments go after it', () => {
@@ -88,7 +113,11 @@ test('entries above the durable index stay, and the catch-up window may exceed t
   log2.append(entries(1, 20));
   const wal = { saveSnapshotMarker() {}, releaseTo() {} };
   const options = { snapshotCount: 10, snapshotCatchupEntries: 5000 };
-  new LogRetention(log2, wal, options, ALL).noteDurable({ index: 15, term: 1, confState: THREE });
+  new LogRetention(options, { ...UNUSED, log: log2, wal, clock: new ManualClock() }).noteDurable({
+    index: 15,
+    term: 1,
+    confState: THREE,
+  });
   assert.equal(log2.firstIndex(), 1);
 });
 
@@ -120,7 +149,7 @@ test('after a restart it continues from the start of the log', () => {
   const saved: number[] = [];
   const wal = { saveSnapshotMarker: ({ index }: SnapshotMarker) => saved.push(index), releaseTo() {} };
   const options = { snapshotCount: 100, snapshotCatchupEntries: 0 };
-  const retention = new LogRetention(log, wal as never, options, ALL);
+  const retention = new LogRetention(options, { ...UNUSED, log, wal, clock: new ManualClock() });
   retention.noteDurable({ index: 1099, term: 1, confState: ALONE });
   retention.noteDurable({ index: 1100, term: 1, confState: ALONE });
   assert.deepEqual(saved, [1100]);
@@ -235,13 +264,71 @@ test('the log in memory stays within its limit between two markers', () => {
   }
 });
 
-test('what an absent follower lacks is kept until the next marker', () => {
-  const { retention, durable, followers, log } = setUp(500);
-  followers.absentHas = 3;
-  const firstIndexes = entries(1, 34, LOG_BYTES_MAX / 16).map((entry) => {
-    retention.noteApplied([entry]);
-    durable(entry.index, THREE);
-    return log.firstIndex();
-  });
-  assert.deepEqual(firstIndexes.slice(-2), [4, 19]);
+test('what an absent follower lacks is kept up to the plan, and then all of it is released', () => {
+  const { writeTo } = withAbsent();
+  assert.equal(writeTo(43), 4);
+  assert.equal(writeTo(44), 35);
+});
+
+test('each absent follower is judged by itself', () => {
+  const { writeTo, others } = withAbsent();
+  others.push({ id: 4n, has: 20, isReachable: false });
+  assert.deepEqual([writeTo(43), writeTo(60), writeTo(61)], [4, 21, 52]);
+});
+
+test('nothing is kept for an absent follower that needs a snapshot anyway', () => {
+  const { writeTo, away } = withAbsent();
+  away.has = 20;
+  assert.equal(writeTo(30), 21);
+  away.has = 15;
+  assert.equal(writeTo(35), 26);
+});
+
+test('an absent follower may lack more entries than the flag says, unless that was lowered', () => {
+  for (const [flag, firstIndex] of [
+    [5000, 4],
+    [4999, 1002],
+  ] as const) {
+    const { log, durable, others, options } = setUp(6000);
+    options.snapshotCatchupEntries = flag;
+    others.push({ id: 3n, has: 3, isReachable: false });
+    durable(6000, THREE);
+    assert.equal(log.firstIndex(), firstIndex);
+  }
+  const { writeTo } = withAbsent(25);
+  assert.deepEqual([writeTo(28), writeTo(33)], [4, 24], 'a lowered flag is not limited by the usual bytes');
+});
+
+test('without a further write, the entries are released when the follower stays away, catches up or is removed', () => {
+  for (const end of ['stays away', 'catches up', 'is removed']) {
+    const { writeTo, log, clock, away, others, retention } = withAbsent();
+    writeTo(40);
+    clock.advance(FOLLOWER_ABSENCE_MS_MAX - 2 * FOLLOWER_LOG_CHECK_MS);
+    assert.equal(log.firstIndex(), 4, end);
+    if (end === 'catches up') Object.assign(away, { has: 40, isReachable: true });
+    if (end === 'is removed') others.pop();
+    clock.advance((end === 'stays away' ? 2 : 1) * FOLLOWER_LOG_CHECK_MS);
+    assert.deepEqual([log.firstIndex(), retention.keptBytes], [31, 1_000_000], end);
+  }
+});
+
+test('a follower that has returned keeps its entries while it advances, also beyond the limit for a slow one', () => {
+  const { writeTo, log, clock, away } = withAbsent(5000, FOLLOWER_LOG_BYTES_MAX / 20);
+  assert.equal(writeTo(40), 4);
+  clock.advance(FOLLOWER_ABSENCE_MS_MAX - FOLLOWER_LOG_CHECK_MS);
+  Object.assign(away, { has: 5, isReachable: true });
+  clock.advance(3 * FOLLOWER_LOG_CHECK_MS);
+  assert.equal(log.firstIndex(), 6);
+});
+
+test('no check follows a stop or a snapshot that replaces the log', () => {
+  for (const isStopped of [true, false]) {
+    const { writeTo, log, clock, retention } = withAbsent();
+    writeTo(40);
+    if (isStopped) retention.stop();
+    else retention.noteReplacing(1000);
+    writeTo(41);
+    clock.advance(2 * FOLLOWER_ABSENCE_MS_MAX);
+    assert.equal(log.firstIndex(), 4);
+  }
 });

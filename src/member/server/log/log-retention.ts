@@ -3,16 +3,20 @@
  * Entries are released once their effects are durable in the backend.
  */
 
-import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
+import type { MemoryPlan } from '../../../base/memory/index.js';
+import type { Clock, Timer } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
 import type { Entry, MemoryStorage } from '../../../raft/index.js';
 import type { SnapshotMarker, Wal } from '../../../store/storage/index.js';
 import {
+  CATCHUP_ENTRIES_DEFAULT,
   FOLLOWER_LOG_BYTES_MAX,
+  FOLLOWER_LOG_CHECK_MS,
   FOLLOWER_LOG_SHARE_MAX,
   LOG_BYTES_MAX,
   SOLE_LOG_BYTES_MAX,
 } from '../limits.js';
+import { Absences, type FollowerPosition } from './absences.js';
 
 /** The bytes between two milestones, which is the precision of the memory accounting. */
 const MILE_BYTES = 64 * 1024;
@@ -22,14 +26,28 @@ export interface RetentionOptions {
   readonly snapshotCatchupEntries: number;
 }
 
+export interface RetentionParts {
+  readonly log: MemoryStorage;
+  readonly wal: Pick<Wal, 'saveSnapshotMarker' | 'releaseTo'>;
+  readonly clock: Clock;
+  /** Returns none unless this member leads. */
+  followers(): readonly FollowerPosition[];
+  /** Reports that a restart needs no entry up to `index` and that memory holds none up to `compactIndex`. */
+  onCut(index: number, compactIndex: number): void;
+  /** Returns the size of a snapshot. */
+  stateBytes(): number;
+  plan(): Pick<MemoryPlan, 'logBytes' | 'followerLogBytes'>;
+}
+
 export class LogRetention {
-  readonly #log: MemoryStorage;
-  readonly #wal: Pick<Wal, 'saveSnapshotMarker' | 'releaseTo'>;
   readonly #options: RetentionOptions;
-  readonly #followersHave: (withAbsent: boolean) => number;
-  readonly #plan: () => Pick<MemoryPlan, 'logBytes' | 'followerLogBytes'>;
-  readonly #stateBytes: () => number;
-  readonly #onCut: (index: number, compactIndex: number) => void;
+  readonly #parts: RetentionParts;
+  readonly #log: MemoryStorage;
+  readonly #absences = new Absences();
+  /** The latest commit of the backend. */
+  #durable: SnapshotMarker | undefined;
+  #timer: Timer | undefined;
+  #isStopped = false;
   /** The bytes of entries applied since the last marker. */
   #bytes = 0;
   #markedIndex: number;
@@ -43,34 +61,17 @@ export class LogRetention {
   /** The total when the latest milestone was created. That milestone keeps advancing until the next one is due. */
   #lastMileBytes = 0;
 
-  /**
-   * `followersHave` returns the index up to which every reachable follower has the log, or Infinity without followers.
-   * With `withAbsent` the unreachable ones count too.
-   * `onCut` reports that a restart needs no entry up to `index` and that memory holds none up to `compactIndex`.
-   * `stateBytes` returns the size of a snapshot. `plan` lowers the limits if memory is short.
-   */
-  constructor(
-    log: MemoryStorage,
-    wal: Pick<Wal, 'saveSnapshotMarker' | 'releaseTo'>,
-    options: RetentionOptions,
-    followersHave: (withAbsent: boolean) => number,
-    onCut: (index: number, compactIndex: number) => void = () => {},
-    stateBytes: () => number = () => 0,
-    plan: () => Pick<MemoryPlan, 'logBytes' | 'followerLogBytes'> = () => UNLIMITED_PLAN,
-  ) {
-    this.#plan = plan;
-    this.#stateBytes = stateBytes;
-    this.#onCut = onCut;
-    this.#log = log;
-    this.#wal = wal;
+  constructor(options: RetentionOptions, parts: RetentionParts) {
+    const { log } = parts;
     this.#options = options;
-    this.#followersHave = followersHave;
+    this.#parts = parts;
+    this.#log = log;
     this.#markedIndex = log.firstIndex() - 1;
     this.#milestones = [{ index: this.#markedIndex, totalBytes: 0 }];
   }
 
   get #bytesMax(): number {
-    return Math.min(LOG_BYTES_MAX, this.#plan().logBytes);
+    return Math.min(LOG_BYTES_MAX, this.#parts.plan().logBytes);
   }
 
   /** Bytes of applied entries that are kept in memory, to the nearest milestone. */
@@ -96,18 +97,41 @@ export class LogRetention {
 
   /** The backend is durable up to this index. */
   noteDurable(marker: SnapshotMarker): void {
-    const { index, confState } = marker;
+    const { index } = marker;
     const large = this.#bytes > this.#bytesMax;
     if (index <= this.#markedIndex) return;
     const isDue = index - this.#markedIndex >= this.#options.snapshotCount || large || this.#isMarkerLost;
     if (isDue) this.#mark(marker);
+    this.#durable = marker;
+    this.#trim(marker, isDue);
+  }
+
+  #trim({ index, confState }: SnapshotMarker, isAtMarker: boolean): void {
     // A sole member has no followers to catch up.
     const alone = confState.voters.length + confState.learners.length <= 1;
-    if (!isDue && this.keptBytes <= (alone ? SOLE_LOG_BYTES_MAX : this.#bytesMax)) return;
-    // A follower that is away has until the next marker to return.
-    const cut = Math.min(alone ? index : this.#cutFor(index, !isDue), this.#log.lastIndex());
+    if (!isAtMarker && this.keptBytes <= (alone ? SOLE_LOG_BYTES_MAX : this.#bytesMax)) return;
+    const wanted = index - this.#options.snapshotCatchupEntries;
+    const usual = alone ? index : Math.min(index, Math.max(wanted, this.#firstCutWithin(this.#bytesMax)));
+    const isShort = isAtMarker && this.#options.snapshotCatchupEntries < CATCHUP_ENTRIES_DEFAULT;
+    const cut = alone ? usual : this.#cutForFollowers(usual, isShort ? wanted : 0);
     assert(cut <= index, 'the log keeps every entry that the backend lacks');
-    this.#cut(cut);
+    this.#cut(Math.min(cut, this.#log.lastIndex()));
+    if (this.#isStopped || cut === usual || this.keptBytes <= this.#bytesMax) return;
+    this.#timer ??= this.#parts.clock.setTimer(FOLLOWER_LOG_CHECK_MS, () => {
+      this.#timer = undefined;
+      this.#trim(this.#durable!, false);
+    });
+  }
+
+  /** The last commits may still be reported afterwards. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelCheck();
+  }
+
+  #cancelCheck(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
   }
 
   #mark(marker: SnapshotMarker): void {
@@ -115,10 +139,10 @@ export class LogRetention {
     this.#markedIndex = index;
     this.#isMarkerLost = false;
     this.#bytes = 0;
-    this.#wal.saveSnapshotMarker(marker, (error) => {
+    this.#parts.wal.saveSnapshotMarker(marker, (error) => {
       if (error === undefined) {
-        this.#wal.releaseTo(index);
-        this.#onCut(index, this.#log.firstIndex() - 1);
+        this.#parts.wal.releaseTo(index);
+        this.#parts.onCut(index, this.#log.firstIndex() - 1);
         return;
       }
       // On a full disk only the marker can release segments, so it is retried with the next backend commit.
@@ -135,7 +159,7 @@ export class LogRetention {
 
   /** Like {@link noteDurable}, but releases the log however short it is. */
   releaseNow(marker: SnapshotMarker): void {
-    if (marker.index <= this.#markedIndex) return this.#wal.releaseTo(this.#markedIndex);
+    if (marker.index <= this.#markedIndex) return this.#parts.wal.releaseTo(this.#markedIndex);
     this.#isMarkerLost = true;
     this.noteDurable(marker);
   }
@@ -143,6 +167,7 @@ export class LogRetention {
   /** A snapshot is about to replace the log, which makes older markers obsolete. */
   noteReplacing(index: number): void {
     assert(index >= this.#markedIndex, 'snapshot markers never move back');
+    this.#cancelCheck();
     this.#markedIndex = index;
     this.#isMarkerLost = false;
   }
@@ -151,20 +176,26 @@ export class LogRetention {
   noteReplaced(index: number): void {
     this.#bytes = 0;
     this.#milestones = [{ index, totalBytes: this.#totalBytes }];
-    this.#wal.releaseTo(index);
+    this.#parts.wal.releaseTo(index);
   }
 
   /**
-   * Returns the last index that may be dropped from memory. The `snapshot-catchup-entries` are kept unless they are too
-   * large, and entries that a reachable follower lacks are kept up to a higher limit.
+   * Lowers the usual cut to what followers lack. One that is or was away is served entirely or not at all, and only if it has
+   * `awayIndexMin`.
    */
-  #cutFor(index: number, withAbsent: boolean): number {
-    const wanted = index - this.#options.snapshotCatchupEntries;
-    const cut = Math.min(index, Math.max(wanted, this.#firstCutWithin(this.#bytesMax)));
-    const lacking = this.#followersHave(withAbsent);
-    const wantedBytes = Math.max(FOLLOWER_LOG_BYTES_MAX, this.#stateBytes() * FOLLOWER_LOG_SHARE_MAX);
-    const followerBytes = Math.min(wantedBytes, this.#plan().followerLogBytes);
-    return lacking < cut ? Math.min(cut, Math.max(lacking, this.#firstCutWithin(followerBytes))) : cut;
+  #cutForFollowers(usual: number, awayIndexMin: number): number {
+    const { followers, clock, plan, stateBytes } = this.#parts;
+    const lagging = followers().filter(({ has }) => has < usual);
+    const planned = plan().followerLogBytes;
+    const wantedBytes = Math.max(FOLLOWER_LOG_BYTES_MAX, stateBytes() * FOLLOWER_LOG_SHARE_MAX);
+    const reachableCut = this.#firstCutWithin(Math.min(wantedBytes, planned));
+    const awayCut = this.#firstCutWithin(Number.isFinite(planned) ? planned : wantedBytes);
+    const servedMin = Math.max(awayCut, awayIndexMin, this.#log.firstIndex() - 1);
+    return Math.min(
+      usual,
+      ...lagging.filter(({ isReachable }) => isReachable).map(({ has }) => Math.max(has, reachableCut)),
+      ...this.#absences.update(lagging, clock.now()).filter((has) => has >= servedMin),
+    );
   }
 
   /** Returns the lowest known index that is followed by at most `bytesMax` bytes. */

@@ -9,6 +9,7 @@ import type { Entry, MemoryStorage } from '../../../raft/index.js';
 import type { StateMachine } from '../../../store/state-machine/index.js';
 import type { SnapshotMarker, Wal } from '../../../store/storage/index.js';
 import type { MemberHistory } from '../history/member-history.js';
+import type { FollowerPosition } from '../log/absences.js';
 import { LogRetention, type RetentionOptions } from '../log/log-retention.js';
 import type { MemberCounters } from '../member-counters.js';
 import { BackendFlusher } from './backend-flusher.js';
@@ -38,8 +39,8 @@ export interface MaintenanceParts extends MaintenanceLogParts {
 }
 
 export interface MaintenanceOwner {
-  /** See {@link LogRetention}. */
-  followersHave(withAbsent?: boolean): number;
+  /** Returns none unless this member leads. */
+  followers(): readonly FollowerPosition[];
   /** The backend is durable up to this index. */
   onDurable(index: number): void;
   isReceivingSnapshot(): boolean;
@@ -77,15 +78,15 @@ export class StateMaintenance {
     this.pacing = parts.pacing;
     this.samples = new RevisionSamples(clock);
     const maintenanceLog = new MaintenanceLog(parts);
-    this.#retention = new LogRetention(
+    this.#retention = new LogRetention(options.retention ?? options, {
       log,
-      timedMarkers(wal, clock, counters),
-      options.retention ?? options,
-      (withAbsent) => owner.followersHave(withAbsent),
-      (index, compactIndex) => maintenanceLog.logCut(index, compactIndex),
-      () => machine.store.sizeBytes,
-      () => parts.memory.plan,
-    );
+      wal: timedMarkers(wal, clock, counters),
+      clock,
+      followers: () => owner.followers(),
+      onCut: (index, compactIndex) => maintenanceLog.logCut(index, compactIndex),
+      stateBytes: () => machine.store.sizeBytes,
+      plan: () => parts.memory.plan,
+    });
     const flush = {
       batchLimit: options.backendBatchLimit,
       batchMs: options.backendBatchMs,
@@ -156,7 +157,9 @@ export class StateMaintenance {
     const { changedAt } = machine.protocol;
     if (changedAt === 0 || durableIndex < changedAt) return;
     wal.changeProtocol('etcd');
-    if (changedAt >= log.firstIndex() && owner.followersHave() >= changedAt) log.compact(changedAt);
+    if (changedAt < log.firstIndex()) return;
+    if (owner.followers().every(({ has, isReachable }) => !isReachable || has >= changedAt))
+      log.compact(changedAt);
   }
 
   /** True if the backend lags so far that proposals should wait. */
@@ -226,11 +229,13 @@ export class StateMaintenance {
 
   /** Brings the backend up to date. Nothing is committed, or reported, afterwards. */
   stop(): Promise<void> {
+    this.#retention.stop();
     return this.#flusher.stop();
   }
 
   /** Stops all commits, because the state may be inconsistent. */
   abandon(): void {
+    this.#retention.stop();
     this.#flusher.abandon();
   }
 }

@@ -1,5 +1,6 @@
 /** Sends and receives a member's snapshots. */
 import type { RaftEvent, Snapshot, SnapshotMessage } from '../../../raft/index.js';
+import type { FollowerPosition } from '../log/absences.js';
 import type { MemoryBudget } from '../maintenance/memory-budget.js';
 import type { StateMaintenance } from '../maintenance/state-maintenance.js';
 import type { MemberCounters } from '../member-counters.js';
@@ -60,19 +61,17 @@ export class SnapshotExchange {
     return this.#receiver.problem;
   }
 
-  /** Returns the index up to which all reachable followers have the log, counting snapshots in transit. */
-  followersHave(withAbsent = false): number {
+  /** Returns how much of the log each follower has, or nothing unless this member leads. */
+  followers(): FollowerPosition[] {
     const { node, network } = this.#parts;
-    if (node.role !== 'leader') return Number.POSITIVE_INFINITY;
-    let lowest = Number.POSITIVE_INFINITY;
-    for (const progress of node.status().progress) {
+    if (node.role !== 'leader') return [];
+    const others = node.status().progress.filter(({ id }) => id !== this.#memberId);
+    return others.map((progress) => {
       const { id, match, next, state, pendingSnapshot } = progress;
-      if (id === this.#memberId || !(withAbsent || isWithinReach(network, progress))) continue;
       // Pipelined entries may be lost, so only `match` counts. A probe needs the entry at `next`.
       const has = state === 'snapshot' ? pendingSnapshot : state === 'probe' ? next - 1 : match;
-      lowest = Math.min(lowest, Math.max(match, has));
-    }
-    return lowest;
+      return { id, has: Math.max(match, has), isReachable: isWithinReach(network, progress) };
+    });
   }
 
   noteDurable(index: number): void {
