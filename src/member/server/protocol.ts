@@ -42,6 +42,8 @@ export interface SnapshotHeader {
   readonly clusterId: bigint;
   readonly index: number;
   readonly term: number;
+  /** True if the receiver reads a database in which several records share a leaf with overflow pages. */
+  readonly sharesLeaves?: boolean;
 }
 
 /** An outgoing snapshot. The counts cover what has been read so far. */

@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { concatBytes, copyOf, encodeUtf8, Prng } from '../../base/stdx/index.js';
 import { BoltWriter } from './bolt-writer.js';
-import { ArrivingFile, BoltFile, BoltLayout, bytesSource, CorruptBoltError } from './index.js';
+import {
+  ArrivingFile,
+  BoltFile,
+  BoltLayout,
+  bytesSource,
+  CorruptBoltError,
+  type LeafOverflow,
+} from './index.js';
 
 const PAGE_BYTES = 512;
 const NAMES = ['before', 'key', 'later'].map(encodeUtf8);
@@ -11,12 +18,18 @@ const KEY = NAMES[1]!;
 /** The portable `toHex` of stdx is too slow for this many records. */
 const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
-function fileOf(prng: Prng, keyCount: number, announced: Uint8Array | 'none' = KEY): Uint8Array {
-  const newValue = () => new Uint8Array(prng.pick([0, 10, 10, 100, 480, 2000])).fill(prng.pick([1, 2, 3]));
+function fileOf(
+  prng: Prng,
+  keyCount: number,
+  announced: Uint8Array | 'none' = KEY,
+  overflow: LeafOverflow = 'shared',
+  sizes = [0, 10, 10, 100, 480, 2000],
+): Uint8Array {
+  const newValue = () => new Uint8Array(prng.pick(sizes)).fill(prng.pick([1, 2, 3]));
   const buckets = [prng.pick([0, 30]), keyCount, 30].map((count) =>
     Array.from({ length: count }, (_, i) => [encodeUtf8(String(i).padStart(8, '0')), newValue()] as const),
   );
-  const layout = new BoltLayout(PAGE_BYTES);
+  const layout = new BoltLayout(overflow, PAGE_BYTES);
   buckets.forEach((records, i) => {
     layout.beginBucket(NAMES[i]!);
     for (const [key, value] of records) layout.add(key, value.length);
@@ -65,7 +78,9 @@ test('in chunks of any size, the announced tree is read and not stored', () => {
   for (let seed = 1; seed <= 40; seed++) {
     const prng = new Prng(seed);
     const count = prng.pick([20, 21, 100, 1500]);
-    const bytes = fileOf(prng, count);
+    // With the second sizes, the elements of a leaf fill more than a page.
+    const sizes = prng.pick([undefined, [0, 0, 0, 0, 0, 0, 0, 300]]);
+    const bytes = fileOf(prng, count, KEY, prng.pick(['shared', 'shared', 'single'] as const), sizes);
     const { arrivedCount, stored, content } = receive(bytes, () => prng.pick([1, 7, 15, 16, 500, 512, 5000]));
     assert.deepEqual(content, contentOf(new BoltFile(bytesSource(bytes))), `seed ${seed}`);
     assert.equal(arrivedCount, count, `seed ${seed}`);
@@ -86,8 +101,9 @@ test("a file that announces another bucket's tree is refused", () => {
 
 test('a damaged overflow count is refused before the pages that it claims have arrived', () => {
   const bytes = fileOf(new Prng(2), 1500);
-  const at = Buffer.from(bytes).indexOf('00000700');
-  const page = at - (at % PAGE_BYTES);
+  let page = 3 * PAGE_BYTES;
+  const middle = Buffer.from(bytes).indexOf('00000700');
+  while (page < middle || bytes[page + 12] === 0) page += (1 + bytes[page + 12]!) * PAGE_BYTES;
   bytes[page + 12] = 200;
   assert.throws(
     () => receive(bytes.subarray(0, page + 2 * PAGE_BYTES), () => 100),

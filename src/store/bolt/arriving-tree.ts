@@ -2,7 +2,14 @@
  * Reads one tree while its pages arrive, without keeping them. That needs the order in which `TreeWriter` writes: leaves by
  * ascending keys, and each branch after its children. It checks all that `BoltFile.check` would, and throws CorruptBoltError.
  */
-import { compareSlices, concatBytes, copyOf, EMPTY_BYTES, readUint32LE } from '../../base/stdx/index.js';
+import {
+  compareSlices,
+  concatBytes,
+  copyOf,
+  EMPTY_BYTES,
+  readUint16LE,
+  readUint32LE,
+} from '../../base/stdx/index.js';
 import { CorruptBoltError } from './errors.js';
 import { ELEMENT_BYTES, PAGE_HEADER_BYTES, type PageSpan } from './format.js';
 import { Page, PageElement } from './page.js';
@@ -78,14 +85,21 @@ export class ArrivingTree {
     this.#piecesBytes = buf.length - at;
   }
 
-  /** Only a leaf with one record overflows. A damaged count must not make the reader wait for, and keep, the rest of the file. */
+  /**
+   * Returns the pages that are known to belong to the page at `at`: first those of its elements, then all. Only a leaf overflows,
+   * as far as its last record reaches. A damaged count must not make the reader wait for, and keep, the rest of the file.
+   */
   #countPages(buf: Uint8Array, at: number): number {
     const pages = 1 + readUint32LE(buf, at + 12);
     if (pages === 1) return pages;
-    const element = at + PAGE_HEADER_BYTES;
-    const recordBytes = readUint32LE(buf, element + 8) + readUint32LE(buf, element + 12);
-    if (pages !== Math.ceil((PAGE_HEADER_BYTES + ELEMENT_BYTES + recordBytes) / this.#pageBytes))
-      this.#fail('its overflow does not match its record');
+    const headBytes = PAGE_HEADER_BYTES + readUint16LE(buf, at + 10) * ELEMENT_BYTES;
+    const headPages = Math.ceil(headBytes / this.#pageBytes);
+    if (buf.length - at < headPages * this.#pageBytes) return headPages;
+    const last = at + headBytes - ELEMENT_BYTES;
+    const end =
+      last + readUint32LE(buf, last + 4) + readUint32LE(buf, last + 8) + readUint32LE(buf, last + 12);
+    if (pages !== Math.ceil((end - at) / this.#pageBytes))
+      this.#fail('its overflow does not match its records');
     return pages;
   }
 

@@ -63,7 +63,7 @@ export class BoltWriter {
     const bucket = this.#bucket();
     assert(compareBytes(bucket.name, name) === 0, 'buckets are those of the layout');
     if (bucket.isInline) this.#inline = new InlineImage(bucket.tree.recordCount, bucket.tree.inlineBytes);
-    else this.#tree = new TreeWriter(this.#layout.pageBytes, this.#nextPage, 0, this.#sink);
+    else this.#tree = new TreeWriter(this.#layout, this.#nextPage, 0, this.#sink);
   }
 
   /** Adds the next record of the bucket. */
@@ -92,9 +92,9 @@ export class BoltWriter {
 
   /** Writes the last pages. */
   finish(): void {
-    const { buckets, rootPage, pageBytes, pageCount } = this.#layout;
+    const { buckets, rootPage, pageCount } = this.#layout;
     assert(this.#values.length === buckets.length, 'all buckets of the layout are written');
-    const tree = new TreeWriter(pageBytes, this.#nextPage, BUCKET_ELEMENT, this.#sink);
+    const tree = new TreeWriter(this.#layout, this.#nextPage, BUCKET_ELEMENT, this.#sink);
     for (const { name, value } of this.#values) tree.add(name, value);
     assert(tree.layout.finish() === rootPage, 'the root is where the metas say');
     assert(tree.layout.nextPage === pageCount, 'the file is as long as the layout says');

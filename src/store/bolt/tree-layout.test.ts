@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Prng } from '../../base/stdx/index.js';
 import { TreeLayout } from './tree-layout.js';
 
 const PAGE_BYTES = 512;
@@ -13,7 +14,7 @@ test('each page has one parent, each branch two children, and few pages are left
         orphans.add(id);
         pages++;
       };
-      const layout = new TreeLayout(PAGE_BYTES, 3, {
+      const layout = new TreeLayout(PAGE_BYTES, 3, 'single', {
         onLeaf: add,
         onBranch(id, run, children) {
           assert.ok(children.length >= 2 && (run === 1 || keyBytes > PAGE_BYTES));
@@ -27,5 +28,31 @@ test('each page has one parent, each branch two children, and few pages are left
       assert.deepEqual([...orphans], [root], `${leaves} leaves, keys of ${keyBytes} bytes`);
       assert.ok(pages <= 16, `${pages} pages at the end`);
     }
+  }
+});
+
+test('with shared leaves a tree is hardly larger than its records, whatever their sizes', () => {
+  const key = new Uint8Array(17);
+  const prng = new Prng(1);
+  const sizes = Array.from({ length: 300 }, (_, i) => Math.round(30 * 1.037 ** i));
+  const mixes = Array.from({ length: 50 }, () => [prng.pick(sizes), prng.pick(sizes), 300, 2100]);
+  for (const mix of [...sizes.map((size) => [size]), ...mixes]) {
+    const layout = new TreeLayout(4096, 0, 'shared', {
+      onLeaf: (_, run) => assert.ok(run <= 33 + Math.max(...mix) / 4096, `${run} pages with ${mix}`),
+      onBranch() {},
+    });
+    let bytes = 0;
+    while (bytes < 2_000_000) {
+      const size = prng.pick(mix);
+      layout.add(key, size);
+      // bbolt needs as much for the element, the key and the value.
+      bytes += 16 + key.length + size;
+    }
+    layout.finish();
+    // The last leaf and the last branches may be nearly empty.
+    assert.ok(
+      (layout.nextPage - 3) * 4096 <= 1.05 * bytes,
+      `${layout.nextPage} pages for ${bytes} bytes of ${mix}`,
+    );
   }
 });

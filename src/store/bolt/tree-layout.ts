@@ -1,13 +1,22 @@
 /**
  * How a tree's records are spread over pages, found from sizes alone as they come: leaves are filled one after the other, and a
- * branch follows its children as soon as it is full, so that the root comes last. A record that no page holds gets a leaf of its own
- * with overflow. Only the children of one branch of each level are kept.
+ * branch follows its children as soon as it is full, so that the root comes last. A leaf grows by overflow pages until little of it is
+ * padding. Only the children of one branch of each level are kept.
  */
 import { copyOf, EMPTY_BYTES } from '../../base/stdx/index.js';
 import { BUCKET_HEADER_BYTES, ELEMENT_BYTES, PAGE_HEADER_BYTES } from './format.js';
 
 /** A branch with one child would add a useless level, and bbolt treats it as damage. */
 const CHILDREN_MIN = 2;
+
+/**
+ * A leaf ends once at most this share of it is padding, which is so at 32 pages at the latest. bbolt's leaves have none at some
+ * record sizes, and a file that is much larger than bbolt's own would not fit etcd's quota.
+ */
+const PADDING_SHARE_MAX = 1 / 32;
+
+/** With `single`, only a leaf with one record overflows. Releases 0.5 and 0.6 accept no others in a tree that has a span. */
+export type LeafOverflow = 'shared' | 'single';
 
 export interface Child {
   /** The first key in the child's subtree. */
@@ -33,6 +42,7 @@ const bytesOf = ({ key }: Child): number => ELEMENT_BYTES + key.length;
 
 export class TreeLayout {
   readonly #pageBytes: number;
+  readonly #overflow: LeafOverflow;
   readonly #listener: PageListener | undefined;
   /** From the leaves upwards. */
   readonly #levels: Level[] = [];
@@ -44,7 +54,8 @@ export class TreeLayout {
   /** The first page after those that are laid out. */
   nextPage: number;
 
-  constructor(pageBytes: number, firstPage: number, listener?: PageListener) {
+  constructor(pageBytes: number, firstPage: number, overflow: LeafOverflow, listener?: PageListener) {
+    this.#overflow = overflow;
     this.#pageBytes = pageBytes;
     this.nextPage = firstPage;
     this.#listener = listener;
@@ -57,7 +68,7 @@ export class TreeLayout {
 
   add(key: Uint8Array, valueBytes: number): void {
     const bytes = ELEMENT_BYTES + key.length + valueBytes;
-    if (this.#bytes > PAGE_HEADER_BYTES && this.#bytes + bytes > this.#pageBytes) this.#endLeaf();
+    if (this.#bytes > PAGE_HEADER_BYTES && this.#endsBefore(bytes)) this.#endLeaf();
     if (this.#bytes === PAGE_HEADER_BYTES) this.#firstKey = copyOf(key);
     this.#bytes += bytes;
     this.#contentBytes += bytes;
@@ -73,6 +84,13 @@ export class TreeLayout {
       this.#split(height, level.bytes);
       this.#endBranch(height, level.children.length);
     }
+  }
+
+  #endsBefore(recordBytes: number): boolean {
+    if (this.#overflow === 'single') return this.#bytes + recordBytes > this.#pageBytes;
+    const runBytes = Math.ceil(this.#bytes / this.#pageBytes) * this.#pageBytes;
+    const paddingBytes = runBytes - this.#bytes;
+    return recordBytes > paddingBytes && paddingBytes <= runBytes * PADDING_SHARE_MAX;
   }
 
   #endLeaf(): void {

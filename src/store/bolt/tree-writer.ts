@@ -1,5 +1,6 @@
 /** Writes one tree's pages as its records come. */
 import { copyBytes, putUint32LE } from '../../base/stdx/index.js';
+import type { BoltLayout } from './bolt-layout.js';
 import { ELEMENT_BYTES, PAGE_HEADER_BYTES, PageFlag, putPageHeader, putUint64 } from './format.js';
 import { type Child, type PageListener, TreeLayout } from './tree-layout.js';
 
@@ -13,7 +14,7 @@ export class TreeWriter implements PageListener {
   readonly #sink: PageSink;
   /**
    * The current leaf's records start one page into the buffer. Their elements are put before them once the
-   * count is known.
+   * count is known, and the records are moved if that page is too small for them.
    */
   #buf: Uint8Array;
   #end: number;
@@ -21,8 +22,8 @@ export class TreeWriter implements PageListener {
   /** The key length and value length of each record. */
   readonly #lengths: number[] = [];
 
-  constructor(pageBytes: number, firstPage: number, elementFlags: number, sink: PageSink) {
-    this.layout = new TreeLayout(pageBytes, firstPage, this);
+  constructor({ pageBytes, overflow }: BoltLayout, firstPage: number, elementFlags: number, sink: PageSink) {
+    this.layout = new TreeLayout(pageBytes, firstPage, overflow, this);
     this.#pageBytes = pageBytes;
     this.#elementFlags = elementFlags;
     this.#sink = sink;
@@ -34,9 +35,12 @@ export class TreeWriter implements PageListener {
     this.layout.add(key, value.length);
     const at = this.#end;
     this.#end += key.length + value.length;
-    // Only the first record of a leaf can be that long.
-    if (this.#end + this.#pageBytes > this.#buf.length)
-      this.#buf = new Uint8Array(this.#end + 2 * this.#pageBytes);
+    const neededBytes = this.#end + (this.#count + 1) * ELEMENT_BYTES + this.#pageBytes;
+    if (neededBytes > this.#buf.length) {
+      const grown = new Uint8Array(neededBytes + at);
+      grown.set(this.#buf.subarray(0, at));
+      this.#buf = grown;
+    }
     copyBytes(this.#buf, at, key, 0, key.length);
     this.#buf.set(value, at + key.length);
     this.#lengths[2 * this.#count] = key.length;
@@ -46,7 +50,8 @@ export class TreeWriter implements PageListener {
   onLeaf(id: number, run: number): void {
     const buf = this.#buf;
     const count = this.#count;
-    let at = this.#pageBytes;
+    let at = Math.max(this.#pageBytes, PAGE_HEADER_BYTES + count * ELEMENT_BYTES);
+    if (at > this.#pageBytes) buf.copyWithin(at, this.#pageBytes, this.#end);
     let element = at - count * ELEMENT_BYTES;
     const start = element - PAGE_HEADER_BYTES;
     const end = start + run * this.#pageBytes;

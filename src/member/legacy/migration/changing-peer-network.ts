@@ -120,6 +120,10 @@ export class ChangingPeerNetwork implements PeerNetwork {
     return this.#etcd?.programOf(peer);
   }
 
+  readsSharedLeaves(peer: bigint): boolean {
+    return this.#etcd?.readsSharedLeaves?.(peer) === true;
+  }
+
   historyOf(peer: bigint): string | undefined {
     return this.#etcd?.historyOf(peer);
   }

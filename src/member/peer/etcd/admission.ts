@@ -22,6 +22,8 @@ export const FAILOVER_FEATURE = 'failover';
 export const PRIORITY_FEATURE = 'priority';
 /** The reader's lock calls write a key that they find again, and it understands the notice `lock-abandoned`. */
 export const LOCKS_FEATURE = 'locks';
+/** The reader takes snapshots in which several records share a leaf with overflow pages. */
+export const SHARED_LEAVES_FEATURE = 'shared-leaves';
 /** The leader priority of a stream's reader. It is left out if it is the default. */
 export const PRIORITY_HEADER = 'x-quoin-leader-priority';
 export const HISTORY_MISMATCH = 'history mismatch';

@@ -100,6 +100,10 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     return this.#links.get(id)?.program;
   }
 
+  readsSharedLeaves(id: bigint): boolean {
+    return this.#links.get(id)?.readsSharedLeaves === true;
+  }
+
   historyOf(id: bigint): string | undefined {
     return this.#links.get(id)?.history;
   }

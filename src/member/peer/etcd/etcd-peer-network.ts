@@ -124,6 +124,10 @@ export class EtcdPeerNetwork {
     return this.#links.programOf(peer);
   }
 
+  readsSharedLeaves(peer: bigint): boolean {
+    return this.#links.readsSharedLeaves(peer);
+  }
+
   historyOf(peer: bigint): string | undefined {
     return this.#links.historyOf(peer);
   }

@@ -16,6 +16,8 @@ export type PeerStatus =
 /** A snapshot that is sent for a repair. It never reaches Raft, so its sender need not be the leader. */
 export interface RepairSnapshotMessage extends SnapshotMessage {
   readonly ticket: string;
+  /** What the request said. It is not sent. */
+  readonly readsSharedLeaves?: boolean | undefined;
 }
 
 export interface RepairNetwork {

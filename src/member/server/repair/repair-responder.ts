@@ -24,6 +24,8 @@ export interface RepairRequest {
   readonly indexMin: number;
   /** Set if the member has lost its log. Only the leader of this term may then help. */
   readonly leaderTerm?: number | undefined;
+  /** True if the member reads shared leaves in a snapshot. Releases up to 0.6 do not say so. */
+  readonly readsSharedLeaves?: boolean | undefined;
 }
 
 export interface RepairResponder {

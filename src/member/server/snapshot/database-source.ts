@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../../base/platform/index.js';
 import { ByteWriter } from '../../../base/stdx/index.js';
+import type { LeafOverflow } from '../../../store/bolt/index.js';
 import { SnapshotFileWriter } from '../../../store/formats/index.js';
 import type { BackendSnapshot } from '../../../store/mvcc/index.js';
 import type { Pace } from '../maintenance/pacing.js';
@@ -27,10 +28,10 @@ export class DatabaseSource implements SnapshotSource {
   #isClosed = false;
 
   /** Takes ownership of `view`. */
-  constructor(view: BackendSnapshot, clock: Clock, pace: Pace) {
+  constructor(view: BackendSnapshot, clock: Clock, pace: Pace, peerReads: LeafOverflow) {
     this.#view = view;
     this.#clock = clock;
-    this.#writer = new SnapshotFileWriter(view, true);
+    this.#writer = new SnapshotFileWriter(view, peerReads);
     this.#chunks = new PacedChunks(clock, pace, () => this.#nextPages());
   }
 

@@ -34,8 +34,8 @@ export class EtcdSnapshots implements SnapshotFormat {
     return encodeUtf8(v2StoreOf(cluster, clusterVersionOf(view)));
   }
 
-  source(view: BackendSnapshot, _header: SnapshotHeader, clock: Clock, pace: Pace): SnapshotSource {
-    return new DatabaseSource(view, clock, pace);
+  source(view: BackendSnapshot, header: SnapshotHeader, clock: Clock, pace: Pace): SnapshotSource {
+    return new DatabaseSource(view, clock, pace, header.sharesLeaves === true ? 'shared' : 'single');
   }
 
   sink(parts: SnapshotIntakeParts): SnapshotSink {

@@ -19,6 +19,7 @@ import {
 import type { Pace } from '../maintenance/pacing.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { SnapshotFormat, SnapshotSource } from '../protocol.js';
+import type { RepairSnapshotMessage } from '../repair/repair-network.js';
 
 export interface SnapshotSenderParts {
   readonly clusterId: bigint;
@@ -136,7 +137,7 @@ export class SnapshotSender {
     }
   }
 
-  #sendView(message: SnapshotMessage, view: BackendSnapshot): void {
+  #sendView(message: SnapshotMessage | RepairSnapshotMessage, view: BackendSnapshot): void {
     const { clusterId, clock, network, sink, snapshots } = this.#parts;
     const point = readStatePoint(view);
     if (point === undefined || point.index < message.snapshot.index) {
@@ -147,7 +148,10 @@ export class SnapshotSender {
     }
     assert(!this.#sending.has(message.to), 'a peer receives one snapshot at a time');
     const announced = { ...message, snapshot: { ...point, data: snapshots.announcement(view) } };
-    const header = { clusterId, index: point.index, term: point.term };
+    // A member that is being repaired has no stream, and the one that it had may have been that of another release.
+    const sharesLeaves =
+      'ticket' in message ? message.readsSharedLeaves : network.readsSharedLeaves?.(message.to);
+    const header = { clusterId, index: point.index, term: point.term, sharesLeaves: sharesLeaves === true };
     const source = snapshots.source(view, header, clock, this.#pace);
     const { to } = message;
     const fields = { 'remote-peer-id': to, 'snapshot-index': point.index, 'snapshot-term': point.term };

@@ -4,7 +4,7 @@
  */
 
 import { AssertionError, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { BoltLayout, BoltWriter, type PageSink } from '../../bolt/index.js';
+import { BoltLayout, BoltWriter, type LeafOverflow, type PageSink } from '../../bolt/index.js';
 import { type BackendSnapshot, TABLES } from '../../mvcc/index.js';
 import { KEY_BUCKET } from './buckets.js';
 import { type BucketVisitor, ViewWalk } from './view-walk.js';
@@ -14,7 +14,7 @@ type View = Omit<BackendSnapshot, 'close'>;
 export class SnapshotFileWriter {
   readonly #view: View;
   readonly #walk: ViewWalk;
-  readonly #layout = new BoltLayout();
+  readonly #layout: BoltLayout;
   readonly #addLength = (key: Uint8Array, valueBytes: number): void => {
     this.#layout.add(key, valueBytes);
     this.#records++;
@@ -30,9 +30,13 @@ export class SnapshotFileWriter {
 
   readonly #isForPeer: boolean;
 
-  /** The view stays open, and unchanged, until the file is written. A file for a peer says where its keys are. */
-  constructor(view: View, isForPeer = false) {
-    this.#isForPeer = isForPeer;
+  /**
+   * The view stays open, and unchanged, until the file is written. A file for a peer says where its keys are, and has the
+   * leaves that the peer reads.
+   */
+  constructor(view: View, peerReads?: LeafOverflow) {
+    this.#isForPeer = peerReads !== undefined;
+    this.#layout = new BoltLayout(peerReads ?? 'shared');
     this.#view = view;
     this.#walk = new ViewWalk(view, view.outline ?? view);
   }
@@ -59,9 +63,8 @@ export class SnapshotFileWriter {
   }
 
   /**
-   * The second pass: writes about `bytesMax` bytes, more only if a single record is larger; true when the file is complete.
-   * It is always the same sink, whose
-   * views are valid during its call.
+   * The second pass: takes records of about `bytesMax` bytes, and writes the pages that they complete, which may be none.
+   * Returns true when the file is complete. It is always the same sink, whose views are valid during its call.
    */
   write(recordsMax: number, bytesMax: number, sink: PageSink): boolean {
     this.#writer ??= new BoltWriter(
