@@ -5,7 +5,7 @@
 import { linkSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DamageError, MalformedError } from '../../base/stdx/index.js';
-import { hasLastWrite } from '../../member/lifecycle/index.js';
+import { lacksLastWrite } from '../../member/lifecycle/index.js';
 import type { BackendReader } from '../../store/mvcc/index.js';
 import { readIdentity, readStatePoint } from '../../store/state-machine/index.js';
 import { DataDirError, type Replay, recoverWal, verifiedView } from '../../store/storage/index.js';
@@ -44,11 +44,15 @@ export async function chooseDatabase(folders: Folders): Promise<(() => string) |
     if (other === undefined || !fits(other, log)) return undefined;
     if (own === undefined) return () => adviceOf(folders);
     // Two histories can have the same indexes and terms, and then the newer file shows whose log this is.
-    if (fits(own, log) && (own.index > other.index || hasLastWrite(other.records, own.records)))
+    if (fits(own, log) && (own.index > other.index || !lacksLastWrite(other.records, own.records)))
       return undefined;
     throw new DataDirError(
       `${backendPath} (index ${own.index}) does not belong to the log in ${folders.walDir}, and nothing was changed. ${adviceOf(folders)}`,
     );
+  } catch (error) {
+    // The start finds the damage again if it is in the member's own file, and repairs it.
+    if (error instanceof DamageError) return undefined;
+    throw error;
   } finally {
     own?.close();
     other?.close();

@@ -1,5 +1,6 @@
 /** Assembles a member on the ports of a real server, with the limits that its memory allows. */
 import type { LogSink } from '../../base/platform/index.js';
+import { knownUser } from '../../member/api/index.js';
 import { type AssembledMember, assembleMember, type MemberSettings } from '../../member/assembly/index.js';
 import { LEGACY_PROTOCOL } from '../../member/legacy/index.js';
 import { AbandonedError, type BootstrapPorts, type Closing } from '../../member/lifecycle/index.js';
@@ -126,6 +127,7 @@ export async function openMember(parts: OpenMemberParts): Promise<OpenMember> {
   if (!closing.hasBegun) storage.onFitted?.();
   const { memory } = open.member.guard;
   connections.hasRoom = (bytes, heapBytes) => memory.hasRoomFor('connections', bytes, heapBytes);
+  connections.hasLogin = (call) => knownUser(open.context, call) !== undefined;
   connections.needsOperator = () => open.member.machine.alarms.list(AlarmType.NOSPACE).length > 0;
   return open;
 }

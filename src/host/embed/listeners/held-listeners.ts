@@ -312,9 +312,12 @@ export class HeldListeners {
       },
     });
     this.#connections.add(connection);
-    if (input !== undefined) input.measure = () => connection.heldBytes;
+    if (input !== undefined) {
+      input.measure = () => connection.heldBytes;
+      input.hasLogin = () => connection.hasCall((call) => this.#options.connections?.hasLogin(call) === true);
+    }
     reserve?.attach(socket, {
-      hasShortCall: () => connection.hasCall(isShortCall),
+      hasShortCall: () => connection.hasCall(({ path }) => isShortCall(path)),
       drain: () => connection.goAway(),
     });
     stream.resume();

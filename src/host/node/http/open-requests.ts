@@ -24,6 +24,8 @@ const HEAD_FACTOR = 10;
 const OPEN_MAX = 16;
 /** The parser gets pipelined requests in slices of about this size, because it cannot be stopped within one. */
 const SLICE_BYTES = 256;
+/** Node.js ends a connection when its input ends, so that waits this long for the requests that came before it. */
+const END_WAIT_MS = 1000;
 const HEAD_END = Buffer.from('\r\n\r\n');
 
 function textBytesOf({ method, url, rawHeaders }: IncomingMessage): number {
@@ -46,6 +48,9 @@ export class OpenRequests {
   /** The listener by which `node:http` reads, and the chunks that it has not been given yet. */
   #parse: ((chunk: Buffer) => void) | undefined;
   readonly #chunks: Buffer[] = [];
+  /** The listener by which `node:http` learns of the end of the input, while that is held back. */
+  #end: (() => void) | undefined;
+  #unservedCount = 0;
 
   /** Call this after `node:http` has taken the socket. */
   constructor(socket: Socket) {
@@ -56,6 +61,9 @@ export class OpenRequests {
     // With a listener for data, the parser reads through the socket's stream.
     this.#parse = socket.listeners('data').at(-1) as (chunk: Buffer) => void;
     socket.on('data', this.#onChunk).off('data', this.#parse).on('resume', this.#feed);
+    this.#end = socket.listeners('end').at(-1) as () => void;
+    socket.off('end', this.#end).on('end', this.#onEnd);
+    socket.allowHalfOpen = true;
   }
 
   /** `serve` is called once the earlier responses have been sent. */
@@ -67,10 +75,15 @@ export class OpenRequests {
       this.#open.delete(request);
       if (this.#newest === request && request.complete) this.#newest = undefined;
       if (this.#open.size === OPEN_MAX - 1) this.#feed();
+      if (this.#socket.readableEnded && this.#open.size === 0) this.#passEnd();
     });
-    if (response.socket !== null) serve();
-    else
-      response.once('socket', () => inputTurns.wait({ takeTurn: () => this.#socket.destroyed || serve() }));
+    if (response.socket !== null) return serve();
+    this.#unservedCount++;
+    const takeTurn = (): void => {
+      this.#unservedCount--;
+      if (!this.#socket.destroyed) serve();
+    };
+    response.once('socket', () => inputTurns.wait({ takeTurn }));
   }
 
   /** A body without a length is accounted for as it is read. */
@@ -80,7 +93,9 @@ export class OpenRequests {
 
   /** The parser has let go of the socket, because `request` offers an upgrade. Returns the input that it has not seen. */
   detach(request: IncomingMessage): Buffer[] {
-    this.#socket.off('data', this.#onChunk).off('resume', this.#feed);
+    this.#socket.off('data', this.#onChunk).off('resume', this.#feed).off('end', this.#onEnd);
+    this.#socket.allowHalfOpen = false;
+    this.#end = undefined;
     this.#open.set(request, headBytesOf(request) + HEADER_BYTES_MAX);
     this.#input?.stop(false);
     this.#parse = undefined;
@@ -92,9 +107,26 @@ export class OpenRequests {
     this.#feed();
   };
 
+  readonly #onEnd = (): void => {
+    if (this.#unservedCount === 0 && this.#chunks.length === 0) this.#passEnd();
+    else setTimeout(() => this.#passEnd(), END_WAIT_MS).unref();
+  };
+
+  #passEnd(): void {
+    const end = this.#end;
+    this.#end = undefined;
+    if (!this.#socket.destroyed) end?.();
+  }
+
   readonly #feed = (): void => {
     const [socket, chunks] = [this.#socket, this.#chunks];
-    while (chunks.length > 0 && this.#open.size < OPEN_MAX && socket.readable && !socket.isPaused()) {
+    while (
+      chunks.length > 0 &&
+      this.#open.size < OPEN_MAX &&
+      this.#end !== undefined &&
+      !socket.destroyed &&
+      !socket.isPaused()
+    ) {
       const chunk = chunks.shift()!;
       const at = chunk.indexOf(HEAD_END, SLICE_BYTES);
       const slice = at < 0 ? chunk : chunk.subarray(0, at + HEAD_END.length);

@@ -22,7 +22,7 @@ function connectionOf(memory: HeldMemory, turns = new InputTurns(() => 0)) {
     readStart: () => void (handle.isReading = true),
     readStop: () => void (handle.isReading = false),
   };
-  const stream = new Duplex({ read() {}, write: (_bytes, _encoding, done) => done() });
+  const stream = new Duplex({ allowHalfOpen: false, read() {}, write: (_bytes, _encoding, done) => done() });
   const socket = Object.assign(stream, { _handle: handle }) as unknown as Socket;
   return { socket, handle, input: new ClientInput(socket, memory, turns) };
 }
@@ -46,6 +46,52 @@ test('the connections that hold most are closed, and only when all do not fit', 
   hasRoom = false;
   memory.relieve();
   assert.deepEqual([closed(), memory.borrowedBytes], [[false, true, true, false], 0]);
+});
+
+test('connections without a login are closed first, apart from a few small ones', () => {
+  const memory = memoryOf(() => false);
+  const hold = (bytes: number, hasLogin = false): Socket => {
+    const { socket, input } = connectionOf(memory);
+    Object.assign(input, { measure: () => bytes, hasLogin: () => hasLogin }).note();
+    return socket;
+  };
+  const user = hold(32 * KB, true);
+  const flood = Array.from({ length: 20 }, () => hold(15 * KB));
+  assert.deepEqual([user.destroyed, flood.filter(({ destroyed }) => destroyed).length > 10], [false, true]);
+  for (const socket of flood) socket.destroy();
+  const [probe, greedy] = [hold(6 * KB), hold(90 * KB, true)];
+  assert.deepEqual([probe.destroyed, greedy.destroyed], [false, true]);
+});
+
+test('a burst is not read until it has been served, or for a second', (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const plan = { ...UNLIMITED_PLAN, queueBytes: 2000 * KB };
+  const { handle, input } = connectionOf(
+    new HeldMemory({ plan: () => plan, hasRoom: () => false, onEvicted() {} }),
+  );
+  const readsAfter = (kilobytes: number, recounts: number): boolean => {
+    input.measure = () => kilobytes * KB;
+    input.note();
+    for (let i = 0; i < recounts; i++) t.mock.timers.tick(100);
+    return handle.isReading;
+  };
+  assert.deepEqual([readsAfter(900, 1), readsAfter(1400, 5), readsAfter(900, 1)], [true, false, true]);
+  assert.deepEqual([readsAfter(1400, 5), readsAfter(1400, 6), readsAfter(1450, 0)], [false, true, true]);
+});
+
+test('requests that were pipelined before the end of the input are answered', async () => {
+  const { socket } = connectionOf(
+    new HeldMemory({ plan: () => UNLIMITED_PLAN, hasRoom: () => true, onEvicted() {} }),
+  );
+  let answered = 0;
+  createHttpServer((_request, respond) => {
+    answered++;
+    respond({ status: 200, headers: {}, body: '' });
+  }).emit('connection', socket);
+  socket.push(Buffer.from('GET / HTTP/1.1\r\nHost: h\r\n\r\n'.repeat(40)));
+  socket.push(null);
+  while (!socket.writableEnded) await nextTurn();
+  assert.equal(answered, 40);
 });
 
 test('large chunks take turns in order, small ones pass, and an end follows its data', async () => {

@@ -43,6 +43,8 @@ export const clientInputOf = (socket: Socket): ClientInput | undefined => inputs
 
 export class ClientInput implements Holder, WaitingInput {
   countedBytes = 0;
+  settledBytes = 0;
+  hasLogin = (): boolean => false;
   /** Returns what the connection's current protocol holds. */
   measure: () => number = () => 0;
   /** Hands a chunk to the socket's stream. */
@@ -54,6 +56,7 @@ export class ClientInput implements Holder, WaitingInput {
   #waiting: Buffer[] | undefined;
   #waitingBytes = 0;
   #isStopped = false;
+  #isPaused = false;
 
   constructor(socket: Socket, memory: HeldMemory, turns = inputTurns) {
     this.#socket = socket;
@@ -82,7 +85,12 @@ export class ClientInput implements Holder, WaitingInput {
     this.#socket.destroy();
   }
 
-  /** Stops reading from the kernel, or goes on. */
+  pause(isPaused: boolean): void {
+    this.#isPaused = isPaused;
+    this.#follow();
+  }
+
+  /** Stops reading from the kernel for the protocol's sake, or goes on. */
   stop(isStopped: boolean): void {
     if (isStopped === this.#isStopped) return;
     this.#isStopped = isStopped;
@@ -113,7 +121,7 @@ export class ClientInput implements Holder, WaitingInput {
       this.note();
       return true;
     }
-    if (this.#isStopped) this.#follow();
+    if (this.#isStopped || this.#isPaused) this.#follow();
     return this.#deliver(chunk);
   }
 
@@ -125,7 +133,8 @@ export class ClientInput implements Holder, WaitingInput {
   #follow(): void {
     const handle = (this.#socket as Internals)._handle;
     if (this.#socket.destroyed) return;
-    if (this.#isStopped || this.#waiting !== undefined || handle?.reading === false) handle?.readStop?.();
+    const isHeld = this.#isStopped || this.#isPaused || this.#waiting !== undefined;
+    if (isHeld || handle?.reading === false) handle?.readStop?.();
     else handle?.readStart?.();
   }
 }

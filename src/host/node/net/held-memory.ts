@@ -1,7 +1,7 @@
 /**
  * Counts what clients' connections hold beyond their idle size: headers, open calls, input that waits, and short responses that
- * are not read. None of that can be held back by flow control, so when it does not fit, the connections that hold most are
- * closed. Request bodies and long responses have budgets of their own (docs/decisions/0013-fair-shares.md).
+ * are not read. Flow control cannot hold that back, so a burst is read only as fast as it is served. If it still does not fit, the
+ * connections that hold most are closed, those without a login first. Request bodies and long responses have budgets of their own (docs/decisions/0013-fair-shares.md).
  */
 import type { MemoryPlan } from '../../../base/memory/index.js';
 import { noteActivity } from '../../../base/stdx/index.js';
@@ -14,11 +14,20 @@ const BORROWED_SHARE = 1 / 2;
 const SLACK_SHARE = 1 / 8;
 /** Responses are also queued and sent without any input, so a change is followed by a recount. */
 const RECOUNT_MS = 100;
+/** Some hundred calls between two recounts are a burst. Watches never end, so the pause after a burst is limited. */
+const BURST_BYTES = 256 * 1024;
+const PAUSE_RECOUNTS_MAX = 10;
+/** Callers without a login keep this share of the own room, so that probes and logins pass beside one that has logged in. */
+const ANONYMOUS_SHARE = 1 / 2;
 
 export interface Holder {
   readonly heldBytes: number;
-  /** What it counts for. Only {@link HeldMemory} changes it. */
+  /** What it counts for, now and at the last recount before any pause. Only {@link HeldMemory} changes them. */
   countedBytes: number;
+  settledBytes: number;
+  hasLogin(): boolean;
+  /** Stops reading its input, or goes on. */
+  pause(isPaused: boolean): void;
   evict(): void;
 }
 
@@ -32,6 +41,8 @@ export interface HeldMemoryParts {
 export class HeldMemory {
   readonly #parts: HeldMemoryParts;
   readonly #holders = new Set<Holder>();
+  /** With the number of recounts since the pause began. */
+  readonly #paused = new Map<Holder, number>();
   #bytes = 0;
   #willRecount = false;
 
@@ -54,12 +65,19 @@ export class HeldMemory {
     this.#count(holder, holder.heldBytes + comingBytes);
     if (holder.countedBytes <= before) return;
     this.#recountLater();
+    holder.settledBytes = Math.min(holder.settledBytes, before);
+    const isBurst = holder.countedBytes - holder.settledBytes >= BURST_BYTES && !this.#paused.has(holder);
+    if (isBurst && !this.#fits(this.#bytes)) {
+      this.#paused.set(holder, 0);
+      holder.pause(true);
+    }
     if (!this.#fits(0)) this.relieve();
     noteActivity(Math.max(0, holder.countedBytes - before));
   }
 
   forget(holder: Holder): void {
     this.#count(holder, 0);
+    this.#paused.delete(holder);
   }
 
   /** Counts anew, and closes connections until the others fit. */
@@ -67,7 +85,14 @@ export class HeldMemory {
     for (const holder of this.#holders) this.#count(holder, holder.heldBytes);
     const slackBytes = this.#ownBytes * SLACK_SHARE;
     if (this.#bytes === 0 || this.#fits(slackBytes)) return;
-    for (const holder of [...this.#holders].sort((a, b) => b.countedBytes - a.countedBytes)) {
+    const largest = [...this.#holders].sort((a, b) => b.countedBytes - a.countedBytes);
+    const anonymous = largest.filter((holder) => !holder.hasLogin());
+    let excessBytes = anonymous.reduce(
+      (sum, each) => sum + each.countedBytes,
+      -this.#ownBytes * ANONYMOUS_SHARE,
+    );
+    const first = anonymous.filter(({ countedBytes }) => (excessBytes -= countedBytes) + countedBytes > 0);
+    for (const holder of new Set([...first, ...largest])) {
       this.forget(holder);
       holder.evict();
       if (this.#fits(slackBytes)) break;
@@ -98,7 +123,20 @@ export class HeldMemory {
       this.#willRecount = false;
       const before = this.#bytes;
       this.relieve();
-      if (this.borrowedBytes > 0 || this.#bytes > before) this.#recountLater();
+      this.#settle();
+      if (this.borrowedBytes > 0 || this.#bytes > before || this.#paused.size > 0) this.#recountLater();
     }, RECOUNT_MS).unref();
+  }
+
+  /** Ends each pause whose burst has been served. */
+  #settle(): void {
+    for (const [holder, recounts] of this.#paused) {
+      this.#paused.set(holder, recounts + 1);
+      if (holder.countedBytes > holder.settledBytes && recounts < PAUSE_RECOUNTS_MAX) continue;
+      this.#paused.delete(holder);
+      holder.pause(false);
+    }
+    for (const holder of this.#holders)
+      if (!this.#paused.has(holder)) holder.settledBytes = holder.countedBytes;
   }
 }

@@ -8,6 +8,7 @@
 import type { Socket } from 'node:net';
 import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
 import type { LogSink } from '../../../base/platform/index.js';
+import type { ServerCall } from '../../../rpc/transport/index.js';
 import { systemClock } from '../clock.js';
 import { ClientInput } from './client-input.js';
 import { ConnectionReserve } from './connection-reserve.js';
@@ -51,6 +52,8 @@ export class OpenConnections {
   };
   /** A member replaces this too. It is true while only an operator can make room. */
   needsOperator = (): boolean => false;
+  /** A member replaces this. */
+  hasLogin = (_call: ServerCall): boolean => false;
   readonly overflow = new ConnectionReserve(systemClock);
   /** The clients' connections with their sizes, oldest first. */
   readonly #counted = new Map<Socket, number>();

@@ -80,9 +80,9 @@ export class ServerConnection {
     return this.#connection.heldBytes + this.#host.lastHeadBytes;
   }
 
-  /** True if a call with such a path is open. */
-  hasCall(matches: (path: string) => boolean): boolean {
-    return this.#connection.streams().some(({ path }) => matches(path));
+  /** True if such a call is open. */
+  hasCall(matches: (call: GrpcServerCall) => boolean): boolean {
+    return this.#connection.streams().some((call) => matches(call));
   }
 
   get closed(): boolean {
