@@ -19,6 +19,7 @@ export { LeaseKeeper, leaseTtlMin } from './lease/lease-keeper.js';
 export {
   ASK_BEFORE_NEW_MS,
   ASK_TO_JOIN_MS,
+  PAGES_PER_QUOTA_MAX,
   QUOTA_BYTES_DEFAULT,
   SMALL_COMMIT_INTERVAL_MS,
   SNAPSHOT_CHUNK_BYTES,

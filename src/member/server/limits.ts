@@ -56,6 +56,9 @@ export const POSTPONED_BYTES_MIN = 256 * 1024;
 /** Proposals wait once the backend lags by this many bytes of changes. */
 export const BACKEND_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
 
+/** A requested defragmentation leaves this much of the disk to the commits beside it. */
+export const DEFRAGMENTATION_SPARE_BYTES = 8 * 1024 * 1024;
+
 /** The memory of a defragmentation in a member that is told no limit. */
 export const DEFRAGMENTATION_BYTES_MAX = 16 * 1024 * 1024;
 

@@ -49,7 +49,7 @@ export class RequestBatcher {
     this.#parts.clock.defer(this.#run);
   }
 
-  /** Like {@link schedule}, for the entries of leases. Renewals may wait for those, so no maintenance holds them back. */
+  /** Like {@link schedule}, for the entries of leases. Renewals may wait for those, so no compaction holds them back. */
   hurry(): void {
     this.#isUrgent = true;
     this.schedule();
@@ -134,7 +134,7 @@ export class RequestBatcher {
     if (proposals.queuedCount === 0 || node.leader === NOBODY) return false;
     if (node.role !== 'leader') return true;
     if (writer.busy || maintenance.isBehind) return false;
-    this.#waitsForMaintenance = !this.#isUrgent && maintenance.holdsProposals();
+    this.#waitsForMaintenance = maintenance.holdsProposals(this.#isUrgent);
     return !this.#waitsForMaintenance;
   }
 

@@ -74,6 +74,14 @@ export interface BackendDisk {
   readAhead(from: Uint8Array, bytesMax?: number): number;
 }
 
+export interface BackendSize {
+  /** The size of the file, and of its pages that hold records. */
+  readonly allocatedBytes: number;
+  readonly inUseBytes: number;
+  /** The pages in use that several records share. Deletions can leave them mostly empty. */
+  readonly leafBytes?: number;
+}
+
 export interface Backend extends BackendReader {
   readonly disk?: BackendDisk | undefined;
   /**
@@ -90,8 +98,7 @@ export interface Backend extends BackendReader {
   readonly commitInParts?: ((fill: (tx: BackendTransaction) => boolean) => Promise<void>) | undefined;
   /** Returns a consistent view of the committed data. Hold it for seconds at most, because it keeps old pages alive. */
   snapshot(): BackendSnapshot;
-  /** Returns the size of the file and how much of it holds live data. */
-  size(): { readonly allocatedBytes: number; readonly inUseBytes: number };
+  size(): BackendSize;
   close(): Promise<void>;
 }
 
@@ -145,7 +152,8 @@ export interface ReplaceableBackend extends Backend {
 /** Limits and paces a defragmentation. */
 export interface DefragmentationControl {
   readonly memoryBytes: number;
-  /** It fails instead of leaving less than this free on the disk. With 0 it tries until the disk is full. */
+  /** It does not begin without room for this much data, and fails instead of leaving less than `spareBytes` free on the disk. */
+  readonly roomBytes: number;
   readonly spareBytes: number;
   onBegin(running: RunningDefragmentation): void;
   /** Is called after each slice of work, and resolves when the next may begin. */

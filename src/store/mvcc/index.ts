@@ -3,6 +3,7 @@ export type {
   BackendDisk,
   BackendIntegrity,
   BackendReader,
+  BackendSize,
   BackendSnapshot,
   BackendTransaction,
   DefragmentationControl,

@@ -8,6 +8,7 @@ import { DiskError, type DiskErrorCode, type Progress } from '../../../base/plat
 import { assert } from '../../../base/stdx/index.js';
 import type {
   BackendReader,
+  BackendSize,
   BackendSnapshot,
   BackendTransaction,
   DefragmentationControl,
@@ -24,11 +25,12 @@ import { holdLargeFile, isUnbegun, LOCK_SUFFIX, removeLmdbFiles } from './files.
 
 const STAGED_SUFFIX = '.staged';
 const COPY_SUFFIX = '.copy';
-/** Defragmentation is skipped if it would free less than this. */
+/** Defragmentation is skipped if it can free less than this. */
 const FREE_BYTES_WORTHWHILE = 1024 * 1024;
 /** For a backend that serves nobody meanwhile. */
 const AT_FULL_SPEED: DefragmentationControl = {
   memoryBytes: 8 * 1024 * 1024,
+  roomBytes: 0,
   spareBytes: 0,
   onBegin: () => {},
   rest: async () => {},
@@ -103,7 +105,7 @@ export class LmdbBackend implements ReplaceableBackend {
     this.#environment.closeSnapshots();
   }
 
-  size(): { readonly allocatedBytes: number; readonly inUseBytes: number } {
+  size(): BackendSize {
     return this.#environment.size();
   }
 
@@ -146,8 +148,9 @@ export class LmdbBackend implements ReplaceableBackend {
   }
 
   #hasGaps(): boolean {
-    const { allocatedBytes, inUseBytes } = this.size();
-    return allocatedBytes - inUseBytes >= FREE_BYTES_WORTHWHILE;
+    // Nothing tells how full the leaves are.
+    const { allocatedBytes, inUseBytes, leafBytes = 0 } = this.size();
+    return allocatedBytes - inUseBytes + leafBytes / 2 >= FREE_BYTES_WORTHWHILE;
   }
 
   async #defragment(control: DefragmentationControl): Promise<boolean> {

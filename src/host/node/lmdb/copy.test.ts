@@ -52,6 +52,7 @@ async function open(t: TestContext, count: number) {
   const defragment = (control: Partial<DefragmentationControl> = {}) =>
     backend.defragment({
       memoryBytes: 128 * 1024,
+      roomBytes: 0,
       spareBytes: 0,
       onBegin: (running) => {
         copy = running;
@@ -135,11 +136,25 @@ test('if the copy cannot get its name, the waiting commits go to the original', 
   assertWhole();
 });
 
+test('leaves that are mostly empty are worth a copy, even without free pages', async (t) => {
+  const backend = await LmdbBackend.open(join(tempDir('copy'), 'db'));
+  t.after(() => backend.close());
+  for (let from = 0; from < 3000; from += 150) {
+    const numbers = Array.from({ length: 150 }, (_, i) => from + i);
+    await backend.commit((tx) => numbers.forEach((n) => void tx.put('key', keyOf(n), new Uint8Array(1200))));
+    await backend.commit((tx) => numbers.forEach((n) => void (n % 3 && tx.delete('key', keyOf(n)))));
+  }
+  const { allocatedBytes, inUseBytes } = backend.size();
+  assert.ok(allocatedBytes - inUseBytes < MIB);
+  await backend.defragment();
+  assert.ok(backend.size().allocatedBytes < inUseBytes / 2);
+});
+
 test('a copy gives up when the disk lacks its spare room, at the start or later', async (t) => {
   const { backend, assertWhole, defragment } = await open(t, 100);
-  await assert.rejects(defragment({ spareBytes: 2 ** 60 }), /no room for a second copy/);
+  await assert.rejects(defragment({ roomBytes: 2 ** 60, spareBytes: 1 }), /no room for a second copy/);
   const control = {
-    ...{ memoryBytes: 65_536, spareBytes: 1, onBegin() {} },
+    ...{ memoryBytes: 65_536, roomBytes: 0, spareBytes: 1, onBegin() {} },
     async rest() {
       control.spareBytes = 2 ** 60;
     },

@@ -56,9 +56,13 @@ export class LmdbCopy implements RunningDefragmentation {
   }
 
   get isOutpaced(): boolean {
-    const allowed =
-      SYNC_BYTES + this.#dataBytes * HEAD_START_SHARE + this.#copiedBytes * WRITTEN_PER_COPIED_MAX;
-    return this.#reader.addedBytes > allowed || this.#reader.isFull;
+    return this.#addedShare > 1 || this.#reader.isFull;
+  }
+
+  /** What writes have added, as a share of what they may. */
+  get #addedShare(): number {
+    const headStartBytes = SYNC_BYTES + this.#dataBytes * HEAD_START_SHARE;
+    return this.#reader.addedBytes / (headStartBytes + this.#copiedBytes * WRITTEN_PER_COPIED_MAX);
   }
 
   get holdsCommits(): boolean {
@@ -102,7 +106,7 @@ export class LmdbCopy implements RunningDefragmentation {
   async #write(): Promise<void> {
     removeLmdbFiles(this.#path);
     this.#check();
-    this.#checkRoom(this.#dataBytes);
+    this.#checkRoom(this.#control.roomBytes);
     this.#from.observer = this.#reader;
     const draft = await LmdbEnvironment.open(this.#path, 'draft');
     let file: FileHandle | undefined;
@@ -141,7 +145,9 @@ export class LmdbCopy implements RunningDefragmentation {
       this.#copiedBytes += bytes;
       isDone = isLast;
       this.#checkRoom(0);
-      if (this.#copiedBytes - this.#syncedBytes >= SYNC_BYTES) await this.#sync(file);
+      // A copy that falls behind the writes leaves its pages to the kernel.
+      const isDue = this.#copiedBytes - this.#syncedBytes >= SYNC_BYTES && this.#addedShare < 1 / 2;
+      if (isDue && !this.holdsCommits) await this.#sync(file);
       if (!this.holdsCommits) await this.#control.rest(workedMs);
     }
   }
@@ -161,7 +167,7 @@ export class LmdbCopy implements RunningDefragmentation {
     if (spareBytes === 0) return;
     const { bavail, bsize } = statfsSync(dirname(this.#path));
     if (bavail * bsize >= neededBytes + spareBytes) return;
-    const detail = `the volume has no room for a second copy of the data (${bytesText(this.#dataBytes)}) and the log`;
+    const detail = `no space left on device: the volume has no room for a second copy of the data (${bytesText(this.#dataBytes)}) and the log`;
     throw new DiskError('ENOSPC', 'write', this.#path, detail);
   }
 

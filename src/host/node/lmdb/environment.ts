@@ -14,6 +14,7 @@ import type { Database, DatabaseOptions, RootDatabase, RootDatabaseOptionsWithPa
 import { assert, copyOf, EMPTY_BYTES, encodeUtf8 } from '../../../base/stdx/index.js';
 import {
   type BackendReader,
+  type BackendSize,
   type BackendSnapshot,
   type BackendTransaction,
   TABLES,
@@ -338,16 +339,21 @@ export class LmdbEnvironment {
     return snapshot;
   }
 
-  size(): { readonly allocatedBytes: number; readonly inUseBytes: number } {
+  size(): BackendSize {
     this.#root.resetReadTxn();
     const stats = this.#reading(() => this.#root.getStats() as EnvironmentStats);
     let pages = pagesOf(stats) + pagesOf(stats.free) + 2;
-    for (const table of TABLES)
-      pages += pagesOf((this.#stores[table] as unknown as { db: { stat(): TreeStats } }).db.stat());
+    let leaves = 0;
+    for (const table of TABLES) {
+      const tree = (this.#stores[table] as unknown as { db: { stat(): TreeStats } }).db.stat();
+      pages += pagesOf(tree);
+      leaves += tree.treeLeafPageCount;
+    }
     const { pageSize } = stats.root;
     const allocatedBytes = (stats.lastPageNumber + 1) * pageSize;
     // No checksum covers the counts, and a few pages are counted twice.
-    return { allocatedBytes, inUseBytes: Math.min(pages * pageSize, allocatedBytes) };
+    const inUseBytes = Math.min(pages * pageSize, allocatedBytes);
+    return { allocatedBytes, inUseBytes, leafBytes: Math.min(leaves * pageSize, inUseBytes) };
   }
 
   #reading<T>(read: () => T): T {

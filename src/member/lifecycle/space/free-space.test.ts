@@ -11,7 +11,13 @@ function storeOf(inUse: number, allocated = inUse) {
   const write = (seconds: number, megabytes = 0): string | undefined => {
     let reason: string | undefined;
     for (let i = 0; i < seconds; i += 2) {
-      space.note({ atMs, allocatedBytes: allocated * MB, inUseBytes: inUse * MB, compactedRevision });
+      space.note({
+        atMs,
+        allocatedBytes: allocated * MB,
+        inUseBytes: inUse * MB,
+        recordBytes: inUse * MB,
+        compactedRevision,
+      });
       reason ??= space.reason;
       atMs += 2000;
       inUse += (2 * megabytes) / seconds;
@@ -69,4 +75,23 @@ test('a small store is left alone', () => {
     store.compactTo(1);
     assert.equal(store.write(600), undefined);
   }
+});
+
+test('pages that are mostly empty are worth a copy, unless they hold large records or a copy has not helped', () => {
+  const sampleOf = (records: number, inUse: number, leaves: number) => ({
+    ...{ atMs: 0, compactedRevision: 0, allocatedBytes: inUse * MB },
+    ...{ inUseBytes: inUse * MB, leafBytes: leaves * MB, recordBytes: records * MB },
+  });
+  const space = new FreeSpace(32 * MB);
+  const isLoose = (sizes: Parameters<typeof sampleOf>, quota = 2000): boolean => {
+    space.note(sampleOf(...sizes));
+    return space.hasLoosePages(quota * MB);
+  };
+  assert.deepEqual(
+    [isLoose([100, 200, 200]), isLoose([100, 150, 150]), isLoose([100, 200, 5])],
+    [true, false, false],
+  );
+  assert.deepEqual([isLoose([10, 30, 30]), isLoose([10, 30, 30], 48)], [false, true]);
+  space.noteCopied(sampleOf(100, 200, 200));
+  assert.deepEqual([isLoose([200, 400, 400]), isLoose([200, 600, 600])], [false, true]);
 });

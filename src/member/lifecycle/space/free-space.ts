@@ -1,16 +1,23 @@
 /** Tells free space that the next writes will use from free space that they will not, by the sizes between compactions. */
+import { PAGES_PER_QUOTA_MAX } from '../../server/index.js';
 import {
   COMPACTION_INTERVAL_MS,
   FREE_SHARE_MIN,
+  LOOSENESS_GROWTH,
   REFILL_WATCH_MS,
   UNUSED_COMPACTIONS,
   UNUSED_SHARE_MIN,
 } from './limits.js';
 
+/** The pages of a nearly empty store say nothing about its records. */
+const RECORD_BYTES_MIN = 1024 * 1024;
+
 export interface SpaceSample {
   readonly atMs: number;
   readonly allocatedBytes: number;
   readonly inUseBytes: number;
+  readonly leafBytes?: number;
+  readonly recordBytes: number;
   /** The last compaction that has finished. */
   readonly compactedRevision: number;
 }
@@ -29,6 +36,8 @@ export class FreeSpace {
   /** The first of the latest samples that were all mostly free. */
   #mostlyFree: SpaceSample | undefined;
   #last: SpaceSample | undefined;
+  /** The pages per byte of records that a copy cannot be expected to lower. */
+  #looseness = PAGES_PER_QUOTA_MAX;
 
   constructor(freeBytesMin: number) {
     this.#freeBytesMin = freeBytesMin;
@@ -51,7 +60,32 @@ export class FreeSpace {
     this.#last = sample;
   }
 
-  /** Says why a copy is worthwhile now, if it is. */
+  /** `sample` is the first of a new file. */
+  noteCopied(sample: SpaceSample): void {
+    this.note(sample);
+    this.#looseness = Math.max(
+      PAGES_PER_QUOTA_MAX,
+      sample.inUseBytes / Math.max(RECORD_BYTES_MIN, sample.recordBytes),
+    );
+  }
+
+  /** True if so many pages are mostly empty that they count towards the quota, or soon will. */
+  hasLoosePages(quotaBytes: number): boolean {
+    if (this.#last === undefined) return false;
+    const { inUseBytes, leafBytes = 0, recordBytes } = this.#last;
+    // Large records have pages of their own, which a copy cannot fill any better.
+    const looseBytes = leafBytes - Math.max(0, recordBytes - (inUseBytes - leafBytes));
+    const worthwhileBytes = Math.min(
+      this.#freeBytesMin,
+      quotaBytes < 0 ? Infinity : quotaBytes * UNUSED_SHARE_MIN,
+    );
+    return (
+      inUseBytes > Math.max(RECORD_BYTES_MIN, recordBytes) * this.#looseness * LOOSENESS_GROWTH &&
+      looseBytes >= Math.max(worthwhileBytes, inUseBytes * UNUSED_SHARE_MIN)
+    );
+  }
+
+  /** Says why a copy is worthwhile for the free pages now, if it is. */
   get reason(): string | undefined {
     const last = this.#last;
     if (last === undefined) return undefined;

@@ -17,6 +17,12 @@ export const REFILL_WATCH_MS = 10_000;
 /** Assumed until two compactions have been seen. It is that of Kubernetes. */
 export const COMPACTION_INTERVAL_MS = 5 * 60_000;
 
+/**
+ * Deletions can leave pages mostly empty without freeing them. A copy starts when the pages per byte of records have grown by this factor
+ * since the last one, or beyond what the quota forgives.
+ */
+export const LOOSENESS_GROWTH = 1.25;
+
 /** The pause after each attempt. A success ends it early once clients have written this many times what it has copied. */
 export const DEFRAGMENT_REST_MS = 10 * 60_000;
 export const WRITTEN_PER_COPIED_MIN = 10;

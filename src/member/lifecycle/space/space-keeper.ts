@@ -15,7 +15,7 @@ import { LOG_ROOM_BYTES } from '../limits.js';
 import type { CancellableWait } from '../start/cancellable-wait.js';
 import type { OwnReport } from '../start/member-report.js';
 import type { PeerPoller } from '../start/peer-poller.js';
-import { FreeSpace } from './free-space.js';
+import { FreeSpace, type SpaceSample } from './free-space.js';
 import {
   AUTOPILOT_FREE_BYTES_MIN,
   DEFRAGMENT_REST_MS,
@@ -101,14 +101,12 @@ export class SpaceKeeper {
 
   /** A member claims its turn before it asks the others, so of two that ask at once, at least one sees a claim. */
   async #shrink(): Promise<void> {
-    const { member, backend, report } = this.#parts;
+    const { member, report } = this.#parts;
     const { store, cluster } = member.machine;
-    const [atMs, compactedRevision] = [member.clock.now(), store.finishedCompactRevision];
-    this.#space.note({ atMs, compactedRevision, ...backend.size() });
-    const { reason } = this.#space;
+    this.#space.note(this.#sample());
+    const reason = this.#reasonToCopy();
     if (reason === undefined || member.counters.defragmentsUnderWay > 0) return;
-    if (atMs < this.#rest.untilMs && store.counters.putBytes < this.#rest.untilPutBytes) return;
-    if (compactedRevision < store.compactedRevision) return;
+    if (store.finishedCompactRevision < store.compactedRevision) return;
     report.claimsDefragmentation = true;
     try {
       const others = cluster.list().filter(({ id }) => id !== member.options.memberId);
@@ -118,6 +116,27 @@ export class SpaceKeeper {
     } finally {
       report.claimsDefragmentation = false;
     }
+  }
+
+  #sample(): SpaceSample {
+    const { member, backend } = this.#parts;
+    const { store, recordBytes } = member.machine;
+    return {
+      atMs: member.clock.now(),
+      compactedRevision: store.finishedCompactRevision,
+      recordBytes,
+      ...backend.size(),
+    };
+  }
+
+  /** Loose pages could raise NOSPACE, so they wait only after a failure. */
+  #reasonToCopy(): string | undefined {
+    const { clock, machine, guard } = this.#parts.member;
+    const { untilMs, untilPutBytes } = this.#rest;
+    const isResting = clock.now() < untilMs && machine.store.counters.putBytes < untilPutBytes;
+    if (isResting && untilPutBytes === Number.POSITIVE_INFINITY) return undefined;
+    if (this.#space.hasLoosePages(guard.quota.bytes)) return 'many of its pages were mostly empty';
+    return isResting ? undefined : this.#space.reason;
   }
 
   async #defragment(reason: string): Promise<void> {
@@ -140,7 +159,9 @@ export class SpaceKeeper {
         'retry-in': durationText(DEFRAGMENT_REST_MS),
       });
     }
-    const { allocatedBytes } = backend.size();
+    const after = this.#sample();
+    this.#space.noteCopied(after);
+    const { allocatedBytes } = after;
     const { putBytes } = member.machine.store.counters;
     this.#rest = { untilMs, untilPutBytes: putBytes + WRITTEN_PER_COPIED_MIN * allocatedBytes };
     const sizes = `from ${bytesText(before.allocatedBytes)} to ${bytesText(allocatedBytes)}`;

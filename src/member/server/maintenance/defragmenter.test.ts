@@ -13,6 +13,7 @@ function setUp() {
     holdsCommits: boolean;
     control: DefragmentationControl;
     end(): void;
+    abandon(reason: string): void;
   }[] = [];
   const state = {
     finishedCompactRevision: 0,
@@ -34,7 +35,7 @@ function setUp() {
       control!.onBegin(copy);
     });
   const defragmenter = new Defragmenter({
-    backend: { defragment },
+    backend: { defragment, size: () => ({ allocatedBytes: 0, inUseBytes: 0 }) },
     store: state,
     memory: { plan: UNLIMITED_PLAN, isDefragmenting: false },
     counters: new MemberCounters(),
@@ -71,7 +72,7 @@ test('an automatic defragmentation gives up where a requested one goes on', asyn
   }
 });
 
-test('a request takes a running one over, which then needs no rests and no spare room', async () => {
+test('a request takes a running one over, which then needs no rests and less spare room', async () => {
   const { defragmenter, copies, state } = setUp();
   const automatic = defragmenter.tryInBackground(100);
   const { control, end } = copies[0]!;
@@ -79,7 +80,7 @@ test('a request takes a running one over, which then needs no rests and no spare
   assert.deepEqual([state.restsMs, control.spareBytes], [[8], 100]);
   const requested = defragmenter.request();
   await control.rest(2);
-  assert.deepEqual([state.restsMs, control.spareBytes], [[8], 0]);
+  assert.deepEqual([state.restsMs, control.spareBytes], [[8], 8 << 20]);
   end();
   await Promise.all([automatic, requested]);
   assert.equal(copies.length, 1);
@@ -93,5 +94,16 @@ test('a request copies again if the running copy began before the last compactio
   copies[0]!.end();
   await turn();
   copies[1]!.end();
+  await requested;
+});
+
+test('a request succeeds if a snapshot replaces the database, and fails with any other failure of its copy', async () => {
+  const { defragmenter, copies } = setUp();
+  const failing = defragmenter.request();
+  copies[0]!.abandon('no room');
+  await assert.rejects(failing, /no room/);
+  const requested = defragmenter.request();
+  copies[1]!.abandon('the database was replaced');
+  defragmenter.noteReplaced();
   await requested;
 });

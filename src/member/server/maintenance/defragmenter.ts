@@ -4,13 +4,13 @@
  */
 import type { Clock } from '../../../base/platform/index.js';
 import type { ReplaceableBackend, RunningDefragmentation, Store } from '../../../store/mvcc/index.js';
-import { DEFRAGMENTATION_BYTES_MAX } from '../limits.js';
+import { DEFRAGMENTATION_BYTES_MAX, DEFRAGMENTATION_SPARE_BYTES } from '../limits.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { MemoryBudget } from './memory-budget.js';
 import type { Pace } from './pacing.js';
 
 export interface DefragmenterParts {
-  readonly backend: Pick<ReplaceableBackend, 'defragment'>;
+  readonly backend: Pick<ReplaceableBackend, 'defragment' | 'size'>;
   readonly store: Pick<Store, 'finishedCompactRevision'>;
   readonly memory: Pick<MemoryBudget, 'plan' | 'isDefragmenting'>;
   readonly counters: Pick<MemberCounters, 'defragmentsUnderWay' | 'defragmentSeconds'>;
@@ -30,6 +30,8 @@ interface Run {
   readonly compactedRevision: number;
   copy?: RunningDefragmentation;
   hasGivenUp?: boolean;
+  /** True if a snapshot has replaced the database, which leaves no gaps either. */
+  isNeedless?: boolean;
   done?: Promise<void>;
 }
 
@@ -53,7 +55,10 @@ export class Defragmenter {
     for (;;) {
       const run = this.#run ?? this.#begin(undefined);
       run.spareBytes = undefined;
-      await (run.hasGivenUp === true ? run.done?.catch(() => {}) : run.done);
+      await run.done?.catch((error: unknown) => {
+        if (run.hasGivenUp !== true && run.isNeedless !== true) throw error;
+      });
+      if (run.isNeedless === true) return;
       if (run.hasGivenUp !== true && run.compactedRevision >= finishedCompactRevision) return;
     }
   }
@@ -77,6 +82,10 @@ export class Defragmenter {
     copy.abandon(reason);
   }
 
+  noteReplaced(): void {
+    if (this.#run !== undefined) this.#run.isNeedless = true;
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#run?.copy?.abandon('the member is stopping');
@@ -96,10 +105,13 @@ export class Defragmenter {
     counters.defragmentsUnderWay++;
     memory.isDefragmenting = true;
     try {
+      const { inUseBytes, leafBytes = 0 } = backend.size();
       await backend.defragment?.({
+        // Leaves may shrink, and somebody whose disk is nearly full may ask for the attempt.
+        roomBytes: run.spareBytes === undefined ? inUseBytes - leafBytes : inUseBytes,
         memoryBytes: Math.min(memory.plan.defragmentationBytes, DEFRAGMENTATION_BYTES_MAX),
         get spareBytes(): number {
-          return run.spareBytes ?? 0;
+          return run.spareBytes ?? DEFRAGMENTATION_SPARE_BYTES;
         },
         onBegin: (copy) => {
           run.copy = copy;

@@ -33,7 +33,7 @@ export interface MaintenanceParts extends MaintenanceLogParts {
   readonly wal: MarkedLog & Pick<Wal, 'changeProtocol'>;
   readonly counters: MemberCounters;
   readonly pacing: Pacing;
-  readonly backend: MaintenanceLogParts['backend'] & DefragmenterParts['backend'];
+  readonly backend: DefragmenterParts['backend'];
   readonly memory: Pick<MemoryBudget, 'plan' | 'isDefragmenting'>;
   readonly history?: MemberHistory | undefined;
 }
@@ -167,9 +167,12 @@ export class StateMaintenance {
     return this.#flusher.isBehind;
   }
 
-  /** Returns whether proposals should wait, because the writes have outrun a compaction or a defragmentation. */
-  holdsProposals(): boolean {
-    return this.defragmenter.holdsWrites || this.#compactor.holdsProposals();
+  /**
+   * Returns whether proposals should wait, because the writes have outrun a compaction or a defragmentation. An urgent entry takes all
+   * earlier ones with it, so a defragmentation would never end if it let those pass.
+   */
+  holdsProposals(isUrgent: boolean): boolean {
+    return this.defragmenter.holdsWrites || (!isUrgent && this.#compactor.holdsProposals());
   }
 
   /** True while few changes arrive, but steadily. */
@@ -199,6 +202,7 @@ export class StateMaintenance {
     this.#retention.noteReplaced(index);
     this.#flusher.noteReplaced();
     this.#compactor.noteReplaced();
+    this.defragmenter.noteReplaced();
   }
 
   /** Calls back once the removal of what was compacted below `revision` is finished and committed. */

@@ -6,6 +6,7 @@ import type {
   BackendDisk,
   BackendIntegrity,
   BackendReader,
+  BackendSize,
   BackendSnapshot,
   BackendTransaction,
   DefragmentationControl,
@@ -100,7 +101,7 @@ export class VerifiedBackend implements ReplaceableBackend {
     }
   }
 
-  size(): { readonly allocatedBytes: number; readonly inUseBytes: number } {
+  size(): BackendSize {
     return this.#content.reporting(() => this.#inner.size());
   }
 
