@@ -5,7 +5,7 @@
 import { linkSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DamageError, MalformedError } from '../../base/stdx/index.js';
-import { lacksLastWrite } from '../../member/lifecycle/index.js';
+import { hasLastWrite } from '../../member/lifecycle/index.js';
 import type { BackendReader } from '../../store/mvcc/index.js';
 import { readIdentity, readStatePoint } from '../../store/state-machine/index.js';
 import { DataDirError, type Replay, recoverWal, verifiedView } from '../../store/storage/index.js';
@@ -43,11 +43,12 @@ export async function chooseDatabase(folders: Folders): Promise<(() => string) |
   try {
     if (other === undefined || !fits(other, log)) return undefined;
     if (own === undefined) return () => adviceOf(folders);
-    // Two histories can have the same indexes and terms, and then the newer file shows whose log this is.
-    if (fits(own, log) && (own.index > other.index || !lacksLastWrite(other.records, own.records)))
-      return undefined;
+    // Two histories can have the same indexes and terms, and then the newer file shows whose log this is. If it has compacted
+    // the last write of the other, nothing tells them apart, and the operator decides.
+    const doesFit = fits(own, log);
+    if (doesFit && (own.index > other.index || hasLastWrite(other.records, own.records))) return undefined;
     throw new DataDirError(
-      `${backendPath} (index ${own.index}) does not belong to the log in ${folders.walDir}, and nothing was changed. ${adviceOf(folders)}`,
+      `${backendPath} (index ${own.index}) ${doesFit ? 'may' : 'does'} not belong to the log in ${folders.walDir}, and nothing was changed. ${adviceOf(folders)}`,
     );
   } catch (error) {
     // The start finds the damage again if it is in the member's own file, and repairs it.

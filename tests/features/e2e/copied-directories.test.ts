@@ -139,15 +139,16 @@ test('a database of another history is refused even if its index and term are in
   await assertServes(`${root}/to`, 'good');
 });
 
-test('an older database that fits the log is used, although a compaction has removed its last write', async () => {
+test('a database of another history is refused even if a compaction could have removed its last write', async () => {
   const root = tempDir('copied');
-  await fill(`${root}/to`, 'old', KEYS, 1000);
-  sh('cp to/member/db older', root);
-  await serve(await memberIn(`${root}/to`, 1000), async (client) => {
+  await fill(`${root}/from`, 'old', KEYS, 1000);
+  await serve(await memberIn(`${root}/from`, 1000), async (client) => {
     for (let i = 0; i < KEYS; i++) await put(client, `key${i}`, 'good');
     await call(client, 'Compact', 'Compaction', { revision: 2 * KEYS, physical: true });
   });
-  sh('mv older to/member/db && rm -f to/member/index', root);
+  await fill(`${root}/to`, 'bad', 10, 1000);
+  sh(RESTORE, root);
+  sh((await refusalIn(`${root}/to`)).split('run: ').at(-1)!, '/');
   await assertServes(`${root}/to`, 'good');
 });
 

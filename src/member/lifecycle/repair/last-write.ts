@@ -9,7 +9,6 @@ import {
   mainOfRevisionKey,
   putRevisionKey,
   REVISION_KEY_BYTES,
-  readCompactedRevision,
 } from '../../../store/mvcc/index.js';
 
 /** False if `newer` lacks the first record of the last revision of `older`, if only because it has compacted it. */
@@ -28,11 +27,6 @@ export function hasLastWrite(newer: BackendReader, older: BackendReader): boolea
     if (error instanceof DamageError) return false;
     throw error;
   }
-}
-
-/** True if `newer` lacks that record, and no compaction can have removed it. */
-export function lacksLastWrite(newer: BackendReader, older: BackendReader): boolean {
-  return readCompactedRevision(newer) <= lastRevision(older) && !hasLastWrite(newer, older);
 }
 
 /** A backend scans only forwards, so this is a binary search. */
