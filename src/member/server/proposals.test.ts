@@ -209,3 +209,19 @@ test('failing everything empties queue and waiters', () => {
   assert.deepEqual(waiter.outcomes, [Reason.STOPPED.message]);
   assert.deepEqual([proposals.queuedCount, proposals.waitingCount, proposals.takeBatch()], [0, 0, []]);
 });
+
+test('entries of leases pass a full queue, and the writes behind them do not seem overtaken', () => {
+  const proposals = new Proposals(1000, etcdEntries(), undefined, () => 1);
+  const addInTerm = (key: string, term: number): void =>
+    proposals.add(RequestKind.PUT, putOf(key), 0, putOf(key).length, undefined, undefined, term);
+  const keysOf = (batch: readonly { data: Uint8Array }[]) => batch.map(({ data }) => decoded(data).body);
+  add(proposals, 'write', undefined);
+  addInTerm('outdated', 4);
+  addInTerm('lease', 5);
+  assert.deepEqual(keysOf(proposals.takeAhead(5)), ['lease']);
+  proposals.take(1003);
+  assert.equal(proposals.appliedId, 0);
+  assert.deepEqual(keysOf(proposals.takeBatch(5)), ['write']);
+  proposals.take(1001);
+  assert.equal(proposals.appliedId, 1001);
+});

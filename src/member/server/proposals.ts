@@ -51,6 +51,10 @@ export class Proposals {
   #hasHeld = false;
   /** True if it may hold a proposal that is relayed, or can become stale. */
   #hasImpatient = false;
+  /** True if it may hold an entry of a lease. */
+  #hasLeaseEntries = false;
+  /** The ids from {@link takeAhead}. They do not raise {@link appliedId}, or the writes that they have passed would seem lost. */
+  readonly #aheadIds = new Set<number>();
 
   /**
    * Ids ascend from `baseId`, which is chosen at random at each start. The log also holds ids from other members and
@@ -84,8 +88,8 @@ export class Proposals {
   }
 
   /**
-   * Queues a request for the next batch, or fails its waiter if the queue is full. With `term`, the request is dropped
-   * unless this member leads in that term when the batch is taken.
+   * Queues a request for the next batch, or fails its waiter if the queue is full. `term` is for the entries of leases,
+   * which always find room, and are dropped unless this member leads in that term when the batch is taken.
    */
   add(
     kind: RequestKind,
@@ -96,7 +100,7 @@ export class Proposals {
     credentials?: Credentials,
     term?: number,
   ): void {
-    if (this.#queuedBytes > this.#bytesMax()) {
+    if (term === undefined && this.#queuedBytes > this.#bytesMax()) {
       waiter?.finish(Reason.TOO_MANY_REQUESTS.code, Reason.TOO_MANY_REQUESTS.message);
       return;
     }
@@ -107,7 +111,7 @@ export class Proposals {
       this.#queue.push({ kind: EntryKind.NORMAL, data, requestId });
     } else {
       this.#queue.push({ kind: EntryKind.NORMAL, data, requestId, term });
-      this.#hasTerms = true;
+      this.#hasTerms = this.#hasLeaseEntries = true;
     }
     if (waiter === undefined) return;
     this.#waiting.add(requestId, waiter);
@@ -192,6 +196,7 @@ export class Proposals {
    * order.
    */
   takeRelayed(): QueuedProposal[] {
+    if (!this.#hasImpatient) return [];
     let bytes = 0;
     return this.#takeOut(({ data, expiresAt, term }) => {
       if (expiresAt === undefined || term !== undefined || bytes >= BATCH_BYTES_MAX) return false;
@@ -200,8 +205,18 @@ export class Proposals {
     });
   }
 
+  /** Called while the writes of clients must wait. Returns the entries of leases that this leader has queued in `leadingTerm`. */
+  takeAhead(leadingTerm: number): QueuedProposal[] {
+    if (!this.#hasLeaseEntries) return [];
+    this.#hasLeaseEntries = false;
+    const taken = this.#takeOut(({ term, expiresAt }) => term === leadingTerm && expiresAt === undefined);
+    for (const { requestId } of taken) this.#aheadIds.add(requestId);
+    return taken;
+  }
+
   /** Fails the queued requests that are stale at `time`. */
   dropStale(time: number): void {
+    if (!this.#hasImpatient) return;
     const stale = this.#takeOut(
       ({ requestId }) => (this.staleAt(requestId) ?? Number.POSITIVE_INFINITY) <= time,
     );
@@ -209,7 +224,6 @@ export class Proposals {
   }
 
   #takeOut(isTaken: (entry: QueuedProposal) => boolean): QueuedProposal[] {
-    if (!this.#hasImpatient) return [];
     const [taken, kept]: [QueuedProposal[], QueuedProposal[]] = [[], []];
     for (const entry of this.#queue.slice(this.#queueHead)) (isTaken(entry) ? taken : kept).push(entry);
     for (const { data } of taken) this.#queuedBytes -= data.length;
@@ -246,7 +260,7 @@ export class Proposals {
     for (const entry of batch) {
       this.#queuedBytes += entry.data.length;
       if (entry.term === undefined) continue;
-      this.#hasTerms = true;
+      this.#hasTerms = this.#hasLeaseEntries = true;
       this.#hasHeld ||= entry.expiresAt !== undefined;
     }
     this.#queue = [...batch, ...this.#queue.slice(this.#queueHead)];
@@ -255,7 +269,8 @@ export class Proposals {
 
   /** Removes and returns the waiter of the request that was just applied. */
   take(requestId: number): Waiter | undefined {
-    if (requestId > this.appliedId && requestId > this.#baseId && requestId <= this.#lastId)
+    const isAhead = this.#aheadIds.size > 0 && this.#aheadIds.delete(requestId);
+    if (!isAhead && requestId > this.appliedId && requestId > this.#baseId && requestId <= this.#lastId)
       this.appliedId = requestId;
     const waiter = this.#waiting.get(requestId);
     if (waiter !== undefined) this.#waiting.delete(requestId);
@@ -305,6 +320,7 @@ export class Proposals {
     if (this.#waiting.size > 0 || this.queuedCount > 0) {
       this.#marks.push({ time: now, requestId: this.#lastId });
     }
+    for (const id of this.#aheadIds) if (id <= this.appliedId) this.#aheadIds.delete(id);
     if (old > 0) this.#refuseUpTo(old, reasonFor(since));
     if (this.queuedCount > 0) this.#forgetQueued(old, now);
   }

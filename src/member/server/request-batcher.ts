@@ -49,7 +49,7 @@ export class RequestBatcher {
     this.#parts.clock.defer(this.#run);
   }
 
-  /** Like {@link schedule}, for the entries of leases. Renewals may wait for those, so no compaction holds them back. */
+  /** Like {@link schedule}, for the entries of leases. Renewals may wait for those, so no maintenance holds them back. */
   hurry(): void {
     this.#isUrgent = true;
     this.schedule();
@@ -78,6 +78,7 @@ export class RequestBatcher {
     this.#askForReads();
     if (this.#mayPropose()) this.#propose();
     else this.#noteHold(this.#waitsForBackend() ? this.#parts.times.backendWaits : undefined);
+    if (this.#waitsForMaintenance) this.#proposeAhead();
     if (this.#parts.node.hasUpdate()) this.#parts.process();
   }
 
@@ -100,6 +101,12 @@ export class RequestBatcher {
     if (result === 'ok') this.#isUrgent = false;
     if (result === 'transferring') this.#noteHold(times.transfers);
     else this.#noteHold(result === 'ok' ? undefined : times.quorumWaits);
+  }
+
+  #proposeAhead(): void {
+    const { node, proposals } = this.#parts;
+    const entries = proposals.takeAhead(node.term);
+    if (entries.length > 0 && node.step({ kind: 'propose', entries }) !== 'ok') proposals.putBack(entries);
   }
 
   #noteHold(hold: Periods | undefined): void {

@@ -169,7 +169,7 @@ export class StateMaintenance {
 
   /**
    * Returns whether proposals should wait, because the writes have outrun a compaction or a defragmentation. An urgent entry takes all
-   * earlier ones with it, so a defragmentation would never end if it let those pass.
+   * earlier ones past a compaction. A defragmentation would then never end, so there it goes alone.
    */
   holdsProposals(isUrgent: boolean): boolean {
     return this.defragmenter.holdsWrites || (!isUrgent && this.#compactor.holdsProposals());
