@@ -147,15 +147,16 @@ export class LmdbBackend implements ReplaceableBackend {
     }
   }
 
-  #hasGaps(): boolean {
-    // Nothing tells how full the leaves are.
+  /** Nothing tells how full the leaves are, so `emptyShare` of them is assumed to be free. */
+  #hasGaps(emptyShare = 1 / 2): boolean {
     const { allocatedBytes, inUseBytes, leafBytes = 0 } = this.size();
-    return allocatedBytes - inUseBytes + leafBytes / 2 >= FREE_BYTES_WORTHWHILE;
+    return allocatedBytes - inUseBytes + leafBytes * emptyShare >= FREE_BYTES_WORTHWHILE;
   }
 
   async #defragment(control: DefragmentationControl): Promise<boolean> {
     if (!this.#hasGaps()) return false;
     if (process.platform === 'win32') {
+      if (!this.#hasGaps(0)) return false;
       const reason = 'Windows cannot replace an open file: stop the member and run quoinutl defrag';
       throw new DiskError('ENOTSUP', 'rename', this.#path, reason);
     }

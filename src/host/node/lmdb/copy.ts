@@ -145,8 +145,8 @@ export class LmdbCopy implements RunningDefragmentation {
       this.#copiedBytes += bytes;
       isDone = isLast;
       this.#checkRoom(0);
-      // A copy that falls behind the writes leaves its pages to the kernel.
-      const isDue = this.#copiedBytes - this.#syncedBytes >= SYNC_BYTES && this.#addedShare < 1 / 2;
+      // A copy that falls behind the writes syncs less often.
+      const isDue = this.#copiedBytes - this.#syncedBytes >= SYNC_BYTES * (this.#addedShare < 1 / 2 ? 1 : 4);
       if (isDue && !this.holdsCommits) await this.#sync(file);
       if (!this.holdsCommits) await this.#control.rest(workedMs);
     }
@@ -165,8 +165,8 @@ export class LmdbCopy implements RunningDefragmentation {
   #checkRoom(neededBytes: number): void {
     const { spareBytes } = this.#control;
     if (spareBytes === 0) return;
-    const { bavail, bsize } = statfsSync(dirname(this.#path));
-    if (bavail * bsize >= neededBytes + spareBytes) return;
+    const { bavail, bfree, bsize } = statfsSync(dirname(this.#path));
+    if ((process.getuid?.() === 0 ? bfree : bavail) * bsize >= neededBytes + spareBytes) return;
     const detail = `no space left on device: the volume has no room for a second copy of the data (${bytesText(this.#dataBytes)}) and the log`;
     throw new DiskError('ENOSPC', 'write', this.#path, detail);
   }

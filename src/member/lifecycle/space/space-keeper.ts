@@ -140,10 +140,10 @@ export class SpaceKeeper {
   }
 
   async #defragment(reason: string): Promise<void> {
-    const { member, backend, actions, sink } = this.#parts;
+    const { member, actions, sink } = this.#parts;
     // A request may have come while the peers were asked.
     if (member.counters.defragmentsUnderWay > 0) return;
-    const before = backend.size();
+    const before = this.#sample();
     sink.log('info', 'defragmenting in the background', { ...databaseSizeFields(before), reason });
     const failure = await member.maintenance.defragmenter
       .tryInBackground(Math.min(before.allocatedBytes, LOG_ROOM_BYTES))
@@ -160,7 +160,8 @@ export class SpaceKeeper {
       });
     }
     const after = this.#sample();
-    this.#space.noteCopied(after);
+    // A compaction beside the copy may have left loose pages in the new file too.
+    if (member.machine.store.compactedRevision === before.compactedRevision) this.#space.noteCopied(after);
     const { allocatedBytes } = after;
     const { putBytes } = member.machine.store.counters;
     this.#rest = { untilMs, untilPutBytes: putBytes + WRITTEN_PER_COPIED_MIN * allocatedBytes };

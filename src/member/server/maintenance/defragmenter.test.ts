@@ -35,7 +35,7 @@ function setUp() {
       control!.onBegin(copy);
     });
   const defragmenter = new Defragmenter({
-    backend: { defragment, size: () => ({ allocatedBytes: 0, inUseBytes: 0 }) },
+    backend: { defragment, size: () => ({ allocatedBytes: 2 ** 30, inUseBytes: 2 ** 30 }) },
     store: state,
     memory: { plan: UNLIMITED_PLAN, isDefragmenting: false },
     counters: new MemberCounters(),

@@ -111,7 +111,7 @@ export class Defragmenter {
         roomBytes: run.spareBytes === undefined ? inUseBytes - leafBytes : inUseBytes,
         memoryBytes: Math.min(memory.plan.defragmentationBytes, DEFRAGMENTATION_BYTES_MAX),
         get spareBytes(): number {
-          return run.spareBytes ?? DEFRAGMENTATION_SPARE_BYTES;
+          return run.spareBytes ?? Math.min(inUseBytes, DEFRAGMENTATION_SPARE_BYTES);
         },
         onBegin: (copy) => {
           run.copy = copy;
