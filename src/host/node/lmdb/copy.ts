@@ -165,8 +165,8 @@ export class LmdbCopy implements RunningDefragmentation {
   #checkRoom(neededBytes: number): void {
     const { spareBytes } = this.#control;
     if (spareBytes === 0) return;
-    const { bavail, bfree, bsize } = statfsSync(dirname(this.#path));
-    if ((process.getuid?.() === 0 ? bfree : bavail) * bsize >= neededBytes + spareBytes) return;
+    const { bavail, bsize } = statfsSync(dirname(this.#path));
+    if (bavail * bsize >= neededBytes + spareBytes) return;
     const detail = `no space left on device: the volume has no room for a second copy of the data (${bytesText(this.#dataBytes)}) and the log`;
     throw new DiskError('ENOSPC', 'write', this.#path, detail);
   }

@@ -92,6 +92,8 @@ test('pages that are mostly empty are worth a copy, unless they hold large recor
     [true, false, false],
   );
   assert.deepEqual([isLoose([10, 30, 30]), isLoose([10, 30, 30], 48)], [false, true]);
-  space.noteCopied(sampleOf(100, 200, 200));
+  space.noteCopied(sampleOf(100, 400, 400), sampleOf(100, 200, 200));
+  assert.equal(isLoose([200, 400, 400]), true);
+  space.noteCopied(sampleOf(100, 200, 200), sampleOf(100, 200, 200));
   assert.deepEqual([isLoose([200, 400, 400]), isLoose([200, 600, 600])], [false, true]);
 });

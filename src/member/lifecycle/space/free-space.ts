@@ -28,6 +28,10 @@ interface Period {
   inUseBytesMax: number;
 }
 
+function loosenessOf({ inUseBytes, recordBytes }: SpaceSample): number {
+  return inUseBytes / Math.max(RECORD_BYTES_MIN, recordBytes);
+}
+
 export class FreeSpace {
   readonly #freeBytesMin: number;
   /** The current period comes last. The first one began before the member looked. */
@@ -60,12 +64,14 @@ export class FreeSpace {
     this.#last = sample;
   }
 
-  /** `sample` is the first of a new file. */
-  noteCopied(sample: SpaceSample): void {
-    this.note(sample);
+  /** Only a copy that has not helped shows that the records need such pages. A compaction beside it can leave loose ones too. */
+  noteCopied(before: SpaceSample, after: SpaceSample): void {
+    this.note(after);
+    const looseness = loosenessOf(after);
+    const hasHelped = looseness * LOOSENESS_GROWTH <= loosenessOf(before);
     this.#looseness = Math.max(
       PAGES_PER_QUOTA_MAX,
-      sample.inUseBytes / Math.max(RECORD_BYTES_MIN, sample.recordBytes),
+      hasHelped ? Math.min(looseness, this.#looseness) : looseness,
     );
   }
 
@@ -80,7 +86,7 @@ export class FreeSpace {
       quotaBytes < 0 ? Infinity : quotaBytes * UNUSED_SHARE_MIN,
     );
     return (
-      inUseBytes > Math.max(RECORD_BYTES_MIN, recordBytes) * this.#looseness * LOOSENESS_GROWTH &&
+      loosenessOf(this.#last) > this.#looseness * LOOSENESS_GROWTH &&
       looseBytes >= Math.max(worthwhileBytes, inUseBytes * UNUSED_SHARE_MIN)
     );
   }

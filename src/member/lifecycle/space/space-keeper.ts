@@ -160,8 +160,7 @@ export class SpaceKeeper {
       });
     }
     const after = this.#sample();
-    // A compaction beside the copy may have left loose pages in the new file too.
-    if (member.machine.store.compactedRevision === before.compactedRevision) this.#space.noteCopied(after);
+    this.#space.noteCopied(before, after);
     const { allocatedBytes } = after;
     const { putBytes } = member.machine.store.counters;
     this.#rest = { untilMs, untilPutBytes: putBytes + WRITTEN_PER_COPIED_MIN * allocatedBytes };

@@ -74,7 +74,9 @@ export class ProposalCheck {
     const identity = identityOf(data);
     const known = this.#proposals.get(identity);
     if (known === undefined) {
-      this.#proposals.set(identity, { order: this.#proposals.size, term, mustKeepOrder: false });
+      // The entry of a lease may pass the writes of clients.
+      const order = 'term' in entry ? -1 : this.#proposals.size;
+      this.#proposals.set(identity, { order, term, mustKeepOrder: false });
       return;
     }
     if (known.term === term) this.#violate('proposed a request twice in one term');
