@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { test } from 'node:test';
+import { eventually } from '../../../../tests/support/harness/index.js';
 import type { HttpResponse } from '../../../base/platform/index.js';
 import { createHttpServer } from '../../node/http/http-server.js';
 import { OpenResponses } from './open-responses.js';
@@ -45,7 +46,7 @@ test('a shutdown waits for pending responses, and for nothing else', async () =>
   const watching = told(port, get('/endless'));
   const waiting = told(port, get('/later'));
   const twice = told(port, get('/later') + get('/later'));
-  while (asked.length < 5) await new Promise((resolve) => setImmediate(resolve));
+  await eventually(() => asked.length === 4);
   let isSettled = false;
   const settled = responses.settled(sockets).then(() => {
     isSettled = true;
@@ -53,8 +54,12 @@ test('a shutdown waits for pending responses, and for nothing else', async () =>
   assert.match(await resting, /done$/);
   assert.match(await watching, /endless/);
   assert.equal(isSettled, false);
-  for (const answer of owed) answer();
+  for (const answer of owed.splice(0)) answer();
   assert.match(await waiting, /done$/);
+  // A pipelined request is served after the one before it.
+  await eventually(() => owed.length === 1);
+  assert.equal(isSettled, false);
+  owed[0]();
   assert.equal((await twice).match(/done/g)?.length, 2);
   await settled;
   listener.close();

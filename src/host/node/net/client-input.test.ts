@@ -79,7 +79,8 @@ test('a burst is not read until it has been served, or for a second', (t) => {
   assert.deepEqual([readsAfter(1400, 5), readsAfter(1400, 6), readsAfter(1450, 0)], [false, true, true]);
 });
 
-test('requests that were pipelined before the end of the input are answered', async () => {
+test('requests that were pipelined before the end of the input are answered', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
   const { socket } = connectionOf(
     new HeldMemory({ plan: () => UNLIMITED_PLAN, hasRoom: () => true, onEvicted() {} }),
   );
@@ -90,7 +91,7 @@ test('requests that were pipelined before the end of the input are answered', as
   }).emit('connection', socket);
   socket.push(Buffer.from('GET / HTTP/1.1\r\nHost: h\r\n\r\n'.repeat(40)));
   socket.push(null);
-  while (!socket.writableEnded) await nextTurn();
+  while (!socket.writableEnded && !socket.destroyed) await nextTurn();
   assert.equal(answered, 40);
 });
 
