@@ -48,6 +48,14 @@ test('the connections that hold most are closed, and only when all do not fit', 
   assert.deepEqual([closed(), memory.borrowedBytes], [[false, true, true, false], 0]);
 });
 
+test('without a limit, no connection is closed', () => {
+  const memory = new HeldMemory({ plan: () => UNLIMITED_PLAN, hasRoom: () => true, onEvicted() {} });
+  const { socket, input } = connectionOf(memory);
+  Object.assign(input, { measure: () => 100 * KB }).note();
+  memory.relieve();
+  assert.equal(socket.destroyed, false);
+});
+
 test('connections without a login are closed first, apart from a few small ones', () => {
   const memory = memoryOf(() => false);
   const hold = (bytes: number, hasLogin = false): Socket => {
@@ -140,7 +148,7 @@ test('an HTTP/1.1 connection counts its unfinished head and its open requests, a
   assert.ok((await send('\r\n\r\n{}')) > 30 * KB);
   assert.ok((await send('GET / HTTP/1.1\r\nHost: h\r\n\r\n'.repeat(40))) > 100 * KB);
   assert.equal(handle.isReading, false);
-  for (let answered = 0; answered < 41; await nextTurn())
+  for (let answered = 0; answered < 41 && !socket.destroyed; await nextTurn())
     for (const respond of responds.splice(0)) {
       respond();
       answered++;

@@ -111,8 +111,9 @@ export class HeldMemory {
 
   #fits(moreBytes: number): boolean {
     const { queueBytes, dataBytes } = this.#parts.plan();
-    const borrowed = this.#bytes + moreBytes - queueBytes;
-    return borrowed <= 0 || (borrowed <= dataBytes * BORROWED_SHARE && this.#parts.hasRoom(moreBytes));
+    const bytes = this.#bytes + moreBytes;
+    if (bytes <= queueBytes) return true;
+    return bytes <= queueBytes + dataBytes * BORROWED_SHARE && this.#parts.hasRoom(moreBytes);
   }
 
   /** An idle server needs no timer, unless it would go on lending memory that has been freed. */
