@@ -76,6 +76,8 @@ test('a voter raises NOSPACE for writes through another member, and lifts it aft
     (await httpGet(`${small.clientUrl}/metrics`)).body,
     /^quoin_data_memory_limit_bytes 8\.?388608/m,
   );
+  // A snapshot commits the backend, so the start finds all data there.
+  await ctl(small, 'snapshot', 'save', join(tempDir('memory'), 'snapshot'));
   await small.kill9();
   // The others have less than 1.5 times this, and the data exceeds its limit.
   resize(SMALL_MIB - 2);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AuthenticateRequest } from '../../../src/rpc/wire/index.js';
+import { AuthRoleAddRequest } from '../../../src/rpc/wire/index.js';
 import {
   eventually,
   httpGet,
@@ -25,10 +25,13 @@ test('a member whose log is not read serves, reports what it drops, and stops', 
     await member.kill9();
     output.close();
   });
-  // A failed login is logged with its name.
-  const body = AuthenticateRequest.toBytes({ name: 'x'.repeat(100_000), password: '' });
+  // A new role is logged with its name, and JSON needs six bytes for each of these characters.
+  let roles = 0;
   const fillLog = async (): Promise<void> => {
-    for (let i = 0; i < 20; i++) await client.unary('/etcdserverpb.Auth/Authenticate', body);
+    for (let i = 0; i < 20; i++) {
+      const body = AuthRoleAddRequest.toBytes({ name: String(roles++).padEnd(20_000, '\u0001') });
+      await client.unary('/etcdserverpb.Auth/RoleAdd', body);
+    }
   };
   await fillLog();
   await put(client, 'k', 'v');
