@@ -112,13 +112,12 @@ class Verifier {
   async #checkLog(replayed: ReadonlySet<string>, gaps: readonly Gap[]): Promise<void> {
     const archive = this.#archive;
     const { timeline, bases } = this.#summary;
-    const holes: (readonly [number, number])[] = [];
+    const holes: Hole[] = [];
     for (let level = 0; level <= MERGE_LEVELS; level++) {
       let batch: SegmentName[] = [];
       let listedIndex = bases[0]!.index;
       for await (const segment of archive.segments(timeline.id, 0, level)) {
-        if (level === 0 && segment.firstIndex > listedIndex + 1)
-          holes.push([listedIndex, segment.firstIndex - 1]);
+        if (level === 0) noteListed(holes, listedIndex, segment);
         listedIndex = Math.max(listedIndex, segment.index);
         if (!replayed.has(segment.name) || segment.isHollow) batch.push(segment);
         if (batch.length < BATCH_OBJECTS) continue;
@@ -231,6 +230,15 @@ class Verifier {
     await this.#replica?.remove();
     this.#replica = undefined;
   }
+}
+
+type Hole = readonly [afterIndex: number, index: number];
+
+/** Segments are listed by their last entry, so one of another uploader can begin earlier and fill the holes so far. */
+export function noteListed(holes: Hole[], listedIndex: number, { firstIndex }: SegmentName): void {
+  let afterIndex = listedIndex;
+  while (holes.length > 0 && holes.at(-1)![1] >= firstIndex) afterIndex = holes.pop()![0];
+  if (firstIndex > afterIndex + 1) holes.push([afterIndex, firstIndex - 1]);
 }
 
 /** The uploader may have stopped between recording a gap and the segments that follow it. */
