@@ -15,7 +15,7 @@ export interface WatchSpec {
 export function pendingBytesOf({ request, name }: WatchSpec): number {
   return (
     PENDING_WATCH_BYTES +
-    2 * (request.key.length + request.rangeEnd.length) +
+    4 * (request.key.length + request.rangeEnd.length) +
     16 * request.filters.length +
     2 * name.length
   );
@@ -30,7 +30,8 @@ export function specOf({ key, rangeEnd, filters, prevKv, fragment }: WatchCreate
     prevKv,
     fragment,
   };
-  const [first, last] = [decodeLatin1(key), decodeLatin1(rangeEnd)];
-  const name = JSON.stringify([first, last, [...request.filters].sort(), prevKv, fragment]);
+  // JSON would take up to six bytes for each byte of a key, and anybody can send a long one.
+  const options = JSON.stringify([key.length, [...request.filters].sort(), prevKv, fragment]);
+  const name = options + decodeLatin1(key) + decodeLatin1(rangeEnd);
   return { request, name };
 }
