@@ -20,6 +20,9 @@ test('after a clean-up the members shrink their files in turn, unless that is tu
   const value = 'v'.repeat(MIB / 2);
   for (let i = 0; i < 100; i++)
     await eventually(() => put(client, `${i % 5 === 0 ? 'kept' : 'old'}/${i}`, value));
+  // A member that lags could write the values and their deletion in one commit, or get a snapshot.
+  await eventually(() => assert.ok(fileBytes(excepted) >= 50 * MIB));
+  await cluster.agree();
   await ctl(first, 'del', '--prefix', 'old/');
   await ctl(first, 'compact', String(await revisionNow(client)));
   const spans: number[][] = [];
