@@ -16,6 +16,7 @@ import { checkPlacement } from './checks/placement.js';
 import { checkProgress } from './checks/progress.js';
 import { checkQuorum } from './checks/quorum.js';
 import { checkRecoveries } from './checks/recoveries.js';
+import { checkRefusals, noteRefusals } from './checks/refusals.js';
 import { checkSettings } from './checks/settings.js';
 import { checkSpace } from './checks/space.js';
 import { checkStability } from './checks/stability.js';
@@ -48,6 +49,7 @@ const CHECKS: readonly Check[] = [
   checkVersions,
   checkSettings,
   checkLimits,
+  checkRefusals,
 ];
 
 /** The commands that change the cluster, and so need a leader. */
@@ -65,7 +67,7 @@ export function diagnose(facts: Facts): Finding[] {
 
 /** What an operator should know, although it may be intended. */
 export function notesOf(facts: Facts): Finding[] {
-  return notePlainBackup(facts);
+  return [...notePlainBackup(facts), ...noteRefusals(facts)];
 }
 
 /** Why no change can be advised now. */

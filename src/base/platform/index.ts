@@ -26,6 +26,8 @@ export {
 export type { PasswordHasher } from './password-hasher.js';
 export type { Processor } from './processor.js';
 export type { Random } from './random.js';
+export { REFUSAL_REASONS, type RefusalReason } from './refusal-reasons.js';
+export { Refusals } from './refusals.js';
 export type { Phase, PhaseMark, PhaseRecorder, Step } from './request-steps.js';
 export type { TemporaryFile, TemporaryFiles } from './temporary-files.js';
 export { parseTime, TimeTextError, timeText } from './time-text.js';

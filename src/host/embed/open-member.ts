@@ -97,6 +97,7 @@ export async function openMember(parts: OpenMemberParts): Promise<OpenMember> {
   const open: OpenMember = await assembleMember(settings, limits, {
     ...start,
     connections,
+    refusals: connections.refusals,
     closing,
     actions,
     disk: storage.disk,

@@ -30,6 +30,7 @@ export {
   writeHostMetrics,
 } from './metrics/host-metrics.js';
 export { type MeasuredMember, writeMemberMetrics } from './metrics/member-metrics.js';
+export { writeRefusalMetrics } from './metrics/traffic-metrics.js';
 export {
   type BreakdownMember,
   type Interval,

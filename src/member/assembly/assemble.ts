@@ -2,6 +2,7 @@
  * Builds a member with its services and background tasks. The server, the simulator, `quoin/testing` and the Raft Lab all call
  * this, and differ only in their ports, settings and limits.
  */
+import { Refusals } from '../../base/platform/index.js';
 import { ByteWriter, must } from '../../base/stdx/index.js';
 import { NOBODY } from '../../raft/index.js';
 import type { ServiceTable } from '../../rpc/transport/index.js';
@@ -146,11 +147,12 @@ interface MemoryUsers {
 function newMember(
   { options, parts }: Bootstrapped,
   limits: MemberLimits,
-  { temporaryFiles, connections }: AssemblyPorts<ReplaceableBackend, PeerNetwork>,
+  { temporaryFiles, connections, refusals: shared }: AssemblyPorts<ReplaceableBackend, PeerNetwork>,
 ): MemoryUsers {
   const { node, machine, clock, sink } = parts;
   const { store, lessor } = machine;
-  const counters = new MemberCounters();
+  const refusals = shared ?? new Refusals(clock, sink);
+  const counters = new MemberCounters(refusals);
   const pacing = new Pacing(clock);
   const background = new BackgroundWork(clock, pacing.newPace());
   const watchable: WatchableStore = new WatchableStore(store, {
@@ -161,7 +163,7 @@ function newMember(
     background: (slice, isUrgent) => background.run(slice, isUrgent),
   });
   let member: Member | undefined;
-  const openEnded = new OpenEndedCalls((bytes) => memory.hasRoomFor('calls', bytes));
+  const openEnded = new OpenEndedCalls(refusals, (bytes) => memory.hasRoomFor('calls', bytes));
   const limitResponses = (): void =>
     machine.limitResponses(traffic.appliedBytesMax, () => traffic.fileForWrite());
   const memory: MemoryBudget = new MemoryBudget({
@@ -179,7 +181,7 @@ function newMember(
       return node.term;
     },
   };
-  const traffic = new Traffic(leader, () => memory.plan, temporaryFiles);
+  const traffic = new Traffic(leader, () => memory.plan, temporaryFiles, refusals);
   limitResponses();
   member = new Member(options, { ...parts, counters, pacing, memory });
   return { member, watchable, traffic, openEnded };

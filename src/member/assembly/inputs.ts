@@ -1,6 +1,6 @@
 /** What a member is assembled from. An optional port or limit that is absent leaves out the part that needs it. */
 import type { Memory } from '../../base/memory/index.js';
-import type { HttpClient, TemporaryFiles } from '../../base/platform/index.js';
+import type { HttpClient, Refusals, TemporaryFiles } from '../../base/platform/index.js';
 import type { DamageError } from '../../base/stdx/index.js';
 import type { Member as ClusterMember } from '../../store/membership/index.js';
 import type { ReplaceableBackend } from '../../store/mvcc/index.js';
@@ -69,6 +69,8 @@ export interface AssemblyPorts<B extends ReplaceableBackend, N extends PeerNetwo
   readonly temporaryFiles?: TemporaryFiles | undefined;
   /** The clients' connections, which count against the memory. */
   readonly connections?: MemoryHolder | undefined;
+  /** Shared with the listeners, which refuse connections. */
+  readonly refusals?: Refusals | undefined;
   /** For the snapshots that clients download. */
   readonly newSha256?: ((fileBytes: number) => Digest) | undefined;
   /** For the maintenance of the cluster's version and protocol. */

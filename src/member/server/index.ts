@@ -56,6 +56,7 @@ export { differenceOfUrls, type HostLookup } from './membership/peer-urls.js';
 export { promotionRefusal } from './membership/promotion-check.js';
 export { fetchRemoteCluster, parseRemoteCluster, type RemoteCluster } from './membership/remote-members.js';
 export { fetchVersions, oldPeerAmong } from './membership/remote-protocol.js';
+export { overloaded } from './overload.js';
 export {
   type EntryDigest,
   type MemberRequests,

@@ -27,6 +27,7 @@ import { randomTokenPart, SimpleTokens, tokenIndex } from '../../store/auth/inde
 import type { LoginListener } from '../../store/state-machine/index.js';
 import { LOGIN_TRIES_MAX, LOGINS_WAITING_MAX, SIGNED_LOGINS_MAX, TOKEN_SWEEP_MS } from './limits.js';
 import type { Member } from './member.js';
+import { overloaded } from './overload.js';
 import type { Requester } from './waiter.js';
 
 /** bcrypt reads only this many bytes of a password. Longer passwords are rejected, as in etcd. */
@@ -46,7 +47,9 @@ export interface LoginOptions {
   readonly random: Random;
 }
 
-type LoginMember = Pick<Member, 'machine' | 'clock' | 'propose' | 'readBarrier'>;
+type LoginMember = Pick<Member, 'machine' | 'clock' | 'propose' | 'readBarrier'> & {
+  readonly counters: Pick<Member['counters'], 'refusals'>;
+};
 
 export type IdentifyContinuation = (caller: Credentials | undefined) => void;
 
@@ -196,7 +199,8 @@ export class Logins implements LoginListener {
     const deadline = (call?.arrivedAt ?? this.#clock.now()) + (call?.timeoutMs ?? Number.POSITIVE_INFINITY);
     const hasLeft = (): boolean => call?.finished === true || this.#clock.now() >= deadline;
     let isDropped = false;
-    if (this.#checkingCount >= LOGINS_WAITING_MAX) return Reason.TOO_MANY_REQUESTS;
+    if (this.#checkingCount >= LOGINS_WAITING_MAX)
+      return overloaded(this.#member.counters.refusals, 'logins');
     this.#checkingCount++;
     try {
       if (await this.#options.hasher.matches(password, user.passwordHash, () => (isDropped = hasLeft())))

@@ -1,4 +1,5 @@
 /** A member's counters for metrics. They are plain numbers, because counting must be nearly free. */
+import { Refusals } from '../../base/platform/index.js';
 import { BucketHistogram, exponentialBounds } from '../../base/stdx/index.js';
 import { ApplyCounters } from './apply-counters.js';
 import { DiskTimes } from './disk-times.js';
@@ -8,6 +9,8 @@ import type { HandoverReason } from './handover/policy.js';
 const DISK_SECONDS = exponentialBounds(0.001, 2, 14);
 
 export class MemberCounters {
+  /** The member shares these with its listeners. */
+  readonly refusals: Refusals;
   /** Leader changes seen by this member. */
   leaderChanges = 0;
   /** The handovers that this member has started as the leader. */
@@ -50,4 +53,8 @@ export class MemberCounters {
   defragmentsUnderWay = 0;
   /** Automatic ones that gave up or failed. */
   failedDefragmentations = 0;
+
+  constructor(refusals = new Refusals({ now: () => 0, wallTime: () => 0 })) {
+    this.refusals = refusals;
+  }
 }

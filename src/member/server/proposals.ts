@@ -10,6 +10,7 @@ import { Reason, type Refusal } from '../../rpc/wire/index.js';
 import type { Departures } from './departures.js';
 import { BATCH_BYTES_MAX, BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.js';
 import { MemberCounters } from './member-counters.js';
+import { overloaded } from './overload.js';
 import type { EntryFormat } from './protocol.js';
 import type { Waiter } from './waiter.js';
 
@@ -101,7 +102,9 @@ export class Proposals {
     term?: number,
   ): void {
     if (term === undefined && this.#queuedBytes > this.#bytesMax()) {
-      waiter?.finish(Reason.TOO_MANY_REQUESTS.code, Reason.TOO_MANY_REQUESTS.message);
+      if (waiter === undefined) return;
+      const { code, message } = overloaded(this.#counters.refusals, 'proposal-queue');
+      waiter.finish(code, message);
       return;
     }
     const requestId = ++this.#lastId;

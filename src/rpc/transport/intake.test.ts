@@ -32,8 +32,8 @@ class Rig {
       clock: this.clock,
       bytesMax,
       overdraftBytes,
-      refusal: { code: 2, message: 'full' },
-      outage: () => (this.hasOutage ? { code: 14, message: 'timed out' } : undefined),
+      refuse: (isLate) => (isLate ? { code: 14, message: 'timed out' } : { code: 2, message: 'full' }),
+      hasOutage: () => this.hasOutage,
     });
   }
 

@@ -42,10 +42,10 @@ export interface IntakeOptions {
   readonly overdraftBytes: number;
   /** Lowers the overdraft while memory is needed elsewhere. */
   readonly overdraftBytesNow?: (() => number) | undefined;
-  /** The status of a call that would exceed both. */
-  readonly refusal: Refusal;
-  /** While the server cannot get its requests done, returns the status for those that have waited too long. */
-  readonly outage?: () => Refusal | undefined;
+  /** Is called for each call that would exceed both, or has waited too long in an outage. Returns its status. */
+  readonly refuse: (isLate: boolean) => Refusal;
+  /** True while the server cannot get its requests done. */
+  readonly hasOutage?: () => boolean;
 }
 
 /** The receiver of a call's messages. */
@@ -315,7 +315,8 @@ export class Intake {
     this.#isGranting = false;
   }
 
-  #refuse(claim: Claim, { code, message } = this.#options.refusal): void {
+  #refuse(claim: Claim, isLate = false): void {
+    const { code, message } = this.#options.refuse(isLate);
     claim.claimant.onRefused(code, message);
   }
 
@@ -335,13 +336,12 @@ export class Intake {
   /** Without this, a backlog would fail one roomful at a time. */
   #expire(): void {
     const now = this.#options.clock.now();
-    const refusal = this.#options.outage?.();
-    if (refusal === undefined) this.#servingAt = now;
+    if (this.#options.hasOutage?.() !== true) this.#servingAt = now;
     const isLate = ({ since }: Claim): boolean =>
       now - Math.max(since, this.#servingAt) >= OUTAGE_WAIT_MS_MAX;
     if (now - this.#servingAt < OUTAGE_WAIT_MS_MAX) return;
     for (const claim of [...this.#turns].flatMap(({ waiting }) => [...waiting].filter(isLate)))
-      if (claim.state === 'waiting') this.#refuse(claim, refusal);
+      if (claim.state === 'waiting') this.#refuse(claim, true);
   }
 
   /** Takes the room back from those who do not use it. What they hold counts towards the overdraft from then on. */

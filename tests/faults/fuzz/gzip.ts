@@ -76,7 +76,12 @@ function anyCalls(prng: Prng, { peer }: ServerFixture, expected: string[][]): Bu
 export function fuzzGzip(prng: Prng, cost: Cost): void {
   const clock = new ManualClock();
   const refusal = { code: 2, message: 'too many requests' };
-  const intake = new Intake({ clock, bytesMax: INTAKE_BYTES, overdraftBytes: 36 * MIB, refusal });
+  const intake = new Intake({
+    clock,
+    bytesMax: INTAKE_BYTES,
+    overdraftBytes: 36 * MIB,
+    refuse: () => refusal,
+  });
   const got: string[][] = [];
   const kept = new Map<ServerCall, number>();
   const note = (call: ServerCall, text: string): void => void got[Number(call.metadata('n'))]!.push(text);

@@ -102,6 +102,11 @@ describe('fair shares', { skip: skipWithoutServer('quoin') }, () => {
       JSON.stringify(await postJson(member.clientUrl, '/v3/kv/txn', { compare })),
       /too many requests/,
     );
+    const metrics = await (await fetch(`${member.clientUrl}/metrics`)).text();
+    assert.match(metrics, /^quoin_requests_refused_total 10$/m);
+    assert.match(metrics, /^quoin_refusals_total\{reason="rate-limit"\} 10$/m);
+    await eventually(() => assert.equal(member.log.match(/"reason":"rate-limit".*"remedy"/g)?.length, 1));
+    assert.match((await ctl(member, 'doctor')).stdout, /refused 10 requests.*\(rate-limit\)/);
   });
 
   test('the limit of a user holds over all its connections, and only root sees the clients', async (t) => {

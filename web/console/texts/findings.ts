@@ -1,5 +1,6 @@
 /** The findings of `doctor` in Chinese, by code and variant. The server's English text has the figures, and can be unfolded. */
 import type { FindingRow } from '../../../src/admin/console/protocol.js';
+import { REFUSAL_TEXTS } from './refusals.js';
 
 const LATER = '请先解决上面的问题，之后这里会给出处理步骤。';
 const SET_ASIDE = 'quoinutl copies set-aside --data-dir DIR';
@@ -280,6 +281,13 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '成员的时钟发生过跳变，或与上一个上传成员、存储桶的时钟不一致',
     '恢复到时钟出错期间的时间点可能会被拒绝，按修订号恢复不受影响。请检查主机的时间同步。',
   ],
+  'requests-refused': ['拒绝了请求或连接', '请查看该成员的日志。'],
+  ...Object.fromEntries(
+    Object.entries(REFUSAL_TEXTS).map(([reason, [cause, remedy]]) => [
+      `requests-refused ${reason}`,
+      [`拒绝了请求或连接：${cause}`, remedy],
+    ]),
+  ),
   'descriptors-nearly-used': ['文件描述符即将用完', '请提高打开文件数的上限，或查找泄漏连接的客户端。'],
 };
 

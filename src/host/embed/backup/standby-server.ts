@@ -12,6 +12,7 @@ import {
   TEXT_HEADERS,
   Traffic,
   writeHostMetrics,
+  writeRefusalMetrics,
 } from '../../../member/api/index.js';
 import type { Followed, Follower } from '../../../member/backup/index.js';
 import type { MemberFiles } from '../../../member/lifecycle/index.js';
@@ -49,6 +50,7 @@ export class StandbyServer {
   readonly #services: StandbyServices;
   readonly #plan: () => MemoryPlan;
   readonly #traffic: Traffic;
+  readonly #connections: OpenConnections;
   #listeners: HeldListeners[] = [];
   #copy: Followed | undefined;
 
@@ -56,7 +58,9 @@ export class StandbyServer {
     const { config, log } = parts;
     this.#parts = parts;
     this.#plan = followPlan(config.memoryLimitBytes);
-    this.#traffic = new Traffic({ clock: systemClock, hasLeader: true }, this.#plan);
+    this.#connections = new OpenConnections(fileDescriptorLimit(), log, this.#plan);
+    const { refusals } = this.#connections;
+    this.#traffic = new Traffic({ clock: systemClock, hasLeader: true }, this.#plan, undefined, refusals);
     this.#services = new StandbyServices({
       clock: systemClock,
       log,
@@ -77,7 +81,7 @@ export class StandbyServer {
     const { config, log, audit, onFatal } = this.#parts;
     const { table, userOf } = this.#services;
     const tls = await openTls(config, files.folders.path, log);
-    const connections = new OpenConnections(fileDescriptorLimit(), log, this.#plan);
+    const connections = this.#connections;
     const clients = new ClientListeners(config, tls.clients, log, connections, undefined);
     const metrics = new MetricsListeners(config, tls.clients, log, connections, undefined);
     this.#listeners = [clients, metrics];
@@ -123,6 +127,7 @@ export class StandbyServer {
     const headers = { 'Content-Type': 'application/json' };
     const write = (out: Exposition): void => {
       writeHostMetrics(out, host());
+      writeRefusalMetrics(out, this.#traffic.refusals);
       this.#parts.audit?.writeMetrics(out);
       writeStandbyMetrics(out, {
         isFailing: this.#parts.error() !== undefined,

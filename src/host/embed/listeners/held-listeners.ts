@@ -22,7 +22,7 @@ import { heldSince, holdInput, releaseInput } from '../../node/net/held-input.js
 import { type Listener, listenClient } from '../../node/net/listener.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
 import type { Rejection, TlsAcceptorOptions } from '../../node/tls/acceptor.js';
-import { handshakesMaxFor } from '../../node/tls/limits.js';
+import { handshakesMaxFor, TOO_MANY_HANDSHAKES } from '../../node/tls/limits.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import { OpenResponses } from './open-responses.js';
 import { forShortCalls, isShortCall } from './short-calls.js';
@@ -202,7 +202,13 @@ export class HeldListeners {
       files: must(tls, 'a secure URL was checked to have a certificate'),
       protocols: traffic === 'http' ? ['http/1.1'] : both,
       handshakesMax: connections && (() => handshakesMaxFor(connections.plan())),
-      onRejected: (rejection) => this.#noteRejected(rejection),
+      onRejected: (rejection) =>
+        rejection.error === TOO_MANY_HANDSHAKES
+          ? connections?.refusals.note('handshakes', `rejected connection on ${side} endpoint`, {
+              'remote-addr': rejection.remoteAddress,
+              error: rejection.error,
+            })
+          : this.#noteRejected(rejection),
       // Peers log this reason. gRPC clients would take it for a successful connection and reconnect immediately.
       ...(side === 'peer' ? { closingBytes } : { hasSmallBuffers: true }),
     };
@@ -289,11 +295,15 @@ export class HeldListeners {
     }
     releaseInput(socket);
     const { services } = this.#serving.options;
-    const reserve = this.#options.connections?.overflow;
+    const { overflow: reserve, refusals } = this.#options.connections ?? {};
     const input = clientInputOf(socket);
     const connection: ServerConnection = new ServerConnection(stream, {
       ...this.#serving.options,
-      services: reserve?.has(socket) ? forShortCalls(services, () => reserve.has(socket)) : services,
+      services: reserve?.has(socket)
+        ? forShortCalls(services, () => reserve.has(socket), refusals!)
+        : services,
+      onFlood: (error) =>
+        refusals?.note('flood', 'closed a connection', { error, 'remote-addr': stream.remoteAddress }),
       heldSince: () => heldSince(socket),
       onHeld: input && (() => input.note()),
       certifiedName: stream.certifiedName,

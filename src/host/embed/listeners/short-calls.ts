@@ -1,4 +1,5 @@
 /** What a connection may do while it has only a place in the reserve. */
+import type { Refusals } from '../../../base/platform/index.js';
 import { Status } from '../../../base/stdx/index.js';
 import type { MethodHandler, ServerCall, ServiceTable } from '../../../rpc/transport/index.js';
 
@@ -9,10 +10,16 @@ const KEEP_ALIVE_PATH = /keepalive$/i;
 export const isShortCall = (path: string): boolean => !WAITING_PATH.test(path) && !KEEP_ALIVE_PATH.test(path);
 
 /** Refuses the calls that wait, with the code that makes a client try another member. A renewal is useful even if it is the only one. */
-export function forShortCalls(services: ServiceTable, isInReserve: () => boolean): ServiceTable {
+export function forShortCalls(
+  services: ServiceTable,
+  isInReserve: () => boolean,
+  refusals: Refusals,
+): ServiceTable {
   const admits = (call: ServerCall): boolean => {
     if (!isInReserve()) return true;
-    call.finish(Status.UNAVAILABLE, 'etcdserver: too many open connections for the memory');
+    const error = 'etcdserver: too many open connections for the memory';
+    refusals.note('connection-memory', 'refused a request', { error });
+    call.finish(Status.UNAVAILABLE, error);
     return false;
   };
   const guarded = ({ kind, handle }: MethodHandler): MethodHandler =>

@@ -55,6 +55,7 @@ interface Entry extends Applicant {
 
 export class ConnectionReserve {
   readonly #clock: Clock;
+  readonly #onClosed: () => void;
   /** Each is in the order of arrival. */
   readonly #places = new Map<Socket, Entry>();
   readonly #queue = new Map<Socket, Entry>();
@@ -65,7 +66,8 @@ export class ConnectionReserve {
   #crowdPauseMs = 0;
   #isTicking = false;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, onClosed = (): void => {}) {
+    this.#onClosed = onClosed;
     this.#clock = clock;
   }
 
@@ -193,5 +195,6 @@ export class ConnectionReserve {
   #close(socket: Socket): void {
     this.forget(socket);
     socket.destroy();
+    this.#onClosed();
   }
 }

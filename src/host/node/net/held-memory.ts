@@ -95,9 +95,9 @@ export class HeldMemory {
     for (const holder of new Set([...first, ...largest])) {
       this.forget(holder);
       holder.evict();
+      this.#parts.onEvicted();
       if (this.#fits(slackBytes)) break;
     }
-    this.#parts.onEvicted();
   }
 
   #count(holder: Holder, heldBytes: number): void {

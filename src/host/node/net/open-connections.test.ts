@@ -27,6 +27,7 @@ test('clients leave descriptors for the log and the other members, and those for
   assert.equal(fill(connections, 'client').length, 0);
   // Once a minute is enough.
   assert.deepEqual(notes, ['rejected connection on client endpoint', 'rejected connection on peer endpoint']);
+  assert.equal(connections.refusals.totals.get('descriptors')?.count, 3);
   for (const socket of clients.slice(0, 70)) socket.destroy();
   await new Promise((resolve) => setImmediate(resolve));
   assert.equal(fill(connections, 'client').length, 10);

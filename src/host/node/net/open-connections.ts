@@ -7,7 +7,7 @@
  */
 import type { Socket } from 'node:net';
 import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
-import type { LogSink } from '../../../base/platform/index.js';
+import { type LogSink, Refusals } from '../../../base/platform/index.js';
 import type { ServerCall } from '../../../rpc/transport/index.js';
 import { systemClock } from '../clock.js';
 import { ClientInput } from './client-input.js';
@@ -42,6 +42,8 @@ export interface ConnectionKind {
 
 export class OpenConnections {
   readonly plan: () => MemoryPlan;
+  /** The server counts its refused requests here too. */
+  readonly refusals: Refusals;
   /** A member replaces this, because its data and its watchers share the room. */
   hasRoom = (bytes: number, heapBytes: number): boolean => {
     const { dataBytes, burstBytes, leaseBytes, heapBurstBytes } = this.plan();
@@ -54,7 +56,9 @@ export class OpenConnections {
   needsOperator = (): boolean => false;
   /** A member replaces this. */
   hasLogin = (_call: ServerCall): boolean => false;
-  readonly overflow = new ConnectionReserve(systemClock);
+  readonly overflow = new ConnectionReserve(systemClock, () =>
+    this.#noteClosed('closed a connection in the reserve', 'another client needs its place'),
+  );
   /** The clients' connections with their sizes, oldest first. */
   readonly #counted = new Map<Socket, number>();
   #idleBytes = 0;
@@ -62,9 +66,8 @@ export class OpenConnections {
     plan: () => this.plan(),
     hasRoom: (bytes) => this.hasRoom(bytes, bytes),
     onEvicted: () =>
-      this.#warn(
+      this.#noteClosed(
         'closed the client connections that held most memory',
-        'memory',
         'headers, open calls and unread responses do not fit',
       ),
   });
@@ -73,12 +76,12 @@ export class OpenConnections {
   readonly #log: LogSink;
   #open = 0;
   #reserved = 0;
-  /** By message. */
-  readonly #notedAt = new Map<string, number>();
+  #reserveNotedAt = Number.NEGATIVE_INFINITY;
 
   /** `descriptorsMax`: the process's limit of open files; 0 if it is not known. */
   constructor(descriptorsMax: number, log: LogSink, plan = (): MemoryPlan => UNLIMITED_PLAN) {
     this.plan = plan;
+    this.refusals = new Refusals(systemClock, log);
     this.#descriptorsMax = descriptorsMax === 0 ? Number.POSITIVE_INFINITY : descriptorsMax;
     this.#log = log;
   }
@@ -109,7 +112,7 @@ export class OpenConnections {
         serveLater && this.overflow.apply({ socket, promote, serve: serveLater }, this.needsOperator());
       if (outcome === undefined || outcome === 'refused') return this.#refuse(socket, side, 'memory');
       waits = outcome === 'waits';
-      this.#warn('a client connection uses the reserve for short calls', 'memory');
+      this.#noteReserve();
     }
     this.#open++;
     socket.once('close', () => {
@@ -136,6 +139,7 @@ export class OpenConnections {
       if (this.bytes <= wantedBytes) return;
       this.#uncount(socket);
       socket.destroy();
+      this.#noteClosed('closed the newest client connections', 'the data needs their memory');
     }
   }
 
@@ -172,18 +176,27 @@ export class OpenConnections {
 
   #refuse(socket: Socket, side: ConnectionSide, limit: Limit): false {
     socket.destroy();
-    this.#warn(`rejected connection on ${side} endpoint`, limit);
+    const reason = limit === 'memory' ? 'connection-memory' : 'descriptors';
+    this.refusals.note(reason, `rejected connection on ${side} endpoint`, this.#fields(limit));
     return false;
   }
 
-  #warn(message: string, limit: Limit, error = `too many open connections for the ${limit}`): void {
+  #noteClosed(message: string, error: string): void {
+    this.refusals.note('connection-memory', message, { ...this.#fields('memory'), error });
+  }
+
+  #noteReserve(): void {
     const now = performance.now();
-    if (now - (this.#notedAt.get(message) ?? Number.NEGATIVE_INFINITY) < NOTE_INTERVAL_MS) return;
-    this.#notedAt.set(message, now);
-    this.#log.log('warn', message, {
-      error,
+    if (now - this.#reserveNotedAt < NOTE_INTERVAL_MS) return;
+    this.#reserveNotedAt = now;
+    this.#log.log('warn', 'a client connection uses the reserve for short calls', this.#fields('memory'));
+  }
+
+  #fields(limit: Limit): Record<string, unknown> {
+    return {
+      error: `too many open connections for the ${limit}`,
       'open-connections': this.#open,
       ...(limit !== 'memory' && { 'open-files-limit': this.#descriptorsMax }),
-    });
+    };
   }
 }

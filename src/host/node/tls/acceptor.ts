@@ -12,7 +12,7 @@ import { type AlternativeNames, alternativeNames, commonNameOf } from './certifi
 import { exclusionOf, foreignAddress, revocationOf } from './client-checks.js';
 import { handshakeErrorText } from './go-errors.js';
 import { type HandshakeTap, tapHandshake } from './handshake-tap.js';
-import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS } from './limits.js';
+import { FILES_CHECK_INTERVAL_MS, HANDSHAKE_TIMEOUT_MS, TOO_MANY_HANDSHAKES } from './limits.js';
 import { closeWith } from './rejection.js';
 import type { ReloadingFiles, TlsMaterial } from './reloading-files.js';
 import { asksForCertificate } from './settings.js';
@@ -152,7 +152,7 @@ export class TlsAcceptor {
 
   #dropOldest(): void {
     const [oldest] = this.#handshakes;
-    if (oldest !== undefined) this.#reject(oldest, 'too many handshakes in progress');
+    if (oldest !== undefined) this.#reject(oldest, TOO_MANY_HANDSHAKES);
   }
 
   /** False if it has ended before. */

@@ -33,3 +33,6 @@ export const REFUSAL_LINGER_MS = 1000;
 
 /** How often a socket that has ended but not closed is checked for progress. */
 export const STUCK_OUTPUT_CHECK_MS = 250;
+
+/** The error of the oldest handshake, which makes room for a new one. */
+export const TOO_MANY_HANDSHAKES = 'too many handshakes in progress';

@@ -8,10 +8,12 @@ const TOO_MANY = '2 etcdserver: too many requests';
 
 function setUp({ bytesMax = Number.POSITIVE_INFINITY, bytesNow = () => Number.POSITIVE_INFINITY } = {}) {
   const fixture = new TrafficFixture();
-  const { shares } = fixture.traffic;
+  const { shares, refusals } = fixture.traffic;
   const queue = new FairQueue({
     clock: fixture.clock,
     shares,
+    refusals,
+    reason: 'read-queue',
     bytesMax: () => bytesMax,
     bytesNow,
     waitMsMax: 3000,

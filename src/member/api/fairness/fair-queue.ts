@@ -2,10 +2,10 @@
  * Holds requests that must wait. Each client's stay in order, and the client that has used least goes first. Their bytes
  * are withheld from the connection's flow control, which slows the sender down before anything is refused.
  */
-import type { Clock } from '../../../base/platform/index.js';
+import type { Clock, RefusalReason, Refusals } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
 import type { ServerCall } from '../../../rpc/transport/index.js';
-import { Reason, type Refusal } from '../../../rpc/wire/index.js';
+import { overloaded } from '../../server/index.js';
 import { EXPIRY_CHECK_MS, QUANTUM_COST, UNSWEPT_SHARE, WAITING_CALL_BYTES } from './limits.js';
 import { leadOf, type Share, type Shares } from './shares.js';
 
@@ -19,6 +19,8 @@ export interface Waiting {
 export interface FairQueueOptions {
   readonly clock: Clock;
   readonly shares: Shares;
+  readonly refusals: Refusals;
+  readonly reason: RefusalReason;
   /** Above this, the newest request of the client with most bytes waiting is refused. */
   readonly bytesMax: () => number;
   /** Lowers that limit while memory is needed elsewhere. */
@@ -26,7 +28,7 @@ export interface FairQueueOptions {
   /** A request is refused when its client has not been served for this long, or nobody for the second time. */
   readonly waitMsMax: number;
   readonly standstillMsMax?: number;
-  readonly lateRefusal?: () => Refusal;
+  readonly lateReason?: () => RefusalReason;
   /** Called regularly while requests wait. */
   readonly onCheck?: () => void;
 }
@@ -173,12 +175,13 @@ export class FairQueue<T extends Waiting = Waiting> {
     assert(at >= line.head, 'a line with bytes has a request that may be refused');
     const [entry] = line.entries.splice(at, 1) as [Entry<T>];
     this.#account(line, entry, -1);
-    this.#refuse(line, entry.item, Reason.TOO_MANY_REQUESTS);
+    this.#refuse(line, entry.item, this.#options.reason);
   }
 
-  #refuse({ share }: Line<T>, { call }: T, { code, message }: Refusal): void {
+  #refuse({ share }: Line<T>, { call }: T, reason: RefusalReason): void {
     if (call.finished) return;
     this.#options.shares.noteRefused(share);
+    const { code, message } = overloaded(this.#options.refusals, reason);
     call.finish(code, message);
   }
 
@@ -194,7 +197,7 @@ export class FairQueue<T extends Waiting = Waiting> {
   }
 
   #expire(line: Line<T>): void {
-    const { waitMsMax, standstillMsMax = waitMsMax, lateRefusal } = this.#options;
+    const { waitMsMax, standstillMsMax = waitMsMax, reason, lateReason } = this.#options;
     for (let entry = line.entries[line.head]; entry !== undefined; entry = line.entries[line.head]) {
       const { item, arrivedAt } = entry;
       const msSince = (check: number): number =>
@@ -202,7 +205,7 @@ export class FairQueue<T extends Waiting = Waiting> {
       const isLate = msSince(line.servedAt) > waitMsMax || msSince(this.#servedAt) > standstillMsMax;
       if (!item.call.finished && (!isLate || item.requestBytes === undefined)) return;
       this.#shift(line);
-      this.#refuse(line, item, lateRefusal?.() ?? Reason.TOO_MANY_REQUESTS);
+      this.#refuse(line, item, lateReason?.() ?? reason);
     }
   }
 }

@@ -3,7 +3,7 @@
  * milliseconds for them. Reads are served as they arrive until the budget is spent, and further ones wait for the next
  * iteration. A long read continues with one slice per iteration.
  */
-import type { Clock } from '../../../base/platform/index.js';
+import type { Clock, Refusals } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
 import type { ServerCall } from '../../../rpc/transport/index.js';
 import { FairQueue } from './fair-queue.js';
@@ -46,6 +46,7 @@ interface QueuedRead {
 export interface ReadQueueParts {
   readonly clock: Clock;
   readonly shares: Shares;
+  readonly refusals: Refusals;
   readonly room: Pick<ResponseBudget, 'waitingCount' | 'isLargest'>;
   readonly requestBytesMax: () => number;
 }
@@ -66,13 +67,15 @@ export class ReadQueue {
   #slices = 0;
   #steps = 0;
 
-  constructor({ clock, shares, room, requestBytesMax }: ReadQueueParts) {
+  constructor({ clock, shares, refusals, room, requestBytesMax }: ReadQueueParts) {
     this.#room = room;
     this.#clock = clock;
     this.#shares = shares;
     const options = {
       clock,
       shares,
+      refusals,
+      reason: 'read-queue' as const,
       bytesMax: () => requestBytesMax() / 2,
       waitMsMax: READ_WAIT_MS_MAX,
     };

@@ -6,10 +6,10 @@
  * fill the memory and wait for each other for ever. They therefore share only a quarter, and one at a time may use the
  * rest. The others start again when they outgrow the quarter.
  */
-import type { Clock } from '../../../base/platform/index.js';
+import type { Clock, Refusals } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
 import { type ServerCall, Status, type UnsentBytes } from '../../../rpc/transport/index.js';
-import { Reason } from '../../../rpc/wire/index.js';
+import { overloaded } from '../../server/index.js';
 import { FairQueue, type Waiting } from './fair-queue.js';
 import {
   BLOCKING_MS_MAX,
@@ -25,6 +25,7 @@ import type { Share, Shares } from './shares.js';
 export interface ResponseBudgetParts {
   readonly clock: Clock;
   readonly shares: Shares;
+  readonly refusals: Refusals;
   readonly unsent: UnsentBytes;
   readonly bytesMax: () => number;
   readonly requestBytesMax: () => number;
@@ -65,9 +66,16 @@ export class ResponseBudget {
   #isShort = false;
 
   constructor(parts: ResponseBudgetParts) {
-    const { clock, shares, requestBytesMax: bytesMax } = parts;
+    const { clock, shares, refusals, requestBytesMax: bytesMax } = parts;
     this.#parts = parts;
-    this.#queue = new FairQueue({ clock, shares, bytesMax, waitMsMax: READ_WAIT_MS_MAX });
+    this.#queue = new FairQueue({
+      clock,
+      shares,
+      refusals,
+      reason: 'response-memory',
+      bytesMax,
+      waitMsMax: READ_WAIT_MS_MAX,
+    });
   }
 
   get bytesMax(): number {
@@ -161,10 +169,9 @@ export class ResponseBudget {
   endWrite(call: ServerCall, bytes: number): boolean {
     if (this.#claims.size > 0 && this.release(call) >= bytes) return true;
     if (bytes <= SMALL_RESPONSE_BYTES || this.hasRoomFor(bytes)) return true;
-    call.finish(
-      Status.UNKNOWN,
-      'etcdserver: the request was applied, but there is no memory for its response',
-    );
+    const error = 'etcdserver: the request was applied, but there is no memory for its response';
+    this.#parts.refusals.note('response-memory', 'dropped a response', { error });
+    call.finish(Status.UNKNOWN, error);
     return false;
   }
 
@@ -247,8 +254,10 @@ export class ResponseBudget {
     if (this.#largestWaits === undefined) return true;
     const { claimant, since } = this.#largestWaits;
     const { call, bytes, requestBytes } = claimant;
-    if (requestBytes !== undefined && this.#parts.clock.now() - since > READ_WAIT_MS_MAX)
-      call.finish(Reason.TOO_MANY_REQUESTS.code, Reason.TOO_MANY_REQUESTS.message);
+    if (!call.finished && requestBytes !== undefined && this.#parts.clock.now() - since > READ_WAIT_MS_MAX) {
+      const { code, message } = overloaded(this.#parts.refusals, 'response-memory');
+      call.finish(code, message);
+    }
     if (!call.finished && !this.#take(call, bytes)) return false;
     this.#largestWaits = undefined;
     if (!call.finished) claimant.run();

@@ -3,7 +3,7 @@
  * because a gRPC message states its length first, and because the store must never wait for a client. The files have a
  * common limit, leave the log its room on the volume, and are closed if their clients stop reading.
  */
-import type { Clock, TemporaryFile, TemporaryFiles, Timer } from '../../../base/platform/index.js';
+import type { Clock, Refusals, TemporaryFile, TemporaryFiles, Timer } from '../../../base/platform/index.js';
 import { assert, noteActivity, type PieceFile } from '../../../base/stdx/index.js';
 import type { ServerCall } from '../../../rpc/transport/index.js';
 import { FairQueue, type Waiting } from './fair-queue.js';
@@ -22,6 +22,7 @@ import type { Share, Shares } from './shares.js';
 export interface ResponseFilesParts {
   readonly clock: Clock;
   readonly shares: Shares;
+  readonly refusals: Refusals;
   readonly disk: TemporaryFiles;
   /** The limit of all files together. */
   readonly bytesMax: () => number;
@@ -125,9 +126,16 @@ export class ResponseFiles {
   #afterFlush: (() => void)[] = [];
 
   constructor(parts: ResponseFilesParts) {
-    const { clock, shares, requestBytesMax: bytesMax } = parts;
+    const { clock, shares, refusals, requestBytesMax: bytesMax } = parts;
     this.#parts = parts;
-    this.#queue = new FairQueue({ clock, shares, bytesMax, waitMsMax: READ_WAIT_MS_MAX });
+    this.#queue = new FairQueue({
+      clock,
+      shares,
+      refusals,
+      reason: 'response-files',
+      bytesMax,
+      waitMsMax: READ_WAIT_MS_MAX,
+    });
   }
 
   get bytesMax(): number {

@@ -54,7 +54,6 @@ function typicalOf(all: Iterable<Usage>): number {
 export class Shares {
   requestCount = 0;
   delayedCount = 0;
-  refusedCount = 0;
   readonly #bySource = new WeakMap<object, Map<string, Share>>();
   readonly #users = new Map<string, Usage>();
   #lastSource: object | undefined;
@@ -115,7 +114,6 @@ export class Shares {
 
   noteRefused(share: Share): void {
     share.refused++;
-    this.refusedCount++;
     this.charge(share, 1);
   }
 

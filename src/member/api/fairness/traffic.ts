@@ -3,10 +3,10 @@
  * (docs/decisions/0013-fair-shares.md). Raft's messages, lease renewals and health checks pass none of these gates.
  */
 import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
-import type { Clock, TemporaryFiles } from '../../../base/platform/index.js';
+import { type Clock, Refusals, type TemporaryFiles } from '../../../base/platform/index.js';
 import type { PieceFile } from '../../../base/stdx/index.js';
 import { Intake, type ServerCall, UnsentBytes } from '../../../rpc/transport/index.js';
-import { Reason } from '../../../rpc/wire/index.js';
+import { overloaded } from '../../server/index.js';
 import { RESPONSE_BYTES_MAX, TXN_ITEM_BYTES, TXN_ITEMS_MIN } from '../v3/limits.js';
 import { COMMON_ROOM_SHARE, FILE_BYTES_MIN } from './limits.js';
 import { ReadQueue } from './read-queue.js';
@@ -20,6 +20,7 @@ export const TXN_COPIES = 3;
 
 export class Traffic {
   readonly shares = new Shares();
+  readonly refusals: Refusals;
   /** The transports report to this. */
   readonly unsent = new UnsentBytes();
   readonly room: ResponseBudget;
@@ -36,9 +37,16 @@ export class Traffic {
     member: LeaderView & { readonly clock: Clock },
     plan = (): MemoryPlan => UNLIMITED_PLAN,
     disk?: TemporaryFiles,
+    refusals = new Refusals(member.clock),
   ) {
+    this.refusals = refusals;
     this.#plan = plan;
-    const parts = { clock: member.clock, shares: this.shares, requestBytesMax: () => plan().queueBytes };
+    const parts = {
+      clock: member.clock,
+      shares: this.shares,
+      refusals,
+      requestBytesMax: () => plan().queueBytes,
+    };
     const waitingBytesNow = (): number => plan().waitingBytes;
     this.room = new ResponseBudget({ ...parts, unsent: this.unsent, bytesMax: () => plan().responseBytes });
     this.files = disk && new ResponseFiles({ ...parts, disk, bytesMax: () => plan().responseFileBytes });
@@ -51,8 +59,8 @@ export class Traffic {
         return plan().waitingBytesMax;
       },
       overdraftBytesNow: waitingBytesNow,
-      refusal: Reason.TOO_MANY_REQUESTS,
-      outage: () => (member.hasLeader ? undefined : Reason.TIMEOUT),
+      refuse: (isLate) => overloaded(refusals, isLate ? 'no-leader' : 'request-memory'),
+      hasOutage: () => !member.hasLeader,
     });
     this.reads = new ReadQueue({ ...parts, room: this.room });
     this.writes = new WriteGate({

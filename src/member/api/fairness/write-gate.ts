@@ -2,10 +2,9 @@
  * Limits the cost of the writes between their proposal and their response, because each new write waits for all of them.
  * The limit is wide while the clients are alike, and narrow while a light client is active beside heavy ones.
  */
-import type { Clock, Phase } from '../../../base/platform/index.js';
+import type { Clock, Phase, Refusals } from '../../../base/platform/index.js';
 import { assert, discardPieces, heldBytesOfPieces, type Piece } from '../../../base/stdx/index.js';
 import type { ServerCall } from '../../../rpc/transport/index.js';
-import { Reason } from '../../../rpc/wire/index.js';
 import type { Waiter } from '../../server/index.js';
 import { FairQueue } from './fair-queue.js';
 import {
@@ -31,6 +30,7 @@ export interface LeaderView {
 export interface WriteGateParts {
   readonly clock: Clock;
   readonly shares: Shares;
+  readonly refusals: Refusals;
   readonly room: ResponseBudget;
   /** The most bytes of requests that may wait, if that is above the minimum. Half as many may be in progress. */
   readonly requestBytesMax: () => number;
@@ -94,16 +94,17 @@ export class WriteGate {
   #isScheduled = false;
 
   constructor(parts: WriteGateParts) {
-    const { clock, shares } = parts;
+    const { clock, shares, refusals } = parts;
     this.#parts = parts;
     this.#term = parts.member.term;
     this.#wide = this.#loadMax;
-    // Without a leader another member may do better, and this error makes clients try one.
-    const lateRefusal = () => (parts.member.hasLeader ? Reason.TOO_MANY_REQUESTS : Reason.TIMEOUT);
-    const waiting = { waitMsMax: WRITE_WAIT_MS_MAX, standstillMsMax: WRITE_STANDSTILL_MS_MAX, lateRefusal };
+    const lateReason = () => (parts.member.hasLeader ? 'write-queue' : 'no-leader');
+    const waiting = { waitMsMax: WRITE_WAIT_MS_MAX, standstillMsMax: WRITE_STANDSTILL_MS_MAX, lateReason };
     this.#queue = new FairQueue({
       clock,
       shares,
+      refusals,
+      reason: 'write-queue',
       bytesMax: parts.waitingBytesMax,
       bytesNow: parts.waitingBytesNow,
       onCheck: () => this.#noteTerm(),

@@ -28,7 +28,7 @@ import type { Credentials } from '../../../store/auth/index.js';
 import type { WatchableStore } from '../../../store/mvcc/index.js';
 import { authReason } from '../../../store/state-machine/index.js';
 import { identify, refusalOf } from '../v3/auth/credentials.js';
-import { type ApiContext, refuse } from '../v3/context.js';
+import { type ApiContext, refuse, refuseOverloaded } from '../v3/context.js';
 import { headerOf } from '../v3/maintenance/maintenance.js';
 import { replyWith, unaryMethod } from '../v3/unary.js';
 import { whenReadable } from '../v3/when-readable.js';
@@ -171,7 +171,7 @@ class Inspection {
   }
 
   #run(call: ServerCall, step: () => boolean): void {
-    if (this.#pacer.isFull) return refuse(call, Reason.TOO_MANY_REQUESTS);
+    if (this.#pacer.isFull) return refuseOverloaded(this.#context, call, 'inspection');
     this.#pacer.run(() => {
       // The backend of a stopped member may be closed.
       if (this.#context.member.isStopped) refuse(call, Reason.STOPPED);

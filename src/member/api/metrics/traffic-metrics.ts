@@ -1,10 +1,33 @@
 /** The metrics of fair sharing and of the memory for responses, which etcd does not have. */
+import { REFUSAL_REASONS, type RefusalReason, type Refusals } from '../../../base/platform/index.js';
 import type { Traffic } from '../fairness/traffic.js';
 import type { Exposition } from './exposition.js';
 
+export function writeRefusalMetrics(out: Exposition, { totals }: Refusals): void {
+  // Every reason is listed from the start, or Prometheus would not see its first increase.
+  const reasons = Object.keys(REFUSAL_REASONS) as RefusalReason[];
+  out.counter(
+    'quoin_requests_refused_total',
+    'The total number of requests and connections refused for overload.',
+    [...totals.values()].reduce((sum, { count }) => sum + count, 0),
+  );
+  out.series(
+    'quoin_refusals_total',
+    'counter',
+    'The total number of requests and connections refused for overload, by reason.',
+    reasons.map((reason) => [{ reason }, totals.get(reason)?.count ?? 0]),
+  );
+  out.series(
+    'quoin_refusal_last_timestamp_seconds',
+    'gauge',
+    'The Unix time of the last refusal for this reason, or 0 if there was none.',
+    reasons.map((reason) => [{ reason }, (totals.get(reason)?.lastWallTime ?? 0) / 1000]),
+  );
+}
+
 export function writeTrafficMetrics(
   out: Exposition,
-  { shares, reads, writes, room, files, unsent, intake }: Traffic,
+  { shares, reads, writes, room, files, unsent, intake, refusals }: Traffic,
 ): void {
   out.series(
     'quoin_requests_waiting',
@@ -22,11 +45,7 @@ export function writeTrafficMetrics(
     'The total number of times that a request had to wait.',
     shares.delayedCount,
   );
-  out.counter(
-    'quoin_requests_refused_total',
-    'The total number of requests refused by a queue or a rate limit.',
-    shares.refusedCount,
-  );
+  writeRefusalMetrics(out, refusals);
   out.gauge(
     'quoin_response_memory_bytes',
     'The bytes of responses that are being built or are unread.',

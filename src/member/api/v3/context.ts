@@ -1,10 +1,10 @@
 /** The services' common parts. */
-import type { LogSink } from '../../../base/platform/index.js';
+import type { LogSink, RefusalReason } from '../../../base/platform/index.js';
 import { type ByteWriter, MalformedError } from '../../../base/stdx/index.js';
 import { type ServerCall, Status } from '../../../rpc/transport/index.js';
 import { Reason, type Refusal } from '../../../rpc/wire/index.js';
 import type { StateMachine } from '../../../store/state-machine/index.js';
-import type { Logins, Member } from '../../server/index.js';
+import { type Logins, type Member, overloaded } from '../../server/index.js';
 import type { Traffic } from '../fairness/traffic.js';
 
 export interface ApiOptions {
@@ -56,6 +56,10 @@ export function authRevisionOf({ machine: { auth } }: ReadContext): number {
 
 export function refuse(call: ServerCall, refusal: Refusal): void {
   call.finish(refusal.code, refusal.message);
+}
+
+export function refuseOverloaded(context: ReadContext, call: ServerCall, reason: RefusalReason): void {
+  refuse(call, overloaded(context.traffic.refusals, reason));
 }
 
 const LEARNER_UNAVAILABLE: Refusal = { ...Reason.NOT_FOR_LEARNER, code: Status.UNAVAILABLE };

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeCall } from '../../../../tests/support/fixtures/api/service-fixture.js';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
+import { Refusals } from '../../../base/platform/index.js';
 import type { MethodHandler, ServerCall, ServiceTable } from '../../../rpc/transport/index.js';
 import { OPEN_ENDED_METHODS, OpenEndedCalls } from './open-ended-calls.js';
 
@@ -26,7 +28,7 @@ function begin(services: ServiceTable, path: string): FakeCall {
 
 test('open-ended calls are ended and their services notified once, and other calls continue', () => {
   const taken: ServerCall[] = [];
-  const openEnded = new OpenEndedCalls();
+  const openEnded = new OpenEndedCalls(new Refusals(new ManualClock()));
   const services = openEnded.follow(idleServices(taken));
   const told: string[] = [];
   const calls = OPEN_ENDED_METHODS.map((path) => {
@@ -48,7 +50,7 @@ test('open-ended calls are ended and their services notified once, and other cal
 
 test('a later call is rejected before it reaches its service', () => {
   const taken: ServerCall[] = [];
-  const openEnded = new OpenEndedCalls();
+  const openEnded = new OpenEndedCalls(new Refusals(new ManualClock()));
   const services = openEnded.follow(idleServices(taken));
   openEnded.end();
   for (const path of OPEN_ENDED_METHODS) assert.equal(begin(services, path).status, STOPPED);
@@ -57,7 +59,7 @@ test('a later call is rejected before it reaches its service', () => {
 });
 
 test('a thousand calls one after the other are forgotten as they end, those that last are not', () => {
-  const openEnded = new OpenEndedCalls();
+  const openEnded = new OpenEndedCalls(new Refusals(new ManualClock()));
   const services = openEnded.follow(idleServices([]));
   const lasting: FakeCall[] = [];
   let told = 0;
@@ -76,7 +78,7 @@ test('a thousand calls one after the other are forgotten as they end, those that
 });
 
 test('when leaked calls have used up the memory, each connection can still renew its leases', () => {
-  const openEnded = new OpenEndedCalls(() => false);
+  const openEnded = new OpenEndedCalls(new Refusals(new ManualClock()), () => false);
   const services = openEnded.follow(idleServices([]));
   const source = {};
   const open = (path: string): FakeCall => {

@@ -5,9 +5,11 @@
  * memory. Each connection can always open one keep-alive call that is not ended for that, because its leases would expire.
  */
 
+import type { Refusals } from '../../../base/platform/index.js';
 import { must } from '../../../base/stdx/index.js';
 import type { MethodHandler, ServerCall, ServiceTable } from '../../../rpc/transport/index.js';
 import { Reason, type Refusal } from '../../../rpc/wire/index.js';
+import { overloaded } from '../../server/index.js';
 import { refuse } from './context.js';
 
 const KEEP_ALIVE = '/etcdserverpb.Lease/LeaseKeepAlive';
@@ -39,9 +41,11 @@ export class OpenEndedCalls {
   #begunCount = 0;
   #recounted = this.#calls.values();
   readonly #hasRoom: (bytes: number) => boolean;
+  readonly #overloaded: () => Refusal;
 
   /** `hasRoom` is asked before each new call. */
-  constructor(hasRoom: (bytes: number) => boolean = () => true) {
+  constructor(refusals: Refusals, hasRoom: (bytes: number) => boolean = () => true) {
+    this.#overloaded = () => overloaded(refusals, 'open-calls');
     this.#hasRoom = hasRoom;
   }
 
@@ -66,7 +70,7 @@ export class OpenEndedCalls {
   /** Ends all open calls, and every call that begins afterwards. */
   end(): void {
     this.#isOver = true;
-    this.#end([...this.#calls], Reason.STOPPED);
+    this.#end([...this.#calls], () => Reason.STOPPED);
   }
 
   /** Forgets some of the calls that have finished. */
@@ -87,17 +91,17 @@ export class OpenEndedCalls {
     this.#forgetEnded();
     const others = [...this.#calls].filter((call) => !this.#isAssured(call));
     const assuredCount = this.#calls.size - others.length;
-    this.#end(others.slice(Math.max(0, keptCount - assuredCount)), Reason.TOO_MANY_REQUESTS);
+    this.#end(others.slice(Math.max(0, keptCount - assuredCount)), this.#overloaded);
   }
 
-  #end(calls: readonly ServerCall[], reason: Refusal): void {
+  #end(calls: readonly ServerCall[], refusal: () => Refusal): void {
     for (const call of calls) {
       this.#calls.delete(call);
       if (call.finished) continue;
       // A service is not normally notified when its call is finished, but it did not finish this one itself.
       const { onCancel } = call;
       call.onCancel = undefined;
-      refuse(call, reason);
+      refuse(call, refusal());
       onCancel?.();
     }
   }
@@ -125,7 +129,7 @@ export class OpenEndedCalls {
     if (this.#calls.size >= this.#forgetAt) this.#forgetEnded();
     else if (++this.#begunCount % RECOUNT_EACH === 0) this.recount();
     if (this.#isOver || !(this.#isAssured(call) || this.#hasRoom(CALL_BYTES))) {
-      refuse(call, this.#isOver ? Reason.STOPPED : Reason.TOO_MANY_REQUESTS);
+      refuse(call, this.#isOver ? Reason.STOPPED : this.#overloaded());
       return false;
     }
     this.#calls.add(call);

@@ -2,7 +2,7 @@ import type { ServerCall } from '../../../rpc/transport/index.js';
 import { Reason, type Refusal, RequestKind } from '../../../rpc/wire/index.js';
 import type { Credentials } from '../../../store/auth/index.js';
 import { authReason, contestedProposal } from '../../../store/state-machine/index.js';
-import type { Waiter } from '../../server/index.js';
+import { overloaded, type Waiter } from '../../server/index.js';
 import {
   READ_BYTES_PER_COST,
   SMALL_RESPONSE_BYTES,
@@ -121,7 +121,7 @@ function waitForMemory(
 }
 
 function waitForTurn(
-  { member, traffic: { writes } }: ApiContext,
+  { member, traffic: { writes, shares, refusals } }: ApiContext,
   { call, kind, buf, start, end }: Write,
   caller: Credentials | undefined,
   share: Share,
@@ -130,8 +130,10 @@ function waitForTurn(
   writes.wait(call, share, end - start, () => {
     const waiter = writes.pass(call, share, cost);
     // Unlike a timeout, this error tells the client that the write is safe to repeat.
-    if (member.hasLeader && member.departures.refusalOf(call, member.clock.now()) === Reason.TIMEOUT)
-      waiter.finish(Reason.TOO_MANY_REQUESTS.code, Reason.TOO_MANY_REQUESTS.message);
-    else member.propose(kind, buf, start, end, waiter, caller);
+    if (member.hasLeader && member.departures.refusalOf(call, member.clock.now()) === Reason.TIMEOUT) {
+      const { code, message } = overloaded(refusals, 'write-queue');
+      shares.noteRefused(share);
+      waiter.finish(code, message);
+    } else member.propose(kind, buf, start, end, waiter, caller);
   });
 }

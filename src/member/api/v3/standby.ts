@@ -139,7 +139,10 @@ function contextOf(
     const response = AuthenticateResponse.toBytes({ header: undefined, token });
     waiter.reply(response, 0, response.length);
   };
-  const logins: Logins = new Logins({ machine, clock, readBarrier, propose }, loginOptions);
+  const logins: Logins = new Logins(
+    { machine, clock, readBarrier, propose, counters: traffic },
+    loginOptions,
+  );
   // Without a leader, clients would get an error that tells them to retry.
   const member = {
     isLearner: false,

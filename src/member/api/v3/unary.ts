@@ -1,9 +1,16 @@
 /** Unary methods whose messages go through the table-driven codec: everything that is not hot. */
 import type { MethodHandler, ServerCall } from '../../../rpc/transport/index.js';
-import { type MessageType, Reason } from '../../../rpc/wire/index.js';
+import type { MessageType } from '../../../rpc/wire/index.js';
 import { SMALL_RESPONSE_BYTES } from '../fairness/limits.js';
 import { identify, type Needed, refusalOf } from './auth/credentials.js';
-import { admit, emptyScratch, type ReadContext, refuse, refuseMalformed } from './context.js';
+import {
+  admit,
+  emptyScratch,
+  type ReadContext,
+  refuse,
+  refuseMalformed,
+  refuseOverloaded,
+} from './context.js';
 
 /** Sends the response of a call. */
 export function replyWith<T>(
@@ -16,7 +23,7 @@ export function replyWith<T>(
   type.encode(scratch, response);
   // Only lists are that long, and a client can ask for them again.
   if (scratch.len > SMALL_RESPONSE_BYTES && !context.traffic.room.hasRoomFor(scratch.len))
-    refuse(call, Reason.TOO_MANY_REQUESTS);
+    refuseOverloaded(context, call, 'response-memory');
   else call.reply(scratch.buf, 0, scratch.len);
 }
 

@@ -39,6 +39,7 @@ import {
   UPDATE_STALE_MS,
 } from '../limits.js';
 import type { MemberCounters } from '../member-counters.js';
+import { overloaded } from '../overload.js';
 import type { PeerNetwork, PromotionOutcome } from '../peer-network.js';
 import type { Proposals } from '../proposals.js';
 import type { EntryFormat, ProposalTranscoder } from '../protocol.js';
@@ -256,7 +257,8 @@ export class Reconfiguration {
 
   #order(order: Omit<Order, 'isSettled'>): void {
     if (this.#stopped !== undefined) return order.done(this.#stopped);
-    if (this.#orders.length >= RECONFIGURATIONS_MAX) return order.done(Reason.TOO_MANY_REQUESTS);
+    if (this.#orders.length >= RECONFIGURATIONS_MAX)
+      return order.done(overloaded(this.#parts.counters.refusals, 'membership-changes'));
     const accepted = { ...order, isSettled: false };
     this.#orders.push(accepted);
     if (this.#orders.length === 1) this.#begin(accepted);

@@ -1,12 +1,17 @@
 /** A proxy's HTTP endpoints: its own health and metrics, and the cluster's. */
 
-import type { HttpResponse } from '../../../base/platform/index.js';
+import type { HttpResponse, Refusals } from '../../../base/platform/index.js';
 import { EtcdError } from '../../../clients/client/index.js';
 import type { ProxyCounters } from '../../../clients/proxy/index.js';
 import { NodeHttpClient } from '../../../host/node/http/http-client.js';
 import { RuntimeMetrics } from '../../../host/node/runtime/runtime-metrics.js';
 import { SharedScrapes } from '../../../member/api/http/shared-scrapes.js';
-import { type Endpoint, METHOD_NOT_ALLOWED, metricsEndpoint } from '../../../member/api/index.js';
+import {
+  type Endpoint,
+  METHOD_NOT_ALLOWED,
+  metricsEndpoint,
+  writeRefusalMetrics,
+} from '../../../member/api/index.js';
 import { CallMetrics } from '../../../member/api/metrics/call-metrics.js';
 import type { Exposition } from '../../../member/api/metrics/exposition.js';
 import type { CallCounters, ServiceTable } from '../../../rpc/transport/index.js';
@@ -15,6 +20,7 @@ import type { ProxiedMembers } from './proxied-members.js';
 export interface ProxyEndpointParts {
   readonly members: ProxiedMembers;
   readonly counters: ProxyCounters;
+  readonly refusals: Refusals;
   readonly calls: CallCounters;
   readonly services: ServiceTable;
 }
@@ -101,6 +107,7 @@ export function proxyEndpoints(parts: ProxyEndpointParts): Endpoint[] {
     (out) => {
       callMetrics.write(out);
       writeCounters(out, counters);
+      writeRefusalMetrics(out, parts.refusals);
     },
     () => runtime.text(),
   );

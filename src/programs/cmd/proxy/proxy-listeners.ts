@@ -1,6 +1,6 @@
 /** The ports for callers of the gRPC proxy, and for its monitoring. */
 
-import type { LogSink } from '../../../base/platform/index.js';
+import type { LogSink, Refusals } from '../../../base/platform/index.js';
 import { type MemberUrl, parseMemberUrl } from '../../../host/config/urls.js';
 import { HeldListeners, type Serving } from '../../../host/embed/listeners/held-listeners.js';
 import { OpenConnections } from '../../../host/node/net/open-connections.js';
@@ -23,6 +23,7 @@ function listenUrl(settings: Settings, isSecure: boolean): MemberUrl {
 }
 
 export class ProxyListeners {
+  readonly refusals: Refusals;
   readonly #callers: HeldListeners;
   /** The listeners for `--metrics-addr`. */
   readonly #watchers: HeldListeners | undefined;
@@ -41,6 +42,7 @@ export class ProxyListeners {
       connections: new OpenConnections(fileDescriptorLimit(), log, followPlan()),
       maxConcurrentStreams: settings.number('max-concurrent-streams') || UINT32_MAX,
     } as const;
+    this.refusals = common.connections.refusals;
     this.#callers = new HeldListeners({
       ...common,
       urls: [listenUrl(settings, tls !== undefined)],

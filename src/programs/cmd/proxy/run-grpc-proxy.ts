@@ -17,13 +17,13 @@ import { gunzip } from '../../../host/node/gunzip.js';
 import { createHttpServer } from '../../../host/node/http/http-server.js';
 import { followPlan } from '../../../host/node/runtime/memory-limit.js';
 import { HttpRouter, OpenEndedCalls } from '../../../member/api/index.js';
+import { overloaded } from '../../../member/server/index.js';
 import { CallCounters, Intake, type ServiceTable } from '../../../rpc/transport/index.js';
-import { Reason } from '../../../rpc/wire/index.js';
 import { CommandLineError, type Settings } from './command-line.js';
 import { parseHostPort } from './host-port.js';
 import { loggedServices } from './logged-calls.js';
 import { ProxiedMembers } from './proxied-members.js';
-import { proxyEndpoints } from './proxy-endpoints.js';
+import { type ProxyEndpointParts, proxyEndpoints } from './proxy-endpoints.js';
 import { ProxyListeners } from './proxy-listeners.js';
 import { tlsToCallers } from './proxy-tls.js';
 
@@ -83,11 +83,11 @@ function servingOf(
   services: ServiceTable,
   settings: Settings,
   members: ProxiedMembers,
-  counters: ProxyCounters,
+  { counters, refusals }: Pick<ProxyEndpointParts, 'counters' | 'refusals'>,
   log: LogSink,
 ): Serving {
   const calls = new CallCounters();
-  const router = new HttpRouter(undefined, proxyEndpoints({ members, counters, calls, services }));
+  const router = new HttpRouter(undefined, proxyEndpoints({ members, counters, refusals, calls, services }));
   const plan = followPlan();
   const sendBytesMax = settings.number('max-send-bytes');
   return {
@@ -103,7 +103,7 @@ function servingOf(
         get overdraftBytes(): number {
           return plan().waitingBytesMax;
         },
-        refusal: Reason.TOO_MANY_REQUESTS,
+        refuse: () => overloaded(refusals, 'request-memory'),
       }),
       gunzip,
       // An error in a handler is a bug. Exit rather than continue in an unknown state.
@@ -128,6 +128,7 @@ export async function runGrpcProxy(settings: Settings, log: LogSink): Promise<()
   const members = await ProxiedMembers.find(settings, log);
   await listeners.bind();
   const { client } = members;
+  const { refusals } = listeners;
   const counters = new ProxyCounters();
   const options = {
     namespace: encodeUtf8(settings.text('namespace')),
@@ -138,12 +139,13 @@ export async function runGrpcProxy(settings: Settings, log: LogSink): Promise<()
   const plan = followPlan();
   // The other half is for the calls that the proxy makes for them.
   const openEnded: OpenEndedCalls = new OpenEndedCalls(
+    refusals,
     (bytes) => openEnded.bytes + bytes <= plan().dataBytes / 2,
   );
   const served = withMemberList(proxy.services, settings, client, log);
   const isLogged = settings.isOn('experimental-enable-grpc-logging');
   const services = openEnded.follow(isLogged ? loggedServices(served, log) : served);
-  listeners.serve(servingOf(services, settings, members, counters, log));
+  listeners.serve(servingOf(services, settings, members, { counters, refusals }, log));
   const registration = register(settings, client, log);
   log.log('info', 'started gRPC proxy', { address: settings.text('listen-addr') });
   return async () => {

@@ -17,7 +17,7 @@ test('compressed messages wait for memory and for their turn, and count with the
     clock,
     bytesMax: 8 * MB,
     overdraftBytes: 8 * MB,
-    refusal: { code: 2, message: 'full' },
+    refuse: () => ({ code: 2, message: 'full' }),
   });
   const gunzip = (bytes: Uint8Array, maxBytes: number) => {
     const content = gunzipSync(bytes);

@@ -436,6 +436,10 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     this.#onPong(payload);
   }
 
+  onFlood(reason: string): void {
+    this.#options.onFlood?.(reason);
+  }
+
   onClosed(): void {
     this.#deadlines.stop();
     this.#held.clear();

@@ -18,6 +18,8 @@ export interface ConnectionHost<S extends Http2Stream, H> {
   onGoAway(lastStreamId: number, errorCode: number, text: string): void;
   /** The acknowledgement of a ping of ours. */
   onPong(payload: number): void;
+  /** The peer has exceeded a limit of the flood guard, so the connection is about to end. */
+  onFlood?(reason: string): void;
   /** The connection is over; its streams are still listed. */
   onClosed(reason: string): void;
 }

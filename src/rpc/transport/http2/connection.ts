@@ -166,6 +166,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   /** A connection error: GOAWAY with the code, then the end. Returns false. */
   fail(errorCode: number, text: string): boolean {
     if (!this.closed) {
+      if (errorCode === ErrorCode.ENHANCE_YOUR_CALM) this.#host.onFlood?.(text);
       this.sendGoAway(this.lastStreamId, errorCode, text);
       this.end(text);
     }

@@ -462,3 +462,22 @@ test('a member that was not asked is not called down', () => {
   const codes = diagnose(withC(skipped)).map(({ code }) => code);
   assert.deepEqual(codes, ['quorum-at-risk', 'member-not-asked']);
 });
+
+test("a refusal is a warning for five minutes by the member's clock, and then a note for a day", () => {
+  const severities = (reason: string, secondsAgo: number, clockAheadMs = 0): string[] => {
+    const metrics = metricsWith({
+      [`quoin_refusals_total{reason="${reason}"}`]: 614,
+      [`quoin_refusal_last_timestamp_seconds{reason="${reason}"}`]:
+        (NOW_MS + clockAheadMs) / 1000 - secondsAgo,
+    });
+    const facts = withC({ metrics, clockAheadMs });
+    return [...diagnose(facts), ...notesOf(facts)]
+      .filter(({ code }) => code === 'requests-refused')
+      .map(({ severity }) => severity);
+  };
+  assert.deepEqual(severities('request-memory', 10), ['warning']);
+  assert.deepEqual(severities('request-memory', 10, -DAY_MS), ['warning']);
+  assert.deepEqual(severities('request-memory', 600), ['note']);
+  assert.deepEqual(severities('request-memory', 90_000), []);
+  assert.deepEqual(severities('rate-limit', 10), ['note']);
+});

@@ -10,7 +10,7 @@ import {
 } from '../../../../rpc/wire/index.js';
 import { type KeyRange, RateLimiter, type RateLimits } from '../../fairness/rate-limits.js';
 import { identify } from '../auth/credentials.js';
-import { type ReadContext, refuse, refuseMalformed } from '../context.js';
+import { type ReadContext, refuse, refuseMalformed, refuseOverloaded } from '../context.js';
 import { decodeTxn } from './kv.js';
 
 type KeysOf = (buf: Uint8Array, start: number, end: number) => readonly KeyRange[];
@@ -82,7 +82,7 @@ function whenAllowed(
     const share = shares.of(call, caller?.user);
     if (waitMs === undefined) {
       shares.noteRefused(share);
-      return refuse(call, Reason.TOO_MANY_REQUESTS);
+      return refuseOverloaded(context, call, 'rate-limit');
     }
     shares.noteDelayed(share);
     context.member.clock.setTimer(waitMs, () => {

@@ -2,6 +2,7 @@
 import { BLOCK_BYTES, type Piece } from '../../../../base/stdx/index.js';
 import type { ServerCall } from '../../../../rpc/transport/index.js';
 import { Reason, type Refusal } from '../../../../rpc/wire/index.js';
+import { overloaded } from '../../../server/index.js';
 import type { LongRead } from '../../fairness/read-queue.js';
 import type { ResponseFile } from '../../fairness/response-files.js';
 import type { Share } from '../../fairness/shares.js';
@@ -75,13 +76,13 @@ export abstract class SlicedRead implements LongRead {
    * waits meanwhile, so a response that has outgrown its memory gives up after a while, or at half the size of a file.
    */
   finishAtOnce(): false {
-    const { room, fileBytesMax } = this.context.traffic;
+    const { room, fileBytesMax, refusals } = this.context.traffic;
     const { clock } = this.context.member;
     const deadline = clock.now() + AT_ONCE_MS_MAX;
     while (this.advance()) {
       const bytesMax = clock.now() < deadline ? fileBytesMax / 2 : 0;
       if (this.fileBytes > bytesMax || !room.claim(this.call, this.heldBytes))
-        return this.refuse(Reason.TOO_MANY_REQUESTS);
+        return this.refuse(overloaded(refusals, 'compacted-read'));
     }
     return false;
   }

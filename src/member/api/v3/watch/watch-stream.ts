@@ -16,7 +16,7 @@ import {
 import type { StreamCall } from '../../../../rpc/transport/index.js';
 import { Status } from '../../../../rpc/transport/index.js';
 import type { WatchCreateRequest } from '../../../../rpc/wire/index.js';
-import { FilterType, Reason } from '../../../../rpc/wire/index.js';
+import { FilterType } from '../../../../rpc/wire/index.js';
 import type { AuthStore } from '../../../../store/auth/index.js';
 import type {
   EventPieces,
@@ -27,6 +27,7 @@ import type {
   WatchSink,
 } from '../../../../store/mvcc/index.js';
 import { bytesOfWatcher, EVENT_DELETE, EVENT_PUT } from '../../../../store/mvcc/index.js';
+import { overloaded } from '../../../server/index.js';
 import type { ResponseFile } from '../../fairness/response-files.js';
 import type { Traffic } from '../../fairness/traffic.js';
 import { cancelReasonOf, LOG_IN_AGAIN, refusalOfOpenStream } from '../auth/credentials.js';
@@ -105,7 +106,7 @@ class StreamWatcher implements WatchSink {
   }
 
   shed(revision: number): void {
-    this.reader.drop(this, revision, Reason.TOO_MANY_REQUESTS.message);
+    this.reader.shed(this, revision);
   }
 
   newFile(): PieceFile | undefined {
@@ -230,12 +231,16 @@ export class WatchStream implements WatchReader, LeaderDependent {
       return this.#memory.admitsLong(heldBytes, file);
     this.#memory.release();
     const bytesMax = traffic.rangeBytesMax + (file?.sizeBytes ?? 0);
-    this.drop(watcher, revision, tooLongFor(bytesMax, 'watch fewer keys, or do without prev_kv').message);
+    this.#drop(watcher, revision, tooLongFor(bytesMax, 'watch fewer keys, or do without prev_kv').message);
     return false;
   }
 
+  shed(watcher: StreamWatcher, revision: number): void {
+    this.#drop(watcher, revision, overloaded(this.#parts.traffic.refusals, 'watchers').message);
+  }
+
   /** Clients know one way to learn that they have missed events and must list again: a compaction. */
-  drop(watcher: StreamWatcher, revision: number, reason: string): void {
+  #drop(watcher: StreamWatcher, revision: number, reason: string): void {
     const { store, responses } = this.#parts;
     store.cancel(watcher.watcher!);
     watcher.watcher = undefined;
@@ -326,7 +331,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     if (rangeEnd.length > 0 && !isOpen && compareBytes(key, rangeEnd) >= 0) return REASON_EMPTY_RANGE;
     if (id !== 0n && this.#watchers.has(id)) return REASON_DUPLICATE_ID;
     const hasRoom = this.#parts.hasRoomForWatcher?.(bytesOfWatcher({ key, rangeEnd })) ?? true;
-    return hasRoom ? undefined : Reason.TOO_MANY_REQUESTS.message;
+    return hasRoom ? undefined : overloaded(this.#parts.traffic.refusals, 'watchers').message;
   }
 
   /** Ids ascend and are never reused, except for those that clients choose. */
