@@ -18,6 +18,7 @@ import {
   MemoryBudget,
   Pacing,
   type PeerNetwork,
+  requestTimeoutFor,
 } from '../server/index.js';
 import { keepIndexImage, startTasks, type TaskParts } from './background-tasks.js';
 import type { AssemblyPorts, MemberLimits, MemberSettings } from './inputs.js';
@@ -180,6 +181,7 @@ function newMember(
     get term(): number {
       return node.term;
     },
+    requestTimeoutMs: requestTimeoutFor(options.electionMs),
   };
   const traffic = new Traffic(leader, () => memory.plan, temporaryFiles, refusals);
   limitResponses();

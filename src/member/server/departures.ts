@@ -55,6 +55,11 @@ export class Departures {
     this.#begin(this.#clock.now());
   }
 
+  /** The time after which the request is no longer proposed, wherever it waits. */
+  deadlineOf(requester: Requester): number {
+    return this.#earliest(requester.arrivedAt ?? this.#clock.now()) + this.#timeoutMs;
+  }
+
   /** Returns why the request must not be proposed at `now`, if so. */
   refusalOf(requester: Requester, now: number): Refusal | undefined {
     const waitedMs = now - this.#earliest(requester.arrivedAt ?? now);

@@ -2,6 +2,7 @@
 
 /** A proposal fails if it is not applied within this time plus two election timeouts, as in etcd. */
 export const REQUEST_TIMEOUT_BASE_MS = 5000;
+export const requestTimeoutFor = (electionMs: number): number => REQUEST_TIMEOUT_BASE_MS + 2 * electionMs;
 
 /** An upper bound on what etcd's entry format adds to a request and its user's name. */
 export const REQUEST_ENVELOPE_BYTES = 512;

@@ -26,7 +26,7 @@ import { Handovers } from './handover/handovers.js';
 import { ContradictionError } from './history/member-history.js';
 import { Leadership, type TransferContinuation } from './leadership.js';
 import { LeaseKeeper } from './lease/lease-keeper.js';
-import { READ_RETRY_MS, REQUEST_TIMEOUT_BASE_MS } from './limits.js';
+import { READ_RETRY_MS, requestTimeoutFor } from './limits.js';
 import { LogWriter, type WriteOrder } from './log/log-writer.js';
 import { StorageGuard } from './log/storage-guard.js';
 import { WithdrawalError } from './maintenance/memory-shortage.js';
@@ -222,7 +222,7 @@ export class Member {
   }
 
   get requestTimeoutMs(): number {
-    return REQUEST_TIMEOUT_BASE_MS + 2 * this.options.electionMs;
+    return requestTimeoutFor(this.options.electionMs);
   }
 
   get isLeader(): boolean {

@@ -33,7 +33,7 @@ class Rig {
       bytesMax,
       overdraftBytes,
       refuse: (isLate) => (isLate ? { code: 14, message: 'timed out' } : { code: 2, message: 'full' }),
-      hasOutage: () => this.hasOutage,
+      outageWaitMs: () => (this.hasOutage ? 7000 : undefined),
     });
   }
 

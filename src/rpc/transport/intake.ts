@@ -25,8 +25,6 @@ const SLOW_MS = 500;
 const SLOW_SHARE = 1 / 2;
 /** After so many checks without a grant, requests that are being handled make way. A campaign may last for days. */
 const BLOCKED_CHECKS_MAX = 10;
-/** A message fails after it has waited so long during an outage, like a request that etcd has received. */
-const OUTAGE_WAIT_MS_MAX = 7000;
 
 interface Refusal {
   readonly code: number;
@@ -44,8 +42,8 @@ export interface IntakeOptions {
   readonly overdraftBytesNow?: (() => number) | undefined;
   /** Is called for each call that would exceed both, or has waited too long in an outage. Returns its status. */
   readonly refuse: (isLate: boolean) => Refusal;
-  /** True while the server cannot get its requests done. */
-  readonly hasOutage?: () => boolean;
+  /** While the server cannot get its requests done, returns how long a message may wait for that. */
+  readonly outageWaitMs?: () => number | undefined;
 }
 
 /** The receiver of a call's messages. */
@@ -336,10 +334,10 @@ export class Intake {
   /** Without this, a backlog would fail one roomful at a time. */
   #expire(): void {
     const now = this.#options.clock.now();
-    if (this.#options.hasOutage?.() !== true) this.#servingAt = now;
-    const isLate = ({ since }: Claim): boolean =>
-      now - Math.max(since, this.#servingAt) >= OUTAGE_WAIT_MS_MAX;
-    if (now - this.#servingAt < OUTAGE_WAIT_MS_MAX) return;
+    const waitMs = this.#options.outageWaitMs?.();
+    if (waitMs === undefined) this.#servingAt = now;
+    if (waitMs === undefined || now - this.#servingAt < waitMs) return;
+    const isLate = ({ since }: Claim): boolean => now - since >= waitMs;
     for (const claim of [...this.#turns].flatMap(({ waiting }) => [...waiting].filter(isLate)))
       if (claim.state === 'waiting') this.#refuse(claim, true);
   }

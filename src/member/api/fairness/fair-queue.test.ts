@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type FakeClient, TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.js';
 import { FairQueue } from './fair-queue.js';
-import { QUANTUM_COST } from './limits.js';
+import { QUANTUM_COST, READ_WAIT_MS_MAX } from './limits.js';
 
 const TOO_MANY = '2 etcdserver: too many requests';
 
@@ -16,8 +16,6 @@ function setUp({ bytesMax = Number.POSITIVE_INFINITY, bytesNow = () => Number.PO
     reason: 'read-queue',
     bytesMax: () => bytesMax,
     bytesNow,
-    waitMsMax: 3000,
-    standstillMsMax: 1000,
   });
   const ran: string[] = [];
   const add = (client: FakeClient, name: string, requestBytes = 100) => {
@@ -90,7 +88,7 @@ test('a full queue refuses the newest request of the client that fills it', () =
   assert.deepEqual([heavy.connection.withheldBytes, heavy.share.refused], [20_000, 1]);
 });
 
-test('a request is rejected when the queue stalls, or when only other clients are served for long', () => {
+test('a read is refused when its client has not been served for long', () => {
   const { fixture, add, serve } = setUp();
   const [heavy, light] = [fixture.client(), fixture.client()];
   fixture.traffic.shares.charge(heavy.share, 100 * QUANTUM_COST);
@@ -98,14 +96,14 @@ test('a request is rejected when the queue stalls, or when only other clients ar
   const last = Array.from({ length: 10 }, () => add(light, '')).at(-1)!;
   const statusesAfter = (rounds: number) => {
     for (let i = 0; i < rounds; i++) {
-      fixture.clock.advance(600);
+      fixture.clock.advance(READ_WAIT_MS_MAX / 5);
       serve(1);
     }
     return [starved.status, last.status];
   };
   assert.deepEqual(statusesAfter(4), [undefined, undefined]);
   assert.deepEqual(statusesAfter(2), [TOO_MANY, undefined]);
-  fixture.clock.advance(1500);
+  fixture.clock.advance(READ_WAIT_MS_MAX + 500);
   assert.deepEqual([last.status, fixture.clock.timerCount], [TOO_MANY, 0]);
 });
 

@@ -6,13 +6,21 @@ import type { Clock, RefusalReason, Refusals } from '../../../base/platform/inde
 import { assert } from '../../../base/stdx/index.js';
 import type { ServerCall } from '../../../rpc/transport/index.js';
 import { overloaded } from '../../server/index.js';
-import { EXPIRY_CHECK_MS, QUANTUM_COST, UNSWEPT_SHARE, WAITING_CALL_BYTES } from './limits.js';
+import {
+  EXPIRY_CHECK_MS,
+  QUANTUM_COST,
+  READ_WAIT_MS_MAX,
+  UNSWEPT_SHARE,
+  WAITING_CALL_BYTES,
+} from './limits.js';
 import { leadOf, type Share, type Shares } from './shares.js';
 
 export interface Waiting {
   readonly call: ServerCall;
   /** The size of its request. Undefined marks an open stream, which is never refused. */
   readonly requestBytes: number | undefined;
+  /** When a write is refused, on the member's clock. A read has none. */
+  readonly deadline?: number;
   run(): void;
 }
 
@@ -25,9 +33,7 @@ export interface FairQueueOptions {
   readonly bytesMax: () => number;
   /** Lowers that limit while memory is needed elsewhere. */
   readonly bytesNow?: (() => number) | undefined;
-  /** A request is refused when its client has not been served for this long, or nobody for the second time. */
-  readonly waitMsMax: number;
-  readonly standstillMsMax?: number;
+  /** Replaces `reason` for a request that has waited too long. */
   readonly lateReason?: () => RefusalReason;
   /** Called regularly while requests wait. */
   readonly onCheck?: () => void;
@@ -60,7 +66,6 @@ export class FairQueue<T extends Waiting = Waiting> {
   #count = 0;
   #bytes = 0;
   #checks = 0;
-  #servedAt = 0;
   /** The bytes of requests that the intake counts, and that were added since the last sweep. */
   #unsweptBytes = 0;
   #isChecking = false;
@@ -114,7 +119,7 @@ export class FairQueue<T extends Waiting = Waiting> {
             return;
           }
           this.#shift(line);
-          line.servedAt = this.#servedAt = this.#checks;
+          line.servedAt = this.#checks;
           item.call.enter?.('handle');
           if (!item.call.finished) item.run();
           if (--left === 0) return;
@@ -197,12 +202,12 @@ export class FairQueue<T extends Waiting = Waiting> {
   }
 
   #expire(line: Line<T>): void {
-    const { waitMsMax, standstillMsMax = waitMsMax, reason, lateReason } = this.#options;
+    const { clock, reason, lateReason } = this.#options;
     for (let entry = line.entries[line.head]; entry !== undefined; entry = line.entries[line.head]) {
       const { item, arrivedAt } = entry;
-      const msSince = (check: number): number =>
-        (this.#checks - Math.max(check, arrivedAt)) * EXPIRY_CHECK_MS;
-      const isLate = msSince(line.servedAt) > waitMsMax || msSince(this.#servedAt) > standstillMsMax;
+      const unservedMs = (this.#checks - Math.max(line.servedAt, arrivedAt)) * EXPIRY_CHECK_MS;
+      const isLate =
+        item.deadline === undefined ? unservedMs > READ_WAIT_MS_MAX : clock.now() > item.deadline;
       if (!item.call.finished && (!isLate || item.requestBytes === undefined)) return;
       this.#shift(line);
       this.#refuse(line, item, lateReason?.() ?? reason);

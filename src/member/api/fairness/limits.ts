@@ -55,11 +55,8 @@ export const QUANTUM_COST = 250;
 export const WAITING_CALL_BYTES = 512;
 /** A queue drops its cancelled requests whenever large ones of this share of its size have been added. */
 export const UNSWEPT_SHARE = 1 / 4;
-/** A waiting request is refused if its client has not been served for this long. */
-export const WRITE_WAIT_MS_MAX = 30_000;
+/** A waiting read is refused if its client has not been served for this long. */
 export const READ_WAIT_MS_MAX = 10_000;
-/** A waiting write is also refused if no write has left the queue for this long. */
-export const WRITE_STANDSTILL_MS_MAX = 5000;
 export const EXPIRY_CHECK_MS = 250;
 
 /** A response up to this size never waits for memory, unless its connection has more than the second size unsent. */

@@ -13,7 +13,6 @@ import {
   COUNTED_TURN_COST_MIN,
   LIGHT_TURN_COST_MAX,
   PROTECTED_TURN_COST_MAX,
-  READ_WAIT_MS_MAX,
   SLICES_IN_A_ROW,
   TURN_COST_MAX,
   URGENT_TURN_COST_MAX,
@@ -77,7 +76,6 @@ export class ReadQueue {
       refusals,
       reason: 'read-queue' as const,
       bytesMax: () => requestBytesMax() / 2,
-      waitMsMax: READ_WAIT_MS_MAX,
     };
     this.#keys = new FairQueue(options);
     this.#ranges = new FairQueue(options);

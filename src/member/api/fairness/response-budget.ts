@@ -68,14 +68,7 @@ export class ResponseBudget {
   constructor(parts: ResponseBudgetParts) {
     const { clock, shares, refusals, requestBytesMax: bytesMax } = parts;
     this.#parts = parts;
-    this.#queue = new FairQueue({
-      clock,
-      shares,
-      refusals,
-      reason: 'response-memory',
-      bytesMax,
-      waitMsMax: READ_WAIT_MS_MAX,
-    });
+    this.#queue = new FairQueue({ clock, shares, refusals, reason: 'response-memory', bytesMax });
   }
 
   get bytesMax(): number {

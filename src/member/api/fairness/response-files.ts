@@ -14,7 +14,6 @@ import {
   FILE_STALLED_MS,
   FILE_UNFLUSHED_BYTES_MAX,
   FILES_MAX,
-  READ_WAIT_MS_MAX,
   VOLUME_RESERVE_BYTES,
 } from './limits.js';
 import type { Share, Shares } from './shares.js';
@@ -128,14 +127,7 @@ export class ResponseFiles {
   constructor(parts: ResponseFilesParts) {
     const { clock, shares, refusals, requestBytesMax: bytesMax } = parts;
     this.#parts = parts;
-    this.#queue = new FairQueue({
-      clock,
-      shares,
-      refusals,
-      reason: 'response-files',
-      bytesMax,
-      waitMsMax: READ_WAIT_MS_MAX,
-    });
+    this.#queue = new FairQueue({ clock, shares, refusals, reason: 'response-files', bytesMax });
   }
 
   get bytesMax(): number {

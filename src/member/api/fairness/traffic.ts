@@ -60,7 +60,7 @@ export class Traffic {
       },
       overdraftBytesNow: waitingBytesNow,
       refuse: (isLate) => overloaded(refusals, isLate ? 'no-leader' : 'request-memory'),
-      hasOutage: () => !member.hasLeader,
+      outageWaitMs: () => (member.hasLeader ? undefined : member.requestTimeoutMs),
     });
     this.reads = new ReadQueue({ ...parts, room: this.room });
     this.writes = new WriteGate({

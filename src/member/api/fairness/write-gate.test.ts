@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type FakeClient, TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.js';
 import type { Waiter } from '../../server/index.js';
-import { PROTECTED_WRITE_LOAD_MIN, WRITE_COST, WRITE_LOAD_MAX, WRITE_STANDSTILL_MS_MAX } from './limits.js';
+import { PROTECTED_WRITE_LOAD_MIN, WRITE_COST, WRITE_LOAD_MAX } from './limits.js';
 
 const WIDE = WRITE_LOAD_MAX / WRITE_COST;
+const TIMEOUT_MS = 7000;
 
 function setUp() {
   const fixture = new TrafficFixture();
@@ -15,7 +16,13 @@ function setUp() {
       const call = newCall();
       const pass = (): void => void proposed.push(writes.pass(call, share, WRITE_COST));
       if (writes.admits(share, WRITE_COST)) pass();
-      else writes.wait(call, share, 100, pass);
+      else
+        writes.wait(share, {
+          call,
+          requestBytes: 100,
+          deadline: fixture.clock.now() + TIMEOUT_MS,
+          run: pass,
+        });
       return call;
     });
   /** Answers all that are proposed after `ms`, and returns how many are proposed then. */
@@ -70,7 +77,9 @@ test('a write that waits too long is never proposed, and times out if there is n
     const { fixture, write, respondAfter } = setUp();
     fixture.hasLeader = hasLeader;
     const last = write(fixture.client(), WIDE + 1).at(-1)!;
-    assert.deepEqual([respondAfter(WRITE_STANDSTILL_MS_MAX + 500), last.status], [0, status]);
+    fixture.clock.advance(TIMEOUT_MS);
+    assert.equal(last.status, undefined);
+    assert.deepEqual([respondAfter(500), last.status], [0, status]);
   }
 });
 
@@ -88,11 +97,4 @@ test('writes that were lost with the old leader do not hold up those for the new
   for (const waiter of lost) waiter.finish(14, 'timed out');
   write(client, 2 * WIDE);
   assert.equal(proposed.length, WIDE);
-});
-
-test('a write is not refused while the burst before it moves', () => {
-  const { fixture, write, respondAfter } = setUp();
-  const calls = write(fixture.client(), 1.9 * WIDE);
-  while (respondAfter(WRITE_STANDSTILL_MS_MAX / 2) > 0);
-  assert.ok(calls.every(({ status }) => status === '0'));
 });

@@ -6,7 +6,7 @@ import type { Clock, Phase, Refusals } from '../../../base/platform/index.js';
 import { assert, discardPieces, heldBytesOfPieces, type Piece } from '../../../base/stdx/index.js';
 import type { ServerCall } from '../../../rpc/transport/index.js';
 import type { Waiter } from '../../server/index.js';
-import { FairQueue } from './fair-queue.js';
+import { FairQueue, type Waiting } from './fair-queue.js';
 import {
   LIGHT_LOAD_FACTOR,
   LIGHT_WRITE_LOAD_MAX,
@@ -14,8 +14,6 @@ import {
   PROTECTED_WRITE_LOAD_MIN,
   WRITE_LATENCY_MS_MAX,
   WRITE_LOAD_MAX,
-  WRITE_STANDSTILL_MS_MAX,
-  WRITE_WAIT_MS_MAX,
   WRITTEN_BYTES_PER_COST,
 } from './limits.js';
 import type { ResponseBudget } from './response-budget.js';
@@ -25,6 +23,7 @@ import type { Share, Shares } from './shares.js';
 export interface LeaderView {
   readonly hasLeader: boolean;
   readonly term?: number;
+  readonly requestTimeoutMs?: number;
 }
 
 export interface WriteGateParts {
@@ -98,8 +97,6 @@ export class WriteGate {
     this.#parts = parts;
     this.#term = parts.member.term;
     this.#wide = this.#loadMax;
-    const lateReason = () => (parts.member.hasLeader ? 'write-queue' : 'no-leader');
-    const waiting = { waitMsMax: WRITE_WAIT_MS_MAX, standstillMsMax: WRITE_STANDSTILL_MS_MAX, lateReason };
     this.#queue = new FairQueue({
       clock,
       shares,
@@ -108,7 +105,7 @@ export class WriteGate {
       bytesMax: parts.waitingBytesMax,
       bytesNow: parts.waitingBytesNow,
       onCheck: () => this.#noteTerm(),
-      ...waiting,
+      lateReason: () => (parts.member.hasLeader ? 'write-queue' : 'no-leader'),
     });
   }
 
@@ -143,9 +140,9 @@ export class WriteGate {
     return passed;
   }
 
-  /** Calls `run`, which must {@link pass}, when it is the write's turn. */
-  wait(call: ServerCall, share: Share, requestBytes: number, run: () => void): void {
-    this.#queue.add(share, { call, requestBytes, run });
+  /** Runs the write when it is its turn. It must then {@link pass}. */
+  wait(share: Share, write: Waiting): void {
+    this.#queue.add(share, write);
   }
 
   /** Ends a write. Returns false if its response had to be dropped for lack of memory. */

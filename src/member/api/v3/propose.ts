@@ -117,7 +117,9 @@ function waitForMemory(
   bytes: number,
 ): void {
   const run = (): void => proposeInTurn(context, write, caller);
-  context.traffic.room.wait(share, { call: write.call, requestBytes: write.end - write.start, bytes, run });
+  const { call, start, end } = write;
+  const deadline = context.member.departures.deadlineOf(call);
+  context.traffic.room.wait(share, { call, requestBytes: end - start, deadline, bytes, run });
 }
 
 function waitForTurn(
@@ -127,7 +129,7 @@ function waitForTurn(
   share: Share,
   cost: number,
 ): void {
-  writes.wait(call, share, end - start, () => {
+  const run = (): void => {
     const waiter = writes.pass(call, share, cost);
     // Unlike a timeout, this error tells the client that the write is safe to repeat.
     if (member.hasLeader && member.departures.refusalOf(call, member.clock.now()) === Reason.TIMEOUT) {
@@ -135,5 +137,6 @@ function waitForTurn(
       shares.noteRefused(share);
       waiter.finish(code, message);
     } else member.propose(kind, buf, start, end, waiter, caller);
-  });
+  };
+  writes.wait(share, { call, requestBytes: end - start, deadline: member.departures.deadlineOf(call), run });
 }

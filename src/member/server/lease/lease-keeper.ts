@@ -12,7 +12,7 @@ import type { Credentials, LeaseGrantRequest } from '../../../rpc/wire/index.js'
 import { Reason, type Refusal } from '../../../rpc/wire/index.js';
 import { LeaseClock, LeaseDeadlines, LeaseIds } from '../../../store/lease/index.js';
 import type { StateMachine } from '../../../store/state-machine/index.js';
-import { REQUEST_TIMEOUT_BASE_MS } from '../limits.js';
+import { requestTimeoutFor } from '../limits.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { Proposals } from '../proposals.js';
 import type { EntryFormat } from '../protocol.js';
@@ -97,7 +97,7 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
       schedule();
     };
     this.#notices = new LeaseNotices(this.deadlines, propose, usesEtcdFormat);
-    this.#timeoutMs = REQUEST_TIMEOUT_BASE_MS + 2 * options.electionMs;
+    this.#timeoutMs = requestTimeoutFor(options.electionMs);
     this.#ttlMin = leaseTtlMin(options);
   }
 
