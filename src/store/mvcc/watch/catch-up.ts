@@ -5,7 +5,7 @@
  * or after that revision form its cohort. The revisions are read once for the whole cohort, from the event log if it
  * reaches back far enough and otherwise from the store's history. Events that some watcher of the cohort wants are
  * encoded once and kept, until the batch has as many revisions or bytes as a response should. Each watcher that the
- * batch covers then gets its share as one response, and its cursor moves past the batch. A batch holds only whole
+ * batch covers then gets its share, and its cursor moves past the batch. A batch holds only whole
  * revisions. If one of them is too large for that, the watchers that want much of it each read it again by themselves.
  */
 import { assert } from '../../../base/stdx/index.js';
@@ -37,6 +37,7 @@ import {
   SCAN_RECORDS_PER_STEP_MAX,
   SEGMENT_BYTES,
   SEGMENT_SLACK_BYTES,
+  SEPARATE_RESPONSES_MAX,
 } from './limits.js';
 import { LongDelivery } from './long-delivery.js';
 import { Matches } from './matches.js';
@@ -100,6 +101,8 @@ export class CatchUp {
   readonly #scanning = new Set<Watcher>();
   #serving: Watcher[] = [];
   #servingAt = 0;
+  /** The responses of the current slice. */
+  #responseCount = 0;
   /** The long response that is being assembled for the last watcher served. */
   #long: LongDelivery | undefined;
   /** Events handed to readers so far. */
@@ -369,11 +372,11 @@ export class CatchUp {
   #serve(): void {
     if (this.#long !== undefined && !this.#serveLong(this.#long)) return;
     const readers = new Set<WatchReader>();
-    let deliveries = 0;
+    this.#responseCount = 0;
     let bytes = 0;
     while (this.#servingAt < this.#serving.length) {
       if (readers.size >= READERS_PER_STEP_MAX) return;
-      if (deliveries >= DELIVERIES_PER_STEP_MAX || bytes >= DELIVERY_BYTES_PER_STEP_MAX) return;
+      if (this.#responseCount >= DELIVERIES_PER_STEP_MAX || bytes >= DELIVERY_BYTES_PER_STEP_MAX) return;
       const watcher = this.#serving[this.#servingAt++]!;
       if (watcher.state !== WatcherState.LAGGING || watcher.cohort !== this.#batch) continue;
       const { sink } = watcher;
@@ -387,7 +390,7 @@ export class CatchUp {
       bytes += this.#serveOne(watcher);
       if (this.#long !== undefined) return;
       readers.add(sink.reader);
-      deliveries++;
+      this.#responseCount++;
     }
     this.abandon();
   }
@@ -429,7 +432,7 @@ export class CatchUp {
   }
 
   /**
-   * Sends the pending events, in several responses if previous values make them large or the reader has little room.
+   * Sends the pending events, in a response for each revision unless they may be joined, and then in as many as their size needs.
    * Events that remain pending were not sent because the reader is congested, and they begin at `watcher.next`.
    */
   #deliver(watcher: Watcher): number {
@@ -443,6 +446,8 @@ export class CatchUp {
     this.#previous.beginResponse();
     pieces.clear();
     if (!reader.ready) return 0;
+    const lackingCount = (this.#history.revision + 1 - watcher.next) * this.#serving.length;
+    const isJoined = watcher.mayJoin || lackingCount > SEPARATE_RESPONSES_MAX;
     let bytesMax = roomOf(reader);
     for (let i = 0; i < count; i++) {
       const index = watcher.pendingAt(i);
@@ -450,14 +455,15 @@ export class CatchUp {
       const place = index - segment.base;
       const revision = segment.revisions[place]!;
       const size = segment.starts[place + 1]! - segment.starts[place]!;
-      const isFull = pieces.bytes >= RESPONSE_BYTES_TARGET || pieces.bytes + size > bytesMax;
+      const isFull = !isJoined || pieces.bytes >= RESPONSE_BYTES_TARGET || pieces.bytes + size > bytesMax;
       if (isFull && i > sent && revision !== last) {
         if (reader.admits?.(pieces.bytes) === false) return bytes;
         bytes += pieces.bytes;
         watcher.next = revision;
         this.deliveredEventCount += i - sent;
         sent = i;
-        watcher.sink.deliver(revision - 1, pieces);
+        this.#responseCount++;
+        watcher.sink.deliver(isJoined ? revision - 1 : last, pieces);
         this.#previous.beginResponse();
         pieces.clear();
         if (!reader.ready || watcher.state !== WatcherState.LAGGING) return bytes;
@@ -475,7 +481,7 @@ export class CatchUp {
     watcher.clearPending();
     bytes += pieces.bytes;
     this.deliveredEventCount += count - sent;
-    watcher.sink.deliver(this.#to, pieces);
+    watcher.sink.deliver(isJoined ? this.#to : last, pieces);
     return bytes;
   }
 }

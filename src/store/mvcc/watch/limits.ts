@@ -55,11 +55,16 @@ export const DISMISSALS_PER_STEP_MAX = 128;
 export const DELIVERIES_PER_STEP_MAX = 1024;
 export const DELIVERY_BYTES_PER_STEP_MAX = 128 * 1024;
 
-/**
- * The streams served per slice. They take 0.1 to 0.2 ms, because each is usually a write to a separate connection.
- * Watchers that are not reached while newer revisions wait get several revisions in one response.
- */
+/** The streams served per slice. They take 0.1 to 0.2 ms, because each is usually a write to a separate connection. */
 export const READERS_PER_STEP_MAX = 8;
+
+/**
+ * A watcher that has fallen behind gets a response for each revision, as in etcd, because some clients read only the first
+ * event. Revisions are joined if more watchers than this are behind, or if they lack more responses than the second
+ * number, which take some tens of milliseconds.
+ */
+export const SEPARATE_WATCHERS_MAX = 512;
+export const SEPARATE_RESPONSES_MAX = 32_768;
 
 /** The most lagging watchers that are served from the event log without pauses. More would raise write latency. */
 export const NEAR_WATCHERS_MAX = 256;

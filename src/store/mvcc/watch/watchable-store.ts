@@ -27,6 +27,7 @@ import {
   LOG_EVENTS_PER_STEP_MAX,
   LOGGED_EVENTS_MAX,
   READERS_PER_STEP_MAX,
+  SEPARATE_WATCHERS_MAX,
 } from './limits.js';
 import { Matches } from './matches.js';
 import { PreviousValues } from './previous-values.js';
@@ -296,6 +297,7 @@ export class WatchableStore implements CommitListener {
 
   #sync(watcher: Watcher): void {
     watcher.state = WatcherState.SYNCED;
+    watcher.mayJoin = false;
     this.#synced.add(watcher);
   }
 
@@ -354,17 +356,19 @@ export class WatchableStore implements CommitListener {
   }
 
   /**
-   * If newer revisions are waiting, watchers that lack the current one get them all together. A delivery costs about
-   * the same however many events it has, so a thousand watchers of a busy range do not delay writers.
+   * If newer revisions are waiting, watchers that lack the current one get them all in one write to their connection.
+   * That costs about the same however many events it has, so a thousand watchers of a busy range do not delay writers.
    */
   #leaveBehind(): void {
     if (this.#nextLive > this.#log.lastRevision) return;
     const { watchers, count } = this.#touched;
+    const isCrowd = count + this.#catchUp.size > SEPARATE_WATCHERS_MAX;
     for (let i = this.#touchedAt; i < count; i++) {
       const watcher = watchers[i]!;
       if (watcher.state !== WatcherState.SYNCED) continue;
       watcher.clearPending();
       watcher.next = this.#nextLive - 1;
+      watcher.mayJoin = isCrowd;
       this.#synced.remove(watcher);
       this.#catchUp.add(watcher);
     }

@@ -41,8 +41,8 @@ export interface WatchSink {
   /** The size of events from which a response may be split within a revision. Undefined forbids splitting. */
   readonly partBytes?: number | undefined;
   /**
-   * Sends one response. For a lagging watcher it has all matching events since the last response up to `revision`, and
-   * for a synced one only those of `revision`. `events` is valid only during the call.
+   * Sends one response. It has all matching events since the last response up to `revision`, which for a synced
+   * watcher are only those of `revision`. `events` is valid only during the call.
    * Some clients resume after the header's revision, so `revision` never passes an event that has not been sent.
    */
   deliver(revision: number, events: EventPieces): void;
@@ -97,6 +97,8 @@ export class Watcher {
   pendingCount = 0;
   #firstPending = 0;
   #pending: number[] | undefined;
+  /** True if it may get several revisions in one response until it is synced: it began in the past, or lags in a crowd. */
+  mayJoin = true;
   /** The catch-up batch that the watcher belongs to. */
   cohort = 0;
   /** The watcher's index in the list of its key or range. */
