@@ -131,20 +131,20 @@ test('peer requests about leases, learners, hashes and versions are served', asy
   });
   const outcomes = await Promise.all(
     [0n, 1n, 2n, 3n, 4n].map((id) =>
-      respond<PromotionOutcome | undefined>((done) => network.questions.promote(2n, id, 'token', done)),
+      respond<PromotionOutcome | undefined>((done) => network.queries.promote(2n, id, 'token', done)),
     ),
   );
   assert.deepEqual(
     outcomes.map((outcome) => outcome && (outcome.refusal ?? 'promoted')),
     [undefined, 'promoted', Reason.MEMBER_NOT_FOUND, Reason.MEMBER_NOT_LEARNER, Reason.LEARNER_NOT_READY],
   );
-  const hash = await respond((done) => network.questions.hashKv(2n, 50, done));
+  const hash = await respond((done) => network.queries.hashKv(2n, 50, done));
   assert.deepEqual(hash, { revision: 50, compactRevision: -1, hash: 4_000_000_000 });
-  assert.equal(await respond((done) => network.questions.hashKv(2n, 101, done)), undefined);
-  const versions = await respond((done) => network.questions.versions(2n, done));
+  assert.equal(await respond((done) => network.queries.hashKv(2n, 101, done)), undefined);
+  const versions = await respond((done) => network.queries.versions(2n, done));
   assert.deepEqual(versions, { server: '3.5.30', cluster: '3.5.0' });
   await b.close();
-  assert.equal(await respond((done) => network.questions.versions(2n, done)), undefined);
+  assert.equal(await respond((done) => network.queries.versions(2n, done)), undefined);
 });
 
 test("HTTP requests to the peer port get etcd's responses", async () => {

@@ -126,7 +126,7 @@ export async function openMember(parts: OpenMemberParts): Promise<OpenMember> {
     closePeerPort: () => listeners.peers.close(),
   });
   if (!closing.hasBegun) storage.onFitted?.();
-  const { memory } = open.member.guard;
+  const { memory } = open.member.storageChecks;
   connections.hasRoom = (bytes, heapBytes) => memory.hasRoomFor('connections', bytes, heapBytes);
   connections.hasLogin = (call) => knownUser(open.context, call) !== undefined;
   connections.needsOperator = () => open.member.machine.alarms.list(AlarmType.NOSPACE).length > 0;

@@ -139,7 +139,7 @@ function serveClients(
     monitoring: [...monitoring.endpoints, ...monitoring.debugEndpoints, ...(profiling?.endpoints ?? [])],
     ...pages,
   });
-  context.member.departures.follow(clients);
+  context.member.abandoned.follow(clients);
   clients.serve({
     options: {
       ...shared,
@@ -234,7 +234,7 @@ export class Server {
 
   /** The budgets of the open member, if there is one. */
   get memoryPlan(): MemoryPlan | undefined {
-    return this.#context?.member.guard.memory.plan;
+    return this.#context?.member.storageChecks.memory.plan;
   }
 
   /** Resolves once the member serves, or when it was closed before. Rejects if it cannot start, with all closed again. */

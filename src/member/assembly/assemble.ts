@@ -66,7 +66,7 @@ export async function assembleMember<B extends ReplaceableBackend, N extends Pee
       // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
       mayPack: () => running?.machine.protocol.usesEtcdFormat === true,
     },
-    () => running?.guard.memory.plan,
+    () => running?.storageChecks.memory.plan,
   );
   let peers: Pick<AssembledMember<B, N>, 'network' | 'etcdVersion'> | undefined;
   const restored = await bootstrapMember(settings, {
@@ -158,7 +158,7 @@ function newMember(
   const background = new BackgroundWork(clock, pacing.newPace());
   const watchable: WatchableStore = new WatchableStore(store, {
     defer: (fn) => clock.defer(fn),
-    batchBytesMax: () => traffic.room.bytesMax * WATCH_BATCH_SHARE,
+    batchBytesMax: () => traffic.responses.bytesMax * WATCH_BATCH_SHARE,
     logBytes: limits.eventLogBytes,
     logBytesNow: () => memory.plan.eventLogBytes,
     background: (slice, isUrgent) => background.run(slice, isUrgent),

@@ -89,7 +89,7 @@ function converterOf(
     backend,
     clock,
     sink,
-    quota: member.guard.quota,
+    quota: member.storageChecks.quota,
     peers: () => member.machine.cluster.list().filter(({ id }) => id !== member.options.memberId),
     isUpgraded: async (peer) => network.programOf?.(peer.id) === 'etcd' || knowsFormat(peer),
     fail: (error) => member.fail(error),
@@ -106,7 +106,7 @@ function monitorsOf(
   // Peers cannot be asked for their versions until the cluster uses etcd's protocol.
   const requests: Pick<MemberRequests, 'versions'> = {
     versions: (peer, done) =>
-      network.questions === undefined ? done(undefined) : network.questions.versions(peer, done),
+      network.queries === undefined ? done(undefined) : network.queries.versions(peer, done),
   };
   const versions = new VersionMonitor(member, requests, { clock, sink }, etcdVersion);
   return peerProtocol === 'etcd'

@@ -43,5 +43,8 @@ export async function startPatiently(
   });
   if (!comparesFirst) return;
   log.log('info', 'starting initial corruption check', { 'local-member-id': options.memberId });
-  await Promise.race([new Promise<void>((resolve) => member.guard.comparison.check(resolve)), closed]);
+  await Promise.race([
+    new Promise<void>((resolve) => member.storageChecks.comparison.check(resolve)),
+    closed,
+  ]);
 }

@@ -144,7 +144,7 @@ export class Opening {
 
   /** Called by the supervisor once the member serves. */
   noteServing(): void {
-    const { history, room, sink } = this.#shared;
+    const { history, pruner, sink } = this.#shared;
     const { report } = this;
     const member = must(report.member, 'a member is attached before it serves');
     const waits = this.#waits;
@@ -153,7 +153,7 @@ export class Opening {
     history.noteCaughtUp();
     this.#follow(seekHistory({ member, history, report, waits, poller: this.#newCursor() }));
     const holdings = () => ({ ...report.current(), history: history.id });
-    const keeping = room?.keepFree(member, holdings, waits).catch((error: unknown) => {
+    const keeping = pruner?.keepFree(member, holdings, waits).catch((error: unknown) => {
       if (error instanceof AbandonedError) return;
       const isOfDisk = error instanceof DiskError || (error instanceof Error && 'code' in error);
       if (!isOfDisk) throw error;

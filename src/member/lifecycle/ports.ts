@@ -17,8 +17,8 @@ import type { SendProposal } from './autopilot/enrolment.js';
 import type { Intention } from './autopilot/intention.js';
 import type { Closing } from './closing.js';
 import type { CopyStore } from './copies.js';
+import type { CopyPruner } from './copy-pruner.js';
 import type { History } from './history/history.js';
-import type { Room } from './room.js';
 import type { OwnReport } from './start/member-report.js';
 
 /** The member's directories, open and locked. */
@@ -67,7 +67,7 @@ export interface Shared extends Environment {
   readonly actions: AutomaticActions;
   /** Undefined without the autopilot. */
   readonly intention: Intention | undefined;
-  readonly room: Room | undefined;
+  readonly pruner: CopyPruner | undefined;
   readonly autoDefragment: boolean;
   /** True if `--force-new-cluster` applies to this opening. */
   readonly isForced: boolean;

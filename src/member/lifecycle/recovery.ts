@@ -154,7 +154,7 @@ export class Recovery {
       ...this.#parts,
       ...files,
       copies: must(files.copies, 'only a member with files is repaired'),
-      room: must(this.#parts.room, 'a member with files has room'),
+      pruner: must(this.#parts.pruner, 'a member with files has room'),
       openBackend: () => files.openBackend(),
       openNetwork: (self) => {
         history.bind(self);

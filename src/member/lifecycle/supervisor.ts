@@ -9,6 +9,7 @@ import { Intention } from './autopilot/intention.js';
 import { type AutopilotSettings, type MemberList, urlsOf } from './autopilot/settings.js';
 import { Backoff } from './backoff.js';
 import { Closing } from './closing.js';
+import { CopyPruner } from './copy-pruner.js';
 import { Conflicts } from './history/conflicts.js';
 import { History } from './history/history.js';
 import { RECOVERY_PAUSE_MS_MAX, REPAIRS_IN_A_ROW_MAX, RETRY_PAUSE_MS_MAX } from './limits.js';
@@ -16,7 +17,6 @@ import { Opening, TwinError } from './opening.js';
 import type { Environment, IdlePorts, MemberFiles, Shared } from './ports.js';
 import { Recovery } from './recovery.js';
 import { clearDamageMark, readDamageMark, writeDamageMark } from './repair/damage-mark.js';
-import { Room } from './room.js';
 import { AbandonedError } from './start/cancellable-wait.js';
 import { OwnReport } from './start/member-report.js';
 import { choiceText } from './ways-out.js';
@@ -179,8 +179,8 @@ export class Supervisor<Files extends MemberFiles> {
     });
     closing.add(() => history.settled());
     report.history = history;
-    const room = copies && new Room({ copies, actions, report, folderFlags });
-    await room?.list();
+    const pruner = copies && new CopyPruner({ copies, actions, report, folderFlags });
+    await pruner?.list();
     const { name, initialCluster, autopilot, autoDefragment } = this.#settings;
     return {
       ...this.#ports,
@@ -189,7 +189,7 @@ export class Supervisor<Files extends MemberFiles> {
       history,
       report,
       actions,
-      room,
+      pruner,
       autoDefragment,
       intention: this.#intention,
       isForced: this.#isForced,

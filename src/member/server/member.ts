@@ -17,9 +17,9 @@ import { Reason, type Refusal, type RequestKind } from '../../rpc/wire/index.js'
 import type { Credentials } from '../../store/auth/index.js';
 import type { HeaderWriter, StateMachine } from '../../store/state-machine/index.js';
 import { AbandonedLocks } from './abandoned-locks.js';
+import { AbandonedRequests } from './abandoned-requests.js';
 import { Applier } from './applier.js';
 import { BatchTimes } from './batch-times.js';
-import { Departures } from './departures.js';
 import type { MemberDescription } from './description.js';
 import { Failover } from './failover/failover.js';
 import { Handovers } from './handover/handovers.js';
@@ -62,10 +62,10 @@ export class Member {
   readonly reconfiguration: Reconfiguration;
   readonly leases: LeaseKeeper;
   readonly locks: AbandonedLocks;
-  readonly guard: StorageGuard;
+  readonly storageChecks: StorageGuard;
   readonly maintenance: StateMaintenance;
   readonly handovers: Handovers;
-  readonly departures: Departures;
+  readonly abandoned: AbandonedRequests;
   readonly #node: RaftNode;
   readonly #log: MemoryStorage;
   readonly #sink: LogSink;
@@ -122,7 +122,7 @@ export class Member {
     this.#publication = new Publication(options, { ...parts, proposals, schedule });
     this.leases = new LeaseKeeper(options, { ...shared, schedule: () => this.#batcher.hurry() });
     const fail = (error: Error): void => this.fail(error);
-    this.guard = new StorageGuard(options, { ...parts, proposals, schedule, fail });
+    this.storageChecks = new StorageGuard(options, { ...parts, proposals, schedule, fail });
     const writer = new LogWriter({
       ...parts,
       onDurable: (orders, now) => this.#onDurable(orders, now),
@@ -135,7 +135,7 @@ export class Member {
       followers: () => this.#snapshots.followers(),
       onDurable: (index) => {
         this.#snapshots.noteDurable(index);
-        this.guard.noteCommitted();
+        this.storageChecks.noteCommitted();
         schedule();
       },
       onFailure: fail,
@@ -146,7 +146,7 @@ export class Member {
     this.locks = new AbandonedLocks({ ...shared, advance });
     if (options.waitsForTimeouts !== true)
       this.#failover = new Failover(options, { ...shared, writer, advance, locks: this.locks });
-    this.departures = new Departures(this.clock, this.requestTimeoutMs);
+    this.abandoned = new AbandonedRequests(this.clock, this.requestTimeoutMs);
     this.#ticker = this.#newTicker();
     this.#intake = this.#newIntake(shared);
     this.#updates = this.#newUpdateHandler(parts);
@@ -156,14 +156,14 @@ export class Member {
   #newIntake(parts: MemberParts & Pick<PeerIntakeParts, SharedPart>): PeerIntake {
     return new PeerIntake(this.options, {
       ...parts,
-      comparison: this.guard.comparison,
+      comparison: this.storageChecks.comparison,
       reconfiguration: this.reconfiguration,
       snapshots: this.#snapshots,
       defragmenter: this.maintenance.defragmenter,
       roster: this.#roster,
       leases: this.leases,
       isStopped: () => this.#stopped,
-      guard: (work) => this.#guard(work),
+      failOnThrow: (work) => this.#failOnThrow(work),
       process: () => this.#process(),
       ticker: this.#ticker,
       failover: this.#failover,
@@ -197,13 +197,13 @@ export class Member {
       proposals: this.#proposals,
       reads: this.#reads,
       retries: this.#failover?.retries,
-      departures: this.departures,
+      abandoned: this.abandoned,
       reconfiguration: this.reconfiguration,
       writer: this.#writer,
       maintenance: this.maintenance,
       times: this.times,
-      guard: (work) => {
-        if (!this.#stopped) this.#guard(work);
+      failOnThrow: (work) => {
+        if (!this.#stopped) this.#failOnThrow(work);
       },
       process: () => this.#process(),
     });
@@ -213,11 +213,11 @@ export class Member {
     return new Ticker(this.options, {
       clock: this.clock,
       stalls: this.times.stalls,
-      departures: this.departures,
+      abandoned: this.abandoned,
       isQuietAndAlone: () => this.maintenance.isTrickle && this.machine.cluster.list().length === 1,
       isQuietFollower: () =>
         this.#node.role === 'follower' && this.#writer.isIdle && this.#reads.isIdle && this.#proposals.isIdle,
-      tick: (count, lateMs) => this.#guard(() => this.#tick(count, lateMs)),
+      tick: (count, lateMs) => this.#failOnThrow(() => this.#tick(count, lateMs)),
     });
   }
 
@@ -304,7 +304,7 @@ export class Member {
     const ready = this.#publication.done();
     this.#network.start(this.#intake);
     this.#roster.update(this.machine.cluster);
-    this.#guard(() => {
+    this.#failOnThrow(() => {
       this.#process();
       // A sole voter need not wait for its election timeout, because no other member could win.
       if (isSoleVoter(this.machine, this.options.memberId)) this.#node.step({ kind: 'campaign' });
@@ -361,7 +361,7 @@ export class Member {
   /** Transfers leadership to `to` if this member leads. Calls back on completion or with an error. */
   transferLeadership(to: bigint, done: TransferContinuation): void {
     if (this.#stopped) return done(Reason.STOPPED);
-    this.#guard(() => this.#leadership.transfer(to, this.clock.now(), done));
+    this.#failOnThrow(() => this.#leadership.transfer(to, this.clock.now(), done));
     this.#batcher.schedule();
   }
 
@@ -387,7 +387,7 @@ export class Member {
   }
 
   async #finishAll(): Promise<void> {
-    if (!this.#failed) this.#guard(() => this.#updates.noteApplied(this.#applier.finish()));
+    if (!this.#failed) this.#failOnThrow(() => this.#updates.noteApplied(this.#applier.finish()));
     this.#quiesce();
     await this.#writer.stop();
     this.#network.stop();
@@ -401,7 +401,7 @@ export class Member {
     this.#stopped = true;
     this.#publication.giveUp();
     this.leases.stop();
-    this.guard.stop();
+    this.storageChecks.stop();
     this.#roster.stop();
     this.#readsAreLocal = false;
     this.#ticker.stop();
@@ -437,13 +437,13 @@ export class Member {
   /** Runs `work` and then processes Raft's updates, unless the member has stopped. */
   #advance(work: () => void): void {
     if (this.#stopped) return;
-    this.#guard(() => {
+    this.#failOnThrow(() => {
       work();
       this.#process();
     });
   }
 
-  #guard(work: () => void): void {
+  #failOnThrow(work: () => void): void {
     try {
       work();
     } catch (error) {
@@ -454,13 +454,13 @@ export class Member {
   #tick(count: number, lateMs: number): void {
     for (let i = 0; i < count; i++) this.#node.step({ kind: 'tick' });
     const now = this.clock.now();
-    this.departures.noteTick(now, lateMs);
+    this.abandoned.noteTick(now, lateMs);
     this.#proposals.expire(now, this.requestTimeoutMs, (since) => this.#leadership.timeoutReason(since));
     this.#reads.expire(now, this.requestTimeoutMs);
     this.#reads.reask(now - READ_RETRY_MS);
     this.#leadership.tick(now, this.requestTimeoutMs, this.#writer.stalledMs(now));
     this.leases.tick();
-    if (this.isReady) this.guard.tick();
+    if (this.isReady) this.storageChecks.tick();
     this.#writer.sealWhenIdle();
     if (this.#node.hasUpdate()) this.#process();
     this.#failover?.tick(now, count, lateMs);
@@ -479,7 +479,7 @@ export class Member {
 
   #onDurable(orders: readonly WriteOrder[], now: number): void {
     if (this.#failed) return;
-    this.#guard(() => {
+    this.#failOnThrow(() => {
       this.#updates.noteDurable(orders, now);
       this.#publication.noteDurable();
       this.#process();

@@ -12,7 +12,7 @@ function stepsOfProposal(role: 'leader' | 'follower', history?: object): string[
     node: { role, step: () => (steps.push('step') ? 'ok' : undefined) },
     reconfiguration: { judgeForwarded: (message: Message) => message },
     isStopped: () => false,
-    guard: (work: () => void) => work(),
+    failOnThrow: (work: () => void) => work(),
     schedule: () => steps.push('schedule'),
     machine: {},
     defragmenter: {},
@@ -50,7 +50,7 @@ test('while a defragmentation is outpaced, a leader queues forwarded writes and 
         clock: { now: () => 0 },
         machine: { cluster: new Cluster() },
       },
-      ...{ network: {}, isStopped: () => false, guard: (work: () => void) => work(), schedule() {} },
+      ...{ network: {}, isStopped: () => false, failOnThrow: (work: () => void) => work(), schedule() {} },
     };
     const intake = new PeerIntake({ electionMs: 1000 }, parts as unknown as PeerIntakeParts);
     intake.receive({ from: 2n, to: 1n, term: 3, entries, ...message } as unknown as Message);
@@ -71,7 +71,7 @@ function intakeOf(node: object, admitsInstance = (_peer: bigint, _instance: stri
     network: {},
     history: { peers: { admitsInstance, admits: () => true, isUnlisted: () => false } },
     isStopped: () => false,
-    guard: (work: () => void) => work(),
+    failOnThrow: (work: () => void) => work(),
   };
   return new PeerIntake({ electionMs: 1000 }, parts as unknown as PeerIntakeParts);
 }

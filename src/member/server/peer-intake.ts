@@ -39,7 +39,7 @@ export interface PeerIntakeParts extends Pick<MemberParts, 'backend' | 'events' 
   isStopped(): boolean;
   readBarrier(read: ReadContinuation): void;
   /** Runs the work, and fails the member if it throws. */
-  guard(work: () => void): void;
+  failOnThrow(work: () => void): void;
   /** Processes the resulting updates after the pending input. */
   schedule(): void;
   /** Processes the resulting updates now, unless that is scheduled already. */
@@ -70,7 +70,7 @@ export class PeerIntake implements PeerReceiver {
       ...parts,
       describe: () => this.describe(),
       isInDoubt: () => parts.comparison.isInDoubt,
-      send: (message) => parts.guard(() => parts.snapshots.send(message)),
+      send: (message) => parts.failOnThrow(() => parts.snapshots.send(message)),
     });
     this.etcdPeers = parts.machine.etcdPeers;
     this.failover = parts.failover;
@@ -86,10 +86,10 @@ export class PeerIntake implements PeerReceiver {
 
   /** Steps all messages of an event-loop iteration first, and then processes their updates once. */
   receive(message: Message, usesEtcdFormat = false): void {
-    const { isStopped, guard, reconfiguration, node, schedule, flushIfIdle, process } = this.#parts;
+    const { isStopped, failOnThrow, reconfiguration, node, schedule, flushIfIdle, process } = this.#parts;
     if (isStopped() || this.#isUnvetted(message)) return;
     this.#noteSender(message);
-    guard(() => {
+    failOnThrow(() => {
       this.failover?.noteMessage(message);
       if (node.role === 'leader') this.#check.rival(message);
       if (message.kind === 'append') this.#check.append(message);
@@ -113,13 +113,13 @@ export class PeerIntake implements PeerReceiver {
   }
 
   admitsInstance(message: Message, instance: string): boolean {
-    const { history, isStopped, guard } = this.#parts;
+    const { history, isStopped, failOnThrow } = this.#parts;
     if (isStopped() || this.#isUnvetted(message)) return false;
     if (history?.peers.admitsInstance(message.from, instance) === false) return false;
     if (message.kind !== 'append' && message.kind !== 'heartbeat') return true;
     const finding = this.#check.secondProcess(message, instance);
     if (finding === undefined) return true;
-    guard(() => {
+    failOnThrow(() => {
       throw finding;
     });
     return false;
@@ -177,9 +177,9 @@ export class PeerIntake implements PeerReceiver {
   }
 
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined {
-    const { isStopped, guard, snapshots } = this.#parts;
+    const { isStopped, failOnThrow, snapshots } = this.#parts;
     if (this.#isUnvetted(message)) return undefined;
-    if (!isStopped()) guard(() => this.#check.snapshot(message));
+    if (!isStopped()) failOnThrow(() => this.#check.snapshot(message));
     const { events, network, node } = this.#parts;
     const replaces = !isStopped() && message.term >= node.term && message.snapshot.index > node.commitIndex;
     if (replaces && events.admitsSnapshot?.(message.from, network.historyOf?.(message.from)) === false)
@@ -188,8 +188,8 @@ export class PeerIntake implements PeerReceiver {
   }
 
   unreachable(peer: bigint): void {
-    const { isStopped, guard, node } = this.#parts;
-    if (!isStopped()) guard(() => void node.step({ kind: 'report-unreachable', peer }));
+    const { isStopped, failOnThrow, node } = this.#parts;
+    if (!isStopped()) failOnThrow(() => void node.step({ kind: 'report-unreachable', peer }));
   }
 
   removed(): void {

@@ -48,7 +48,7 @@ export interface PeerNetwork {
   /** Forwards lease requests to the leader. Without it a follower cannot serve them. */
   readonly leases?: LeaseForwarder;
   /** The other peer requests of etcd's protocol. Undefined if the log carries their results instead. */
-  readonly questions?: MemberRequests | undefined;
+  readonly queries?: MemberRequests | undefined;
   /** Undefined if the protocol has no room for bound proposals and notices. */
   readonly failover?: FailoverNetwork | undefined;
   /** Stops delivering messages and closes all connections. */

@@ -7,7 +7,7 @@ import { assert, RecentMap } from '../../base/stdx/index.js';
 import { EntryKind, type ProposedEntry } from '../../raft/index.js';
 import type { Credentials, RequestKind } from '../../rpc/wire/index.js';
 import { Reason, type Refusal } from '../../rpc/wire/index.js';
-import type { Departures } from './departures.js';
+import type { AbandonedRequests } from './abandoned-requests.js';
 import { BATCH_BYTES_MAX, BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.js';
 import { MemberCounters } from './member-counters.js';
 import { overloaded } from './overload.js';
@@ -182,12 +182,12 @@ export class Proposals {
   }
 
   /** Removes from a batch, and fails, the requests that must not be proposed any more. */
-  dropAbandoned(batch: QueuedProposal[], departures: Departures, now: number): void {
+  dropAbandoned(batch: QueuedProposal[], abandoned: AbandonedRequests, now: number): void {
     let kept = 0;
     for (let at = 0; at < batch.length; at++) {
       const entry = batch[at]!;
       const waiter = this.#waiting.get(entry.requestId);
-      const refusal = waiter && departures.refusalOf(waiter.call ?? waiter, now);
+      const refusal = waiter && abandoned.refusalOf(waiter.call ?? waiter, now);
       if (refusal === undefined) batch[kept++] = entry;
       else this.fail(entry.requestId, refusal);
     }

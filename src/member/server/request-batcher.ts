@@ -4,8 +4,8 @@
  */
 import type { Clock } from '../../base/platform/index.js';
 import { NOBODY, type RaftNode } from '../../raft/index.js';
+import type { AbandonedRequests } from './abandoned-requests.js';
 import type { BatchTimes, Periods } from './batch-times.js';
-import type { Departures } from './departures.js';
 import type { ProposalRetries } from './failover/proposal-retries.js';
 import type { LogWriter } from './log/log-writer.js';
 import type { StateMaintenance } from './maintenance/state-maintenance.js';
@@ -17,7 +17,7 @@ export interface RequestBatcherParts {
   readonly node: RaftNode;
   readonly clock: Clock;
   readonly proposals: Proposals;
-  readonly departures: Departures;
+  readonly abandoned: AbandonedRequests;
   readonly retries: ProposalRetries | undefined;
   readonly reads: ReadBarrier;
   readonly reconfiguration: Reconfiguration;
@@ -25,7 +25,7 @@ export interface RequestBatcherParts {
   readonly maintenance: StateMaintenance;
   readonly times: BatchTimes;
   /** Runs the work unless the member has stopped, and fails the member if it throws. */
-  guard(work: () => void): void;
+  failOnThrow(work: () => void): void;
   /** Carries out Raft's updates. */
   process(): void;
 }
@@ -61,15 +61,15 @@ export class RequestBatcher {
 
   /** Flushes now, unless a flush is scheduled already. */
   flushIfIdle(): void {
-    if (!this.#isScheduled) this.#parts.guard(this.#flush);
+    if (!this.#isScheduled) this.#parts.failOnThrow(this.#flush);
   }
 
   readonly #run = (): void => {
     this.#isScheduled = false;
-    this.#parts.guard(this.#flush);
+    this.#parts.failOnThrow(this.#flush);
   };
 
-  readonly #retry = (): void => this.#parts.guard(this.#flush);
+  readonly #retry = (): void => this.#parts.failOnThrow(this.#flush);
 
   readonly #flush = (): void => this.flush();
 
@@ -83,14 +83,14 @@ export class RequestBatcher {
   }
 
   #propose(): void {
-    const { node, clock, proposals, departures, retries, reconfiguration, times } = this.#parts;
+    const { node, clock, proposals, abandoned, retries, reconfiguration, times } = this.#parts;
     const route = retries?.route() ?? 'unbound';
     if (route === 'wait') return this.#relay();
     const now = clock.now();
-    if (!departures.isCaughtUp(now, this.#retry)) return;
+    if (!abandoned.isCaughtUp(now, this.#retry)) return;
     const isBound = route === 'bound';
     const batch = proposals.takeBatch(node.role === 'leader' ? node.term : 0);
-    proposals.dropAbandoned(batch, departures, now);
+    proposals.dropAbandoned(batch, abandoned, now);
     // No log write or response follows an empty batch, so nothing else would flush the rest.
     if (batch.length === 0 && proposals.queuedCount > 0) this.schedule();
     const entries = reconfiguration.judge(batch);

@@ -12,8 +12,8 @@ function follower(isQuiet: boolean, electionMs = 1000) {
     state.elapsed += count;
     state.most = Math.max(state.most, state.elapsed);
   };
-  const departures = { noteTick: (_now: number, lateMs: number) => void (state.lateMs = lateMs) };
-  const parts = { clock, isQuietAndAlone: () => false, isQuietFollower: () => isQuiet, tick, departures };
+  const abandoned = { noteTick: (_now: number, lateMs: number) => void (state.lateMs = lateMs) };
+  const parts = { clock, isQuietAndAlone: () => false, isQuietFollower: () => isQuiet, tick, abandoned };
   const ticker = new Ticker({ heartbeatMs: 100, electionMs }, parts);
   ticker.start();
   clock.advance(30);

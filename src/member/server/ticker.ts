@@ -1,8 +1,8 @@
 /** Ticks once per heartbeat interval, and less often while a tick has nothing to do, because each wake-up costs CPU time. */
 import type { Clock, Timer } from '../../base/platform/index.js';
 import { assert } from '../../base/stdx/index.js';
+import type { AbandonedRequests } from './abandoned-requests.js';
 import type { Periods } from './batch-times.js';
-import type { Departures } from './departures.js';
 import { TICK_MS_MAX } from './limits.js';
 
 export interface TickerOptions {
@@ -15,7 +15,7 @@ export interface TickerParts {
   /** Receives the periods in which a tick was overdue. */
   readonly stalls?: Periods;
   /** Learns how late a tick was that is left out, because input came first after a pause. */
-  readonly departures: Pick<Departures, 'noteTick'>;
+  readonly abandoned: Pick<AbandonedRequests, 'noteTick'>;
   /** True for a member without peers during a trickle of writes, when it need not seal its log. */
   isQuietAndAlone(): boolean;
   /** True for a follower that has no requests and no writes in progress. */
@@ -69,7 +69,7 @@ export class Ticker {
   endRest(): void {
     if (this.#dueTicks === 1) return;
     const now = this.#parts.clock.now();
-    this.#parts.departures.noteTick(now, now - this.#dueAt);
+    this.#parts.abandoned.noteTick(now, now - this.#dueAt);
     this.stop();
     this.#sleep(1);
   }

@@ -27,11 +27,11 @@ class Rig {
   hasOutage = false;
   readonly #wires: [MemoryStream, MemoryStream][] = [];
 
-  constructor(bytesMax: number, overdraftBytes: number) {
+  constructor(bytesMax: number, burstBytes: number) {
     this.intake = new Intake({
       clock: this.clock,
       bytesMax,
-      overdraftBytes,
+      burstBytes,
       refuse: (isLate) => (isLate ? { code: 14, message: 'timed out' } : { code: 2, message: 'full' }),
       outageWaitMs: () => (this.hasOutage ? 7000 : undefined),
     });
@@ -212,7 +212,7 @@ test('slow senders with a backlog leave half of the room to others, and memory s
   }
   assert.equal(intake.heldBytes, 6 * MB);
   assert.deepEqual([ask({}).state, ask({}).state, ask({}).state], ['granted', 'granted', 'waiting']);
-  // The whole overdraft is still there for what new connections send unasked.
+  // The whole burst is still there for what new connections send unasked.
   for (let n = 0; n < 125; n++) intake.hold(ask({}), 64_000, 64_000);
 });
 

@@ -21,7 +21,7 @@ const MOVED_BYTES_MIN = 8192;
 const CHECK_MS = 500;
 /** A message is slow if it is still arriving so long after its grant. */
 const SLOW_MS = 500;
-/** The room for slow messages, as a share of the overdraft. Their senders get further grants within this share of the limit. */
+/** The room for slow messages, as a share of the burst. Their senders get further grants within this share of the limit. */
 const SLOW_SHARE = 1 / 2;
 /** After so many checks without a grant, requests that are being handled make way. A campaign may last for days. */
 const BLOCKED_CHECKS_MAX = 10;
@@ -37,9 +37,9 @@ export interface IntakeOptions {
   /** The most bytes of large requests that are granted or being handled. */
   readonly bytesMax: number;
   /** The most bytes beyond that. */
-  readonly overdraftBytes: number;
-  /** Lowers the overdraft while memory is needed elsewhere. */
-  readonly overdraftBytesNow?: (() => number) | undefined;
+  readonly burstBytes: number;
+  /** Lowers the burst while memory is needed elsewhere. */
+  readonly burstBytesNow?: (() => number) | undefined;
   /** Is called for each call that would exceed both, or has waited too long in an outage. Returns its status. */
   readonly refuse: (isLate: boolean) => Refusal;
   /** While the server cannot get its requests done, returns how long a message may wait for that. */
@@ -108,15 +108,15 @@ export class Intake {
   constructor(options: IntakeOptions) {
     this.#options = options;
     this.inflations = new InflationTurns(options.clock);
-    this.windows = new WindowShares(options.clock, () => options.overdraftBytes);
+    this.windows = new WindowShares(options.clock, () => options.burstBytes);
   }
 
   get #bytesMax(): number {
     return this.#options.bytesMax;
   }
 
-  get #overdraftBytes(): number {
-    return this.#options.overdraftBytes;
+  get #burstBytes(): number {
+    return this.#options.burstBytes;
   }
 
   get heldBytes(): number {
@@ -171,9 +171,9 @@ export class Intake {
     this.#recount(claim);
     if (claim.looseBytes <= looseBefore) return;
     const reserve = this.#isModest(account.looseBytes) && claim.state !== 'waiting' ? RESERVE_SHARE : 0;
-    const bytesMax = this.#bytesMax * (1 + reserve) + this.#overdraftBytesNow();
+    const bytesMax = this.#bytesMax * (1 + reserve) + this.#burstBytesNow();
     const isOver = (): boolean => this.#reservedBytes + this.#looseBytes > bytesMax;
-    const isOverShare = (): boolean => account.looseBytes > this.#overdraftBytes * SENDER_SHARE_MAX;
+    const isOverShare = (): boolean => account.looseBytes > this.#burstBytes * SENDER_SHARE_MAX;
     for (const stalled of this.#claims.lapsed) {
       if (!isOver() && !isOverShare()) return;
       if (stalled !== claim && (isOver() || stalled.account === account)) this.#refuse(stalled);
@@ -208,8 +208,8 @@ export class Intake {
     return account;
   }
 
-  #overdraftBytesNow(): number {
-    return Math.min(this.#overdraftBytes, this.#options.overdraftBytesNow?.() ?? Number.POSITIVE_INFINITY);
+  #burstBytesNow(): number {
+    return Math.min(this.#burstBytes, this.#options.burstBytesNow?.() ?? Number.POSITIVE_INFINITY);
   }
 
   #isModest(bytes: number): boolean {
@@ -342,7 +342,7 @@ export class Intake {
       if (claim.state === 'waiting') this.#refuse(claim, true);
   }
 
-  /** Takes the room back from those who do not use it. What they hold counts towards the overdraft from then on. */
+  /** Takes the room back from those who do not use it. What they hold counts towards the burst from then on. */
   #unblock(): void {
     const { granted, handled } = this.#claims;
     for (const claim of granted) {
@@ -364,8 +364,8 @@ export class Intake {
   /** Keeps slow links from holding up fast ones. Their grants do not lapse, because then they might never finish. */
   #setSlowAside(): void {
     const grantedBy = this.#options.clock.now() - SLOW_MS;
-    // The two rooms are rarely full together, because none is set aside while the overdraft is in demand.
-    const asideMax = this.#overdraftBytesNow() * SLOW_SHARE - this.#looseBytes;
+    // The two rooms are rarely full together, because none is set aside while the burst is in demand.
+    const asideMax = this.#burstBytesNow() * SLOW_SHARE - this.#looseBytes;
     for (const claim of this.#claims.granted) {
       if (claim.since > grantedBy) return;
       if (!this.#slow.has(claim)) claim.account.slowCount++;

@@ -79,7 +79,7 @@ export function fuzzGzip(prng: Prng, cost: Cost): void {
   const intake = new Intake({
     clock,
     bytesMax: INTAKE_BYTES,
-    overdraftBytes: 36 * MIB,
+    burstBytes: 36 * MIB,
     refuse: () => refusal,
   });
   const got: string[][] = [];

@@ -127,9 +127,9 @@ const TROUBLES: Record<string, (cluster: Cluster, favourite: Machine, arbiter: M
     };
   },
   'low-memory'(_, favourite) {
-    const { memory } = favourite.process!.member.guard;
+    const { memory } = favourite.process!.member.storageChecks;
     // The budget is not updated, so that it raises no alarm either.
-    Object.defineProperty(favourite.process!.member.guard, 'tick', { value: () => {} });
+    Object.defineProperty(favourite.process!.member.storageChecks, 'tick', { value: () => {} });
     memory.isFull = true;
     return () => {
       memory.isFull = false;

@@ -112,7 +112,7 @@ scenario(
     await cluster.start(...right);
     await cluster.sleep(4 * LINGER_MS);
     const leader = await cluster.leader();
-    await new Promise<void>((resolve) => leader.process!.member.guard.comparison.check(resolve));
+    await new Promise<void>((resolve) => leader.process!.member.storageChecks.comparison.check(resolve));
     for (const { output } of all) assert.doesNotMatch(output, /different keys|automatic action/);
     assert.equal(await leader.client.get('day'), 'tuesday');
   },

@@ -144,7 +144,7 @@ export class ScriptedPeers {
         lessor: { all: () => [] },
         appliedIndex: RESTORED_INDEX,
       },
-      guard: {
+      storageChecks: {
         comparison: {
           hashOf: (id: bigint, revision: number, done: (hash?: StateHash) => void) =>
             done(this.#hashOf(id, revision)),

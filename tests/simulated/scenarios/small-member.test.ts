@@ -29,7 +29,7 @@ async function launch(cluster: Cluster, sizes: number[], flags: Partial<FirstSta
   cluster.onEvent = () => {
     for (const each of cluster.machines) {
       if (each.state !== 'up' || each.process!.member.isStopped) continue;
-      if (each.process!.member.guard.memory.dataBytes > memories.get(each)!.bytes / 2)
+      if (each.process!.member.storageChecks.memory.dataBytes > memories.get(each)!.bytes / 2)
         cluster.failure ??= new Error(`${each.name} is out of memory`);
     }
   };
@@ -121,7 +121,7 @@ scenario('members of about the same size raise the alarm', async (cluster) => {
 scenario('a member does not rely on the limits that its peers had before a resize', async (cluster) => {
   const [a, b, small] = await launch(cluster, [LARGE, LARGE, SMALL]);
   await cluster.sleep(11_000);
-  const { memory } = small.process!.member.guard;
+  const { memory } = small.process!.member.storageChecks;
   while (memory.dataBytes < 0.8 * memory.limitBytes) await fill(cluster, a, 1);
   for (const each of [a, b]) resize(each, 1.4 * SMALL);
   await cluster.until(() => [a, b].every((each) => count(each, 'the memory limit has changed') > 0));
@@ -240,7 +240,7 @@ scenario('a member that has just started waits for its peers before it raises th
   await cluster.stop(a, b, small);
   await cluster.start(a, small);
   await fill(cluster, a, OVER_LIMIT);
-  assert.ok(small.process!.member.guard.memory.isFull);
+  assert.ok(small.process!.member.storageChecks.memory.isFull);
   await cluster.start(b);
   await cluster.until(() => hasWithdrawn(small));
   assert.equal(count(small, 'raising alarm'), 0);

@@ -5,7 +5,7 @@ import { INCIDENT_NAMES } from './failover/failover-run.js';
 const RETRIES = 'member/server/failover/proposal-retries';
 const ELECTION = 'member/server/failover/early-election';
 const STARVED = 'member/server/failover/starved-leader';
-const DEPARTURES = 'member/server/departures';
+const ABANDONED = 'member/server/abandoned-requests';
 const LINK = 'member/peer/etcd/etcd-link';
 
 type Row = readonly [name: string, incident: string | undefined, file: string, find: string, replace: string];
@@ -126,21 +126,21 @@ const ROWS: readonly Row[] = [
   [
     'a write is proposed after its client has left',
     'the leader is killed',
-    DEPARTURES,
+    ABANDONED,
     'if (hasLeft)',
     'if (false)',
   ],
   [
     'a write is proposed after its deadline',
     'the leader is killed',
-    DEPARTURES,
+    ABANDONED,
     'requester.timeoutMs ??',
     '',
   ],
   [
     'a write is proposed after the request timeout',
     'the leader is killed',
-    DEPARTURES,
+    ABANDONED,
     'waitedMs > this.#timeoutMs',
     'false',
   ],
@@ -212,7 +212,7 @@ const ROWS: readonly Row[] = [
     'renewals wait for a frozen leader',
     'the leader freezes',
     'member/server/lease/lease-keeper',
-    'this.#forwarded.add(question);',
+    'this.#forwarded.add(query);',
     ';',
   ],
   [

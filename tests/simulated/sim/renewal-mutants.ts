@@ -6,7 +6,7 @@ const ROWS: readonly (readonly [name: string, file: string, find: string, replac
     'a batch is confirmed without a quorum',
     'member/server/lease/lease-keeper',
     'this.#parts.readBarrier(',
-    '(question.isForwarded ? (read) => read() : this.#parts.readBarrier)(',
+    '(query.isForwarded ? (read) => read() : this.#parts.readBarrier)(',
   ],
   ['a client gets the result of another lease', 'member/peer/renewal-batches', 'ttls[at++]', 'ttls[0]'],
   [

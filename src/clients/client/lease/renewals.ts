@@ -61,9 +61,9 @@ export class Renewals {
       onMessage: (message, start, end) => {
         this.#failures = 0;
         const response = LeaseKeepAliveResponse.decode(message, start, end);
-        const question = this.#open.get(response.id);
+        const query = this.#open.get(response.id);
         this.#open.delete(response.id);
-        question?.onRenewed(response.ttl, question.askedAt, response);
+        query?.onRenewed(response.ttl, query.askedAt, response);
       },
       onEnd: (error) => {
         this.#onEnd();

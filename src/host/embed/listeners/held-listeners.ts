@@ -295,7 +295,7 @@ export class HeldListeners {
     }
     releaseInput(socket);
     const { services } = this.#serving.options;
-    const { overflow: reserve, refusals } = this.#options.connections ?? {};
+    const { reserve, refusals } = this.#options.connections ?? {};
     const input = clientInputOf(socket);
     const connection: ServerConnection = new ServerConnection(stream, {
       ...this.#serving.options,
@@ -337,7 +337,7 @@ export class HeldListeners {
     if (!this.#sockets.has(socket)) {
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));
-      this.#options.connections?.overflow.attach(socket, {
+      this.#options.connections?.reserve.attach(socket, {
         hasShortCall: () => this.#responses.isOwedOn(socket),
       });
     }

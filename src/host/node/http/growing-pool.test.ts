@@ -40,7 +40,10 @@ class Fixture {
   readonly pool = new GrowingPool({
     clock: this.clock,
     connectMs: 2000,
-    descriptors: { reserve: () => this.spare > 0 && this.spare-- > 0, release: () => void this.spare++ },
+    descriptors: {
+      takeForwardingSlot: () => this.spare > 0 && this.spare-- > 0,
+      releaseForwardingSlot: () => void this.spare++,
+    },
     dial: async (_server, signal) => {
       this.dials.push(signal);
       if (this.server === 'refuses') throw new Error('ECONNREFUSED');

@@ -27,7 +27,7 @@ import { PooledCall } from './pooled-call.js';
 export interface PoolParts {
   readonly dial: HttpDialler;
   readonly clock: Clock;
-  readonly descriptors: Pick<OpenConnections, 'reserve' | 'release'>;
+  readonly descriptors: Pick<OpenConnections, 'takeForwardingSlot' | 'releaseForwardingSlot'>;
   /** The time in which a server must accept a connection. */
   readonly connectMs: number;
 }
@@ -117,7 +117,8 @@ class ServerPool {
     this.#parts.clock.defer(() => {
       this.#isScheduled = false;
       while (this.#waitingCount > 0 && this.#idle.length > 0) this.#sendNext(this.#idle.pop()!);
-      while (this.#dials < Math.min(this.#waitingCount, POOL_DIALS_MAX) && this.#reserve()) this.#dial();
+      while (this.#dials < Math.min(this.#waitingCount, POOL_DIALS_MAX) && this.#takeForwardingSlot())
+        this.#dial();
     });
   }
 
@@ -136,10 +137,11 @@ class ServerPool {
     call.begin(connection.socket!, !connection.hasResponded);
   }
 
-  #reserve(): boolean {
+  #takeForwardingSlot(): boolean {
     const { size } = this.#connections;
     if (size < POOL_GUARANTEED) return true;
-    if (size >= POOL_MAX || this.#pause !== undefined || !this.#parts.descriptors.reserve()) return false;
+    if (size >= POOL_MAX || this.#pause !== undefined || !this.#parts.descriptors.takeForwardingSlot())
+      return false;
     if (/^(https|unixs):/.test(this.#server)) this.#pauseGrowth(POOL_HANDSHAKE_PAUSE_MS);
     return true;
   }
@@ -209,7 +211,7 @@ class ServerPool {
 
   #drop(connection: Connection, problem: string): void {
     if (!this.#connections.delete(connection)) return;
-    if (this.#connections.size >= POOL_GUARANTEED) this.#parts.descriptors.release();
+    if (this.#connections.size >= POOL_GUARANTEED) this.#parts.descriptors.releaseForwardingSlot();
     const at = this.#idle.indexOf(connection);
     if (at >= 0) this.#idle.splice(at, 1);
     connection.timer?.cancel();

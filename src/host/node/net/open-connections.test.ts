@@ -43,12 +43,12 @@ test('a low limit leaves some connections, an unknown one all', () => {
 test('forwarding leaves descriptors for clients and for Raft', () => {
   const reserveAll = (connections: OpenConnections): number => {
     let count = 0;
-    while (connections.reserve()) count++;
+    while (connections.takeForwardingSlot()) count++;
     return count;
   };
   const quiet = new OpenConnections(400, { log() {} });
   assert.deepEqual([reserveAll(quiet), fill(quiet, 'client').length], [100, 150]);
-  quiet.release();
+  quiet.releaseForwardingSlot();
   assert.equal(fill(quiet, 'client').length, 1);
   const full = new OpenConnections(400, { log() {} });
   fill(full, 'client');

@@ -56,7 +56,7 @@ export class OpenConnections {
   needsOperator = (): boolean => false;
   /** A member replaces this. */
   hasLogin = (_call: ServerCall): boolean => false;
-  readonly overflow = new ConnectionReserve(systemClock, () =>
+  readonly reserve = new ConnectionReserve(systemClock, () =>
     this.#noteClosed('closed a connection in the reserve', 'another client needs its place'),
   );
   /** The clients' connections with their sizes, oldest first. */
@@ -75,7 +75,7 @@ export class OpenConnections {
   readonly #descriptorsMax: number;
   readonly #log: LogSink;
   #open = 0;
-  #reserved = 0;
+  #forwarding = 0;
   #reserveNotedAt = Number.NEGATIVE_INFINITY;
 
   /** `descriptorsMax`: the process's limit of open files; 0 if it is not known. */
@@ -109,7 +109,7 @@ export class OpenConnections {
     else if (side === 'client' && !this.#count(socket, kind)) {
       const promote = (): boolean => this.#count(socket, kind);
       const outcome =
-        serveLater && this.overflow.apply({ socket, promote, serve: serveLater }, this.needsOperator());
+        serveLater && this.reserve.apply({ socket, promote, serve: serveLater }, this.needsOperator());
       if (outcome === undefined || outcome === 'refused') return this.#refuse(socket, side, 'memory');
       waits = outcome === 'waits';
       this.#noteReserve();
@@ -117,7 +117,7 @@ export class OpenConnections {
     this.#open++;
     socket.once('close', () => {
       this.#open--;
-      this.overflow.forget(socket);
+      this.reserve.forget(socket);
       if (isFreeProbe) this.#probes--;
       else this.#uncount(socket);
     });
@@ -143,17 +143,17 @@ export class OpenConnections {
     }
   }
 
-  /** Counts an outgoing connection for forwarded requests until {@link release}. Returns false if none can be spared. */
-  reserve(): boolean {
+  /** Counts an outgoing connection for forwarded requests until {@link releaseForwardingSlot}. Returns false if none can be spared. */
+  takeForwardingSlot(): boolean {
     if (this.#open >= this.#descriptorsMax - KEPT_FREE_BY_FORWARDING && !closeIdle()) return false;
-    if (this.#reserved >= this.#maxFor('client') * FORWARDING_SHARE) return false;
-    this.#reserved++;
+    if (this.#forwarding >= this.#maxFor('client') * FORWARDING_SHARE) return false;
+    this.#forwarding++;
     this.#open++;
     return true;
   }
 
-  release(): void {
-    this.#reserved--;
+  releaseForwardingSlot(): void {
+    this.#forwarding--;
     this.#open--;
   }
 

@@ -46,14 +46,14 @@ export interface ReadQueueParts {
   readonly clock: Clock;
   readonly shares: Shares;
   readonly refusals: Refusals;
-  readonly room: Pick<ResponseBudget, 'waitingCount' | 'isLargest'>;
+  readonly responses: Pick<ResponseBudget, 'waitingCount' | 'isLargest'>;
   readonly requestBytesMax: () => number;
 }
 
 export class ReadQueue {
   readonly #clock: Clock;
   readonly #shares: Shares;
-  readonly #room: ReadQueueParts['room'];
+  readonly #responses: ReadQueueParts['responses'];
   /** The cost spent in this iteration. */
   #cost = 0;
   #isScheduled = false;
@@ -66,8 +66,8 @@ export class ReadQueue {
   #slices = 0;
   #steps = 0;
 
-  constructor({ clock, shares, refusals, room, requestBytesMax }: ReadQueueParts) {
-    this.#room = room;
+  constructor({ clock, shares, refusals, responses, requestBytesMax }: ReadQueueParts) {
+    this.#responses = responses;
     this.#clock = clock;
     this.#shares = shares;
     const options = {
@@ -145,7 +145,7 @@ export class ReadQueue {
     const keysCost = this.#cost;
     this.#ranges.serve(() => this.#cost - keysCost < this.#costMax);
     // A long read frees its memory only when it is finished, so it hurries while others wait for that.
-    for (let cost = this.#slice(); this.#room.waitingCount > 0 && cost < URGENT_TURN_COST_MAX; )
+    for (let cost = this.#slice(); this.#responses.waitingCount > 0 && cost < URGENT_TURN_COST_MAX; )
       cost += this.#slice();
     if (this.waitingCount > 0 || this.#running !== undefined || this.#long.length > 0) this.#schedule();
   };
@@ -175,7 +175,9 @@ export class ReadQueue {
   #takeNext(): QueuedRead | undefined {
     const long = this.#long;
     let best =
-      this.#room.waitingCount > 0 ? long.findIndex(({ read }) => this.#room.isLargest(read.call)) : -1;
+      this.#responses.waitingCount > 0
+        ? long.findIndex(({ read }) => this.#responses.isLargest(read.call))
+        : -1;
     if (best < 0)
       best = long.reduce(
         (least, { read }, at) => (leadOf(read.share, long[least]!.read.share) < 0 ? at : least),

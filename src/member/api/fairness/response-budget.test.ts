@@ -7,7 +7,7 @@ const MB = 1_000_000;
 
 function setUp() {
   const fixture = new TrafficFixture({ responseBytesMax: 40 * MB });
-  const { room, unsent } = fixture.traffic;
+  const { responses, unsent } = fixture.traffic;
   const leaveUnread = ({ connection }: FakeClient, bytes: number): void => {
     connection.unsentBytes += bytes;
     unsent.add(connection, bytes);
@@ -17,38 +17,41 @@ function setUp() {
     const run = (): void => {
       waiting.hasRun = true;
     };
-    room.wait(share, { call, bytes, mayGrow: true, requestBytes: 0, run });
+    responses.wait(share, { call, bytes, mayGrow: true, requestBytes: 0, run });
     return waiting;
   };
-  return { fixture, room, leaveUnread, waitFor };
+  return { fixture, responses, leaveUnread, waitFor };
 }
 
 test('a large response waits until others have been read, and a small one does not', () => {
-  const { fixture, room, leaveUnread, waitFor } = setUp();
+  const { fixture, responses, leaveUnread, waitFor } = setUp();
   const [slow, other] = [fixture.client(), fixture.client()];
   leaveUnread(slow, 40 * MB);
   const mayThey = [
-    room.maySend(other.call(), MB),
-    room.maySend(other.call(), 100),
-    room.maySend(slow.call(), 100),
+    responses.maySend(other.call(), MB),
+    responses.maySend(other.call(), 100),
+    responses.maySend(slow.call(), 100),
   ];
   assert.deepEqual(mayThey, [false, true, false]);
   const waiting = waitFor(other, MB);
   fixture.pass(100);
   assert.equal(waiting.hasRun, false);
   slow.connection.unsentBytes -= 5 * MB;
-  assert.equal(room.maySend(other.call(), MB), false, 'nobody passes those that wait');
+  assert.equal(responses.maySend(other.call(), MB), false, 'nobody passes those that wait');
   fixture.pass(5);
-  assert.deepEqual([waiting.hasRun, room.maySend(waiting.call, MB), room.usedBytes], [true, true, 35 * MB]);
+  assert.deepEqual(
+    [waiting.hasRun, responses.maySend(waiting.call, MB), responses.usedBytes],
+    [true, true, 35 * MB],
+  );
 });
 
 test('a response that is larger than the limit is sent once it has all the memory', () => {
-  const { fixture, room, waitFor } = setUp();
+  const { fixture, responses, waitFor } = setUp();
   const client = fixture.client();
-  assert.equal(room.maySend(client.call(), 50 * MB), false);
+  assert.equal(responses.maySend(client.call(), 50 * MB), false);
   const waiting = waitFor(client, 50 * MB);
   fixture.pass(100);
-  assert.deepEqual([waiting.hasRun, room.maySend(waiting.call, 50 * MB)], [true, true]);
+  assert.deepEqual([waiting.hasRun, responses.maySend(waiting.call, 50 * MB)], [true, true]);
 });
 
 test('a client that does not read is evicted, but only when memory is short, and a slow one is not', () => {
@@ -70,23 +73,27 @@ test('a client that does not read is evicted, but only when memory is short, and
 });
 
 test('growing responses share a quarter, and one at a time may use the rest', () => {
-  const { fixture, room } = setUp();
+  const { fixture, responses } = setUp();
   const [a, b, c] = [fixture.client().call(), fixture.client().call(), fixture.client().call()];
-  const claims = [room.claim(a, 6 * MB, true), room.claim(b, 6 * MB, true), room.claim(c, 6 * MB, true)];
-  assert.deepEqual([claims, room.isLargest(b)], [[true, true, false], true]);
+  const claims = [
+    responses.claim(a, 6 * MB, true),
+    responses.claim(b, 6 * MB, true),
+    responses.claim(c, 6 * MB, true),
+  ];
+  assert.deepEqual([claims, responses.isLargest(b)], [[true, true, false], true]);
   assert.deepEqual(
-    [room.claim(b, 30 * MB, true), room.claim(c, 3 * MB), room.claim(b, 32 * MB, true)],
+    [responses.claim(b, 30 * MB, true), responses.claim(c, 3 * MB), responses.claim(b, 32 * MB, true)],
     [true, true, false],
   );
   b.finish(1, 'cancelled');
-  assert.deepEqual([room.claim(a, 30 * MB, true), room.usedBytes], [true, 33 * MB]);
+  assert.deepEqual([responses.claim(a, 30 * MB, true), responses.usedBytes], [true, 33 * MB]);
 });
 
 test('the largest response goes before the queue, and is refused if memory stays short', () => {
-  const { fixture, room, leaveUnread, waitFor } = setUp();
+  const { fixture, responses, leaveUnread, waitFor } = setUp();
   const [slow, client] = [fixture.client(), fixture.client()];
   const largest = client.call();
-  assert.ok(room.claim(largest, 15 * MB, true));
+  assert.ok(responses.claim(largest, 15 * MB, true));
   leaveUnread(slow, 20 * MB);
   const [first, second] = [waitFor(client, 30 * MB, largest), waitFor(fixture.client(), MB)];
   for (let ms = 0; ms <= READ_WAIT_MS_MAX; ms += 500) {
@@ -102,11 +109,11 @@ test('the largest response goes before the queue, and is refused if memory stays
 });
 
 test('the response to a write that has outgrown all memory is dropped, with an error that says it was applied', () => {
-  const { fixture, room, leaveUnread } = setUp();
+  const { fixture, responses, leaveUnread } = setUp();
   const client = fixture.client();
   leaveUnread(client, 45 * MB);
   const call = client.call();
-  assert.deepEqual([room.endWrite(client.call(), MB), room.endWrite(call, 10 * MB)], [true, false]);
+  assert.deepEqual([responses.endWrite(client.call(), MB), responses.endWrite(call, 10 * MB)], [true, false]);
   assert.match(call.status!, /^2 etcdserver: the request was applied/);
 });
 

@@ -45,7 +45,7 @@ interface Claim {
 }
 
 /** Responses that cannot wait may exceed the limit by this, such as that to a write which has grown since its estimate. */
-const OVERDRAFT_FACTOR = 1.25;
+const BURST_FACTOR = 1.25;
 const CLAIMS_KEPT_MIN = 64;
 
 export class ResponseBudget {
@@ -155,7 +155,7 @@ export class ResponseBudget {
 
   /** True if a response that cannot wait may be sent. */
   hasRoomFor(bytes: number): boolean {
-    return this.#fits(bytes, OVERDRAFT_FACTOR);
+    return this.#fits(bytes, BURST_FACTOR);
   }
 
   /** Ends the claim of a write that was applied. If its response cannot be held, ends the call and returns false. */

@@ -23,7 +23,7 @@ export class Traffic {
   readonly refusals: Refusals;
   /** The transports report to this. */
   readonly unsent = new UnsentBytes();
-  readonly room: ResponseBudget;
+  readonly responses: ResponseBudget;
   readonly reads: ReadQueue;
   readonly writes: WriteGate;
   /** The transports ask this before they receive a large request. */
@@ -48,26 +48,30 @@ export class Traffic {
       requestBytesMax: () => plan().queueBytes,
     };
     const waitingBytesNow = (): number => plan().waitingBytes;
-    this.room = new ResponseBudget({ ...parts, unsent: this.unsent, bytesMax: () => plan().responseBytes });
+    this.responses = new ResponseBudget({
+      ...parts,
+      unsent: this.unsent,
+      bytesMax: () => plan().responseBytes,
+    });
     this.files = disk && new ResponseFiles({ ...parts, disk, bytesMax: () => plan().responseFileBytes });
     this.intake = new Intake({
       clock: member.clock,
       get bytesMax(): number {
         return plan().intakeBytes;
       },
-      get overdraftBytes(): number {
+      get burstBytes(): number {
         return plan().waitingBytesMax;
       },
-      overdraftBytesNow: waitingBytesNow,
+      burstBytesNow: waitingBytesNow,
       refuse: (isLate) => overloaded(refusals, isLate ? 'no-leader' : 'request-memory'),
       outageWaitMs: () => (member.hasLeader ? undefined : member.requestTimeoutMs),
     });
-    this.reads = new ReadQueue({ ...parts, room: this.room });
+    this.reads = new ReadQueue({ ...parts, responses: this.responses });
     this.writes = new WriteGate({
       ...parts,
       waitingBytesMax: () => plan().waitingBytesMax,
       waitingBytesNow,
-      room: this.room,
+      responses: this.responses,
       member,
     });
   }
@@ -87,12 +91,12 @@ export class Traffic {
 
   /** The most memory that the response to a range or a watch may hold. */
   get rangeBytesMax(): number {
-    return largestResponse(this.room.bytesMax, 1);
+    return largestResponse(this.responses.bytesMax, 1);
   }
 
   /** The same for a transaction or a delete. */
   get txnBytesMax(): number {
-    return largestResponse(this.room.bytesMax, TXN_COPIES);
+    return largestResponse(this.responses.bytesMax, TXN_COPIES);
   }
 
   /** The most bytes of one response in a file. Together with those in memory they must fit into a gRPC message. */
@@ -105,7 +109,7 @@ export class Traffic {
     if (this.files === undefined || call.joinsPieces === true) return undefined;
     const isShort = (bytes: number): boolean =>
       bytes >= Math.min(FILE_BYTES_MIN, this.rangeBytesMax / copies) &&
-      this.room.isShortFor(call, bytes * copies);
+      this.responses.isShortFor(call, bytes * copies);
     return new ResponseFile(this.files, { call, bytesMax: this.fileBytesMax, isShort });
   }
 

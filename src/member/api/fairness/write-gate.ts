@@ -30,7 +30,7 @@ export interface WriteGateParts {
   readonly clock: Clock;
   readonly shares: Shares;
   readonly refusals: Refusals;
-  readonly room: ResponseBudget;
+  readonly responses: ResponseBudget;
   /** The most bytes of requests that may wait, if that is above the minimum. Half as many may be in progress. */
   readonly requestBytesMax: () => number;
   /** The limit of the waiting writes, at most and now. */
@@ -153,7 +153,7 @@ export class WriteGate {
     assert(this.#load >= 0 && share.writeLoad >= 0, 'a write leaves the gate once');
     if (passed === this.#timed) this.#noteLatency(this.#parts.clock.now() - this.#timedAt);
     this.#schedule();
-    return this.#parts.room.endWrite(call, responseBytes);
+    return this.#parts.responses.endWrite(call, responseBytes);
   }
 
   /** Proposals that were lost with the old leader only end when they time out, and must not close the gate until then. */

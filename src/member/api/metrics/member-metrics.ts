@@ -55,7 +55,7 @@ export function writeMemberMetrics(out: Exposition, measured: MeasuredMember): v
   );
   calls.write(out);
   writeActionMetrics(out, measured.actions);
-  writeMemoryMetrics(out, member.guard.memory);
+  writeMemoryMetrics(out, member.storageChecks.memory);
   writeTrafficMetrics(out, measured.traffic);
   if (out.wants('etcd_grpc_proxy_cache_hits_total')) writeAbsentMetrics(out);
 }

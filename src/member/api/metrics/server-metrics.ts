@@ -85,11 +85,11 @@ export function writeServerMetrics(out: Exposition, member: Member, version: str
     'Number of failed learner promotions, by reason.',
     [...counters.refusedPromotions].map(([Reason, count]) => [{ Reason }, count]),
   );
-  out.gauge('etcd_server_quota_backend_bytes', 'Backend quota in bytes.', member.guard.quota.bytes);
+  out.gauge('etcd_server_quota_backend_bytes', 'Backend quota in bytes.', member.storageChecks.quota.bytes);
   out.gauge(
     'quoin_quota_used_bytes',
     'The bytes that count towards the backend quota.',
-    member.guard.quota.measure(),
+    member.storageChecks.quota.measure(),
   );
   out.gauge(
     'etcd_debugging_auth_revision',

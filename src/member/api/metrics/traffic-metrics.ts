@@ -27,7 +27,7 @@ export function writeRefusalMetrics(out: Exposition, { totals }: Refusals): void
 
 export function writeTrafficMetrics(
   out: Exposition,
-  { shares, reads, writes, room, files, unsent, intake, refusals }: Traffic,
+  { shares, reads, writes, responses, files, unsent, intake, refusals }: Traffic,
 ): void {
   out.series(
     'quoin_requests_waiting',
@@ -35,7 +35,7 @@ export function writeTrafficMetrics(
     'The number of requests that wait for their turn to read or write, or for memory or disk.',
     [
       [{ for: 'disk' }, files?.waitingCount ?? 0],
-      [{ for: 'memory' }, room.waitingCount + intake.waitingCount],
+      [{ for: 'memory' }, responses.waitingCount + intake.waitingCount],
       [{ for: 'read' }, reads.waitingCount],
       [{ for: 'write' }, writes.waitingCount],
     ],
@@ -49,9 +49,13 @@ export function writeTrafficMetrics(
   out.gauge(
     'quoin_response_memory_bytes',
     'The bytes of responses that are being built or are unread.',
-    room.usedBytes,
+    responses.usedBytes,
   );
-  out.gauge('quoin_response_memory_limit_bytes', 'The limit of quoin_response_memory_bytes.', room.bytesMax);
+  out.gauge(
+    'quoin_response_memory_limit_bytes',
+    'The limit of quoin_response_memory_bytes.',
+    responses.bytesMax,
+  );
   out.gauge(
     'quoin_response_file_bytes',
     'The bytes of responses that lie in temporary files.',

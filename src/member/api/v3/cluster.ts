@@ -121,5 +121,5 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
 
 /** A removal may first move the leadership, and a promotion is proposed by the leader, which cannot see the client. */
 function unlessAbandoned({ member }: ApiContext, call: ServerCall, next: () => void): void {
-  member.departures.check(call, (refusal) => (refusal === undefined ? next() : refuse(call, refusal)));
+  member.abandoned.check(call, (refusal) => (refusal === undefined ? next() : refuse(call, refusal)));
 }

@@ -57,7 +57,7 @@ export function propose(
 ): void {
   const { machine } = context;
   const write = { call, kind, buf, start, end, terms };
-  context.member.departures.noteRequest(call, end - start);
+  context.member.abandoned.noteRequest(call, end - start);
   if (machine.auth.enabled) return proposeAsCaller(context, write);
   const refusal = contestedProposal(machine, kind, undefined, buf, start, end);
   if (refusal === undefined) proposeInTurn(context, write, undefined);
@@ -96,7 +96,7 @@ function proposeInTurn(context: ApiContext, write: Write, caller: Credentials | 
     terms.responseBytes > SMALL_RESPONSE_BYTES
       ? Math.min(terms.responseBytes * TXN_COPIES, traffic.rangeBytesMax)
       : 0;
-  if (claim > 0 && !traffic.room.claim(call, claim))
+  if (claim > 0 && !traffic.responses.claim(call, claim))
     return waitForMemory(context, write, caller, share, claim);
   const cost = Math.ceil(
     WRITE_COST +
@@ -118,8 +118,8 @@ function waitForMemory(
 ): void {
   const run = (): void => proposeInTurn(context, write, caller);
   const { call, start, end } = write;
-  const deadline = context.member.departures.deadlineOf(call);
-  context.traffic.room.wait(share, { call, requestBytes: end - start, deadline, bytes, run });
+  const deadline = context.member.abandoned.deadlineOf(call);
+  context.traffic.responses.wait(share, { call, requestBytes: end - start, deadline, bytes, run });
 }
 
 function waitForTurn(
@@ -132,11 +132,11 @@ function waitForTurn(
   const run = (): void => {
     const waiter = writes.pass(call, share, cost);
     // Unlike a timeout, this error tells the client that the write is safe to repeat.
-    if (member.hasLeader && member.departures.refusalOf(call, member.clock.now()) === Reason.TIMEOUT) {
+    if (member.hasLeader && member.abandoned.refusalOf(call, member.clock.now()) === Reason.TIMEOUT) {
       const { code, message } = overloaded(refusals, 'write-queue');
       shares.noteRefused(share);
       waiter.finish(code, message);
     } else member.propose(kind, buf, start, end, waiter, caller);
   };
-  writes.wait(share, { call, requestBytes: end - start, deadline: member.departures.deadlineOf(call), run });
+  writes.wait(share, { call, requestBytes: end - start, deadline: member.abandoned.deadlineOf(call), run });
 }

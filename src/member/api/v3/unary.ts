@@ -22,7 +22,7 @@ export function replyWith<T>(
   const scratch = emptyScratch(context);
   type.encode(scratch, response);
   // Only lists are that long, and a client can ask for them again.
-  if (scratch.len > SMALL_RESPONSE_BYTES && !context.traffic.room.hasRoomFor(scratch.len))
+  if (scratch.len > SMALL_RESPONSE_BYTES && !context.traffic.responses.hasRoomFor(scratch.len))
     refuseOverloaded(context, call, 'response-memory');
   else call.reply(scratch.buf, 0, scratch.len);
 }

@@ -44,7 +44,7 @@ export class Source {
       clock,
       rules: () => this.#currentRules(),
       get bytesMax(): number {
-        return Math.min(bufferBytes, member.guard.memory.plan.backupBytes);
+        return Math.min(bufferBytes, member.storageChecks.memory.plan.backupBytes);
       },
     };
     const recorder = new Recorder(parts, machine.contentIndex, machine.store.revision);

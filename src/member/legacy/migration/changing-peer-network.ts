@@ -66,8 +66,8 @@ export class ChangingPeerNetwork implements PeerNetwork {
     return (this.#needed ?? this.#quoin).leases;
   }
 
-  get questions(): MemberRequests | undefined {
-    return this.#needed?.questions;
+  get queries(): MemberRequests | undefined {
+    return this.#needed?.queries;
   }
 
   get failover(): FailoverNetwork | undefined {

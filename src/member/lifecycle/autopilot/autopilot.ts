@@ -154,7 +154,7 @@ export class Autopilot {
     const { member } = this.#parts;
     // A voter must be reachable at its own address, too.
     if (member.connectedSince(member.leader) === undefined || !(await this.#isCurrent())) return;
-    const { memory } = member.guard;
+    const { memory } = member.storageChecks;
     // As a voter it would raise NOSPACE. That costs nothing if the alarm is raised, and this member is about as full as the others.
     const isAlarmed = member.machine.alarms.list(AlarmType.NOSPACE).length > 0;
     if (memory.isFull && !(isAlarmed && memory.dataBytes < memory.limitBytes / ROOM_SHARE))

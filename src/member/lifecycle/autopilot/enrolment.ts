@@ -14,7 +14,7 @@ import { MemberChange } from '../../../rpc/wire/index.js';
 import { EtcdEntries } from '../../../store/formats/index.js';
 import type { Member as ClusterMember } from '../../../store/membership/index.js';
 import type { AutomaticActions } from '../../server/index.js';
-import type { Room } from '../room.js';
+import type { CopyPruner } from '../copy-pruner.js';
 import { BootstrapError } from '../start/bootstrap-error.js';
 import { type FirstStart, joiningOf, unlistedName } from '../start/first-start.js';
 import { hasHistory, type Identity, judgeId, quorumOf, type Verdict, votersOf } from '../start/never-ran.js';
@@ -57,7 +57,7 @@ export interface EnrolmentParts extends FoundingParts {
   readonly random: Random;
   readonly actions: AutomaticActions;
   readonly sendProposal: SendProposal;
-  readonly room?: Room | undefined;
+  readonly pruner?: CopyPruner | undefined;
 }
 
 /** Either the member can start, or it waits for this reason. */
@@ -258,7 +258,7 @@ export class Enrolment {
     if ((await this.#isReached(situation)) === false) {
       return `the cluster does not reach this member at ${this.#settings.peerUrls.join()}`;
     }
-    return this.#parts.room?.prepareFor({ ...view.report, history: view.report?.history?.id });
+    return this.#parts.pruner?.prepareFor({ ...view.report, history: view.report?.history?.id });
   }
 
   /** Names and tokens are often left at the same defaults, so one address in the list does not show that this cluster is meant. */

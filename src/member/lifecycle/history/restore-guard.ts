@@ -139,7 +139,7 @@ export class RestoreGuard {
     if (known !== undefined && known.instance === instance) return known;
     const keys: PeerKeys = { instance };
     this.#keys.set(id, keys);
-    this.#parts.member.guard.comparison.hashOf(id, 0, (hash) => {
+    this.#parts.member.storageChecks.comparison.hashOf(id, 0, (hash) => {
       keys.response = hash ?? 'none';
     });
     return keys;
@@ -174,6 +174,8 @@ export class RestoreGuard {
 
   #hash(id: bigint, revision = 0): Promise<StateHash | undefined> {
     const { member, waits } = this.#parts;
-    return waits.until(new Promise((resolve) => member.guard.comparison.hashOf(id, revision, resolve)));
+    return waits.until(
+      new Promise((resolve) => member.storageChecks.comparison.hashOf(id, revision, resolve)),
+    );
   }
 }

@@ -8,7 +8,7 @@ import { isJustRestored } from './restored-state.js';
 
 export class SnapshotGuard {
   readonly #member: Member;
-  readonly #shared: Pick<Shared, 'history' | 'files' | 'room' | 'clock' | 'sink' | 'closing'>;
+  readonly #shared: Pick<Shared, 'history' | 'files' | 'pruner' | 'clock' | 'sink' | 'closing'>;
   #state: 'unchecked' | 'checking' | 'admitted' = 'unchecked';
 
   constructor(member: Member, shared: Shared) {
@@ -17,14 +17,14 @@ export class SnapshotGuard {
   }
 
   admits(leader: bigint, leaderHistory: string | undefined): boolean {
-    const { machine, options, isReady, guard } = this.#member;
+    const { machine, options, isReady, storageChecks } = this.#member;
     const hasServed = (machine.cluster.get(options.memberId)?.clientUrls.length ?? 0) > 0;
     const isInDoubt = this.#shared.history.id === undefined && leaderHistory !== undefined && !isReady;
     const hasOwnData = hasServed || isJustRestored(this.#member);
     if (!isInDoubt || !hasOwnData || machine.store.revision === 1 || this.#state === 'admitted') return true;
     if (this.#state === 'checking') return false;
     this.#state = 'checking';
-    guard.comparison.compareWith(leader, (isEqual) => {
+    storageChecks.comparison.compareWith(leader, (isEqual) => {
       if (this.#member.isStopped) return;
       if (isEqual === true) this.#state = 'admitted';
       else if (isEqual === undefined) this.#keepDatabase(leaderHistory);
@@ -41,7 +41,7 @@ export class SnapshotGuard {
 
   /** The leader has compacted this member's revision. Unknown is not different, so the member follows, but keeps what it had. */
   #keepDatabase(leaderHistory: string): void {
-    const { files, room, clock, sink, closing } = this.#shared;
+    const { files, pruner, clock, sink, closing } = this.#shared;
     const { machine, options } = this.#member;
     const keep = async (): Promise<void> => {
       const name = await files.copies?.create({
@@ -53,7 +53,7 @@ export class SnapshotGuard {
         term: machine.appliedTerm,
       });
       if (name !== undefined) await files.copies?.keepDatabase(name);
-      await room?.list();
+      await pruner?.list();
       this.#state = 'admitted';
     };
     const keeping = keep().catch((error: Error) => {

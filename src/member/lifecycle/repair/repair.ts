@@ -14,13 +14,13 @@ import type { OpenSpool, PeerStatus, RepairNetwork, RepairSnapshotMessage } from
 import { DivergedError, Pauses } from '../../server/index.js';
 import { Backoff } from '../backoff.js';
 import type { CopyNote, CopyStore } from '../copies.js';
+import type { CopyPruner } from '../copy-pruner.js';
 import {
   RECOVERY_PAUSE_MS_MAX,
   REPAIR_CALLERS_ROUNDS,
   REPAIR_DONOR_ROUNDS,
   REPAIR_SILENCE_ELECTIONS,
 } from '../limits.js';
-import type { Room } from '../room.js';
 import { type Choice, chooseDonors, type Donor, holds, type Statuses } from './choose-donor.js';
 import { clearDamageMark } from './damage-mark.js';
 import { assessDamage, type DamagePorts, type DamageReport } from './damage-report.js';
@@ -49,7 +49,7 @@ export interface RepairPorts extends DamagePorts {
   readonly sink: LogSink;
   readonly openSpool: OpenSpool;
   readonly copies: CopyStore;
-  readonly room: Pick<Room, 'prepareFor'>;
+  readonly pruner: Pick<CopyPruner, 'prepareFor'>;
   /** Describes the files that the repair replaces. */
   noteOf(assessment: DamageReport): CopyNote;
   /** Called with the reason whenever the repair cannot go on. */
@@ -245,7 +245,7 @@ export class Repair {
     const refusals: string[] = [];
     for (let i = 0; i < donors.length && !this.#pauses.isStopped; i++) {
       const { url, status } = donors[(first + i) % donors.length]!;
-      const lack = await this.#ports.room.prepareFor(status);
+      const lack = await this.#ports.pruner.prepareFor(status);
       if (lack !== undefined) return this.#ports.onWait(lack);
       const leaderTerm = assessment.log === undefined ? status.term : undefined;
       if (leaderTerm !== undefined) this.#leaders.set(leaderTerm, status.id);

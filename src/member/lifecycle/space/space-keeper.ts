@@ -86,10 +86,12 @@ export class SpaceKeeper {
           memberId === member.options.memberId || (member.isLeader && cluster.isRemoved(memberId)),
       );
     if (alarm === undefined || !this.#disarming.isDue) return;
-    const { quota, memory } = member.guard;
+    const { quota, memory } = member.storageChecks;
     if (!quota.isBelow(ROOM_SHARE) || !memory.isBelow(ROOM_SHARE)) return;
     const usedBytes = quota.measure();
-    const request = new Promise<boolean>((resolve) => member.guard.liftNoSpace(alarm.memberId, resolve));
+    const request = new Promise<boolean>((resolve) =>
+      member.storageChecks.liftNoSpace(alarm.memberId, resolve),
+    );
     if ((await this.#waits.within(member.requestTimeoutMs, request)) !== true) return;
     this.#disarming.note();
     const limit = quota.bytes < 0 ? 'there is no quota' : `the quota is ${bytesText(quota.bytes)}`;
@@ -131,11 +133,11 @@ export class SpaceKeeper {
 
   /** Loose pages could raise NOSPACE, so they wait only after a failure. */
   #reasonToCopy(): string | undefined {
-    const { clock, machine, guard } = this.#parts.member;
+    const { clock, machine, storageChecks } = this.#parts.member;
     const { untilMs, untilPutBytes } = this.#rest;
     const isResting = clock.now() < untilMs && machine.store.counters.putBytes < untilPutBytes;
     if (isResting && untilPutBytes === Number.POSITIVE_INFINITY) return undefined;
-    if (this.#space.hasLoosePages(guard.quota.bytes)) return 'many of its pages were mostly empty';
+    if (this.#space.hasLoosePages(storageChecks.quota.bytes)) return 'many of its pages were mostly empty';
     return isResting ? undefined : this.#space.reason;
   }
 

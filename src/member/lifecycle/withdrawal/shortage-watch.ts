@@ -59,7 +59,7 @@ export class ShortageWatch implements ShortageJudge {
 
   check(): boolean {
     const { member } = this.#parts;
-    const { memory } = member.guard;
+    const { memory } = member.storageChecks;
     if (member.isStopped) return false;
     if (this.#leaving !== undefined) {
       this.#followClosing(this.#leaving);
@@ -98,12 +98,12 @@ export class ShortageWatch implements ShortageJudge {
 
   /** A copy, because a withdrawal must not keep the member in memory. */
   #size(): DataSize {
-    const { dataBytes, leaseBytes } = this.#parts.member.guard.memory;
+    const { dataBytes, leaseBytes } = this.#parts.member.storageChecks.memory;
     return { dataBytes, leaseBytes };
   }
 
   #capacityFor(size: DataSize): Capacity {
-    return capacityOf(this.#parts.member.guard.memory.plan, size);
+    return capacityOf(this.#parts.member.storageChecks.memory.plan, size);
   }
 
   #isAboveCeiling(size: DataSize): boolean {
@@ -114,7 +114,7 @@ export class ShortageWatch implements ShortageJudge {
     const { member, history, poller, listedUrls, follow } = this.#parts;
     if (this.#asking !== undefined) return;
     this.#askedAt = member.clock.now();
-    const wasFull = member.guard.memory.isFull;
+    const wasFull = member.storageChecks.memory.isFull;
     const urls = member.machine.cluster
       .voters()
       .flatMap(({ id, peerUrls }) => (member.connectedSince(id) === undefined ? [] : peerUrls));
@@ -175,7 +175,7 @@ export class ShortageWatch implements ShortageJudge {
   #withdraw(size: DataSize): void {
     const { member, onWithdrawal } = this.#parts;
     if (member.machine.alarms.has(member.options.memberId, AlarmType.NOSPACE)) return this.#liftAlarm();
-    if (member.guard.isRaisingNoSpace) return;
+    if (member.storageChecks.isRaisingNoSpace) return;
     this.#leaving = this.#newWithdrawal(size);
     onWithdrawal(this.#leaving);
   }
@@ -185,7 +185,7 @@ export class ShortageWatch implements ShortageJudge {
     if (this.#isLifting || !member.hasLeader) return;
     this.#isLifting = true;
     const { memberId } = member.options;
-    member.guard.liftNoSpace(memberId, (isLifted) => {
+    member.storageChecks.liftNoSpace(memberId, (isLifted) => {
       this.#isLifting = false;
       const text = `lifted the NOSPACE alarm of member ${memberId.toString(16)}, because it is about to withdraw`;
       if (isLifted) actions.record('disarm-nospace', text);

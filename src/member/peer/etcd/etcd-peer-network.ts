@@ -58,7 +58,7 @@ export class EtcdPeerNetwork {
   readonly counters = new PeerCounterTable();
   /** Lease requests go to the leader. The other requests may go to any member. */
   readonly leases: LeaseForwarder;
-  readonly questions: MemberRequests;
+  readonly queries: MemberRequests;
   readonly failover: FailoverNetwork;
   /** This member's own version. */
   readonly version: () => string;
@@ -86,10 +86,10 @@ export class EtcdPeerNetwork {
     this.failover = this.#links;
     this.#snapshots = new SnapshotTransfers(this.#env, this.#links);
     this.#handlers = new RequestHandlers(this.#env, () => (this.#isStopped ? undefined : this.#receiver));
-    const questions = new PeerRequests(this.#env, (peer) => this.#links.linkTo(peer)?.url);
+    const queries = new PeerRequests(this.#env, (peer) => this.#links.linkTo(peer)?.url);
     this.#forwarding = forwardingPool && new LeaseForwarding(this.#env, this.#links, forwardingPool);
-    this.leases = this.#forwarding ?? questions.unpooledLeases();
-    this.questions = questions;
+    this.leases = this.#forwarding ?? queries.unpooledLeases();
+    this.queries = queries;
   }
 
   start(receiver: PeerReceiver): void {

@@ -68,14 +68,14 @@ export class PeerRequests implements MemberRequests {
     done: (outcome: PromotionOutcome | undefined) => void,
   ): void {
     const path = `/members/promote/${learner}`;
-    const question = {
+    const query = {
       method: 'POST',
       path,
       headers: token === undefined ? {} : { Authorization: token },
       body: EMPTY_BYTES,
       timeoutMs: PROMOTION_MS,
     } as const;
-    this.#ask(leader, question, (response) => done(response && outcomeOf(response)));
+    this.#ask(leader, query, (response) => done(response && outcomeOf(response)));
   }
 
   hashKv(peer: bigint, revision: number, done: (hash: StateHash | undefined) => void): void {
@@ -85,29 +85,29 @@ export class PeerRequests implements MemberRequests {
       'X-Server-Program': 'quoin',
     };
     const path = '/members/hashkv';
-    const question = {
+    const query = {
       method: 'GET',
       path,
       headers,
       body: hashRequest(revision),
       timeoutMs: HASH_MS,
     } as const;
-    this.#ask(peer, question, (response) => {
+    this.#ask(peer, query, (response) => {
       done(response?.status === OK ? hashOf(response.body, revision) : undefined);
     });
   }
 
   versions(peer: bigint, done: (versions: MemberVersions | undefined) => void): void {
     const timeoutMs = CALL_TIMEOUT_FACTOR * this.#env.electionMs;
-    const question = { method: 'GET', path: '/version', headers: {}, body: EMPTY_BYTES, timeoutMs } as const;
-    this.#ask(peer, question, (response) =>
+    const query = { method: 'GET', path: '/version', headers: {}, body: EMPTY_BYTES, timeoutMs } as const;
+    this.#ask(peer, query, (response) =>
       done(response?.status === OK ? versionsOf(response.body) : undefined),
     );
   }
 
   entryDigest(peer: bigint, index: number, done: (digest: EntryDigest | undefined) => void): void {
     const timeoutMs = this.#env.electionMs;
-    const question = {
+    const query = {
       method: 'GET',
       path: ENTRY_PATH + index,
       // A new leader commits nothing until its followers have compared their logs.
@@ -116,7 +116,7 @@ export class PeerRequests implements MemberRequests {
       body: EMPTY_BYTES,
       timeoutMs,
     } as const;
-    this.#ask(peer, question, (response) => {
+    this.#ask(peer, query, (response) => {
       // The address may belong to another cluster by now.
       const isOwn =
         response?.status === OK &&
@@ -128,17 +128,17 @@ export class PeerRequests implements MemberRequests {
   }
 
   /** `done` is called once and asynchronously, with undefined if there is no response. */
-  #ask(peer: bigint, question: PendingRequest, done: (response: WholeResponse | undefined) => void): void {
+  #ask(peer: bigint, query: PendingRequest, done: (response: WholeResponse | undefined) => void): void {
     const server = this.#urlOf(peer);
     if (server === undefined) {
       this.#env.clock.defer(() => done(undefined));
       return;
     }
-    const { method, path, body, timeoutMs } = question;
-    const headers = { ...question.headers, ...historyHeaders(this.#env) };
+    const { method, path, body, timeoutMs } = query;
+    const headers = { ...query.headers, ...historyHeaders(this.#env) };
     const open = this.#open.get(peer) ?? 0;
     const sharesConnection =
-      timeoutMs < PROMOTION_MS && (question.isUrgent !== true || open <= URGENT_BEHIND_MAX);
+      timeoutMs < PROMOTION_MS && (query.isUrgent !== true || open <= URGENT_BEHIND_MAX);
     this.#open.set(peer, open + 1);
     this.#env.requests.send(
       { method, server, path, headers, body, sharesConnection },

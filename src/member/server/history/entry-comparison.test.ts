@@ -23,10 +23,10 @@ function follower(contradictedBy) {
     },
     network: {
       historyOf: () => 'aa',
-      questions: { entryDigest: (_, index, respond) => requests.push({ index, respond }) },
+      queries: { entryDigest: (_, index, respond) => requests.push({ index, respond }) },
     },
     history: { isContradictedBy: (other) => other === contradictedBy },
-    guard: (work) => work(),
+    failOnThrow: (work) => work(),
     isStopped: () => false,
     receive,
   });

@@ -11,10 +11,10 @@ import { ContradictionError, type MemberHistory } from './member-history.js';
 
 export interface EntryComparisonParts {
   readonly node: Pick<RaftNode, 'term' | 'commitIndex' | 'lastIndex' | 'entryAt' | 'termAt'>;
-  readonly network: Pick<PeerNetwork, 'historyOf' | 'programOf' | 'questions'>;
+  readonly network: Pick<PeerNetwork, 'historyOf' | 'programOf' | 'queries'>;
   readonly history?: Pick<MemberHistory, 'isContradictedBy'> | undefined;
   /** Runs the work, and fails the member if it throws. */
-  guard(work: () => void): void;
+  failOnThrow(work: () => void): void;
   isStopped(): boolean;
   /** Delivers a message that was held back. */
   receive(message: AppendMessage): void;
@@ -58,15 +58,15 @@ export class EntryComparison {
   }
 
   #compare(leader: Leader, message: AppendMessage | HeartbeatMessage): void {
-    const { node, network, guard, isStopped, receive } = this.#parts;
+    const { node, network, failOnThrow, isStopped, receive } = this.#parts;
     // Raft assumes that the leader has the same committed entries, entries of its term, and entries up to a matching prevIndex.
     let shared = node.termAt(node.lastIndex) === leader.term ? node.lastIndex : node.commitIndex;
     if (message.kind === 'append' && message.prevIndex >= node.commitIndex) {
       leader.isMatched = node.termAt(message.prevIndex) === message.prevTerm;
       if (leader.isMatched) shared = Math.max(shared, message.prevIndex);
     }
-    const { questions } = network;
-    if (questions?.entryDigest === undefined || network.programOf?.(leader.from) === 'etcd') return;
+    const { queries } = network;
+    if (queries?.entryDigest === undefined || network.programOf?.(leader.from) === 'etcd') return;
     const entry = this.#lastRequest(shared);
     if (entry === undefined || entry.index <= leader.comparedIndex) return;
     const held: AppendMessage[] = [];
@@ -74,11 +74,11 @@ export class EntryComparison {
     leader.held = held;
     const own = { index: entry.index, term: entry.term, checksum: crc32c(entry.data) };
     const isCommitted = entry.index <= node.commitIndex;
-    questions.entryDigest(leader.from, entry.index, (theirs) => {
+    queries.entryDigest(leader.from, entry.index, (theirs) => {
       if (isStopped()) return;
       // A leader that was deposed meanwhile may have replaced an entry that is not committed. Term 0 is the end of a leader's log.
       const isReplaced = theirs !== undefined && (theirs.term || leader.term) !== own.term;
-      if (isCommitted || !isReplaced) guard(() => this.#judge(leader.from, own, theirs));
+      if (isCommitted || !isReplaced) failOnThrow(() => this.#judge(leader.from, own, theirs));
       leader.held = undefined;
       if (this.#leader === leader) for (const each of held) receive(each);
     });

@@ -19,7 +19,7 @@ function checkOf({ id = 'aa', theirs = 'aa', contradictedBy = 'nobody', revision
   return new LeaderCheck({
     node,
     comparison: { compareWith: (_, done) => done(isEqual) },
-    guard: (work) => work(),
+    failOnThrow: (work) => work(),
     isStopped: () => false,
     machine: { store: { revision } },
     network: { historyOf: () => theirs || undefined },

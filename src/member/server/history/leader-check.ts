@@ -24,7 +24,7 @@ export interface LeaderCheckParts {
   readonly history?: MemberHistory | undefined;
   readonly comparison: Pick<PeerComparison, 'compareWith'>;
   /** Runs the work, and fails the member if it throws. */
-  guard(work: () => void): void;
+  failOnThrow(work: () => void): void;
   isStopped(): boolean;
 }
 
@@ -66,7 +66,7 @@ export class LeaderCheck {
    * false if Raft must not see it.
    */
   heartbeat({ from, term, commit }: HeartbeatMessage): boolean {
-    const { node, machine, network, history, comparison, guard } = this.#parts;
+    const { node, machine, network, history, comparison, failOnThrow } = this.#parts;
     if (term < node.term || commit <= node.lastIndex) return true;
     const finding = `the write-ahead log ends at index ${node.lastIndex}, but this member has acknowledged index ${commit}`;
     const damage = new DamageError(
@@ -80,7 +80,7 @@ export class LeaderCheck {
     this.#isComparing = true;
     const text = `${finding}, and its data is not known to belong to history ${theirs}`;
     comparison.compareWith(from, (isEqual) =>
-      guard(() => {
+      failOnThrow(() => {
         if (!this.#parts.isStopped()) throw isEqual === true ? damage : new ContradictionError(text, theirs);
       }),
     );

@@ -42,14 +42,14 @@ class KeeperFixture {
   readonly proposed: Proposed[] = [];
   readonly reads: ReadContinuation[] = [];
   readonly forwarded: Forwarded[] = [];
-  readonly questions: ((response: LeaseTimeToLive | undefined) => void)[] = [];
+  readonly queries: ((response: LeaseTimeToLive | undefined) => void)[] = [];
   readonly keeper: LeaseKeeper;
   programOfOthers: 'quoin' | 'etcd' = 'quoin';
 
   constructor(protocol: 'quoin' | 'etcd' = 'quoin') {
     const leases: LeaseForwarder = {
       renew: (leader, ids, done) => void this.forwarded.push({ leader, ids, done }),
-      timeToLive: (_leader, _id, _keys, done) => void this.questions.push(done),
+      timeToLive: (_leader, _id, _keys, done) => void this.queries.push(done),
     };
     this.keeper = new LeaseKeeper(OPTIONS, {
       machine: this.state.machine,
@@ -243,7 +243,7 @@ test('a follower forwards to the leader, retries, and follows a change of leader
   f.forwarded.shift()!.done([10, 0]);
   assert.deepEqual(responses, [10, 0]);
   const asked = f.timeToLive(1n);
-  f.questions.shift()!({ ttl: 7, grantedTtl: 10, keys: [] });
+  f.queries.shift()!({ ttl: 7, grantedTtl: 10, keys: [] });
   assert.deepEqual(asked, [[7, 10]]);
 });
 

@@ -143,7 +143,7 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
       this.#leader = leader;
       this.#leaseClock.hold(leader === NOBODY, this.#parts.clock.now());
       // A frozen leader would keep them until their timeout, and it is harmless to repeat them.
-      for (const question of this.#forwarded) this.#parked.push(question);
+      for (const query of this.#forwarded) this.#parked.push(query);
       this.#forwarded.clear();
       this.#routeParked();
     }
@@ -158,12 +158,12 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     this.#leaseClock.read(now);
     this.#checkForEtcdMembers();
     this.#notices.scan();
-    for (const question of this.#forwarded) if (question.isSettled) this.#forwarded.delete(question);
+    for (const query of this.#forwarded) if (query.isSettled) this.#forwarded.delete(query);
     if (this.#requests.size === 0) return;
     const oldest = now - this.#timeoutMs;
-    for (const question of this.#requests) {
-      if (question.isSettled) this.#requests.delete(question);
-      else if (question.since <= oldest && !question.isUnderWay) this.#give(question, this.#timeoutReason());
+    for (const query of this.#requests) {
+      if (query.isSettled) this.#requests.delete(query);
+      else if (query.since <= oldest && !query.isUnderWay) this.#give(query, this.#timeoutReason());
     }
     this.#routeParked();
   }
@@ -173,7 +173,7 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     this.#notices.begin(0);
     this.#parked = [];
     this.#waiting = [];
-    for (const question of this.#requests) question.fail(Reason.STOPPED);
+    for (const query of this.#requests) query.fail(Reason.STOPPED);
     this.#requests.clear();
   }
 
@@ -190,8 +190,8 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     this.#parts.clock.defer(next);
   }
 
-  askAgain(question: LeaseQuery): void {
-    this.#route(question);
+  askAgain(query: LeaseQuery): void {
+    this.#route(query);
   }
 
   /** Flushes at the end of the event-loop iteration, so that renewals from many streams share one entry. */
@@ -228,58 +228,58 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     if (primaryTerm > 0) this.deadlines.promote();
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const question of waiting) this.#route(question);
+    for (const query of waiting) this.#route(query);
   }
 
   #timeoutReason(): Refusal {
     return this.#leader === NOBODY ? Reason.NO_LEADER : Reason.TIMEOUT;
   }
 
-  #ask(question: LeaseQuery): void {
-    if (this.#isStopped) return question.fail(Reason.STOPPED);
-    this.#requests.add(question);
-    this.#route(question);
+  #ask(query: LeaseQuery): void {
+    if (this.#isStopped) return query.fail(Reason.STOPPED);
+    this.#requests.add(query);
+    this.#route(query);
   }
 
-  #give(question: LeaseQuery, refusal: Refusal): void {
-    this.#requests.delete(question);
-    question.fail(refusal);
+  #give(query: LeaseQuery, refusal: Refusal): void {
+    this.#requests.delete(query);
+    query.fail(refusal);
   }
 
-  #route(question: LeaseQuery): void {
-    if (question.isSettled) return;
+  #route(query: LeaseQuery): void {
+    if (query.isSettled) return;
     const forwarder = this.#parts.network.leases;
     if (this.#leader === this.#options.memberId) {
       this.#parts.readBarrier((refusal) => {
-        if (refusal === undefined) this.#respond(question);
+        if (refusal === undefined) this.#respond(query);
         // The timeout may mean that leadership could not be confirmed.
-        else this.#give(question, refusal === Reason.TIMEOUT ? this.#timeoutReason() : refusal);
+        else this.#give(query, refusal === Reason.TIMEOUT ? this.#timeoutReason() : refusal);
       });
-    } else if (question.isForwarded) {
-      this.#give(question, Reason.NOT_LEADER);
+    } else if (query.isForwarded) {
+      this.#give(query, Reason.NOT_LEADER);
     } else if (this.#leader === NOBODY || forwarder === undefined) {
-      this.#parked.push(question);
+      this.#parked.push(query);
     } else {
-      if (this.#options.waitsForTimeouts !== true) this.#forwarded.add(question);
-      question.forward(forwarder, this.#leader, () => {
-        this.#forwarded.delete(question);
-        if (!question.isSettled) this.#parked.push(question);
+      if (this.#options.waitsForTimeouts !== true) this.#forwarded.add(query);
+      query.forward(forwarder, this.#leader, () => {
+        this.#forwarded.delete(query);
+        if (!query.isSettled) this.#parked.push(query);
       });
     }
   }
 
   /** Responds after leadership was confirmed, unless it has been lost since. */
-  #respond(question: LeaseQuery): void {
-    if (question.isSettled) return;
+  #respond(query: LeaseQuery): void {
+    if (query.isSettled) return;
     if (this.#primaryTerm === 0) {
-      if (question.isForwarded) this.#give(question, Reason.NOT_LEADER);
-      else this.#parked.push(question);
+      if (query.isForwarded) this.#give(query, Reason.NOT_LEADER);
+      else this.#parked.push(query);
       return;
     }
-    const state = question.answer(this);
-    if (state === 'settled') this.#requests.delete(question);
+    const state = query.answer(this);
+    if (state === 'settled') this.#requests.delete(query);
     if (state !== 'waits') return;
-    this.#waiting.push(question);
+    this.#waiting.push(query);
     // The request waits for an entry to finish, which does not count as a deadline change.
     if (this.#parts.machine.isBusy) this.#changesSeen = ANY_CHANGE;
   }
@@ -288,14 +288,14 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     this.#changesSeen = this.deadlines.changes;
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const question of waiting) this.#respond(question);
+    for (const query of waiting) this.#respond(query);
   }
 
   #routeParked(): void {
     if (this.#parked.length === 0) return;
     const parked = this.#parked;
     this.#parked = [];
-    for (const question of parked) this.#route(question);
+    for (const query of parked) this.#route(query);
   }
 }
 

@@ -16,7 +16,7 @@ export interface LeaderLeases {
   /** Yields to the event loop. */
   defer(next: () => void): void;
   /** Retries a request from the start, possibly with another leader. */
-  askAgain(question: LeaseQuery): void;
+  askAgain(query: LeaseQuery): void;
 }
 
 /** `waits` means that the request is retried after an entry is applied. `under-way` means that it settles itself. */

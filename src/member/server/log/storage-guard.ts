@@ -30,7 +30,7 @@ export interface StorageGuardParts {
   readonly history?: MemberHistory | undefined;
   readonly events?: Pick<MemberEvents, 'shortageJudge'>;
   readonly proposals: Pick<Proposals, 'add'>;
-  readonly network: Pick<PeerNetwork, 'questions' | 'connectedSince'>;
+  readonly network: Pick<PeerNetwork, 'queries' | 'connectedSince'>;
   readonly node: Pick<RaftNode, 'leader'>;
   /** Stops the member. */
   readonly fail: (error: Error) => void;

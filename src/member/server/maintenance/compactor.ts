@@ -57,7 +57,7 @@ export class Compactor {
   #tookMs = 0;
   /** When the current removal began, or undefined if there is none. */
   #beganAt: number | undefined;
-  /** The earned work that is not owed, because no compaction needed it. It is negative after work that nothing had earned. */
+  /** The offset subtracted from the backlog. It is negative after work that no write had paid for. */
   #waivedWork = 0;
   #heldSince: number | undefined;
   #isCatchingUp = false;

@@ -48,7 +48,7 @@ function memberBeside(peers: Peer[], { leader = SELF, isLearner = false, connect
     clock,
     sink: { log: () => {} },
     network: {
-      questions: { hashKv } as MemberRequests,
+      queries: { hashKv } as MemberRequests,
       connectedSince: () => (clock.now() >= began + connectsAt ? 0 : undefined),
     },
     intervalMs: INTERVAL_MS,

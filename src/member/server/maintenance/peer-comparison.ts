@@ -33,7 +33,7 @@ export interface PeerComparisonParts {
   readonly machine: StateMachine;
   readonly clock: Clock;
   readonly sink: LogSink;
-  readonly network: Pick<PeerNetwork, 'questions' | 'connectedSince'>;
+  readonly network: Pick<PeerNetwork, 'queries' | 'connectedSince'>;
   readonly history?: Pick<MemberHistory, 'peers'> | undefined;
   /** Default: {@link COMPARISON_INTERVAL_MS}, and never for a store of more than {@link COMPARED_BYTES_MAX}. */
   readonly intervalMs?: number | undefined;
@@ -137,7 +137,7 @@ export class PeerComparison {
   hashOf(id: bigint, revision: number, done: (hash: StateHash | undefined) => void): void {
     const { clock, machine, memberId, network } = this.#parts;
     if (id !== memberId)
-      return network.questions ? network.questions.hashKv(id, revision, done) : done(undefined);
+      return network.queries ? network.queries.hashKv(id, revision, done) : done(undefined);
     const finish = (own: StateHash | string): void => done(typeof own === 'string' ? undefined : own);
     hashInSlices({ clock, isStopped: () => this.#isStopped }, machine.store.hashKv(revision), finish, 0);
   }
@@ -209,12 +209,12 @@ export class PeerComparison {
   /** Calls back with the hashes that can be compared: a member may be behind, or have compacted further. */
   #ask(ids: readonly bigint[], own: StateHash, done: (reports: Report[]) => void): void {
     const { machine, network } = this.#parts;
-    const { questions } = network;
+    const { queries } = network;
     const reports: Report[] = [];
     let left = ids.length;
-    if (questions === undefined || left === 0) return done(reports);
+    if (queries === undefined || left === 0) return done(reports);
     for (const id of ids) {
-      questions.hashKv(id, own.revision, (theirs) => {
+      queries.hashKv(id, own.revision, (theirs) => {
         if (theirs?.compactRevision === own.compactRevision) {
           reports.push({ id, hash: theirs.hash, isEtcd: machine.etcdPeers.has(id) });
         }

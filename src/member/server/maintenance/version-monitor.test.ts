@@ -26,7 +26,7 @@ function leader(versions: Record<string, string | undefined>) {
     propose: (kind: RequestKind, body: Uint8Array) => void fixture.applyBytes(kind, body),
   } as unknown as Member;
   const asked: bigint[] = [];
-  const questions = {
+  const queries = {
     versions: (
       peer: bigint,
       done: (response: { server: string; cluster: undefined } | undefined) => void,
@@ -38,7 +38,7 @@ function leader(versions: Record<string, string | undefined>) {
   };
   const monitor = new VersionMonitor(
     member,
-    questions,
+    queries,
     { clock, sink: { log: () => {} } },
     () => versions['1']!,
   );

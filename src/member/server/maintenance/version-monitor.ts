@@ -24,12 +24,12 @@ export class VersionMonitor {
 
   constructor(
     member: Pick<Member, 'isLeader' | 'propose' | 'machine' | 'options'>,
-    questions: Pick<MemberRequests, 'versions'>,
+    queries: Pick<MemberRequests, 'versions'>,
     ports: { readonly clock: Clock; readonly sink: LogSink },
     ownVersion: () => string,
   ) {
     this.#member = member;
-    this.#requests = questions;
+    this.#requests = queries;
     this.#clock = ports.clock;
     this.#sink = ports.sink;
     this.#ownVersion = ownVersion;

@@ -182,8 +182,8 @@ export class Reconfiguration {
       this.#countPromotion(refusal);
       return done(refusal);
     }
-    if (node.leader === NOBODY || network.questions === undefined) return done(Reason.NO_LEADER);
-    network.questions.promote(node.leader, id, token, (outcome) => {
+    if (node.leader === NOBODY || network.queries === undefined) return done(Reason.NO_LEADER);
+    network.queries.promote(node.leader, id, token, (outcome) => {
       if (outcome === undefined) return done(Reason.TIMEOUT);
       if (outcome.refusal !== undefined) return done(outcome.refusal);
       // The response lists the members as this member knows them, so it must catch up first.

@@ -100,7 +100,7 @@ function servingOf(
         get bytesMax(): number {
           return plan().queueBytes;
         },
-        get overdraftBytes(): number {
+        get burstBytes(): number {
           return plan().waitingBytesMax;
         },
         refuse: () => overloaded(refusals, 'request-memory'),

@@ -16,7 +16,7 @@ test('compressed messages wait for memory and for their turn, and count with the
   const intake = new Intake({
     clock,
     bytesMax: 8 * MB,
-    overdraftBytes: 8 * MB,
+    burstBytes: 8 * MB,
     refuse: () => ({ code: 2, message: 'full' }),
   });
   const gunzip = (bytes: Uint8Array, maxBytes: number) => {

@@ -65,7 +65,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
       this.#call(leader, done, (there, back) => there.leases?.timeToLiveForPeer(id, keys, back)),
   };
   /** Undefined with the legacy protocol, where the log carries the responses. */
-  readonly questions: MemberRequests | undefined;
+  readonly queries: MemberRequests | undefined;
   readonly #network: SimNetwork;
   readonly #eavesdrop: Eavesdropper;
   readonly #failover: SimFailover;
@@ -90,7 +90,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     eavesdrop: Eavesdropper,
     hasRequests: boolean,
   ) {
-    this.questions = hasRequests ? this.#requests(self.etcdVersion) : undefined;
+    this.queries = hasRequests ? this.#requests(self.etcdVersion) : undefined;
     this.#network = network;
     this.machine = machine;
     this.#self = self;

@@ -7,7 +7,7 @@ import { SEPARATE_RESPONSES_MAX, SEPARATE_WATCHERS_MAX } from './limits.js';
 const key = encodeUtf8('k');
 
 function burst(f: Fixture, count: number): void {
-  for (let i = 0; i < count; i++) f.history.txn([{ key, value: key }]);
+  for (let i = 0; i < count; i++) f.history.txn([{ kind: 'put', key, value: key }]);
 }
 
 function joinedCount(probes: readonly Probe[]): number {

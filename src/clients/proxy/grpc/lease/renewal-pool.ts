@@ -34,9 +34,9 @@ export class RenewalPool implements ResumingStreamOwner {
   }
 
   renew(id: bigint, sink: RenewalSink): void {
-    const question = this.#requests.get(id);
-    if (question !== undefined) {
-      question.waiting.push(sink);
+    const query = this.#requests.get(id);
+    if (query !== undefined) {
+      query.waiting.push(sink);
       return;
     }
     this.#requests.set(id, { asked: [sink], waiting: [] });
@@ -64,9 +64,9 @@ export class RenewalPool implements ResumingStreamOwner {
       if (!(error instanceof MalformedError)) throw error;
       return;
     }
-    const question = this.#requests.get(id);
-    if (question === undefined) return;
-    const { asked, waiting } = question;
+    const query = this.#requests.get(id);
+    if (query === undefined) return;
+    const { asked, waiting } = query;
     if (waiting.length === 0) this.#requests.delete(id);
     else {
       this.#requests.set(id, { asked: waiting, waiting: [] });
@@ -80,11 +80,11 @@ export class RenewalPool implements ResumingStreamOwner {
    */
   onEnd(outcome: Outcome): void {
     this.#stream = undefined;
-    const questions = [...this.#requests];
+    const queries = [...this.#requests];
     this.#requests.clear();
-    for (const [id, { asked, waiting }] of questions) {
+    for (const [id, { asked, waiting }] of queries) {
       const sinks = [...asked, ...waiting];
-      if (questions.length === 1) for (const sink of sinks) sink.onEnd(outcome);
+      if (queries.length === 1) for (const sink of sinks) sink.onEnd(outcome);
       else this.#renewAlone(id, sinks);
     }
   }

@@ -51,20 +51,20 @@ export class StreamProgress {
     else this.#askOwn({ moves, shared: undefined });
   }
 
-  #askOwn(question: PendingRequest): void {
+  #askOwn(query: PendingRequest): void {
     const { own } = this.#subject;
-    if (question.moves !== this.#moves) this.ask();
+    if (query.moves !== this.#moves) this.ask();
     else if (own !== undefined) {
-      this.#requests.push(question);
+      this.#requests.push(query);
       if (this.#requests.length > REQUESTS_MAX) this.#requests.shift();
       own.askProgress();
-    } else if (question.shared !== undefined) this.#subject.respondToProgress(question.shared);
+    } else if (query.shared !== undefined) this.#subject.respondToProgress(query.shared);
   }
 
   onOwnResponse(message: WatchMessage): void {
-    const question = this.#requests.shift();
-    if (question === undefined) return;
-    const { moves, shared } = question;
+    const query = this.#requests.shift();
+    if (query === undefined) return;
+    const { moves, shared } = query;
     if (moves !== this.#moves) this.ask();
     else {
       const isSharedBehind = shared !== undefined && shared.revision < message.revision;

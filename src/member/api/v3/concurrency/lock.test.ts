@@ -116,7 +116,7 @@ for (const path of [LOCK, CAMPAIGN]) {
     const retry = begin(fixture, 1n);
     const rival = lock(fixture, 2n);
     assert.deepEqual([retry.status, rival.status, fixture.keys()], ['0', undefined, ['n/1', 'n/2']]);
-    assert.deepEqual(fixture.member.abandoned.length, 1, 'only the creator asks the leader');
+    assert.deepEqual(fixture.member.releasedLocks.length, 1, 'only the creator asks the leader');
   });
 
   test(`${path}: a waiter's retry succeeds, whenever the first call's clean-up is applied`, () => {
@@ -174,11 +174,11 @@ test('without a lease a lock gets one of its own', () => {
 
 /** Reads when the test wants it to. */
 class SlowCall extends FakeCall {
-  room = true;
+  responses = true;
 
   override send(message: Uint8Array, start: number, end: number): boolean {
     super.send(message, start, end);
-    return this.room;
+    return this.responses;
   }
 }
 
@@ -190,12 +190,12 @@ test('a slow observer gets the latest value when it reads again, even after a co
     const say = (value: string): FakeCall =>
       fixture.call(CAMPAIGN, CampaignRequest, { name: NAME, lease: 1n, value: encodeUtf8(value) });
     say('first');
-    call.room = false;
+    call.responses = false;
     for (let i = 0; i < 10; i++) say(`word ${i}`);
     const before = call.messages.length;
     assert.ok(before <= 2, `${before} messages went into a full stream`);
     if (isCompacted) fixture.compact(fixture.store.revision);
-    call.room = true;
+    call.responses = true;
     call.onDrain?.();
     fixture.settle();
     const words = call.messages.map((message) => decodeLatin1(LeaderResponse.decode(message).kv!.value));

@@ -76,7 +76,7 @@ class Scene {
     this.clock.advance(1);
     this.clock.runDeferred();
     if (!this.isDiskStuck) this.disk.endFlushes();
-    assert.ok(this.fixture.context.traffic.room.usedBytes <= this.roomBytes);
+    assert.ok(this.fixture.context.traffic.responses.usedBytes <= this.roomBytes);
   }
 
   settle(): void {
@@ -205,8 +205,8 @@ test('unread responses hold no memory, and others wait when they fill the disk',
   scene.settle();
   const waiting = [scene.list(), txn(removeOp({ key: 'k10', rangeEnd: 'k20', prevKv: true }))(scene)];
   scene.settle();
-  const { room, files } = scene.fixture.context.traffic;
-  assert.deepEqual([scene.disk.openCount, room.usedBytes, files!.waitingCount], [2, 0, 2]);
+  const { responses, files } = scene.fixture.context.traffic;
+  assert.deepEqual([scene.disk.openCount, responses.usedBytes, files!.waitingCount], [2, 0, 2]);
   for (const { pieces } of unread) discardPieces(pieces);
   scene.settle();
   assert.deepEqual([waiting.map(({ status }) => status), scene.disk.openCount], [['0', '0'], 0]);

@@ -44,7 +44,7 @@ export class LongRange extends SlicedRead {
     const { call, context } = this;
     if (call.finished) return super.step();
     // The range waits while the client reads its earlier responses, unless that would keep other clients waiting.
-    this.#hasBegun ||= call.hasRoom || context.traffic.room.isLargest(call);
+    this.#hasBegun ||= call.hasRoom || context.traffic.responses.isLargest(call);
     if (this.#hasBegun) return !waitsForDisk(context, this.#run, this.#resume) && super.step();
     call.enter?.('send');
     call.whenRoom(this.#resume);

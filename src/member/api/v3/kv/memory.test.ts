@@ -47,7 +47,7 @@ function setUp() {
     { responseBytesMax: ROOM_BYTES },
   );
   for (let i = 10; i < 30; i++) accepted(fixture.state.put({ key: `k${i}`, value: 'v'.repeat(100_000) }));
-  const { room, unsent } = fixture.context.traffic;
+  const { responses, unsent } = fixture.context.traffic;
   const send = <T>(method: string, type: MessageType<T>, request: Partial<T>): FakeCall => {
     const call = new FakeCall();
     fixture.callWith(call, `/etcdserverpb.KV/${method}`, type, request);
@@ -57,7 +57,7 @@ function setUp() {
     for (let ms = 0; ms < 500; ms++) {
       clock.advance(1);
       clock.runDeferred();
-      assert.ok(room.usedBytes <= ROOM_BYTES);
+      assert.ok(responses.usedBytes <= ROOM_BYTES);
     }
   };
   const fill = (): FakeConnection => {
@@ -65,7 +65,7 @@ function setUp() {
     unsent.add(connection, ROOM_BYTES);
     return connection;
   };
-  return { fixture, room, send, settle, fill };
+  return { fixture, responses, send, settle, fill };
 }
 
 test('a write whose response would be too large is refused, and never proposed', () => {
@@ -101,7 +101,7 @@ test('a write is proposed if only the branch that it does not take is too large,
 });
 
 test('reads and writes with large responses wait for memory, and small ones pass', () => {
-  const { fixture, room, send, settle, fill } = setUp();
+  const { fixture, responses, send, settle, fill } = setUp();
   const full = fill();
   const reads = [range(ALL), range({ key: 'k10' })].map((request) => send('Range', RangeRequest, request));
   const compare = [Compare.create({ key: encodeUtf8('k10'), target: CompareTarget.MOD, modRevision: 1 })];
@@ -122,15 +122,15 @@ test('reads and writes with large responses wait for memory, and small ones pass
     [[20, 1], 3],
   );
   for (const { waiter } of proposed) waiter.finish(14, 'timed out');
-  assert.equal(room.usedBytes, 0);
+  assert.equal(responses.usedBytes, 0);
 });
 
 test('many ranges that together exceed the memory are all served', () => {
-  const { room, send, settle } = setUp();
+  const { responses, send, settle } = setUp();
   const calls = times(12, () => send('Range', RangeRequest, range(ALL)));
   settle();
   assert.deepEqual(
-    [calls.map((call) => call.answer(RangeResponse).kvs.length), room.usedBytes],
+    [calls.map((call) => call.answer(RangeResponse).kvs.length), responses.usedBytes],
     [times(12, () => 20), 0],
   );
 });

@@ -51,20 +51,20 @@ function merged(call: FakeCall): RangeResponse {
 
 /** A caller that has room for so many messages, until it drains. */
 class SlowCall extends FakeCall {
-  room: number;
+  responses: number;
 
-  constructor(room: number, metadata: Readonly<Record<string, string>> = {}) {
+  constructor(responses: number, metadata: Readonly<Record<string, string>> = {}) {
     super(metadata);
-    this.room = room;
+    this.responses = responses;
   }
 
   override send(message: Uint8Array, start: number, end: number): boolean {
     super.send(message, start, end);
-    return --this.room > 0;
+    return --this.responses > 0;
   }
 
-  drain(room: number): void {
-    this.room = room;
+  drain(responses: number): void {
+    this.responses = responses;
     this.onDrain?.();
   }
 }

@@ -103,14 +103,20 @@ class RangeStream {
     const call = this.#call;
     if (call.finished) return;
     if (this.#run !== undefined && waitsForDisk(this.#context, this.#run, this.#schedule)) return;
-    const { room, rangeBytesMax } = this.#context.traffic;
+    const { responses, rangeBytesMax } = this.#context.traffic;
     const heldBytes = this.#run?.heldBytes ?? 0;
     const bytes = heldBytes + RANGE_STREAM_CLAIM_BYTES;
     if (bytes > rangeBytesMax) return refuse(call, tooLongFor(rangeBytesMax));
-    if (!room.claim(call, bytes, heldBytes > 0))
-      return room.wait(this.#share, { call, bytes, mayGrow: heldBytes > 0, requestBytes: 0, run: this.work });
+    if (!responses.claim(call, bytes, heldBytes > 0))
+      return responses.wait(this.#share, {
+        call,
+        bytes,
+        mayGrow: heldBytes > 0,
+        requestBytes: 0,
+        run: this.work,
+      });
     const refusal = this.#sendPiece();
-    if (heldBytes === 0) room.release(call);
+    if (heldBytes === 0) responses.release(call);
     if (refusal !== undefined) refuse(call, refusal);
     else if (!this.#isCongested && !call.finished) this.#schedule();
   };

@@ -153,7 +153,7 @@ export class RangeMethod {
     if (run !== undefined) return this.#continue(asked, attempts, run);
     const refusal = endRange(query, scratch);
     if (refusal !== undefined) refuse(call, refusal);
-    else if (traffic.room.maySend(call, scratch.len)) call.reply(scratch.buf, 0, scratch.len);
+    else if (traffic.responses.maySend(call, scratch.len)) call.reply(scratch.buf, 0, scratch.len);
     else this.#waitForMemory(asked, attempts, scratch.len, false);
   }
 
@@ -163,7 +163,7 @@ export class RangeMethod {
     const keyEnd = Math.min(view.keyEnd, view.keyStart + SHOWN_KEY_BYTES_MAX);
     asked.call.enter?.('read', copyOf(view.buf, view.keyStart, keyEnd));
     const bytes = Math.max(BLOCK_BYTES, scratch.len + run.heldBytes);
-    if (!traffic.room.claim(asked.call, bytes, true))
+    if (!traffic.responses.claim(asked.call, bytes, true))
       return this.#waitForMemory(asked, attempts, bytes, true);
     const range = new LongRange(this.#context, asked, scratch.view(), run, (isOvertaken) =>
       this.#serveLater(asked, attempts + Number(isOvertaken)),
@@ -176,7 +176,7 @@ export class RangeMethod {
   #waitForMemory(asked: Asked, attempts: number, bytes: number, mayGrow: boolean): void {
     const { call, share, requestBytes } = asked;
     const run = this.#serveLater(asked, attempts);
-    this.#context.traffic.room.wait(share, {
+    this.#context.traffic.responses.wait(share, {
       call,
       requestBytes,
       bytes: bytes + HEADER_GROWTH_BYTES,

@@ -70,8 +70,8 @@ export function readInTurn(
     const bytes = isShort
       ? valueBytes
       : Math.min(TXN_START_BYTES + reading.requestBytes, traffic.rangeBytesMax);
-    if (!(isShort ? traffic.room.maySend(call, bytes) : traffic.room.claim(call, bytes, true)))
-      return traffic.room.wait(share, {
+    if (!(isShort ? traffic.responses.maySend(call, bytes) : traffic.responses.claim(call, bytes, true)))
+      return traffic.responses.wait(share, {
         call,
         bytes,
         mayGrow: !isShort,

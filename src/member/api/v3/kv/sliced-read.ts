@@ -42,13 +42,13 @@ export abstract class SlicedRead implements LongRead {
 
   step(): boolean {
     const { call, context } = this;
-    const { room, reads, files } = context.traffic;
+    const { responses, reads, files } = context.traffic;
     if (call.finished) return this.drop();
     if (authRevisionOf(context) !== this.#authRevision) return this.onAuthChanged();
     if (!this.advance()) return false;
     const isInFile = this.fileBytes > 0;
-    if (isInFile) room.lower(call, BLOCK_BYTES + this.#requestBytes + this.heldBytes);
-    if (!room.claim(call, this.heldBytes, true)) return this.#waitForMemory();
+    if (isInFile) responses.lower(call, BLOCK_BYTES + this.#requestBytes + this.heldBytes);
+    if (!responses.claim(call, this.heldBytes, true)) return this.#waitForMemory();
     if (!isInFile || !files!.isDiskBehind) return true;
     files!.whenFlushed(() => reads.add(this));
     return false;
@@ -56,14 +56,14 @@ export abstract class SlicedRead implements LongRead {
 
   #waitForMemory(): false {
     const { call, share, heldBytes } = this;
-    const { room, reads, rangeBytesMax } = this.context.traffic;
+    const { responses, reads, rangeBytesMax } = this.context.traffic;
     const waiting = { call, requestBytes: this.#requestBytes, mayGrow: true };
-    if (room.isLargest(call)) {
-      room.wait(share, { ...waiting, bytes: heldBytes, run: () => reads.add(this) });
+    if (responses.isLargest(call)) {
+      responses.wait(share, { ...waiting, bytes: heldBytes, run: () => reads.add(this) });
       return false;
     }
     this.drop();
-    room.wait(share, { ...waiting, bytes: Math.min(2 * heldBytes, rangeBytesMax), run: this.#restart });
+    responses.wait(share, { ...waiting, bytes: Math.min(2 * heldBytes, rangeBytesMax), run: this.#restart });
     return false;
   }
 
@@ -76,12 +76,12 @@ export abstract class SlicedRead implements LongRead {
    * waits meanwhile, so a response that has outgrown its memory gives up after a while, or at half the size of a file.
    */
   finishAtOnce(): false {
-    const { room, fileBytesMax, refusals } = this.context.traffic;
+    const { responses, fileBytesMax, refusals } = this.context.traffic;
     const { clock } = this.context.member;
     const deadline = clock.now() + AT_ONCE_MS_MAX;
     while (this.advance()) {
       const bytesMax = clock.now() < deadline ? fileBytesMax / 2 : 0;
-      if (this.fileBytes > bytesMax || !room.claim(this.call, this.heldBytes))
+      if (this.fileBytes > bytesMax || !responses.claim(this.call, this.heldBytes))
         return this.refuse(overloaded(refusals, 'compacted-read'));
     }
     return false;
@@ -103,7 +103,7 @@ export abstract class SlicedRead implements LongRead {
   }
 
   protected reply(pieces: readonly Piece[]): false {
-    this.context.traffic.room.release(this.call);
+    this.context.traffic.responses.release(this.call);
     this.file?.detach();
     this.call.replyPieces(pieces);
     return false;
@@ -123,7 +123,7 @@ export abstract class SlicedRead implements LongRead {
 
   /** Frees what has been read. */
   protected drop(): false {
-    this.context.traffic.room.release(this.call);
+    this.context.traffic.responses.release(this.call);
     this.file?.close();
     return false;
   }

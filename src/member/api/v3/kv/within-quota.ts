@@ -9,13 +9,13 @@ import { type ApiContext, refuse } from '../context.js';
  * alarm.
  */
 export function withinQuota(context: ApiContext, call: ServerCall, costBytes: number): boolean {
-  if (context.member.guard.hasRoomFor(costBytes)) return true;
+  if (context.member.storageChecks.hasRoomFor(costBytes)) return true;
   refuseForSpace(context, call);
   return false;
 }
 
 function refuseForSpace(context: ApiContext, call: ServerCall): void {
-  context.member.guard.raiseNoSpace(() => {
+  context.member.storageChecks.raiseNoSpace(() => {
     if (!call.finished) refuse(call, Reason.NO_SPACE);
   });
 }

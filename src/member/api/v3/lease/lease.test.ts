@@ -29,7 +29,7 @@ interface Asked {
 /** The keeper of leases, as the service sees it. */
 class FakeLeases {
   readonly renewals: Asked[] = [];
-  readonly questions: ((response: LeaseTimeToLive | Refusal) => void)[] = [];
+  readonly queries: ((response: LeaseTimeToLive | Refusal) => void)[] = [];
 
   prepareGrant(request: LeaseGrantRequest): LeaseGrantRequest {
     return { id: request.id === 0n ? 77n : request.id, ttl: Math.max(request.ttl, 2) };
@@ -40,7 +40,7 @@ class FakeLeases {
   }
 
   timeToLive(_id: bigint, _keys: boolean, done: (response: LeaseTimeToLive | Refusal) => void): void {
-    this.questions.push(done);
+    this.queries.push(done);
   }
 
   leases(): bigint[] {
@@ -130,13 +130,13 @@ test('TimeToLive handles an existing lease, an unknown lease and errors', () => 
   const ask = () =>
     f.call('/etcdserverpb.Lease/LeaseTimeToLive', LeaseTimeToLiveRequest, { id: 5n, keys: true });
   const calls = [ask(), ask(), ask()];
-  f.leases.questions[0]!({
+  f.leases.queries[0]!({
     ttl: 7,
     grantedTtl: 10,
     keys: [{ bytes: encodeLeaseKeys([encodeUtf8('a')]), block: undefined }],
   });
-  f.leases.questions[1]!({ ttl: -1, grantedTtl: 0, keys: [] });
-  f.leases.questions[2]!(Reason.NO_LEADER);
+  f.leases.queries[1]!({ ttl: -1, grantedTtl: 0, keys: [] });
+  f.leases.queries[2]!(Reason.NO_LEADER);
   const { header, ...known } = calls[0]!.answer(LeaseTimeToLiveResponse);
   assert.deepEqual(known, { id: 5n, ttl: 7, grantedTtl: 10, keys: [encodeUtf8('a')] });
   assert.equal(header?.revision, 1);

@@ -38,18 +38,18 @@ function replyWithKeys(
   id: bigint,
   bytes: number,
 ): void {
-  const { room, shares, rangeBytesMax } = context.traffic;
+  const { responses, shares, rangeBytesMax } = context.traffic;
   const refusal = context.machine.permissions.readLeaseKeys(caller, id);
   if (refusal !== undefined) return refuse(call, authReason(refusal));
   const share = shares.of(call, caller?.user);
   const waitFor = (needed: number): void =>
-    room.wait(share, {
+    responses.wait(share, {
       call,
       requestBytes: 0,
       bytes: needed,
       run: () => replyWithKeys(context, call, caller, id, needed),
     });
-  if (bytes > SMALL_RESPONSE_BYTES && !room.claim(call, bytes)) return waitFor(bytes);
+  if (bytes > SMALL_RESPONSE_BYTES && !responses.claim(call, bytes)) return waitFor(bytes);
   context.member.leases.timeToLive(id, true, (response) => {
     if (call.finished) return;
     if ('message' in response) return refuse(call, response);
@@ -57,7 +57,7 @@ function replyWithKeys(
     const keysBytes = lengthOfPieces(keys);
     shares.charge(share, READ_COST + keysBytes / KEY_BYTES);
     if (keysBytes > rangeBytesMax) return refuse(call, tooLongFor(rangeBytesMax, 'do without the keys'));
-    if (!room.maySend(call, keysBytes)) return waitFor(keysBytes);
+    if (!responses.maySend(call, keysBytes)) return waitFor(keysBytes);
     const scratch = emptyScratch(context);
     LeaseTimeToLiveResponse.encode(scratch, { header: headerOf(context), id, ...response, keys: [] });
     if (keysBytes > COPIED_BYTES_MAX)

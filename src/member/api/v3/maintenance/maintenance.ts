@@ -68,7 +68,7 @@ export function statusOf(context: ApiContext, backend: Pick<Backend, 'size'>): S
     dbSizeInUse: inUseBytes,
     isLearner: member.isLearner,
     storageVersion: context.machine.version.orOf(context.options.version),
-    dbSizeQuota: member.guard.quota.bytes,
+    dbSizeQuota: member.storageChecks.quota.bytes,
     downgradeInfo: { enabled: target.enabled, targetVersion: target.version },
   };
 }

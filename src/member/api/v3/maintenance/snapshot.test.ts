@@ -39,10 +39,10 @@ class ManualClock {
 
 /** A caller that takes `room` messages before it is too slow. */
 class SlowCall extends FakeCall {
-  room = Infinity;
+  responses = Infinity;
   override send(message: Uint8Array, start: number, end: number): boolean {
     super.send(message, start, end);
-    return --this.room > 0;
+    return --this.responses > 0;
   }
 }
 
@@ -99,7 +99,7 @@ test('nothing is prepared for a caller that does not read, and all of it comes w
   const { clock, call } = await fixture();
   for (let rounds = 0; call.status === undefined; rounds++) {
     assert.ok(rounds < 1000);
-    call.room = 1;
+    call.responses = 1;
     const sent = call.messages.length;
     clock.run();
     assert.ok(call.messages.length <= sent + 2);
@@ -111,7 +111,7 @@ test('nothing is prepared for a caller that does not read, and all of it comes w
 
 test('a client that stops reading times out, and its view is released', async () => {
   const { clock, call, views, ends } = await fixture();
-  call.room = 1;
+  call.responses = 1;
   clock.run();
   assert.deepEqual([...clock.timers.values()], [SNAPSHOT_STALL_MS]);
   for (const fire of clock.timers.keys()) fire();
@@ -121,7 +121,7 @@ test('a client that stops reading times out, and its view is released', async ()
 
 test('a client that disconnects releases the view at once', async () => {
   const { clock, call, views, ends } = await fixture();
-  call.room = 2;
+  call.responses = 2;
   clock.run();
   call.onCancel?.();
   call.onDrain?.();
@@ -139,7 +139,7 @@ async function service(isRoot: boolean) {
   const maintenance = { commitBackend: mock.fn() };
   const context = {
     log: { log: () => {} },
-    traffic: { room: { bytesMax: Number.POSITIVE_INFINITY } },
+    traffic: { responses: { bytesMax: Number.POSITIVE_INFINITY } },
     member: { clock, maintenance, counters: new MemberCounters(), hasLeader: true, isLearner: true },
     machine: {
       appliedIndex: 5,

@@ -30,7 +30,7 @@ const sizeFields = (bytes: number): Readonly<Record<string, unknown>> => ({
 
 export function snapshotService(context: ApiContext, parts: SnapshotServiceParts): [string, MethodHandler][] {
   const { clock, counters } = context.member;
-  const turns = new SnapshotTurns(clock, () => snapshotStreamsFor(context.traffic.room.bytesMax));
+  const turns = new SnapshotTurns(clock, () => snapshotStreamsFor(context.traffic.responses.bytesMax));
   /** All writes acknowledged before the call are in the file: waits until the backend has committed that much. */
   const begin = (call: StreamCall, index: number): void => {
     if (call.finished) return turns.end();

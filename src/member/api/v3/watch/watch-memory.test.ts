@@ -50,7 +50,7 @@ test('without memory, a watch of large values lags but loses nothing, and one of
     [`${MB}>${MB}`, `${MB}>${MB}`],
     [`${MB}>1`, `${MB}>1`],
   ]);
-  assert.equal(traffic.room.usedBytes, 0);
+  assert.equal(traffic.responses.usedBytes, 0);
 });
 
 test('a watcher whose revision exceeds the limit is cancelled as if compacted, and the others on its stream continue', () => {
@@ -70,7 +70,7 @@ test('a watcher whose revision exceeds the limit is cancelled as if compacted, a
     fixture.cancel(call, 0);
     assert.equal(call.take()[0]!.canceled, true);
     assert.deepEqual(
-      [call.status, traffic.room.usedBytes, fixture.store.watcherCount, disk.openCount],
+      [call.status, traffic.responses.usedBytes, fixture.store.watcherCount, disk.openCount],
       [undefined, 0, 1, 0],
     );
   }
@@ -94,7 +94,7 @@ test('a revision that exceeds the memory comes from files, whole or in fragments
       ),
   );
   assert.deepEqual(shapes, [['9'], ['2+', '2+', '2+', '2+', '1'], ['9']]);
-  assert.deepEqual([disk.openedCount, disk.openCount, traffic.room.usedBytes], [3, 0, 0]);
+  assert.deepEqual([disk.openedCount, disk.openCount, traffic.responses.usedBytes], [3, 0, 0]);
 });
 
 test('a watcher waits while other responses fill the disk or are being flushed, and loses nothing', () => {

@@ -34,9 +34,9 @@ export class WatchMemory {
   /** After false, `onRoom` follows. */
   admits(bytes: number): boolean {
     if (this.isWaiting) return false;
-    const { room } = this.#traffic;
+    const { responses } = this.#traffic;
     const isSmall = bytes <= SMALL_RESPONSE_BYTES && this.#claimTimer === undefined;
-    if (!(isSmall ? room.maySend(this.#call, bytes) : room.claim(this.#call, bytes)))
+    if (!(isSmall ? responses.maySend(this.#call, bytes) : responses.claim(this.#call, bytes)))
       return this.#wait(bytes);
     if (!isSmall) this.#keepClaim();
     this.#admittedBytes = bytes;
@@ -46,7 +46,7 @@ export class WatchMemory {
   /** Like {@link admits}, for the part of a long response that is not in its file. */
   admitsLong(heldBytes: number, file: ResponseFile | undefined): boolean {
     if (this.isWaiting) return false;
-    const { room, files, rangeBytesMax } = this.#traffic;
+    const { responses, files, rangeBytesMax } = this.#traffic;
     if (file === undefined || files === undefined) return this.admits(heldBytes);
     if (heldBytes > rangeBytesMax) {
       const waiting = { call: this.#call, requestBytes: undefined, bytes: 2 * (heldBytes + file.sizeBytes) };
@@ -58,7 +58,7 @@ export class WatchMemory {
       files.whenFlushed(this.#pause());
       return false;
     }
-    if (file.sizeBytes > 0) room.lower(this.#call, heldBytes);
+    if (file.sizeBytes > 0) responses.lower(this.#call, heldBytes);
     const isAdmitted = heldBytes === 0 || this.admits(heldBytes);
     this.#admittedBytes = heldBytes + file.sizeBytes;
     return isAdmitted;
@@ -83,12 +83,12 @@ export class WatchMemory {
     if (this.#claimTimer === undefined) return;
     this.#claimTimer.cancel();
     this.#claimTimer = undefined;
-    this.#traffic.room.release(this.#call);
+    this.#traffic.responses.release(this.#call);
   }
 
   /** The response is assembled again and may have further parts, so the stream waits for more than it has lacked. */
   #wait(bytes: number): false {
-    const { room, rangeBytesMax } = this.#traffic;
+    const { responses, rangeBytesMax } = this.#traffic;
     this.release();
     this.isWaiting = true;
     const run = (): void => {
@@ -96,7 +96,7 @@ export class WatchMemory {
       this.#keepClaim();
       this.#onRoom();
     };
-    room.wait(this.#share, {
+    responses.wait(this.#share, {
       call: this.#call,
       requestBytes: undefined,
       bytes: Math.max(bytes, Math.min(2 * bytes, rangeBytesMax)),

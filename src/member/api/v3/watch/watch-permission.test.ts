@@ -118,7 +118,7 @@ test('a long response that is being assembled is withheld, and its file and memo
   f.clock.turns(3);
   revoke(auth);
   assert.deepEqual(taken(call), [DENIED]);
-  assert.deepEqual([disk.openedCount, disk.openCount, traffic.room.usedBytes], [1, 0, 0]);
+  assert.deepEqual([disk.openedCount, disk.openCount, traffic.responses.usedBytes], [1, 0, 0]);
 });
 
 test('a watch outlasts its token and every change that leaves its permission, and is checked once for each', (t) => {

@@ -49,7 +49,7 @@ export function watchService(
       options.leaderMonitor ?? new LeaderMonitor(clock, () => member.hasLeader, config.electionMs),
     progressNotifyMs: config.watchProgressNotifyMs,
     authorizeWatch: (call, key, rangeEnd) => watchRefusal(context, call, key, rangeEnd),
-    hasRoomForWatcher: (bytes) => member.guard.memory.hasRoomFor('watchers', bytes),
+    hasRoomForWatcher: (bytes) => member.storageChecks.memory.hasRoomFor('watchers', bytes),
   };
   const handle: MethodHandler = {
     kind: 'stream',

@@ -34,7 +34,7 @@ interface CatchUp {
   readonly waiting: Set<() => void>;
 }
 
-export class Departures {
+export class AbandonedRequests {
   readonly #clock: Clock;
   readonly #timeoutMs: number;
   #sockets: ClientSockets | undefined;

@@ -1,7 +1,7 @@
 // @ts-nocheck: the stand-ins have only the fields that the code reads.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Room } from './room.js';
+import { CopyPruner } from './copy-pruner.js';
 
 const MB = 1024 * 1024;
 const HOLDER = {
@@ -14,7 +14,7 @@ const HELD = { history: 'aa', index: 40, term: 3 };
 async function prepare(freeMb, notes) {
   const copies = Object.entries(notes).map(([name, note]) => ({ ...note, name, bytes: 200 * MB }));
   const count = copies.length;
-  const room = new Room({
+  const pruner = new CopyPruner({
     copies: {
       list: async () => [...copies],
       remove: async (name) =>
@@ -28,7 +28,7 @@ async function prepare(freeMb, notes) {
     report: {},
     folderFlags: '--data-dir d',
   });
-  const lack = await room.prepareFor(HOLDER);
+  const lack = await pruner.prepareFor(HOLDER);
   return { lack, left: copies.map(({ name }) => name) };
 }
 
@@ -49,5 +49,5 @@ test('a copy that the cluster is not known to hold stays, and the member says th
   };
   const { lack, left } = await prepare(150, notes);
   assert.deepEqual(left, Object.keys(notes));
-  assert.match(lack, /no room .* "quoinutl copies list --data-dir d"/);
+  assert.match(lack, /no pruner .* "quoinutl copies list --data-dir d"/);
 });

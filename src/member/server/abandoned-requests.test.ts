@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Reason } from '../../rpc/wire/index.js';
-import { Departures } from './departures.js';
+import { AbandonedRequests } from './abandoned-requests.js';
 import { CATCH_UP_MS_MAX, CATCH_UP_POLLS, HALF_CLOSE_MS, PROPOSAL_GAP_MS } from './limits.js';
 
 const TIMEOUT_MS = 7000;
@@ -11,7 +11,7 @@ class Loop {
   time = 0;
   acceptedCount = 0;
   readonly #deferred: (() => void)[] = [];
-  readonly departures = new Departures(
+  readonly abandoned = new AbandonedRequests(
     {
       now: () => this.time,
       wallTime: () => 0,
@@ -22,13 +22,13 @@ class Loop {
   );
 
   constructor() {
-    this.departures.follow(this);
+    this.abandoned.follow(this);
     this.run();
   }
 
   pause(ms: number): void {
     this.time += ms;
-    this.departures.noteTick(this.time, ms);
+    this.abandoned.noteTick(this.time, ms);
   }
 
   /** Returns the number of iterations. */
@@ -45,10 +45,10 @@ class Loop {
 }
 
 test('a half-close is a departure only once the request has waited', () => {
-  const { departures } = new Loop();
+  const { abandoned } = new Loop();
   const call = { finished: true, isHalfClosed: true, arrivedAt: 0 };
-  assert.equal(departures.refusalOf(call, HALF_CLOSE_MS - 1), undefined);
-  assert.equal(departures.refusalOf(call, HALF_CLOSE_MS), Reason.DEADLINE_EXCEEDED);
+  assert.equal(abandoned.refusalOf(call, HALF_CLOSE_MS - 1), undefined);
+  assert.equal(abandoned.refusalOf(call, HALF_CLOSE_MS), Reason.DEADLINE_EXCEEDED);
 });
 
 test('what is read right after a pause dates from its start', () => {
@@ -60,20 +60,20 @@ test('what is read right after a pause dates from its start', () => {
   loop.time += 10;
   loop.pause(500);
   loop.run();
-  assert.equal(loop.departures.refusalOf(old, loop.time), Reason.TIMEOUT);
-  assert.equal(loop.departures.refusalOf(fresh, loop.time), undefined);
+  assert.equal(loop.abandoned.refusalOf(old, loop.time), Reason.TIMEOUT);
+  assert.equal(loop.abandoned.refusalOf(fresh, loop.time), undefined);
 });
 
 test('steady proposals do not wait, and one after a gap waits for its cancellation', () => {
   const loop = new Loop();
   for (let i = 0; i < 3; i++) {
     loop.time += PROPOSAL_GAP_MS - 1;
-    assert.ok(loop.departures.isCaughtUp(loop.time, assert.fail));
+    assert.ok(loop.abandoned.isCaughtUp(loop.time, assert.fail));
   }
   loop.time += PROPOSAL_GAP_MS;
   const call = { finished: false };
   const refusals: unknown[] = [];
-  loop.departures.check(call, (refusal) => refusals.push(refusal));
+  loop.abandoned.check(call, (refusal) => refusals.push(refusal));
   call.finished = true;
   loop.run();
   assert.deepEqual(refusals, [Reason.DEADLINE_EXCEEDED]);
@@ -81,9 +81,9 @@ test('steady proposals do not wait, and one after a gap waits for its cancellati
 
 test('a large request waits for the end of its connection only if it was held', () => {
   const loop = new Loop();
-  loop.departures.noteRequest({ arrivedAt: loop.time }, 1e6);
+  loop.abandoned.noteRequest({ arrivedAt: loop.time }, 1e6);
   assert.equal(loop.run(), 0);
-  loop.departures.noteRequest({ arrivedAt: loop.time - 1000 }, 1e6);
+  loop.abandoned.noteRequest({ arrivedAt: loop.time - 1000 }, 1e6);
   assert.equal(loop.run(), CATCH_UP_POLLS);
 });
 
