@@ -6,6 +6,8 @@ import type { RecentSlowRequest } from '../doctor/index.js';
 import type { AdminCalls } from './admin-protocol.js';
 import type { Scope, TransferCalls } from './transfer-protocol.js';
 
+export type { RefusalReason } from '../../base/platform/index.js';
+
 export {
   type AccessChange,
   type Contender,

@@ -1,3 +1,4 @@
+export { overloaded } from '../server/index.js';
 export type { RateLimits } from './fairness/rate-limits.js';
 export { Traffic } from './fairness/traffic.js';
 export { type GatewayOptions, gatewayEndpoints } from './gateway/gateway.js';

@@ -44,7 +44,7 @@ class Loop {
   }
 }
 
-test('a half-close is a departure only once the request has waited', () => {
+test('a half-close abandons a request only once it has waited', () => {
   const { abandoned } = new Loop();
   const call = { finished: true, isHalfClosed: true, arrivedAt: 0 };
   assert.equal(abandoned.refusalOf(call, HALF_CLOSE_MS - 1), undefined);

@@ -69,7 +69,7 @@ export class AbandonedRequests {
     return waitedMs > this.#timeoutMs ? Reason.TIMEOUT : undefined;
   }
 
-  /** Returns false if a departure may be unread. `retry` is then called once the input has been read. */
+  /** Returns false if a cancellation may be unread. `retry` is then called once the input has been read. */
   isCaughtUp(now: number, retry: () => void): boolean {
     if (this.#sockets === undefined) return true;
     if (this.#catchUp === undefined && now - this.#caughtUpAt < PROPOSAL_GAP_MS) {

@@ -99,8 +99,8 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'any copy is deleted when room is needed',
     356,
-    patch('member/lifecycle/room', '(each) => isSuperseded(each, holder)', '() => true'),
-    patch('member/lifecycle/room', 'assert(copy.history === holder.history &&', 'assert(true ||'),
+    patch('member/lifecycle/copy-pruner', '(each) => isSuperseded(each, holder)', '() => true'),
+    patch('member/lifecycle/copy-pruner', 'assert(copy.history === holder.history &&', 'assert(true ||'),
   ),
   // Only a stated intention changes the membership.
   mutant(
@@ -169,6 +169,6 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'a repair fetches a snapshot without room',
     20,
-    returning('member/lifecycle/room', 'async prepareFor(holder) {', 'undefined'),
+    returning('member/lifecycle/copy-pruner', 'async prepareFor(holder) {', 'undefined'),
   ),
 ];

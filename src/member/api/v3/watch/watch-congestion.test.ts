@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { type FakeCall, key, WatchFixture } from '../../../../../tests/support/fixtures/api/watch-fixture.js';
 import { Prng } from '../../../../base/stdx/index.js';
 
-test('while the transport is full no event is sent and no request read; afterwards the rest comes at once', () => {
+test('while the transport is full no event is sent and no request read; afterwards the rest follows', () => {
   const f = new WatchFixture();
   const call = f.open();
   f.create(call, { key: key('k') });
@@ -23,7 +23,7 @@ test('while the transport is full no event is sent and no request read; afterwar
   f.clock.turns();
   assert.deepEqual(
     call.take().map((r) => r.events.length),
-    [5],
+    [1, 1, 1, 1, 1],
   );
 });
 
