@@ -1,4 +1,5 @@
 /** The member's monitoring: health, metrics and variables, wired to where they are counted. */
+
 import type { Endpoint } from '../../member/api/index.js';
 import {
   CallMetrics,
@@ -20,6 +21,7 @@ import { CallCounters } from '../../rpc/transport/index.js';
 import { API_VERSION } from '../../rpc/wire/index.js';
 import { shownCommandLine } from '../config/secrets.js';
 import type { ServerConfig } from '../config/server-config.js';
+import { gzip } from '../node/gzip.js';
 import { AnonymousMemory } from '../node/runtime/anonymous-memory.js';
 import { fileDescriptorLimit, RuntimeMetrics } from '../node/runtime/runtime-metrics.js';
 import type { InspectionSetup } from './inspection.js';
@@ -67,7 +69,7 @@ export function openMonitoring(
     backup?.writeMetrics(out);
     audit?.writeMetrics(out);
   };
-  const metrics = metricsEndpoint(writeMetrics, () => refreshHost().then(() => runtime.text()));
+  const metrics = metricsEndpoint(writeMetrics, () => refreshHost().then(() => runtime.text()), gzip);
   return {
     calls,
     writeMetrics,

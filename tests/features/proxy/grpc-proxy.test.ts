@@ -126,6 +126,13 @@ describe('quoin grpc-proxy', { skip: skipWithoutServer(program) }, () => {
     assert.equal((await at('/health')).body, '{"health":"true","reason":""}');
     assert.equal((await at('/proxy/health')).status, 200);
     assert.match((await at('/metrics')).body, /^etcd_server_has_leader 1$/m);
+    for (const path of ['/metrics', '/proxy/metrics']) {
+      const small = await fetch(`http://${proxy.endpoint}${path}`, {
+        headers: { 'Accept-Encoding': 'gzip' },
+      });
+      assert.equal(small.headers.get('content-encoding'), 'gzip');
+      assert.match(await small.text(), /^grpc_server_started_total/m);
+    }
     const own = (await at('/proxy/metrics')).body;
     assert.match(own, /^etcd_grpc_proxy_watchers_coalescing_total 0$/m);
     assert.match(own, /^etcd_grpc_proxy_cache_hits_total [1-9]/m);

@@ -20,6 +20,7 @@ import { API_VERSION } from '../../../rpc/wire/index.js';
 import type { ServerConfig } from '../../config/server-config.js';
 import { systemClock } from '../../node/clock.js';
 import { gunzip } from '../../node/gunzip.js';
+import { gzip } from '../../node/gzip.js';
 import { createHttpServer } from '../../node/http/http-server.js';
 import { openJwtSigner } from '../../node/jwt.js';
 import { OpenConnections } from '../../node/net/open-connections.js';
@@ -137,7 +138,7 @@ export class StandbyServer {
       });
     };
     return [
-      metricsEndpoint(write, () => runtime.text()),
+      metricsEndpoint(write, () => runtime.text(), gzip),
       ['/livez', (_, respond) => respond({ status: 200, headers: TEXT_HEADERS, body: 'ok\n' })],
       [
         '/readyz',

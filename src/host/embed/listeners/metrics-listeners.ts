@@ -1,9 +1,11 @@
 /** The ports of `--listen-metrics-urls`: health and metrics, for monitoring without access to the client port. */
+
 import type { Server } from 'node:http';
 import type { LogSink } from '../../../base/platform/index.js';
 import { type HostFacts, HttpRouter, notServingEndpoints } from '../../../member/api/index.js';
 import type { Condition } from '../../../member/lifecycle/index.js';
 import type { ServerConfig } from '../../config/server-config.js';
+import { gzip } from '../../node/gzip.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import { closingServer } from './closing-server.js';
@@ -32,7 +34,7 @@ export class MetricsListeners extends HeldListeners {
       keepalive: { minTimeMs: 0, permitWithoutStream: false, intervalMs: 0, timeoutMs: 0 },
     });
     if (condition !== undefined)
-      this.respondEarly(closingServer(new HttpRouter(undefined, notServingEndpoints(condition, host))));
+      this.respondEarly(closingServer(new HttpRouter(undefined, notServingEndpoints(condition, gzip, host))));
   }
 
   /** Serves plain HTTP alone. */

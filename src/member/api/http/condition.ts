@@ -8,6 +8,7 @@ import { writeConditionMetrics } from '../metrics/condition-metrics.js';
 import { EXPOSITION_CONTENT_TYPE, Exposition } from '../metrics/exposition.js';
 import { type HostFacts, writeHostMetrics } from '../metrics/host-metrics.js';
 import { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from './endpoint.js';
+import { compressed, type Gzip, prefersGzip } from './scrape-encoding.js';
 
 const JSON_HEADERS = { 'Content-Type': 'application/json' };
 const ALIVE: HttpResponse = { status: 200, headers: TEXT_HEADERS, body: 'ok\n' };
@@ -45,7 +46,11 @@ function metricsText(condition: Condition, host: HostFacts | undefined): string 
  * Health and metrics. A member that waits or repairs is alive, so a liveness probe must not have it killed. One that opens
  * its database may block for minutes, so a startup probe must not succeed before that is over.
  */
-export function notServingEndpoints(condition: () => Condition, host?: () => HostFacts): Endpoint[] {
+export function notServingEndpoints(
+  condition: () => Condition,
+  gzip: Gzip,
+  host?: () => HostFacts,
+): Endpoint[] {
   const headers = { 'Content-Type': EXPOSITION_CONTENT_TYPE };
   const notReady = (): HttpResponse => ({ status: 503, headers: TEXT_HEADERS, body: phaseLine(condition()) });
   const isOpening = ({ phase, reason }: Condition): boolean => phase === 'starting' && reason === '';
@@ -55,7 +60,10 @@ export function notServingEndpoints(condition: () => Condition, host?: () => Hos
     ['/health', (_request, respond) => respond({ status: 503, headers: JSON_HEADERS, body: NO_LEADER })],
     [
       '/metrics',
-      (_request, respond) => respond({ status: 200, headers, body: metricsText(condition(), host?.()) }),
+      (request, respond) => {
+        const response = { status: 200, headers, body: metricsText(condition(), host?.()) };
+        respond(prefersGzip(request) ? compressed(response, gzip) : response);
+      },
     ],
     ['/', (_request, respond) => respond(notReady())],
   ];

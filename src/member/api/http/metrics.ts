@@ -2,13 +2,14 @@
 import type { HttpResponse } from '../../../base/platform/index.js';
 import { EXPOSITION_CONTENT_TYPE, Exposition } from '../metrics/exposition.js';
 import { type Endpoint, TEXT_HEADERS } from './endpoint.js';
+import type { Gzip } from './scrape-encoding.js';
 import { SharedScrapes } from './shared-scrapes.js';
 
 /** Writes the metrics of the moment. */
 export type MetricsWriter = (out: Exposition) => void;
 
 /** `runtime` brings the text of those that only the process knows. */
-export function metricsEndpoint(write: MetricsWriter, runtime: () => Promise<string>): Endpoint {
+export function metricsEndpoint(write: MetricsWriter, runtime: () => Promise<string>, gzip: Gzip): Endpoint {
   const answered = new Map([
     ['200', 0],
     ['500', 0],
@@ -27,17 +28,19 @@ export function metricsEndpoint(write: MetricsWriter, runtime: () => Promise<str
     );
     return { status: 200, headers: { 'Content-Type': EXPOSITION_CONTENT_TYPE }, body: out.text(more) };
   };
-  const scrapes: SharedScrapes = new SharedScrapes(() =>
-    scrape().catch((error: Error) => ({
-      status: 500,
-      headers: { 'Content-Type': TEXT_HEADERS['Content-Type'] },
-      body: `cannot gather metrics: ${error.message}\n`,
-    })),
+  const scrapes: SharedScrapes = new SharedScrapes(
+    () =>
+      scrape().catch((error: Error) => ({
+        status: 500,
+        headers: { 'Content-Type': TEXT_HEADERS['Content-Type'] },
+        body: `cannot gather metrics: ${error.message}\n`,
+      })),
+    gzip,
   );
   return [
     '/metrics',
-    (_request, respond) =>
-      scrapes.add((response) => {
+    (request, respond) =>
+      scrapes.add(request, (response) => {
         answered.set(String(response.status), answered.get(String(response.status))! + 1);
         respond(response);
       }),

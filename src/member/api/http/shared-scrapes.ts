@@ -1,6 +1,7 @@
 /** Lets concurrent scrapes share one response, because each takes milliseconds and a hundred kilobytes. */
-import type { HttpResponse, Respond } from '../../../base/platform/index.js';
+import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/index.js';
 import { TEXT_HEADERS } from './endpoint.js';
+import { compressed, type Gzip, prefersGzip } from './scrape-encoding.js';
 
 /** Every one of them gets a copy of the response at the same moment. */
 export const SCRAPES_MAX = 64;
@@ -14,10 +15,12 @@ const TOO_MANY: HttpResponse = {
 
 export class SharedScrapes {
   readonly #scrape: () => Promise<HttpResponse>;
-  #waiting: Respond[] = [];
+  readonly #gzip: Gzip;
+  #waiting: { readonly wantsGzip: boolean; readonly respond: Respond }[] = [];
 
   /** `scrape` must not reject. */
-  constructor(scrape: () => Promise<HttpResponse>) {
+  constructor(scrape: () => Promise<HttpResponse>, gzip: Gzip) {
+    this.#gzip = gzip;
     this.#scrape = scrape;
   }
 
@@ -25,11 +28,13 @@ export class SharedScrapes {
     return this.#waiting.length;
   }
 
-  add(respond: Respond): void {
+  add(request: Pick<HttpRequest, 'headers'>, respond: Respond): void {
     if (this.#waiting.length >= SCRAPES_MAX) return respond(TOO_MANY);
-    if (this.#waiting.push(respond) > 1) return;
+    if (this.#waiting.push({ wantsGzip: prefersGzip(request), respond }) > 1) return;
     void this.#scrape().then((response) => {
-      for (const each of this.#waiting.splice(0)) each(response);
+      const waiting = this.#waiting.splice(0);
+      const small = waiting.some(({ wantsGzip }) => wantsGzip) ? compressed(response, this.#gzip) : response;
+      for (const each of waiting) each.respond(each.wantsGzip ? small : response);
     });
   }
 }

@@ -3,6 +3,7 @@
 import type { HttpResponse, Refusals } from '../../../base/platform/index.js';
 import { EtcdError } from '../../../clients/client/index.js';
 import type { ProxyCounters } from '../../../clients/proxy/index.js';
+import { gzip } from '../../../host/node/gzip.js';
 import { NodeHttpClient } from '../../../host/node/http/http-client.js';
 import { RuntimeMetrics } from '../../../host/node/runtime/runtime-metrics.js';
 import { SharedScrapes } from '../../../member/api/http/shared-scrapes.js';
@@ -110,12 +111,13 @@ export function proxyEndpoints(parts: ProxyEndpointParts): Endpoint[] {
       writeRefusalMetrics(out, parts.refusals);
     },
     () => runtime.text(),
+    gzip,
   );
-  const scrapes = new SharedScrapes(() => memberMetrics(members));
+  const scrapes = new SharedScrapes(() => memberMetrics(members), gzip);
   return [
     healthEndpoint('/health', range),
     healthEndpoint('/proxy/health', range),
     ['/proxy/metrics', serveMetrics],
-    ['/metrics', (_request, respond) => scrapes.add(respond)],
+    ['/metrics', (request, respond) => scrapes.add(request, respond)],
   ];
 }
