@@ -4,6 +4,7 @@ import { discardPieces, lengthOfPieces, MalformedError, type Piece } from '../..
 import {
   type CallSource,
   type CallTrace,
+  type ClientCounter,
   type MethodCounters,
   type MethodHandler,
   type SlowCalls,
@@ -30,6 +31,7 @@ export interface CallParts {
   readonly caller: Caller;
   /** Shared with the calls that come by gRPC. */
   readonly counters: MethodCounters;
+  readonly client?: ClientCounter;
   readonly clock: Clock;
   readonly answer: CallResponse;
   /** Without it the call is not reported if it is slow. */
@@ -63,13 +65,13 @@ export class GatewayCall implements StreamCall {
   firstDetail: unknown;
   trace: CallTrace | undefined;
   #sentBytes = 0;
+  #isCounted = false;
   readonly #parts: CallParts;
   #deadline: Timer | undefined;
   readonly #startedAt: number;
 
   constructor(parts: CallParts) {
     this.#parts = parts;
-    parts.counters.started++;
     this.#startedAt = parts.clock.now();
     const { timeoutMs } = parts.caller;
     if (timeoutMs > TIMER_MS_MAX) return;
@@ -171,13 +173,16 @@ export class GatewayCall implements StreamCall {
   /** Hands a stream to its service, before any message. */
   open(): void {
     const { handler } = this.#parts;
-    if (handler.kind === 'stream') this.#guarded(() => handler.handle(this));
+    if (handler.kind !== 'stream') return;
+    this.#countStart();
+    this.#guarded(() => handler.handle(this));
   }
 
   /** Hands a message to the service. */
   deliver(message: Uint8Array): void {
     if (this.finished) return;
     const { handler, counters, slowCalls } = this.#parts;
+    if (!this.#isCounted) this.#countStart();
     if (handler.kind === 'unary') this.dispatchedAt = slowCalls?.begin() ?? 0;
     this.requestBytes = message.length;
     counters.received++;
@@ -215,12 +220,22 @@ export class GatewayCall implements StreamCall {
     this.#deadline?.cancel();
     this.onOver?.();
     const { clock, counters } = this.#parts;
-    counters.handled[code]!++;
     const seconds = (clock.now() - this.#startedAt) / 1000;
-    counters.times.of(code).observe(seconds);
-    counters.handlingSeconds?.observe(seconds);
+    if (this.#isCounted) {
+      counters.countEnd(code, this.timeoutMs);
+      counters.times.of(code).observe(seconds);
+      counters.handlingSeconds?.observe(seconds);
+    }
     if (this.dispatchedAt !== 0) this.#parts.slowCalls!.report(this, code, this.#sentBytes);
     else this.trace?.end(code, this.endMessage);
+  }
+
+  /** As over gRPC, a unary call counts once its request has arrived. */
+  #countStart(): void {
+    const { counters, client } = this.#parts;
+    this.#isCounted = true;
+    counters.started++;
+    if (client !== undefined) client.count++;
   }
 
   #countSent(bytes: number): void {

@@ -55,6 +55,9 @@ describe('unary methods', () => {
     const exchange = new Exchange({ [PUT]: replies }, '/v3/kv/put').send('{"key":"YQ"}');
     const { started, received, receivedBytes, sent, sentBytes, handled } = exchange.counters.of(PUT);
     assert.deepEqual([started, received, receivedBytes, sent, sentBytes, handled[0]], [1, 1, 3, 1, 0, 1]);
+    assert.deepEqual([...exchange.counters.clients()], [{ kind: 'unary', version: 'unknown', count: 1 }]);
+    const invalid = new Exchange({ [PUT]: replies }, '/v3/kv/put').send('{"key":').close().counters.of(PUT);
+    assert.deepEqual([invalid.started, Math.max(...invalid.handled)], [0, 0]);
     const left = new Exchange({ [PUT]: unary(() => {}) }, '/v3/kv/put').send('{}');
     left.request.onGone!();
     assert.equal(left.counters.of(PUT).handled[1], 1);

@@ -100,7 +100,18 @@ function begin(
     ? new UnaryResponse(method.response, respond, options)
     : new StreamResponse(method.response, respond, options);
   const { path } = method;
-  const call = new GatewayCall({ path, handler, caller, counters, clock, answer, slowCalls, onHandlerError });
+  const client = options.counters.client(handler.kind, caller.metadata('client-api-version'));
+  const call = new GatewayCall({
+    path,
+    handler,
+    caller,
+    counters,
+    client,
+    clock,
+    answer,
+    slowCalls,
+    onHandlerError,
+  });
   if (answer instanceof StreamResponse) answer.onDrain = () => call.drained();
   request.onGone = () => {
     call.cancel();

@@ -3,6 +3,7 @@ import type { Clock } from '../../../base/platform/index.js';
 import { Status } from '../../../base/stdx/index.js';
 import type { GrpcServerCall } from './server-call.js';
 
+/** As in etcd, a unary call starts once its request has arrived. One that ends before that is not counted. */
 export function countStart(call: GrpcServerCall, clock: Clock): void {
   const { counters, client } = call.head;
   counters.started++;
@@ -17,8 +18,10 @@ export function countSent(call: GrpcServerCall, bytes: number): void {
 }
 
 export function countEnd(call: GrpcServerCall, code: number, clock: Clock): void {
-  const { handled, handlingSeconds } = call.head.counters;
-  handled[code]!++;
+  const { counters, handler, timeoutMs } = call.head;
+  if (handler?.kind === 'unary' && !call.dispatched) return;
+  const { handlingSeconds } = counters;
+  counters.countEnd(code, timeoutMs);
   if (handlingSeconds !== undefined) handlingSeconds.observe((clock.now() - call.startedAt) / 1000);
 }
 

@@ -74,3 +74,26 @@ test('names that clients give themselves are bounded', () => {
   );
   assert.ok(counters.client('unary', undefined).count > 1, 'those beyond count as unknown');
 });
+
+test("the caller's deadline and unreadable input are not failures of the server", () => {
+  const counters = new CallCounters();
+  const f = new ServerFixture({ counters }).open();
+  f.send(
+    f.peer.request(1, '/test.Echo/Later', [['grpc-timeout', '1S']]),
+    f.peer.data(1, grpcMessage(HELLO), true),
+  );
+  f.clock.advance(5000);
+  f.send(f.peer.call(3, HELLO, '/test.Echo/Later'));
+  f.log.later[1]!.finish(Status.DEADLINE_EXCEEDED, 'no leader in time');
+  assert.deepEqual(handled(counters.of('/test.Echo/Later')), [
+    `${Status.CANCELLED}: 1`,
+    `${Status.DEADLINE_EXCEEDED}: 1`,
+  ]);
+
+  const tooLarge = Uint8Array.of(0, 0x7f, 0, 0, 0);
+  f.send(f.peer.request(5, '/test.Echo/Unary'), f.peer.data(5, tooLarge, false));
+  f.send(f.peer.request(7, '/test.Echo/Bidi'), f.peer.data(7, tooLarge, false));
+  const unary = counters.of('/test.Echo/Unary');
+  assert.deepEqual([unary.started, handled(unary)], [0, []]);
+  assert.deepEqual(handled(counters.of('/test.Echo/Bidi')), [`${Status.CANCELLED}: 1`]);
+});

@@ -2,7 +2,7 @@
  * A server's counters of its calls: one object for each method, reached from the parsed request head, so that a call
  * costs a few increments and no look-up. The metrics read them.
  */
-import { BucketHistogram } from '../../../base/stdx/index.js';
+import { BucketHistogram, Status } from '../../../base/stdx/index.js';
 import { CallTimes } from './call-times.js';
 import { CLIENT_VERSION_CHARACTERS_MAX, CLIENT_VERSIONS_MAX } from './limits.js';
 
@@ -28,6 +28,12 @@ export class MethodCounters {
   constructor(isTimed: boolean, path = '') {
     this.times = new CallTimes(path);
     this.handlingSeconds = isTimed ? new BucketHistogram(HANDLING_SECONDS_BOUNDS) : undefined;
+  }
+
+  /** etcd counts a call as canceled when the caller's own deadline ends it, and its alerts take that for no failure. */
+  countEnd(code: number, timeoutMs: number): void {
+    const isTimedOut = code === Status.DEADLINE_EXCEEDED && timeoutMs !== Number.POSITIVE_INFINITY;
+    this.handled[isTimedOut ? Status.CANCELLED : code]!++;
   }
 }
 
