@@ -61,7 +61,7 @@ groups:
           severity: warning
         annotations:
           summary: Writes keep failing on {{ $labels.instance }}.
-          description: Run "quoinctl doctor". The usual causes are a lost leader and an overloaded member.
+          description: Run "quoinctl doctor". The usual causes are a lost leader, an overloaded member, and clients that give up early.
           runbook: See "A member is slow" in Quoin's operating manual.
       - alert: QuoinSlowDisk
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.1

@@ -17,9 +17,12 @@ export class MemberCounters {
   readonly handovers = new Map<HandoverReason, number>();
   /** Heartbeats that the leader sent late, a sign that it or its disk is overloaded. */
   lateHeartbeats = 0;
-  /** Returns the number of proposals that are not applied yet. */
-  pendingProposals: () => number = () => 0;
-  /** Proposals that timed out or were dropped. */
+  /** Counts the proposals that are not applied yet, by whether their callers still wait. */
+  openProposals = (): { readonly awaited: number; readonly abandoned: number } => ({
+    awaited: 0,
+    abandoned: 0,
+  });
+  /** Proposals that timed out, were dropped, or were applied after their callers had left. */
   failedProposals = 0;
   /** Proposals that were lost with a leader, and proposed again. */
   repeatedProposals = 0;

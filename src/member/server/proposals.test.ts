@@ -5,6 +5,7 @@ import { encodeUtf8 } from '../../base/stdx/index.js';
 import { EntryKind } from '../../raft/index.js';
 import { PutRequest, Reason, ReplicatedRequestView, RequestKind } from '../../rpc/wire/index.js';
 import { BATCH_ENTRIES_MAX } from './limits.js';
+import { MemberCounters } from './member-counters.js';
 import { Proposals } from './proposals.js';
 import type { Waiter } from './waiter.js';
 
@@ -224,4 +225,24 @@ test('entries of leases pass a full queue, and the writes behind them do not see
   assert.deepEqual(keysOf(proposals.takeBatch(5)), ['write']);
   proposals.take(1001);
   assert.equal(proposals.appliedId, 1001);
+});
+
+test('a proposal whose caller gives up counts as failed at once, and only once', () => {
+  const counters = new MemberCounters();
+  const proposals = new Proposals(0, FORMAT, counters);
+  const waiter = Object.assign(new RecordingWaiter(), { finished: false });
+  add(proposals, 'a', waiter);
+  add(proposals, 'b', new RecordingWaiter());
+  const pendingAndFailed = (): number[] => {
+    const { awaited, abandoned } = counters.openProposals();
+    return [awaited, counters.failedProposals + abandoned];
+  };
+  assert.deepEqual(pendingAndFailed(), [2, 0]);
+  waiter.finished = true;
+  assert.deepEqual(pendingAndFailed(), [1, 1]);
+  proposals.wait(1, proposals.take(1)!);
+  assert.deepEqual(pendingAndFailed(), [1, 1]);
+  proposals.take(1);
+  proposals.take(2);
+  assert.deepEqual(pendingAndFailed(), [0, 1]);
 });

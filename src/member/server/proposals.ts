@@ -70,7 +70,10 @@ export class Proposals {
     this.#entries = entries;
     this.#counters = counters;
     this.#bytesMax = () => Math.min(PROPOSAL_BYTES_MAX, bytesMax());
-    counters.pendingProposals = () => this.#waiting.size;
+    counters.openProposals = () => {
+      const abandoned = this.#waiting.entries().filter(([, waiter]) => waiter.finished === true).length;
+      return { awaited: this.#waiting.size - abandoned, abandoned };
+    };
     this.#baseId = baseId;
     this.#lastId = baseId;
     assert(baseId >= 0 && baseId <= entries.requestIds / 2, 'half of the request ids are left for this run');
@@ -277,6 +280,7 @@ export class Proposals {
       this.appliedId = requestId;
     const waiter = this.#waiting.get(requestId);
     if (waiter !== undefined) this.#waiting.delete(requestId);
+    if (waiter?.finished === true) this.#counters.failedProposals++;
     return waiter;
   }
 
@@ -304,6 +308,8 @@ export class Proposals {
    */
   wait(requestId: number, waiter: Waiter): void {
     assert(this.#waiting.get(requestId) === undefined, 'a request has one waiter');
+    // It is counted again when it leaves.
+    if (waiter.finished === true) this.#counters.failedProposals--;
     this.#waiting.add(requestId, waiter);
   }
 

@@ -115,12 +115,13 @@ function writeProposals(out: Exposition, member: Member): void {
     member.commitIndex,
   );
   out.gauge('etcd_server_proposals_applied_total', 'Index of the last applied entry.', machine.appliedIndex);
-  out.gauge(
-    'etcd_server_proposals_pending',
-    'Proposals that wait for their commit.',
-    counters.pendingProposals(),
+  const { awaited, abandoned } = counters.openProposals();
+  out.gauge('etcd_server_proposals_pending', 'Proposals that a caller waits for.', awaited);
+  out.counter(
+    'etcd_server_proposals_failed_total',
+    'Proposals that timed out or were dropped, or whose callers gave up.',
+    counters.failedProposals + abandoned,
   );
-  out.counter('etcd_server_proposals_failed_total', 'Number of failed proposals.', counters.failedProposals);
   out.counter(
     'quoin_server_proposals_repeated_total',
     'Proposals that were lost with a leader, and proposed again.',
