@@ -16,7 +16,7 @@ export {
   SNAPSHOT_STALL_FACTOR,
 } from './limits.js';
 export { LostPeers } from './lost-peers.js';
-export { noteEnd, PeerCounters, PeerCounterTable, SnapshotCounters } from './peer-counters.js';
+export { PeerCounters, PeerCounterTable, SnapshotCounters } from './peer-counters.js';
 export { PeerLog } from './peer-log.js';
 export { readRaftMessage, writeRaftMessage } from './raft-message.js';
 export { ReconnectDelay } from './reconnect-delay.js';

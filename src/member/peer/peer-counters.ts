@@ -3,6 +3,7 @@
 import { BucketHistogram, exponentialBounds } from '../../base/stdx/index.js';
 import { NOBODY } from '../../raft/index.js';
 import { PEERS_COUNTED_MAX } from './limits.js';
+import { RoundTrips } from './round-trips.js';
 
 /** Snapshots in one direction. */
 export class SnapshotCounters {
@@ -13,7 +14,7 @@ export class SnapshotCounters {
 }
 
 /** Counts the end of a snapshot transfer. */
-export function noteEnd(counters: SnapshotCounters, ok: boolean, tookMs: number): void {
+function noteEnd(counters: SnapshotCounters, ok: boolean, tookMs: number): void {
   counters.underWay--;
   if (!ok) {
     counters.failed++;
@@ -24,18 +25,30 @@ export function noteEnd(counters: SnapshotCounters, ok: boolean, tookMs: number)
 }
 
 export class PeerCounters {
-  /** Bytes of messages, without the frames around them. */
+  /** Bytes of messages and snapshots. */
   sentBytes = 0;
-  /** Messages that could not be sent: no connection, or one that is too slow. */
+  /** Messages and snapshots that could not be sent, and streams to the peer that broke. */
   failedSends = 0;
   receivedBytes = 0;
   /** Streams from the peer that were closed because of invalid data. */
   failedReceives = 0;
-  /** Established connections to the peer that were lost. */
+  /** How often the peer became inactive. */
   disconnections = 0;
-  readonly roundTripSeconds = new BucketHistogram(exponentialBounds(0.0001, 2, 16));
+  readonly roundTrips = new RoundTrips();
   readonly sentSnapshots = new SnapshotCounters();
   readonly receivedSnapshots = new SnapshotCounters();
+
+  /** As in etcd, the bytes of a snapshot count once it is complete. */
+  noteSnapshotSent(ok: boolean, bytes: number, tookMs: number): void {
+    noteEnd(this.sentSnapshots, ok, tookMs);
+    if (ok) this.sentBytes += bytes;
+    else this.failedSends++;
+  }
+
+  noteSnapshotReceived(ok: boolean, bytes: number, tookMs: number): void {
+    noteEnd(this.receivedSnapshots, ok, tookMs);
+    if (ok) this.receivedBytes += bytes;
+  }
 }
 
 /**

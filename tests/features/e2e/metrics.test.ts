@@ -77,7 +77,6 @@ const MOVED_ON_FOLLOWERS = [
   'etcd_debugging_mvcc_current_revision',
   'etcd_network_peer_sent_bytes_total',
   'etcd_network_peer_received_bytes_total',
-  'etcd_network_peer_round_trip_time_seconds_count',
 ];
 
 describe('metrics of a cluster', { skip: skipWithoutServer('quoin') }, () => {
@@ -148,6 +147,9 @@ describe('metrics of a cluster', { skip: skipWithoutServer('quoin') }, () => {
       assert.equal(metricSum(now, 'etcd_server_is_leader'), member === leader ? 1 : 0);
       assert.ok(metricSum(now, 'etcd_server_leader_changes_seen_total') >= 1);
       assert.equal(metricSum(now, 'etcd_network_active_peers'), 2);
+      await eventually(
+        async () => metricSum(await scrape(member), 'etcd_network_peer_round_trip_time_seconds_count') > 0,
+      );
     }
     const others = cluster.members.filter((member) => member !== leader);
     const seen = await Promise.all(others.map(scrape));
@@ -175,6 +177,11 @@ describe('the metrics port', { skip: skipWithoutServer('quoin') }, () => {
       assert.equal((await get('/livez/serializable_read')).status, 200);
       const families = parseMetrics((await get('/metrics')).body);
       assert.equal(metricSum(families, 'etcd_server_health_success') >= 1, true);
+      const small = await fetch(`http://127.0.0.1:${port}/metrics`, {
+        headers: { 'Accept-Encoding': 'gzip' },
+      });
+      assert.equal(small.headers.get('content-encoding'), 'gzip');
+      assert.equal(metricSum(parseMetrics(await small.text()), 'etcd_server_has_leader'), 1);
       assert.equal(families.has('grpc_server_handling_seconds'), false, 'not unless --metrics=extensive');
       for (const path of ['/version', '/debug/vars', '/v3/kv/range', '/']) {
         assert.equal((await get(path)).status, 404, path);

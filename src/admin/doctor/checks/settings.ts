@@ -16,7 +16,8 @@ const SHARED: Readonly<Record<string, string>> = {
   'auth-token': 'simple',
   'client-cert-auth': 'false',
 };
-const ROUND_TRIPS_MIN = 20;
+/** A member records one average for each peer every 30 seconds, and the first includes the handshakes. */
+const ROUND_TRIPS_MIN = 6;
 
 export function checkSettings(facts: Facts): Finding[] {
   return [...quotas(facts), ...flags(facts), ...schemes(facts), ...heartbeats(facts)];

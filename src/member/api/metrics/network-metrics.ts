@@ -41,10 +41,10 @@ export function writeNetworkMetrics(
   writeTraffic(out, all);
   out.histograms(
     'etcd_network_peer_round_trip_time_seconds',
-    'Round-trip time to another member, in seconds.',
+    'Moving average of the round-trip time to another member, in seconds, recorded every 30 seconds.',
     all
-      .filter(([, { roundTripSeconds }]) => roundTripSeconds.count > 0)
-      .map(([peer, { roundTripSeconds }]) => [{ To: idText(peer) }, roundTripSeconds]),
+      .filter(([, { roundTrips }]) => roundTrips.seconds.count > 0)
+      .map(([peer, { roundTrips }]) => [{ To: idText(peer) }, roundTrips.seconds]),
   );
   out.gauge(
     'etcd_server_snapshot_apply_in_progress_total',
@@ -83,7 +83,7 @@ function writeTraffic(out: Exposition, all: PeerEntries): void {
   );
   each(
     'etcd_network_peer_sent_failures_total',
-    'Messages that could not be sent.',
+    'Messages and snapshots that could not be sent, and streams that broke.',
     'To',
     (peer) => peer.failedSends,
   );

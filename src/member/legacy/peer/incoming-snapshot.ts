@@ -21,6 +21,7 @@ export class IncomingSnapshot {
   readonly from: bigint;
   /** When the transfer began, on the environment's clock. */
   readonly began: number;
+  receivedBytes = 0;
   readonly #call: StreamCall;
   readonly #env: PeerEnvironment;
   readonly #owner: IncomingSnapshotOwner;
@@ -57,6 +58,7 @@ export class IncomingSnapshot {
 
   #onMessage(bytes: Uint8Array, start: number, end: number): void {
     if (this.#isOver) return;
+    this.receivedBytes += end - start;
     try {
       if (this.#writer === undefined) this.#begin(bytes, start, end);
       else this.#take(this.#writer, bytes, start, end);

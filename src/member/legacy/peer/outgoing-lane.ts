@@ -192,7 +192,7 @@ export class OutgoingLane {
   #noteRoundTrip(ms: number): void {
     // The other lane's pings wait behind its entries.
     if (this.kind === 'bulk') return;
-    this.#counters.roundTripSeconds.observe(ms / 1000);
+    this.#counters.roundTrips.noteResponse(ms, this.#env.clock.now());
     this.#roundTripMs += (ms - this.#roundTripMs) / (this.#roundTripMs === 0 ? 1 : ROUND_TRIPS_AVERAGED);
   }
 
@@ -248,7 +248,7 @@ export class OutgoingLane {
     this.#openSince = undefined;
     this.#timer?.cancel();
     this.#wire?.destroy();
-    if (wasOpen) this.#counters.disconnections++;
+    if (this.kind === 'control') this.#counters.roundTrips.noteFailure(this.#env.clock.now());
     if (!wasOpen) this.#urlIndex++;
     else if (this.#env.clock.now() - since >= this.#env.electionMs) this.#backOff.reset();
     const goesOn = this.#owner.onLost(this, wasOpen, reason);

@@ -75,6 +75,10 @@ export class OutgoingSnapshot {
     this.#flush();
   }
 
+  get sentBytes(): number {
+    return this.#sentBytes;
+  }
+
   cancel(reason: string): void {
     this.#finish(false, reason);
   }

@@ -108,6 +108,8 @@ export class PeerLink implements LaneOwner {
   }
 
   onLost(lane: OutgoingLane, wasOpen: boolean, reason: string): boolean {
+    const other = lane === this.#control ? this.#bulk : this.#control;
+    if (wasOpen && other.openSince !== undefined) this.#env.counters.of(this.peer).disconnections++;
     if (wasOpen) {
       this.#env.log.warn(`inactive ${this.peer}`, 'peer became inactive', {
         'peer-id': this.peer,

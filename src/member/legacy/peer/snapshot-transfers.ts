@@ -3,7 +3,6 @@
 import type { SnapshotMessage } from '../../../raft/index.js';
 import type { StreamCall } from '../../../rpc/transport/index.js';
 import { Status } from '../../../rpc/transport/index.js';
-import { noteEnd } from '../../peer/index.js';
 import type { PeerReceiver, SnapshotReader, SnapshotWriter } from '../../server/index.js';
 import type { PeerEnvironment } from './environment.js';
 import { REMOVED } from './handshake.js';
@@ -34,28 +33,35 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
     url: string | undefined,
     done: (ok: boolean) => void,
   ): void {
-    const counters = this.#env.counters.of(message.to).sentSnapshots;
+    const counters = this.#env.counters.of(message.to);
+    counters.sentSnapshots.underWay++;
     const wire = url === undefined ? undefined : this.#env.connect(url);
     if (url === undefined || wire === undefined) {
-      counters.failed++;
+      counters.noteSnapshotSent(false, 0, 0);
       body.close();
       this.#env.clock.defer(() => done(false));
       return;
     }
     const began = this.#env.clock.now();
-    counters.underWay++;
-    const snapshot = new OutgoingSnapshot(message, body, wire, url, this.#env, (ok, reason) => {
-      this.#outgoing.delete(snapshot);
-      noteEnd(counters, ok, this.#env.clock.now() - began);
-      if (!ok) {
-        this.#env.log.warn(`snapshot to ${message.to}: ${reason}`, 'failed to send a snapshot', {
-          'remote-peer-id': message.to,
-          'snapshot-index': message.snapshot.index,
-          error: reason,
-        });
-      }
-      done(ok);
-    });
+    const snapshot: OutgoingSnapshot = new OutgoingSnapshot(
+      message,
+      body,
+      wire,
+      url,
+      this.#env,
+      (ok, reason) => {
+        this.#outgoing.delete(snapshot);
+        counters.noteSnapshotSent(ok, snapshot.sentBytes, this.#env.clock.now() - began);
+        if (!ok) {
+          this.#env.log.warn(`snapshot to ${message.to}: ${reason}`, 'failed to send a snapshot', {
+            'remote-peer-id': message.to,
+            'snapshot-index': message.snapshot.index,
+            error: reason,
+          });
+        }
+        done(ok);
+      },
+    );
     this.#outgoing.add(snapshot);
   }
 
@@ -75,7 +81,7 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
   onEnd(snapshot: IncomingSnapshot, ok: boolean): void {
     this.#incoming.delete(snapshot);
     const took = this.#env.clock.now() - snapshot.began;
-    noteEnd(this.#env.counters.of(snapshot.from).receivedSnapshots, ok, took);
+    this.#env.counters.of(snapshot.from).noteSnapshotReceived(ok, snapshot.receivedBytes, took);
   }
 
   endRemoved(): void {

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { heartbeat } from '../../../../tests/support/fixtures/peer/recorders.js';
 import type { Message } from '../../../raft/index.js';
 import type { PeerNotice } from '../../server/index.js';
+import { PeerCounterTable } from '../peer-counters.js';
 import { HISTORY_HEADER } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { EtcdLink, type LinkOwner } from './etcd-link.js';
@@ -18,7 +19,11 @@ function linkOf(differsFrom: (other: string | undefined) => boolean, onForeign =
     onUnreachable: () => {},
     onForeign,
   };
-  return new EtcdLink(2n, { history: { differsFrom } } as EtcdPeerEnvironment, owner as LinkOwner);
+  return new EtcdLink(
+    2n,
+    { history: { differsFrom }, counters: new PeerCounterTable() } as EtcdPeerEnvironment,
+    owner as LinkOwner,
+  );
 }
 
 test('an address that the peer has only announced is used until its stream ends', () => {

@@ -155,6 +155,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     sender.close();
     if (this.#senders[sender.kind] !== sender) return;
     delete this.#senders[sender.kind];
+    this.#env.counters.of(this.peer).failedSends++;
     if (sender.kind === 'message' && this.#knowsFailover)
       this.#outage = { closedAt: this.#env.clock.now(), peer: 'unknown' };
     this.#owner.onUnreachable(this.peer);
@@ -265,6 +266,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     const isActive = this.connectedSince !== undefined;
     if (isActive === this.#wasActive) return;
     this.#wasActive = isActive;
+    if (!isActive) this.#env.counters.of(this.peer).disconnections++;
     if (isActive) this.#env.log.note('peer became active', { 'peer-id': this.peer, url: this.url });
     else
       this.#env.log.warn(`inactive ${this.peer}`, 'peer became inactive', {

@@ -95,7 +95,7 @@ test('streams that have nothing to say stay open', async () => {
   assert.equal(streams.length, 4);
   await web.run(60_000);
   assert.deepEqual(web.open('/raft/stream/'), streams);
-  assert.ok(a.network.counters.of(2n).roundTripSeconds.count >= 10);
+  assert.equal(a.network.counters.of(2n).roundTrips.seconds.count, 2);
   assert.equal(a.network.connectedSince(2n), since);
   assert.deepEqual([a.unreachables, b.unreachables], [[], []]);
 });
@@ -213,6 +213,9 @@ test('a snapshot arrives unchanged, or its failure is reported', async () => {
   await web.run(100);
   assert.deepEqual([outcomes, b.writer.outcome], [[false, true], 'finished']);
   assert.deepEqual(Buffer.from(b.writer.content), Buffer.concat(chunks));
+  const [toB, fromA] = [a.network.counters.of(2n), b.network.counters.of(1n)];
+  assert.ok(toB.sentBytes > b.writer.content.length && toB.sentBytes < 2 * b.writer.content.length);
+  assert.deepEqual([fromA.receivedBytes, toB.failedSends], [toB.sentBytes, 1]);
   b.writer = new RecordingWriter();
   b.writer.ready = () => new Promise(() => {});
   send();
@@ -348,4 +351,24 @@ test('any request gets a response and leaves the member working', async () => {
   b.network.send(heartbeat(2n, 1n, 4));
   await web.run(0);
   assert.deepEqual(a.received, [heartbeat(2n, 1n, 4)]);
+});
+
+test('a posted message counts as traffic once it has arrived, and a lost peer counts once', async () => {
+  const web = new HttpWeb(new ManualClock());
+  const [a, b] = [new Member(web, 1n), new Member(web, 2n)];
+  a.start();
+  a.network.setPeers([{ id: b.id, peerUrls: ['http://gone:2380'] }]);
+  b.start(a);
+  const [toB, fromA] = [a.network.counters.of(2n), b.network.counters.of(1n)];
+  a.network.send(heartbeat(1n, 2n, 1));
+  assert.equal(toB.sentBytes, 0);
+  b.network.send(heartbeat(2n, 1n, 1));
+  await web.run(100);
+  assert.ok(toB.receivedBytes > 0);
+  assert.deepEqual([toB.receivedBytes, toB.failedSends], [fromA.sentBytes, 1]);
+
+  const linked = await pair();
+  linked.b.network.stop();
+  await linked.web.run(100);
+  assert.equal(linked.a.network.counters.of(2n).disconnections, 1);
 });

@@ -25,6 +25,7 @@ export class IncomingSnapshot {
   readonly from: bigint;
   /** When the transfer began, on the environment's clock. */
   readonly began: number;
+  receivedBytes = 0;
   readonly #env: SnapshotEnvironment;
   readonly #owner: IncomingSnapshotOwner;
   readonly #respond: Respond;
@@ -53,6 +54,7 @@ export class IncomingSnapshot {
     this.#flow = request.readBody({
       onChunk: (chunk) => {
         if (this.#isOver) return;
+        this.receivedBytes += chunk.length;
         this.#bytes.push(chunk);
         if (this.#isWriting && this.#bytes.length >= SNAPSHOT_WAITING_BYTES) this.#flow.pause();
         else this.#proceed();

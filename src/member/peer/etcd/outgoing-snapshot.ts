@@ -67,6 +67,10 @@ export class OutgoingSnapshot {
     this.#send().catch((error: unknown) => this.#finish(false, `reading the snapshot: ${String(error)}`));
   }
 
+  get sentBytes(): number {
+    return this.#sentBytes;
+  }
+
   cancel(reason: string): void {
     this.#finish(false, reason);
   }

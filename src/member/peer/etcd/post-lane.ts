@@ -56,15 +56,16 @@ export class PostLane {
     writeMessage(this.#pieces, message, false);
     const body = concatBytes(this.#pieces.take());
     const headers = { ...requestHeaders(this.#env), 'Content-Type': 'application/protobuf' };
+    const counters = this.#env.counters.of(message.to);
     const done: ResponseDone = (response) => {
       this.#underWay--;
       if (this.#isStopped) return;
       if (typeof response === 'string') this.#owner.onFailed(response, server);
       else if (response.status !== NO_CONTENT) this.#owner.onFailed(`status ${response.status}`, server);
+      else counters.sentBytes += body.length;
       this.#postNext();
     };
     this.#underWay++;
-    this.#env.counters.of(message.to).sentBytes += body.length;
     const request = { method: 'POST', server, path: '/raft', headers, body, sharesConnection: true } as const;
     this.#env.requests.send(request, this.#env.electionMs + DIAL_MS, done, true);
   }

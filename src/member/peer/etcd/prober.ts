@@ -24,20 +24,23 @@ export class Prober {
   #wait(): Timer {
     return setAlignedTimer(this.#env.clock, PROBE_MS, () => {
       this.#timer = this.#wait();
-      this.probe(() => {});
+      const { clock, counters } = this.#env;
+      const began = clock.now();
+      this.probe((hasResponded) => {
+        const { roundTrips } = counters.of(this.#peer);
+        const now = clock.now();
+        if (hasResponded) roundTrips.noteResponse(now - began, now);
+        else roundTrips.noteFailure(now);
+      });
     });
   }
 
   probe(done: (hasResponded: boolean) => void): void {
     const server = this.#urlOf();
     if (server === undefined) return done(false);
-    const { clock, counters, requests } = this.#env;
-    const began = clock.now();
     const request = { method: 'GET', server, path: '/raft/probing', headers: {}, body: EMPTY_BYTES } as const;
-    requests.send({ ...request, sharesConnection: true }, PROBE_MS, (response) => {
-      if (typeof response === 'string' || response.status !== 200) return done(false);
-      counters.of(this.#peer).roundTripSeconds.observe((clock.now() - began) / 1000);
-      done(true);
-    });
+    this.#env.requests.send({ ...request, sharesConnection: true }, PROBE_MS, (response) =>
+      done(typeof response !== 'string' && response.status === 200),
+    );
   }
 }

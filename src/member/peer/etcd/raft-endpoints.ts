@@ -75,7 +75,11 @@ export function serveMessage(
     if (body === undefined) return respond(refusal(env, 413, 'the message is too large'));
     try {
       const message = readMessage(new ByteReader(body));
-      if (message !== undefined) links.onMessage(message, request.header(INSTANCE_HEADER));
+      if (message !== undefined) {
+        // Anybody can post, and invented IDs would fill the table of counters.
+        if (links.isMember(message.from)) env.counters.of(message.from).receivedBytes += body.length;
+        links.onMessage(message, request.header(INSTANCE_HEADER));
+      }
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       return respond(refusal(env, 400, 'error unmarshalling raft message'));

@@ -1,7 +1,6 @@
 /** Tracks incoming and outgoing snapshots. */
 import type { SnapshotMessage } from '../../../raft/index.js';
 import type { PeerReceiver, SnapshotReader, SnapshotWriter } from '../../server/index.js';
-import { noteEnd } from '../peer-counters.js';
 import { idOf, type Members, messageRefusal, refusal, wrongMethod } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import type { IncomingRequest, Respond } from './incoming-request.js';
@@ -32,18 +31,18 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
     done: (ok: boolean) => void,
   ): void {
     const { clock, log } = this.#env;
-    const counters = this.#env.counters.of(message.to).sentSnapshots;
+    const counters = this.#env.counters.of(message.to);
+    counters.sentSnapshots.underWay++;
     if (url === undefined) {
-      counters.failed++;
+      counters.noteSnapshotSent(false, 0, 0);
       body.close();
       clock.defer(() => done(false));
       return;
     }
     const began = clock.now();
-    counters.underWay++;
-    const snapshot = new OutgoingSnapshot(message, body, url, this.#env, (ok, reason) => {
+    const snapshot: OutgoingSnapshot = new OutgoingSnapshot(message, body, url, this.#env, (ok, reason) => {
       this.#outgoing.delete(snapshot);
-      noteEnd(counters, ok, clock.now() - began);
+      counters.noteSnapshotSent(ok, snapshot.sentBytes, clock.now() - began);
       if (!ok) {
         log.warn(`snapshot to ${message.to}: ${reason}`, 'failed to send a snapshot', {
           'remote-peer-id': message.to,
@@ -74,11 +73,8 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
 
   onEnd(snapshot: IncomingSnapshot, ok: boolean): void {
     this.#incoming.delete(snapshot);
-    noteEnd(
-      this.#env.counters.of(snapshot.from).receivedSnapshots,
-      ok,
-      this.#env.clock.now() - snapshot.began,
-    );
+    const tookMs = this.#env.clock.now() - snapshot.began;
+    this.#env.counters.of(snapshot.from).noteSnapshotReceived(ok, snapshot.receivedBytes, tookMs);
   }
 
   endRemoved(): void {

@@ -236,7 +236,6 @@ export class StreamListener {
     this.#timer?.cancel();
     call.destroy();
     if (since === undefined) this.#urlIndex++;
-    else this.#env.counters.of(this.#peer).disconnections++;
     if (since !== undefined && this.#env.clock.now() - since >= this.#env.electionMs) this.#backOff.reset();
     // A stream that opened and then broke does not skip its backoff.
     this.#mayWake = retryMs === undefined && since === undefined;

@@ -6,7 +6,10 @@ import {
   ClusterProcess,
   eventually,
   freePort,
+  httpGet,
   MemberProcess,
+  metricSum,
+  parseMetrics,
   skipWithoutServer,
 } from '../../../support/harness/index.js';
 import { falsifyValue, run, untilFound } from './diagnosis.js';
@@ -48,6 +51,11 @@ describe('a cluster with one odd member', { skip }, () => {
 
   test('that dies again and again', async () => {
     for (let i = 0; i < 6; i++) {
+      // Only a peer that was active can be lost.
+      for (const { clientUrl } of cluster.members) {
+        const scrape = async () => parseMetrics((await httpGet(`${clientUrl}/metrics`)).body);
+        await eventually(async () => metricSum(await scrape(), 'etcd_network_active_peers') === 2);
+      }
       await odd.kill9();
       await odd.start();
     }
