@@ -222,7 +222,7 @@ export class GatewayCall implements StreamCall {
     const { clock, counters } = this.#parts;
     const seconds = (clock.now() - this.#startedAt) / 1000;
     if (this.#isCounted) {
-      counters.countEnd(code, this.timeoutMs);
+      counters.countEnd(code, this.endMessage, this.timeoutMs);
       counters.times.of(code).observe(seconds);
       counters.handlingSeconds?.observe(seconds);
     }

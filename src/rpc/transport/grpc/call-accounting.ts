@@ -21,7 +21,7 @@ export function countEnd(call: GrpcServerCall, code: number, clock: Clock): void
   const { counters, handler, timeoutMs } = call.head;
   if (handler?.kind === 'unary' && !call.dispatched) return;
   const { handlingSeconds } = counters;
-  counters.countEnd(code, timeoutMs);
+  counters.countEnd(code, call.endMessage, timeoutMs);
   if (handlingSeconds !== undefined) handlingSeconds.observe((clock.now() - call.startedAt) / 1000);
 }
 

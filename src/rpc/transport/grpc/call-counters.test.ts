@@ -90,9 +90,13 @@ test("the caller's deadline and unreadable input are not failures of the server"
     `${Status.DEADLINE_EXCEEDED}: 1`,
   ]);
 
+  f.send(f.peer.call(5, HELLO, '/test.Echo/Later'));
+  f.log.later[2]!.finish(Status.INTERNAL, 'grpc: error unmarshalling request: unexpected EOF');
+  assert.equal(counters.of('/test.Echo/Later').handled[Status.CANCELLED], 2);
+
   const tooLarge = Uint8Array.of(0, 0x7f, 0, 0, 0);
-  f.send(f.peer.request(5, '/test.Echo/Unary'), f.peer.data(5, tooLarge, false));
-  f.send(f.peer.request(7, '/test.Echo/Bidi'), f.peer.data(7, tooLarge, false));
+  f.send(f.peer.request(7, '/test.Echo/Unary'), f.peer.data(7, tooLarge, false));
+  f.send(f.peer.request(9, '/test.Echo/Bidi'), f.peer.data(9, tooLarge, false));
   const unary = counters.of('/test.Echo/Unary');
   assert.deepEqual([unary.started, handled(unary)], [0, []]);
   assert.deepEqual(handled(counters.of('/test.Echo/Bidi')), [`${Status.CANCELLED}: 1`]);

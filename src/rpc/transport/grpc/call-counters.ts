@@ -12,6 +12,9 @@ const STATUS_CODES = 17;
 /** grpc-go's monitoring library has these. */
 const HANDLING_SECONDS_BOUNDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
+/** grpc-go's texts for a message that it cannot read. */
+const UNREADABLE = /^grpc: (?!trying to send)|^(unexpected )?EOF$/;
+
 export class MethodCounters {
   started = 0;
   /** Messages and their bytes, without the frames around them. */
@@ -30,10 +33,11 @@ export class MethodCounters {
     this.handlingSeconds = isTimed ? new BucketHistogram(HANDLING_SECONDS_BOUNDS) : undefined;
   }
 
-  /** etcd counts a call as canceled when the caller's own deadline ends it, and its alerts take that for no failure. */
-  countEnd(code: number, timeoutMs: number): void {
+  /** A call that the caller's own deadline or unreadable input has ended counts as canceled, as in etcd, and so raises no alert. */
+  countEnd(code: number, message: string, timeoutMs: number): void {
     const isTimedOut = code === Status.DEADLINE_EXCEEDED && timeoutMs !== Number.POSITIVE_INFINITY;
-    this.handled[isTimedOut ? Status.CANCELLED : code]!++;
+    const isUnreadable = code !== Status.OK && UNREADABLE.test(message);
+    this.handled[isTimedOut || isUnreadable ? Status.CANCELLED : code]!++;
   }
 }
 

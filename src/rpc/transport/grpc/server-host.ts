@@ -248,7 +248,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       if (result === Assembly.TOO_LARGE) {
         const max = this.#options.maxRecvMessageBytes;
         const text = `grpc: received message larger than max (${assembler.announcedBytes} vs. ${max})`;
-        this.#reject(call, Status.RESOURCE_EXHAUSTED, text);
+        this.finish(call, Status.RESOURCE_EXHAUSTED, text);
         break;
       }
       this.#message(call, assembler);
@@ -267,7 +267,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     if (handler.kind === 'unary' && call.dispatched) return;
     const { flag, message, start, end } = assembler;
     const refusal = flag === 0 ? undefined : refuseFlag(flag, call.head.encoding);
-    if (refusal !== undefined) this.#reject(call, refusal.code, refusal.message);
+    if (refusal !== undefined) this.finish(call, refusal.code, refusal.message);
     else if (flag === 0) this.#take(call, message, start, end);
     else this.#inflate(call, message.subarray(start, end));
   }
@@ -306,7 +306,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     const handler = call.head.handler;
     if (call.assembler?.midMessage === true) {
       // These are grpc-go's error texts: it reads the prefix first, then the message.
-      this.#reject(call, Status.UNKNOWN, call.assembler.prefixRead ? 'unexpected EOF' : 'EOF');
+      this.finish(call, Status.UNKNOWN, call.assembler.prefixRead ? 'unexpected EOF' : 'EOF');
     } else if (handler !== undefined && handler.kind === 'unary') {
       if (!call.dispatched) this.finish(call, Status.UNKNOWN, 'EOF');
     } else {
@@ -388,21 +388,16 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     this.#responses.trailers(call);
   }
 
-  finish(call: GrpcServerCall, code: number, message: string, countedCode = code): void {
+  finish(call: GrpcServerCall, code: number, message: string): void {
     if (call.finished) return;
     call.finished = true;
     call.endCode = code;
-    countEnd(call, countedCode, this.#options.clock);
     call.endMessage = message;
+    countEnd(call, code, this.#options.clock);
     reportEnd(call, code, 0);
     this.#requests.release(call);
     if (call.queuedBytes > 0) call.endPending = true;
     else this.#responses.trailers(call);
-  }
-
-  /** Unreadable input is the caller's fault, so it counts as a cancellation, as in etcd. */
-  #reject(call: GrpcServerCall, code: number, message: string): void {
-    this.finish(call, code, message, Status.CANCELLED);
   }
 
   #refuse(call: GrpcServerCall): void {
@@ -491,7 +486,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
 
   #thrown(call: GrpcServerCall, error: unknown): void {
     if (error instanceof MalformedError) {
-      this.#reject(call, Status.INTERNAL, `grpc: error unmarshalling request: ${error.message}`);
+      this.finish(call, Status.INTERNAL, `grpc: error unmarshalling request: ${error.message}`);
       return;
     }
     const text = error instanceof Error ? error.message : String(error);
