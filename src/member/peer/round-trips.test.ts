@@ -24,7 +24,7 @@ test('one late probe is no slow sample, whenever it comes', () => {
 
 test('a link that becomes slow shows in the next sample', () => {
   assert.deepEqual(
-    samples((probe) => (probe === 0 ? 1 : 300)),
+    samples((probe) => (probe < 4 ? 1 : 300)),
     [10, 9],
   );
 });
@@ -37,5 +37,16 @@ test('a peer that does not respond keeps its average, which is recorded every fi
   assert.deepEqual(
     samples(() => undefined),
     [59, 0],
+  );
+});
+
+test('a slow start does not linger, and a link that is slow from the start shows at once', () => {
+  assert.deepEqual(
+    samples((probe) => (probe < 3 ? 2000 : 1)),
+    [10, 1],
+  );
+  assert.deepEqual(
+    samples(() => 300),
+    [10, 10],
   );
 });

@@ -9,14 +9,19 @@ const PROBE_WEIGHT = 1 / 8;
 const RECORD_INTERVAL_MS = 30_000;
 const FAILING_RECORD_INTERVAL_MS = 5000;
 
+/** The average starts from the fastest of this many probes, because the first ones meet handshakes and members that are starting. */
+const FIRST_PROBES = 4;
+
 export class RoundTrips {
   readonly seconds = new BucketHistogram(exponentialBounds(0.0001, 2, 16));
   #averageMs: number | undefined;
+  #responses = 0;
   #dueAt: number | undefined;
 
   noteResponse(tookMs: number, now: number): void {
     this.#averageMs ??= tookMs;
-    this.#averageMs += PROBE_WEIGHT * (tookMs - this.#averageMs);
+    if (++this.#responses <= FIRST_PROBES) this.#averageMs = Math.min(this.#averageMs, tookMs);
+    else this.#averageMs += PROBE_WEIGHT * (tookMs - this.#averageMs);
     this.#recordIfDue(now, RECORD_INTERVAL_MS);
   }
 
