@@ -83,3 +83,9 @@ test('the report names failures and mixed builds, and leaves an aborted run out 
   assert.match(report, /mixes builds/);
   assert.match(report, /\| Runs \| 2 \|/);
 });
+
+test('the p99 between compactions leaves out the first third of each period', () => {
+  const ticks = Array.from({ length: 12 }, (_, second) => tick(1, [1, 1], second % 3 === 0 ? 500 : 5));
+  const figures = figuresOf(run({ load: { ...run().load, seconds: 12, periodSeconds: 3 }, ticks }));
+  assert.deepEqual([figures.p99Ms, figures.p99BetweenMs], [500, 5]);
+});

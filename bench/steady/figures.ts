@@ -6,12 +6,15 @@ import type { RequestKind, Run } from './runs.js';
 export const MIB = 2 ** 20;
 /** Without compaction the growth is about 100%. The margin is for pages that are partly used. */
 const LEVEL_GROWTH_PERCENT_MAX = 25;
+/** Each period begins with a compaction, which is assumed to last for this share of it. */
+const COMPACTING_SHARE = 1 / 3;
 
 export const TITLES = {
   writesPerSecond: 'Writes per second',
   cpuMicrosPerWrite: 'CPU time per write, µs',
   p50Ms: 'Write p50, ms',
   p99Ms: 'Write p99, ms',
+  p99BetweenMs: 'Write p99 between compactions, ms',
   slowestMs: 'Slowest write, ms',
   readP99Ms: 'Read p99, ms',
   listP50Ms: 'List p50, ms',
@@ -83,6 +86,8 @@ export function figuresOf(run: Run): Figures {
   const database = run.database.filter(({ atSeconds }) => atSeconds > from);
   const latency = (kind: RequestKind, share: number): number =>
     quantile(ticks.flatMap((tick) => tick.latenciesMs[kind]).concat(run.lateMs[kind]), share);
+  const { periodSeconds } = run.load;
+  const between = ticks.filter((_, second) => second % periodSeconds >= periodSeconds * COMPACTING_SHARE);
   const writes = sum(ticks.map((tick) => tick.latenciesMs.write.length));
   const seconds = sum(ticks.map((tick) => tick.seconds));
   const peaks = Array.from({ length: run.load.members }, (_, i) =>
@@ -93,6 +98,10 @@ export function figuresOf(run: Run): Figures {
     cpuMicrosPerWrite: (1e6 * sum(ticks.map((tick) => tick.cpuSeconds))) / writes,
     p50Ms: latency('write', 0.5),
     p99Ms: latency('write', 0.99),
+    p99BetweenMs: quantile(
+      between.flatMap((tick) => tick.latenciesMs.write),
+      0.99,
+    ),
     slowestMs: latency('write', 1),
     readP99Ms: latency('read', 0.99),
     listP50Ms: latency('list', 0.5),
