@@ -9,6 +9,7 @@ import { writeStandbyMetrics } from '../src/host/embed/backup/standby-server.js'
 import {
   CallMetrics,
   writeAnonymousMemoryMetrics,
+  writeBuildInfo,
   writeConditionMetrics,
   writeHostMetrics,
   writeMemberMetrics,
@@ -118,6 +119,7 @@ export function metricsPage(): string {
   );
   writeMemberMetrics(out, Object.create(ANYTHING, { calls: { value: calls } }));
   writeConditionMetrics(out, CONDITION, ANYTHING);
+  writeBuildInfo(out);
   writeHostMetrics(out, ANYTHING);
   writeAnonymousMemoryMetrics(out, ANYTHING);
   writeAuditMetrics(out, ANYTHING, ANYTHING);
@@ -133,11 +135,11 @@ export function metricsPage(): string {
     '# Metrics',
     GENERATED,
     'A member serves these at `/metrics`. One with labels appears when it first has a value. A member that waits or repairs\n' +
-      'reports only its condition, disks and certificates. [OPERATING.md](../OPERATING.md#monitoring) describes the alerts.',
+      'reports only its release, condition, disks and certificates. [OPERATING.md](../OPERATING.md#monitoring) describes the alerts.',
     "## Quoin's own metrics",
     section(/^quoin_(?!backup_|standby_)/),
     '### Backup and standby',
-    'These need `--backup-url` or `--standby`. A standby reports only its own, its disks and its certificates.',
+    'These need `--backup-url` or `--standby`. A standby reports only its own, its release, its disks and its certificates.',
     section(/^quoin_(backup|standby)_/),
     "## etcd's metrics",
     '[Metrics and log](compatibility.md#metrics-and-log) lists the differences.',

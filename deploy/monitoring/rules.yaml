@@ -288,6 +288,14 @@ groups:
           runbook: See "A member waits or repairs" in Quoin's operating manual.
   - name: quoin-backup
     rules:
+      - alert: QuoinBackupUnrestorable
+        expr: max by (namespace, job, cause) (quoin_backup_unrestorable) == 1 unless on (namespace, job) quoin_backup_unrestorable == 0
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The backup of {{ $labels.job }} cannot be restored (cause: {{ $labels.cause }}).'
+          description: Uploads may still succeed. Run "quoinctl doctor" for the remedy, and save snapshots until it is fixed.
+          runbook: See "The backup cannot be restored" in Quoin's operating manual.
       - alert: QuoinBackupBehind
         expr: min by (namespace, job) (quoin_backup_lag_seconds - quoin_backup_interval_seconds) > 60
         for: 2m
@@ -309,7 +317,7 @@ groups:
       - alert: QuoinBackupDamaged
         expr: max by (namespace, job) (quoin_backup_damaged) == 1
         labels:
-          severity: warning
+          severity: critical
         annotations:
           summary: The scheduled verification found damage in the backup of {{ $labels.job }}.
           description: Run "quoinutl backup verify" to see what can still be restored.

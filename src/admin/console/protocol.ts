@@ -177,6 +177,8 @@ export interface MemberRow {
     | 'down';
   readonly isLearner: boolean;
   readonly program?: 'quoin' | 'etcd' | undefined;
+  /** Quoin's release. 0.6 and older do not report it. */
+  readonly release?: string | undefined;
   readonly version?: string | undefined;
   /** Its leader priority, unless all are equal. */
   readonly priority?: number | undefined;
@@ -241,11 +243,13 @@ export type BackupState =
   | {
       readonly isOn: true;
       readonly uploader?: string | undefined;
-      /** The age of the last moment that is in the archive. */
+      /** The age of the last moment that was uploaded. */
       readonly lagMs: number;
       /** 0 if there has been none. */
       readonly baseAtMs: number;
       readonly verifiedAtMs: number;
+      /** A finding has the cause. */
+      readonly isUnrestorable: boolean;
       readonly isFailing: boolean;
       readonly isDamaged: boolean;
     };

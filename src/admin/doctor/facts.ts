@@ -142,6 +142,20 @@ export function isQuoin({ metrics }: Pick<MemberFacts, 'metrics'>): boolean {
   return metrics?.sum('nodejs_version_info') !== undefined;
 }
 
+/** Undefined for etcd, for Quoin 0.6 and older, and if the metrics cannot be read. */
+export function quoinReleaseOf({ metrics }: MemberFacts): string | undefined {
+  return metrics?.samples('quoin_build_info')[0]?.labels['version'];
+}
+
+/** The program and its release. Undefined if the metrics cannot be read, because Quoin's status looks like etcd's. */
+export function releaseOf(member: MemberFacts): string | undefined {
+  const release = quoinReleaseOf(member);
+  if (release !== undefined) return `Quoin ${release}`;
+  if (isQuoin(member)) return 'Quoin 0.6 or older';
+  const version = member.metrics?.samples('etcd_server_version')[0]?.labels['server_version'];
+  return version && `etcd ${version}`;
+}
+
 /** The form in which a status lists an alarm. An alarm for no member in particular has no ID. */
 const ALARM = /(?:memberID:(\d+)\s+)?alarm:(\w+)/;
 

@@ -1,4 +1,5 @@
 export { type RecentAction, recentActions } from './actions.js';
+export { restoreFaultOf } from './checks/backup.js';
 export { recentSyncSeconds, repairShortage } from './checks/disks.js';
 export { checkHashes } from './checks/hashes.js';
 export { countedBytes, countsPages, quotaOf } from './checks/space.js';
@@ -19,7 +20,9 @@ export {
   leaderOf,
   type MemberFacts,
   nameOf,
+  quoinReleaseOf,
   quorumOf,
+  releaseOf,
   reportedFacts,
   shownPriorityOf,
   uptimeOf,

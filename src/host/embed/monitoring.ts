@@ -13,6 +13,7 @@ import {
   raftVariables,
   whyNotReady,
   writeAnonymousMemoryMetrics,
+  writeBuildInfo,
   writeConditionMetrics,
   writeHostMetrics,
   writeMemberMetrics,
@@ -63,6 +64,7 @@ export function openMonitoring(
   closing.add(() => anonymous.close());
   const writeMetrics = (out: Exposition): void => {
     writeMemberMetrics(out, measured);
+    writeBuildInfo(out);
     writeConditionMetrics(out, condition(), member);
     writeHostMetrics(out, host());
     writeAnonymousMemoryMetrics(out, anonymous);

@@ -20,6 +20,7 @@ export { inspectionService } from './inspection/inspection.js';
 export { REVISION_TIME_MS } from './inspection/limits.js';
 export { memberReport } from './inspection/member-report.js';
 export { RevisionTimes } from './inspection/revision-times.js';
+export { writeBuildInfo } from './metrics/build-info.js';
 export { CallMetrics } from './metrics/call-metrics.js';
 export { writeConditionMetrics } from './metrics/condition-metrics.js';
 export type { Exposition } from './metrics/exposition.js';

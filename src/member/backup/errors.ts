@@ -1,6 +1,21 @@
+/** Why a restore would fail. The metrics show it without a login, so `detail` names no address, path or object. */
+export interface RestoreFault {
+  /** Only `unavailable` may pass by itself. `foreign`: the archive is another cluster's. */
+  readonly cause: 'denied' | 'listing' | 'unavailable' | 'damaged' | 'key' | 'foreign';
+  /** For example `HTTP 403 AccessDenied`. It may be empty. */
+  readonly detail: string;
+}
+
 /** An expected failure of a backup or a restore. `message` is for the operator and contains no secret. */
 export class BackupError extends Error {
   override readonly name: string = 'BackupError';
+  /** Set if a restore would meet the same failure. */
+  readonly fault: RestoreFault | undefined;
+
+  constructor(message: string, fault?: RestoreFault) {
+    super(message);
+    this.fault = fault;
+  }
 }
 
 /** An object of the archive is missing, or is not what was written. */

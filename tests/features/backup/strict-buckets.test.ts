@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
 import { summarizeAll } from '../../../src/member/backup/index.js';
-import { eventually } from '../../support/harness/index.js';
+import { eventually, httpGet } from '../../support/harness/index.js';
 import { FakeBucket, refusal, TEST_CREDENTIALS } from './fake-bucket.js';
 import { archiveAt, archived, backedUp, logs, metricOf } from './support.js';
 
@@ -33,8 +33,16 @@ test('a member says at once that it cannot read what it has written', async (t) 
     kind === 'GET' && key.includes('/bases/') ? refusal(403, 'AccessDenied') : undefined;
   const { member } = await backedUp(t, bucket.url);
   await logs(member, /a restore from \S+ would fail: .*AccessDenied/);
+  const metrics = async (): Promise<string> => (await httpGet(`${member.clientUrl}/metrics`, 5000)).body;
+  assert.match(
+    await metrics(),
+    /^quoin_backup_unrestorable\{cause="denied",detail="HTTP 403 AccessDenied"\} 1$/m,
+  );
   bucket.rule = () => undefined;
   await eventually(async () => assert.equal(await metricOf(member, 'quoin_backup_failing'), 0));
+  await eventually(async () =>
+    assert.match(await metrics(), /^quoin_backup_unrestorable\{cause="none".* 0$/m),
+  );
 });
 
 test('a shorter retention waits, but makes room at once in a full bucket', async (t) => {

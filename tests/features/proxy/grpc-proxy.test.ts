@@ -134,6 +134,7 @@ describe('quoin grpc-proxy', { skip: skipWithoutServer(program) }, () => {
       assert.match(await small.text(), /^grpc_server_started_total/m);
     }
     const own = (await at('/proxy/metrics')).body;
+    assert.match(own, /^quoin_build_info\{version="\d/m);
     assert.match(own, /^etcd_grpc_proxy_watchers_coalescing_total 0$/m);
     assert.match(own, /^etcd_grpc_proxy_cache_hits_total [1-9]/m);
     assert.match(own, /grpc_server_handled_total\{grpc_code="OK",grpc_method="Range".* 50$/m);

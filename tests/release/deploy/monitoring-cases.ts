@@ -324,6 +324,17 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
       'The member a has needed 4 repairs in short succession. Its disk may be failing.',
     ),
   ],
+  QuoinBackupUnrestorable: [
+    one(
+      // The uploader b overrules a.
+      {
+        'quoin_backup_unrestorable,cause="denied"': steady(1),
+        'quoin_backup_unrestorable,instance="b",cause="none"': ['0x40', '0x20 stale'],
+      },
+      { cause: 'denied' },
+      'The backup of quoin cannot be restored (cause: denied).',
+    ),
+  ],
   QuoinBackupBehind: [
     one(
       { quoin_backup_lag_seconds: steady(200), quoin_backup_interval_seconds: steady(300, 1) },

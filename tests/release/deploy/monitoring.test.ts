@@ -211,6 +211,7 @@ test('the dashboard and the rules match a live scrape', { skip: skipWithout('pro
       expr.replaceAll('$job', 'quoin').replaceAll('$namespace', '').replaceAll('$__rate_interval', '10m'),
     );
   await query('count(quoin_disk_free_bytes) == 4');
+  await query('count(quoin_build_info) == 4');
   const alarm = { method: 'POST', body: '{"action":"ACTIVATE","alarm":"NOSPACE","memberID":"1"}' };
   await eventually(async () => assert.ok((await fetch(`${first.clientUrl}/v3/maintenance/alarm`, alarm)).ok));
   await query('ALERTS{alertname="QuoinAlarmRaised", alarm_type="NOSPACE"}');

@@ -85,6 +85,7 @@ export class ScriptedMember {
   /** It cannot write the objects whose names match. */
   failing: RegExp | undefined;
   onPut: (name: string, bytes: Uint8Array) => void = () => {};
+  onGet: (name: string) => Promise<void> = async () => {};
   readonly #scene: Scene;
   readonly #machine;
   #disk: Disk;
@@ -148,7 +149,7 @@ export class ScriptedMember {
       this.onPut(name, bytes);
       await store.put(name, bytes);
     };
-    return { ...store, put };
+    return { ...store, put, get: (name) => this.onGet(name).then(() => store.get(name)) };
   }
 
   #openLocalState(): LocalState {

@@ -105,7 +105,7 @@ function MemberLine(props: { readonly member: MemberRow }): JSX.Element {
       <td class="quiet">
         {safe(
           props.member.program === 'quoin'
-            ? 'Quoin'
+            ? `Quoin ${props.member.release ?? t('table.old-release')}`
             : `${props.member.program ?? '–'} ${props.member.version ?? ''}`.trim(),
         )}
       </td>
@@ -157,13 +157,18 @@ function Backup(props: { readonly backup: BackupState }): JSX.Element {
       >
         {(backup) => (
           <>
-            <p>
-              {backup().baseAtMs === 0
-                ? t('backup.empty')
-                : t('backup.lag', { age: duration(Math.max(1000, backup().lagMs)) })}
-            </p>
-            <Show when={backup().isFailing || backup().isDamaged}>
-              <p class="notice bad">{t(backup().isDamaged ? 'backup.damaged' : 'backup.failing')}</p>
+            <Show
+              when={!backup().isUnrestorable}
+              fallback={<p class="notice bad">{t('backup.unrestorable')}</p>}
+            >
+              <p>
+                {backup().baseAtMs === 0
+                  ? t('backup.empty')
+                  : t('backup.lag', { age: duration(Math.max(1000, backup().lagMs)) })}
+              </p>
+              <Show when={backup().isFailing || backup().isDamaged}>
+                <p class="notice bad">{t(backup().isDamaged ? 'backup.damaged' : 'backup.failing')}</p>
+              </Show>
             </Show>
             <p class="quiet small">
               {t('backup.details', {

@@ -118,7 +118,11 @@ export const CLUSTER_TEXTS = {
     'The archive has no base snapshot yet, so nothing can be restored.',
     '归档中还没有基础快照，暂时无法恢复。',
   ],
-  'backup.lag': ['Everything up to {age} ago is in the archive.', '{age}前的所有数据都已归档。'],
+  'backup.lag': ['Everything up to {age} ago has been uploaded.', '{age}前的所有数据都已上传。'],
+  'backup.unrestorable': [
+    'The backup cannot be restored. The error on this page has the cause.',
+    '备份无法恢复，原因见本页的错误。',
+  ],
   'backup.failing': [
     "The last backup task failed. The member's log has the reason.",
     '最近一次备份任务失败，原因见该成员的日志。',

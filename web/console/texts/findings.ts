@@ -8,6 +8,7 @@ const IF_LOST = '如果它们的主机已永久丢失，请按 docs/OPERATING.md
 const UNKNOWN = '从这里无法检查它，它可能仍在正常工作。请先检查网络，再查看它的日志。';
 const DISK = '每次写入都要等待磁盘。请把数据移到更快的或专用的磁盘上。';
 const MISPLACED = '优先级最高，但不是领导者';
+const SAVE_SNAPSHOTS = '问题解决之前，请保存快照。';
 const WAIT = '无需处理。';
 const RECOVERS = '问题解决后，领导权会自动移交。';
 
@@ -242,6 +243,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   ],
   'clocks-apart': ['成员之间的时钟不一致', '请让所有主机使用相同的时间服务器。'],
   'versions-differ': ['各成员的版本不同', '请逐个成员完成升级，领导者放在最后。'],
+  'releases-differ': [
+    '各成员运行的发行版本不同',
+    '如果这不是有意的，请逐个成员完成升级，领导者放在最后。0.6 及更早的 Quoin 不报告其发行版本。',
+  ],
   'downgrade-under-way': ['降级正在进行', '请替换每个成员的程序，或取消降级：'],
   'settings-differ': ['各成员的设置不同', '请逐个成员使用相同的设置重启。'],
   'schemes-differ': ['部分成员使用 TLS，部分没有', '请让所有成员使用相同的协议。'],
@@ -258,6 +263,31 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   'open-to-everybody': [
     '在公网地址上提供服务，且没有 TLS 或认证',
     '请先禁止外部访问该端口，再启用 TLS 或认证：',
+  ],
+  'backup-unrestorable': ['备份无法恢复', `原因见该成员的日志。${SAVE_SNAPSHOTS}`],
+  'backup-unrestorable denied': [
+    '备份无法恢复：读取归档被拒绝',
+    `请检查归档的地址，并允许成员读取和列出归档。${SAVE_SNAPSHOTS}`,
+  ],
+  'backup-unrestorable listing': [
+    '备份无法恢复：归档的对象列表有误',
+    `请改用与 Amazon S3 一致地实现 ListObjectsV2 的服务器，或改用目录。${SAVE_SNAPSHOTS}`,
+  ],
+  'backup-unrestorable unavailable': [
+    '备份无法恢复：读取归档已持续失败一分钟以上',
+    `请检查归档所在的服务器或卷，以及网络。${SAVE_SNAPSHOTS}`,
+  ],
+  'backup-unrestorable damaged': [
+    '备份无法恢复：最新的对象丢失或损坏',
+    `请运行 quoinutl backup verify，并查明是什么改动了归档。${SAVE_SNAPSHOTS}`,
+  ],
+  'backup-unrestorable key': [
+    '备份无法恢复：密钥与归档不匹配',
+    `请为每个成员提供写入该归档时使用的 --backup-key-file。${SAVE_SNAPSHOTS}`,
+  ],
+  'backup-unrestorable foreign': [
+    '备份无法恢复：该归档属于另一个集群',
+    `请把 --backup-url 设为空的目录或前缀。${SAVE_SNAPSHOTS}`,
   ],
   'backup-behind': ['备份落后', '最近的写入还没有进入归档。请检查存储桶或目录是否可用，以及上传成员的日志。'],
   'backup-failing': ['备份任务失败', '请在该成员的日志中查看原因，并检查存储桶、凭据和剩余空间。'],

@@ -1,12 +1,52 @@
-/** A continuous backup that has fallen behind, fails, is damaged or is shared. A cluster without one is not reported. */
+/** A continuous backup that cannot be restored, has fallen behind, fails, is damaged or is shared. A cluster without one is not reported. */
 import { timeText } from '../../../base/platform/index.js';
-import { type Facts, type MemberFacts, nameOf } from '../facts.js';
+import { type Facts, type MemberFacts, nameOf, quoinReleaseOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 
 /** A takeover by another member and a few retries take seconds. */
 const LAG_SECONDS_MAX = 60;
 
 const READ_THE_LOG = 'The log of the member has the cause after "the backup failed".';
+
+/** The problem and the remedy for each cause in `quoin_backup_unrestorable`. */
+const CAUSES = new Map<string, readonly [string, string]>([
+  [
+    'denied',
+    [
+      'reading the archive is denied',
+      "Check the archive's address, and allow the members to read and list it.",
+    ],
+  ],
+  [
+    'listing',
+    [
+      "the archive's listings are wrong",
+      'Use a server that implements ListObjectsV2 as Amazon S3 does, or a folder.',
+    ],
+  ],
+  [
+    'unavailable',
+    [
+      'reading the archive has failed for over a minute',
+      "Check the archive's server or volume, and the network.",
+    ],
+  ],
+  [
+    'damaged',
+    [
+      'its newest objects are missing or damaged',
+      'Run "quoinutl backup verify", and check what changes the archive.',
+    ],
+  ],
+  [
+    'key',
+    [
+      'the key does not fit the archive',
+      'Give every member the --backup-key-file with which the archive was written.',
+    ],
+  ],
+  ['foreign', ['the archive belongs to another cluster', 'Set --backup-url to an empty folder or prefix.']],
+]);
 
 /** The findings that follow from one gauge. */
 const NOTICES: Record<string, Omit<Finding, 'subjects' | 'commands'>> = {
@@ -64,35 +104,76 @@ export function notePlainBackup({ members }: Facts): Finding[] {
   ];
 }
 
-export function checkBackup({ members, nowMs }: Facts): Finding[] {
-  const backing = members.filter((member) => metricOf(member, 'lag_seconds') !== undefined);
-  if (backing.length === 0) return [];
-  const findings: Finding[] = [];
-  const failing = backing.filter((member) => metricOf(member, 'failing') === 1).map(nameOf);
+/** Undefined if no member reports a fault, or if the uploader can read the archive: the fault is then one member's. */
+export function restoreFaultOf({
+  members,
+}: Facts): { cause: string; detail: string; subjects: string[] } | undefined {
+  const samples = members.flatMap((member) =>
+    (member.metrics?.samples('quoin_backup_unrestorable') ?? []).map((sample) => ({ ...sample, member })),
+  );
+  if (samples.length === 0 || samples.some(({ value }) => value === 0)) return undefined;
+  const { labels } = samples.find(({ member }) => metricOf(member, 'uploader') === 1) ?? samples[0]!;
+  const { cause = '', detail = '' } = labels;
+  return { cause, detail, subjects: samples.map(({ member }) => nameOf(member)) };
+}
+
+function checkRestore(facts: Facts): Finding | undefined {
+  const fault = restoreFaultOf(facts);
+  if (fault === undefined) return undefined;
+  const { cause, detail, subjects } = fault;
+  const [problem, remedy] = CAUSES.get(cause) ?? [cause, ''];
+  return {
+    severity: 'error',
+    code: 'backup-unrestorable',
+    variant: cause,
+    subjects,
+    problem: `the backup cannot be restored, because ${problem}${detail === '' ? '' : ` (${detail})`}`,
+    reason: 'If the cluster is lost now, its data may be lost too, even if uploads succeed.',
+    remedy: `${remedy} ${READ_THE_LOG} Until that is fixed, save snapshots.`.trim(),
+    commands: [],
+  };
+}
+
+function checkUploads(backing: readonly MemberFacts[], nowMs: number): Finding | undefined {
+  const failing = backing.filter((member) => metricOf(member, 'failing') === 1);
+  const subjects = failing.map(nameOf);
   const lagSeconds = Math.min(...backing.map((member) => metricOf(member, 'lag_seconds')!));
   const intervalSeconds = Math.max(...backing.map((member) => metricOf(member, 'interval_seconds') ?? 0));
-  const safe = `the last safe moment was ${Math.round(lagSeconds)} s ago, at ${timeText(Math.round(nowMs - 1000 * lagSeconds))}`;
+  // Without a base, the lag counts from the member's start.
+  const progress = backing.every((member) => metricOf(member, 'base_timestamp_seconds') === 0)
+    ? 'no member knows of a base snapshot, without which nothing can be restored'
+    : `changes were uploaded until ${Math.round(lagSeconds)} s ago, at ${timeText(Math.round(nowMs - 1000 * lagSeconds))}`;
   if (lagSeconds > LAG_SECONDS_MAX + intervalSeconds) {
-    findings.push({
+    return {
       severity: 'error',
       code: 'backup-behind',
-      subjects: failing,
-      problem: `the backup is behind: ${safe}`,
+      subjects,
+      problem: `the backup is behind: ${progress}`,
       reason: 'If the cluster is lost now, later changes cannot be restored.',
       remedy: `Check the archive's address, credentials and free space. ${READ_THE_LOG}`,
       commands: [],
-    });
-  } else if (failing.length > 0) {
-    findings.push({
-      severity: 'warning',
-      code: 'backup-failing',
-      subjects: failing,
-      problem: `a backup task fails; ${safe}`,
-      reason: 'The member retries, and leaves a gap in the archive if the failure lasts.',
-      remedy: READ_THE_LOG,
-      commands: [],
-    });
+    };
   }
+  if (failing.length === 0) return undefined;
+  const isOld = failing.some((member) => quoinReleaseOf(member) === undefined);
+  return {
+    severity: 'warning',
+    code: 'backup-failing',
+    subjects,
+    problem: `a backup task fails; ${progress}`,
+    reason: isOld
+      ? 'Release 0.6 and older say only in their log whether a restore "would fail".'
+      : 'The member retries, and leaves a gap in the archive if the failure lasts.',
+    remedy: READ_THE_LOG,
+    commands: [],
+  };
+}
+
+export function checkBackup(facts: Facts): Finding[] {
+  const backing = facts.members.filter((member) => metricOf(member, 'lag_seconds') !== undefined);
+  if (backing.length === 0) return [];
+  const first = checkRestore(facts) ?? checkUploads(backing, facts.nowMs);
+  const findings = first === undefined ? [] : [first];
   if (backing.some((member) => metricOf(member, 'damaged') === 1)) {
     findings.push({
       severity: 'error',

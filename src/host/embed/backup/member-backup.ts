@@ -77,13 +77,27 @@ export function writeBackupMetrics(
   const lagSeconds = Math.max(Date.now() - status.safeTime, 0) / 1000;
   gauge(
     'lag_seconds',
-    'Age of the last moment that this member knows to be in the archive. Use the lowest value of all members.',
+    'Age of the last moment that this member knows to be uploaded. Use the lowest value of all members, and see quoin_backup_unrestorable.',
     lagSeconds,
   );
   gauge('interval_seconds', 'How often new changes are uploaded.', intervalMs / 1000);
   gauge('encrypted', 'Whether this member encrypts what it uploads.', keyFile !== '');
   gauge('uploader', 'Whether this member is the one that uploads.', status.isUploader);
   gauge('failing', "Whether this member's last attempt at a backup task has failed.", status.errors.size > 0);
+  const { restoreFault, isReadBack } = status;
+  if (restoreFault !== undefined || isReadBack) {
+    out.series(
+      'quoin_backup_unrestorable',
+      'gauge',
+      '1 if a restore by this member would fail, with the cause. 0 on the uploader once it has read the archive back, which overrules the others. Otherwise absent.',
+      [
+        [
+          { cause: restoreFault?.cause ?? 'none', detail: restoreFault?.detail ?? '' },
+          Number(restoreFault !== undefined),
+        ],
+      ],
+    );
+  }
   gauge(
     'base_timestamp_seconds',
     'Time of the newest base snapshot that this member knows of.',

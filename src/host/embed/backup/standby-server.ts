@@ -11,6 +11,7 @@ import {
   StandbyServices,
   TEXT_HEADERS,
   Traffic,
+  writeBuildInfo,
   writeHostMetrics,
   writeRefusalMetrics,
 } from '../../../member/api/index.js';
@@ -127,6 +128,7 @@ export class StandbyServer {
     const status = (): number => (this.#copy === undefined ? 503 : 200);
     const headers = { 'Content-Type': 'application/json' };
     const write = (out: Exposition): void => {
+      writeBuildInfo(out);
       writeHostMetrics(out, host());
       writeRefusalMetrics(out, this.#traffic.refusals);
       this.#parts.audit?.writeMetrics(out);

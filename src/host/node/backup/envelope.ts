@@ -97,7 +97,9 @@ export class NodeEnvelope implements Envelope {
   async #decrypt(name: string, stored: Buffer): Promise<Buffer> {
     const startsWith = (magic: Buffer): boolean => stored.subarray(0, magic.length).equals(magic);
     const mismatch = (ofArchive: string, ofObject: string): BackupError =>
-      this.#hasOpened ? new ArchiveDamageError(name, ofObject) : new BackupError(ofArchive);
+      this.#hasOpened
+        ? new ArchiveDamageError(name, ofObject)
+        : new BackupError(ofArchive, { cause: 'key', detail: '' });
     if (this.#keys.length === 0) {
       if (!startsWith(MAGIC)) return stored;
       throw mismatch('the archive is encrypted: give its key with --backup-key-file', 'is encrypted');

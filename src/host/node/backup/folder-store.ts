@@ -18,6 +18,7 @@ const UNFINISHED_AGE_MS = 3_600_000;
 
 const FULL_CODES = ['ENOSPC', 'EDQUOT'];
 const REFUSAL_CODES = ['EACCES', 'EPERM', 'EROFS'];
+const WRONG_TYPE_CODES = ['ENOTDIR', 'EISDIR'];
 
 const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
 
@@ -145,6 +146,10 @@ export class FolderStore implements ObjectStore {
       if (code === undefined) throw error;
       // The rest of the message names a temporary file, and would make each retry look like a new error.
       const message = `cannot ${action} ${this.url}: ${(error as Error).message.split(',')[0]}`;
+      if (action === 'read' || action === 'list') {
+        const isDenied = REFUSAL_CODES.includes(code) || WRONG_TYPE_CODES.includes(code);
+        throw new BackupError(message, { cause: isDenied ? 'denied' : 'unavailable', detail: code });
+      }
       if (FULL_CODES.includes(code)) throw new RefusedError(message, true);
       throw REFUSAL_CODES.includes(code) ? new RefusedError(message, false) : new BackupError(message);
     }

@@ -5,7 +5,7 @@ import type { BucketLocation } from './location.js';
 import { addressOf, type BucketAddress, DEFAULT_REGION, withProfile } from './s3-address.js';
 import { type CredentialSource, type Credentials, credentialSourceOf } from './s3-credential-sources.js';
 import { S3Credentials } from './s3-credentials.js';
-import { type Failure, failureOf } from './s3-failure.js';
+import { type Failure, failureOf, faultOf } from './s3-failure.js';
 import { type HttpRequest, type HttpResponse, NetworkError, S3Network } from './s3-network.js';
 import { Retries, type RetryOptions, type Timing } from './s3-retries.js';
 import { type Exchange, exchange, type S3Request, type Target } from './s3-sdk.js';
@@ -76,12 +76,13 @@ export class S3Client {
       const message = `${subject}: ${text}`;
       if (request.method !== 'GET' && (kind === 'refused' || kind === 'full'))
         throw new RefusedError(message, kind === 'full');
-      if (kind !== 'transient' && kind !== 'expired') throw new BackupError(message);
+      const fault = request.method === 'GET' ? faultOf(outcome) : undefined;
+      if (kind !== 'transient' && kind !== 'expired') throw new BackupError(message, fault);
       const pauseMs = retries.pauseAfter(
         message,
         kind === 'expired' ? this.#hasSucceeded : this.#hasResponded,
       );
-      if (pauseMs === undefined) throw new BackupError(message);
+      if (pauseMs === undefined) throw new BackupError(message, fault);
       await timing.pause(pauseMs, network.signal).catch(() => {});
     }
     throw new BackupError(`${subject}: the connection is closed`);

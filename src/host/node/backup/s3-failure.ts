@@ -1,4 +1,5 @@
 /** Says what an error response of S3 means, in words that have no secret and stay the same when it is repeated. */
+import type { RestoreFault } from '../../../member/backup/index.js';
 import { REGION_NAME } from './location.js';
 import type { Credentials } from './s3-credential-sources.js';
 import type { HttpResponse } from './s3-network.js';
@@ -81,6 +82,12 @@ export function failureOf(
     return { kind: 'misdirected', text: `${text} (the bucket is in the region ${named})`, region: named };
   }
   return { kind: kindOf(status, code, message), text };
+}
+
+/** What a failed read means for a restore. Of the text, it keeps only the status and the code. */
+export function faultOf({ kind, text }: Failure): RestoreFault {
+  const detail = /^HTTP \d+( [\w.]+)?|(?<=: )E[A-Z_]+$/.exec(text)?.[0] ?? '';
+  return { cause: kind === 'transient' ? 'unavailable' : 'denied', detail };
 }
 
 function kindOf(status: number, code: string, message: string): FailureKind {

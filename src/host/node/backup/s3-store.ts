@@ -127,7 +127,10 @@ export class S3Store implements ObjectStore {
   }
 
   #unusable(problem: string): BackupError {
-    return new BackupError(`cannot list ${this.url}: ${this.#client.origin} ${problem}`);
+    return new BackupError(`cannot list ${this.url}: ${this.#client.origin} ${problem}`, {
+      cause: 'listing',
+      detail: `the server ${problem}`,
+    });
   }
 }
 

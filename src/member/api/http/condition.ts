@@ -4,6 +4,7 @@ import type { HttpResponse } from '../../../base/platform/index.js';
 import { CONDITION_PATH } from '../../../rpc/wire/index.js';
 import type { Condition } from '../../lifecycle/index.js';
 import { conditionMessage, publicCondition } from '../inspection/condition.js';
+import { writeBuildInfo } from '../metrics/build-info.js';
 import { writeConditionMetrics } from '../metrics/condition-metrics.js';
 import { EXPOSITION_CONTENT_TYPE, Exposition } from '../metrics/exposition.js';
 import { type HostFacts, writeHostMetrics } from '../metrics/host-metrics.js';
@@ -37,6 +38,7 @@ export function whyNotReady({ reason }: Condition): string {
 function metricsText(condition: Condition, host: HostFacts | undefined): string {
   const out = new Exposition();
   out.gauge('etcd_server_has_leader', 'Whether or not a leader exists. 1 is existence, 0 is not.', 0);
+  writeBuildInfo(out);
   writeConditionMetrics(out, condition, undefined);
   if (host !== undefined) writeHostMetrics(out, host);
   return out.text();

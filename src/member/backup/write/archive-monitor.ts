@@ -24,6 +24,8 @@ import type { BackupSettings, BackupStatus, Timings } from './settings.js';
 import type { Tail, UploadReport } from './tail.js';
 import type { Tasks } from './tasks.js';
 
+const UNLISTED = 'the archive does not list the timeline that was just created';
+
 export interface MonitorParts extends TimelineParts {
   readonly status: BackupStatus;
   readonly settings: BackupSettings;
@@ -254,7 +256,7 @@ export class ArchiveMonitor {
       }
       const result = await this.#find();
       if (action === 'create timeline' && result.kind !== 'found')
-        throw new BackupError('the archive does not list the timeline that was just created');
+        throw new BackupError(UNLISTED, { cause: 'listing', detail: UNLISTED });
       state.result = result;
       state.searchedIndex = source.recorder.index;
       state.wait = result.kind === 'new' ? (state.wait ?? { since: this.#now() }) : undefined;

@@ -175,11 +175,15 @@ async function planTimeline(
   }
   const ids = [...judged.different, ...judged.unknown].map(({ timeline }) => timeline.id);
   if (ids.some((id) => !foreign.includes(id))) await local.saveLineage({ ...local.lineage, foreign: ids });
-  const owner = currentOf(summaries)[0]!.timeline.clusterId;
+  throw foreignArchive(parts, currentOf(summaries)[0]!.timeline.clusterId);
+}
+
+function foreignArchive({ archive, source }: TimelineParts, owner: string): BackupError {
   const isNamesake = owner === source.member.options.clusterId.toString(16);
-  throw new BackupError(
+  return new BackupError(
     `${archive.store.url} is the archive of ${isNamesake ? 'another cluster with the same ID' : 'another cluster'} (${owner}), so nothing is written to it: ` +
       'set --backup-url to an empty folder or prefix',
+    { cause: 'foreign', detail: '' },
   );
 }
 

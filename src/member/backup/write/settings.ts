@@ -1,4 +1,5 @@
 /** The settings of a backup, the timings that follow from them, and what it reports. */
+import type { RestoreFault } from '../errors.js';
 import type { Verification } from '../format/records.js';
 
 export interface BackupSettings {
@@ -42,7 +43,7 @@ export function timingsOf({ intervalMs }: BackupSettings): Timings {
 }
 
 export class BackupStatus {
-  /** The member has found the archive to hold everything that was committed before this time. */
+  /** The archive has been sent everything that was committed before this time. See also {@link restoreFault}. */
   safeTime = 0;
   /** True while this member is the one that uploads. */
   isUploader = false;
@@ -61,6 +62,10 @@ export class BackupStatus {
   isClockSuspect = false;
   /** An earlier timeline of the cluster that has vanished within the retention period. */
   lostTimeline: string | undefined;
+  /** Why this member could not restore the archive now. */
+  restoreFault: RestoreFault | undefined;
+  /** True if this member uploads, has read that back, and has had no failed read since. */
+  isReadBack = false;
   /** The current error of each task that fails. */
   readonly errors = new Map<string, string>();
 }

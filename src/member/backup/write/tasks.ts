@@ -7,7 +7,7 @@ import { baseName, hashName } from '../format/names.js';
 import { EARLY_BASE_PAUSE_MS, HASHES_PER_BASE, LOG_BYTES_PER_BASE } from '../limits.js';
 import { removeParts, writeParts } from './base-writer.js';
 import { Merger } from './merger.js';
-import { readBack } from './read-back.js';
+import type { RestoreCheck } from './restore-check.js';
 import { expire } from './retention.js';
 import type { SegmentWriter } from './segment-writer.js';
 import type { BackupSettings, BackupStatus, Timings } from './settings.js';
@@ -25,6 +25,7 @@ export interface TaskParts {
   readonly timings: Timings;
   readonly status: BackupStatus;
   readonly writer: SegmentWriter;
+  readonly check: RestoreCheck;
   /** Returns the member's tail, which may have been read again or given up since a task began. */
   readonly currentTail: () => Tail | undefined;
   /** Verifies a timeline outside the member's process, and resolves with the damage that it found. */
@@ -51,11 +52,12 @@ export class Tasks {
   /** Another member may have done the tasks since this one did. */
   interrupt(): void {
     this.#merger = undefined;
+    this.#parts.check.interrupt();
   }
 
   /** Starts the tasks that are due. `firstView` is the state for the first base of a timeline, and is closed here. */
   start(tail: Tail, firstView?: StateView): void {
-    const { archive, source, settings, status, writer } = this.#parts;
+    const { archive, source, settings, status, check } = this.#parts;
     const isStarted = this.wantsBase(tail) && this.run('base', () => this.#takeBase(tail, firstView));
     if (!isStarted) firstView?.records.close();
     if (!tail.isRestorable) return;
@@ -63,12 +65,7 @@ export class Tasks {
     this.#merger ??= new Merger(archive, tail);
     const merger = this.#merger;
     if (merger.isDue) this.run('merge', () => merger.merge().then(() => 0));
-    const { written } = writer;
-    if (written?.name.startsWith(tail.timeline.id)) {
-      this.run('check', () =>
-        readBack(archive, tail.timeline.id, tail.base!, written).then(() => Number.POSITIVE_INFINITY),
-      );
-    }
+    check.start(tail);
     const verifiedAt = status.verification?.time ?? tail.timeline.createdAt;
     if (
       settings.verifyIntervalMs > 0 &&

@@ -7,6 +7,7 @@ import { ForkWatch } from './fork-watch.js';
 import type { TimelineParts } from './new-timeline.js';
 import { Notices } from './notices.js';
 import { ProgressTracker } from './progress-tracker.js';
+import { RestoreCheck } from './restore-check.js';
 import { SegmentWriter } from './segment-writer.js';
 import { type BackupSettings, BackupStatus, type Timings, timingsOf } from './settings.js';
 import type { StateView } from './source.js';
@@ -32,6 +33,7 @@ export class Uploader {
   readonly #timings: Timings;
   readonly #writer: SegmentWriter;
   readonly #tasks: Tasks;
+  readonly #check: RestoreCheck;
   readonly #monitor: ArchiveMonitor;
   readonly #progress: ProgressTracker;
   readonly #notices: Notices;
@@ -64,7 +66,9 @@ export class Uploader {
     });
     const shared = { ...parts, status, timings, writer };
     const attempt = this.#attempt.bind(this);
-    const tasks = new Tasks({ ...shared, attempt, currentTail: () => this.#tail });
+    const forTasks = { ...shared, attempt, currentTail: () => this.#tail };
+    this.#check = new RestoreCheck(forTasks);
+    const tasks = new Tasks({ ...forTasks, check: this.#check });
     this.#parts = parts;
     this.#timings = timings;
     this.#writer = writer;
@@ -139,6 +143,7 @@ export class Uploader {
     const { source } = this.#parts;
     this.#tickTimer = source.clock.setTimer(this.#timings.tickMs, () => this.#tick());
     this.#record();
+    this.#check.update();
     this.#notices.update(this.#tail, this.#monitor.attached?.ids ?? []);
     if (source.clock.now() - this.#startedAt > this.#timings.graceMs) this.#takeFirstView()?.records.close();
     if (this.#isConfirming || !source.member.hasLeader) return;
@@ -170,11 +175,14 @@ export class Uploader {
   }
 
   async #attempt(task: string, work: () => Promise<void>): Promise<boolean> {
-    const { log, archive } = this.#parts;
+    const { log, archive, source } = this.#parts;
     const { errors } = this.status;
+    const beganAt = source.clock.now();
     try {
       await work();
-      if (errors.delete(task)) log.log('info', 'the backup works again', { task });
+      this.#check.noteSuccess(task);
+      if (errors.delete(task) && this.status.restoreFault === undefined)
+        log.log('info', 'the backup works again', { task });
       return true;
     } catch (error) {
       if (this.#phase === 'stopped' || (this.#phase === 'stopping' && task !== 'upload')) return false;
@@ -189,6 +197,7 @@ export class Uploader {
         log.log('error', 'the backup failed; retrying', { ...fields, ...detail });
       errors.set(task, message);
       this.status.failures++;
+      this.#check.noteFailure(task, error, beganAt);
       return false;
     }
   }

@@ -11,6 +11,7 @@ import {
   type Endpoint,
   METHOD_NOT_ALLOWED,
   metricsEndpoint,
+  writeBuildInfo,
   writeRefusalMetrics,
 } from '../../../member/api/index.js';
 import { CallMetrics } from '../../../member/api/metrics/call-metrics.js';
@@ -106,6 +107,7 @@ export function proxyEndpoints(parts: ProxyEndpointParts): Endpoint[] {
   const runtime = new RuntimeMetrics();
   const [, serveMetrics] = metricsEndpoint(
     (out) => {
+      writeBuildInfo(out);
       callMetrics.write(out);
       writeCounters(out, counters);
       writeRefusalMetrics(out, parts.refusals);

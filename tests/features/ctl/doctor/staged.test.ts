@@ -127,7 +127,10 @@ test('a healthy member is reported in a sentence and a table', async () => {
   await using server = await startServer({ ...MEMORY, name: 'alone' });
   const { code, output } = await run('doctor', `--endpoints=${server.endpoints}`);
   assert.equal(code, 0);
-  assert.match(output, /│ +MEMBER +│[\s\S]*│ +alone +│[\s\S]*│ +leader +│[\s\S]*\n\nNothing found\.\n$/);
+  assert.match(
+    output,
+    /│ +MEMBER +│[\s\S]*│ +alone +│[\s\S]*│ +leader +│ Quoin [\d.]+ │[\s\S]*\n\nNothing found\.\n$/,
+  );
 });
 
 test('two clusters in one list', async () => {

@@ -1,0 +1,12 @@
+/** The release of this program. `etcd_server_version` cannot tell it, because etcd's tools read the version of the API there. */
+import { QUOIN_VERSION } from '../../../rpc/wire/index.js';
+import type { Exposition } from './exposition.js';
+
+export function writeBuildInfo(out: Exposition): void {
+  out.series(
+    'quoin_build_info',
+    'gauge',
+    "Always 1; the label is Quoin's release. Release 0.6 and older lack it.",
+    [[{ version: QUOIN_VERSION }, 1]],
+  );
+}
