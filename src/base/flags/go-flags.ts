@@ -27,6 +27,13 @@ export type FlagValue = string | boolean | number | readonly string[];
 /** The message is Go's error text. */
 export class FlagError extends Error {
   override readonly name = 'FlagError';
+  /** Set if a flag's value is wrong. */
+  readonly given: { readonly spec: FlagSpec; readonly text: string } | undefined;
+
+  constructor(message: string, given?: FlagError['given']) {
+    super(message);
+    this.given = given;
+  }
 }
 
 const TRUE = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);
@@ -86,7 +93,7 @@ export function parseInteger(text: string, isSigned = true): number | undefined 
 export function parseFlagValue(spec: FlagSpec, text: string, variable?: string): FlagValue {
   const place = variable ?? `flag -${spec.name}`;
   const invalid = (reason: string): FlagError =>
-    new FlagError(`invalid value ${JSON.stringify(text)} for ${place}: ${reason}`);
+    new FlagError(`invalid value ${JSON.stringify(text)} for ${place}: ${reason}`, { spec, text });
   if (spec.oneOf !== undefined && !spec.oneOf.includes(text)) {
     throw invalid(`invalid value ${JSON.stringify(text)}`);
   }
@@ -99,7 +106,10 @@ export function parseFlagValue(spec: FlagSpec, text: string, variable?: string):
       if (TRUE.has(text)) return true;
       if (FALSE.has(text)) return false;
       if (variable !== undefined) throw invalid('parse error');
-      throw new FlagError(`invalid boolean value ${JSON.stringify(text)} for -${spec.name}: parse error`);
+      throw new FlagError(`invalid boolean value ${JSON.stringify(text)} for -${spec.name}: parse error`, {
+        spec,
+        text,
+      });
     case 'duration': {
       const ms = parseDuration(text);
       if (ms === undefined) throw invalid('parse error');

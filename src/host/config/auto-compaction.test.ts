@@ -13,7 +13,7 @@ test('a number is hours or revisions, anything else a duration, 0 is off', () =>
 test("an invalid value gives etcd's error", () => {
   assert.throws(
     () => parseAutoCompaction('sometimes', '1'),
-    /^AutoCompactionError: unknown auto-compaction-mode "sometimes"$/,
+    /^ConfigError: unknown auto-compaction-mode "sometimes"$/,
   );
   assert.throws(() => parseAutoCompaction('', '1'), /undefined auto-compaction-mode/);
   assert.throws(() => parseAutoCompaction('periodic', 'a day'), /error parsing CompactionRetention: /);

@@ -2,13 +2,12 @@
 
 import { parseDuration, parseInteger } from '../../base/flags/go-flags.js';
 import type { AutoCompaction } from '../../member/server/index.js';
+import { SettingError } from './config-error.js';
+import { SERVER_FLAGS } from './flags/server-flags.js';
+import { NANOSECONDS_PER_MS, wantedForm } from './wanted-form.js';
 
 const HOUR_MS = 60 * 60 * 1000;
-const NANOSECONDS_PER_MS = 1e6;
-
-export class AutoCompactionError extends Error {
-  override readonly name = 'AutoCompactionError';
-}
+const RETENTION = 'auto-compaction-retention';
 
 /**
  * A plain number is hours or revisions, by mode. Otherwise it is a duration; in revision mode that counts as so many
@@ -16,15 +15,22 @@ export class AutoCompactionError extends Error {
  */
 export function parseAutoCompaction(mode: string, retention: string): AutoCompaction | undefined {
   if (mode !== 'periodic' && mode !== 'revision') {
-    throw new AutoCompactionError(
+    throw new SettingError(
       mode === '' ? 'undefined auto-compaction-mode' : `unknown auto-compaction-mode ${JSON.stringify(mode)}`,
+      'auto-compaction-mode',
+      (write) => `it is periodic or revision, as in ${write('auto-compaction-mode', 'periodic')}`,
     );
   }
   const count = /^\d+$/.test(retention) ? parseInteger(retention) : undefined;
   const durationMs = count === undefined ? parseDuration(retention) : undefined;
   if (count === undefined && durationMs === undefined) {
-    throw new AutoCompactionError(
+    throw new SettingError(
       `error parsing CompactionRetention: time: invalid duration ${JSON.stringify(retention)}`,
+      RETENTION,
+      (write) =>
+        mode === 'revision'
+          ? `in this mode it is a number of revisions, as in ${write(RETENTION, '"10000"')}`
+          : wantedForm(SERVER_FLAGS.get(RETENTION)!, retention, write),
     );
   }
   if (mode === 'periodic') {

@@ -3,8 +3,10 @@
 import { parseTime, TimeTextError } from '../../base/platform/index.js';
 import type { BackupSettings, Target } from '../../member/backup/index.js';
 import { type Location, LocationError, parseLocation } from '../node/backup/location.js';
-import { ConfigError } from './config-error.js';
+import { ConfigError, SettingError } from './config-error.js';
+import { SERVER_FLAGS } from './flags/server-flags.js';
 import type { Environment, ResolvedFlags } from './resolved-flags.js';
+import { NANOSECONDS_PER_MS, wantedForm } from './wanted-form.js';
 
 export interface ArchiveConfig {
   readonly url: string;
@@ -57,7 +59,13 @@ function readSettings(flags: ResolvedFlags): BackupSettings {
   const duration = (flag: string, isOptional: boolean): number => {
     const ms = flags.value(flag) as number;
     if (ms >= INTERVAL_MS_MIN || (isOptional && ms === 0)) return ms;
-    return fail(`--${flag} must be ${isOptional ? '0 or ' : ''}at least ${INTERVAL_MS_MIN}ms`);
+    // A number without a unit is nanoseconds, and was probably meant as seconds.
+    const count = ms < 1 ? String(Math.round(ms * NANOSECONDS_PER_MS)) : '';
+    throw new SettingError(
+      `--${flag} must be ${isOptional ? '0 or ' : ''}at least ${INTERVAL_MS_MIN}ms`,
+      flag,
+      (write) => wantedForm(SERVER_FLAGS.get(flag)!, count, write),
+    );
   };
   return {
     intervalMs: duration('backup-interval', false),

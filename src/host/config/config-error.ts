@@ -13,3 +13,15 @@ export class ConfigError extends Error {
     this.isPlain = isPlain;
   }
 }
+
+/** An error in one setting. The reader of the configuration adds its line, and the advice in the user's notation. */
+export class SettingError extends ConfigError {
+  readonly flag: string;
+  readonly advice: (write: (flag: string, value: string) => string) => string;
+
+  constructor(message: string, flag: string, advice: SettingError['advice']) {
+    super(message, 1);
+    this.flag = flag;
+    this.advice = advice;
+  }
+}

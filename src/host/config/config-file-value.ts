@@ -11,10 +11,8 @@ import {
   INTEGER_MAX,
   parseDuration,
 } from '../../base/flags/go-flags.js';
-import { BACKUP_FLAGS } from './flags/backup-flags.js';
+import { NANOSECONDS_PER_MS, takesUnitInFile } from './wanted-form.js';
 import { plainScalar } from './yaml-scalar.js';
-
-const NANOSECONDS_PER_MS = 1e6;
 
 const GO_TYPES: Readonly<Record<FlagKind, string>> = {
   string: 'string',
@@ -86,12 +84,7 @@ export function fileValue(
       if (json.kind !== 'string') return mistyped(at, json.kind, wanted);
       return json.value === '' ? [] : json.value.split(',').map((item) => item.trim());
     default: {
-      // etcd does not have these keys, so they may also be written as on the command line.
-      if (
-        json.kind === 'string' &&
-        spec.kind === 'duration' &&
-        BACKUP_FLAGS.some(([name]) => name === spec.name)
-      )
+      if (json.kind === 'string' && spec.kind === 'duration' && takesUnitInFile(spec.name))
         return parseDuration(json.value) ?? mistyped(at, json.kind, wanted);
       if (json.kind !== 'number') return mistyped(at, json.kind, wanted);
       const isWhole = Number.isInteger(json.value) && Math.abs(json.value) <= INTEGER_MAX;

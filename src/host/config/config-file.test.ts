@@ -202,7 +202,7 @@ describe('wrong types', () => {
     ['abc', 'string into Go value of type embed.configYAML', '1:1'],
   ];
   for (const [text, message, place] of cases) {
-    test(text, () => assert.equal(problemOf(text), `${field} ${message} (c.yaml:${place})`));
+    test(text, () => assert.equal(problemOf(text).split('; ')[0], `${field} ${message} (c.yaml:${place})`));
   }
 });
 

@@ -21,6 +21,7 @@ import { ConfigError } from './config-error.js';
 import { type FileSection, SECTIONS } from './config-file-sections.js';
 import { fileValue, jsonOf } from './config-file-value.js';
 import { KNOWN_FLAGS } from './flags/flag-aliases.js';
+import { AS_KEY, wantedForm } from './wanted-form.js';
 import { mistakeIn } from './yaml-mistakes.js';
 
 export interface PlacedKey {
@@ -32,6 +33,8 @@ export interface PlacedKey {
 export interface ConfigFile {
   /** By flag. */
   readonly values: ReadonlyMap<string, FlagValue>;
+  /** Of each value, by flag. */
+  readonly positions: ReadonlyMap<string, string>;
   readonly unknown: readonly PlacedKey[];
   /** The keys that lose against another one for the same setting or section. */
   readonly overruled: readonly PlacedKey[];
@@ -121,7 +124,10 @@ class ConfigFileReader {
       .map(({ key, offset }) => ({ key, position: this.#position(offset) }));
     const second = this.#secondDocument?.contents;
     const secondDocumentAt = second ? this.#position(second.range[0]) : undefined;
-    return { values: this.#values, unknown, overruled: this.#overruled, secondDocumentAt };
+    const positions = new Map(
+      [...this.#setBy].map(([flag, { key, value }]) => [flag, this.#position((value ?? key).range[0])]),
+    );
+    return { values: this.#values, positions, unknown, overruled: this.#overruled, secondDocumentAt };
   }
 
   #readTop(map: YAMLMap.Parsed): void {
@@ -156,7 +162,11 @@ class ConfigFileReader {
   #set(flag: string, node: ParsedNode | null, pair: FilePair, field: string): void {
     const spec = KNOWN_FLAGS.get(flag)!;
     const value = fileValue(spec, node, (at, found, wanted) =>
-      this.#fail(at, `cannot unmarshal ${found} into Go struct field ${field} of type ${wanted}`),
+      this.#fail(
+        at,
+        `cannot unmarshal ${found} into Go struct field ${field} of type ${wanted}`,
+        `; ${wantedForm(spec, isScalar(at) ? String(at.value) : '', (_, example) => AS_KEY(String(pair.key), example), true)}`,
+      ),
     );
     if (value === undefined && !PROTECTING_FILES.has(flag)) return;
     const before = this.#setBy.get(flag);
@@ -246,10 +256,10 @@ class ConfigFileReader {
     if (mistake !== undefined) throw this.#notYaml(mistake.offset, mistake.cause);
   }
 
-  #fail(node: ParsedNode, problem: string): never {
+  #fail(node: ParsedNode, problem: string, advice = ''): never {
     this.#failByCause(true);
     throw new ConfigError(
-      `error unmarshaling JSON: while decoding JSON: json: ${problem} (${this.#position(node.range[0])})`,
+      `error unmarshaling JSON: while decoding JSON: json: ${problem} (${this.#position(node.range[0])})${advice}`,
       1,
     );
   }

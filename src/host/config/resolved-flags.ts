@@ -9,6 +9,7 @@ import {
   type FlagSpec,
   type FlagValue,
   type ParsedFlags,
+  parseDuration,
   parseFlagValue,
 } from '../../base/flags/go-flags.js';
 import { refusalOf } from '../../base/flags/retired-flags.js';
@@ -18,6 +19,7 @@ import type { ConfigFile } from './config-file.js';
 import { KNOWN_FLAGS, renameOldFlags } from './flags/flag-aliases.js';
 import { SERVER_FLAGS } from './flags/server-flags.js';
 import { shownValue } from './secrets.js';
+import { AS_KEY, NANOSECONDS_PER_MS, type Notation, wantedForm } from './wanted-form.js';
 
 /** A log line to be written once logging is up. */
 export interface ConfigNote {
@@ -59,6 +61,8 @@ function variableOf(prefix: string, flag: string): string {
   return prefix + flag.toUpperCase().replaceAll('-', '_');
 }
 
+export const AS_VARIABLE: Notation = (flag, value) => `${variableOf('ETCD_', flag)}=${value}`;
+
 /** The value of a setting's variable, unless it is unset or empty. */
 export function variableValue(environment: Environment, name: string): string | undefined {
   return PREFIXES.map((prefix) => environment[variableOf(prefix, name)]).find(Boolean);
@@ -92,6 +96,23 @@ function overruledVariables(file: ConfigFile, environment: Environment): GivenSe
   });
 }
 
+/** Below a millisecond, only tenths of one are plausible. So is no value that is a million times below the default. */
+function isMeantInSeconds({ kind, status, default: fallback }: FlagSpec, ms: FlagValue): ms is number {
+  if (kind !== 'duration' || status !== 'works' || typeof ms !== 'number' || ms <= 0) return false;
+  const isTenths = Math.round(ms * NANOSECONDS_PER_MS) % (NANOSECONDS_PER_MS / 10) === 0;
+  return (ms < 1 && !isTenths) || ms < (parseDuration(fallback) ?? 0) / 1e6;
+}
+
+function nanosecondNotes({ values, positions }: ConfigFile): ConfigNote[] {
+  return [...values].flatMap(([flag, ms]): ConfigNote[] => {
+    const spec = KNOWN_FLAGS.get(flag)!;
+    if (!isMeantInSeconds(spec, ms)) return [];
+    const count = String(Math.round(ms * NANOSECONDS_PER_MS));
+    const message = `${flag} is read as ${count} nanoseconds, but seconds were probably meant; ${wantedForm(spec, count, AS_KEY)}`;
+    return [{ level: 'warn', message, fields: { position: positions.get(flag)! } }];
+  });
+}
+
 /** Resolves the settings from the file at `path`, ignoring flags and environment. Throws {@link ConfigError}. */
 export function resolveFile(
   path: string,
@@ -114,6 +135,7 @@ export function resolveFile(
       fields: { key, position },
     });
   }
+  notes.push(...nanosecondNotes(file));
   for (const { key, position } of file.overruled)
     notes.push(ignoredNote(key, 'the configuration file sets it more than once', { position }));
   if (file.secondDocumentAt !== undefined) {
@@ -226,6 +248,9 @@ function valueFromEnvironment(spec: FlagSpec, variable: string, text: string): F
     return parseFlagValue(spec, text, variable);
   } catch (error) {
     if (!(error instanceof FlagError)) throw error;
-    throw new ConfigError(error.message, 1);
+    throw new ConfigError(
+      `${error.message}; ${wantedForm(spec, text, (_, value) => `${variable}=${value}`)}`,
+      1,
+    );
   }
 }

@@ -114,7 +114,7 @@ describe('environment', () => {
   test('a bad value exits with 1, unlike a bad flag', () => {
     assert.deepEqual(problem([], { ETCD_MAX_WALS: 'abc' }), [
       1,
-      'invalid value "abc" for ETCD_MAX_WALS: parse error',
+      'invalid value "abc" for ETCD_MAX_WALS: parse error; max-wals takes a whole number, as in ETCD_MAX_WALS=5',
     ]);
     assert.equal(problem(['--max-wals=abc'])[0], 2);
   });
@@ -206,7 +206,7 @@ describe('invalid configurations are rejected', () => {
       'peers by https without certificates',
       ['--listen-peer-urls=https://127.0.0.1:1'],
       1,
-      /^cannot listen on TLS for 127.0.0.1:1: KeyFile and CertFile are not presented$/,
+      /^cannot listen on TLS for 127.0.0.1:1: KeyFile and CertFile are not presented; listen-peer-urls .* --peer-auto-tls=true /,
     ],
     [
       'https without certificates',
@@ -224,7 +224,7 @@ describe('invalid configurations are rejected', () => {
     ['an unknown format', ['--log-format=foo'], 2, /^unknown log format: foo/],
     ['a malformed cluster', ['--initial-cluster=a'], 1, /malformed entry "a"$/],
     ['a cluster with a bad URL', ['--initial-cluster=a=b'], 1, /^URL scheme must be/],
-    ['a wrong state', ['--initial-cluster-state=x'], 2, /invalid value "x"$/],
+    ['a wrong state', ['--initial-cluster-state=x'], 2, /invalid value "x"; .* one of new, existing/],
   ];
   for (const [name, argv, exitCode, message] of cases) {
     test(name, () => {

@@ -11,11 +11,11 @@ import type { ProtocolName } from '../../store/storage/index.js';
 import type { JwtOptions } from '../node/jwt.js';
 import { decodeText, TextError } from '../node/text.js';
 import { AuthTokenError, parseAuthToken } from './auth-token.js';
-import { AutoCompactionError, parseAutoCompaction } from './auto-compaction.js';
+import { parseAutoCompaction } from './auto-compaction.js';
 import { type AutopilotConfig, readAutopilot } from './autopilot.js';
 import { type BackupConfig, readBackup } from './backup.js';
-import { ConfigError } from './config-error.js';
-import type { parseConfigFile } from './config-file.js';
+import { ConfigError, SettingError } from './config-error.js';
+import type { ConfigFile, parseConfigFile } from './config-file.js';
 import { notesOf } from './config-notes.js';
 import { type ConsoleConfig, readConsole } from './console.js';
 import { type DiagnosticsConfig, readDiagnostics } from './diagnostics.js';
@@ -29,6 +29,7 @@ import { type Logging, readLogging } from './logging.js';
 import { parseMemoryLimit } from './memory-limit.js';
 import { readRateLimits } from './rate-limits.js';
 import {
+  AS_VARIABLE,
   type ConfigNote,
   configFileOf,
   type Environment,
@@ -41,6 +42,7 @@ import { type RootConfig, readRootConfig } from './root-password.js';
 import { type ShownSettings, shownSettings } from './shown-settings.js';
 import { checkSecureUrls, readTls, type TlsConfig } from './tls.js';
 import { UrlError } from './urls.js';
+import { AS_FLAG, AS_KEY, wantedForm } from './wanted-form.js';
 
 const BCRYPT_COST_MIN = 4;
 const BCRYPT_COST_MAX = 31;
@@ -321,8 +323,9 @@ export function readServerConfig(
   try {
     parsed = parseFlags(KNOWN_FLAGS, argv);
   } catch (error) {
-    if (error instanceof FlagError) throw new ConfigError(error.message, 2);
-    throw error;
+    if (!(error instanceof FlagError)) throw error;
+    const { message, given } = error;
+    throw new ConfigError(given ? `${message}; ${wantedForm(given.spec, given.text, AS_FLAG)}` : message, 2);
   }
   if (parsed.help) return { kind: 'help' };
   const [word] = parsed.rest;
@@ -335,16 +338,11 @@ export function readServerConfig(
     throw new ConfigError(`${JSON.stringify(word)} is not a valid flag${suggestion}`, 1);
   }
   if (parsed.given.get('version') === true) return { kind: 'version' };
-  const file = configFileOf(parsed, environment);
+  const path = configFileOf(parsed, environment);
+  const file =
+    path === undefined ? undefined : must(parseFile, 'a file has a parser')(readConfigFile(path), path);
   const flags =
-    file === undefined
-      ? resolveFlags(parsed, environment)
-      : resolveFile(
-          file,
-          must(parseFile, 'a file has a parser')(readConfigFile(file), file),
-          parsed,
-          environment,
-        );
+    file === undefined ? resolveFlags(parsed, environment) : resolveFile(path!, file, parsed, environment);
   try {
     const common = { ...toConfig(flags), ...readBackup(flags, environment) };
     const { notes: passwordNotes, ...root } = readRootConfig(flags, environment, parsed.given);
@@ -352,10 +350,21 @@ export function readServerConfig(
     const ignored = [...passwordNotes, ...ignoredSettingNotes(config, flags, environment)];
     return { kind: 'run', config, flags: { ...flags, notes: [...flags.notes, ...ignored] } };
   } catch (error) {
-    if (error instanceof UrlError || error instanceof AutoCompactionError || error instanceof AuthTokenError)
-      throw new ConfigError(error.message, 1);
-    throw error;
+    if (error instanceof UrlError || error instanceof AuthTokenError)
+      throw explained(new ConfigError(error.message, 1), file, environment);
+    throw error instanceof ConfigError ? explained(error, file, environment) : error;
   }
+}
+
+/** Adds the line of the setting that an error names, and its advice. etcd's text stays in front, for scripts that match it. */
+function explained(error: ConfigError, file: ConfigFile | undefined, environment: Environment): ConfigError {
+  const setting = error instanceof SettingError ? error : undefined;
+  const named = setting ? [setting.flag] : (error.message.match(/(?<=--)[a-z][\w-]*/g) ?? []);
+  const position = named.map((flag) => file?.positions.get(flag)).find(Boolean);
+  const isVariable = setting !== undefined && variableValue(environment, setting.flag) !== undefined;
+  const advice = setting?.advice(file ? AS_KEY : isVariable ? AS_VARIABLE : AS_FLAG);
+  const message = `${error.message}${position ? ` (${position})` : ''}${advice ? `; ${advice}` : ''}`;
+  return new ConfigError(message, error.exitCode, error.isPlain);
 }
 
 /** Outside of bcrypt's range etcd takes the default. */

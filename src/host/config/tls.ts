@@ -1,7 +1,7 @@
 /** The flags of TLS: `--cert-file` and its like for clients, `--peer-cert-file` and its like for members. */
 import { CipherSuiteError, cipherList } from '../node/tls/cipher-suites.js';
 import { hasCertificate, type TlsSettings, type TlsVersion, type TlsVersions } from '../node/tls/settings.js';
-import { ConfigError } from './config-error.js';
+import { ConfigError, SettingError } from './config-error.js';
 import type { Endpoints } from './endpoints.js';
 import type { ResolvedFlags } from './resolved-flags.js';
 import { isSecure } from './urls.js';
@@ -116,25 +116,32 @@ export function readTls(flags: ResolvedFlags): TlsConfig {
   return { clientTls, peerTls, autoTls };
 }
 
+function lacksCertificate(message: string, flag: string, prefix: '' | 'peer-'): SettingError {
+  return new SettingError(message, flag, (write) => {
+    const files = `${write(`${prefix}cert-file`, 'member.crt')} and ${write(`${prefix}key-file`, 'member.key')}`;
+    return `${flag} has a URL with TLS, which needs a certificate, as in ${files}, or ${write(`${prefix}auto-tls`, 'true')} for a self-signed one`;
+  });
+}
+
 /** Refuses to start a member that has a TLS URL but no certificate for it. Throws {@link ConfigError}. */
 export function checkSecureUrls(endpoints: Endpoints, tls: TlsConfig): void {
   const client = [...endpoints.listenClientUrls, ...endpoints.listenClientHttpUrls].find(isSecure);
   if (client !== undefined && !tls.autoTls.clients && !hasCertificate(tls.clientTls)) {
-    throw new ConfigError(
+    throw lacksCertificate(
       `TLS key/cert (--cert-file, --key-file) must be provided for client url ${client.text} with HTTPS scheme`,
-      1,
+      endpoints.listenClientUrls.includes(client) ? 'listen-client-urls' : 'listen-client-http-urls',
+      '',
     );
   }
   const metrics = endpoints.listenMetricsUrls.find(isSecure);
   if (metrics !== undefined && !tls.autoTls.clients && !hasCertificate(tls.clientTls)) {
-    throw new ConfigError(
-      'client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url',
-      1,
-    );
+    const message = 'client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url';
+    throw lacksCertificate(message, 'listen-metrics-urls', '');
   }
   const peer = endpoints.listenPeerUrls.find(isSecure);
   if (peer !== undefined && !tls.autoTls.peers && !hasCertificate(tls.peerTls)) {
     const address = peer.scheme === 'unixs' ? peer.path : `${peer.host}:${peer.port}`;
-    throw new ConfigError(`cannot listen on TLS for ${address}: KeyFile and CertFile are not presented`, 1);
+    const message = `cannot listen on TLS for ${address}: KeyFile and CertFile are not presented`;
+    throw lacksCertificate(message, 'listen-peer-urls', 'peer-');
   }
 }
