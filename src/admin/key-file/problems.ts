@@ -13,6 +13,8 @@ export const FILE_PROBLEMS = {
   'two-results': 'A second JSON document begins here. Import each from a file of its own.',
   'repeated-field': 'The field {detail} appears twice.',
   'no-keys': 'The file is a result without any keys.',
+  'other-form':
+    'This is not an export. An import takes only JSON, as "quoinctl export" writes it: {"keys": [{"key": "/a", "value": "text"}]}.',
   shape: 'This is not an export. Write plain keys as {"keys": [{"key": "/a", "value": "text"}]}.',
   'unknown-field': 'The field {detail} is not known here.',
   'missing-field': 'This entry has no {detail}.',

@@ -28,6 +28,21 @@ export function readKeyFile(bytes: Uint8Array, decoder: Decoder, isBase64 = fals
   return new Reader(textOf(bytes, decoder), isBase64).file();
 }
 
+/** The place of a mistake helps only in a file that is meant as an export, and not in YAML, CSV or a snapshot. */
+function unlessOtherForm(error: KeyFileError, text: string): KeyFileError {
+  const isObject = /^\s*(\{|\ufffd?$)/.test(text);
+  const isMeant = isObject && (/"(keys|kvs|header)"/.test(text) || /^(cut-off|empty)$/.test(error.problem));
+  return isMeant || error.problem === 'too-deep' ? error : new KeyFileError('other-form', text, 0);
+}
+
+function parsed(text: string): JsonNode {
+  try {
+    return parseJson(text);
+  } catch (error) {
+    throw error instanceof KeyFileError ? unlessOtherForm(error, text) : error;
+  }
+}
+
 /** PowerShell redirects output as UTF-16. JSON begins with ASCII, so a zero byte shows that even without a BOM. */
 function textOf(bytes: Uint8Array, decoder: Decoder): string {
   const [first, second] = bytes;
@@ -39,7 +54,10 @@ function textOf(bytes: Uint8Array, decoder: Decoder): string {
     if (!(error instanceof TypeError)) throw error;
     const text = new decoder(encoding, { fatal: false }).decode(bytes);
     const at = text.indexOf('\ufffd');
-    throw new KeyFileError(at === text.length - 1 ? 'cut-off' : 'encoding', text, at, encoding);
+    throw unlessOtherForm(
+      new KeyFileError(at === text.length - 1 ? 'cut-off' : 'encoding', text, at, encoding),
+      text,
+    );
   }
 }
 
@@ -53,7 +71,7 @@ class Reader {
   }
 
   file(): KeyFile {
-    const root = this.#object(parseJson(this.#text));
+    const root = this.#object(parsed(this.#text));
     const [keys, kvs, more] = ['keys', 'kvs', 'more'].map((name) => root.fields.get(name));
     const hasHeader = root.fields.get('header')?.kind === 'object';
     const list = keys ?? kvs;

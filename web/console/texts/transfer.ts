@@ -8,6 +8,8 @@ const CHINESE_FILE_PROBLEMS: Readonly<Record<FileProblem, string>> = {
   'trailing-comma': 'JSON 不允许在结尾的 {detail} 之前有逗号。',
   syntax: '这不是有效的 JSON：此处不应出现 {detail}。',
   string: '此字符串含有换行、控制字符或无效的转义。反斜杠应写作 \\\\。',
+  'other-form':
+    '这不是导出文件。导入只接受 quoinctl export 所写的 JSON：{"keys": [{"key": "/a", "value": "text"}]}。',
   'too-deep': 'JSON 嵌套过深。',
   'two-results': '第二个 JSON 文档从这里开始。请将它们分成单独的文件导入。',
   'repeated-field': '字段 {detail} 出现了两次。',
