@@ -92,6 +92,31 @@ async function startMachines(t: TestContext): Promise<Machines | string> {
   };
 }
 
+/** A reader's shell goes on after a command that fails. */
+async function failDrill({ run }: Machines): Promise<void> {
+  const start = `${CONTINUE}; set +e; BACKUP_URL='s3://typo?endpoint=http://localhost:1'`;
+  const emergency = blocks.find(([, commands]) => commands!.includes('restore-from: '))![1]!;
+  const stopped = await run(`${start}; ssh() { echo TOUCHED; }\n${emergency}`);
+  assert.match(stopped, /^STOP: the backup cannot be restored/m);
+  assert.doesNotMatch(stopped, /TOUCHED/);
+  // The archive fails only after the trial on the admin machine.
+  const late = `${start}; quoinutl() { mkdir drill; }; quoinctl() { :; }\n${emergency.replace('timeout 300', 'timeout 1')}`;
+  assert.match(await run(late), /^STOP: put the old data back/m);
+  await run(`${CONTINUE}\n${/```sh on failure\n([^`]+)```/.exec(page)![1]}`);
+  assert.match(await run(`${CONTINUE}; quoinctl get /app/greeting`), /still here/);
+}
+
+/** The blocks of the manual that depend on the shell. features/ctl/manual.test.ts checks the arguments of all commands. */
+async function followManual({ run }: Machines): Promise<void> {
+  const blockWith = (path: string, text: string): string =>
+    readFileSync(join(REPOSITORY_ROOT, 'docs', path), 'utf8')
+      .split(/^```\w*$/m)
+      .find((part, i) => i % 2 === 1 && part.includes(text))!;
+  assert.match(await run(CONTINUE + blockWith('guides/upgrade.md', 'snapshot save')), /Snapshot saved/);
+  const unneeded = `${CONTINUE}; quoinctl put /no/longer/needed/a 1`;
+  assert.match(await run(unneeded + blockWith('OPERATING.md', 'alarm disarm')), /compacted revision \d+/);
+}
+
 const skip = skipWithout('unshare', 'nsenter', 'setpriv', 'ip', 'openssl', 'curl', 'prometheus');
 
 test('the tutorial works from its first command to its last', { skip }, async (t) => {
@@ -112,6 +137,9 @@ test('the tutorial works from its first command to its last', { skip }, async (t
       await machines.run(`${CONTINUE}; BACKUP_URL='s3://typo?endpoint=http://localhost:1'\n${script}`);
     await (REPEATABLE.test(script) ? eventually(step) : step());
   }
+
+  await failDrill(machines);
+  await followManual(machines);
 
   const attempt = (command: string): Promise<string> => machines.run(`${CONTINUE}; ${command} || true`);
   assert.match(await attempt('ETCDCTL_USER= quoinctl get /app/greeting'), /user name is empty/);
