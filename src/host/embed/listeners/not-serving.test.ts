@@ -71,7 +71,11 @@ test('a client port that turns clients away still gives the condition', async (t
 
 test('the metrics port says why the member is not ready, and that it is alive unless it is still opening', async (t) => {
   let condition = WAITING;
-  const { get } = await listen(t, MetricsListeners, 'listen-metrics-urls', () => condition);
+  const { get, send } = await listen(t, MetricsListeners, 'listen-metrics-urls', () => condition);
+  const small = await send(
+    'GET /metrics HTTP/1.1\r\nHost: a\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n',
+  );
+  assert.match(await small.response, /^Content-Encoding: gzip/m);
   assert.match(await get('/readyz'), /^HTTP\/1.1 503.*the member is waiting: no leader has confirmed it/s);
   assert.match(await get('/livez'), /^HTTP\/1.1 200/);
   const lines = (await get('/metrics')).split('\n');

@@ -65,6 +65,9 @@ test('a snapshot arrives whole, in chunks of any size', async () => {
   assert.deepEqual(b.snapshots, [snapshotOf(1n, 2n)]);
   assert.deepEqual(b.received, [], 'the member steps the message itself');
   assert.equal(body.closed, 1);
+  const { sentBytes } = a.network.counters.of(2n);
+  assert.ok(sentBytes > b.writer.content.length);
+  assert.equal(b.network.counters.of(1n).receivedBytes, sentBytes);
 });
 
 test('an empty snapshot arrives too', async () => {
