@@ -16,6 +16,7 @@ import { Lanes } from './catch-up-order.js';
 import type { EventLog } from './event-log.js';
 import { EventPieces } from './event-pieces.js';
 import { EVENT_DELETE, EVENT_PUT, EventSegment } from './event-segment.js';
+import { isFarBehind } from './far-behind.js';
 import type { WatchHistory } from './history.js';
 import {
   ASSIGNMENTS_PER_STEP_MAX,
@@ -37,7 +38,6 @@ import {
   SCAN_RECORDS_PER_STEP_MAX,
   SEGMENT_BYTES,
   SEGMENT_SLACK_BYTES,
-  SEPARATE_RESPONSES_MAX,
 } from './limits.js';
 import { LongDelivery } from './long-delivery.js';
 import { Matches } from './matches.js';
@@ -446,8 +446,7 @@ export class CatchUp {
     this.#previous.beginResponse();
     pieces.clear();
     if (!reader.ready) return 0;
-    const lackingCount = (this.#history.revision + 1 - watcher.next) * this.#serving.length;
-    const isJoined = watcher.mayJoin || lackingCount > SEPARATE_RESPONSES_MAX;
+    const isJoined = watcher.mayJoin || isFarBehind(watcher, this.#serving.length, this.#to, this.#history);
     let bytesMax = roomOf(reader);
     for (let i = 0; i < count; i++) {
       const index = watcher.pendingAt(i);

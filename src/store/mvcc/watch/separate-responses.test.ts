@@ -35,6 +35,15 @@ test('watchers that keep up get each revision of a burst in a response with that
   }
 });
 
+test('writes to other keys are no backlog', () => {
+  const f = new Fixture();
+  const probes = Array.from({ length: 300 }, () => f.watch({ key }));
+  burst(f, 5);
+  for (let i = 0; i < 1000; i++) f.history.txn([{ kind: 'put', key: encodeUtf8('other'), value: key }]);
+  f.turns();
+  assert.equal(joinedCount(probes), 0);
+});
+
 test('revisions are joined for a crowd, and for a long backlog', () => {
   assert.ok(joinedCount(afterBurst(2 * SEPARATE_WATCHERS_MAX, 2)) > SEPARATE_WATCHERS_MAX);
   assert.ok(joinedCount(afterBurst(64, SEPARATE_RESPONSES_MAX / 32)) > 0);
