@@ -23,8 +23,9 @@ export const REFUSAL_REASONS = {
     remedy: `${MORE_MEMORY}, or let the clients wait for a random time before they reconnect.`,
   },
   flood: {
-    cause: 'a client has sent too many pings, resets or other control frames of HTTP/2',
-    remedy: 'Let clients ping no more often than --grpc-keepalive-min-time, and cancel fewer calls.',
+    cause: 'a client has sent too many pings, resets or unfinished calls on one connection',
+    remedy:
+      'Let clients ping no more often than --grpc-keepalive-min-time, cancel fewer calls, and read their responses.',
   },
   'request-memory': {
     cause: 'clients have sent more bytes at once than fit into the memory for requests',

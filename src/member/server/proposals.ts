@@ -147,7 +147,7 @@ export class Proposals {
    */
   adopt(entries: readonly ProposedEntry[], expiresAt: number, usesEtcdFormat = false): void {
     for (const { kind, data } of entries) {
-      if (this.#queuedBytes > this.#bytesMax()) return;
+      if (this.#dropsForwarded()) continue;
       this.#queuedBytes += data.length;
       this.#queue.push({ kind, data, requestId: ++this.#lastId, expiresAt, usesEtcdFormat });
       this.#hasImpatient = true;
@@ -157,11 +157,18 @@ export class Proposals {
   /** Keeps a follower's bound proposals, which this leader cannot append yet, for as long as its `term` lasts. */
   hold(entries: readonly ProposedEntry[], expiresAt: number, term: number): void {
     for (const { kind, data } of entries) {
-      if (this.#queuedBytes > this.#bytesMax()) return;
+      if (this.#dropsForwarded()) continue;
       this.#queuedBytes += data.length;
       this.#queue.push({ kind, data, requestId: ++this.#lastId, expiresAt, term });
       this.#hasTerms = this.#hasHeld = true;
     }
+  }
+
+  /** The member that has forwarded the entry does not learn of this, so its client gets a timeout. */
+  #dropsForwarded(): boolean {
+    if (this.#queuedBytes <= this.#bytesMax()) return false;
+    this.#counters.refusals.note('proposal-queue', 'dropped a write that another member has forwarded');
+    return true;
   }
 
   /** True if later bound proposals must be held too, so that they do not overtake earlier ones. */
@@ -331,7 +338,7 @@ export class Proposals {
     }
     for (const id of this.#aheadIds) if (id <= this.appliedId) this.#aheadIds.delete(id);
     if (old > 0) this.#refuseUpTo(old, reasonFor(since));
-    if (this.queuedCount > 0) this.#forgetQueued(old, now);
+    if (this.queuedCount > 0) this.#forgetQueued(old, now, ageMs, reasonFor);
   }
 
   #refuseUpTo(old: number, refusal: Refusal): void {
@@ -341,13 +348,19 @@ export class Proposals {
     }
   }
 
-  /** Drops proposals from the queue that are too old, or whose callers have given up. */
-  #forgetQueued(old: number, now: number): void {
+  /** Drops proposals from the queue that are too old, also with the time that they have waited elsewhere, or whose callers have given up. */
+  #forgetQueued(old: number, now: number, ageMs: number, reasonFor: (since: number) => Refusal): void {
     const kept: QueuedProposal[] = [];
     for (let at = this.#queueHead; at < this.#queue.length; at++) {
       const entry = this.#queue[at]!;
-      const hasGone = this.#waiting.get(entry.requestId)?.finished === true;
-      if (hasGone) this.fail(entry.requestId, Reason.DEADLINE_EXCEEDED);
+      const waiter = this.#waiting.get(entry.requestId);
+      const arrivedAt = (waiter?.call ?? waiter)?.arrivedAt ?? now;
+      const hasGone = waiter?.finished === true || now - arrivedAt > ageMs;
+      if (hasGone)
+        this.fail(
+          entry.requestId,
+          waiter?.finished === true ? Reason.DEADLINE_EXCEEDED : reasonFor(arrivedAt),
+        );
       const isExpired = entry.expiresAt !== undefined && entry.expiresAt <= now;
       if (hasGone || isExpired || entry.requestId <= old) this.#queuedBytes -= entry.data.length;
       else kept.push(entry);

@@ -11,8 +11,8 @@ export const REFUSAL_TEXTS: Readonly<Record<RefusalReason, readonly [cause: stri
   'connection-memory': ['内存容纳不下这些连接', '请给成员更多内存，或查找泄漏连接的客户端。'],
   handshakes: ['正在进行的 TLS 握手过多', '请给成员更多内存，或让客户端在重连前随机等待一段时间。'],
   flood: [
-    '有客户端发送了过多的 ping、重置或其他 HTTP/2 控制帧',
-    '请让客户端的 ping 间隔不短于 --grpc-keepalive-min-time，并减少取消调用。',
+    '有客户端在一条连接上发送了过多的 ping、重置或未完成的调用',
+    '请让客户端的 ping 间隔不短于 --grpc-keepalive-min-time，减少取消调用，并及时读取响应。',
   ],
   'request-memory': [
     '客户端同时发送的数据超出了请求可用的内存',

@@ -303,7 +303,10 @@ export class HeldListeners {
         ? forShortCalls(services, () => reserve.has(socket), refusals!)
         : services,
       onFlood: (error) =>
-        refusals?.note('flood', 'closed a connection', { error, 'remote-addr': stream.remoteAddress }),
+        refusals?.note('flood', 'ended a call or a connection', {
+          error,
+          'remote-addr': stream.remoteAddress,
+        }),
       heldSince: () => heldSince(socket),
       onHeld: input && (() => input.note()),
       certifiedName: stream.certifiedName,

@@ -83,6 +83,15 @@ test('a write that waits too long is never proposed, and times out if there is n
   }
 });
 
+test('no waiting write passes while there is no leader', () => {
+  const { fixture, write, respondAfter } = setUp();
+  write(fixture.client(), WIDE + 5);
+  fixture.hasLeader = false;
+  assert.equal(respondAfter(1000), 0);
+  fixture.hasLeader = true;
+  assert.equal(respondAfter(500), 5);
+});
+
 test('writes that were lost with the old leader do not hold up those for the new one', () => {
   const { fixture, proposed, write, respondAfter } = setUp();
   const client = fixture.client();

@@ -91,6 +91,7 @@ export class WriteGate {
   #timed: Passed | undefined;
   #timedAt = 0;
   #isScheduled = false;
+  #waitsForLeader = false;
 
   constructor(parts: WriteGateParts) {
     const { clock, shares, refusals } = parts;
@@ -104,7 +105,10 @@ export class WriteGate {
       reason: 'write-queue',
       bytesMax: parts.waitingBytesMax,
       bytesNow: parts.waitingBytesNow,
-      onCheck: () => this.#noteTerm(),
+      onCheck: () => {
+        this.#noteTerm();
+        if (this.#waitsForLeader) this.#schedule();
+      },
       lateReason: () => (parts.member.hasLeader ? 'write-queue' : 'no-leader'),
     });
   }
@@ -185,6 +189,8 @@ export class WriteGate {
 
   readonly #serve = (): void => {
     this.#isScheduled = false;
-    this.#queue.serve(this.#hasRoom);
+    // The room that timeouts leave is of no use without a leader, and the error of the queue makes clients try another member.
+    this.#waitsForLeader = !this.#parts.member.hasLeader;
+    if (!this.#waitsForLeader) this.#queue.serve(this.#hasRoom);
   };
 }

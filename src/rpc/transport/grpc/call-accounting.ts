@@ -35,3 +35,13 @@ export function reportCancel(call: GrpcServerCall): void {
   if (call.dispatchedAt !== 0) call.owner.slowCalls!.report(call, Status.CANCELLED, 0);
   else call.trace?.end(Status.CANCELLED, '');
 }
+
+/** A call that the server refuses before its request has arrived has failed, and etcd's alerts must see that. */
+export function countRefused(
+  { head: { counters, handler }, dispatched }: GrpcServerCall,
+  code: number,
+): void {
+  if (handler?.kind !== 'unary' || dispatched) return;
+  counters.started++;
+  counters.handled[code]!++;
+}

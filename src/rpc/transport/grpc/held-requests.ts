@@ -6,6 +6,7 @@
 import { copyOf } from '../../../base/stdx/index.js';
 import type { Http2Connection } from '../http2/connection.js';
 import { type Claim, type Intake, UNGRANTED_MESSAGE_BYTES_MAX } from '../intake.js';
+import { countRefused } from './call-accounting.js';
 import { GRANTED_AHEAD_BYTES } from './limits.js';
 import { type EncodingError, inflateMessage, isTooLarge } from './message-encoding.js';
 import type { RequestHead } from './request-head.js';
@@ -133,7 +134,10 @@ export class HeldRequests {
         call.assembler!.shrink();
         return heldBytesOf(call);
       },
-      onRefused: (code, message) => call.owner.abort(call, code, message),
+      onRefused: (code, message) => {
+        countRefused(call, code);
+        call.owner.abort(call, code, message);
+      },
     });
   }
 

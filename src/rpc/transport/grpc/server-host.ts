@@ -126,6 +126,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
    */
   #openHttp(id: number, head: RequestHead, endStream: boolean): void {
     if (this.#connection.sender.unsentBytes > UNSENT_BYTES_MAX) {
+      this.onFlood('too many unread responses');
       return this.#connection.refuse(id, ErrorCode.REFUSED_STREAM);
     }
     const { peer, streamWindowBytes } = this.#connection;
@@ -256,6 +257,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     if (call.finished || call.gone) return;
     this.#requests.noteInput(call, arrivedBytes);
     if (call.heldBytes === 0 || !this.#requests.isExcessive) return;
+    this.onFlood('too many unfinished requests');
     this.#connection.reset(call, ErrorCode.ENHANCE_YOUR_CALM);
     this.#cancel(call);
   }

@@ -52,7 +52,7 @@ export interface ServerOptions {
   /** Called with the reason when the peer rejects our certificate. */
   readonly onDistrusted?: (reason: string) => void;
   readonly onConnectionClose?: () => void;
-  /** Is called before a connection is closed with ENHANCE_YOUR_CALM. */
+  /** Is called when a call or the connection is ended because it exceeds a limit of one connection. */
   readonly onFlood?: (reason: string) => void;
   /**
    * Called when a handler or callback throws anything but `MalformedError`, which is a bug. The call has
