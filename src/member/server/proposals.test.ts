@@ -246,3 +246,14 @@ test('a proposal whose caller gives up counts as failed at once, and only once',
   proposals.take(2);
   assert.deepEqual(pendingAndFailed(), [0, 1]);
 });
+
+test('the time that a request has waited elsewhere counts in the queue, but not once it is proposed', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  const [proposed, queued] = [0, 0].map((arrivedAt) => Object.assign(new RecordingWaiter(), { arrivedAt }));
+  add(proposals, 'proposed', proposed);
+  proposals.takeBatch();
+  add(proposals, 'queued', queued);
+  for (const now of [900, 1001]) proposals.expire(now, 1000, () => Reason.TIMEOUT);
+  assert.deepEqual([proposed!.outcomes, queued!.outcomes], [[], [Reason.TIMEOUT.message]]);
+  assert.equal(proposals.queuedCount, 0);
+});

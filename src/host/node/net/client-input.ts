@@ -119,6 +119,7 @@ export class ClientInput implements Holder, WaitingInput {
       this.#turns.wait(this);
       this.#follow();
       this.note();
+      while (this.#memory.isShort && this.#turns.serveEarly());
       return true;
     }
     if (this.#isStopped || this.#isPaused) this.#follow();

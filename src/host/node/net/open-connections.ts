@@ -68,7 +68,7 @@ export class OpenConnections {
     onEvicted: () =>
       this.#noteClosed(
         'closed the client connections that held most memory',
-        'headers, open calls and unread responses do not fit',
+        'headers, open calls, waiting input and unread responses do not fit',
       ),
   });
   #probes = 0;
