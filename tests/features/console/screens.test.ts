@@ -3,11 +3,13 @@
  * saves each state for a desktop and a phone, in light and dark.
  */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { connect } from '../../../src/programs/exports/client.js';
 import { AlarmAction, AlarmType } from '../../../src/rpc/wire/index.js';
+import { QUOIN_VERSION } from '../../../src/rpc/wire/version.js';
 import { ClusterProcess, eventually, MemberProcess, tempDir } from '../../support/harness/index.js';
 import { run } from '../ctl/doctor/diagnosis.js';
 import {
@@ -294,8 +296,9 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
   });
 
   test("the overview shows autopilot's actions and the state of backups", async (t) => {
+    const archive = join(tempDir('console-backup'), 'archive');
     const member = await MemberProcess.launch('quoin', {
-      flags: [CONSOLE_FLAG, '--autopilot', `--backup-url=${tempDir('console-backup')}`],
+      flags: [CONSOLE_FLAG, '--autopilot', `--backup-url=${archive}`, '--backup-interval=200ms'],
     });
     t.after(() => member.kill9());
     await using admin = connect(member.endpoint);
@@ -307,5 +310,14 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
     await sees(page.getByTestId('backup'), 'has been uploaded');
     await sees(page.getByTestId('finding-backup-not-encrypted'), 'is not encrypted');
     await inspect(page, 'overview-automatic');
+    await sees(page.getByTestId(`member-${member.name}`), `Quoin ${QUOIN_VERSION}`);
+    // The member may create the folder again at any moment.
+    await eventually(() => {
+      rmSync(archive, { recursive: true, force: true });
+      writeFileSync(archive, '');
+      return true;
+    });
+    await sees(page.getByTestId('finding-backup-unrestorable'), 'ENOTDIR');
+    await sees(page.getByTestId('backup'), 'cannot be restored');
   });
 });
