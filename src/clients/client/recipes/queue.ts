@@ -7,7 +7,7 @@ import { type Compare, type RequestOp, SortOrder, SortTarget } from '../../../rp
 import { EXPIRES, GUARDS, OptionRules } from '../checks/options.js';
 import { CALL_OPTIONS, CALL_RULES, type CallOptions } from '../engine/call-options.js';
 import { Deadline } from '../engine/deadline.js';
-import { retry } from '../engine/timers.js';
+import { retry, sleep } from '../engine/timers.js';
 import { EtcdError, hasReason, isTransient } from '../errors.js';
 import { type Codec, encodeValue } from '../keys/codec.js';
 import { EntryReader } from '../keys/entry.js';
@@ -15,6 +15,7 @@ import { isAtRevision, isCreatedAt } from '../keys/guarded-writes.js';
 import { encodeKey, type KeyRange, quoted, rangeOfPrefix } from '../keys/key.js';
 import type { Grant } from '../lease/leases.js';
 import type { Draft } from '../rpc/draft.js';
+import { Contention } from './contention.js';
 import { nextEvent } from './key-events.js';
 import type { Place } from './locks.js';
 import { below, uniqueName } from './waiting-line.js';
@@ -29,10 +30,13 @@ const ENQUEUE_OPTIONS = new OptionRules(CALL_RULES, EXPIRES, GUARDS, ['priority'
 
 /** The lease of the receipts, for all queues of a client. */
 const receiptLeases = new WeakMap<object, Grant>();
+const contentions = new WeakMap<object, Contention>();
+/** A call with a time limit pauses for at most this part of it at a time, so that it gets several attempts. */
+const PAUSE_PART_OF_TIMEOUT = 1 / 4;
 
 /**
- * A first-in, first-out queue. Each item is delivered to one consumer, and is removed when it is delivered. Compatible with Go's
- * `recipe.Queue`.
+ * A first-in, first-out queue. Each item is delivered to one consumer, and is removed when it is delivered, so it is lost if
+ * that consumer dies. Compatible with Go's `recipe.Queue`.
  */
 export class Queue<Out, In = Out> {
   readonly #place: Place;
@@ -40,15 +44,18 @@ export class Queue<Out, In = Out> {
   readonly #items: KeyRange;
   /** `jobs/__mail` for the queue `jobs/mail`: Go's client would take every key that starts with the name for an item. */
   readonly #receipts: Uint8Array;
+  readonly #contention: Contention;
 
   /** @internal */
   constructor(place: Place, codec: Codec<Out, In>) {
-    const { name, skip } = place;
+    const { context, name, skip } = place;
     const split = Math.max(skip, name.lastIndexOf(0x2f, -2) + 1);
     this.#place = place;
     this.#codec = codec;
     this.#items = rangeOfPrefix(below(name, ''));
     this.#receipts = concatBytes([name.subarray(0, split), encodeKey('__'), name.subarray(split)]);
+    this.#contention = contentions.get(context) ?? new Contention();
+    contentions.set(context, this.#contention);
   }
 
   /** Adds an item. A lost response does not add it twice. */
@@ -93,25 +100,45 @@ export class Queue<Out, In = Out> {
   }
 
   async #take(options: CallOptions, isPatient: boolean): Promise<Out | undefined> {
-    const { context, skip } = this.#place;
+    const { context, name, skip } = this.#place;
+    const { clock } = context.engine.ports;
     CALL_OPTIONS.check('dequeue', options, context.engine.ports.warn);
     const oldest = { ...this.#items, sortTarget: SortTarget.MOD, sortOrder: SortOrder.ASCEND, limit: 1 };
     const taken = await this.#run(options, isPatient, async (deadline) => {
-      for (;;) {
+      for (let wasIdle = false; ; ) {
+        const [startedAt, window] = [clock.now(), this.#contention.windowOf(name)];
         const { header, kvs } = await deadline.retry((limits) => context.rpc.kv.range(oldest, limits));
         const [kv] = kvs;
         if (kv !== undefined) {
           const { key, modRevision } = kv;
-          if (await this.#once([isAtRevision(key, modRevision)], { requestDeleteRange: { key } }, deadline))
-            return kv;
+          const isWon = await this.#once(
+            [isAtRevision(key, modRevision)],
+            { requestDeleteRange: { key } },
+            deadline,
+          );
+          this.#contention.record(name, { window, isWon, wasIdle, ms: clock.now() - startedAt });
+          if (isWon) return kv;
         } else if (isPatient) {
           await nextEvent(context, 'put', this.#items, (header?.revision ?? 0) + 1, deadline.signal);
+          wasIdle = true;
         } else {
           return undefined;
         }
+        // A new item wakes all idle consumers at once, so they pause like those that have lost.
+        await this.#pause(options, deadline);
       }
     });
     return taken && (await new EntryReader(this.#codec as Codec<Out, never>, skip).read(taken)).value;
+  }
+
+  /** Ends early when the call does. A consumer without rivals does not pause. */
+  async #pause({ timeoutMs }: CallOptions, deadline: Deadline): Promise<void> {
+    const { engine } = this.#place.context;
+    const { clock, random } = engine.ports;
+    const longestMs = (timeoutMs || Number.POSITIVE_INFINITY) * PAUSE_PART_OF_TIMEOUT;
+    const windowMs = Math.min(this.#contention.windowOf(this.#place.name).ms, longestMs);
+    if (windowMs === 0) return;
+    await engine.busy('its turn at a queue', sleep(clock, windowMs * random.float(), deadline.signal));
   }
 
   /**
