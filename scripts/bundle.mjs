@@ -38,6 +38,20 @@ const WITHOUT_PROXY_OPTIONS = {
   load: { filter: { id: /^\0absent$/ }, handler: () => 'module.exports = {};' },
 };
 
+/**
+ * TypeScript tells classes with private or protected members apart by their file. `quoin` and `quoin-client` each have a copy of
+ * the client's declarations, for each module system, and a program must be able to pass objects between them.
+ */
+const WITHOUT_HIDDEN_MEMBERS = {
+  name: 'without-hidden-members',
+  generateBundle(_, pieces) {
+    // A member with its comment; the further lines of either are indented more, or close a bracket.
+    const member =
+      /^(?: {2}\/\*\*.*\n(?: {3}\*.*\n)*)? {2}(?:#private;|protected (?!constructor)).*\n(?: {2}[ })].*\n)*/gm;
+    for (const piece of Object.values(pieces)) piece.code = piece.code.replace(member, '');
+  },
+};
+
 const PROGRAMS = { quoinutl: 'programs/cmd/quoinutl', 'quoin-bench': 'programs/cmd/quoin-bench' };
 /** bin/quoin needs `debugger` before the program is there. */
 const MEMBER = { quoin: 'programs/cmd/quoin', debugger: 'host/node/runtime/debugger' };
@@ -203,7 +217,7 @@ function clientManifestOf(root) {
 export async function bundleTypes(root, folder, faces) {
   const { dts } = await import('rolldown-plugin-dts');
   const output = { format: 'esm', chunkFileNames: 'shared/[name]-[hash].d.ts' };
-  const plugins = [dts({ dtsOnly: true, generator: 'oxc' })];
+  const plugins = [dts({ dtsOnly: true, generator: 'oxc' }), WITHOUT_HIDDEN_MEMBERS];
   await build(root, folder, inputsOf(root, faces, 'd.ts'), output, plugins);
 }
 

@@ -20,6 +20,7 @@ import {
   runCommand,
   tempDir,
 } from '../../support/harness/index.js';
+import { exchangeOfTypes } from './exchange-of-types.js';
 
 const MINUTES = 60_000;
 /** Has git read the checkout of any owner. */
@@ -147,7 +148,13 @@ const TOOLS = ['esbuild@0.28.2', 'webpack@5.114.3', 'typescript@5.9.3'];
 async function checkExamples(project: string): Promise<void> {
   await run(project, 'npm', 'install', '--no-audit', '--no-fund', ...RUNNERS, ...TOOLS);
   cpSync(join(REPOSITORY_ROOT, 'examples'), join(project, 'examples'), { recursive: true });
-  const programs = ['service-discovery/discovery', 'leader-job/job', 'live-config/config', 'node-test'];
+  const programs = [
+    'service-discovery/discovery',
+    'leader-job/job',
+    'live-config/config',
+    'work-queue/worker',
+    'node-test',
+  ];
   await run(project, 'node', '--test', ...programs.map((name) => `examples/${name}.test.mjs`));
   await run(project, 'npx', 'vitest', 'run', 'examples/vitest.test.ts');
   await run(project, 'npx', 'jest', '--testMatch', '**/jest.test.cjs');
@@ -182,6 +189,8 @@ async function checkExamplePrograms(project: string): Promise<void> {
     env,
   });
   await prints(/"rateLimit":5/, 'live-config');
+  await runCommand('node', ['examples/work-queue/main.mjs', 'add', 'report'], { cwd: project, env });
+  await prints(/^finished report$/, 'work-queue');
   for (const child of children.reverse()) {
     child.kill('SIGTERM');
     await ended(child);
@@ -242,7 +251,7 @@ async function checkOldResolution(project: string): Promise<void> {
 }
 
 /** `quoin-client` installs nothing else, and has both clients in both module systems. */
-async function checkClientPackage(clone: string): Promise<void> {
+async function checkClientPackage(clone: string): Promise<string> {
   await run(clone, 'npm', 'run', 'pack:client', '--', folder);
   const tarball = readdirSync(folder).find((name) => name.startsWith('quoin-client-'));
   const project = await projectWith('client-only', join(folder, tarball!));
@@ -262,6 +271,33 @@ async function checkClientPackage(clone: string): Promise<void> {
   const tsc = join(REPOSITORY_ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
   const types = ['--types', 'node', '--typeRoots', join(REPOSITORY_ROOT, 'node_modules', '@types')];
   await run(project, 'node', tsc, '--noEmit', '--strict', '--module', 'node16', ...types, 'typed.cts');
+  await checkReadme(project, 'quoin-client');
+  return join(folder, tarball!);
+}
+
+/** The README's example, which is the same in both languages, with the client from `source`. */
+async function checkReadme(project: string, source: string): Promise<void> {
+  const [example, translated] = ['README.md', 'README.zh-CN.md'].map(
+    (name) => /^```js\n(.*?)^```/ms.exec(readFileSync(join(REPOSITORY_ROOT, name), 'utf8'))![1]!,
+  );
+  assert.equal(translated, example);
+  await using server = await startServer({ memory: true });
+  const program = example!.replace('127.0.0.1:2379', server.endpoints[0]!).replace('quoin/client', source);
+  assert.equal(await run(project, 'node', '--input-type=module', '-e', program), 'hello\n');
+}
+
+/** With the current TypeScript and the oldest that the manual names, each type of `quoin-client` is that of `quoin`. */
+async function checkTypesOfBoth(project: string, clientTarball: string): Promise<void> {
+  const manual = readFileSync(join(REPOSITORY_ROOT, 'docs/tutorials/client.md'), 'utf8');
+  const [, oldest] = /TypeScript (\d+\.\d+) or newer/.exec(manual)!;
+  await run(project, 'npm', 'install', '--no-audit', '--no-fund', clientTarball, `typescript@~${oldest}`);
+  const files = ['both.mts', 'both.cts'];
+  for (const file of files)
+    writeFileSync(join(project, file), exchangeOfTypes(join(project, 'node_modules')));
+  const types = ['--types', 'node', '--typeRoots', join(REPOSITORY_ROOT, 'node_modules', '@types')];
+  const flags = ['--noEmit', '--strict', '--target', 'es2022', '--module', 'node16', ...types];
+  for (const root of [project, REPOSITORY_ROOT])
+    await run(project, 'node', join(root, 'node_modules/typescript/bin/tsc'), ...flags, ...files);
 }
 
 test('packed in a clean clone, it installs and runs', async () => {
@@ -294,7 +330,8 @@ test('packed in a clean clone, it installs and runs', async () => {
   await checkExamplePrograms(project);
   await checkBundles(project);
   await checkOldResolution(project);
-  await checkClientPackage(clone);
+  await checkReadme(project, 'quoin/client');
+  await checkTypesOfBoth(project, await checkClientPackage(clone));
 });
 
 test('installed from git, it runs', async () => {
