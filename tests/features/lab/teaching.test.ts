@@ -1,7 +1,9 @@
 /** What a lecturer relies on: the picture shows what the caption says, and keys and addresses keep working. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { COURSES } from '../../../web/lab/lessons/courses.js';
 import { skipUnless } from '../../support/harness/index.js';
+import { illegibleTexts } from './legibility.js';
 import { LabBrowser, type LabPage, labObstacle } from './page.js';
 
 const obstacle = labObstacle();
@@ -44,6 +46,46 @@ test('on a phone, the logs are in sight, copies differ, and hidden keys are coun
   assert.ok(legend.y + legend.height <= (await lab.page.locator('.caption-controls').boundingBox())!.y);
   await lab.close();
 });
+
+/** The highest term and index, where a caption names them. */
+const NAMED: Readonly<Record<string, readonly [term: number, index: number]>> = {
+  'election.ask': [2, 5],
+  'election.win': [2, 6],
+  'election.heartbeat': [2, 11],
+  'write.request': [2, 11],
+  'crash.down': [3, 13],
+  'crash.elected': [3, 13],
+};
+
+for (const course of COURSES) {
+  test(`on phones, every label of the ${course.id} can be read`, options, async () => {
+    const lab = await browser.open({ hash: `#lesson=${course.lessons[0]!.id}`, reducedMotion: true });
+    for (const lesson of course.lessons) {
+      if (lesson !== course.lessons[0]) await lab.page.keyboard.press('PageDown');
+      await lab.until('caption-bar', 'data-phase', 'ready');
+      for (const card of lesson.cards) {
+        const name = `${lesson.id}.${card.id}`;
+        await advance(lab, 1, card.id);
+        for (const [width, height] of [
+          [320, 568],
+          [390, 664],
+        ] as const) {
+          await lab.page.setViewportSize({ width, height });
+          await lab.page.evaluate(
+            'new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)))',
+          );
+          assert.deepEqual(await illegibleTexts(lab), [], `${name} in ${width} by ${height}`);
+        }
+        const members = await lab.members();
+        const highest = (['term', 'last'] as const).map((field) =>
+          Math.max(...members.map((one) => one[field])),
+        );
+        if (name in NAMED) assert.deepEqual(highest, NAMED[name], name);
+      }
+    }
+    await lab.close();
+  });
+}
 
 test('a linearizable read is drawn, after a reload and a choice of pace', options, async () => {
   const lab = await browser.open({ hash: '#lesson=election', reducedMotion: true });

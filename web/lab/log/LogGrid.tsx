@@ -17,8 +17,8 @@ import { type Column, columnsOf, endShowing, fitting } from './columns.js';
 import { KeyStrip } from './KeyStrip.js';
 import { LogBox } from './LogBox.js';
 
-/** A box's border and padding, and the gap to the next one, in letters. */
-const FRAME_LETTERS = 1.8;
+/** A box's border, its tick, and the gap to the next one, in letters. */
+const FRAME_LETTERS = 2.4;
 /** How wide a letter is; logs.css says the same. */
 const LETTER_EM = 0.66;
 const PAGE = 6;

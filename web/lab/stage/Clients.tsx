@@ -1,12 +1,12 @@
 /** Clients beside the member they asked: what each wants, and how that ended. */
-import { createMemo, Index, type JSX } from 'solid-js';
+import { type Accessor, createMemo, Index, type JSX, Show } from 'solid-js';
 import type { OperationView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import { operationText } from '../inspector/operation-text.js';
 import { lettersOf } from '../log/columns.js';
 import type { Session } from '../session/session.js';
-import { heightBelow } from './below-member.js';
-import { clientPoint, type Point, type Size } from './geometry.js';
+import { clientPoint, distanceTo, nearestIn, type Surroundings } from './free-places.js';
+import { type Area, between, type Point, TIMER_RADIUS } from './geometry.js';
 import type { Standing } from './standing.js';
 
 /** An answer stays on the stage so long, simulated, unless another request follows it. */
@@ -14,24 +14,26 @@ const SHOWN_MS = 600;
 /** At one member; the newest ones. */
 const SHOWN_AT_ONE = 3;
 const SEARCHED = 50;
-const HEIGHT = 40;
+const LINE_HEIGHT = 17;
 const WIDTH_MIN = 72;
 const LETTER_WIDTH = 8.8;
 const LETTERS = 15;
-const NOWHERE: Point = { x: -200, y: -200 };
+/** Between a bubble and the next. */
+const MARGIN = 4;
 
-interface Bubble {
+export interface Bubble extends Area {
   readonly operation: OperationView;
-  readonly width: number;
-  readonly at: Point;
+  /** Its member, if the bubble alone would not show which one that is. */
+  readonly pointsAt: Point | undefined;
 }
 
-export function Clients(props: {
+export function createBubbles(props: {
   readonly session: Session;
-  readonly groups: readonly (readonly number[])[];
-  readonly standing: Standing;
-  readonly hasLogs: boolean;
-}): JSX.Element {
+  readonly groups: Accessor<readonly (readonly number[])[]>;
+  readonly standing: Accessor<Standing>;
+  readonly around: Accessor<Surroundings>;
+  readonly textScale: Accessor<number>;
+}): Accessor<readonly Bubble[]> {
   /** Requests that are open or were answered just now. */
   const shown = createMemo((): readonly OperationView[] => {
     const found: OperationView[] = [];
@@ -48,41 +50,68 @@ export function Clients(props: {
     }
     return found;
   });
-  const bubbles = createMemo((): readonly Bubble[] => {
-    const { points, rooms } = props.standing;
-    const taken: (Point & Size)[] = [];
-    return shown().map((operation) => {
+  return createMemo((): readonly Bubble[] => {
+    const { points, rooms } = props.standing();
+    const { members } = props.around();
+    const taken = [...props.around().taken];
+    const scale = props.textScale();
+    return shown().flatMap((operation) => {
       const member = points.get(operation.via);
-      const room = rooms[props.groups.findIndex((group) => group.includes(operation.via))];
-      const size = { width: widthOf(operation), height: HEIGHT };
-      if (member === undefined || room === undefined) return { operation, width: size.width, at: NOWHERE };
-      const at = clientPoint(member, size, room, {
-        others: [...points.values()].filter((point) => point !== member),
-        taken,
-        heightBelow: heightBelow(props.session.view().members[operation.via - 1]!, props.hasLogs),
-      });
-      taken.push({ ...at, ...size });
-      return { operation, width: size.width, at };
+      const room = rooms[props.groups().findIndex((group) => group.includes(operation.via))];
+      if (member === undefined || room === undefined) return [];
+      const size = { width: widthOf(operation, scale), height: 2 * LINE_HEIGHT * scale + 6 };
+      const area = { ...clientPoint(member, size, room, { members, taken }), ...size };
+      taken.push({ ...area, width: size.width + 2 * MARGIN, height: size.height + 2 * MARGIN });
+      const doubtful = 1.5 * distanceTo(member, area);
+      const isClear = members.every((other) => other === member || distanceTo(other, area) > doubtful);
+      return { ...area, operation, pointsAt: isClear ? undefined : member };
     });
   });
+}
+
+export function Clients(props: {
+  readonly session: Session;
+  readonly bubbles: readonly Bubble[];
+  readonly textScale: number;
+}): JSX.Element {
   return (
     <g class="clients">
-      <Index each={bubbles()}>{(bubble) => <Client session={props.session} {...bubble()} />}</Index>
+      <Index each={props.bubbles}>
+        {(bubble) => <Client session={props.session} textScale={props.textScale} {...bubble()} />}
+      </Index>
     </g>
   );
 }
 
-function widthOf(operation: OperationView): number {
-  const letters = Math.max(lettersOf(askedText(operation)), lettersOf(stateText(operation)));
-  return Math.max(WIDTH_MIN, letters * LETTER_WIDTH + 18);
+/** The lines from bubbles to their members. They are drawn under all texts. */
+export function ClientLines(props: { readonly bubbles: readonly Bubble[] }): JSX.Element {
+  const pathOf = (bubble: Area, member: Point): string => {
+    const from = nearestIn(bubble, member);
+    const to = between(member, from, TIMER_RADIUS / Math.max(TIMER_RADIUS, distanceTo(member, bubble)));
+    return `M${from.x} ${from.y}L${to.x} ${to.y}`;
+  };
+  return (
+    <Index each={props.bubbles}>
+      {(bubble) => (
+        <Show when={bubble().pointsAt}>
+          {(member) => <path class="client-line" d={pathOf(bubble(), member())} />}
+        </Show>
+      )}
+    </Index>
+  );
 }
 
-function Client(props: Bubble & { readonly session: Session }): JSX.Element {
+function widthOf(operation: OperationView, textScale: number): number {
+  const letters = Math.max(lettersOf(askedText(operation)), lettersOf(stateText(operation)));
+  return Math.max(WIDTH_MIN, letters * LETTER_WIDTH * textScale + 18);
+}
+
+function Client(props: Bubble & { readonly session: Session; readonly textScale: number }): JSX.Element {
   const asked = () => askedText(props.operation);
   const state = () => stateText(props.operation);
   const status = () => (props.operation.stale ? 'stale' : props.operation.status);
   const select = () => props.session.select({ kind: 'operation', id: props.operation.id });
-  const place = () => `translate(${props.at.x.toFixed(1)} ${props.at.y.toFixed(1)})`;
+  const place = () => `translate(${props.x.toFixed(1)} ${props.y.toFixed(1)})`;
   return (
     <>
       {/* biome-ignore lint/a11y/useSemanticElements: a button element cannot be part of a drawing. */}
@@ -103,18 +132,18 @@ function Client(props: Bubble & { readonly session: Session }): JSX.Element {
         <rect
           class="client-body"
           x={-props.width / 2}
-          y={-HEIGHT / 2}
+          y={-props.height / 2}
           width={props.width}
-          height={HEIGHT}
+          height={props.height}
           rx="8"
         />
       </g>
       {/* biome-ignore lint/a11y/noAriaHiddenOnFocusable: a text takes no focus. */}
       <g class={`client-texts status-${status()}`} aria-hidden="true" transform={place()}>
-        <text class="client-text" y="-4">
+        <text class="client-text" y={-4 * props.textScale}>
           {asked()}
         </text>
-        <text class="client-state" y="13" data-testid="client-state">
+        <text class="client-state" y={13 * props.textScale} data-testid="client-state">
           {state()}
         </text>
       </g>

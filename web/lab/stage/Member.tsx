@@ -11,15 +11,19 @@ import { CROWN } from '../../kit/member-shape.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { termClass } from '../theme/term-style.js';
-import { noteOf } from './below-member.js';
-import { MEMBER_RADIUS, type Point, TIMER_RADIUS } from './geometry.js';
+import { campaigns, noteOf, PIP, VOTES_Y } from './below-member.js';
+import { type Point, TIMER_RADIUS } from './geometry.js';
 import { isRunning, roleOf, stateOf } from './member-look.js';
 import { TimerRing } from './TimerRing.js';
+
+const BODY_GROWTH = 0.38;
 
 export function Member(props: {
   readonly session: Session;
   readonly member: MemberView;
   readonly at: Point;
+  readonly textScale: number;
+  readonly noteY: number;
 }): JSX.Element {
   const role = () => roleOf(props.member);
   const state = () => stateOf(props.member);
@@ -71,53 +75,69 @@ export function Member(props: {
         <Show when={isRunning(props.member)}>
           <TimerRing session={props.session} member={props.member} />
         </Show>
-        <MemberBody
-          isLearner={props.member.learner}
-          leads={role() === 'leader' && isRunning(props.member)}
-          isDown={props.member.state === 'down'}
-        />
+        <Body member={props.member} textScale={props.textScale} />
         <Show when={role() === 'leader' && isRunning(props.member)}>
           <path class="crown" d={CROWN} transform={`translate(0 ${-TIMER_RADIUS - 5}) scale(1.3)`} />
         </Show>
         <Votes member={props.member} />
       </g>
-      <Texts member={props.member} at={props.at} />
+      <Texts member={props.member} at={props.at} textScale={props.textScale} noteY={props.noteY} />
     </>
   );
 }
 
+/** It grows towards its timer, to hold larger texts. */
+function Body(props: { readonly member: MemberView; readonly textScale: number }): JSX.Element {
+  return (
+    <g transform={`scale(${1 + (props.textScale - 1) * BODY_GROWTH})`}>
+      <MemberBody
+        isLearner={props.member.learner}
+        leads={roleOf(props.member) === 'leader' && isRunning(props.member)}
+        isDown={props.member.state === 'down'}
+      />
+    </g>
+  );
+}
+
 /** Beside the button, not in it: its name for screen readers says more than these. */
-function Texts(props: { readonly member: MemberView; readonly at: Point }): JSX.Element {
+function Texts(props: {
+  readonly member: MemberView;
+  readonly at: Point;
+  readonly textScale: number;
+  readonly noteY: number;
+}): JSX.Element {
+  // A larger term moves up, to where the body is wider.
+  const rise = () => (props.textScale - 1) * 14;
   return (
     // biome-ignore lint/a11y/noAriaHiddenOnFocusable: a group of texts takes no focus.
     <g class={`state-${stateOf(props.member)}`} aria-hidden="true" transform={placeOf(props.at)}>
-      <text class="member-name" y={props.member.term > 0 ? 1 : 8}>
+      <text class="member-name" y={props.member.term > 0 ? -1 - rise() : 8}>
         {props.member.id}
       </text>
-      <text class="member-term" y="17">
+      <text class="member-term" y={15 - rise() / 3}>
         {props.member.term > 0 ? t('stage.term', { term: props.member.term }) : ''}
       </text>
-      <Note member={props.member} />
+      <Show when={noteOf(props.member) !== ''}>
+        <text class="member-note" y={props.noteY}>
+          {noteOf(props.member)}
+        </text>
+      </Show>
     </g>
   );
 }
 
 const placeOf = (at: Point): string => `translate(${at.x.toFixed(1)} ${at.y.toFixed(1)})`;
 
-/** From one pip to the next. */
-const PIP = 13;
-
 /** A pip for each voter of a campaign. */
 function Votes(props: { readonly member: MemberView }): JSX.Element {
-  const campaigns = () => props.member.role === 'candidate' || props.member.role === 'pre-candidate';
   const voters = () => props.member.configuration.voters;
   // Its own vote counts once it is on the disk, but it is given already.
   const hasGranted = (voter: number) =>
     props.member.votesGranted.includes(voter) ||
     (props.member.role === 'candidate' && voter === props.member.id && props.member.vote === voter);
   return (
-    <Show when={campaigns() && isRunning(props.member)}>
-      <g class="votes" transform={`translate(${(-(voters().length - 1) * PIP) / 2} ${TIMER_RADIUS + 17})`}>
+    <Show when={campaigns(props.member)}>
+      <g class="votes" transform={`translate(${(-(voters().length - 1) * PIP) / 2} ${VOTES_Y})`}>
         <For each={voters()}>
           {(voter, place) => (
             <circle
@@ -132,17 +152,6 @@ function Votes(props: { readonly member: MemberView }): JSX.Element {
           )}
         </For>
       </g>
-    </Show>
-  );
-}
-
-/** A crashed member has no timer around it, so that its note is nearer. */
-function Note(props: { readonly member: MemberView }): JSX.Element {
-  return (
-    <Show when={noteOf(props.member) !== ''}>
-      <text class="member-note" y={props.member.state === 'down' ? MEMBER_RADIUS + 20 : TIMER_RADIUS + 24}>
-        {noteOf(props.member)}
-      </text>
     </Show>
   );
 }

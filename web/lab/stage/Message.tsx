@@ -1,83 +1,46 @@
 /** A message on its way: what it is for by its shape, requests filled and answers hollow, its term by its colour. */
-import { createMemo, type JSX, Match, Show, Switch } from 'solid-js';
+import { type JSX, Match, Show, Switch } from 'solid-js';
 import type { MessageView } from '../../../src/simulation/lab/index.js';
 import { classes } from '../../kit/classes.js';
 import { reducedMotion } from '../../kit/theme.js';
 import { t } from '../i18n/index.js';
-import { lettersOf } from '../log/columns.js';
 import type { Session } from '../session/session.js';
 import { termClass } from '../theme/term-style.js';
-import { between, lane, type Point, TIMER_RADIUS } from './geometry.js';
-import { fieldOf, flightOf, isAside, isResponse, labelOf, nameKeyOf, shapeOf } from './message-look.js';
-
-/** Messages keep to the right of their direction, so that requests and answers pass each other. */
-const ASIDE = 5;
-const READABLE_SPEED = 0.2;
-/** A message appears when it has left its member. */
-const LEFT_AT = 0.04;
-/** Of what is beside the point. */
-const ASIDE_OPACITY = 0.15;
-/** A message's own, and that of a letter under it. */
-const HALF_WIDTH = 12;
-const LETTER_WIDTH = 7;
-const LABEL_YS: readonly number[] = [24, -15];
+import { TEXT_SIZE } from './geometry.js';
+import { fieldOf, isResponse, nameKeyOf, shapeOf } from './message-look.js';
+import type { Label, MessagePlace } from './message-places.js';
 
 export function Message(props: {
   readonly session: Session;
   readonly message: MessageView;
-  readonly from: Point;
-  readonly to: Point;
-  /** Where the network is cut between them, as a place on the drawing's width. */
-  readonly border: number | undefined;
-  /** Drawings under members hide texts, too. */
-  readonly heightBelow: number;
+  readonly place: MessagePlace;
+  readonly label: Label | undefined;
+  readonly textScale: number;
 }): JSX.Element {
-  const ends = createMemo(() => lane(props.from, props.to, ASIDE));
-  // Without motion a message waits in the middle of its way, and the arrow says where it goes.
-  const flight = createMemo(() =>
-    reducedMotion()
-      ? { part: 0.5, opacity: 1 }
-      : flightOf(props.message, props.session.now(), partBefore(ends(), props.border)),
-  );
-  const point = () => between(ends()[0], ends()[1], flight().part);
-  const place = () => `translate(${point().x.toFixed(1)} ${point().y.toFixed(1)})`;
-  const angle = () => (Math.atan2(props.to.y - props.from.y, props.to.x - props.from.x) * 180) / Math.PI;
-  // Moving texts cannot be read.
-  const label = () =>
-    props.session.playing() && props.session.speed() > READABLE_SPEED
-      ? ''
-      : labelOf(props.message, props.session.view().members);
-  /** Under the message, or above it where a member would hide it; undefined: there is no room for it. */
-  const labelY = () =>
-    LABEL_YS.find((y) =>
-      [props.from, props.to].every((member) => !isCovered(label(), y, point(), member, props.heightBelow)),
-    );
-  const opacity = () => (isAside(props.message, props.session.view()) ? ASIDE_OPACITY : 1) * flight().opacity;
   return (
-    <g transform={place()} opacity={flight().part < LEFT_AT ? 0 : opacity()}>
-      <Body session={props.session} message={props.message} angle={reducedMotion() ? angle() : null} />
+    <g
+      transform={`translate(${props.place.x.toFixed(1)} ${props.place.y.toFixed(1)})`}
+      opacity={props.place.opacity}
+    >
+      <Body
+        session={props.session}
+        message={props.message}
+        angle={reducedMotion() ? props.place.angle : null}
+      />
       {/* Beside the button, not in it: its name for screen readers says more than this. */}
-      <Show when={label() !== '' && labelY()}>
-        <text class="message-label" y={labelY()}>
-          {label()}
-        </text>
+      <Show when={props.label}>
+        {(label) => (
+          <text
+            class="message-label"
+            x={label().x - props.place.x}
+            y={label().y - props.place.y + (TEXT_SIZE * props.textScale) / 3}
+          >
+            {label().text}
+          </text>
+        )}
       </Show>
     </g>
   );
-}
-
-/** The part of the way up to the cut, with room for the message itself. */
-function partBefore([from, to]: readonly [Point, Point], border: number | undefined): number | undefined {
-  if (border === undefined) return undefined;
-  const stop = border - Math.sign(to.x - from.x) * HALF_WIDTH;
-  return Math.min(1, Math.max(0, (stop - from.x) / (to.x - from.x)));
-}
-
-/** True if a member hides a part of a message's text. */
-function isCovered(text: string, y: number, message: Point, member: Point, heightBelow: number): boolean {
-  const aside = Math.max(0, Math.abs(message.x - member.x) - (lettersOf(text) * LETTER_WIDTH) / 2);
-  const under = message.y + y - LETTER_WIDTH / 2 - member.y;
-  return Math.hypot(aside, under < 0 ? under : Math.max(0, under - heightBelow)) < TIMER_RADIUS + 2;
 }
 
 function Body(props: {

@@ -3,19 +3,20 @@ import { For, type JSX, Show } from 'solid-js';
 import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import { lettersOf } from '../log/columns.js';
-import { type Room, STAGE_HEIGHT } from './geometry.js';
+import { type Frame, type Room, TEXT_SIZE } from './geometry.js';
 import { describeGroup, type Group } from './groups.js';
 import { leftBorder } from './standing.js';
 
-const TEXT_SIZE = 17;
+const GROUP_TEXT_SIZE = 17;
 /** Of a bold letter, for each unit of the text's size. */
-const LETTER_WIDTH = 0.62;
+const LETTER_WIDTH = 0.58;
 const MARGIN = 8;
 
 export function Partition(props: {
   readonly groups: readonly (readonly number[])[];
   readonly members: readonly MemberView[];
   readonly rooms: readonly Room[];
+  readonly frame: Frame;
 }): JSX.Element {
   const shown = () =>
     props.groups.length < 2 || props.rooms.length !== props.groups.length
@@ -31,18 +32,21 @@ export function Partition(props: {
             x={group.room.x - group.room.halfWidth}
             y="4"
             width={2 * group.room.halfWidth}
-            height={STAGE_HEIGHT - 8}
+            height={props.frame.height - 8}
             rx="12"
           />
           <Show when={place() > 0}>
-            <path class="partition-line" d={`M${leftBorder(group.room).toFixed(1)} 8V${STAGE_HEIGHT - 8}`} />
+            <path
+              class="partition-line"
+              d={`M${leftBorder(group.room).toFixed(1)} 8V${props.frame.height - 8}`}
+            />
           </Show>
           <text
             class="partition-text"
             classList={{ able: group.canCommit }}
             x={group.room.x}
-            y={STAGE_HEIGHT - 12}
-            style={{ 'font-size': `${sizeWithin(group.room, textOf(group)).toFixed(1)}px` }}
+            y={props.frame.height - 12}
+            style={{ 'font-size': `${sizeWithin(group.room, textOf(group), props.frame).toFixed(1)}px` }}
             data-testid="group"
             data-can-commit={group.canCommit}
           >
@@ -58,6 +62,9 @@ const textOf = ({ canCommit, running, voters }: Group): string =>
   t(canCommit ? 'stage.can' : 'stage.cannot', { running, voters });
 
 /** A text stays on the ground of its group: across the line it would speak for the other one, too. */
-function sizeWithin({ halfWidth }: Room, text: string): number {
-  return Math.min(TEXT_SIZE, (2 * halfWidth - MARGIN) / (lettersOf(text) * LETTER_WIDTH));
+function sizeWithin({ halfWidth }: Room, text: string, { textScale }: Frame): number {
+  return Math.min(
+    Math.max(GROUP_TEXT_SIZE, TEXT_SIZE * textScale),
+    (2 * halfWidth - MARGIN) / (lettersOf(text) * LETTER_WIDTH),
+  );
 }

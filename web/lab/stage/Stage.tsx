@@ -2,27 +2,41 @@
  * The cluster: members on a ring, the links between them, the messages on their way, and clients outside. Only what is
  * there is drawn; what moves reads the session's time. A network that is cut in groups is drawn in groups.
  */
-import { createMemo, createSignal, For, Index, type JSX, onCleanup, onMount, Show } from 'solid-js';
+import {
+  type Accessor,
+  createMemo,
+  createSignal,
+  For,
+  Index,
+  type JSX,
+  onCleanup,
+  onMount,
+  Show,
+} from 'solid-js';
 import type { MessageView } from '../../../src/simulation/lab/index.js';
 import { ActionButton } from '../controls/ActionButton.js';
 import { t } from '../i18n/index.js';
 import { ReadRound } from '../read/ReadRound.js';
 import type { Session } from '../session/session.js';
-import { WRITE_HEIGHT } from './below-member.js';
-import { Clients } from './Clients.js';
-import { type Point, STAGE_HEIGHT, STAGE_WIDTH_MIN, stageWidth } from './geometry.js';
+import { areasAround, noteY } from './below-member.js';
+import { ClientLines, Clients, createBubbles } from './Clients.js';
+import type { Surroundings } from './free-places.js';
+import { type Frame, frameOf, type Point } from './geometry.js';
 import { groupsOf } from './groups.js';
 import { Lasso } from './Lasso.js';
 import { Link } from './Link.js';
 import { createStanding } from './layout.js';
 import { Member } from './Member.js';
 import { Message } from './Message.js';
+import { labelsOf, placeOfMessage } from './message-places.js';
 import { NewestWrite } from './NewestWrite.js';
 import { Partition } from './Partition.js';
 import { borderBetween } from './standing.js';
 import { Textures } from './Textures.js';
 
 const NOWHERE: Point = { x: -200, y: -200 };
+/** Texts that move faster cannot be read. */
+const READABLE_SPEED = 0.2;
 
 const sameNumbers = (a: readonly number[], b: readonly number[]): boolean =>
   a.length === b.length && a.every((id, i) => id === b[i]);
@@ -31,14 +45,8 @@ const sameNumbers = (a: readonly number[], b: readonly number[]): boolean =>
 export function Stage(props: { readonly session: Session; readonly hasLogs: boolean }): JSX.Element {
   let drawing!: SVGSVGElement;
   const [lassoing, setLassoing] = createSignal(false);
-  const [width, setWidth] = createSignal(STAGE_WIDTH_MIN);
-  onMount(() => {
-    const measure = () => setWidth(stageWidth(drawing.clientWidth, drawing.clientHeight));
-    const observer = new ResizeObserver(measure);
-    observer.observe(drawing);
-    measure();
-    onCleanup(() => observer.disconnect());
-  });
+  const frame = createFrame(() => drawing);
+  const textScale = () => frame().textScale;
   const members = () => props.session.view().members;
   // Absent machines have no place until they join; a removed one keeps its place, faded.
   const ids = createMemo(
@@ -54,8 +62,15 @@ export function Stage(props: { readonly session: Session; readonly hasLogs: bool
     [] as readonly (readonly number[])[],
     { equals: (a, b) => a.length === b.length && a.every((group, i) => sameNumbers(group, b[i]!)) },
   );
-  const standing = createStanding(groups, width);
+  const standing = createStanding(groups, frame);
   const pointOf = (id: number): Point => standing().points.get(id) ?? NOWHERE;
+  const around = createMemo(() => ({
+    members: ids().map(pointOf),
+    taken: ids().flatMap((id) =>
+      areasAround(members()[id - 1]!, pointOf(id), ids().map(pointOf), textScale(), props.hasLogs),
+    ),
+  }));
+  const bubbles = createBubbles({ session: props.session, groups, standing, around, textScale });
   return (
     <div class="stage" classList={{ lassoing: lassoing(), parted: groups().length > 1 }}>
       {/* biome-ignore lint/a11y/useSemanticElements: a drawing is no set of fields. */}
@@ -64,23 +79,26 @@ export function Stage(props: { readonly session: Session; readonly hasLogs: bool
         class="stage-drawing"
         role="group"
         aria-label={t('stage.label', { members: ids().length })}
-        viewBox={`0 0 ${width()} ${STAGE_HEIGHT}`}
+        viewBox={`0 0 ${frame().width} ${frame().height}`}
+        style={{ '--text-scale': textScale() }}
         data-testid="stage"
         data-members={ids().length}
         data-groups={groups().length}
       >
         <Textures />
-        <Partition groups={groups()} members={members()} rooms={standing().rooms} />
+        <Partition groups={groups()} members={members()} rooms={standing().rooms} frame={frame()} />
         <Links session={props.session} ids={ids()} pointOf={pointOf} />
+        <ClientLines bubbles={bubbles()} />
         <ReadRound session={props.session} pointOf={pointOf} />
         <Messages
           session={props.session}
           pointOf={pointOf}
-          hasLogs={props.hasLogs}
+          frame={frame()}
+          around={{ ...around(), taken: [...around().taken, ...bubbles()] }}
           borderOf={(from, to) => borderBetween(groups(), standing().rooms, from, to)}
         />
-        <Members {...props} ids={ids()} pointOf={pointOf} />
-        <Clients {...props} groups={groups()} standing={standing()} />
+        <Members {...props} textScale={textScale()} ids={ids()} pointOf={pointOf} />
+        <Clients session={props.session} bubbles={bubbles()} textScale={textScale()} />
         <Lasso
           session={props.session}
           drawing={() => drawing}
@@ -95,6 +113,18 @@ export function Stage(props: { readonly session: Session; readonly hasLogs: bool
       </Show>
     </div>
   );
+}
+
+function createFrame(drawing: () => SVGSVGElement): Accessor<Frame> {
+  const [frame, setFrame] = createSignal(frameOf(0, 0));
+  onMount(() => {
+    const measure = () => setFrame(frameOf(drawing().clientWidth, drawing().clientHeight));
+    const observer = new ResizeObserver(measure);
+    observer.observe(drawing());
+    measure();
+    onCleanup(() => observer.disconnect());
+  });
+  return frame;
 }
 
 type PointOf = (id: number) => Point;
@@ -127,6 +157,7 @@ function Links(props: {
 function Members(props: {
   readonly session: Session;
   readonly hasLogs: boolean;
+  readonly textScale: number;
   readonly ids: readonly number[];
   readonly pointOf: PointOf;
 }): JSX.Element {
@@ -134,11 +165,21 @@ function Members(props: {
   return (
     <g class="members">
       <Index each={props.ids}>
-        {(id) => <Member session={props.session} member={memberOf(id())} at={props.pointOf(id())} />}
+        {(id) => (
+          <Member
+            noteY={noteY(memberOf(id()), props.pointOf(id()), props.ids.map(props.pointOf), props.textScale)}
+            session={props.session}
+            member={memberOf(id())}
+            at={props.pointOf(id())}
+            textScale={props.textScale}
+          />
+        )}
       </Index>
       <Show when={props.hasLogs}>
         <Index each={props.ids}>
-          {(id) => <NewestWrite member={memberOf(id())} at={props.pointOf(id())} />}
+          {(id) => (
+            <NewestWrite member={memberOf(id())} at={props.pointOf(id())} textScale={props.textScale} />
+          )}
         </Index>
       </Show>
     </g>
@@ -148,22 +189,39 @@ function Members(props: {
 function Messages(props: {
   readonly session: Session;
   readonly pointOf: PointOf;
-  readonly hasLogs: boolean;
+  readonly frame: Frame;
+  readonly around: Surroundings;
   readonly borderOf: (from: number, to: number) => number | undefined;
 }): JSX.Element {
   const flying = createMemo(() => [...latestOfEachStream(props.session.view().messages)]);
+  const places = createMemo(() => {
+    const placeOf = (message: MessageView) => {
+      const { from, to } = message;
+      const route = { from: props.pointOf(from), to: props.pointOf(to), border: props.borderOf(from, to) };
+      return placeOfMessage(message, route, props.session.view(), props.session.now());
+    };
+    return new Map(flying().map((message) => [message, placeOf(message)]));
+  });
+  const labels = createMemo(() =>
+    props.session.playing() && props.session.speed() > READABLE_SPEED
+      ? undefined
+      : labelsOf(places(), props.session.view(), props.frame, props.around),
+  );
   return (
     <g class="messages">
       <For each={flying()}>
         {(message) => (
-          <Message
-            session={props.session}
-            message={message}
-            from={props.pointOf(message.from)}
-            to={props.pointOf(message.to)}
-            border={props.borderOf(message.from, message.to)}
-            heightBelow={props.hasLogs ? WRITE_HEIGHT : 0}
-          />
+          <Show when={places().get(message)}>
+            {(place) => (
+              <Message
+                session={props.session}
+                message={message}
+                place={place()}
+                label={labels()?.get(message)}
+                textScale={props.frame.textScale}
+              />
+            )}
+          </Show>
         )}
       </For>
     </g>

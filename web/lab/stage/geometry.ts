@@ -1,5 +1,5 @@
 /**
- * Where things are on the stage. Units are those of the drawing's view box, which is always as high and as wide as the
+ * Where things are on the stage. Units are those of the drawing's view box, which has the proportions of the
  * place it has. Members stand on a ring, the first at the top and the others clockwise; clients stand outside of it,
  * beyond the member they speak to.
  */
@@ -18,29 +18,51 @@ export interface Room {
   readonly halfHeight: number;
 }
 
-export const STAGE_HEIGHT = 480;
-export const STAGE_WIDTH_MIN = 440;
-export const STAGE_WIDTH_MAX = 1000;
+/** The view box, and how much larger than usual its texts are. */
+export interface Frame extends Size {
+  readonly textScale: number;
+}
+
+const HEIGHT_MAX = 480;
+/** Five members and their clients need this much. */
+const HEIGHT_MIN = 330;
+const WIDTH_MIN = 440;
+const WIDTH_MAX = 1000;
+/** Pixels for each unit. In a low place the members move together, rather than become too small for their texts. */
+const SCALE_MIN = 0.6;
+/** The smallest text of the drawing, in units, and the pixels that it needs to be read on a phone. */
+export const TEXT_SIZE = 13;
+const TEXT_PIXELS_MIN = 11;
+/** A member has no room for larger texts. */
+const TEXT_SCALE_MAX = TEXT_PIXELS_MIN / (TEXT_SIZE * SCALE_MIN);
 export { MEMBER_RADIUS };
 /** The election timer runs around the member at this distance. */
 export const TIMER_RADIUS = 43;
-/** Above a member is its crown, below it are its votes, or a client. */
+/** Above a member is its crown, below it are its votes or a note, and in a high room a client. */
 const MARGIN_TOP = TIMER_RADIUS + 28;
 const MARGIN_BOTTOM = TIMER_RADIUS + 54;
+const LOW_MARGIN_BOTTOM = TIMER_RADIUS + 32;
+const LOW_ROOM_HEIGHT = 400;
 /** Beside a member there may be a client. */
 const MARGIN_SIDE = TIMER_RADIUS + 16;
 /** A ring is at most so much wider than high. */
 const STRETCH_MAX = 1.5;
 
-/** The drawing's width for a place of so many pixels. */
-export function stageWidth(pixelWidth: number, pixelHeight: number): number {
-  const width = pixelHeight <= 0 ? STAGE_WIDTH_MIN : (STAGE_HEIGHT * pixelWidth) / pixelHeight;
-  return Math.round(Math.min(STAGE_WIDTH_MAX, Math.max(STAGE_WIDTH_MIN, width)));
+const clamp = (value: number, least: number, greatest: number): number =>
+  Math.min(greatest, Math.max(least, value));
+
+/** The frame for a place of so many pixels. */
+export function frameOf(pixelWidth: number, pixelHeight: number): Frame {
+  if (pixelWidth <= 0 || pixelHeight <= 0) return { width: WIDTH_MIN, height: HEIGHT_MAX, textScale: 1 };
+  const height = Math.floor(clamp(pixelHeight / SCALE_MIN, HEIGHT_MIN, HEIGHT_MAX));
+  const width = Math.round(clamp((height * pixelWidth) / pixelHeight, WIDTH_MIN, WIDTH_MAX));
+  const scale = Math.min(pixelWidth / width, pixelHeight / height);
+  return { width, height, textScale: clamp(TEXT_PIXELS_MIN / (TEXT_SIZE * scale), 1, TEXT_SCALE_MAX) };
 }
 
 /** The whole drawing. */
-export function wholeRoom(width: number): Room {
-  return { x: width / 2, y: STAGE_HEIGHT / 2, halfWidth: width / 2, halfHeight: STAGE_HEIGHT / 2 };
+export function wholeRoom({ width, height }: Size): Room {
+  return { x: width / 2, y: height / 2, halfWidth: width / 2, halfHeight: height / 2 };
 }
 
 /** The direction of a place from the middle, in radians; the first is at the top. */
@@ -51,7 +73,8 @@ function directionOf(place: number, size: number): number {
 /** The places of so many members in a room, which they fill. Two stand one above the other, one in the middle. */
 export function ringIn(room: Room, size: number): readonly Point[] {
   const top = room.y - room.halfHeight + MARGIN_TOP;
-  const bottom = room.y + room.halfHeight - MARGIN_BOTTOM;
+  const isLow = 2 * room.halfHeight < LOW_ROOM_HEIGHT;
+  const bottom = room.y + room.halfHeight - (isLow ? LOW_MARGIN_BOTTOM : MARGIN_BOTTOM);
   if (size === 1) return [{ x: room.x, y: (top + bottom) / 2 }];
   const directions = Array.from({ length: size }, (_, place) => directionOf(place, size));
   const heights = directions.map((direction) => Math.sin(direction));
@@ -64,67 +87,13 @@ export function ringIn(room: Room, size: number): readonly Point[] {
   }));
 }
 
-/** From the middle of a member to the near end of its client's bubble. */
-const CLIENT_GAP = TIMER_RADIUS + 12;
-/** Between two bubbles. */
-const BUBBLE_GAP = 6;
-
-/**
- * The middle of a bubble of a member: beside it, away from the middle of the room; where there is no room, below it and then
- * on the other side. It covers nothing that is there already, unless there is no such place.
- */
-export function clientPoint(
-  member: Point,
-  bubble: Size,
-  room: Room,
-  { others, taken, heightBelow }: Surroundings,
-): Point {
-  const outward = member.x >= room.x - 1 ? 1 : -1;
-  const reach = CLIENT_GAP + bubble.width / 2;
-  const step = bubble.height + BUBBLE_GAP;
-  const beside = (side: number): Point[] => [
-    { x: member.x + side * reach, y: member.y - step / 2 },
-    { x: member.x + side * reach, y: member.y + step / 2 },
-  ];
-  const belowY = member.y + TIMER_RADIUS + bubble.height / 2 + Math.max(12, heightBelow);
-  const within = [...beside(outward), { x: member.x, y: belowY }, ...beside(-outward)].filter(({ x, y }) => {
-    const isWide = Math.abs(x - room.x) + bubble.width / 2 <= room.halfWidth;
-    return isWide && Math.abs(y - room.y) + bubble.height / 2 <= room.halfHeight;
-  });
-  const free = within.filter((place) => !taken.some((one) => overlap(one, { ...place, ...bubble })));
-  const least = room.x - room.halfWidth + bubble.width / 2;
-  const greatest = room.x + room.halfWidth - bubble.width / 2;
-  return (
-    free.find((place) => !others.some((other) => isCovered(other, place, bubble))) ??
-    free[0] ?? { x: Math.min(greatest, Math.max(least, member.x)), y: belowY }
-  );
-}
-
-/** Areas that a bubble must not cover. */
-export interface Surroundings {
-  /** Other members. */
-  readonly others: readonly Point[];
-  /** Other bubbles. */
-  readonly taken: readonly (Point & Size)[];
-  /** Of what is written under the member itself. */
-  readonly heightBelow: number;
-}
-
-function overlap(a: Point & Size, b: Point & Size): boolean {
-  const isBeside = Math.abs(a.x - b.x) >= (a.width + b.width) / 2;
-  return !isBeside && Math.abs(a.y - b.y) < (a.height + b.height) / 2;
-}
-
-/** True if a bubble lies over a part of a member. */
-function isCovered(member: Point, place: Point, { width, height }: Size): boolean {
-  const [x, y] = [Math.abs(member.x - place.x) - width / 2, Math.abs(member.y - place.y) - height / 2];
-  return Math.hypot(Math.max(0, x), Math.max(0, y)) < TIMER_RADIUS;
-}
-
 export interface Size {
   readonly width: number;
   readonly height: number;
 }
+
+/** A rectangle by its middle. */
+export type Area = Point & Size;
 
 /** A point between two, at `part` of the way from the first. */
 export function between(from: Point, to: Point, part: number): Point {

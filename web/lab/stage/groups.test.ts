@@ -33,7 +33,7 @@ test('groups are placed side by side, each in its own area', () => {
       [1, 4],
       [2, 3, 5],
     ],
-    640,
+    { width: 640, height: 480 },
   );
   const edge = rooms[0]!.x + rooms[0]!.halfWidth;
   assert.ok([1, 4].every((id) => points.get(id)!.x < edge));

@@ -4,7 +4,7 @@
  */
 import { type Accessor, createEffect, createMemo, createSignal, on, onCleanup } from 'solid-js';
 import { reducedMotion } from '../../kit/theme.js';
-import { between } from './geometry.js';
+import { between, type Size } from './geometry.js';
 import { type Standing, standingOf } from './standing.js';
 
 const MOVE_MS = 500;
@@ -12,9 +12,9 @@ const MOVE_MS = 500;
 /** The places as they are just now: on the way, while members move. */
 export function createStanding(
   groups: Accessor<readonly (readonly number[])[]>,
-  width: Accessor<number>,
+  size: Accessor<Size>,
 ): Accessor<Standing> {
-  const goal = createMemo(() => standingOf(groups(), width()));
+  const goal = createMemo(() => standingOf(groups(), size()));
   const [shown, setShown] = createSignal(goal());
   let frame = 0;
   onCleanup(() => cancelAnimationFrame(frame));
@@ -37,6 +37,6 @@ export function createStanding(
     }),
   );
   // Another size of the page needs no journey.
-  createEffect(on(width, () => setShown(goal()), { defer: true }));
+  createEffect(on(size, () => setShown(goal()), { defer: true }));
   return shown;
 }

@@ -1,5 +1,5 @@
 /** Where each member stands: on one ring, or each group of a cut network on its own. */
-import { type Point, type Room, ringIn, STAGE_HEIGHT, wholeRoom } from './geometry.js';
+import { type Point, type Room, ringIn, type Size, wholeRoom } from './geometry.js';
 
 export interface Standing {
   readonly points: ReadonlyMap<number, Point>;
@@ -27,15 +27,15 @@ export function borderBetween(
 
 export const leftBorder = ({ x, halfWidth }: Room): number => x - halfWidth - GAP / 2;
 
-/** Places for groups of members in a drawing of some width: each has room by its size. */
-export function standingOf(groups: readonly (readonly number[])[], width: number): Standing {
+/** Places for groups of members in a drawing of some size: each has room by its size. */
+export function standingOf(groups: readonly (readonly number[])[], { width, height }: Size): Standing {
   const ids = groups.flat();
   if (groups.length === 1) {
-    const room = wholeRoom(width);
+    const room = wholeRoom({ width, height });
     return { points: placed(ids, room), rooms: [room] };
   }
   // Also a single member has a line of text and perhaps a client.
-  const weights = groups.map((group) => group.length + 6);
+  const weights = groups.map((group) => group.length + 9);
   const whole = weights.reduce((sum, weight) => sum + weight, 0);
   const free = width - GAP * (groups.length - 1);
   const points = new Map<number, Point>();
@@ -43,7 +43,7 @@ export function standingOf(groups: readonly (readonly number[])[], width: number
   let left = 0;
   groups.forEach((group, i) => {
     const share = (free * weights[i]!) / whole;
-    const halfHeight = (STAGE_HEIGHT - LABEL_HEIGHT) / 2;
+    const halfHeight = (height - LABEL_HEIGHT) / 2;
     const room = { x: left + share / 2, y: halfHeight, halfWidth: share / 2, halfHeight };
     for (const [id, point] of placed(group, room)) points.set(id, point);
     rooms.push(room);

@@ -22,26 +22,28 @@ export const lessonTexts = {
   'lesson.phase-commit': 'phase 2, commit',
 
   'lesson.election.title': '1 · Election',
-  'lesson.election.intro': 'Five equal members. Who leads?',
+  'lesson.election.intro':
+    'Five equal members. Five setup entries list them, and count as term 1. Who leads?',
   'lesson.election.panel':
-    'If all timers ran out together, each member would vote for itself and nobody would win. So time-outs are random: etcd beats every 100 ms and waits 1 to 2 s. This is plain Raft; the server also asks before it campaigns (pre-vote, see the gallery).',
+    'A new cluster’s log begins with one entry for each member, written in term 1 without an election. If all timers ran out together, each member would vote for itself and nobody would win. So time-outs are random: 1 to 2 s in etcd. This is plain Raft; the server also asks first (pre-vote, see the gallery).',
   'lesson.election.wait.caption':
     'Nobody leads. Each ring runs down; the first to run out becomes a *candidate*.',
   'lesson.election.wait.why':
     'Member {candidate} timed out first. It became a candidate, raised its term to {term} and voted for itself. Time-outs are random, so members seldom start together.',
-  'lesson.election.ask.caption': 'It opens a *new term*, votes for itself, and asks the others.',
+  'lesson.election.ask.caption': 'Setup was term 1, so it opens *term 2*, and asks for votes.',
   'lesson.election.ask.why':
     'A member gives one vote per term, only to a candidate whose log is at least as new as its own, and stores the vote on disk before it answers.',
-  'lesson.election.win.caption': 'Three of five votes are a *majority*: there is a leader.',
+  'lesson.election.win.caption':
+    'Three of five votes are a *majority*. It leads, and appends the empty entry 6.',
   'lesson.election.win.why':
     'Member {leader} leads term {term}. Any two majorities share a member, and it votes only once: a term never has two leaders.',
   'lesson.election.heartbeat.caption':
-    'Its *heartbeats* refill the other rings. Nobody else stands for election.',
+    'Its *heartbeats* refill the other rings. Entries 7 to 11 hold the members’ addresses.',
   'lesson.election.heartbeat.why':
-    'The new leader tells everyone at once, and appends an empty entry of its own term. As long as heartbeats arrive in time, nobody else campaigns.',
+    'The new leader tells everyone at once, and appends an empty entry of its own term. Each member then announces its address through the log. As long as heartbeats arrive in time, nobody else campaigns.',
 
   'lesson.write.title': '2 · A write, in two phases',
-  'lesson.write.intro': 'First copy, then commit: a write has two phases.',
+  'lesson.write.intro': 'Setup took 11 entries. The first write has two phases: copy, then commit.',
   'lesson.write.panel':
     'Suppose followers applied entries at once. Then two leaders, one on each side of a partition, could apply different ones, and the copies would never agree again. Waiting for a majority means that only one of them can commit: split brain may be seen, wrong data never.',
   'lesson.write.request.caption': 'A client sends hello=world *to the leader*.',
@@ -76,10 +78,10 @@ export const lessonTexts = {
   'lesson.crash.tail.caption': 'Cut off, the leader still takes a write, but *reaches nobody*.',
   'lesson.crash.tail.why':
     'Member {crashed} appended entry {lost}, but one of five is no majority. It stays dashed; the client gets no answer.',
-  'lesson.crash.down.caption': 'It crashes. Without heartbeats, *one ring runs out*.',
+  'lesson.crash.down.caption': 'It crashes. Without heartbeats, a ring runs out, and *the term rises* to 3.',
   'lesson.crash.down.why':
     'The others cannot tell a crash from a slow network: they only miss the heartbeats. Member {candidate} stands for election in term {term}. Terms only grow, so everybody can tell old messages from new ones.',
-  'lesson.crash.elected.caption': 'Four are left, three votes suffice: *a new leader*.',
+  'lesson.crash.elected.caption': 'Three votes elect *a new leader*. Its term 3 outranks the old leader’s 2.',
   'lesson.crash.elected.why':
     'Member {leader} leads term {term}. It holds every committed entry: who lacked one would be refused by a majority. Entry {lost} was not committed.',
 

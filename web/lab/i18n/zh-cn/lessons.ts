@@ -21,24 +21,24 @@ export const lessonTexts: Record<keyof typeof english, string> = {
   'lesson.phase-commit': '第二阶段：提交',
 
   'lesson.election.title': '1 · 选主',
-  'lesson.election.intro': '五个平等的成员，谁来领导？',
+  'lesson.election.intro': '五个成员平等。五个初始化条目登记了它们，算作任期 1。谁来领导？',
   'lesson.election.panel':
-    '如果所有定时器同时到期，每个成员都投给自己，谁也选不上，所以选举超时要随机化：etcd 默认每 100 毫秒发一次心跳，超时为 1 到 2 秒。这里演示的是论文里的 Raft；服务器在竞选前还会先询问一轮（预投票，见场景库）。',
+    '新集群的日志开头是每个成员各一个条目，不经选举就写在任期 1。如果所有定时器同时到期，每个成员都投给自己，谁也选不上，所以选举超时要随机化：etcd 默认为 1 到 2 秒。这里演示的是论文里的 Raft；服务器在竞选前还会先询问一轮（预投票，见场景库）。',
   'lesson.election.wait.caption': '没有领导者。各成员的圆环在倒计时，最先走完的成为*候选人*。',
   'lesson.election.wait.why':
     '成员 {candidate} 最先超时：它成为候选人，把任期加到 {term}，并投票给自己。超时时间是随机的，所以很少有成员同时竞选。',
-  'lesson.election.ask.caption': '它开启*新任期*，投自己一票，再向其他成员拉票。',
+  'lesson.election.ask.caption': '初始化占了任期 1，所以它开启*任期 2*，向其他成员拉票。',
   'lesson.election.ask.why':
     '每个成员在一个任期里只投一票，只投给日志至少和自己一样新的候选人，而且先把这一票落盘，再响应。',
-  'lesson.election.win.caption': '五票得三票就是*多数*：领导者产生了。',
+  'lesson.election.win.caption': '五票得三票就是*多数*：它成为领导者，追加空条目 6。',
   'lesson.election.win.why':
     '成员 {leader} 成为任期 {term} 的领导者。任意两个多数派必有共同成员，而它只投一票，所以一个任期绝不会有两个领导者。',
-  'lesson.election.heartbeat.caption': '*心跳*重置其他成员的圆环，没有人再发起选举。',
+  'lesson.election.heartbeat.caption': '*心跳*重置其他成员的圆环。条目 7 到 11 是各成员的地址。',
   'lesson.election.heartbeat.why':
-    '新领导者立刻通知所有成员，并追加一条属于自己任期的空日志条目。只要心跳按时到达，就不会有别的成员竞选。',
+    '新领导者立刻通知所有成员，并追加一条属于自己任期的空日志条目。随后每个成员通过日志公布自己的地址。只要心跳按时到达，就不会有别的成员竞选。',
 
   'lesson.write.title': '2 · 一次写入，两个阶段',
-  'lesson.write.intro': '先复制，再提交：一次写入分两个阶段。',
+  'lesson.write.intro': '初始化用了 11 个条目。第一次写入分两个阶段：先复制，再提交。',
   'lesson.write.panel':
     '假如跟随者收到就直接应用，那么网络分区时两边各有一个领导者，会应用不同的条目，数据从此不一致。等到多数派确认再提交，就只有一边能提交：可能看到脑裂，但数据不会错乱。',
   'lesson.write.request.caption': '客户端把 hello=world *发给领导者*。',
@@ -70,10 +70,10 @@ export const lessonTexts: Record<keyof typeof english, string> = {
   'lesson.crash.tail.caption': '领导者被隔离，仍接受写入，却*无法复制给任何成员*。',
   'lesson.crash.tail.why':
     '成员 {crashed} 追加了条目 {lost}，但五个里只有一个，不是多数派。它一直是虚线框，客户端得不到响应。',
-  'lesson.crash.down.caption': '它宕机了。没有心跳，总有*一个圆环先走完*。',
+  'lesson.crash.down.caption': '它宕机了。没有心跳，一个圆环先走完，*任期升到 3*。',
   'lesson.crash.down.why':
     '其他成员分不清是宕机还是网络慢，只知道心跳没来。成员 {candidate} 发起任期 {term} 的选举。任期只增不减，所以旧消息和新消息分得清。',
-  'lesson.crash.elected.caption': '还剩四个，三票就够：选出*新领导者*。',
+  'lesson.crash.elected.caption': '三票选出*新领导者*。它的任期 3 高于旧领导者的任期 2。',
   'lesson.crash.elected.why':
     '成员 {leader} 成为任期 {term} 的领导者。它持有全部已提交的条目：缺少任何一条的候选人都会被多数派拒绝。条目 {lost} 没有提交过。',
 

@@ -1,0 +1,54 @@
+/** Measures the texts of the stage and the logs as the browser has drawn them. */
+import type { LabPage } from './page.js';
+
+const PIXELS_MIN = 10.5;
+
+/** Evaluated in the page. A text counts with the box of its ink, which is lower than its line. */
+const FLAWS = `(() => {
+  const all = (selector) => [...document.querySelectorAll(selector)];
+  const pen = document.createElement('canvas').getContext('2d');
+  const isSeen = (element) => Number(element.closest('[opacity]')?.getAttribute('opacity') ?? 1) > 0.5 && element.checkVisibility();
+  const inkOf = (element) => {
+    const node = [...element.childNodes].find((child) => child.nodeType === Node.TEXT_NODE && child.data.trim() !== '');
+    if (node === undefined || !isSeen(element)) return [];
+    const style = getComputedStyle(element);
+    const pixels = parseFloat(style.fontSize) * (element.getScreenCTM?.().a ?? 1);
+    const range = document.createRange();
+    range.selectNode(node);
+    const { left, right, top, height } = range.getBoundingClientRect();
+    pen.font = style.fontWeight + ' ' + pixels + 'px ' + style.fontFamily;
+    const sizes = pen.measureText(node.data);
+    const baseline = top + (height * sizes.fontBoundingBoxAscent) / (sizes.fontBoundingBoxAscent + sizes.fontBoundingBoxDescent);
+    const box = { left, right, top: baseline - sizes.actualBoundingBoxAscent, bottom: baseline + sizes.actualBoundingBoxDescent };
+    return [{ element, text: node.data, pixels, box }];
+  };
+  const meet = (a, b) =>
+    Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
+  const isWithin = (a, b) => a.left >= b.left - 1 && a.right <= b.right + 1 && a.top >= b.top - 1 && a.bottom <= b.bottom + 1;
+  const meetsCircle = (box, { x, y, width }) => {
+    const [cx, cy] = [x + width / 2, y + width / 2];
+    return Math.hypot(Math.max(box.left - cx, 0, cx - box.right), Math.max(box.top - cy, 0, cy - box.bottom)) < width / 2 - 1;
+  };
+  const texts = all('.stage text, .logs .log-box, .log-index, .legend span, .read-steps *').flatMap(inkOf);
+  const marks = all('.stage .crown, .vote-pip, .stage .message-body, .read-round circle, .logs .log-tick, .client-body').filter(isSeen);
+  const stage = document.querySelector('.stage').getBoundingClientRect();
+  return texts.flatMap(({ element, text, pixels, box }, i) => {
+    const own = element.closest('.client-texts')?.previousElementSibling.firstElementChild;
+    const holder = (own ?? element.closest('.log-box'))?.getBoundingClientRect() ?? (element.closest('.stage') && stage);
+    const bodies = element.matches('.member-name, .member-term') ? [] : all('.stage .member-body');
+    return [
+      pixels < ${PIXELS_MIN} && 'has ' + pixels.toFixed(1) + ' pixels',
+      holder && !isWithin(box, holder) && 'leaves its place',
+      bodies.some((body) => meetsCircle(box, body.getBoundingClientRect())) && 'meets a member',
+      ...texts.slice(0, i).map((other) => meet(box, other.box) && 'meets "' + other.text + '"'),
+      // Messages pass under all texts but their labels.
+      ...marks.filter((mark) => mark !== own && (element.matches('.message-label') || !mark.matches('.message-body')))
+        .map((mark) => meet(box, mark.getBoundingClientRect()) && 'meets ' + (mark.getAttribute('class') ?? 'a tick')),
+    ].filter(Boolean).map((flaw) => '"' + text + '" ' + flaw);
+  });
+})()`;
+
+/** The texts that are too small, cut off or covered. */
+export async function illegibleTexts(lab: LabPage): Promise<string[]> {
+  return [...new Set((await lab.page.evaluate(FLAWS)) as string[])];
+}
