@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Controls } from '../../../scripts/cluster/controls.js';
@@ -15,21 +15,30 @@ import {
   get,
   RawClient,
   REPOSITORY_ROOT,
+  removeDir,
+  runCommand,
   skipWithoutServer,
   tempDir,
 } from '../../support/harness/index.js';
 
 const DEFAULT_PORT = 2379;
+const SOLO_PORT = 2479;
 const KEYS = '# keys: ';
 const INTERRUPT = '^C\n';
 const PATIENCE = { timeoutMs: 60_000 };
 
-/** Each step is a line of keys, or a command with its output, in which `…` stands for any text. */
-function stepsOf(page: string): string[] {
+function blocksOf(page: string, language: string): string[] {
   const text = readFileSync(join(REPOSITORY_ROOT, 'docs/concepts', page), 'utf8');
-  const blocks = Array.from(text.matchAll(/```console\n(.*?)```/gs), ([, block]) => block!);
-  return blocks.flatMap((block) => block.split(/^(?=[$#] )/m));
+  return Array.from(text.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, 'gs')), ([, block]) => block!);
 }
+
+/** Each step is a line of keys, or a command with its output, in which `…` stands for any text. */
+const stepsOf = (page: string): string[] =>
+  blocksOf(page, 'console').flatMap((block) => block.split(/^(?=[$#] )/m));
+
+/** Moves the page's ports, of which `first` is the lowest, to `base` and above. */
+const moved = (text: string, first: number, base: number): string =>
+  text.replace(/(?<=127\.0\.0\.1:)\d+/g, (port) => String(base + Number(port) - first));
 
 class Cluster {
   readonly #members: LocalMember[];
@@ -111,8 +120,21 @@ async function check(step: string, basePort: number): Promise<void> {
   assert.match(output, pattern, `${step}printed: ${output}`);
 }
 
+/** The four benchmarks, with a hundredth of their requests. */
+async function checkBenchmarks(basePort: number): Promise<void> {
+  const script = moved(blocksOf('how-it-works.md', 'sh')[0]!, DEFAULT_PORT, basePort).replace(/00$/gm, '');
+  const { code, stdout, stderr } = await runCommand('sh', ['-ec', script], {
+    cwd: REPOSITORY_ROOT,
+    timeoutMs: 180_000,
+  });
+  assert.equal(code, 0, stderr);
+  assert.equal(stdout.match(/Requests\/sec/g)?.length, 4, stdout);
+  assert.doesNotMatch(stdout, /Error/);
+}
+
 test('both languages have the same commands', () => {
-  assert.deepEqual(stepsOf('how-it-works.zh-CN.md'), stepsOf('how-it-works.md'));
+  for (const language of ['console', 'sh', 'yaml'])
+    assert.deepEqual(blocksOf('how-it-works.zh-CN.md', language), blocksOf('how-it-works.md', language));
 });
 
 test('the commands print what the page shows', { skip: skipWithoutServer('quoin') }, async () => {
@@ -126,7 +148,30 @@ test('the commands print what the page shows', { skip: skipWithoutServer('quoin'
       if (step.startsWith(KEYS)) await cluster.press(step.slice(KEYS.length).trim().split(' '));
       else await check(step, basePort);
     }
+    await cluster.press([]);
+    await checkBenchmarks(basePort);
   } finally {
     await cluster.stop();
+  }
+});
+
+test('the configuration file starts a member with TLS', { skip: skipWithoutServer('quoin') }, async () => {
+  const [folder, basePort] = [tempDir('how-it-works'), await freeBasePort()];
+  const [file, command] = [blocksOf('how-it-works.md', 'yaml')[0]!, blocksOf('how-it-works.md', 'sh')[1]!];
+  writeFileSync(join(folder, 'solo.yaml'), moved(file, SOLO_PORT, basePort));
+  const program = [join(REPOSITORY_ROOT, 'bin/quoin'), '--config-file', 'solo.yaml'];
+  const member = spawn(process.execPath, program, { cwd: folder, stdio: ['ignore', 'ignore', 'pipe'] });
+  const closed = once(member, 'close');
+  let log = '';
+  member.stderr.on('data', (chunk: Buffer) => {
+    log += chunk.toString();
+  });
+  try {
+    const puts = async () => (await run(moved(command.trim(), SOLO_PORT, basePort), undefined)) === 'OK\n';
+    await eventually(puts, { ...PATIENCE, details: () => log });
+  } finally {
+    member.kill('SIGKILL');
+    await closed;
+    removeDir(folder);
   }
 });
