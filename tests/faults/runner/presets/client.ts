@@ -1,8 +1,8 @@
-/** `npm run client:chaos`: the client's watches, maps and locks while members, links and its own connections fail. */
+/** `npm run client:chaos`: the client's watches, maps, locks and queues while members, links and its own connections fail. */
 
 import { decodeUtf8 } from '../../../../src/base/stdx/index.js';
 import { connect } from '../../../../src/programs/exports/client.js';
-import { type Program, sleep } from '../../../support/harness/index.js';
+import { type Program, removeDir, sleep, tempDir } from '../../../support/harness/index.js';
 import { NetnsMember } from '../../netns/member.js';
 import { Network, whyNoNetwork } from '../../netns/network.js';
 import { SHORT_ELECTIONS } from '../cluster.js';
@@ -10,6 +10,7 @@ import { pause } from '../faults.js';
 import { Load } from '../load.js';
 import { preset } from '../preset.js';
 import { type Fault, runFaults } from '../runner.js';
+import { buildGoRecipes, Consumers } from './consumers.js';
 import { Contenders, checkFences } from './contenders.js';
 import { type FaultyPorts, faultyClient, type Mode } from './faulty-ports.js';
 import { FollowObserver, WatchObserver } from './observers.js';
@@ -66,11 +67,13 @@ function faultsOf(
 }
 
 export const client = preset({
-  defaults: { rounds: 100, program: 'quoin', faults: '', verbose: false },
+  defaults: { rounds: 100, program: 'quoin', faults: '', go: false, verbose: false },
   async run(flags, seed, log) {
     const reason = whyNoNetwork();
     if (reason !== undefined) throw new Error(reason);
     const program = flags.program as Program;
+    const folder = tempDir('client-chaos');
+    const go = flags.go ? buildGoRecipes(folder) : undefined;
     const network = new Network(3, ADDRESSES);
     const members = await NetnsMember.launchAll(network, program, SHORT_ELECTIONS);
     const load = new Load({
@@ -88,6 +91,7 @@ export const client = preset({
       second.client,
       connect({ endpoints, pingIntervalMs: 1000, pingTimeoutMs: 500 }),
     ];
+    const consumers = new Consumers(clients, `${OWN_PREFIX}jobs`, go === undefined ? go : [go, ...endpoints]);
     try {
       const watch = new WatchObserver(first.client);
       const follow = new FollowObserver(await first.client.prefix('').follow());
@@ -106,7 +110,7 @@ export const client = preset({
         ownPrefix: OWN_PREFIX,
         afterRound: catchUp,
         async afterLoad() {
-          await contenders.close();
+          await Promise.all([contenders.close(), consumers.drain()]);
           // A lease that expired later would add a revision to the finished history.
           const { lease } = clients[2]!.rpc;
           for (const { id } of (await lease.leases()).leases) await lease.revoke({ id }).catch(() => {});
@@ -118,10 +122,12 @@ export const client = preset({
             .filter(({ kv }) => decodeUtf8(kv.key) === `${OWN_PREFIX}guarded`);
           checkFences(guarded.map(({ kv }) => decodeUtf8(kv.value)));
           const locks = `${contenders.taken} locks, ${contenders.writes} guarded writes, ${contenders.refusals} rejected`;
-          return `${watch.check(truth, load.session.compactedCeiling)}; ${follow.check(truth)}; ${locks}`;
+          return `${watch.check(truth, load.session.compactedCeiling)}; ${follow.check(truth)}; ${locks}; ${consumers.check(truth)}`;
         },
       });
     } finally {
+      consumers.close();
+      removeDir(folder);
       for (const each of clients) each.close();
       await Promise.all(members.map((member) => member.close()));
       network.close();
