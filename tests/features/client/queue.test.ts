@@ -111,7 +111,7 @@ test('a lone consumer does not pause, and one whose rivals have gone stops pausi
   assert.ok((await msToTake(cluster.client())) <= LONE_MS);
   const loser = await loserOfRace(cluster, producer);
   const waits: number[] = [];
-  while (waits.length < 10) waits.push(await msToTake(loser));
+  while (waits.length < 12) waits.push(await msToTake(loser));
   assert.ok(waits.some((ms) => ms > LONE_MS) && waits.slice(-3).every((ms) => ms <= LONE_MS), `${waits}`);
 });
 

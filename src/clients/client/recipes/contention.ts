@@ -9,8 +9,6 @@ import { decodeKey } from '../keys/key.js';
  * widest keeps about a hundred consumers apart, whatever they do.
  */
 const FIRST_WINDOW = 4;
-/** Consumers that meet after waiting for an item are too many for the work, so a long pause costs little. */
-const FIRST_IDLE_WINDOW = 64;
 const WIDEST_WINDOW = 128;
 const AFTER_LOSS = 4;
 const AFTER_WIN = 0.5;
@@ -45,12 +43,10 @@ export class Contention {
 
   record(queue: Uint8Array, { window, isWon, wasIdle, ms }: Race): void {
     const name = decodeKey(queue);
+    // Consumers that meet after waiting for an item are too many for the work, so a long pause costs little.
     const races = isWon
       ? window.races * AFTER_WIN
-      : Math.min(
-          WIDEST_WINDOW,
-          Math.max(wasIdle ? FIRST_IDLE_WINDOW : FIRST_WINDOW, window.races * AFTER_LOSS),
-        );
+      : Math.min(WIDEST_WINDOW, Math.max(wasIdle ? WIDEST_WINDOW : FIRST_WINDOW, window.races * AFTER_LOSS));
     this.#windows.delete(name);
     if (races < 1) return;
     this.#windows.set(name, { races, ms: Math.min(WINDOW_MS_MAX, races * Math.max(1, ms)) });
