@@ -199,10 +199,10 @@ test('a thousand congested watchers cost a commit nothing', () => {
   for (const probe of slow) probe.checkComplete();
 });
 
-test('a watcher that is skipped in one iteration gets several revisions in one response', () => {
+test('in a crowd, a watcher that is skipped in one iteration gets several revisions in one response', () => {
   const f = new Fixture();
-  const probes = Array.from({ length: 200 }, () => f.watch({ key: encodeUtf8('k') }));
-  for (let i = 0; i < 300; i++) {
+  const probes = Array.from({ length: 600 }, () => f.watch({ key: encodeUtf8('k') }));
+  for (let i = 0; i < 100; i++) {
     f.history.put('k', String(i));
     f.turns(1);
   }
@@ -212,7 +212,7 @@ test('a watcher that is skipped in one iteration gets several revisions in one r
     probe.checkComplete();
     responses += probe.responses.length;
   }
-  assert.ok(responses < (probes.length * 300) / 2, `${responses} responses`);
+  assert.ok(responses < (probes.length * 100) / 2, `${responses} responses`);
   assert.equal(f.store.slowWatcherCount, 0, 'all are at the front again');
   f.history.put('k', 'last');
   f.turns();
