@@ -40,14 +40,15 @@ const WITHOUT_PROXY_OPTIONS = {
 
 /**
  * TypeScript tells classes with private or protected members apart by their file. `quoin` and `quoin-client` each have a copy of
- * the client's declarations, for each module system, and a program must be able to pass objects between them.
+ * the client's declarations, for each module system, and a program must be able to pass objects between them. The builders of
+ * `etcd3` keep their protected members, because programs may extend them.
  */
 const WITHOUT_HIDDEN_MEMBERS = {
   name: 'without-hidden-members',
   generateBundle(_, pieces) {
     // A member with its comment; the further lines of either are indented more, or close a bracket.
     const member =
-      /^(?: {2}\/\*\*.*\n(?: {3}\*.*\n)*)? {2}(?:#private;|protected (?!constructor)).*\n(?: {2}[ })].*\n)*/gm;
+      /^(?: {2}\/\*\*.*\n(?: {3}\*.*\n)*)? {2}(?:#private;|protected readonly context: ClientContext;).*\n(?: {2}[ })].*\n)*/gm;
     for (const piece of Object.values(pieces)) piece.code = piece.code.replace(member, '');
   },
 };

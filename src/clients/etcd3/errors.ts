@@ -4,7 +4,7 @@ import { Status } from '../../base/stdx/index.js';
 import { hasReason, EtcdError as RequestError } from '../client/index.js';
 
 /** Marks errors after which a retry may succeed. */
-export const RecoverableError: unique symbol = Symbol.for('quoin.RecoverableError');
+export const RecoverableError: unique symbol = Symbol('RecoverableError');
 
 export function isRecoverableError(error: Error): boolean {
   return RecoverableError in error;
@@ -24,33 +24,33 @@ export class ClientClosedError extends Error {
 export class GRPCGenericError extends Error {}
 export class GRPCProtocolError extends GRPCGenericError {}
 export class GRPCInternalError extends GRPCGenericError {
-  [RecoverableError]? = true;
+  [RecoverableError] = true;
 }
 export class GRPCCancelledError extends GRPCGenericError {
-  [RecoverableError]? = true;
+  [RecoverableError] = true;
 }
 export class GRPCUnknownError extends GRPCGenericError {
-  [RecoverableError]? = true;
+  [RecoverableError] = true;
 }
 export class GRPCInvalidArgumentError extends GRPCGenericError {}
 export class GRPCDeadlineExceededError extends GRPCGenericError {
-  [RecoverableError]? = true;
+  [RecoverableError] = true;
 }
 export class GRPCNotFoundError extends GRPCGenericError {}
 export class GRPCAlreadyExistsError extends GRPCGenericError {}
 /** The misspelling is that of the `etcd3` package. */
 export class GRPCResourceExhastedError extends GRPCGenericError {
-  [RecoverableError]? = true;
+  [RecoverableError] = true;
 }
 export class GRPCFailedPreconditionError extends GRPCGenericError {}
 export class GRPCAbortedError extends GRPCGenericError {
-  [RecoverableError]? = true;
+  [RecoverableError] = true;
 }
 export class GRPCNotImplementedError extends GRPCGenericError {}
 export class GRPCOutOfRangeError extends GRPCGenericError {}
 export class GRPCDataLossError extends GRPCGenericError {}
 export class GRPCUnavailableError extends GRPCGenericError {
-  [RecoverableError]? = true;
+  [RecoverableError] = true;
 }
 export class GRPCUnauthenticatedError extends GRPCGenericError {}
 

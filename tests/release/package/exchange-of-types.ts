@@ -3,12 +3,14 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const MODULES = { index: ['quoin/client', 'quoin-client'], etcd3: ['quoin/etcd3', 'quoin-client/etcd3'] };
+const MODULES = { index: ['quoin/client', 'quoin-client'] };
 
 const SERVICE = `
 import 'quoin';
-import { simulate, simulatedEtcd3 } from 'quoin/testing';
-export const simulated = simulate(1).then((cluster): [index1.Client, etcd31.Etcd3] => [cluster.client(), simulatedEtcd3(cluster)]);
+import { MultiRangeBuilder } from 'quoin/etcd3';
+import { simulate } from 'quoin/testing';
+export const simulated = simulate(1).then((cluster): index1.Client => cluster.client());
+export class OwnBuilder extends MultiRangeBuilder { protected override createPromise() { return super.createPromise(); } }
 export const isMap = (follow: index1.Follow<string>): ReadonlyMap<string, string> => follow;
 `;
 
