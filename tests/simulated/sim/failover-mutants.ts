@@ -130,13 +130,7 @@ const ROWS: readonly Row[] = [
     'if (hasLeft)',
     'if (false)',
   ],
-  [
-    'a write is proposed after its deadline',
-    'the leader is killed',
-    ABANDONED,
-    'requester.timeoutMs ??',
-    '',
-  ],
+  ['a write is proposed after its deadline', 'the leader is killed', ABANDONED, 'requester.timeoutMs ??', ''],
   [
     'a write is proposed after the request timeout',
     'the leader is killed',

@@ -14,6 +14,8 @@ const AFTER_LOSS = 4;
 const AFTER_WIN = 0.5;
 /** One race can last as long as an election, and is then no measure for the next. */
 const WINDOW_MS_MAX = 2000;
+/** An idle consumer cannot tell whether its rivals are still there, and an item waits for its pause if they are not. */
+export const IDLE_WINDOW_MS_MAX = 500;
 /** A client may use any number of queues. It forgets the one with the oldest race. */
 const QUEUES_MAX = 1000;
 

@@ -15,7 +15,7 @@ import { isAtRevision, isCreatedAt } from '../keys/guarded-writes.js';
 import { encodeKey, type KeyRange, quoted, rangeOfPrefix } from '../keys/key.js';
 import type { Grant } from '../lease/leases.js';
 import type { Draft } from '../rpc/draft.js';
-import { Contention } from './contention.js';
+import { Contention, IDLE_WINDOW_MS_MAX } from './contention.js';
 import { nextEvent } from './key-events.js';
 import type { Place } from './locks.js';
 import { below, uniqueName } from './waiting-line.js';
@@ -125,18 +125,22 @@ export class Queue<Out, In = Out> {
           return undefined;
         }
         // A new item wakes all idle consumers at once, so they pause like those that have lost.
-        await this.#pause(options, deadline);
+        await this.#pause(options, deadline, kv === undefined);
       }
     });
     return taken && (await new EntryReader(this.#codec as Codec<Out, never>, skip).read(taken)).value;
   }
 
   /** Ends early when the call does. A consumer without rivals does not pause. */
-  async #pause({ timeoutMs }: CallOptions, deadline: Deadline): Promise<void> {
+  async #pause({ timeoutMs }: CallOptions, deadline: Deadline, isWoken: boolean): Promise<void> {
     const { engine } = this.#place.context;
     const { clock, random } = engine.ports;
     const longestMs = (timeoutMs || Number.POSITIVE_INFINITY) * PAUSE_PART_OF_TIMEOUT;
-    const windowMs = Math.min(this.#contention.windowOf(this.#place.name).ms, longestMs);
+    const windowMs = Math.min(
+      this.#contention.windowOf(this.#place.name).ms,
+      longestMs,
+      isWoken ? IDLE_WINDOW_MS_MAX : longestMs,
+    );
     if (windowMs === 0) return;
     await engine.busy('its turn at a queue', sleep(clock, windowMs * random.float(), deadline.signal));
   }
