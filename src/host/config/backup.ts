@@ -60,7 +60,8 @@ function readSettings(flags: ResolvedFlags): BackupSettings {
     const ms = flags.value(flag) as number;
     if (ms >= INTERVAL_MS_MIN || (isOptional && ms === 0)) return ms;
     // A number without a unit is nanoseconds, and was probably meant as seconds.
-    const count = ms < 1 ? String(Math.round(ms * NANOSECONDS_PER_MS)) : '';
+    const count =
+      flags.isFromFile && !Number.isInteger(ms) ? String(Math.round(ms * NANOSECONDS_PER_MS)) : '';
     throw new SettingError(
       `--${flag} must be ${isOptional ? '0 or ' : ''}at least ${INTERVAL_MS_MIN}ms`,
       flag,

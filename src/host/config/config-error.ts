@@ -19,8 +19,14 @@ export class SettingError extends ConfigError {
   readonly flag: string;
   readonly advice: (write: (flag: string, value: string) => string) => string;
 
-  constructor(message: string, flag: string, advice: SettingError['advice']) {
-    super(message, 1);
+  constructor(
+    message: string,
+    flag: string,
+    advice: SettingError['advice'] = () => '',
+    exitCode = 1,
+    isPlain?: boolean,
+  ) {
+    super(message, exitCode, isPlain);
     this.flag = flag;
     this.advice = advice;
   }

@@ -1,6 +1,6 @@
 /** The addresses at which a member listens, those that it announces, and the members with which its cluster begins. */
 import { defaultHost } from '../node/net/default-host.js';
-import { ConfigError } from './config-error.js';
+import { ConfigError, SettingError } from './config-error.js';
 import type { ResolvedFlags } from './resolved-flags.js';
 import {
   addressOf,
@@ -36,7 +36,10 @@ export function parseInitialCluster(text: string): Map<string, string[]> {
     const equals = part.indexOf('=');
     const name = part.slice(0, equals).trim();
     if (equals <= 0 || part.slice(equals + 1).trim() === '') {
-      throw new ConfigError(`error setting up initial cluster: malformed entry ${JSON.stringify(part)}`, 1);
+      throw new SettingError(
+        `error setting up initial cluster: malformed entry ${JSON.stringify(part)}`,
+        'initial-cluster',
+      );
     }
     const urls = members.get(name) ?? [];
     const parsed = parseMemberUrls([part.slice(equals + 1)]);
@@ -54,7 +57,13 @@ function urlsOf(flags: ResolvedFlags, name: string): MemberUrl[] {
   } catch (error) {
     if (!(error instanceof UrlError)) throw error;
     if (flags.isFromFile) {
-      throw new ConfigError(`unexpected error setting up ${name}: ${error.message}`, 1, true);
+      throw new SettingError(
+        `unexpected error setting up ${name}: ${error.message}`,
+        name,
+        undefined,
+        1,
+        true,
+      );
     }
     throw new ConfigError(
       `invalid value ${JSON.stringify(texts.join(','))} for flag -${name}: ${error.message}`,
@@ -87,7 +96,12 @@ function advertised(flag: string, form: string, urls: readonly MemberUrl[]): voi
 /** On a command line it was checked with the flags; a file may say anything. */
 function clusterStateOf(text: string): 'new' | 'existing' {
   if (text === 'new' || text === 'existing') return text;
-  throw new ConfigError(`unexpected clusterState ${JSON.stringify(text)}`, 1);
+  throw new SettingError(
+    `unexpected clusterState ${JSON.stringify(text)}`,
+    'initial-cluster-state',
+    (write) =>
+      `initial-cluster-state takes new or existing, as in ${write('initial-cluster-state', 'existing')}`,
+  );
 }
 
 function textsOf(urls: readonly MemberUrl[]): string[] {

@@ -2,7 +2,7 @@
  * `--feature-gates`: etcd's switches for features that are not settled yet. Only InitialCorruptCheck and SetMemberLocalAddr have
  * an effect here. The values of the others are compared with what Quoin does, and a difference is logged at start.
  */
-import { ConfigError } from './config-error.js';
+import { ConfigError, SettingError } from './config-error.js';
 import type { ConfigNote, ResolvedFlags } from './resolved-flags.js';
 
 interface Gate {
@@ -107,15 +107,18 @@ function parseGates(text: string): Map<string, boolean> {
     if (item === '') continue;
     const equals = item.indexOf('=');
     const name = (equals < 0 ? item : item.slice(0, equals)).trim();
-    if (equals < 0) throw new ConfigError(`missing bool value for ${name}`, 2);
+    if (equals < 0) throw new SettingError(`missing bool value for ${name}`, 'feature-gates', undefined, 2);
     const value = item.slice(equals + 1).trim();
     if (!TRUE.has(value) && !FALSE.has(value)) {
-      throw new ConfigError(
+      throw new SettingError(
         `invalid value of ${name}=${value}, err: strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`,
+        'feature-gates',
+        undefined,
         2,
       );
     }
-    if (!GATES.has(name)) throw new ConfigError(`unrecognized feature gate: ${name}`, 2);
+    if (!GATES.has(name))
+      throw new SettingError(`unrecognized feature gate: ${name}`, 'feature-gates', undefined, 2);
     asked.set(name, TRUE.has(value));
   }
   return asked;

@@ -65,7 +65,7 @@ describe('invalid logging settings are rejected', () => {
     [['--enable-log-rotation'], single],
     [['--enable-log-rotation', '--log-outputs=/a.log,/b.log'], single],
     [['--log-outputs=default,stderr'], /^1 multi logoutput for "default" is not supported yet$/],
-    [['--logger=foo'], /^1 unknown logger option "foo"$/],
+    [['--logger=foo'], /^1 unknown logger option "foo"; logger takes only zap/],
     [['--logger=capnslog'], /^1 --logger=capnslog is removed in v3.5$/],
   ];
   for (const [argv, message] of cases) {

@@ -2,7 +2,7 @@
 
 import type { LogLevel } from '../../base/platform/index.js';
 import type { LogRotation } from '../node/fs/rotating-file.js';
-import { ConfigError } from './config-error.js';
+import { ConfigError, SettingError } from './config-error.js';
 import type { ResolvedFlags } from './resolved-flags.js';
 
 export interface Logging {
@@ -24,18 +24,33 @@ function levelOf(given: string): LogLevel {
   const text = given === '' ? 'info' : given.toLowerCase();
   if (text === 'dpanic' || text === 'panic' || text === 'fatal') return 'fatal';
   if (text === 'debug' || text === 'info' || text === 'warn' || text === 'error') return text;
-  throw new ConfigError(`unrecognized level: ${JSON.stringify(given)}`, 2);
+  throw new SettingError(
+    `unrecognized level: ${JSON.stringify(given)}`,
+    'log-level',
+    (write) =>
+      `log-level takes one of debug, info, warn, error, panic, fatal, as in ${write('log-level', 'debug')}`,
+    2,
+  );
 }
 
 function formatOf(text: string): 'json' | 'console' {
   if (text === 'json' || text === 'console') return text;
-  throw new ConfigError(`unknown log format: ${text}, supported values json, console`, 2);
+  throw new SettingError(
+    `unknown log format: ${text}, supported values json, console`,
+    'log-format',
+    undefined,
+    2,
+  );
 }
 
 function checkLogger(text: string): void {
   if (text === 'zap') return;
   if (text === 'capnslog') throw new ConfigError('--logger=capnslog is removed in v3.5', 1);
-  throw new ConfigError(`unknown logger option ${JSON.stringify(text)}`, 1);
+  throw new SettingError(
+    `unknown logger option ${JSON.stringify(text)}`,
+    'logger',
+    (write) => `logger takes only zap, as in ${write('logger', 'zap')}`,
+  );
 }
 
 const ROTATION_KEYS = {
@@ -57,7 +72,10 @@ function parseRotation(text: string): RotationJson {
     if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value;
     throw new SyntaxError('it is not a JSON object');
   } catch (error) {
-    throw new ConfigError(`improperly formatted log rotation config: ${(error as Error).message}`, 1);
+    throw new SettingError(
+      `improperly formatted log rotation config: ${(error as Error).message}`,
+      'log-rotation-config-json',
+    );
   }
 }
 
@@ -70,9 +88,9 @@ export function readRotation(text: string): LogRotation {
     const isWrong = typeof value !== wanted || (wanted === 'number' && !Number.isSafeInteger(value));
     if (!isWrong) continue;
     const found = typeof value === 'number' ? `number ${value}` : (JSON_TYPES[typeof value] ?? typeof value);
-    throw new ConfigError(
+    throw new SettingError(
       `invalid log rotation config: json: cannot unmarshal ${found} into Go struct field logRotationConfig.Logger.${key} of type ${GO_TYPES[wanted]}`,
-      1,
+      'log-rotation-config-json',
     );
   }
   const count = (key: keyof RotationJson): number => Math.max(0, (json[key] as number | undefined) ?? 0);
@@ -103,7 +121,7 @@ export function readLogging(flags: ResolvedFlags): Logging {
   const logFormat = formatOf(flags.value('log-format') as string);
   const logOutputs = flags.value('log-outputs') as readonly string[];
   if (logOutputs.length > 1 && logOutputs.includes('default')) {
-    throw new ConfigError('multi logoutput for "default" is not supported yet', 1);
+    throw new SettingError('multi logoutput for "default" is not supported yet', 'log-outputs');
   }
   return { logLevel, logFormat, logOutputs, logRotation: rotationOf(flags, logOutputs) };
 }

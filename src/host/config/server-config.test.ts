@@ -220,7 +220,7 @@ describe('invalid configurations are rejected', () => {
       1,
       /^--max-request-bytes must be at most/,
     ],
-    ['an unknown level', ['--log-level=foo'], 2, /^unrecognized level: "foo"$/],
+    ['an unknown level', ['--log-level=foo'], 2, /^unrecognized level: "foo"; log-level takes/],
     ['an unknown format', ['--log-format=foo'], 2, /^unknown log format: foo/],
     ['a malformed cluster', ['--initial-cluster=a'], 1, /malformed entry "a"$/],
     ['a cluster with a bad URL', ['--initial-cluster=a=b'], 1, /^URL scheme must be/],

@@ -350,10 +350,26 @@ export function readServerConfig(
     const ignored = [...passwordNotes, ...ignoredSettingNotes(config, flags, environment)];
     return { kind: 'run', config, flags: { ...flags, notes: [...flags.notes, ...ignored] } };
   } catch (error) {
-    if (error instanceof UrlError || error instanceof AuthTokenError)
-      throw explained(new ConfigError(error.message, 1), file, environment);
+    if (error instanceof UrlError || error instanceof AuthTokenError) {
+      const flag = error instanceof UrlError ? keyWithUrl(error, file) : 'auth-token';
+      throw explained(new SettingError(error.message, flag), file, environment);
+    }
     throw error instanceof ConfigError ? explained(error, file, environment) : error;
   }
+}
+
+/** A name is wrong in a URL to listen on, and right in the same URL to advertise, so `listen-` keys come first. */
+function keyWithUrl({ message }: UrlError, file: ConfigFile | undefined): string {
+  const words = message.split(/[\s()]/).filter(Boolean);
+  const keys = [...(file?.values ?? [])]
+    .filter(([key]) => /-urls$|^initial-cluster$/.test(key))
+    .filter(([, value]) =>
+      String(value)
+        .split(/[,=]/)
+        .some((url) => url.trim() === words.at(-1)),
+    )
+    .map(([key]) => key);
+  return keys.find((key) => key.startsWith('listen-')) ?? keys[0] ?? '';
 }
 
 /** Adds the line of the setting that an error names, and its advice. etcd's text stays in front, for scripts that match it. */

@@ -21,28 +21,34 @@ export interface TlsConfig {
 
 const VERSIONS: Readonly<Record<string, TlsVersion>> = { 'TLS1.2': 'TLSv1.2', 'TLS1.3': 'TLSv1.3' };
 
-function versionOf(text: string, fallback: TlsVersion): TlsVersion {
+function versionOf(flag: string, text: string, fallback: TlsVersion): TlsVersion {
   if (text === '') return fallback;
   const version = VERSIONS[text];
   if (version !== undefined) return version;
-  throw new ConfigError(`unexpected TLS version ${JSON.stringify(text)} (must be one of: TLS1.2, TLS1.3)`, 1);
+  throw new SettingError(
+    `unexpected TLS version ${JSON.stringify(text)} (must be one of: TLS1.2, TLS1.3)`,
+    flag,
+  );
 }
 
 function readVersions(flags: ResolvedFlags): TlsVersions {
   const minText = flags.value('tls-min-version') as string;
   const maxText = flags.value('tls-max-version') as string;
-  const min = versionOf(minText, 'TLSv1.2');
-  const max = versionOf(maxText, 'TLSv1.3');
+  const min = versionOf('tls-min-version', minText, 'TLSv1.2');
+  const max = versionOf('tls-max-version', maxText, 'TLSv1.3');
   if (min > max)
-    throw new ConfigError(`min version (${minText}) is greater than max version (${maxText})`, 1);
+    throw new SettingError(
+      `min version (${minText}) is greater than max version (${maxText})`,
+      'tls-min-version',
+    );
   const suites = flags.value('cipher-suites') as readonly string[];
   if (min === 'TLSv1.3' && suites.length > 0) {
-    throw new ConfigError('cipher suites cannot be configured when only TLS1.3 is enabled', 1);
+    throw new SettingError('cipher suites cannot be configured when only TLS1.3 is enabled', 'cipher-suites');
   }
   try {
     return { min, max, ciphers: cipherList(suites) };
   } catch (error) {
-    if (error instanceof CipherSuiteError) throw new ConfigError(error.message, 1);
+    if (error instanceof CipherSuiteError) throw new SettingError(error.message, 'cipher-suites');
     throw error;
   }
 }

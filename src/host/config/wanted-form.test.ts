@@ -43,6 +43,8 @@ test('a value in the wrong form is shown in the right one, which is accepted', (
     ['auto-compaction-retention: 8', 'error unmarshaling', 'auto-compaction-retention: "8"'],
     ['--auto-compaction-retention=2 days', 'error parsing Compaction', '--auto-compaction-retention=48h'],
     ['ETCD_AUTO_COMPACTION_RETENTION=7d', 'error parsing Compaction', 'ETCD_AUTO_COMPACTION_RETENTION=168h'],
+    ['log-level: verbose', 'unrecognized level', 'log-level: debug'],
+    ['initial-cluster-state: old', 'unexpected clusterState', 'initial-cluster-state: existing'],
     ['--pre-vote=no', 'invalid boolean', '--pre-vote=false'],
   ];
   for (const [given, start, corrected] of cases) {
@@ -78,6 +80,16 @@ test('https without a certificate names the setting and both remedies', () => {
 });
 
 test('an error that names a flag gets its line in the file', () => {
+  for (const given of [
+    'listen-client-urls: 127.0.0.1:1',
+    'initial-cluster: a=127.0.0.1:1',
+    'listen-peer-urls: http://name:1',
+    'log-format: x',
+    'feature-gates: x',
+    'tls-min-version: x',
+  ])
+    assert.match(outcomeOf(given), /c\.yml:2:\d+\)/);
+  assert.match(outcomeOf('backup-retention: 2592000\nbackup-url: /a'), /backup-retention: 720h$/);
   assert.match(outcomeOf('election-timeout: 60000'), /is too long.*c\.yml:2:19\)$/);
   assert.match(
     outcomeOf('backup-interval: 5\nbackup-url: /a'),
