@@ -21,7 +21,7 @@ import { skipWithout } from './release-files.js';
 
 const BLOCK_TIMEOUT_MS = 180_000;
 /** A reader would repeat these if the cluster had not settled yet. */
-const REPEATABLE = /^quoinctl doctor$|^quoinutl backup list /m;
+const REPEATABLE = /^quoinctl doctor$|^if ! quoinctl doctor|^quoinutl backup list /m;
 const CONTINUE = 'cd ~/quoin-admin; source settings';
 
 const page = readFileSync(join(REPOSITORY_ROOT, 'docs/tutorials/three-hosts.md'), 'utf8');
@@ -96,12 +96,20 @@ async function startMachines(t: TestContext): Promise<Machines | string> {
 async function failDrill({ run }: Machines): Promise<void> {
   const start = `${CONTINUE}; set +e; BACKUP_URL='s3://typo?endpoint=http://localhost:1'`;
   const emergency = blocks.find(([, commands]) => commands!.includes('restore-from: '))![1]!;
-  const stopped = await run(`${start}; ssh() { echo TOUCHED; }\n${emergency}`);
+  const paste = (standIns: string): Promise<string> =>
+    run(`${start}; quoinctl() { :; }; ssh() { echo TOUCHED; false; }; ${standIns}\n${emergency}`);
+  const warned = await paste('quoinctl() { false; }');
+  assert.match(warned, /^STOP: fix what doctor has found/m);
+  const halted = await paste('mkdir drill; quoinutl() { mkdir drill; }');
+  assert.match(halted, /^TOUCHED\nSTOP: put the old data back/);
+  const stopped = await paste('');
   assert.match(stopped, /^STOP: the backup cannot be restored/m);
-  assert.doesNotMatch(stopped, /TOUCHED/);
+  assert.doesNotMatch(warned + stopped, /TOUCHED/);
   // The archive fails only after the trial on the admin machine.
   const late = `${start}; quoinutl() { mkdir drill; }; quoinctl() { :; }\n${emergency.replace('timeout 300', 'timeout 1')}`;
   assert.match(await run(late), /^STOP: put the old data back/m);
+  // A second paste must keep the name of the old data.
+  assert.match(await paste('quoinutl() { mkdir drill; }'), /^STOP: put the old data back/m);
   await run(`${CONTINUE}\n${/```sh on failure\n([^`]+)```/.exec(page)![1]}`);
   assert.match(await run(`${CONTINUE}; quoinctl get /app/greeting`), /still here/);
 }
