@@ -289,7 +289,11 @@ groups:
   - name: quoin-backup
     rules:
       - alert: QuoinBackupUnrestorable
-        expr: max by (namespace, job, cause) (quoin_backup_unrestorable) == 1 unless on (namespace, job) quoin_backup_unrestorable == 0
+        expr: >-
+          max by (namespace, job, cause) (
+            (quoin_backup_unrestorable == 1 and ignoring (cause, detail) quoin_backup_uploader == 1)
+            or (quoin_backup_unrestorable == 1 unless on (namespace, job) quoin_backup_unrestorable == 0)
+          )
         labels:
           severity: critical
         annotations:

@@ -11,10 +11,13 @@ export class BackupError extends Error {
   override readonly name: string = 'BackupError';
   /** Set if a restore would meet the same failure. */
   readonly fault: RestoreFault | undefined;
+  /** How long the store has repeated the failing request. */
+  readonly lastedMs: number;
 
-  constructor(message: string, fault?: RestoreFault) {
+  constructor(message: string, fault?: RestoreFault, lastedMs = 0) {
     super(message);
     this.fault = fault;
+    this.lastedMs = lastedMs;
   }
 }
 

@@ -5,6 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
+import type { BackupError } from '../../../src/member/backup/index.js';
 import { type CommandResult, eventually, tempDir } from '../../support/harness/index.js';
 import { FakeTiming, listen, openBucket, openStore, setVariables } from './bucket-support.js';
 import { FakeBucket, refusal } from './fake-bucket.js';
@@ -142,4 +143,13 @@ test('instance metadata that is down leaves its last credentials in use', async 
   own.rule = () => (own.requests === 2 ? refusal(400, 'ExpiredToken') : undefined);
   await store.get('a');
   assert.match(own.authorization, /=of-instance\//);
+});
+
+test('a token service that fails at the start is unavailable, and one that refuses is denied', async (t) => {
+  const { tokens, store } = await withTokenService(t, 3_600_000);
+  tokens.isDown = () => true;
+  await assert.rejects(store.get('a'), { fault: { cause: 'denied', detail: '' } });
+  const silent = createServer((request) => request.socket.destroy());
+  process.env['AWS_ENDPOINT_URL_STS'] = `http://127.0.0.1:${await listen(t, silent)}`;
+  await assert.rejects(store.get('a'), (error: BackupError) => error.fault?.cause === 'unavailable');
 });

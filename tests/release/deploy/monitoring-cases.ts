@@ -326,10 +326,20 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
   ],
   QuoinBackupUnrestorable: [
     one(
-      // The uploader b overrules a.
+      // b overrules a, which does not upload.
       {
         'quoin_backup_unrestorable,cause="denied"': steady(1),
         'quoin_backup_unrestorable,instance="b",cause="none"': ['0x40', '0x20 stale'],
+      },
+      { cause: 'denied' },
+      'The backup of quoin cannot be restored (cause: denied).',
+    ),
+    one(
+      // Nobody overrules the uploader.
+      {
+        'quoin_backup_unrestorable,cause="denied"': steady(1),
+        quoin_backup_uploader: OFF_ON,
+        'quoin_backup_unrestorable,instance="b",cause="none"': steady(0),
       },
       { cause: 'denied' },
       'The backup of quoin cannot be restored (cause: denied).',

@@ -1,5 +1,6 @@
 /** When a member reports that its backup cannot be restored, and when it stops. */
 import assert from 'node:assert/strict';
+import { collect } from '../../../src/member/backup/archive.js';
 import { BackupError, type RestoreFault } from '../../../src/member/backup/index.js';
 import { CHECK_INTERVAL_MS } from '../../../src/member/backup/limits.js';
 import { test } from '../../support/fixtures/unhooked-test.js';
@@ -33,12 +34,12 @@ async function open(names = /^$/, fault = DENIED) {
 
 test('a denied read is a fault at once, and stays one while uploads succeed', async () => {
   const { member, status, failReads, causesIn } = await open(/\/log\//);
-  assert.deepEqual([status.restoreFault, status.isReadBack], [DENIED, false]);
+  assert.deepEqual([status.restoreFault, status.isRestorable], [DENIED, false]);
   member.apply();
   assert.deepEqual(await causesIn(30), ['denied']);
   failReads(/^$/);
   assert.deepEqual(await causesIn(12), ['denied', undefined]);
-  assert.equal(status.isReadBack, true);
+  assert.equal(status.isRestorable, true);
   assert.equal(member.log.filter((line) => line.startsWith('the backup cannot be restored')).length, 1);
 });
 
@@ -89,5 +90,52 @@ test('a member that has ceased to upload reports its fault until it is gone', as
   assert.deepEqual(await causesIn(20), ['denied']);
   failReads(/^$/);
   assert.deepEqual(await causesIn(12), ['denied', undefined]);
-  assert.deepEqual([status.isUploader, status.isReadBack], [false, false]);
+  assert.deepEqual([status.isUploader, status.isRestorable], [false, true]);
+});
+
+const namesIn = async ({ archive }: Scene, folder: string): Promise<string[]> =>
+  (await collect(archive.store.list(''))).filter((name) => name.includes(folder));
+
+for (const folder of ['/log/', '/parts/']) {
+  test(`a lost object in ${folder} stays a fault until one new base replaces it`, async () => {
+    const { scene, member, status, failReads, causesIn } = await open();
+    await scene.pass(2000);
+    const lost = (await namesIn(scene, folder)).at(-1)!;
+    if (folder === '/log/') await scene.archive.store.put(lost, new Uint8Array(10));
+    else await scene.archive.store.delete(lost);
+    member.failing = /\/parts\//;
+    // A failed read brings the periodic check forward.
+    failReads(/./, UNAVAILABLE);
+    await scene.pass(22_000);
+    failReads(/^$/);
+    assert.equal((await causesIn(12)).at(-1), 'damaged');
+    member.apply();
+    assert.deepEqual(await causesIn(30), ['damaged']);
+    member.failing = undefined;
+    await scene.pass(60_000);
+    assert.deepEqual([status.restoreFault, (await namesIn(scene, '/bases/')).length], [undefined, 2]);
+  });
+}
+
+test('a member that has ceased to upload still says that the archive is restorable', async () => {
+  const { scene, member, status } = await open();
+  Object.assign(member.parts.source.member, { isLeader: false, leader: 11n });
+  await scene.pass(2000);
+  assert.deepEqual([status.isUploader, status.isRestorable], [false, true]);
+});
+
+test('an outage counts from the failing request, however long its task has run', async () => {
+  for (const [lastedMs, expected] of [
+    [0, undefined],
+    [61_000, 'unavailable'],
+  ] as const) {
+    const { scene, member, status } = await open();
+    let fail: ((error: Error) => void) | undefined;
+    member.onGet = () => new Promise((_, reject) => (fail = reject));
+    await scene.pass(90_000);
+    member.onGet = async () => {};
+    fail!(new BackupError('cannot read', UNAVAILABLE, lastedMs));
+    await scene.pass(0);
+    assert.equal(status.restoreFault?.cause, expected);
+  }
 });

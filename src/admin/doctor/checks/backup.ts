@@ -104,17 +104,19 @@ export function notePlainBackup({ members }: Facts): Finding[] {
   ];
 }
 
-/** Undefined if no member reports a fault, or if the uploader can read the archive: the fault is then one member's. */
+/** Undefined if no member reports a fault, or if the uploader reports none and some member can read the archive. */
 export function restoreFaultOf({
   members,
 }: Facts): { cause: string; detail: string; subjects: string[] } | undefined {
   const samples = members.flatMap((member) =>
     (member.metrics?.samples('quoin_backup_unrestorable') ?? []).map((sample) => ({ ...sample, member })),
   );
-  if (samples.length === 0 || samples.some(({ value }) => value === 0)) return undefined;
-  const { labels } = samples.find(({ member }) => metricOf(member, 'uploader') === 1) ?? samples[0]!;
-  const { cause = '', detail = '' } = labels;
-  return { cause, detail, subjects: samples.map(({ member }) => nameOf(member)) };
+  const faults = samples.filter(({ value }) => value === 1);
+  const uploaders = faults.find(({ member }) => metricOf(member, 'uploader') === 1);
+  const fault = uploaders ?? (faults.length === samples.length ? faults[0] : undefined);
+  if (fault === undefined) return undefined;
+  const { cause = '', detail = '' } = fault.labels;
+  return { cause, detail, subjects: faults.map(({ member }) => nameOf(member)) };
 }
 
 function checkRestore(facts: Facts): Finding | undefined {

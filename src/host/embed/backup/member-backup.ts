@@ -84,12 +84,12 @@ export function writeBackupMetrics(
   gauge('encrypted', 'Whether this member encrypts what it uploads.', keyFile !== '');
   gauge('uploader', 'Whether this member is the one that uploads.', status.isUploader);
   gauge('failing', "Whether this member's last attempt at a backup task has failed.", status.errors.size > 0);
-  const { restoreFault, isReadBack } = status;
-  if (restoreFault !== undefined || isReadBack) {
+  const { restoreFault, isRestorable } = status;
+  if (restoreFault !== undefined || isRestorable) {
     out.series(
       'quoin_backup_unrestorable',
       'gauge',
-      '1 if a restore by this member would fail, with the cause. 0 on the uploader once it has read the archive back, which overrules the others. Otherwise absent.',
+      '1 if a restore by this member would fail, with the cause. 0 if it has found a restorable archive and no fault, which overrules every member but the uploader. Otherwise absent.',
       [
         [
           { cause: restoreFault?.cause ?? 'none', detail: restoreFault?.detail ?? '' },

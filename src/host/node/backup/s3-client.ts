@@ -64,6 +64,7 @@ export class S3Client {
   async call<T>(subject: string, request: S3Request<T>): Promise<Exchange<T> | undefined> {
     const { network, options, timing } = this.#parts;
     const retries = new Retries(options, timing);
+    const began = timing.now();
     while (!network.signal.aborted) {
       const address = this.#address;
       const outcome = await unlessAborted(this.#attempt(request, address), network.signal);
@@ -82,7 +83,7 @@ export class S3Client {
         message,
         kind === 'expired' ? this.#hasSucceeded : this.#hasResponded,
       );
-      if (pauseMs === undefined) throw new BackupError(message, fault);
+      if (pauseMs === undefined) throw new BackupError(message, fault, timing.now() - began);
       await timing.pause(pauseMs, network.signal).catch(() => {});
     }
     throw new BackupError(`${subject}: the connection is closed`);
@@ -107,7 +108,7 @@ export class S3Client {
     } catch (error) {
       // The sources make their own retries, which are enough unless credentials have been found before.
       if (error instanceof BackupError)
-        return { kind: this.#hasResponded ? 'transient' : 'final', text: error.message };
+        return { kind: this.#hasResponded ? 'transient' : 'final', text: error.message, fault: error.fault };
       if (error instanceof NetworkError)
         return { kind: error.isFinal ? 'final' : 'transient', text: error.message };
       throw error;

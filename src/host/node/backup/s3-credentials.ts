@@ -8,6 +8,9 @@ import type { Timing } from './s3-retries.js';
 const REFRESH_MS = 5 * 60_000;
 const REFRESH_MS_MIN = 10_000;
 
+const OUTAGE =
+  /TimeoutError|Throttling|Unable to connect|socket hang up|ETIMEDOUT|ECONN|UNREACH|status: (429|5\d\d)/;
+
 export class S3Credentials {
   readonly #source: CredentialSource;
   readonly #region: string;
@@ -59,9 +62,20 @@ export class S3Credentials {
       // The library's message can quote a file or a response, which may contain a secret.
       const { name, code = name } = error as NodeJS.ErrnoException;
       const problem = error instanceof NetworkError ? error.message : code;
-      throw new BackupError(`cannot get S3 credentials from ${this.#source.name} (${problem})`);
+      throw new BackupError(
+        `cannot get S3 credentials from ${this.#source.name} (${problem})`,
+        isOutage(error) ? { cause: 'unavailable', detail: 'no credentials' } : undefined,
+      );
     }
   }
+}
+
+/** The providers for containers and instances keep the cause only in their messages. */
+function isOutage(error: unknown): boolean {
+  if (error instanceof NetworkError) return !error.isFinal;
+  const { statusCode, $metadata } = error as { statusCode?: number; $metadata?: { httpStatusCode?: number } };
+  const status = statusCode ?? $metadata?.httpStatusCode ?? 0;
+  return status === 429 || status >= 500 || OUTAGE.test(String(error));
 }
 
 function hasExpired({ expiration }: Credentials): boolean {

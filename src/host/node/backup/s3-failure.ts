@@ -15,6 +15,8 @@ export interface Failure {
   readonly text: string;
   /** The bucket's region, if the server has named another. */
   readonly region?: string | undefined;
+  /** Set if the kind does not tell what it means for a restore. */
+  readonly fault?: RestoreFault | undefined;
 }
 
 /** The elements of an error response. It has none if it is not in S3's form. */
@@ -85,7 +87,8 @@ export function failureOf(
 }
 
 /** What a failed read means for a restore. Of the text, it keeps only the status and the code. */
-export function faultOf({ kind, text }: Failure): RestoreFault {
+export function faultOf({ kind, text, fault }: Failure): RestoreFault {
+  if (fault !== undefined) return fault;
   const detail = /^HTTP \d+( [\w.]+)?|(?<=: )E[A-Z_]+$/.exec(text)?.[0] ?? '';
   return { cause: kind === 'transient' ? 'unavailable' : 'denied', detail };
 }

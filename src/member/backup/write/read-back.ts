@@ -1,7 +1,8 @@
 /** Tries what a restore will need, so that a fault of the bucket or of its permissions does not wait until then. */
-import type { Archive } from '../archive.js';
+import { type Archive, collect, unlessDamaged } from '../archive.js';
 import { ArchiveDamageError, BackupError } from '../errors.js';
-import { type BaseName, type SegmentName, segmentFolder, segmentPrefix } from '../format/names.js';
+import { type BaseName, partName, type SegmentName, segmentFolder, segmentPrefix } from '../format/names.js';
+import type { BaseManifest } from '../format/records.js';
 import type { Tail } from './tail.js';
 
 /** The listing asks for one name at a time, so that it has several pages. */
@@ -20,7 +21,15 @@ function explain({ store }: Archive, error: unknown): unknown {
   if (!(error instanceof BackupError)) return error;
   const fault =
     error instanceof ArchiveDamageError ? ({ cause: 'damaged', detail: '' } as const) : error.fault;
-  return new BackupError(`a restore from ${store.url} would fail: ${error.message}`, fault);
+  const message = `a restore from ${store.url} would fail: ${error.message}`;
+  return Object.assign(new BackupError(message, fault, error.lastedMs), { cause: error });
+}
+
+/** Parts are large, so only one that the listing lacks is read. */
+async function checkParts(archive: Archive, base: string, { parts }: BaseManifest): Promise<void> {
+  const listed = new Set(await collect(archive.store.list(partName(base, 0).replace(/\d+$/, ''))));
+  for (let part = 0; part < parts; part++)
+    if (!listed.has(partName(base, part))) await archive.read(partName(base, part));
 }
 
 export async function readBack(
@@ -31,9 +40,11 @@ export async function readBack(
 ): Promise<void> {
   const first = (folder: string, after: string) => firstOf(archive.store.list(folder, after, 1), PAGES);
   try {
-    await archive.readRecord(base.name);
+    await checkParts(archive, base.name, await archive.readRecord<BaseManifest>(base.name));
     if (segment === undefined) return;
-    await archive.readSegment(segment);
+    const reading = archive.readSegment(segment);
+    // The newest state does not need a segment that the base includes, but the read still tests the permissions.
+    await (segment.index > base.index ? reading : unlessDamaged(reading));
     // A timeline has at least a base, a part and a segment.
     const names = await first(`${timeline}/`, `${timeline}/a`);
     const isSorted = names.every((name, i) => name > (names[i - 1] ?? ''));
@@ -51,11 +62,15 @@ export async function readBack(
   }
 }
 
-/** Reads the newest base and segment, whoever has written them, and what leads a restore to them. */
+/**
+ * Reads the newest base and segment, whoever has written them, and what leads a restore to them. A `damaged` segment is
+ * read instead of the newest until a base includes it.
+ */
 export async function readBackLatest(
   archive: Archive,
   { timeline: { id }, index }: Tail,
   written: SegmentName | undefined,
+  damaged: SegmentName | undefined,
 ): Promise<void> {
   let base: BaseName | undefined;
   let segment = written;
@@ -66,7 +81,8 @@ export async function readBackLatest(
     await firstOf(archive.store.list(`${id}/`), 1);
     base = (await archive.bases(id)).at(-1);
     if (base === undefined) throw new ArchiveDamageError(`${id}/bases/`, 'has no base snapshot');
-    if (written?.index !== index) [segment] = await firstOf(archive.segments(id, index), 1);
+    if (damaged?.name.startsWith(id) && damaged.index > base.index) segment = damaged;
+    else if (written?.index !== index) [segment] = await firstOf(archive.segments(id, index), 1);
   } catch (error) {
     throw explain(archive, error);
   }

@@ -4,7 +4,8 @@
  */
 import type { LogSink } from '../../../base/platform/index.js';
 import type { Archive } from '../archive.js';
-import { BackupError, type RestoreFault } from '../errors.js';
+import { ArchiveDamageError, BackupError, type RestoreFault } from '../errors.js';
+import { type BaseName, parseSegment, type SegmentName } from '../format/names.js';
 import { CHECK_INTERVAL_MS, CHECK_RETRY_MS_MAX, OUTAGE_MS_MAX } from '../limits.js';
 import { readBack, readBackLatest } from './read-back.js';
 import type { SegmentWriter } from './segment-writer.js';
@@ -35,8 +36,8 @@ export class RestoreCheck {
   #runningSince: number | undefined;
   #notBefore = 0;
   #hasEverPassed = false;
-  /** True if a check has passed since the member began to upload. */
-  #hasPassed = false;
+  /** The newest base when damage was first found, and the last segment that was found damaged. */
+  #damage: { readonly base: string | undefined; readonly segment: SegmentName | undefined } | undefined;
 
   constructor(parts: CheckParts) {
     this.#parts = parts;
@@ -55,7 +56,9 @@ export class RestoreCheck {
     // To find its timeline, the member has just read the rest of what a restore needs.
     const isFirst = !isSuspect && !this.#hasEverPassed;
     const work = () =>
-      isFirst ? readBack(archive, id, tail.base!, written) : readBackLatest(archive, tail, written);
+      isFirst
+        ? readBack(archive, id, tail.base!, written)
+        : readBackLatest(archive, tail, written, this.#damage?.segment);
     void attempt(CHECK, work).then((isGood) => {
       const retryMs = Math.min(timings.taskPauseMs, CHECK_RETRY_MS_MAX);
       this.#notBefore = clock.now() + (isGood && !this.#faults.has(CHECK) ? CHECK_INTERVAL_MS : retryMs);
@@ -70,16 +73,23 @@ export class RestoreCheck {
     this.#judge();
   }
 
+  /** True if only a newer base gets a restore past the damage. */
+  needsNewer({ name, index }: BaseName): boolean {
+    const { base, segment } = this.#damage ?? {};
+    const isSameTimeline = segment?.name.split('/')[0] === name.split('/')[0];
+    return name === base || (isSameTimeline && index < segment!.index);
+  }
+
   /** The member has begun or ceased to upload. */
   interrupt(): void {
-    this.#hasPassed = false;
     for (const task of this.#faults.keys()) if (task !== CHECK) this.#faults.delete(task);
   }
 
   noteSuccess(task: string): void {
     this.#faults.delete(task);
     if (task === CHECK) {
-      this.#hasPassed = this.#hasEverPassed = true;
+      this.#hasEverPassed = true;
+      this.#damage = undefined;
       // The outage is over, although a task may wait much longer for its retry.
       for (const [each, { fault }] of this.#faults)
         if (fault.cause === 'unavailable') this.#faults.delete(each);
@@ -87,10 +97,17 @@ export class RestoreCheck {
     this.#judge();
   }
 
-  noteFailure(task: string, error: unknown, beganAt: number): void {
-    const fault = error instanceof BackupError ? error.fault : undefined;
-    if (fault !== undefined) {
-      if (this.#parts.currentTail()?.isRestorable === true) {
+  noteFailure(task: string, error: unknown): void {
+    const { archive, source, currentTail } = this.#parts;
+    const tail = currentTail();
+    if (error instanceof BackupError && error.fault !== undefined) {
+      const { fault, cause } = error;
+      const beganAt = source.clock.now() - error.lastedMs;
+      if (cause instanceof ArchiveDamageError) {
+        const { base = tail?.base?.name, segment } = this.#damage ?? {};
+        this.#damage = { base, segment: parseSegment(cause.object, archive.linkCipher) ?? segment };
+      }
+      if (tail?.isRestorable === true) {
         if (!this.#faults.has(CHECK)) this.#notBefore = 0;
         this.#add(CHECK, fault, beganAt);
       }
@@ -109,7 +126,7 @@ export class RestoreCheck {
   }
 
   #judge(): void {
-    const { archive, source, status, log } = this.#parts;
+    const { archive, source, status, log, currentTail } = this.#parts;
     const isLong = (since: number): boolean => source.clock.now() - since >= OUTAGE_MS_MAX;
     const known = [...this.#faults.values()];
     const isStuck = this.#runningSince !== undefined && isLong(this.#runningSince);
@@ -122,6 +139,6 @@ export class RestoreCheck {
     if (fault === undefined && status.restoreFault !== undefined)
       log.log('info', 'the archive of the backup can be read again', { url });
     status.restoreFault = fault;
-    status.isReadBack = this.#hasPassed && status.isUploader && known.length === 0 && !isStuck;
+    status.isRestorable = fault === undefined && currentTail()?.isRestorable === true;
   }
 }

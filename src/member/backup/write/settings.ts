@@ -64,8 +64,8 @@ export class BackupStatus {
   lostTimeline: string | undefined;
   /** Why this member could not restore the archive now. */
   restoreFault: RestoreFault | undefined;
-  /** True if this member uploads, has read that back, and has had no failed read since. */
-  isReadBack = false;
+  /** True if this member knows a timeline that can be restored, and has no fault. */
+  isRestorable = false;
   /** The current error of each task that fails. */
   readonly errors = new Map<string, string>();
 }

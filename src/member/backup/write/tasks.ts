@@ -104,6 +104,7 @@ export class Tasks {
   wantsBase({ base, isRestorable, index }: Tail): boolean {
     if (!this.#mayStart('base')) return false;
     if (base === undefined || !isRestorable || this.#isBaseSuspect) return true;
+    if (this.#parts.check.needsNewer(base)) return true;
     if (index <= base.index) return false;
     const { source, settings, writer } = this.#parts;
     // A step of the clock in either direction costs one base.

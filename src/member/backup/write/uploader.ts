@@ -175,9 +175,8 @@ export class Uploader {
   }
 
   async #attempt(task: string, work: () => Promise<void>): Promise<boolean> {
-    const { log, archive, source } = this.#parts;
+    const { log, archive } = this.#parts;
     const { errors } = this.status;
-    const beganAt = source.clock.now();
     try {
       await work();
       this.#check.noteSuccess(task);
@@ -197,7 +196,7 @@ export class Uploader {
         log.log('error', 'the backup failed; retrying', { ...fields, ...detail });
       errors.set(task, message);
       this.status.failures++;
-      this.#check.noteFailure(task, error, beganAt);
+      this.#check.noteFailure(task, error);
       return false;
     }
   }

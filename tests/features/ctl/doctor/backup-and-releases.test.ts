@@ -27,8 +27,12 @@ test('a backup that cannot be restored is one error, with its cause and without 
   assert.doesNotMatch(text, /safe|ago/);
 });
 
-test('the fault of a member is a warning if the uploader can read the archive', () => {
+test('the fault of a member is a warning if another can read the archive', () => {
   assert.match(shown(READ_BACK, DENIED, BACKING), /^warning b: a backup task fails.*$/);
+});
+
+test('no other member overrules the fault of the uploader', () => {
+  assert.match(shown(READ_BACK, { ...DENIED, quoin_backup_uploader: 1 }, READ_BACK), /^error b: the backup/);
 });
 
 test('an archive without a base is given no time', () => {
