@@ -251,7 +251,7 @@ describe('invalid configuration files are rejected', () => {
       false,
     ],
     ['listen-client-urls: foo', /^unexpected error setting up listen-client-urls: URL scheme must be/, true],
-    ['listen-peer-urls: http://a.b:1', /^expected IP in URL for binding \(http:\/\/a.b:1\)$/, false],
+    ['listen-peer-urls: http://a.b:1', /^expected IP in URL for binding \(http:\/\/a.b:1\) \(/, false],
     ['initial-cluster-state: foo', /^unexpected clusterState "foo" \(/, false],
   ];
   for (const [text, message, isPlain] of cases) {
