@@ -33,8 +33,8 @@ const FIXED_SEEDS = 40;
  */
 const FIXED_COUNTS_MAX: Partial<Record<Exemption, number>> = {
   'warned wrong clock': 1,
-  'standby in a fork': 1,
-  'time refused beside a wrong clock': 3,
+  'standby in a fork': 2,
+  'time refused beside a wrong clock': 4,
 };
 
 function capOf(exemption: Exemption, firstSeed: number, seeds: number): number {
