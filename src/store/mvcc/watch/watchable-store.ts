@@ -362,7 +362,7 @@ export class WatchableStore implements CommitListener {
   #leaveBehind(): void {
     if (this.#nextLive > this.#log.lastRevision) return;
     const { watchers, count } = this.#touched;
-    const isCrowd = count + this.#catchUp.size > SEPARATE_WATCHERS_MAX;
+    const isCrowd = this.#isCrowd;
     for (let i = this.#touchedAt; i < count; i++) {
       const watcher = watchers[i]!;
       if (watcher.state !== WatcherState.SYNCED) continue;
@@ -374,6 +374,10 @@ export class WatchableStore implements CommitListener {
     }
     this.#touched.count = 0;
     this.#touchedAt = 0;
+  }
+
+  get #isCrowd(): boolean {
+    return this.#touched.count + this.slowWatcherCount > SEPARATE_WATCHERS_MAX;
   }
 
   /** Finds the watchers that want events of revision `#nextLive`. Returns the number of its events. */
@@ -434,6 +438,7 @@ export class WatchableStore implements CommitListener {
     watcher.clearPending();
     if (watcher.state !== WatcherState.SYNCED) return 0;
     watcher.next = revision;
+    watcher.mayJoin = this.#isCrowd;
     this.#synced.remove(watcher);
     if (watcher.sink.reader.ready) this.#catchUp.add(watcher);
     else this.#park(watcher);
