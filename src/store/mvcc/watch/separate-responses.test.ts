@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Fixture, type Probe } from '../../../../tests/support/fixtures/mvcc/watch-fixture.js';
+import { Fixture, type Probe, Reader } from '../../../../tests/support/fixtures/mvcc/watch-fixture.js';
 import { encodeUtf8 } from '../../../base/stdx/index.js';
 import { SEPARATE_RESPONSES_MAX, SEPARATE_WATCHERS_MAX } from './limits.js';
 
@@ -42,6 +42,20 @@ test('writes to other keys are no backlog', () => {
   for (let i = 0; i < 1000; i++) f.history.txn([{ kind: 'put', key: encodeUtf8('other'), value: key }]);
   f.turns();
   assert.equal(joinedCount(probes), 0);
+});
+
+test('a crowd of stalled watchers gets joined revisions, and prompt ones beside it do not', () => {
+  const f = new Fixture();
+  const reader = Object.assign(new Reader(), { ready: false });
+  const stalled = Array.from({ length: 2 * SEPARATE_WATCHERS_MAX }, () => f.watch({ key }, reader));
+  burst(f, 1);
+  f.turns();
+  const prompt = Array.from({ length: 20 }, () => f.watch({ key }));
+  burst(f, 5);
+  f.turns();
+  f.drain(reader);
+  f.turns();
+  assert.deepEqual([joinedCount(stalled), joinedCount(prompt)], [stalled.length, 0]);
 });
 
 test('revisions are joined for a crowd, and for a long backlog', () => {

@@ -73,6 +73,9 @@ export class WatchableStore implements CommitListener {
   /** The watchers that receive revision `#nextLive - 1`. Those from `#touchedAt` on do not have it yet. */
   readonly #touched = new Matches();
   #touchedAt = 0;
+  /** When that revision began: its watchers with those that were catching up, and the parked ones, which cost nothing. */
+  #servedCount = 0;
+  #parkedBefore = 0;
   #liveSegment: EventSegment | undefined;
   /** Where that revision ends in `#liveSegment`. */
   #liveEnd = 0;
@@ -362,7 +365,7 @@ export class WatchableStore implements CommitListener {
   #leaveBehind(): void {
     if (this.#nextLive > this.#log.lastRevision) return;
     const { watchers, count } = this.#touched;
-    const isCrowd = this.#isCrowd;
+    const isCrowd = this.#servedCount > SEPARATE_WATCHERS_MAX;
     for (let i = this.#touchedAt; i < count; i++) {
       const watcher = watchers[i]!;
       if (watcher.state !== WatcherState.SYNCED) continue;
@@ -374,10 +377,6 @@ export class WatchableStore implements CommitListener {
     }
     this.#touched.count = 0;
     this.#touchedAt = 0;
-  }
-
-  get #isCrowd(): boolean {
-    return this.#touched.count + this.slowWatcherCount > SEPARATE_WATCHERS_MAX;
   }
 
   /** Finds the watchers that want events of revision `#nextLive`. Returns the number of its events. */
@@ -405,6 +404,8 @@ export class WatchableStore implements CommitListener {
         if (watcher.addPending(index)) this.#touched.push(watcher);
       }
     }
+    this.#servedCount = this.#touched.count + this.#catchUp.size;
+    this.#parkedBefore = this.#parkedCount;
     return end - begin;
   }
 
@@ -438,7 +439,7 @@ export class WatchableStore implements CommitListener {
     watcher.clearPending();
     if (watcher.state !== WatcherState.SYNCED) return 0;
     watcher.next = revision;
-    watcher.mayJoin = this.#isCrowd;
+    watcher.mayJoin = this.#servedCount + this.#parkedBefore > SEPARATE_WATCHERS_MAX;
     this.#synced.remove(watcher);
     if (watcher.sink.reader.ready) this.#catchUp.add(watcher);
     else this.#park(watcher);
