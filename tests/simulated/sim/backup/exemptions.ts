@@ -28,8 +28,8 @@ export const EXEMPTIONS = Object.keys(SHARES_MAX) as Exemption[];
 const FIXED_SEEDS = 40;
 
 /**
- * Fixed seeds need no allowance for chance. The three common exemptions may occur once more than they do, because any change
- * to the member reorders events. The others may not occur at all.
+ * Fixed seeds need no allowance for chance. The three common exemptions have the highest counts that they have reached, because
+ * any change to the member reorders events. The others may not occur at all.
  */
 const FIXED_COUNTS_MAX: Partial<Record<Exemption, number>> = {
   'warned wrong clock': 1,
