@@ -172,24 +172,27 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
     find: 'if (raft.pendingConfIndex > applied) {',
     replace: 'if (raft.id === 0n) {',
   }),
-  mutant(
-    'a snapshot older than the log is installed',
-    {
-      file: 'raft/receive/snapshot',
-      find: 'if (snapshot.index <= log.committed)',
-      replace: 'if (raft.id === 0n)',
-    },
-    {
-      file: 'raft/receive/snapshot',
-      find: 'if (log.matches(snapshot))',
-      replace: 'if (raft.id === 0n)',
-    },
-    {
-      file: 'raft/log/log',
-      find: "assert(snapshot.index > this.committed, 'a snapshot never takes committed entries back');",
-      replace: '',
-    },
-  ),
+  {
+    ...mutant(
+      'a snapshot older than the log is installed',
+      {
+        file: 'raft/receive/snapshot',
+        find: 'if (snapshot.index <= log.committed)',
+        replace: 'if (raft.id === 0n)',
+      },
+      {
+        file: 'raft/receive/snapshot',
+        find: 'if (log.matches(snapshot))',
+        replace: 'if (raft.id === 0n)',
+      },
+      {
+        file: 'raft/log/log',
+        find: "assert(snapshot.index > this.committed, 'a snapshot never takes committed entries back');",
+        replace: '',
+      },
+    ),
+    scenarios: 'late-snapshot',
+  },
   mutant('a compaction drops a tombstone that a watch may still ask for', {
     file: 'store/mvcc/compaction',
     find: 'else if (log.isDelete && log.main < this.#target) {',
