@@ -214,7 +214,8 @@ test('an idle cluster replaces a base that was deleted from the archive', async 
   const revision = await put('key');
   await archived(archive, revision);
   for (const path of [...filesOf(folder, '/bases/'), ...filesOf(folder, '/parts/')]) rmSync(path);
-  await logs(member, /the newest base snapshot was deleted/);
+  // The first check of the archive may still be running, and notice it first.
+  await logs(member, /the newest base snapshot was deleted|"cause":"damaged"/);
   await archived(archive, revision);
   await member.stop();
   assert.match(
