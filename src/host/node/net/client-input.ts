@@ -119,7 +119,6 @@ export class ClientInput implements Holder, WaitingInput {
       this.#turns.wait(this);
       this.#follow();
       this.note();
-      while (this.#memory.isShort && this.#turns.serveEarly());
       return true;
     }
     if (this.#isStopped || this.#isPaused) this.#follow();

@@ -55,11 +55,6 @@ export class HeldMemory {
     return this.#bytes === 0 ? 0 : Math.max(0, this.#bytes - this.#ownBytes);
   }
 
-  /** True shortly before connections would be closed. */
-  get isShort(): boolean {
-    return !this.#fits(2 * this.#ownBytes * SLACK_SHARE);
-  }
-
   get #ownBytes(): number {
     return this.#parts.plan().queueBytes;
   }

@@ -13,10 +13,6 @@ const RESTS_MAX = 8;
 /** The most connections that get their turn in one iteration. */
 const TURNS_MAX = 128;
 
-/** The time that may be spent out of turn in each period. It is enough for a thousand chunks of ordinary requests. */
-const EARLY_MS_MAX = 300;
-const EARLY_PERIOD_MS = 10_000;
-
 export interface WaitingInput {
   takeTurn(): void;
 }
@@ -30,8 +26,6 @@ export class InputTurns {
   #restsLeft = 0;
   #hasAccepted = false;
   #acceptingSince: number | undefined;
-  #earlyMs = 0;
-  #earlySince = Number.NEGATIVE_INFINITY;
 
   constructor(now = (): number => performance.now()) {
     this.#now = now;
@@ -53,22 +47,6 @@ export class InputTurns {
   wait(input: WaitingInput): void {
     this.#waiting.add(input);
     this.#follow();
-  }
-
-  /** Gives the next input its turn now, because its connection might be closed for its memory. Returns false if it cannot. */
-  serveEarly(): boolean {
-    const began = this.#now();
-    if (began - this.#earlySince >= EARLY_PERIOD_MS) [this.#earlySince, this.#earlyMs] = [began, 0];
-    if (this.#earlyMs >= EARLY_MS_MAX || this.#waiting.size === 0) return false;
-    this.#takeNext();
-    this.#earlyMs += this.#now() - began;
-    return true;
-  }
-
-  #takeNext(): void {
-    const [next] = this.#waiting;
-    this.#waiting.delete(next!);
-    next?.takeTurn();
   }
 
   #follow(): void {
@@ -98,7 +76,9 @@ export class InputTurns {
     const now = this.#now();
     this.#startedAt ??= now;
     if (now - this.#startedAt >= TURN_MS) return;
-    this.#takeNext();
+    const next = this.#waiting.values().next().value!;
+    this.#waiting.delete(next);
+    next.takeTurn();
   };
 }
 
