@@ -1,5 +1,7 @@
 /** Runs the loads round by round, and saves each run as soon as it ends. */
 import { mkdirSync } from 'node:fs';
+import { setFlagsFromString } from 'node:v8';
+import { boundYoungGeneration } from '../../src/host/node/runtime/young-generation.js';
 import { sleep } from '../../tests/support/harness/index.js';
 import { describeMachine } from '../process-usage.js';
 import type { Load } from './loads.js';
@@ -37,7 +39,14 @@ async function runAtOnce(plan: Plan, load: Load, programs: readonly Program[], r
   }
 }
 
+/** By default V8 marks this process's heap every few seconds, and the pauses would count as the members' latency. */
+export function quietCollections(): void {
+  boundYoungGeneration(() => 8 * 1024 * 1024);
+  setFlagsFromString('--heap-growing-percent=1000');
+}
+
 export async function measureSteady(plan: Plan): Promise<void> {
+  quietCollections();
   mkdirSync(plan.folder, { recursive: true });
   for (let i = 0; i < plan.rounds; i++) {
     for (const load of plan.loads) {

@@ -3,17 +3,18 @@ import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, connect } from '../../src/programs/exports/client.js';
-import { FakeBucket, TEST_CREDENTIALS } from '../../tests/features/backup/fake-bucket.js';
+import { TEST_CREDENTIALS } from '../../tests/features/backup/fake-bucket.js';
 import { TestAuthority, tempDir } from '../../tests/support/harness/index.js';
 import { Contender } from '../contender.js';
 import { enableAuth, PASSWORD } from '../recovery/users.js';
+import { Bucket } from './bucket.js';
 import { type Load, PREFIX, TIMEOUT_MS } from './loads.js';
 import type { Program } from './programs.js';
 
 const CERTIFICATE_LIFETIME_MS = 365 * 86_400_000;
 
 /** The tutorial's settings that etcd lacks. */
-function quoinFlags(bucket: FakeBucket): string[] {
+function quoinFlags(bucket: Bucket): string[] {
   const keyFile = join(tempDir('backup-key'), 'backup.key');
   writeFileSync(keyFile, randomBytes(32).toString('hex'), { mode: 0o600 });
   return [
@@ -28,7 +29,7 @@ export class Testbed {
   readonly #load: Load;
   readonly #clients: Client[] = [];
   #contender: Contender | undefined;
-  #bucket: FakeBucket | undefined;
+  #bucket: Bucket | undefined;
 
   constructor(load: Load) {
     this.#load = load;
@@ -39,8 +40,8 @@ export class Testbed {
   }
 
   /** Undefined without a backup. */
-  get uploads(): number | undefined {
-    return this.#bucket?.counts.PUT;
+  async countUploads(): Promise<number | undefined> {
+    return this.#bucket?.countUploads();
   }
 
   async start({ name, path }: Program): Promise<void> {
@@ -52,8 +53,7 @@ export class Testbed {
     }
     flags.push('--auto-compaction-retention=24h');
     if (name !== 'etcd') {
-      this.#bucket = await FakeBucket.open();
-      this.#bucket.pageKeys = 1000;
+      this.#bucket = await Bucket.open();
       flags.push(...quoinFlags(this.#bucket));
     }
     const authority = await TestAuthority.make('steady', { lifetimeMs: CERTIFICATE_LIFETIME_MS });
@@ -83,6 +83,6 @@ export class Testbed {
   async close(): Promise<void> {
     for (const client of this.#clients) client.close();
     await this.#contender?.discard();
-    this.#bucket?.close();
+    await this.#bucket?.close();
   }
 }

@@ -11,7 +11,7 @@ const PAUSE_AFTER_FAILURE_MS = 100;
 
 /** A timer may fire a little early. */
 export async function sleepUntil(atMs: number): Promise<void> {
-  while (performance.now() < atMs) await sleep(Math.ceil(atMs - performance.now()));
+  while (performance.now() < atMs) await sleep(Math.max(1, Math.ceil(atMs - performance.now())));
 }
 
 export class Traffic {

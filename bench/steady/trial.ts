@@ -48,14 +48,14 @@ export class Trial {
   async measure(): Promise<Samples> {
     const traffic = this.#traffic;
     const commitsBefore = await this.#readCommits();
+    const uploads = await this.#testbed.countUploads();
     const beganMs = performance.now();
-    const { uploads } = this.#testbed;
     traffic.start(this.#objects, this.#load);
     const compacting = this.#sampleAndCompact(beganMs);
     try {
       await this.#sampleProcesses(beganMs).finally(() => traffic.stop());
       await Promise.all([compacting, traffic.drain()]);
-      if (uploads !== undefined && uploads === this.#testbed.uploads)
+      if (uploads !== undefined && uploads === (await this.#testbed.countUploads()))
         throw new Error('nothing was backed up');
     } catch (error) {
       traffic.failures.fatal = (error as Error).message;

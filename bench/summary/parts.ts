@@ -13,6 +13,7 @@ export interface Part {
 const ROUNDS = '--rounds=3';
 const CPU = ['CPU time per write, µs', 'cpuMicrosPerWrite'] as const;
 const P99 = ['Write p99, ms', 'p99Ms'] as const;
+const BETWEEN = ['Write p99 between compactions, ms', 'p99BetweenMs'] as const;
 const MEMORY = ['Peak anonymous memory of a member, MiB', 'peakMiB'] as const;
 
 function steady(
@@ -30,10 +31,10 @@ function versus(name: string, flags: string[], ...rows: Part['rows']): Part {
 }
 
 export const PARTS: readonly Part[] = [
-  steady('busy', 'Busy', [['Writes per second', 'writesPerSecond'], CPU]),
-  steady('ordinary', 'Ordinary, three members', [CPU, P99, MEMORY]),
+  steady('busy', 'Busy', [['Writes per second', 'writesPerSecond'], CPU, MEMORY]),
+  steady('ordinary', 'Ordinary, three members', [CPU, P99, BETWEEN, MEMORY]),
   steady('large-and-quiet', 'Large and quiet', [CPU, MEMORY], '--together'),
-  steady('production', 'Production, three members', [CPU, P99, MEMORY]),
+  steady('production', 'Production, three members', [CPU, P99, BETWEEN, MEMORY]),
   versus(
     'saturation',
     ['--only=^(h2load linearizable range|h2load put|1 client put)$'],
