@@ -13,7 +13,7 @@ const freeBlocks: Uint8Array[] = [];
 /** So many of the oldest free blocks have not been used since {@link dropUnusedBlocks} was called. */
 let unusedCount = 0;
 
-/** Large blocks are a multiple of the others, up to the size of the largest request. They have this share of their room. */
+/** Large blocks have a few sizes, up to that of the largest request. They have this share of the others' room. */
 const LARGE_BLOCK_BYTES_MAX = 32 * BLOCK_BYTES;
 const FREE_LARGE_SHARE = 1 / 2;
 const freeLargeBlocks: Uint8Array[] = [];
@@ -29,9 +29,9 @@ export function takeBlock(): Uint8Array {
   return block;
 }
 
-/** Returns a block of at least `bytes`, rounded up to a multiple of {@link BLOCK_BYTES}, with arbitrary content. */
+/** Returns a block of at least `bytes`, rounded up to a power of two, with arbitrary content. */
 export function takeLargeBlock(bytes: number): Uint8Array {
-  const length = Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
+  const length = bytes > LARGE_BLOCK_BYTES_MAX ? bytes : 2 ** Math.ceil(Math.log2(bytes));
   const at = freeLargeBlocks.findLastIndex((block) => block.length === length);
   const block = at < 0 ? allocateBytes(length) : removeLargeBlock(at);
   if (length <= LARGE_BLOCK_BYTES_MAX) takenLargeBlocks.add(block);

@@ -18,6 +18,7 @@ export {
   takeLargeBlock,
 } from './block-pool.js';
 export { BucketHistogram, exponentialBounds } from './bucket-histogram.js';
+export { ByteQueue } from './byte-queue.js';
 export { ByteReader, MalformedError } from './byte-reader.js';
 export { ByteWriter, varintLength } from './byte-writer.js';
 export {

@@ -1,11 +1,13 @@
 /**
  * Consecutive entries as numbers instead of objects. An entry and the view of its bytes are two objects, which the garbage
- * collector would copy twice and mark again and again for as long as the log keeps them. The bytes stay where they are.
+ * collector would copy twice and mark again and again for as long as the log keeps them.
  */
+import type { ByteQueue } from '../../base/stdx/index.js';
 import type { Entry, EntryKind } from '../entry.js';
 
 const TERM = 0;
 const KIND = 1;
+/** In the entry's buffer, or in the queue. */
 const OFFSET = 2;
 const LENGTH = 3;
 const FIELDS = 4;
@@ -13,7 +15,8 @@ const FIELDS = 4;
 export class EntryRun {
   readonly firstIndex: number;
   readonly #fields: Float64Array;
-  readonly #buffers: (ArrayBufferLike | undefined)[];
+  #buffers: (ArrayBufferLike | undefined)[];
+  #queue: ByteQueue | undefined;
 
   constructor(entries: readonly Entry[]) {
     this.firstIndex = entries[0]!.index;
@@ -33,9 +36,34 @@ export class EntryRun {
   }
 
   entry(index: number): Entry {
-    const buffer = this.#buffers[index - this.firstIndex]!;
-    const data = new Uint8Array(buffer, this.#field(index, OFFSET), this.#field(index, LENGTH));
+    const data =
+      this.#queue?.copy(this.#field(index, OFFSET), this.#field(index, LENGTH)) ?? this.#viewOf(index);
     return { index, term: this.term(index), kind: this.#field(index, KIND) as EntryKind, data };
+  }
+
+  #viewOf(index: number): Uint8Array {
+    const buffer = this.#buffers[index - this.firstIndex]!;
+    return new Uint8Array(buffer, this.#field(index, OFFSET), this.#field(index, LENGTH));
+  }
+
+  get isCopied(): boolean {
+    return this.#queue !== undefined;
+  }
+
+  /** Copies the data that is not released, and lets go of its buffers. */
+  copyInto(queue: ByteQueue): void {
+    for (let i = 0; i < this.#buffers.length; i++) {
+      const position = queue.end;
+      if (this.#buffers[i] !== undefined) queue.push(this.#viewOf(this.firstIndex + i));
+      this.#fields[i * FIELDS + OFFSET] = position;
+    }
+    this.#buffers = [];
+    this.#queue = queue;
+  }
+
+  /** Where the data of an entry begins in the queue, if it is there. */
+  positionOf(index: number): number | undefined {
+    return this.isCopied ? this.#field(index, OFFSET) : undefined;
   }
 
   /** Releases the data of entries up to and including `index`, since each may hold megabytes. */

@@ -80,13 +80,19 @@ test('settled entries are read, overwritten and compacted as those of a list, se
     const first = storage.firstIndex();
     const kept = prng.chance(0.1) ? prng.below(list.length + 1) : list.length;
     const added = Array.from({ length: 1 + prng.below(150) }, (_, i): Entry => {
-      const at = prng.below(4000);
+      const at = prng.below(2000);
       const kind = prng.pick([EntryKind.NORMAL, EntryKind.CONF_CHANGE]);
-      return { index: first + kept + i, term, kind, data: bytes.subarray(at, at + prng.below(20)) };
+      return {
+        index: first + kept + i,
+        term,
+        kind,
+        data: bytes.subarray(at, at + prng.below(prng.pick([20, 2000]))),
+      };
     });
     storage.append(added);
     list = [...list.slice(0, kept), ...added];
     storage.settle(first + prng.below(list.length + 200));
+    if (prng.chance(0.3)) storage.copySettled();
     const at = prng.below(list.length);
     const some = list.slice(at, at + 140);
     assert.deepEqual(storage.entries(first + at, first + at + some.length, Infinity), some);

@@ -1,4 +1,4 @@
-import { assert } from '../../base/stdx/index.js';
+import { assert, ByteQueue } from '../../base/stdx/index.js';
 import type { ConfState, Entry, HardState } from '../entry.js';
 import { EMPTY_CONF_STATE, EMPTY_HARD_STATE } from '../entry.js';
 import type { Snapshot } from '../message.js';
@@ -27,6 +27,8 @@ export class MemoryStorage implements LogStorage {
   #headTerm = 0;
   /** The entries before `#tailIndex`; the first run may begin at or before the head. */
   #runs: EntryRun[] = [];
+  /** The data of the first runs. */
+  readonly #copies = new ByteQueue();
   /** The entries from `#tailIndex` on. */
   #tail: Entry[] = [];
   #tailIndex = 1;
@@ -128,6 +130,21 @@ export class MemoryStorage implements LogStorage {
     this.#dropFromTail(at);
   }
 
+  /**
+   * Copies the data of the settled entries into memory that is reused. The buffers in which they arrived then die young, and
+   * need no marking of the whole heap (decision 3). Reading such an entry makes another copy.
+   */
+  copySettled(): void {
+    const runs = this.#runs;
+    let first = runs.length;
+    while (first > 0 && !runs[first - 1]!.isCopied) first--;
+    for (let i = first; i < runs.length; i++) runs[i]!.copyInto(this.#copies);
+  }
+
+  #dropCopies(): void {
+    this.#copies.dropBefore(this.#runs[0]?.positionOf(this.firstIndex()) ?? this.#copies.end);
+  }
+
   #dropFromTail(count: number): void {
     this.#tail.splice(0, count);
     this.#tailIndex += count;
@@ -146,6 +163,7 @@ export class MemoryStorage implements LogStorage {
       this.#runs = [];
       this.#dropFromTail(index + 1 - this.#tailIndex);
     }
+    this.#dropCopies();
     return true;
   }
 
@@ -159,6 +177,7 @@ export class MemoryStorage implements LogStorage {
     this.#runs = [];
     this.#tail = [];
     this.#tailIndex = snapshot.index + 1;
+    this.#dropCopies();
     return true;
   }
 

@@ -11,7 +11,8 @@ import { promptCollection } from './spare-memory.js';
 
 /** The room follows the load, so that the heap is marked about this often. A marking takes some 50 ms of CPU time. */
 const MARKING_INTERVAL_MS = 5000;
-const ROOM_BYTES_MIN = 16 * 1024 * 1024;
+/** A semi-space and the buffers that are still young take about half of this. */
+const ROOM_BYTES_MIN = 32 * 1024 * 1024;
 /** V8 begins to mark after this many bytes of buffers in any case. */
 const ROOM_BYTES_MAX = 64 * 1024 * 1024;
 /** With less memory than this, saving memory matters more than saving CPU time, and the memory guard collects. */
@@ -43,7 +44,7 @@ export function growthPercent(heapBytes: number, freeBytes: number, roomBytes: n
 export function paceOldGeneration(memoryBytes: () => number): void {
   if (/heap[-_]growing/.test(nodeOptions())) return;
   let percent = 0;
-  let roomBytes = 2 * ROOM_BYTES_MIN;
+  let roomBytes = ROOM_BYTES_MIN;
   let markedAt = 0;
   let burstEnd: NodeJS.Timeout | undefined;
   const look = (): void => {
@@ -69,7 +70,7 @@ export function paceOldGeneration(memoryBytes: () => number): void {
     markedAt = now;
     look();
     clearTimeout(burstEnd);
-    if (percent > 0 && Math.max(roomBytes, givenBytes) > 2 * ROOM_BYTES_MIN)
+    if (percent > 0 && Math.max(roomBytes, givenBytes) > ROOM_BYTES_MIN)
       burstEnd = setTimeout(endBurst, 2 * MARKING_INTERVAL_MS).unref();
   });
   collections.observe({ entryTypes: ['gc'] });

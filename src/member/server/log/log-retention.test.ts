@@ -332,3 +332,18 @@ test('no check follows a stop or a snapshot that replaces the log', () => {
     assert.equal(log.firstIndex(), 4);
   }
 });
+
+test('the entries that are kept for followers leave the buffers in which they arrived', () => {
+  const isCopied = (confState: ConfState, followerHas: number): boolean => {
+    const { log, retention, durable, followers, options } = setUp(0, 100_000);
+    const written = entries(1, 600, 1000);
+    options.snapshotCatchupEntries = 5000;
+    followers.have = followerHas;
+    log.append(written);
+    retention.noteApplied(written.slice(0, 300));
+    durable(300, confState);
+    retention.noteApplied(written.slice(300));
+    return log.entries(400, 401, 0)[0]!.data.buffer !== written[399]!.data.buffer;
+  };
+  assert.deepEqual([isCopied(THREE, 300), isCopied(THREE, 1), isCopied(ALONE, 300)], [true, false, false]);
+});

@@ -39,6 +39,10 @@ export interface RetentionParts {
   plan(): Pick<MemoryPlan, 'logBytes' | 'followerLogBytes'>;
 }
 
+/** A sole member has no followers to catch up. */
+const isAlone = ({ confState }: SnapshotMarker): boolean =>
+  confState.voters.length + confState.learners.length <= 1;
+
 export class LogRetention {
   readonly #options: RetentionOptions;
   readonly #parts: RetentionParts;
@@ -48,6 +52,8 @@ export class LogRetention {
   #durable: SnapshotMarker | undefined;
   #timer: Timer | undefined;
   #isStopped = false;
+  /** False if the entries are about to be dropped, or to be read for a follower that is far behind. */
+  #isCopying = false;
   /** The bytes of entries applied since the last marker. */
   #bytes = 0;
   #markedIndex: number;
@@ -87,6 +93,7 @@ export class LogRetention {
     const milestone = { index: entries[entries.length - 1]!.index, totalBytes: this.#totalBytes };
     assert(milestone.index > this.#milestones.at(-1)!.index, 'the applied index rises');
     this.#log.settle(milestone.index);
+    if (this.#isCopying) this.#log.copySettled();
     if (this.#milestones.length > 1 && this.#totalBytes - this.#lastMileBytes < MILE_BYTES) {
       this.#milestones[this.#milestones.length - 1] = milestone;
     } else {
@@ -103,20 +110,27 @@ export class LogRetention {
     const isDue = index - this.#markedIndex >= this.#options.snapshotCount || large || this.#isMarkerLost;
     if (isDue) this.#mark(marker);
     this.#durable = marker;
-    this.#trim(marker, isDue);
+    const isForFollowers = this.#trim(marker, isDue);
+    this.#isCopying = !isAlone(marker) && !isForFollowers;
   }
 
-  #trim({ index, confState }: SnapshotMarker, isAtMarker: boolean): void {
-    // A sole member has no followers to catch up.
-    const alone = confState.voters.length + confState.learners.length <= 1;
-    if (!isAtMarker && this.keptBytes <= (alone ? SOLE_LOG_BYTES_MAX : this.#bytesMax)) return;
+  /** Returns true if more than the usual is kept for a follower. */
+  #trim(marker: SnapshotMarker, isAtMarker: boolean): boolean {
+    const { index } = marker;
+    const alone = isAlone(marker);
+    if (!isAtMarker && this.keptBytes <= (alone ? SOLE_LOG_BYTES_MAX : this.#bytesMax)) return false;
     const wanted = index - this.#options.snapshotCatchupEntries;
     const usual = alone ? index : Math.min(index, Math.max(wanted, this.#firstCutWithin(this.#bytesMax)));
     const isShort = isAtMarker && this.#options.snapshotCatchupEntries < CATCHUP_ENTRIES_DEFAULT;
     const cut = alone ? usual : this.#cutForFollowers(usual, isShort ? wanted : 0);
     assert(cut <= index, 'the log keeps every entry that the backend lacks');
     this.#cut(Math.min(cut, this.#log.lastIndex()));
-    if (this.#isStopped || cut === usual || this.keptBytes <= this.#bytesMax) return;
+    if (cut === usual || this.keptBytes <= this.#bytesMax) return false;
+    if (!this.#isStopped) this.#checkLater();
+    return true;
+  }
+
+  #checkLater(): void {
     this.#timer ??= this.#parts.clock.setTimer(FOLLOWER_LOG_CHECK_MS, () => {
       this.#timer = undefined;
       this.#trim(this.#durable!, false);

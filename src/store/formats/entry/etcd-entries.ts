@@ -59,7 +59,8 @@ export interface EtcdEntriesOptions {
   readonly hashPassword?: ((password: string) => Uint8Array) | undefined;
 }
 
-const SLAB_SIZES: SlabSizes = { first: 64 * 1024, others: 1024 * 1024, pieceMax: 64 * 1024 };
+/** A slab that takes seconds to fill outlives the minor collections. */
+const SLAB_SIZES: SlabSizes = { first: 64 * 1024, others: 128 * 1024, pieceMax: 32 * 1024 };
 
 /** A lookup table for the first fields, so that the most frequent requests need no search. */
 const SAME_KINDS = Array.from({ length: 16 }, (_, field) =>
