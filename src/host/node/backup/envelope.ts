@@ -4,12 +4,13 @@
  *     "QBK1", key ID (8 bytes), salt (32 bytes), AES-256-GCM ciphertext, tag (16 bytes)
  *
  * Each object has its own key and nonce, derived from the salt by HKDF, so there is no limit to the number of objects.
- * The object's name is authenticated, so objects cannot be swapped. Compression and encryption run in the thread pool.
+ * The object's name is authenticated, so objects cannot be swapped. Compression and decryption run in the thread pool.
  */
 
-import { createHmac, hkdfSync, randomBytes, subtle } from 'node:crypto';
+import { type CipherGCM, createCipheriv, createHmac, hkdfSync, randomBytes, subtle } from 'node:crypto';
+import { finished } from 'node:stream/promises';
 import { promisify } from 'node:util';
-import { deflateRawSync, gunzip, gzip } from 'node:zlib';
+import { createGzip, deflateRawSync, gunzip } from 'node:zlib';
 import { ArchiveDamageError, BackupError, type Envelope } from '../../../member/backup/index.js';
 import { threadPool } from '../thread-pool.js';
 import { NodeLinkCipher } from './link-cipher.js';
@@ -29,13 +30,21 @@ const RATIO_MAX = 0.8;
 
 const chunkSizeFor = (bytes: number): number => Math.min(bytes + 1024, CHUNK_BYTES_MAX);
 
-function compress(content: Uint8Array): Promise<Buffer> {
+/** V8 frees a zlib stream only in a major collection, and with it the last chunk, so that is only a part of the output. */
+const COMPRESSED_CHUNKS = 4;
+
+function levelFor(content: Uint8Array): number {
+  if (content.length < SAMPLED_BYTES_MIN) return 1;
   const sample = content.subarray(content.length >> 1).subarray(0, SAMPLE_BYTES);
-  const isWorthwhile =
-    content.length < SAMPLED_BYTES_MIN ||
-    deflateRawSync(sample, { level: 1 }).length < SAMPLE_BYTES * RATIO_MAX;
-  const options = { level: isWorthwhile ? 1 : 0, chunkSize: chunkSizeFor(content.length) };
-  return threadPool.run('compute', () => promisify(gzip)(content, options));
+  return deflateRawSync(sample, { level: 1 }).length < SAMPLE_BYTES * RATIO_MAX ? 1 : 0;
+}
+
+/** `zlib.gzip` would keep its whole output until that collection. So would a listener that stays. */
+async function compress(content: Uint8Array, take: (chunk: Buffer) => void): Promise<void> {
+  const chunkSize = chunkSizeFor(Math.ceil(content.length / COMPRESSED_CHUNKS));
+  const stream = createGzip({ level: levelFor(content), chunkSize });
+  await finished(stream.on('data', take).end(content));
+  stream.off('data', take);
 }
 
 function idOf(key: Buffer): Buffer {
@@ -45,17 +54,16 @@ function idOf(key: Buffer): Buffer {
     .subarray(0, ID_END - MAGIC.length);
 }
 
-async function crypt(
-  direction: 'encrypt' | 'decrypt',
-  key: Buffer,
-  header: Buffer,
-  name: string,
-  input: Uint8Array,
-): Promise<Buffer> {
+function secretsOf(key: Buffer, header: Buffer): [key: Buffer, nonce: Buffer] {
   const derived = Buffer.from(hkdfSync('sha256', key, header.subarray(ID_END), 'quoin backup object', 44));
-  const aes = await subtle.importKey('raw', derived.subarray(0, 32), 'AES-GCM', false, [direction]);
-  const algorithm = { name: 'AES-GCM', iv: derived.subarray(32), additionalData: Buffer.from(name) };
-  return Buffer.from(await threadPool.run('compute', () => subtle[direction](algorithm, aes, input)));
+  return [derived.subarray(0, 32), derived.subarray(32)];
+}
+
+async function decrypt(key: Buffer, header: Buffer, name: string, input: Uint8Array): Promise<Buffer> {
+  const [secret, iv] = secretsOf(key, header);
+  const aes = await subtle.importKey('raw', secret, 'AES-GCM', false, ['decrypt']);
+  const algorithm = { name: 'AES-GCM', iv, additionalData: Buffer.from(name) };
+  return Buffer.from(await threadPool.run('compute', () => subtle.decrypt(algorithm, aes, input)));
 }
 
 export class NodeEnvelope implements Envelope {
@@ -71,11 +79,20 @@ export class NodeEnvelope implements Envelope {
   }
 
   async seal(name: string, content: Uint8Array): Promise<Uint8Array> {
-    const compressed = await compress(content);
     const [first] = this.#keys;
-    if (first === undefined) return compressed;
-    const header = Buffer.concat([MAGIC, first.id, randomBytes(HEADER_BYTES - ID_END)]);
-    return Buffer.concat([header, await crypt('encrypt', first.key, header, name, compressed)]);
+    const parts: Buffer[] = [];
+    let cipher: CipherGCM | undefined;
+    if (first !== undefined) {
+      const header = Buffer.concat([MAGIC, first.id, randomBytes(HEADER_BYTES - ID_END)]);
+      parts.push(header);
+      cipher = createCipheriv('aes-256-gcm', ...secretsOf(first.key, header)).setAAD(Buffer.from(name));
+    }
+    // Encrypting a chunk takes no longer than the copies that the thread pool would need.
+    await threadPool.run('compute', () =>
+      compress(content, (chunk) => parts.push(cipher?.update(chunk) ?? chunk)),
+    );
+    if (cipher !== undefined) parts.push(cipher.final(), cipher.getAuthTag());
+    return Buffer.concat(parts);
   }
 
   async open(name: string, stored: Uint8Array): Promise<Uint8Array> {
@@ -117,13 +134,7 @@ export class NodeEnvelope implements Envelope {
       );
     }
     try {
-      return await crypt(
-        'decrypt',
-        found.key,
-        stored.subarray(0, HEADER_BYTES),
-        name,
-        stored.subarray(HEADER_BYTES),
-      );
+      return await decrypt(found.key, stored.subarray(0, HEADER_BYTES), name, stored.subarray(HEADER_BYTES));
     } catch {
       throw new ArchiveDamageError(name, 'is damaged: it fails authentication');
     }

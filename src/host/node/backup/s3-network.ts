@@ -134,9 +134,17 @@ function proxyError(status: number): NetworkError {
 
 function exchange(given: HttpRequest, agent: http.Agent): Promise<HttpResponse> {
   const { origin, method, target, headers, body, authorities } = given;
+  const options = { method, path: target, headers, agent, timeout: SILENCE_MS, ca: authorities };
+  const request = (origin.startsWith('https:') ? https : http).request(origin, options);
+  // The listeners must not see the body, because the connection keeps them until its next request.
+  const response = responseTo(request);
+  request.end(body);
+  return response;
+}
+
+function responseTo(request: http.ClientRequest): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
-    const options = { method, path: target, headers, agent, timeout: SILENCE_MS, ca: authorities };
-    const request = (origin.startsWith('https:') ? https : http).request(origin, options, (response) => {
+    request.on('response', (response) => {
       const head = { status: response.statusCode!, headers: response.headers, time: Date.now() };
       const chunks: Buffer[] = [];
       response.on('data', (chunk: Buffer) => chunks.push(chunk));
@@ -155,6 +163,5 @@ function exchange(given: HttpRequest, agent: http.Agent): Promise<HttpResponse> 
       if (statusCode !== 200) reject(proxyError(statusCode));
     });
     request.on('error', reject);
-    request.end(body);
   });
 }

@@ -89,9 +89,9 @@ export class BodyWriter {
     this.#time = time;
   }
 
-  /** Returns the body and begins the next. The buffer is kept unless it has grown beyond `keptBytesMax`. */
+  /** Returns the body, which is valid until the next {@link add}. The buffer is reused unless it has grown beyond `keptBytesMax`. */
   take(keptBytesMax: number): Uint8Array {
-    const body = this.#out.view().slice();
+    const body = this.#out.view();
     this.#out.resetWithin(keptBytesMax);
     this.#term = 0;
     this.#time = 0;
@@ -117,7 +117,7 @@ export class BlockCursor implements Entry {
     this.#reader = new ByteReader(block.body);
     this.index = block.firstIndex - 1;
     this.revision = block.revisionBefore;
-    this.data = block.body;
+    this.data = this.#reader.buf;
   }
 
   /** Returns false after the last entry. Throws MalformedError. */
@@ -130,7 +130,7 @@ export class BlockCursor implements Entry {
     this.kind = (first & 3) as EntryKind;
     this.term += reader.varint();
     this.time += reader.varint();
-    this.data = viewOfField(reader, block.body);
+    this.data = viewOfField(reader, reader.buf);
     if (++this.index === block.index) this.revision = block.revision;
     else
       this.revision = step === UNKNOWN_STEP || this.revision === undefined ? undefined : this.revision + step;

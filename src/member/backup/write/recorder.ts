@@ -3,6 +3,7 @@
  * that any of them can take over the upload.
  */
 import type { Clock } from '../../../base/platform/index.js';
+import { ByteQueue } from '../../../base/stdx/index.js';
 import type { Entry } from '../../../raft/index.js';
 import { cursorAt } from '../format/fingerprint.js';
 import { isRequest, linkAt, linkOf } from '../format/link.js';
@@ -18,7 +19,11 @@ export interface Mark extends Omit<Block, 'rules' | 'body'> {
   readonly linkBefore?: string;
 }
 
+/** Reading its body makes a copy, and is possible only while the recorder has the block. */
 export interface RecordedBlock extends Block {
+  /** Where its body is in the recorder's queue. */
+  readonly start: number;
+  readonly bytes: number;
   readonly term: number;
   /** The links of the entry before the block and of its last entry. They are empty if they are unknown. */
   readonly linkBefore: string;
@@ -36,13 +41,32 @@ export interface RecorderParts {
   readonly bytesMax: number;
 }
 
-const sizeOf = ({ body }: Block): number => body.length + BLOCK_OVERHEAD_BYTES;
+const sizeOf = ({ bytes }: RecordedBlock): number => bytes + BLOCK_OVERHEAD_BYTES;
+
+function keep(
+  bodies: ByteQueue,
+  body: Uint8Array,
+  fields: Omit<RecordedBlock, 'body' | 'start' | 'bytes'>,
+): RecordedBlock {
+  const [start, bytes] = [bodies.end, body.length];
+  bodies.push(body);
+  return {
+    ...fields,
+    start,
+    bytes,
+    get body() {
+      return bodies.copy(start, bytes);
+    },
+  };
+}
 
 export class Recorder {
   readonly #parts: RecorderParts;
   readonly #body = new BodyWriter();
   readonly #blocks: RecordedBlock[] = [];
-  #open: Omit<RecordedBlock, keyof Point | 'term' | 'link' | 'body'> | undefined;
+  /** A body lives for seconds, after which only a major collection would free a buffer of its own. */
+  readonly #bodies = new ByteQueue();
+  #open: Omit<RecordedBlock, keyof Point | 'term' | 'link' | 'body' | 'start' | 'bytes'> | undefined;
   /** The marks from before a restart that later entries may still fall under. */
   #recalled: Mark[] = [];
   #term = 0;
@@ -165,7 +189,7 @@ export class Recorder {
     const body = this.#body.take(4 * BLOCK_BYTES);
     const { index, term, bytes, end } = this.#request;
     if (index >= this.#open.firstIndex) this.#link = linkOf(index, term, body.subarray(end - bytes, end));
-    const block = { ...this.#open, ...last, link: this.#link, body };
+    const block = keep(this.#bodies, body, { ...this.#open, ...last, link: this.#link });
     this.#open = undefined;
     this.#blocks.push(block);
     this.bytes += sizeOf(block);
@@ -173,7 +197,9 @@ export class Recorder {
   }
 
   #dropOldest(): void {
-    this.bytes -= sizeOf(this.#blocks.shift()!);
+    const block = this.#blocks.shift()!;
+    this.bytes -= sizeOf(block);
+    this.#bodies.dropBefore(block.start + block.bytes);
   }
 
   /** The closed blocks, oldest first. Entries may be missing between two of them. */
@@ -194,7 +220,7 @@ export class Recorder {
       if (block.index <= index) continue;
       if (block.firstIndex > (run.at(-1)?.index ?? index) + 1) break;
       run.push(block);
-      bytes += block.body.length;
+      bytes += block.bytes;
       if (bytes >= bytesMax || this.clockWatch.jumpsAfter(block.index)) break;
     }
     return run;

@@ -168,7 +168,8 @@ export class SegmentWriter {
 
   #nextSegment({ timeline, index, last }: Tail): { segment: SegmentName; blocks: Block[] } | undefined {
     const { recorder, writer } = this.#parts.source;
-    const recorded = recorder.blocksAfter(index, SEGMENT_BYTES);
+    // The bodies are copied now, because the recorder may drop the blocks while the upload waits.
+    const recorded = recorder.blocksAfter(index, SEGMENT_BYTES).map((block) => ({ ...block }));
     if (recorded.length === 0) return undefined;
     const isContinuation = last?.index === index;
     const blocks = isContinuation ? entriesAfter(recorded, index, last.revision) : recorded;

@@ -140,8 +140,7 @@ export class RangeRecords {
   endRun(out: ByteWriter, pieces?: PieceWriter): void {
     const { runBytes } = this;
     if (runBytes === 0) return;
-    if (pieces !== undefined && runBytes >= LENT_BYTES_MIN) {
-      this.#state.ring.lend(this.#runBuf);
+    if (pieces !== undefined && runBytes >= LENT_BYTES_MIN && this.#state.ring.lend(this.#runBuf, runBytes)) {
       pieces.refer(this.#runBuf, this.#runStart, this.#runEnd);
     } else {
       pieces?.makeRoom(runBytes);

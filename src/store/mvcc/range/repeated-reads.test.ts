@@ -54,16 +54,16 @@ class Fixture {
   }
 }
 
-test('a list that is read again comes into memory, and leaves by reference from then on', async () => {
+test('a list that is read again comes into memory, and soon leaves by reference', async () => {
   const fixture = new Fixture();
   await fixture.put('pods', 800);
   await fixture.pushOutAll();
-  const lists = [1, 2, 3].map(() => fixture.list('pods'));
+  const lists = Array.from({ length: 6 }, () => fixture.list('pods'));
   assert.deepEqual(
     lists.map(({ reads }) => reads),
-    [800, 800, 0],
+    [800, 800, 0, 0, 0, 0],
   );
-  const referred = lists[2]!.pieces.filter(({ bytes }) => bytes.buffer.byteLength === SLAB_BYTES);
+  const referred = lists[5]!.pieces.filter(({ bytes }) => bytes.buffer.byteLength === SLAB_BYTES);
   assert.ok(referred.length >= 6 && referred.every(({ bytes }) => bytes.length >= LENT_BYTES_MIN));
   // Lent bytes do not change when the ring moves on.
   await fixture.pushOutAll();

@@ -77,3 +77,16 @@ test('the ring grows for frequent misses, and not for the same misses at a low r
   };
   assert.deepEqual([sizeAfter(50), sizeAfter(1000)], [32 * SLAB_BYTES, RING_BYTES_MIN]);
 });
+
+test('a slab is reused unless readers have asked for as many bytes as it has', () => {
+  for (const askedBytes of [SLAB_BYTES - 1, SLAB_BYTES]) {
+    const ring = new SlabRing(0);
+    fill(ring, 0, 4);
+    const first = ring.bufOf(1);
+    assert.equal(ring.lend(first, 1), false);
+    const isLent = ring.lend(first, askedBytes - 1);
+    ring.release(2);
+    fill(ring, 4, 6);
+    assert.deepEqual([isLent, first[0]], askedBytes < SLAB_BYTES ? [false, 4] : [true, 0]);
+  }
+});

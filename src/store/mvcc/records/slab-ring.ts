@@ -28,7 +28,8 @@ export class SlabRing {
   #slabs: Uint8Array[] = [];
   /** For each slab, the sequence number after its last record. */
   #ends: number[] = [];
-  readonly #lent = new Set<Uint8Array>();
+  /** The bytes that readers have asked to borrow from each slab. */
+  readonly #asked = new Map<Uint8Array, number>();
   readonly #spares: Uint8Array[] = [];
   #bytes = 0;
   #first = 1;
@@ -107,9 +108,17 @@ export class SlabRing {
     return this.#slabs[slab - this.#first]!;
   }
 
-  /** Marks the slab as lent, so that views of it may be kept indefinitely. */
-  lend(buf: Uint8Array): void {
-    this.#lent.add(buf);
+  /**
+   * Returns true if the slab is lent, so that views of it may be kept indefinitely. That prevents its reuse, which is worth it
+   * only once readers have copied as many bytes as it has.
+   */
+  lend(buf: Uint8Array, bytes: number): boolean {
+    this.#asked.set(buf, (this.#asked.get(buf) ?? 0) + bytes);
+    return this.#isLent(buf);
+  }
+
+  #isLent(buf: Uint8Array): boolean {
+    return (this.#asked.get(buf) ?? 0) >= buf.length;
   }
 
   /**
@@ -120,7 +129,8 @@ export class SlabRing {
     while (this.#bytes > this.#size() && gone < this.#slabs.length && this.#ends[gone]! <= committedSeq) {
       const slab = this.#slabs[gone]!;
       this.#bytes -= slab.length;
-      const isFree = !this.#lent.delete(slab);
+      const isFree = !this.#isLent(slab);
+      this.#asked.delete(slab);
       if (isFree && slab.length === SLAB_BYTES) {
         if (this.#spares.length < SPARE_SLABS_MAX) this.#spares.push(slab);
         else giveBlockBack(slab);
