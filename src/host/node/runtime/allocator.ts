@@ -2,13 +2,17 @@
 import { loadPackage } from './load-package.js';
 
 /** The parameters of `mallopt`. */
+const M_TRIM_THRESHOLD = -1;
 const M_MMAP_THRESHOLD = -3;
 const M_ARENA_MAX = -8;
 
 export interface Allocator {
   /** Threads that have not allocated yet share the arenas once there are so many. */
   limitArenas(count: number): void;
-  /** Buffers of this size are unmapped when they are freed. */
+  /**
+   * Buffers of this size are unmapped when they are freed, and an arena keeps twice as much free at its end. Otherwise both
+   * limits follow the largest buffer ever freed, up to 32 and 64 MiB.
+   */
   mapFrom(bytes: number): void;
   /** Returns free pages to the system. */
   trim(): void;
@@ -23,7 +27,10 @@ function load(): Allocator | undefined {
     const set = library.func('int mallopt(int, int)');
     return {
       limitArenas: (count) => set(M_ARENA_MAX, count),
-      mapFrom: (bytes) => set(M_MMAP_THRESHOLD, bytes),
+      mapFrom(bytes) {
+        set(M_MMAP_THRESHOLD, bytes);
+        set(M_TRIM_THRESHOLD, 2 * bytes);
+      },
       trim: () => trim(0),
       trimInPool: () => new Promise((resolve) => trim.async(0, () => resolve())),
     };

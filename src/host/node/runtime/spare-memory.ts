@@ -13,11 +13,14 @@ const LOOK_MS = 5000;
 const LOAD_PROCESSORS_MIN = 0.05;
 /** A short pause does not count as the end of the load. */
 const QUIET_LOOKS = 3;
-/** Under load the free pages are returned after this many checks and this much CPU time, because using them again costs page faults. */
-const TRIM_LOOKS = 3;
-const TRIM_CPU_MS_MIN = 1000;
+/** The pool keeps the blocks that were needed within this many checks. One that it drops waits for a major collection. */
+const POOL_LOOKS = 3;
+/** Under load the free pages are returned after this much CPU time, because using them again costs page faults. */
+const TRIM_CPU_MS_MIN = 500;
 /** The pool's threads commit the backend in turn. Each would keep an arena as large as a commit, which no trim releases. */
 const ARENAS_MAX = 4;
+/** A mapping of its own costs a page fault for each page, so that is only for buffers beyond the largest request. */
+const MAPPED_BYTES_MIN = 4 * 1024 * 1024;
 /** V8 begins to collect when 64 MiB have been allocated outside of its heap since the last time. */
 const PROMPTING_BYTES = 80 * 1024 * 1024;
 /** An empty member has 40 MiB in its heap and in buffers. With less than this, a collection would free little. */
@@ -62,8 +65,10 @@ export function returnSpareMemory(): void {
   // Node.js 20 would collect three times in a row when the load ends. The second and third time free nothing.
   if (process.versions.v8.startsWith('11.')) setFlagsFromString('--memory-reducer-single-gc');
   const allocator = systemAllocator();
-  const { MALLOC_ARENA_MAX, GLIBC_TUNABLES } = process.env;
+  const { MALLOC_ARENA_MAX, MALLOC_MMAP_THRESHOLD_, GLIBC_TUNABLES } = process.env;
   if (!MALLOC_ARENA_MAX && !GLIBC_TUNABLES?.includes('arena_max')) allocator?.limitArenas(ARENAS_MAX);
+  if (!MALLOC_MMAP_THRESHOLD_ && !GLIBC_TUNABLES?.includes('mmap_threshold'))
+    allocator?.mapFrom(MAPPED_BYTES_MIN);
   const trim = (): void => void allocator?.trimInPool();
   const ends = new LoadEnds();
   let looks = 0;
@@ -71,8 +76,8 @@ export function returnSpareMemory(): void {
   const timer = setInterval(() => {
     const { user, system } = process.cpuUsage();
     const cpuMs = (user + system) / 1000;
-    dropUnusedBlocks();
-    if (++looks % TRIM_LOOKS === 0 && cpuMs - trimmedCpuMs >= TRIM_CPU_MS_MIN) {
+    if (++looks % POOL_LOOKS === 0) dropUnusedBlocks();
+    if (cpuMs - trimmedCpuMs >= TRIM_CPU_MS_MIN) {
       trimmedCpuMs = cpuMs;
       trim();
     }
