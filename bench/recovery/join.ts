@@ -38,7 +38,7 @@ export function join(megabytes: number): Situation {
     bounds: [
       { figure: 's', isRatio: true, max: 3 },
       { figure: 'p99 of puts, ms', isRatio: true, max: 1 },
-      { figure: "receiver's CPU s", isRatio: true, max: 2.5 },
+      { figure: 'CPU s of both', isRatio: true, max: 2 },
       { figure: "receiver's writes, MB", isRatio: true, max: 1.3 },
     ],
     async prepare({ program, path }, after) {
@@ -75,10 +75,12 @@ export function join(megabytes: number): Situation {
         const [began, leaderCpu] = [performance.now(), cpuSeconds([leader.pid])];
         joiner.spawn();
         await eventually(() => hasLastKey(joiner), JOIN_MS_MAX);
+        const [sender, receiver] = [cpuSeconds([leader.pid]) - leaderCpu, cpuSeconds([joiner.pid])];
         const figures = {
           s: (performance.now() - began) / 1000,
-          "sender's CPU s": cpuSeconds([leader.pid]) - leaderCpu,
-          "receiver's CPU s": cpuSeconds([joiner.pid]),
+          "sender's CPU s": sender,
+          "receiver's CPU s": receiver,
+          'CPU s of both': sender + receiver,
           "receiver's writes, MB": writtenBytes(joiner.pid) / 1e6,
           'p99 of puts, ms': (await puts()).percentileMs(99),
         };

@@ -74,6 +74,7 @@ function scrubberOf(
     sink,
     pace: member.maintenance.pacing.newPace(),
     intervalMs: scrub.intervalMs,
+    isSuspended: () => member.snapshots.isBusy,
     releaseLog: (marker) => member.maintenance.releaseLog(marker),
     onRepaired: (reason) => actions?.record('release-damaged-log', reason),
     fail: (error) => member.fail(error),

@@ -72,7 +72,7 @@ export class Member {
   readonly #proposals: Proposals;
   readonly #reads: ReadBarrier;
   readonly #writer: LogWriter;
-  readonly #snapshots: SnapshotExchange;
+  readonly snapshots: SnapshotExchange;
   readonly #network: PeerNetwork;
   readonly #leadership: Leadership;
   readonly #applier: Applier;
@@ -131,16 +131,16 @@ export class Member {
     this.#writer = writer;
     this.maintenance = new StateMaintenance(options, parts, {
       onProgress: () => this.#batcher.noteProgress(),
-      isReceivingSnapshot: () => this.#snapshots.isReceiving,
-      followers: () => this.#snapshots.followers(),
+      isReceivingSnapshot: () => this.snapshots.isReceiving,
+      followers: () => this.snapshots.followers(),
       onDurable: (index) => {
-        this.#snapshots.noteDurable(index);
+        this.snapshots.noteDurable(index);
         this.storageChecks.noteCommitted();
         schedule();
       },
       onFailure: fail,
     });
-    this.#snapshots = new SnapshotExchange(options, { ...parts, maintenance: this.maintenance }, (event) =>
+    this.snapshots = new SnapshotExchange(options, { ...parts, maintenance: this.maintenance }, (event) =>
       advance(() => void this.#node.step(event)),
     );
     this.locks = new AbandonedLocks({ ...shared, advance });
@@ -158,7 +158,7 @@ export class Member {
       ...parts,
       comparison: this.storageChecks.comparison,
       reconfiguration: this.reconfiguration,
-      snapshots: this.#snapshots,
+      snapshots: this.snapshots,
       defragmenter: this.maintenance.defragmenter,
       roster: this.#roster,
       leases: this.leases,
@@ -181,7 +181,7 @@ export class Member {
       times: this.times,
       reads: this.#reads,
       retries: this.#failover?.retries,
-      snapshots: this.#snapshots,
+      snapshots: this.snapshots,
       maintenance: this.maintenance,
       roster: this.#roster,
       publication: this.#publication,
@@ -284,7 +284,7 @@ export class Member {
 
   /** Why this member cannot store the snapshot that it needs, if so. */
   get snapshotProblem(): string | undefined {
-    return this.machine.appliedTerm === this.term && this.isReady ? undefined : this.#snapshots.problem;
+    return this.machine.appliedTerm === this.term && this.isReady ? undefined : this.snapshots.problem;
   }
 
   describe(): MemberDescription {
@@ -392,7 +392,7 @@ export class Member {
     await this.#writer.stop();
     this.#network.stop();
     this.#giveUp(Reason.STOPPED);
-    await this.#snapshots.stop();
+    await this.snapshots.stop();
     await this.maintenance.stop();
   }
 
@@ -424,7 +424,7 @@ export class Member {
     this.#quiesce();
     this.maintenance.abandon();
     this.#network.stop();
-    void this.#snapshots.stop();
+    void this.snapshots.stop();
     void this.#writer.stop();
     this.#giveUp(Reason.STOPPED);
     const isRecoverable = [DamageError, ContradictionError, WithdrawalError].some(

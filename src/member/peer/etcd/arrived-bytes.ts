@@ -59,6 +59,11 @@ export class ArrivedBytes {
     return bytes;
   }
 
+  /** Returns the rest of the oldest chunk, without a copy. There must be one. */
+  takeChunk(): Uint8Array {
+    return this.take(this.#chunks[0]!.length - this.#taken);
+  }
+
   /** Like {@link take}, for callers that read the bytes immediately. The returned reader is reused. */
   read(count: number): ByteReader {
     const reader = this.#reader;

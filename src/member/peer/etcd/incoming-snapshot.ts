@@ -1,6 +1,5 @@
 /**
- * Receives one snapshot. Data that arrives during a write is combined into the next write, and the sender is paused
- * when too much is buffered.
+ * Receives one snapshot. Data that arrives during a write is buffered, and the sender is paused when there is too much.
  */
 import type { BodyFlow } from '../../../base/platform/index.js';
 import { MalformedError } from '../../../base/stdx/index.js';
@@ -92,7 +91,7 @@ export class IncomingSnapshot {
     const writer = this.#writer;
     if (writer === undefined || this.#isOver) return;
     if (this.#bytes.length > 0) {
-      const chunk = this.#bytes.take(this.#bytes.length);
+      const chunk = this.#bytes.takeChunk();
       this.#await(writer.write(chunk), 'writing the snapshot', () => this.#proceed());
     } else if (this.#hasEnded) {
       this.#await(writer.finish(), 'finishing the snapshot', () => this.#succeed());
@@ -127,7 +126,7 @@ export class IncomingSnapshot {
       () => {
         this.#isWriting = false;
         if (this.#isOver) return;
-        this.#flow.resume();
+        if (this.#bytes.length < SNAPSHOT_WAITING_BYTES) this.#flow.resume();
         then();
       },
       (error: unknown) => {

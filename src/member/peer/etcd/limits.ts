@@ -14,7 +14,7 @@ export const POSTED_BYTES_MAX = 64 * 1024 * 1024;
 /** The largest snapshot message, excluding its data. Later etcd releases have the same limit. */
 export const SNAPSHOT_HEAD_BYTES_MAX = 64 * 1024 * 1024;
 
-/** The snapshot bytes that may be buffered during a write. Each write costs a round trip to another thread. */
+/** The snapshot bytes that may be buffered during a write. */
 export const SNAPSHOT_WAITING_BYTES = 1024 * 1024;
 
 /** The keepalive interval of a stream. etcd's readers expect three keepalives in five seconds. */

@@ -3,7 +3,7 @@
  * the snapshot data. The peer confirms receipt with 204 No Content.
  */
 import type { HttpCall, Timer } from '../../../base/platform/index.js';
-import { PieceWriter } from '../../../base/stdx/index.js';
+import { copyOf, PieceWriter } from '../../../base/stdx/index.js';
 import type { SnapshotMessage } from '../../../raft/index.js';
 import type { RepairSnapshotMessage, SnapshotReader } from '../../server/index.js';
 import { SNAPSHOT_FINISH_MS, SNAPSHOT_STALL_FACTOR } from '../limits.js';
@@ -86,7 +86,7 @@ export class OutgoingSnapshot {
       if (this.#isOver) return;
       if (chunk === undefined) break;
       // The chunk is copied because the reader reuses its memory.
-      if (this.#write(chunk.slice())) continue;
+      if (this.#write(copyOf(chunk))) continue;
       await new Promise<void>((resolve) => {
         this.#onDrain = resolve;
       });

@@ -13,7 +13,7 @@ import {
   SCRUB_INTERVAL_FACTOR,
   SCRUB_INTERVAL_MS_MAX,
   SCRUB_INTERVAL_MS_MIN,
-  SCRUB_RELEASE_MS,
+  SCRUB_POLL_MS,
   SCRUB_SLICE_BYTES,
 } from '../limits.js';
 import type { Pace } from './pacing.js';
@@ -28,6 +28,8 @@ export interface ScrubberParts {
   readonly pace: Pace;
   /** The time between two passes. By default it grows with the cost of a pass. */
   readonly intervalMs?: number | undefined;
+  /** True during the transfer of a snapshot, which needs the disk more urgently and verifies what it reads. */
+  isSuspended?(): boolean;
   /** Releases the part of the log that the backend covers. */
   releaseLog(marker: SnapshotMarker): void;
   onRepaired(reason: string): void;
@@ -73,8 +75,10 @@ export class Scrubber {
   }
 
   async #wait(ms: number): Promise<void> {
-    await this.#pauses.wait(ms);
-    if (this.#pauses.isStopped) throw new Stopped();
+    const pauses = this.#pauses;
+    await pauses.wait(ms);
+    while (!pauses.isStopped && this.#parts.isSuspended?.()) await pauses.wait(SCRUB_POLL_MS);
+    if (pauses.isStopped) throw new Stopped();
     this.#sliceBegan = this.#parts.clock.now();
   }
 
@@ -111,7 +115,7 @@ export class Scrubber {
       if (wal.segmentNumbers.at(-1) === number) wal.beginSegment();
       const point = readStatePoint(backend);
       if (point !== undefined) this.#parts.releaseLog(point);
-      await this.#wait(SCRUB_RELEASE_MS);
+      await this.#wait(SCRUB_POLL_MS);
     }
     this.#parts.onRepaired(`${message}; the segment was released, because the database has its entries`);
   }

@@ -4,7 +4,7 @@
  * Either way the whole file is verified before the snapshot counts as complete.
  */
 
-import { copyOf, EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { concatBytes, copyOf, EMPTY_BYTES } from '../../../base/stdx/index.js';
 import { ArrivingFile } from '../../../store/bolt/index.js';
 import {
   copyRecords,
@@ -19,7 +19,7 @@ import type { StagedBackend, StoreBuilder, Table } from '../../../store/mvcc/ind
 import { Persisted, writeProtocolChange } from '../../../store/state-machine/index.js';
 import type { SnapshotSink } from '../protocol.js';
 import { checkDatabase } from './check-database.js';
-import { SLICE_BYTES, SLICE_RECORDS } from './database-limits.js';
+import { SLICE_BYTES, SLICE_RECORDS, SPOOLED_BYTES } from './database-limits.js';
 import type { Spool } from './spool.js';
 import { type SnapshotIntakeParts, StateStaging } from './state-staging.js';
 
@@ -34,6 +34,8 @@ export class DatabaseSink implements SnapshotSink {
     this.#keys.check(key, value);
     this.#records.add('key', key, value);
   });
+  readonly #unspooled: Uint8Array[] = [];
+  #unspooledBytes = 0;
   #bytes = 0;
 
   constructor(parts: SnapshotIntakeParts, spool: Promise<Spool>, onV2Keys: () => void) {
@@ -72,15 +74,26 @@ export class DatabaseSink implements SnapshotSink {
       for (let rest = chunk; rest.length > 0; ) {
         const slice = this.#file.isStreamed ? rest.subarray(0, SLICE_BYTES) : rest;
         rest = rest.subarray(slice.length);
-        for (const part of this.#file.push(slice)) await (await this.#spool).write(part);
+        for (const part of this.#file.push(slice)) {
+          this.#unspooled.push(part);
+          this.#unspooledBytes += part.length;
+        }
         if (this.#records.isFull) await this.#records.flush();
       }
+      const spool = await this.#spool;
+      if (this.#unspooledBytes >= SPOOLED_BYTES) await this.#writeTo(spool);
     });
+  }
+
+  #writeTo(spool: Spool): Promise<void> {
+    this.#unspooledBytes = 0;
+    return spool.write(concatBytes(this.#unspooled.splice(0)));
   }
 
   async finish(): Promise<void> {
     await this.#staging.attempt(async () => {
       const spool = await this.#spool;
+      await this.#writeTo(spool);
       // From here on the file is read only right after a yield, because an abort removes it.
       await this.#staging.nextTurn();
       const file = this.#file.open(spool, KEY_BUCKET);

@@ -56,6 +56,10 @@ export class SnapshotExchange {
     return this.#receiver.isBusy;
   }
 
+  get isBusy(): boolean {
+    return this.isReceiving || this.#sender.sendingCount > 0;
+  }
+
   /** Why the last incoming snapshot could not be stored, until one is. */
   get problem(): string | undefined {
     return this.#receiver.problem;

@@ -137,12 +137,11 @@ export class StateStaging {
     if (this.#batchBytes <= bytesMax && this.#batch.length <= recordsMax) return;
     const staged = await this.#staging;
     this.#assertOpen();
-    const batch = this.#batch;
+    const commit = staged.commit((tx) => {
+      for (const { table, key, value } of this.#batch) tx.put(table, key, value);
+    });
     this.#batch = [];
     this.#batchBytes = 0;
-    const commit = staged.commit((tx) => {
-      for (const { table, key, value } of batch) tx.put(table, key, value);
-    });
     commit.catch(() => {});
     this.#commits.push(commit);
     if (this.#commits.length > SNAPSHOT_COMMITS_MAX) await this.#commits.shift();
