@@ -42,9 +42,10 @@ export const BACKEND_PENDING_BYTES = 4 * 1024 * 1024;
 
 /**
  * A commit below both of these sizes is small. After a number of small commits in a row, further ones are spaced out.
+ * The log's writes wait for a commit on the same disk, which takes a few milliseconds at this size.
  */
 export const SMALL_COMMIT_CHANGES = 512;
-export const SMALL_COMMIT_BYTES = 2 * 1024 * 1024;
+export const SMALL_COMMIT_BYTES = 512 * 1024;
 export const SMALL_COMMITS_IN_A_ROW = 8;
 export const SMALL_COMMIT_INTERVAL_MS = 3000;
 
@@ -249,8 +250,8 @@ export const SCRUB_INTERVAL_MS_MIN = 300_000;
 export const SCRUB_INTERVAL_MS_MAX = 24 * 3_600_000;
 /** A slice of a scrub takes well under a millisecond unless the disk is slow. */
 export const SCRUB_SLICE_BYTES = 128 * 1024;
-/** How often the scrub checks whether a damaged log segment can be released. */
-export const SCRUB_RELEASE_MS = 100;
+/** How often the scrub checks whether it may go on, or whether a damaged log segment can be released. */
+export const SCRUB_POLL_MS = 100;
 
 /** One commit of the conversion to the current format, and the pause after it. That makes some 30 MB a second. */
 export const CONVERSION_SLICE_BYTES = 1024 * 1024;

@@ -96,9 +96,9 @@ export const PENDING_DELETES_MIN = 2048;
 export const PENDING_DELETES_PER_PUT = 2;
 export const PENDING_DELETES_MAX = 16_384;
 
-/** Few records of this average size share a page, so each deletion writes about one. A flush takes about as many as etcd's. */
+/** Few records of this average size share a page, so each deletion writes about one, wherever it is in the file. */
 export const LARGE_RECORD_BYTES = 1000;
-export const LARGE_DELETES_MIN = 1024;
+export const LARGE_DELETES_MIN = 256;
 
 /** How many log entries a compaction can scan for the cost of one deletion. Each takes a few nanoseconds. */
 export const SCANS_PER_DELETE = 16;

@@ -16,7 +16,10 @@ export const PREPARE_SLICE_BYTES = 256 * 1024;
  * A prepared segment is synced in steps of this size. One sync at the end would delay the log's own writes, and a sync per
  * slice would constantly commit the file system's journal.
  */
-export const PREPARE_SYNC_BYTES = 4 * 1024 * 1024;
+export const PREPARE_SYNC_BYTES = 1024 * 1024;
+
+/** A preparation that is this far behind writes as much at once, with one sync. */
+export const PREPARE_BEHIND_BYTES = 4 * PREPARE_SYNC_BYTES;
 
 /** Preparation begins when the current segment is this full, so that a short-lived or idle log prepares nothing. */
 export const PREPARE_FROM_FRACTION = 0.5;

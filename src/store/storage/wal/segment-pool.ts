@@ -7,7 +7,12 @@
 import type { Disk, DiskFile, LogSink } from '../../../base/platform/index.js';
 import { DiskError } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
-import { PREPARE_FROM_FRACTION, PREPARE_SYNC_BYTES, PREPARE_UNTIL_FRACTION } from './limits.js';
+import {
+  PREPARE_BEHIND_BYTES,
+  PREPARE_FROM_FRACTION,
+  PREPARE_SYNC_BYTES,
+  PREPARE_UNTIL_FRACTION,
+} from './limits.js';
 import { fillAtOnce, fillSlice, PREPARING_NAME, type Segment, segmentName } from './segment-file.js';
 import { UnwrittenPattern } from './unwritten.js';
 
@@ -147,9 +152,9 @@ export class SegmentPool {
    * preparation that is far behind writes all slices up to its next sync at once.
    */
   #fillMore({ file, bytes, filler, prepared }: Preparation): Promise<number> {
-    const isBehind = this.#targetBytes - prepared > PREPARE_SYNC_BYTES;
+    const isBehind = this.#targetBytes - prepared > PREPARE_BEHIND_BYTES;
     if (!isBehind) return fillSlice(file, prepared, bytes, filler);
-    const nextSync = prepared - (prepared % PREPARE_SYNC_BYTES) + PREPARE_SYNC_BYTES;
+    const nextSync = prepared - (prepared % PREPARE_SYNC_BYTES) + PREPARE_BEHIND_BYTES;
     return fillAtOnce(file, prepared, Math.min(nextSync, bytes), filler);
   }
 
