@@ -32,7 +32,7 @@ export class DatabaseSource implements SnapshotSource {
     this.#view = view;
     this.#clock = clock;
     this.#writer = new SnapshotFileWriter(view, peerReads);
-    this.#chunks = new PacedChunks(clock, pace, () => this.#nextPages(), PAGES_BYTES_KEPT);
+    this.#chunks = new PacedChunks(clock, pace, () => this.#nextPages());
   }
 
   get recordCount(): number {

@@ -8,7 +8,6 @@ export class PacedChunks {
   readonly #clock: Clock;
   readonly #pace: Pace;
   readonly #read: () => Uint8Array | undefined;
-  readonly #chunkBytes: number;
   /** The current piece, and how much of it has been returned. */
   #piece: Uint8Array = EMPTY_BYTES;
   #at = 0;
@@ -19,13 +18,7 @@ export class PacedChunks {
    * `read` returns the next piece, which may have any size and is valid until the next call. It returns an empty piece
    * if it needs more time, and undefined at the end.
    */
-  constructor(
-    clock: Clock,
-    pace: Pace,
-    read: () => Uint8Array | undefined,
-    chunkBytes = SNAPSHOT_CHUNK_BYTES,
-  ) {
-    this.#chunkBytes = chunkBytes;
+  constructor(clock: Clock, pace: Pace, read: () => Uint8Array | undefined) {
     this.#clock = clock;
     this.#pace = pace;
     this.#read = read;
@@ -59,7 +52,7 @@ export class PacedChunks {
       this.#piece = piece;
       this.#at = 0;
     }
-    const end = Math.min(this.#at + this.#chunkBytes, this.#piece.length);
+    const end = Math.min(this.#at + SNAPSHOT_CHUNK_BYTES, this.#piece.length);
     const chunk = this.#piece.subarray(this.#at, end);
     this.#at = end;
     return chunk;
