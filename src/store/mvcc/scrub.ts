@@ -30,6 +30,11 @@ export class Scrub {
     this.#end = this.#state.committedSeq;
   }
 
+  /** True while it keeps pages from being reused. */
+  get hasView(): boolean {
+    return this.#view !== undefined;
+  }
+
   /** Reads about `bytesMax` bytes. Returns true when the pass is over. Throws DamageError. */
   step(bytesMax: number): boolean {
     // A snapshot that has replaced the content was verified when it arrived.

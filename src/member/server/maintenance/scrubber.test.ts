@@ -5,10 +5,10 @@ import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js'
 import { SCRUB_FIRST_MS, SCRUB_POLL_MS } from '../limits.js';
 import { Scrubber, type ScrubberParts } from './scrubber.js';
 
-test('a scrub waits while it is suspended, and can be stopped meanwhile', async () => {
+test('a scrub waits while it is suspended unless it has a view, and can be stopped meanwhile', async () => {
   const clock = new ManualClock();
   const state = { isSuspended: true, steps: 0, isClosed: false };
-  const scrub = { step: () => ++state.steps < 0, close: () => (state.isClosed = true) };
+  const scrub = { hasView: false, step: () => ++state.steps < 0, close: () => (state.isClosed = true) };
   const scrubber = new Scrubber({
     clock,
     store: { scrub: () => scrub },
@@ -25,11 +25,15 @@ test('a scrub waits while it is suspended, and can be stopped meanwhile', async 
     return state.steps - before;
   };
   scrubber.start();
-  assert.equal(await stepsIn(2 * SCRUB_FIRST_MS), 0);
+  assert.equal(await stepsIn(2 * SCRUB_FIRST_MS), 1);
   state.isSuspended = false;
   assert.equal(await stepsIn(3 * SCRUB_POLL_MS), 3);
+  scrub.hasView = true;
+  await stepsIn(SCRUB_POLL_MS);
   state.isSuspended = true;
-  assert.equal(await stepsIn(3 * SCRUB_POLL_MS), 0);
+  assert.equal(await stepsIn(3 * SCRUB_POLL_MS), 3);
+  scrub.hasView = false;
+  assert.equal(await stepsIn(3 * SCRUB_POLL_MS), 1);
   await scrubber.stop();
   assert.ok(state.isClosed);
 });

@@ -75,23 +75,22 @@ export class Scrubber {
   }
 
   async #wait(ms: number): Promise<void> {
-    const pauses = this.#pauses;
-    await pauses.wait(ms);
-    while (!pauses.isStopped && this.#parts.isSuspended?.()) await pauses.wait(SCRUB_POLL_MS);
-    if (pauses.isStopped) throw new Stopped();
+    await this.#pauses.wait(ms);
+    if (this.#pauses.isStopped) throw new Stopped();
     this.#sliceBegan = this.#parts.clock.now();
   }
 
-  readonly #rest = (): Promise<void> => {
+  async #rest(maySuspend = true): Promise<void> {
     const tookMs = this.#parts.clock.now() - this.#sliceBegan;
     this.#workedMs += tookMs;
-    return this.#wait(Math.min(this.#parts.pace(tookMs), this.#parts.intervalMs ?? SCRUB_FIRST_MS));
-  };
+    await this.#wait(Math.min(this.#parts.pace(tookMs), this.#parts.intervalMs ?? SCRUB_FIRST_MS));
+    while (maySuspend && this.#parts.isSuspended?.()) await this.#wait(SCRUB_POLL_MS);
+  }
 
   async #scrubDatabase(): Promise<void> {
     const scrub = this.#parts.store.scrub();
     try {
-      while (!scrub.step(SCRUB_SLICE_BYTES)) await this.#rest();
+      while (!scrub.step(SCRUB_SLICE_BYTES)) await this.#rest(!scrub.hasView);
     } finally {
       scrub.close();
     }
@@ -99,7 +98,7 @@ export class Scrubber {
 
   async #scrubSegment(number: number): Promise<void> {
     try {
-      await this.#parts.wal.scrub(number, this.#rest);
+      await this.#parts.wal.scrub(number, () => this.#rest());
     } catch (error) {
       if (!(error instanceof CorruptWalError || error instanceof DiskError)) throw error;
       const isDamage = error instanceof CorruptWalError || error.code === 'ENOENT' || error.code === 'EIO';
