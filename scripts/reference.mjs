@@ -36,11 +36,12 @@ function declarationsOf(text) {
     if (declaration.body?.body !== undefined) Object.assign(entry, partsOf(declaration, text));
     declared.set(name, entry);
   }
+  const listed = new Set(exported.map(([, local]) => local));
   return exported
     .map(([name, local]) => ({ name, ...declared.get(local) }))
     .filter(({ code }) => code !== undefined)
     .map((entry) =>
-      entry.members === undefined ? entry : { ...entry, code: [withInherited(entry, declared)] },
+      entry.members === undefined ? entry : { ...entry, code: [withInherited(entry, declared, listed)] },
     )
     .sort((a, b) => a.name.localeCompare(b.name, 'en'));
 }
@@ -95,8 +96,12 @@ function membersOf({ members, parents }, declared) {
   return all;
 }
 
-function withInherited(entry, declared) {
-  const members = membersOf(entry, declared);
+/** A member's comment is not repeated if the page lists the type that declares it. */
+function withInherited(entry, declared, listed) {
+  const members = membersOf(entry, declared).map(({ text, from }) => ({
+    from,
+    text: listed.has(from) ? text.replace(/^\/\*\*[\s\S]*?\*\/\s*/, '') : text,
+  }));
   const lines = members.map(({ text, from }, i) =>
     from === members[i - 1]?.from
       ? `  ${text}`
