@@ -88,7 +88,7 @@ function addDebianDocuments(folder: string, { components }: Payload, publisher: 
   writeFile(join(folder, 'copyright'), `${readDebian('copyright')}\n${listed.join('')}`);
   const changelog = [
     `quoin (${QUOIN_VERSION}) stable; urgency=medium`,
-    `  * Release ${QUOIN_VERSION}. CHANGELOG.md in this folder has the changes and\n    the upgrade notes.`,
+    `  * Release ${QUOIN_VERSION}. CHANGELOG.md in this folder has the changes, and\n    docs/guides/upgrade.md the upgrade notes.`,
     ` -- ${maintainerOf(publisher) ?? LOCAL_MAINTAINER}  ${BUILD_DATE.toUTCString().replace('GMT', '+0000')}\n`,
   ];
   writeFile(join(folder, 'changelog.gz'), gzipSync(changelog.join('\n\n'), { level: 9 }));

@@ -291,7 +291,7 @@ const ROWS: readonly Row[] = [
     'string',
     '',
     'works',
-    "Protocol between members. If empty, a new cluster uses etcd's and an existing cluster keeps its own. 'etcd' switches a cluster of release 0.1 once all members have the flag. 'quoin' selects the protocol of release 0.1. Quoin only.",
+    "Protocol between members. If empty, a new cluster uses etcd's and an existing cluster keeps its own. 'etcd' switches a cluster with the legacy protocol once all members have the flag. 'quoin' selects the legacy protocol. Quoin only.",
   ],
   [
     'peer-version',

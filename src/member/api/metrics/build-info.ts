@@ -3,10 +3,7 @@ import { QUOIN_VERSION } from '../../../rpc/wire/index.js';
 import type { Exposition } from './exposition.js';
 
 export function writeBuildInfo(out: Exposition): void {
-  out.series(
-    'quoin_build_info',
-    'gauge',
-    "Always 1; the label is Quoin's release. Release 0.6 and older lack it.",
-    [[{ version: QUOIN_VERSION }, 1]],
-  );
+  out.series('quoin_build_info', 'gauge', "Always 1; the label is Quoin's release.", [
+    [{ version: QUOIN_VERSION }, 1],
+  ]);
 }
