@@ -82,6 +82,8 @@ export function returnSpareMemory(): void {
       trim();
     }
     if (!ends.look(cpuMs)) return;
+    // Blocks that were dropped after this collection would stay in an idle member.
+    dropUnusedBlocks();
     const heap = getHeapStatistics();
     if (heap.used_heap_size + heap.external_memory >= COLLECTED_BYTES_MIN) promptCollection();
     setTimeout(trim, LOOK_MS).unref();
