@@ -40,7 +40,7 @@ async function runAtOnce(plan: Plan, load: Load, programs: readonly Program[], r
 }
 
 /** By default V8 marks this process's heap every few seconds, and the pauses would count as the members' latency. */
-export function quietCollections(): void {
+function quietCollections(): void {
   boundYoungGeneration(() => 8 * 1024 * 1024);
   setFlagsFromString('--heap-growing-percent=1000');
 }

@@ -39,7 +39,7 @@ function levelFor(content: Uint8Array): number {
   return deflateRawSync(sample, { level: 1 }).length < SAMPLE_BYTES * RATIO_MAX ? 1 : 0;
 }
 
-/** `zlib.gzip` would keep its whole output until that collection. So would a listener that stays. */
+/** `zlib.gzip` would keep its whole output until a major collection. So would a listener that is not removed. */
 async function compress(content: Uint8Array, take: (chunk: Buffer) => void): Promise<void> {
   const chunkSize = chunkSizeFor(Math.ceil(content.length / COMPRESSED_CHUNKS));
   const stream = createGzip({ level: levelFor(content), chunkSize });
@@ -87,7 +87,7 @@ export class NodeEnvelope implements Envelope {
       parts.push(header);
       cipher = createCipheriv('aes-256-gcm', ...secretsOf(first.key, header)).setAAD(Buffer.from(name));
     }
-    // Encrypting a chunk takes no longer than the copies that the thread pool would need.
+    // Each chunk is encrypted on the main thread, because the thread pool would need two more copies.
     await threadPool.run('compute', () =>
       compress(content, (chunk) => parts.push(cipher?.update(chunk) ?? chunk)),
     );
