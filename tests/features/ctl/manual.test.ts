@@ -24,7 +24,7 @@ const PAGES = ['OPERATING.md', ...readdirSync(join(DOCS, 'guides')).map((name) =
 const read = (page: string): string => readFileSync(join(DOCS, page), 'utf8');
 
 /** A sentence may name these commands without their operands. */
-const NAMES_ONLY = /^quoinctl (history|undo|member add( --learner)?|lease timetolive|snapshot save)$/;
+const NAMES_ONLY = /^quoinctl (history|undo|lock|member add( --learner)?|lease timetolive|snapshot save)$/;
 
 /** In a container, a command has the container's variables. */
 const IN_CONTAINER = /^(docker|kubectl) exec /;
