@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
 import { EMPTY_CONF_STATE } from '../../../raft/index.js';
 import type { StateMachine } from '../../../store/state-machine/index.js';
-import { BACKEND_BACKLOG_BYTES_MAX, BACKEND_PENDING_BYTES } from '../limits.js';
+import { BACKEND_BACKLOG_BYTES_MAX, BACKEND_PENDING_BYTES, SMALL_COMMIT_BYTES } from '../limits.js';
 import { BackendFlusher, type FlushOptions } from './backend-flusher.js';
 
 /** A state machine with a store whose commits end when the test says so. */
@@ -197,7 +197,7 @@ test('an abandoned flusher commits nothing and notifies no listener', async () =
   assert.deepEqual([machine.commits.length, durable, failures], [1, [], []]);
 });
 
-test('a lasting trickle is committed less often, but a burst or a waiting snapshot at once', async () => {
+test('a lasting trickle is committed less often, but not beside a burst or a waiting snapshot', async () => {
   const { machine, clock, flusher, apply } = setUp({ batchLimit: 1000, trickleMs: 3000 });
   const commitsIn = async (ms: number): Promise<number> => {
     const before = machine.commits.length;
@@ -210,7 +210,11 @@ test('a lasting trickle is committed less often, but a burst or a waiting snapsh
     return machine.commits.length - before;
   };
   assert.deepEqual([await commitsIn(900), await commitsIn(30_000)], [9, 10]);
-  for (const hasten of [() => apply(600), () => flusher.hurry()]) {
+  const burst = (): void => {
+    apply(600);
+    clock.advance(100);
+  };
+  for (const hasten of [burst, () => flusher.hurry()]) {
     await commitsIn(100);
     assert.equal(flusher.isTrickle, true);
     hasten();
@@ -218,10 +222,10 @@ test('a lasting trickle is committed less often, but a burst or a waiting snapsh
   }
 });
 
-test('with little memory, proposals wait for a smaller backlog', () => {
-  const { flusher, apply } = setUp({ backlogBytesMax: 1000 });
+test('with little memory, proposals wait for a smaller backlog, which is committed at once', () => {
+  const { machine, flusher, apply } = setUp({ backlogBytesMax: 1000 });
   apply(1, 1000);
-  assert.equal(flusher.isBehind, false);
+  assert.deepEqual([flusher.isBehind, machine.commits.length], [false, 1]);
   apply(1, 1);
   assert.equal(flusher.isBehind, true);
 });
@@ -249,20 +253,38 @@ test('a commit follows a slow one without a rest', async () => {
   }
 });
 
-test('a trickle is committed before proposals would have to wait', async () => {
-  const { machine, apply } = await inTrickle({ backlogBytesMax: 800_000 });
+test('members do not commit at the same time after a large value', async () => {
+  const waits: number[] = [];
+  for (const clockAheadMs of [10, 40, 70]) {
+    const { machine, clock, apply } = await inTrickle();
+    apply(1);
+    clock.advance(clockAheadMs);
+    apply(1, SMALL_COMMIT_BYTES);
+    const began = clock.now();
+    while (machine.commits.length === 0) clock.advance(1);
+    waits.push(clock.now() - began);
+  }
+  assert.deepEqual(waits, [90, 60, 30]);
+});
+
+test('a trickle ends before proposals would have to wait', async () => {
+  const { machine, clock, apply } = await inTrickle({ backlogBytesMax: 800_000 });
   apply(1, 100_000);
+  clock.advance(100);
   assert.equal(machine.commits.length, 0);
   apply(1, 100_000);
+  clock.advance(100);
   assert.equal(machine.commits.length, 1);
 });
 
 test('little is postponed in a small store, whose quota may be small too', async () => {
-  const { machine, apply } = await inTrickle();
+  const { machine, clock, apply } = await inTrickle();
   machine.store.sizeBytes = 1_000_000;
   apply(1, 200_000);
+  clock.advance(100);
   assert.equal(machine.commits.length, 0);
   apply(1, 100_000);
+  clock.advance(100);
   assert.equal(machine.commits.length, 1);
 });
 

@@ -90,12 +90,13 @@ export class BackendFlusher {
   /** Called after entries were applied or a compaction slice has run. */
   noteChanges(): void {
     const store = this.#machine.store;
-    const isFull =
-      store.pendingCount >= this.#options.batchLimit || store.pendingBytes >= BACKEND_PENDING_BYTES;
+    const bytesMax = Math.min(BACKEND_PENDING_BYTES, this.#backlogBytesMax);
+    const isFull = store.pendingCount >= this.#options.batchLimit || store.pendingBytes >= bytesMax;
     // Behind another commit, that of a compaction would only wait, and make the next one wait twice as long.
     const isNeeded = store.needsFlush && this.#outstanding === 0;
-    if (isFull || isNeeded || (this.#isTrickle && !this.#isSmall())) this.flush();
-    else if (this.#timer === undefined && !this.#stopped && this.#isDirty()) this.#arm();
+    if (isFull || isNeeded || (this.#isTrickle && this.#isWanted)) return this.flush();
+    if (this.#stopped || !this.#isDirty()) return;
+    if (this.#timer === undefined || (this.#isTrickle && !this.#isSmall())) this.#arm();
   }
 
   /** Commits now if the changes would otherwise wait for longer than the batch interval. */
@@ -119,9 +120,13 @@ export class BackendFlusher {
 
   #arm(): void {
     const { batchMs, trickleMs = 0 } = this.#options;
-    const smallMs = this.#paidUntil - SMALL_COMMITS_IN_A_ROW * trickleMs - this.#clock.now();
+    const now = this.#clock.now();
+    const smallMs = this.#paidUntil - SMALL_COMMITS_IN_A_ROW * trickleMs - now;
+    // The same write ends the trickle of every member. Their clocks differ, so a majority rarely commits at once.
+    const largeMs = this.#isTrickle ? batchMs - (now % batchMs) : batchMs;
     this.#isTrickle = smallMs > batchMs && this.#isSmall();
-    this.#timer = this.#clock.setTimer(this.#isTrickle ? smallMs : batchMs, () => {
+    this.#timer?.cancel();
+    this.#timer = this.#clock.setTimer(this.#isTrickle ? smallMs : largeMs, () => {
       this.#timer = undefined;
       if (this.#isSmall()) this.#paidUntil = Math.max(this.#paidUntil, this.#clock.now()) + trickleMs;
       this.flush();
