@@ -16,6 +16,7 @@
 import { assert, ByteWriter } from '../../base/stdx/index.js';
 import { type BackendTransaction, OUTLINED_BYTES_MAX } from './backend.js';
 import {
+  HASHED_BYTES_PER_DELETE,
   LARGE_DELETES_MIN,
   LARGE_RECORD_BYTES,
   PENDING_DELETES_MAX,
@@ -246,6 +247,8 @@ export class Compaction {
     this.#deletes.len += TOMBSTONE_KEY_BYTES;
     this.#deleteValueBytes[this.#deleteCount] = log.isDelete ? 0 : log.kvLength;
     this.#deleteBytes += bytes;
+    const valueBytes = log.isDelete ? 0 : log.kvLength - state.index.table.keyLength(log.id);
+    state.counters.compactionWork += valueBytes / HASHED_BYTES_PER_DELETE;
     this.#deleteLengths[this.#deleteCount++] = end - at;
   }
 

@@ -109,7 +109,8 @@ export const HASHED_BYTES_PER_DELETE = 1024;
 
 /**
  * The work that a put earns a compaction, in deletions, and the bytes of hashing that each of its bytes earns. A put costs most
- * if its key is deleted again: 3.4 deletions, and its key is hashed twice. The surplus pays for the pass over the live records.
+ * if its key is deleted again: 3.4 deletions, and its key is hashed twice. Its value is hashed once, and counts again when it is
+ * removed, because few large records fit into a commit. The surplus pays for the pass over the live records.
  */
 export const EARNED_PER_PUT = 5;
 export const EARNED_PER_BYTE = 3;

@@ -45,6 +45,30 @@ test('the backlog of a flood levels off, with small values and with large ones',
   }
 });
 
+test('writes of large values are not held while slow commits remove them several times as fast', async () => {
+  const fixture = await started({ compactionBatchLimit: 200, backendBatchLimit: 10_000 });
+  const { backend, clock, store } = fixture;
+  const value = 'v'.repeat(4000);
+  for (let round = 0; round < 30; round++) {
+    await overwrite(fixture, value);
+    // As in an old store, most of the records between those that are removed stay.
+    await fixture.settle(...Array.from({ length: 900 }, (_, i) => fixture.put(`${round}/${i}`, '')));
+  }
+  clock.advance(100);
+  const commit = backend.commit.bind(backend);
+  backend.commit = async (fill) => {
+    await Promise.all([commit(fill), new Promise((done) => clock.setTimer(100, () => done(undefined)))]);
+  };
+  await fixture.settle(fixture.compact(store.revision));
+  while (store.finishedCompactRevision < store.compactedRevision) {
+    const began = clock.now();
+    await fixture.settle(...Array.from({ length: 8 }, (_, i) => fixture.put(`k${i}`, value)));
+    assert.equal(clock.now(), began);
+    clock.advance(10);
+  }
+  await fixture.close();
+});
+
 test('a stated pause is kept under a flood', async () => {
   const fixture = await started({ compactionSleepMs: 60_000 });
   await flood(fixture, 'v');
