@@ -35,6 +35,14 @@ export const PARTS: readonly Part[] = [
   steady('ordinary', 'Ordinary, three members', [CPU, P99, BETWEEN, MEMORY]),
   steady('large-and-quiet', 'Large and quiet', [CPU, MEMORY], '--together'),
   steady('production', 'Production, three members', [CPU, P99, BETWEEN, MEMORY]),
+  steady(
+    'aged',
+    'Aged, 120,000 keys',
+    [['Peak database size, MiB', 'fileMiB'], P99],
+    '--rounds=1',
+    '--seconds=240',
+    '--period=60',
+  ),
   versus(
     'saturation',
     ['--only=^(h2load linearizable range|h2load put|1 client put)$'],
