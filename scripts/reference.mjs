@@ -50,8 +50,9 @@ function declarationsOf(text) {
 function partsOf(declaration, text) {
   const { body, superClass, superTypeArguments, typeParameters } = declaration;
   const sourceOf = (node) => text.slice(node.start, node.end);
+  const nameOf = ({ key, computed }) => (computed ? `[${sourceOf(key)}]` : sourceOf(key));
   const members = body.body.map((member, i) => ({
-    name: member.key === undefined ? member.type : sourceOf(member.key),
+    name: member.key === undefined ? member.type : nameOf(member),
     isPublic:
       !['private', 'protected'].includes(member.accessibility) && member.key?.type !== 'PrivateIdentifier',
     text: text.slice(body.body[i - 1]?.end ?? body.start + 1, member.end).trim(),
@@ -96,18 +97,18 @@ function membersOf({ members, parents }, declared) {
   return all;
 }
 
-/** A member's comment is not repeated if the page lists the type that declares it. */
+/** An inherited member is only named if the page lists the type that declares it. */
 function withInherited(entry, declared, listed) {
-  const members = membersOf(entry, declared).map(({ text, from }) => ({
-    from,
-    text: listed.has(from) ? text.replace(/^\/\*\*[\s\S]*?\*\/\s*/, '') : text,
-  }));
-  const lines = members.map(({ text, from }, i) =>
-    from === members[i - 1]?.from
-      ? `  ${text}`
-      : `${i > 0 ? '\n' : ''}  // Inherited from ${from}:\n  ${text}`,
-  );
-  return `${entry.head}{\n${lines.join('\n')}\n}`.replace(/\$\d+\b/g, '');
+  const members = membersOf(entry, declared);
+  const blocks = [...new Set(members.map(({ from }) => from))].map((origin) => {
+    const some = members.filter(({ from }) => from === origin);
+    if (listed.has(origin))
+      return `  // Inherited from ${origin}: ${[...new Set(some.map(({ name }) => name))].join(', ')}`;
+    const heading = origin === undefined ? [] : [`// Inherited from ${origin}:`];
+    return [...heading, ...some.map(({ text }) => text)].map((line) => `  ${line}`).join('\n');
+  });
+  const body = blocks.length === 0 ? '' : `\n${blocks.join('\n\n')}\n`;
+  return `${entry.head}{${body}}`.replace(/\$\d+\b/g, '');
 }
 
 function proseOf(comment) {
