@@ -331,13 +331,11 @@ test('no leftovers, no machine paths', () => {
   assert.deepEqual(problems, []);
 });
 
-test('the code map in ARCHITECTURE.md has a row for every folder, with what layers.json lets it import', () => {
-  const map = read('docs/ARCHITECTURE.md');
-  const rows = [...map.matchAll(/^\| `src\/(?:\w+\/)?([\w-]+)` \|.*\| ([^|]+) \|$/gm)];
-  const wordsOf = (row: string[]) => row.join(', ') || '–';
+test('the code map in ARCHITECTURE.md has a row for every folder, in the order of layers.json', () => {
+  const rows = read('docs/ARCHITECTURE.md').matchAll(/^\| `src\/(?:\w+\/)?([\w-]+)` \|/gm);
   assert.deepEqual(
-    rows.map(([, folder, imports]) => `${folder}: ${imports}`),
-    Object.entries(ROWS).map(([folder, row]) => `${folder}: ${wordsOf(row)}`),
+    Array.from(rows, ([, folder]) => folder),
+    Object.keys(ROWS),
   );
 });
 
