@@ -261,7 +261,7 @@ test('members do not commit at the same time after a large value', async () => {
     clock.advance(clockAheadMs);
     apply(1, SMALL_COMMIT_BYTES);
     const began = clock.now();
-    while (machine.commits.length === 0) clock.advance(1);
+    while (machine.commits.length === 0 && clock.now() - began < 1000) clock.advance(1);
     waits.push(clock.now() - began);
   }
   assert.deepEqual(waits, [90, 60, 30]);
