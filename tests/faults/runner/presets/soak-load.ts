@@ -11,6 +11,8 @@ const OBJECT_BYTES = 1000;
 const EVENT_SECONDS = 30;
 /** The periods of the tasks. */
 const [EVENT_MS, VISIT_MS, LIST_MS, COMPACTION_MS] = [200, 1000, 2000, 30_000];
+/** A batch of large values that expire leaves more than half of the file free, so that the members defragment it. */
+const BATCH = { values: 240, valueBytes: 100_000, periodMs: 50, seconds: 30, pauseMs: 180_000 };
 
 export class SoakLoad {
   /** By the name of the task. Only the errors of the client count as failures. */
@@ -55,6 +57,12 @@ export class SoakLoad {
         this.#repeat('events', EVENT_MS, (n) =>
           this.#client.put(`/registry/events/${n}`, 'e', { ttl: EVENT_SECONDS }),
         ),
+        this.#repeat(
+          'batch puts',
+          (n) => ((n + 1) % BATCH.values === 0 ? BATCH.pauseMs : BATCH.periodMs),
+          (n) =>
+            this.#client.put(`/registry/jobs/${n}`, '.'.repeat(BATCH.valueBytes), { ttl: BATCH.seconds }),
+        ),
         this.#repeat('visits', VISIT_MS, (n) => this.#visit(n)),
         this.#repeat('lists', LIST_MS, () => pods.list().toArray()),
         this.#repeat('compactions', COMPACTION_MS, () => this.#compact()),
@@ -75,7 +83,11 @@ export class SoakLoad {
     }
   }
 
-  async #repeat(name: string, periodMs: number, task: (round: number) => Promise<unknown>): Promise<void> {
+  async #repeat(
+    name: string,
+    periodMs: number | ((round: number) => number),
+    task: (round: number) => Promise<unknown>,
+  ): Promise<void> {
     const { signal } = this.#stopping;
     const tally = this.tallies.get(name) ?? { runs: 0, failures: 0, lastError: 'none' };
     this.tallies.set(name, tally);
@@ -85,7 +97,7 @@ export class SoakLoad {
         await sleep(Math.min(waitMs, 500));
         continue;
       }
-      dueAt = performance.now() + periodMs;
+      dueAt = performance.now() + (typeof periodMs === 'number' ? periodMs : periodMs(round));
       tally.runs++;
       await task(round++).catch((error: Error) => {
         if (error instanceof EtcdError)

@@ -31,6 +31,8 @@ const PASSWORD = 'soak';
 const WARM_UP_SHARE = 0.1;
 /** The requests that were in progress at a killed member fail. */
 const FAILED_SHARE_MAX = 0.01;
+/** In a run of this length, each member must have defragmented its database. */
+const DEFRAGMENT_MINUTES = 15;
 
 const BOUNDS = {
   'Anonymous memory, MiB': 256,
@@ -158,6 +160,11 @@ export const soak = preset({
     const readings: Reading[] = [];
     const canProbe = probeObstacle() === undefined;
     let warmAt: number | undefined;
+    const defragmentations = new Map(members.map(({ name }) => [name, 0]));
+    /** A start begins a new log. */
+    const countDefragmentations = ({ name, log: text }: MemberProcess): void => {
+      defragmentations.set(name, defragmentations.get(name)! + text.split('shrank the database').length - 1);
+    };
     try {
       for (let restarts = 0; minute() < flags.minutes && load.problems.length === 0; ) {
         const { updates } = load;
@@ -178,6 +185,7 @@ export const soak = preset({
           `${victim.name}:\n${victim.log.slice(-2000)}`,
         );
         checkLogs(members, BAD_LOG);
+        countDefragmentations(victim);
         await victim.start();
         log(`restart ${++restarts}: ${victim.name} after ${signal}; ${load.updates} updates`);
         writeFileSync(flags.plot, plot(samples.panels, 'minutes'));
@@ -187,6 +195,7 @@ export const soak = preset({
       const note = (error: Error): number => load.problems.push(`${error.stack}`);
       await checkFeatures(clients, join(folder, 'backup'), join(folder, 'audit')).catch(note);
       checkLogs(members, BAD_LOG);
+      members.forEach(countDefragmentations);
       await cluster.stop();
       await verifyBackup(join(folder, 'backup')).catch(note);
     } finally {
@@ -201,6 +210,10 @@ export const soak = preset({
     const slopes = judgeSlopes(readings);
     report.push(...slopes.report);
     problems.push(...slopes.problems);
+    for (const [name, count] of defragmentations) {
+      report.push(`${name} has defragmented its database ${count} times`);
+      if (count === 0 && flags.minutes >= DEFRAGMENT_MINUTES) problems.push(report.at(-1)!);
+    }
     report.push(`${(load.updates / flags.minutes / 60).toFixed(0)} of ${flags.rate} updates a second`);
     for (const [name, { runs, failures, lastError }] of load.tallies) {
       report.push(`${failures} of ${runs} ${name} failed; the last error: ${lastError}`);
