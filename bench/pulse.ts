@@ -11,11 +11,14 @@ const PERIOD_MS = 2;
 
 export class Pulse {
   readonly #worker: Worker;
-  #taken: ((ms: number) => void) | undefined;
+  /** Rejects when a get has failed. */
+  readonly #failure: Promise<never>;
 
   private constructor(worker: Worker) {
     this.#worker = worker;
-    worker.on('message', (ms: number) => this.#taken?.(ms));
+    this.#failure = new Promise((_, reject) => worker.once('error', reject));
+    // The next measurement reports it. Its caller can then stop the servers and show their logs.
+    this.#failure.catch(() => {});
   }
 
   /** Begins to take it. */
@@ -28,10 +31,9 @@ export class Pulse {
 
   /** The longest wait since the last call; one that is not over yet is waited for. */
   takeLongestMs(): Promise<number> {
-    return new Promise((resolve) => {
-      this.#taken = resolve;
-      this.#worker.postMessage('take');
-    });
+    const taken = new Promise<number>((resolve) => this.#worker.once('message', resolve));
+    this.#worker.postMessage('take');
+    return Promise.race([taken, this.#failure]);
   }
 
   async stop(): Promise<void> {
