@@ -19,6 +19,14 @@ async function tlsFlags(authority: TestAuthority): Promise<string[]> {
   return [`--cert-file=${cert}`, `--key-file=${key}`, ...(await authority.peerFlags())];
 }
 
+export interface LaunchOptions {
+  /** With it, clients and peers use TLS, and peers also present certificates. */
+  readonly authority?: TestAuthority | undefined;
+  readonly env?: Readonly<Record<string, string>>;
+  /** For each member, the command that runs it. */
+  readonly launchers?: readonly (readonly string[])[];
+}
+
 export class Contender {
   readonly label: string;
   /** Milliseconds from the start of the processes to the first healthy answer of all members. */
@@ -34,14 +42,12 @@ export class Contender {
     this.#members = members;
   }
 
-  /** With an authority, clients and peers use TLS, and peers also present certificates. */
   static async launch(
     label: string,
     program: string,
     memberCount: number,
     given: readonly string[] = [],
-    authority?: TestAuthority,
-    env: Readonly<Record<string, string>> = {},
+    { authority, env = {}, launchers = [] }: LaunchOptions = {},
   ): Promise<Contender> {
     const flags = [...given, ...(authority === undefined ? [] : await tlsFlags(authority))];
     const secure = authority && { tls: { peers: true, clients: { ca: authority.ca } } };
@@ -62,6 +68,7 @@ export class Contender {
         initialCluster,
         flags,
         env,
+        launcher: launchers[i] ?? [],
       };
       members.push(await MemberProcess.prepare(label === 'etcd' ? 'etcd' : 'quoin', options));
     }

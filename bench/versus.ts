@@ -84,7 +84,7 @@ async function main(): Promise<void> {
       ['etcd', etcd],
       ['quoin', quoin],
     ] as const) {
-      launched.push(await Contender.launch(label, program, members, [], authority));
+      launched.push(await Contender.launch(label, program, members, [], { authority }));
     }
     const pair = [launched[0]!, launched[1]!] as const;
     const processes: ProcessFigures[] = [];

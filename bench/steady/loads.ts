@@ -16,6 +16,8 @@ export interface Load {
   readonly isProduction: boolean;
   /** So many times before the run, a third of the keys is overwritten and the history is compacted. */
   readonly agingRounds?: number;
+  /** Each member's memory, which a cgroup enforces, and its quota. */
+  readonly limits?: { readonly memoryMiB: number; readonly quotaBytes: number };
 }
 
 export const CLIENTS = 64;
@@ -58,6 +60,15 @@ export const LOADS: readonly Load[] = [
     seconds: 600,
     periodSeconds: 150,
     agingRounds: 4,
+  },
+  {
+    ...CLUSTER,
+    name: 'medium',
+    isProduction: true,
+    keys: 120_000,
+    seconds: 1200,
+    periodSeconds: 300,
+    limits: { memoryMiB: 1024, quotaBytes: 4 * 2 ** 30 },
   },
 ];
 

@@ -1,10 +1,11 @@
 /** A new cluster for one run, with its clients and its bucket. */
 import { randomBytes } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, connect } from '../../src/programs/exports/client.js';
 import { TEST_CREDENTIALS } from '../../tests/features/backup/fake-bucket.js';
 import { TestAuthority, tempDir } from '../../tests/support/harness/index.js';
+import { type MemoryGroup, makeMemoryGroup } from '../../tests/support/harness/memory-group.js';
 import { Contender } from '../contender.js';
 import { enableAuth, PASSWORD } from '../recovery/users.js';
 import { Bucket } from './bucket.js';
@@ -28,6 +29,7 @@ function quoinFlags(bucket: Bucket): string[] {
 export class Testbed {
   readonly #load: Load;
   readonly #clients: Client[] = [];
+  readonly #groups: MemoryGroup[] = [];
   #contender: Contender | undefined;
   #bucket: Bucket | undefined;
 
@@ -45,10 +47,16 @@ export class Testbed {
   }
 
   async start({ name, path }: Program): Promise<void> {
-    const { members, isProduction } = this.#load;
+    const { members, isProduction, limits } = this.#load;
     const flags = ['--log-level=error'];
+    if (limits !== undefined) {
+      flags.push(`--quota-backend-bytes=${limits.quotaBytes}`);
+      for (let i = 0; i < members; i++)
+        this.#groups.push(makeMemoryGroup(`quoin-steady-${process.pid}-${name}-${i}`, limits.memoryMiB));
+    }
+    const launchers = this.#groups.map(({ launcher }) => launcher);
     if (!isProduction) {
-      this.#contender = await Contender.launch(name, path, members, flags);
+      this.#contender = await Contender.launch(name, path, members, flags, { launchers });
       return;
     }
     flags.push('--auto-compaction-retention=24h');
@@ -57,7 +65,11 @@ export class Testbed {
       flags.push(...quoinFlags(this.#bucket));
     }
     const authority = await TestAuthority.make('steady', { lifetimeMs: CERTIFICATE_LIFETIME_MS });
-    this.#contender = await Contender.launch(name, path, members, flags, authority, TEST_CREDENTIALS);
+    this.#contender = await Contender.launch(name, path, members, flags, {
+      authority,
+      env: TEST_CREDENTIALS,
+      launchers,
+    });
     await this.#addUsers();
   }
 
@@ -83,6 +95,7 @@ export class Testbed {
   async close(): Promise<void> {
     for (const client of this.#clients) client.close();
     await this.#contender?.discard();
+    for (const { path } of this.#groups.splice(0)) rmdirSync(path);
     await this.#bucket?.close();
   }
 }

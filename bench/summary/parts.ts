@@ -38,10 +38,11 @@ export const PARTS: readonly Part[] = [
   steady(
     'aged',
     'Aged, 120,000 keys',
-    [['Peak database size, MiB', 'fileMiB'], P99],
+    [['Peak database size, MiB', 'fileMiB']],
+    '--together',
     '--rounds=1',
-    '--seconds=240',
-    '--period=60',
+    '--seconds=120',
+    '--period=30',
   ),
   versus(
     'saturation',
