@@ -21,18 +21,25 @@ import type { MemberParts } from './member-parts.js';
 import type { PeerNetwork } from './peer-network.js';
 import type { Proposals } from './proposals.js';
 import type { EntryFormat } from './protocol.js';
+import type { ReadContinuation } from './read-barrier.js';
 
 export interface AbandonedLocksParts extends Pick<MemberParts, 'node' | 'machine' | 'clock'> {
   readonly network: PeerNetwork;
   readonly entries: EntryFormat;
   readonly proposals: Proposals;
+  readBarrier(read: ReadContinuation): void;
   /** Runs `work`, and then carries out Raft's updates. */
   advance(work: () => void): void;
 }
 
+interface AbandonedKey {
+  readonly key: Uint8Array;
+  readonly createRevision: number;
+}
+
 export class AbandonedLocks {
   readonly #parts: AbandonedLocksParts;
-  #keys: { readonly key: Uint8Array; readonly createRevision: number }[] = [];
+  #keys: AbandonedKey[] = [];
 
   constructor(parts: AbandonedLocksParts) {
     this.#parts = parts;
@@ -46,11 +53,18 @@ export class AbandonedLocks {
     else network.failover?.notify({ kind: 'lock-abandoned', from, to, term, key, createRevision });
   }
 
-  /** The requests of one event-loop iteration share one pass over the log. */
   accept(key: Uint8Array, createRevision: number): void {
+    const { machine, readBarrier } = this.#parts;
+    const abandoned = { key: copyOf(key), createRevision };
+    // A leader with a slow disk applies the key's creation later than its followers.
+    if (createRevision > machine.store.revision) readBarrier(() => this.#enqueue(abandoned));
+    else this.#enqueue(abandoned);
+  }
+
+  /** The requests of one event-loop iteration share one pass over the log. */
+  #enqueue(abandoned: AbandonedKey): void {
     const { clock, advance } = this.#parts;
-    if (this.#keys.push({ key: copyOf(key), createRevision }) === 1)
-      clock.defer(() => advance(() => this.#delete()));
+    if (this.#keys.push(abandoned) === 1) clock.defer(() => advance(() => this.#delete()));
   }
 
   #delete(): void {

@@ -70,6 +70,19 @@ for (const via of ['leader', 'follower'] as const) {
   }
 }
 
+scenario('a leader that applies later than its followers frees an abandoned lock', async (cluster) => {
+  const { leader, follower } = await held(cluster);
+  await send(leader, unlock('n/1'));
+  leader.writeMsMax = 300;
+  for (let attempt = 0; attempt < 5; attempt++) {
+    const call = send(follower, lock(2n));
+    await appended(cluster);
+    call.cancel();
+    await cluster.sleep(2000);
+    assert.equal(await leader.client.count(), 0);
+  }
+});
+
 scenario('beside a member of an older release, the first key stays', async (cluster) => {
   const { leader, follower } = await held(cluster);
   leader.process!.network.failover!.rewritesLocks = (id) => id !== follower.memberId;
