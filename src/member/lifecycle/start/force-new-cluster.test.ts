@@ -47,19 +47,18 @@ const names = (fixture: MemberFixture): string[] =>
 describe('a member of three that is forced to be a cluster of its own', () => {
   const entries = (): Entry[] => [putEntry(4, 'a'), putEntry(5, 'b'), putEntry(6, 'c')];
 
-  test('keeps the committed entries, drops the rest, and serves alone', async () => {
+  test('keeps the entries that it does not know to be committed, and serves alone', async () => {
     const fixture = await oneOfThree(entries, 5);
     await fixture.start({ forceNewCluster: true });
     assert.deepEqual(names(fixture), ['m1']);
     assert.deepEqual(
       ['a', 'b', 'c'].map((key) => fixture.get(key)?.modRevision),
-      [2, 3, undefined],
+      [2, 3, 4],
     );
     assert.ok(fixture.lines.includes('warn: forcing restart member'));
-    assert.ok(fixture.lines.includes('info: discarding uncommitted WAL entries'));
     const put = fixture.put('d', '1');
     await fixture.settle(put);
-    assert.equal(put.revision, 4);
+    assert.equal(put.revision, 5);
     await fixture.close();
   });
 
@@ -72,14 +71,29 @@ describe('a member of three that is forced to be a cluster of its own', () => {
       fixture.reopen();
       await fixture.start({ forceNewCluster });
       assert.deepEqual(names(fixture), ['m1']);
-      assert.equal(fixture.get('c'), undefined);
+      assert.equal(fixture.get('c')?.modRevision, 4);
       assert.deepEqual(
         [fixture.member.options.clusterId, fixture.member.options.memberId],
         [clusterId, memberId],
       );
-      assert.ok(!fixture.lines.includes('info: discarding uncommitted WAL entries'));
+      assert.ok(!fixture.lines.includes('warn: forcing restart member'));
       await fixture.close();
     }
+  });
+
+  test('drops an uncommitted change of the members, and all that follows it', async () => {
+    const fixture = await oneOfThree(
+      ([first]) => [putEntry(4, 'a'), changeEntry(5, 'remove', first!), putEntry(6, 'b')],
+      FOUNDED,
+    );
+    await fixture.start({ forceNewCluster: true });
+    assert.deepEqual(names(fixture), ['m1']);
+    assert.deepEqual(
+      ['a', 'b'].map((key) => fixture.get(key)?.modRevision),
+      [2, undefined],
+    );
+    assert.ok(fixture.lines.includes('info: discarding uncommitted WAL entries'));
+    await fixture.close();
   });
 
   test('goes by the members as they were committed, not as they were applied', async () => {

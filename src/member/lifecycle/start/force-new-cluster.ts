@@ -1,7 +1,7 @@
 /**
  * Implements `--force-new-cluster`: a member that has lost its quorum for good becomes the only member of its cluster
- * and keeps every entry it knows to be committed. Later entries are dropped. The removal of all other members is then
- * appended as committed entries, which are replayed like any membership change (etcd's restart as a standalone node).
+ * and commits the entries in its log. The removal of all other members is then appended as committed entries, which are
+ * replayed like any membership change (etcd's restart as a standalone node).
  * The ids do not change, but a new history begins. For a member that is already alone this does nothing.
  */
 
@@ -25,6 +25,15 @@ function membersAt(machine: StateMachine, entries: readonly Entry[], format: Ent
     changeMembers(cluster, format.decodeChange(entry));
   }
   return cluster;
+}
+
+/**
+ * A leader may have acknowledged writes without telling this member that they were committed, so they are kept, unlike in etcd.
+ * An uncommitted membership change could remove this member, so the log ends before it.
+ */
+function keptEntries(entries: readonly Entry[], commit: number): readonly Entry[] {
+  const end = entries.findIndex(({ index, kind }) => index > commit && kind !== EntryKind.NORMAL);
+  return end === -1 ? entries : entries.slice(0, end);
 }
 
 interface Step {
@@ -59,8 +68,9 @@ export async function forceNewCluster(
       'the log has not caught up with the snapshot that this member received: to use its data, save it with quoinutl export, and restore that snapshot',
     );
   }
-  const commit = Math.max(recovered.hardState.commit, machine.appliedIndex);
-  const kept = recovered.entries.filter(({ index }) => index <= commit);
+  const known = Math.max(recovered.hardState.commit, machine.appliedIndex);
+  const kept = keptEntries(recovered.entries, known);
+  const commit = Math.max(known, kept.at(-1)?.index ?? 0);
   const dropped = recovered.entries.length - kept.length;
   const format = formatOf(kept);
   const cluster = membersAt(machine, kept, format);
