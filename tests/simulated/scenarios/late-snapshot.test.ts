@@ -9,6 +9,8 @@ scenario('a snapshot that arrives after its follower has caught up changes nothi
   await leader.client.put('key', 'old');
   const { appliedIndex: index, appliedTerm: term, confState } = leader.process!.member.machine;
   for (let i = 0; i < 5; i++) await leader.client.put('key', `${i}`);
+  // The leader of a new cluster still appends the cluster's version.
+  await cluster.sleep(1000);
   await cluster.agree(machines);
   const { process } = follower;
   const { commitIndex } = process!.node;
