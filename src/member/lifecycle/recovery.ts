@@ -160,6 +160,7 @@ export class Recovery {
         history.bind(self);
         return this.#parts.openRepairNetwork(self, history);
       },
+      knowsHistory: () => history.id !== undefined,
       noteOf: (assessment) => this.#noteOf(assessment, damage.message, damage instanceof DivergedError),
       onTwin: (text) => report.settings.conflicts.note('twin', text),
       onContradiction: () => {

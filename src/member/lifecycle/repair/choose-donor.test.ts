@@ -34,6 +34,25 @@ test('a database may come from any peer that serves, with or without a leader', 
   assert.equal(choose(false, 'repairing silent'), 'wait');
 });
 
+test('a member that does not know its history takes no database from a peer that a restore may have left out', () => {
+  const choiceOf = (history: string | undefined, leader: bigint) => {
+    const status = {
+      kind: 'serving',
+      id: 2n,
+      term: 2,
+      leader,
+      voters: [],
+      members: [],
+      removed: [],
+      history,
+    };
+    return chooseDonors(1n, false, new Map([['m2', status as PeerStatus]]), undefined, false).kind;
+  };
+  assert.equal(choiceOf('aa', 0n), 'wait');
+  assert.equal(choiceOf('aa', 3n), 'ask');
+  assert.equal(choiceOf(undefined, 0n), 'ask');
+});
+
 test('a log comes only from the leader of the newest term', () => {
   assert.equal(choose(true, '5:3 5:3'), 'm3');
   assert.equal(choose(true, '5:0 silent'), 'wait');

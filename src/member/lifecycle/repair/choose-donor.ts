@@ -31,6 +31,7 @@ export function chooseDonors(
   hasLostLog: boolean,
   statuses: Statuses,
   committed?: LogPoint,
+  knowsHistory = true,
 ): Choice {
   const running = [...statuses].flatMap(([url, status]) =>
     status.kind === 'serving' ? [{ url, status }] : [],
@@ -62,11 +63,23 @@ export function chooseDonors(
     }
     return { kind: 'wait', reason: 'no peer with intact data responds', hasLeader: false };
   }
-  // The database is derived from the log, so any committed state will do, and no leader is needed.
-  if (!hasLostLog) return { kind: 'ask', donors: serving };
+  if (!hasLostLog) return chooseDatabaseDonors(serving, knowsHistory);
   const choice = chooseLeader(self, serving, statuses);
   if (choice.kind !== 'ask' || holds(choice.donors[0]!.status, committed)) return choice;
   const reason = `the leader has not applied the entry ${committed!.index}, which this member has committed`;
+  return { kind: 'wait', reason, hasLeader: false };
+}
+
+/**
+ * The database is derived from the log, so any committed state of the same history will do. A member that does not know its own
+ * history cannot recognize a peer that a restore has left out, except that such a peer has no leader.
+ */
+function chooseDatabaseDonors(serving: readonly Donor[], knowsHistory: boolean): Choice {
+  const donors = serving.filter(
+    ({ status }) => knowsHistory || status.history === undefined || status.leader !== NOBODY,
+  );
+  if (donors.length > 0) return { kind: 'ask', donors };
+  const reason = 'this member does not know its history, and the other members have no leader';
   return { kind: 'wait', reason, hasLeader: false };
 }
 
