@@ -56,6 +56,7 @@ describe('a member of three that is forced to be a cluster of its own', () => {
       [2, 3, 4],
     );
     assert.ok(fixture.lines.includes('warn: forcing restart member'));
+    assert.ok(fixture.lines.includes('warn: committing entries that may not have been acknowledged'));
     const put = fixture.put('d', '1');
     await fixture.settle(put);
     assert.equal(put.revision, 5);
@@ -92,7 +93,7 @@ describe('a member of three that is forced to be a cluster of its own', () => {
       ['a', 'b'].map((key) => fixture.get(key)?.modRevision),
       [2, undefined],
     );
-    assert.ok(fixture.lines.includes('info: discarding uncommitted WAL entries'));
+    assert.ok(fixture.lines.includes('warn: discarding uncommitted WAL entries'));
     await fixture.close();
   });
 

@@ -29,7 +29,7 @@ function membersAt(machine: StateMachine, entries: readonly Entry[], format: Ent
 
 /**
  * A leader may have acknowledged writes without telling this member that they were committed, so they are kept, unlike in etcd.
- * An uncommitted membership change could remove this member, so the log ends before it.
+ * The log ends before an uncommitted membership change, which could remove this member or leave nothing to force.
  */
 function keptEntries(entries: readonly Entry[], commit: number): readonly Entry[] {
   const end = entries.findIndex(({ index, kind }) => index > commit && kind !== EntryKind.NORMAL);
@@ -93,7 +93,13 @@ export async function forceNewCluster(
     }),
   );
   if (added.length === 0) return recovered;
-  if (dropped > 0) sink.log('info', 'discarding uncommitted WAL entries', { 'number-of-entries': dropped });
+  if (commit > known) {
+    sink.log('warn', 'committing entries that may not have been acknowledged', {
+      'first-index': known + 1,
+      'number-of-entries': commit - known,
+    });
+  }
+  if (dropped > 0) sink.log('warn', 'discarding uncommitted WAL entries', { 'number-of-entries': dropped });
   sink.log('warn', 'forcing restart member', {
     'cluster-id': clusterId,
     'local-member-id': memberId,

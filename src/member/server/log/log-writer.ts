@@ -114,7 +114,7 @@ export class LogWriter {
     const isIdle = this.isIdle && !this.#stopped;
     const lazy = this.#lazyHardState;
     if (isIdle && lazy !== undefined) {
-      // `--force-new-cluster` keeps only the entries that this log records as committed. The write also protects the
+      // `quoinutl export` has only the entries that this log records as committed. The write also protects the
       // previous one and needs no protection itself.
       this.write({ hardState: lazy, entries: [], snapshot: null, append: null });
       this.#isProtected = true;
