@@ -14,7 +14,6 @@ const LATEST: Target = { kind: 'latest' };
 const DOUBTS_CLUSTER = /^two clusters .*written to timeline.* revision \d+|so the state may be the copy's/s;
 
 const CLAIMS_TWO_CLUSTERS = /^two clusters have written/;
-const OTHER_CLUSTER = /was written by another cluster/;
 
 interface Result {
   readonly state: State;
@@ -35,8 +34,11 @@ export const covers = ({ tip, spans }: Listed, state: State): boolean =>
   ancestorOf(tip, state.revision) === state;
 
 /** The name of a segment that begins before a base does not show whether it continues that base. */
-const overlapsBase = ({ id, timeline, split }: Summary): boolean =>
-  id !== timeline.id && split?.chain.some(({ firstIndex }) => firstIndex <= split.base.index) === true;
+function isForeignBranch({ id, timeline, split }: Summary, refusal: Error): boolean {
+  const first = split?.chain[0];
+  if (id === timeline.id || first === undefined || first.firstIndex > split!.base.index) return false;
+  return refusal.message.includes(`${first.name} was written by another cluster`);
+}
 
 const isRestored = ({ summary }: Listed): boolean => summary.timeline.parent?.revision !== undefined;
 
@@ -78,7 +80,7 @@ export class Auditor {
     for (const summary of this.#reader?.summaries ?? []) {
       const { id } = summary;
       const tip = await this.#restore(LATEST, id);
-      const isForeign = tip instanceof Error && overlapsBase(summary) && OTHER_CLUSTER.test(tip.message);
+      const isForeign = tip instanceof Error && this.#world.isContested(id) && isForeignBranch(summary, tip);
       if (this.#world.exempts('refusal in a shared timeline', isForeign)) continue;
       demand(!(tip instanceof Error), () => `${requestText(LATEST, id)} is refused: ${tip}`);
       const listed = { id, summary, tip: tip.state, spans: await this.#reader!.spans(summary) };
