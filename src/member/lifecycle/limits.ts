@@ -34,6 +34,9 @@ export const REPAIRS_IN_A_ROW_MAX = 3;
 /** A member without a history asks its peers for theirs after this pause, which doubles. Beside etcd it may never get one. */
 export const HISTORY_PAUSE_MS_MIN = 50;
 export const HISTORY_PAUSE_MS_MAX = 5000;
+
+/** The pause before a failed write of the history is retried. Each failure is logged, and a disk may stay full for long. */
+export const HISTORY_SAVE_PAUSE_MS = 30_000;
 /** A history remembers so many members that forced starts have split off, which is more than two clusters have. */
 export const SPLIT_OFF_MAX = 32;
 /** A restored member remembers so many peers that it has admitted, which allows for restoring each of them several times. */

@@ -177,7 +177,7 @@ export class Supervisor<Files extends MemberFiles> {
       instance: report.instance,
       onConflict,
     });
-    closing.add(() => history.settled());
+    closing.add(() => history.close());
     report.history = history;
     const pruner = copies && new CopyPruner({ copies, actions, report, folderFlags });
     await pruner?.list();

@@ -52,6 +52,39 @@ scenario(
   SHORT_LOGS,
 );
 
+const historyFile = ({ disk }: Machine) => disk.paths().find((each) => each.endsWith('member/history'));
+
+scenario(
+  'a member that has lost its history waits for a leader, or for the operator to choose a peer',
+  async (cluster) => {
+    const [intact, damaged] = await launch(cluster);
+    await cluster.stop(...cluster.machines);
+    damageDatabase(damaged, 'AMOUNT=1000');
+    await damaged.disk.remove(historyFile(damaged)!);
+    for (const each of [intact, damaged]) each.start();
+    await cluster.logs(damaged, /does not know its history.*delete its file member\/history/);
+    await cluster.sleep(10_000);
+    assert.doesNotMatch(damaged.output, /action=repair-database/);
+    intact.die('kill');
+    await intact.disk.remove(historyFile(intact)!);
+    intact.start();
+    assert.equal(await cluster.until(() => damaged.client.get('k1')), 'AMOUNT=1000');
+  },
+  SHORT_LOGS,
+);
+
+scenario('a member saves its history once its disk has room again', async (cluster) => {
+  const machines = cluster.prepare(['m1', 'm2', 'm3']);
+  const { disk } = machines[0]!;
+  const rename = disk.rename.bind(disk);
+  disk.rename = (from, to) =>
+    to.endsWith('/history') ? Promise.reject(new Error('full')) : rename(from, to);
+  await cluster.start(...machines);
+  await cluster.logs(machines[0]!, /failed to save the history/);
+  disk.rename = rename;
+  await cluster.until(() => historyFile(machines[0]!) !== undefined);
+});
+
 scenario(
   'a damaged leader hands over without an election timeout, and returns',
   async (cluster) => {

@@ -11,6 +11,7 @@ import type { MemberReport } from '../../../src/member/lifecycle/start/member-re
 import type { PeerResponse } from '../../../src/member/lifecycle/start/peer-poller.js';
 import type { StateHash } from '../../../src/rpc/wire/index.js';
 import { MemoryDisk } from '../../../src/store/storage/index.js';
+import { ManualClock } from '../../support/fixtures/manual-clock.js';
 
 export const [OWN, B, C, ADDED] = [1n, 2n, 3n, 4n];
 export const KEYS: StateHash = { revision: 10, compactRevision: -1, hash: 7 };
@@ -61,6 +62,7 @@ export class ScriptedPeers {
     await this.disk.makeDir('member');
     this.history = await History.load({
       disk: this.disk,
+      clock: new ManualClock(),
       memberDir: 'member',
       instance: 'own',
       sha1: (bytes) => createHash('sha1').update(bytes).digest(),

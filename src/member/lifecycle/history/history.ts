@@ -3,13 +3,13 @@
  * publication after a founding or a restore, or the first entry of a forced start. Decision 14 explains the design.
  */
 
-import type { Disk, LogSink } from '../../../base/platform/index.js';
+import type { Clock, Disk, LogSink, Timer } from '../../../base/platform/index.js';
 import { assert, concatBytes, encodeUtf8, must, toHex } from '../../../base/stdx/index.js';
 import type { Entry } from '../../../raft/index.js';
 import type { Sha1 } from '../../../store/membership/index.js';
 import type { Identity } from '../../../store/state-machine/index.js';
 import type { MemberHistory } from '../../server/index.js';
-import { RESTORE_TOKENS_MAX, SPLIT_OFF_MAX } from '../limits.js';
+import { HISTORY_SAVE_PAUSE_MS, RESTORE_TOKENS_MAX, SPLIT_OFF_MAX } from '../limits.js';
 import { removeSmallFile } from '../small-file.js';
 import { HISTORY_NAME, type HistoryRecord, readHistory, writeHistory } from './history-file.js';
 import { PeerAdmission } from './peer-admission.js';
@@ -23,6 +23,7 @@ export interface SharedHistory {
 
 export interface HistoryPorts {
   readonly disk: Disk;
+  readonly clock: Clock;
   readonly memberDir: string;
   readonly instance: string;
   readonly sha1: Sha1;
@@ -42,6 +43,8 @@ export class History implements MemberHistory {
   readonly #foreign = new Set<string>();
   #lastPublication: string | undefined;
   #writing: Promise<void> = Promise.resolve();
+  #retry: Timer | undefined;
+  #isClosed = false;
 
   static async load(ports: HistoryPorts): Promise<History> {
     return new History(ports, await readHistory(ports.disk, ports.memberDir));
@@ -175,6 +178,12 @@ export class History implements MemberHistory {
     return this.#writing;
   }
 
+  close(): Promise<void> {
+    this.#isClosed = true;
+    this.#retry?.cancel();
+    return this.settled();
+  }
+
   #fingerprintOf({ index, term, data }: Entry, revision = 0): string {
     const digest = this.#ports.sha1(concatBytes([encodeUtf8(`${index} ${term} ${revision} `), data]));
     return toHex(digest.subarray(0, ID_BYTES));
@@ -188,10 +197,16 @@ export class History implements MemberHistory {
     return saving;
   }
 
-  /** If the write fails, the next start learns the same from the peers. */
+  /** A failed write is retried, because a repair cannot learn the history from the peers as a start does. */
   #saveSoon(change: Partial<HistoryRecord>): void {
-    this.#save(change).catch((error: Error) =>
-      this.#ports.sink.log('warn', 'failed to save the history', { error: error.message }),
-    );
+    const { clock, sink } = this.#ports;
+    this.#save(change).catch((error: Error) => {
+      sink.log('warn', 'failed to save the history', { error: error.message });
+      this.#retry?.cancel();
+      if (this.#isClosed) return;
+      this.#retry = clock.setTimer(HISTORY_SAVE_PAUSE_MS, () => {
+        if (this.#record !== undefined) this.#saveSoon({});
+      });
+    });
   }
 }

@@ -72,14 +72,15 @@ export function chooseDonors(
 
 /**
  * The database is derived from the log, so any committed state of the same history will do. A member that does not know its own
- * history cannot recognize a peer that a restore has left out, except that such a peer has no leader.
+ * history avoids peers without a leader, because a restore may have left them out.
  */
 function chooseDatabaseDonors(serving: readonly Donor[], knowsHistory: boolean): Choice {
-  const donors = serving.filter(
-    ({ status }) => knowsHistory || status.history === undefined || status.leader !== NOBODY,
-  );
+  if (knowsHistory) return { kind: 'ask', donors: serving };
+  const led = serving.filter(({ status }) => status.leader !== NOBODY);
+  const donors = led.length > 0 ? led : serving.filter(({ status }) => status.history === undefined);
   if (donors.length > 0) return { kind: 'ask', donors };
-  const reason = 'this member does not know its history, and the other members have no leader';
+  const reason =
+    'this member does not know its history, and its peers have no leader; to take the data of a peer that you know to be right, stop that peer, delete its file member/history, and start it';
   return { kind: 'wait', reason, hasLeader: false };
 }
 

@@ -1,6 +1,6 @@
 /**
  * Repairs the files of a member that is not running, under its old id. A database is rebuilt from the member's own log
- * if that goes back to the beginning, and otherwise from a snapshot of any peer. A log can only be replaced by the
+ * if that goes back to the beginning, and otherwise from a snapshot of a peer. A log can only be replaced by the
  * leader. Until the repair is complete the member takes no part in Raft, so it never votes with less than it had.
  */
 
