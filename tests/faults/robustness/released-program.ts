@@ -13,6 +13,7 @@ export const RELEASES: ReadonlyMap<string, string> = new Map([
   ['0.4', '29843ae'],
   ['0.5', 'ebe3b32'],
   ['0.6', 'de1eded'],
+  ['0.7', 'b81f5fd'],
 ]);
 
 /** Leaves out the release's tests and pages, which take most of the time of its own build. */

@@ -10,7 +10,9 @@ import { test } from '../../../tests/support/fixtures/unhooked-test.js';
 import { REPOSITORY_ROOT } from '../../../tests/support/harness/repository.js';
 import { SCENARIOS } from '../gallery/scenarios.js';
 import { LESSON_IDS } from '../lessons/courses.js';
+import { Session } from '../session/session.js';
 import { isOldLink } from './old-link.js';
+import { loadShared } from './replay.js';
 
 const NAMES = [
   ...LESSON_IDS.map((id) => `lesson=${id}`),
@@ -102,15 +104,32 @@ test('version 5 keeps the default options and the numbers of the actions that we
   }
 });
 
-/** Each line has a name, a link, and the checksum of the actions that release 0.6 reads from it. */
-const LINKS_OF_0_6 = readFileSync(join(REPOSITORY_ROOT, 'web/lab/share/released-links-0.6.txt'), 'utf8')
-  .trimEnd()
-  .split('\n')
-  .map((line) => line.split(' ') as [string, string, string]);
+/** Each line has a name, a link, and the checksum of the actions that the release reads from it. */
+function linksOf(release: string): [name: string, fragment: string, checksum: string][] {
+  return readFileSync(join(REPOSITORY_ROOT, `web/lab/share/released-links-${release}.txt`), 'utf8')
+    .trimEnd()
+    .split('\n')
+    .map((line) => line.split(' ') as [string, string, string]);
+}
 
-test('the links of release 0.6 keep their names, actions and default options', () => {
-  assert.equal(LINKS_OF_0_6.length, 38);
-  for (const [name, fragment, checksum] of LINKS_OF_0_6) {
+test('the links of release 0.7 open and run all their actions', async () => {
+  assert.equal(linksOf('0.7').length, 8);
+  for (const [name, fragment] of linksOf('0.7')) {
+    const link = current.decodeFragment(fragment);
+    assert.ok(link.kind === 'script' && link.end !== undefined, name);
+    const session = await Session.create(link.script);
+    await loadShared(session, link.script, link.end);
+    const actionsOf = ({ actions }: current.LabScript) => actions.map(({ action }) => action);
+    assert.deepEqual(actionsOf(session.script()), actionsOf(link.script), name);
+    assert.ok(session.view().timeMs >= Math.max(...link.script.actions.map(({ atMs }) => atMs!)), name);
+    const requests = actionsOf(link.script).filter(({ kind }) => kind === 'put');
+    assert.ok(session.view().operations.length >= requests.length, name);
+  }
+});
+
+test('the links of releases 0.6 and 0.7 keep their names, actions and default options', () => {
+  assert.equal(linksOf('0.6').length, 38);
+  for (const [name, fragment, checksum] of [...linksOf('0.6'), ...linksOf('0.7')]) {
     const link = current.decodeFragment(fragment);
     assert.ok(NAMES.includes(name) && !isOldLink(`#${fragment}`) && link.kind === 'script', name);
     assert.equal(crc32c(Buffer.from(JSON.stringify(link.script.actions))).toString(16), checksum, name);
