@@ -29,8 +29,6 @@ export interface UpgradeOptions {
   /** Executables of the two versions; the cluster begins with the first, and ends with the second. */
   readonly from: string;
   readonly to: string;
-  /** True if both versions store the same format, so that the way back stays open. */
-  readonly isSameFormat?: boolean;
   readonly rounds: number;
   readonly seed: number;
   readonly writers: number;
@@ -63,6 +61,21 @@ export async function upgradeRounds(options: UpgradeOptions): Promise<UpgradeRes
   return run.result();
 }
 
+/** How far the conversion to the current format has come in the database of a stopped member. */
+async function conversionOf({ dataDir }: MemberProcess): Promise<string> {
+  const database = await openDatabase(join(dataDir, 'member', 'db'));
+  const { conversion } = database;
+  await database.close();
+  return conversion;
+}
+
+async function hasCurrentFormat(member: MemberProcess): Promise<boolean> {
+  await member.stop('SIGTERM');
+  const conversion = await conversionOf(member);
+  await member.start();
+  return conversion === 'complete';
+}
+
 /** Starts the member and kills it when it has written a part of the conversion. Throws if the kill comes too late. */
 async function killDuringConversion(member: MemberProcess): Promise<void> {
   const path = join(member.dataDir, 'member', 'db');
@@ -77,9 +90,7 @@ async function killDuringConversion(member: MemberProcess): Promise<void> {
       await eventually(() => statSync(path).mtimeMs !== mtimeMs);
     }
     await member.kill9();
-    const database = await openDatabase(path);
-    const { conversion } = database;
-    await database.close();
+    const conversion = await conversionOf(member);
     assert.notEqual(conversion, 'complete', `the kill of ${member.name} has missed the conversion`);
     if (conversion !== 'not-begun') return;
   }
@@ -110,12 +121,14 @@ class UpgradeRun {
 
   async all(): Promise<void> {
     const { from, to, rounds } = this.#options;
+    // Without a conversion, the old release can still run after all members have been upgraded.
+    const isSameFormat = await hasCurrentFormat(this.#cluster.members[0]!);
     for (let round = 1; round < rounds; round++) {
       const some = this.#prng.shuffle([...this.#cluster.members]).slice(1);
       await this.#replace(`round ${round}, there`, some, to);
       await this.#replace(`round ${round}, back`, some, from);
     }
-    if (this.#options.isSameFormat === true) {
+    if (isSameFormat) {
       await this.#replace(`round ${rounds}, there`, this.#cluster.members, to);
       return this.#backAndAgain();
     }

@@ -3,8 +3,11 @@
  *
  *   npm run upgrade -- [--rounds 3] [--seed N] [--from RELEASE|PROGRAM] [--to PROGRAM] [--writers 12]
  *
- * `--from` is a release (0.1, the default, to 0.6), which is built from the repository's history, or the path of a server.
+ * `--from` is a release such as 0.1, the default, which is built from the repository's history.
+ * It can also be the path of a server, or of a built checkout.
  */
+import { statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { findServer } from '../../support/harness/index.js';
 import { RELEASES, releasedProgram } from './released-program.js';
@@ -20,13 +23,20 @@ const { values } = parseArgs({
   },
 });
 
+function programOf(name: string): string {
+  const commit = RELEASES.get(name);
+  if (commit !== undefined) return releasedProgram(commit);
+  const found = statSync(name, { throwIfNoEntry: false });
+  if (found !== undefined) return resolve(found.isDirectory() ? join(name, 'bin', 'quoin') : name);
+  console.error(`"${name}" is neither a path nor one of the releases ${[...RELEASES.keys()].join(', ')}.`);
+  process.exit(2);
+}
+
 const seed = values.seed === undefined ? Math.floor(Math.random() * 1e6) : Number(values.seed);
 console.log(`seed ${seed}`);
-const commit = RELEASES.get(values.from);
 const result = await upgradeRounds({
-  from: commit === undefined ? values.from : releasedProgram(commit),
-  to: values.to ?? findServer('quoin')!,
-  isSameFormat: ['0.3', '0.4', '0.5', '0.6'].includes(values.from),
+  from: programOf(values.from),
+  to: values.to === undefined ? findServer('quoin')! : programOf(values.to),
   rounds: Number(values.rounds),
   seed,
   writers: Number(values.writers),
