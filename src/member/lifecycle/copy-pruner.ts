@@ -58,7 +58,7 @@ export class CopyPruner {
     const { report, folderFlags } = this.#parts;
     const kept =
       report.copies.count === 0 ? '' : `, or delete a copy that "quoinutl copies list ${folderFlags}" shows`;
-    return `the volume has no pruner for the cluster's data, which needs about ${bytesText(SNAPSHOT_ROOM_FACTOR * databaseBytes)} while it arrives: enlarge the volume${kept}`;
+    return `the volume has no room for the cluster's data, which needs about ${bytesText(SNAPSHOT_ROOM_FACTOR * databaseBytes)} while it arrives: enlarge the volume${kept}`;
   }
 
   /** Runs beside a member that serves, for as long as there are copies. */
@@ -80,7 +80,10 @@ export class CopyPruner {
       assert(copy.history === holder.history && copy.isKept !== true, 'only a superseded copy is deleted');
       await copies.remove(copy.name);
       const proof = `history ${copy.history} holds its entries up to index ${copy.index}`;
-      actions.record('delete-copy', `deleted copy ${copy.name}, because its pruner is needed and ${proof}`);
+      actions.record(
+        'delete-copy',
+        `deleted copy ${copy.name}, because its disk space is needed and ${proof}`,
+      );
       await this.list();
     }
   }
