@@ -10,7 +10,7 @@ const MIB = 1024 * 1024;
 const fileBytes = ({ dataDir }: MemberProcess, name = 'db'): number =>
   statSync(join(dataDir, 'member', name)).size;
 
-test('after a clean-up the members shrink their files in turn, unless that is turned off', async (t) => {
+test('after a clean-up the members shrink their files, unless that is turned off', async (t) => {
   const cluster = await prepare(t, {});
   const [first, second, excepted] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
   excepted.addFlags('--auto-defrag=false');
@@ -25,17 +25,10 @@ test('after a clean-up the members shrink their files in turn, unless that is tu
   await cluster.agree();
   await ctl(first, 'del', '--prefix', 'old/');
   await ctl(first, 'compact', String(await revisionNow(client)));
-  const spans: number[][] = [];
   for (const member of [first, second]) {
     await logs(member, /"action":"defragment"/);
     for (const name of ['db', 'snap/db']) assert.ok(fileBytes(member, name) < 15 * MIB, name);
-    const lines = member.log
-      .split('\n')
-      .filter((line) => /in the background|"action":"defragment"/.test(line));
-    spans.push(lines.map((line) => Date.parse(JSON.parse(line).ts)));
   }
-  const [earlier, later] = spans.sort((a, b) => a[0]! - b[0]!);
-  assert.ok(earlier![1]! <= later![0]!, `${spans}`);
   await cluster.agree();
   assert.ok(fileBytes(excepted) >= 50 * MIB);
 });

@@ -152,6 +152,16 @@ test('a database of another history is refused even if a compaction could have r
   await assertServes(`${root}/to`, 'good');
 });
 
+test("a member serves its own database although another member's newer one is at member/snap/db", async () => {
+  const root = await rootWithOriginal();
+  const other = await MemberProcess.prepare('quoin', { name: 'other' });
+  await serve(other, async (client) => {
+    for (let i = 0; i < 2 * KEYS; i++) await put(client, `key${i}`, 'bad');
+  });
+  sh(`cp -a from/member to && rm to/member/snap/db && cp ${other.dataDir}/member/db to/member/snap/db`, root);
+  await assertServes(join(root, 'to'), 'good');
+});
+
 test('quoinutl explains the empty files of a copy, and leaves them alone', async () => {
   const root = await rootWithOriginal();
   sh('cp -r from/member to && : > to/member/db', root);

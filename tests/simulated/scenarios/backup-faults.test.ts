@@ -50,6 +50,12 @@ test('reads that are denied later are a fault, although the next round succeeds'
   assert.deepEqual(await causesIn(30), ['denied']);
 });
 
+test('a timeout does not clear or replace a denial', async () => {
+  const { failReads, causesIn } = await open(/\/log\//);
+  failReads(/\/log\//, UNAVAILABLE);
+  assert.deepEqual(await causesIn(90), ['denied']);
+});
+
 test('a fault that no other task meets is found by the periodic check', async () => {
   const { scene, status, failReads } = await open();
   failReads(/\/log\//);

@@ -56,7 +56,7 @@ export class Machine extends SimHost {
 
 export type Three = [Machine, Machine, Machine];
 
-export class Cluster {
+export class ScenarioCluster {
   readonly queue = new EventQueue(new EventHash());
   readonly machines: Machine[] = [];
   failure: Error | undefined;
@@ -156,7 +156,10 @@ export class Cluster {
   }
 }
 
-async function play(cluster: Cluster, script: (cluster: Cluster) => Promise<void>): Promise<void> {
+async function play(
+  cluster: ScenarioCluster,
+  script: (cluster: ScenarioCluster) => Promise<void>,
+): Promise<void> {
   let isOver = false;
   void script(cluster).then(
     () => {
@@ -177,12 +180,12 @@ async function play(cluster: Cluster, script: (cluster: Cluster) => Promise<void
 /** Declares a test that plays the script once for each seed. */
 export function scenario(
   title: string,
-  script: (cluster: Cluster) => Promise<void>,
+  script: (cluster: ScenarioCluster) => Promise<void>,
   tuning: Partial<typeof TUNING> = {},
 ): void {
   test(title, async () => {
     for (const seed of SEEDS) {
-      const cluster = new Cluster(seed, tuning);
+      const cluster = new ScenarioCluster(seed, tuning);
       await play(cluster, script).catch((cause) => {
         const log = lastLogOf(cluster.machines).join('\n');
         throw new Error(

@@ -4,7 +4,7 @@ import { encodeUtf8 } from '../../../src/base/stdx/index.js';
 import { Source } from '../../../src/member/backup/write/source.js';
 import type { Snapshot } from '../../../src/raft/index.js';
 import { v2StoreOf } from '../../../src/store/formats/index.js';
-import { type Cluster, type Machine, scenario } from './cluster.js';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
 
 const TUNING = { snapshotCount: 20, snapshotCatchupEntries: 40 };
 const stateOf = (machine: Machine) => machine.process!.member.machine;
@@ -44,7 +44,7 @@ function restrict(leader: Machine, behind: bigint) {
 
 /** Returns just before the snapshot is sent. Its database has three puts more than it announces, and whatever `change` does. */
 async function fallBehind(
-  cluster: Cluster,
+  cluster: ScenarioCluster,
   release: string,
   change?: (leader: Machine, other: Machine) => Promise<void>,
 ) {
@@ -66,7 +66,7 @@ async function fallBehind(
   return { leader, behind, other, link, index };
 }
 
-async function assertCaughtUp(cluster: Cluster, leader: Machine, behind: Machine): Promise<void> {
+async function assertCaughtUp(cluster: ScenarioCluster, leader: Machine, behind: Machine): Promise<void> {
   await cluster.until(() => behind.client.put('after', 'v'));
   await cluster.agree([leader, behind]);
   assert.deepEqual(stateOf(behind).cluster.list(), stateOf(leader).cluster.list());

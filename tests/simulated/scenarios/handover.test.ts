@@ -1,8 +1,8 @@
 /** Two of five members stop at nearly the same time, and one of them leads. */
 import assert from 'node:assert/strict';
-import { type Cluster, ELECTION_MS, type Machine, scenario } from './cluster.js';
+import { ELECTION_MS, type Machine, type ScenarioCluster, scenario } from './cluster.js';
 
-async function stopBoth(cluster: Cluster, gapMs: number): Promise<Machine> {
+async function stopBoth(cluster: ScenarioCluster, gapMs: number): Promise<Machine> {
   const machines = await cluster.launch(5);
   await cluster.sleep(2 * ELECTION_MS + 200);
   const leader = await cluster.leader();

@@ -6,12 +6,12 @@ import { SCHEDULED_COMPACTION } from '../../../src/store/formats/snapshot/bucket
 import { compactionMark, KeyRecords } from '../../../src/store/formats/snapshot/key-records.js';
 import { CRC32C, VerifiedBackend } from '../../../src/store/storage/index.js';
 import { environment } from '../sim/environment.js';
-import { type Cluster, type Machine, scenario, type Three } from './cluster.js';
+import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
 
 const DAY_MS = 86_400_000;
 
 /** Starts three members whose log index and revision are both `start`. */
-async function launchAt(cluster: Cluster, start: number): Promise<Three> {
+async function launchAt(cluster: ScenarioCluster, start: number): Promise<Three> {
   const source = (await cluster.launch(1))[0]!;
   await cluster.stop(source);
   const snapshot = source.backend.crashClone(new Prng(1), {});
@@ -28,7 +28,7 @@ async function launchAt(cluster: Cluster, start: number): Promise<Three> {
   return machines;
 }
 
-async function losePower(cluster: Cluster, machines: readonly Machine[]): Promise<void> {
+async function losePower(cluster: ScenarioCluster, machines: readonly Machine[]): Promise<void> {
   for (const each of machines) each.die('power-failure');
   await cluster.start(...machines);
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { encodeUtf8 } from '../../../src/base/stdx/index.js';
 import * as wire from '../../../src/rpc/wire/index.js';
 import { tryLock } from '../../../src/simulation/sim/workload/impatient-client.js';
-import { type Cluster, type Machine, scenario } from './cluster.js';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
 
 const name = encodeUtf8('n');
 const lock = (lease: bigint) => ({
@@ -30,7 +30,7 @@ function send(machine: Machine, { path, body }: { path: string; body: Uint8Array
 }
 
 /** Lease 1 holds the lock. */
-async function held(cluster: Cluster) {
+async function held(cluster: ScenarioCluster) {
   const machines = await cluster.launch(3);
   const leader = await cluster.leader();
   for (const id of [1n, 2n]) await leader.client.grant(id, 3600);
@@ -40,7 +40,7 @@ async function held(cluster: Cluster) {
 }
 
 /** Resolves as soon as the leader has an entry that it has not applied. */
-function appended(cluster: Cluster): Promise<void> {
+function appended(cluster: ScenarioCluster): Promise<void> {
   return new Promise((resolve) => {
     cluster.onEvent = () =>
       cluster.machines.some(({ process }) => process?.node.unapplied().length) && resolve();
@@ -48,7 +48,7 @@ function appended(cluster: Cluster): Promise<void> {
 }
 
 /** Lease 2 waits, and gives up while the holder's release is being committed. */
-async function giveUpAtRelease(cluster: Cluster, via: Machine, request = lock(2n)): Promise<void> {
+async function giveUpAtRelease(cluster: ScenarioCluster, via: Machine, request = lock(2n)): Promise<void> {
   const waiter = send(via, request);
   await cluster.sleep(200);
   void send(via, unlock('n/1'));

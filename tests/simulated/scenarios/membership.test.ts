@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { Prng } from '../../../src/base/stdx/index.js';
 import { restoredImage } from '../../../src/simulation/sim/mistakes/restore.js';
 import { environment } from '../sim/environment.js';
-import { type Cluster, ELECTION_MS, type Machine, scenario, type Three } from './cluster.js';
+import { ELECTION_MS, type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
 
 /** A change is rejected until the connections are five seconds old. */
 const HEALTHY_AFTER_MS = 6000;
 
-async function join(cluster: Cluster, name: string, members: readonly Machine[], isLearner = false) {
+async function join(cluster: ScenarioCluster, name: string, members: readonly Machine[], isLearner = false) {
   const added = cluster.prepare([name], { initialClusterState: 'existing' }, members)[0]!;
   await cluster.until(() => members[0]!.client.add(added.url, isLearner));
   await cluster.start(added);
@@ -16,7 +16,7 @@ async function join(cluster: Cluster, name: string, members: readonly Machine[],
 }
 
 /** The member must exit by itself, and again after a restart. */
-async function remove(cluster: Cluster, via: Machine, gone: Machine): Promise<void> {
+async function remove(cluster: ScenarioCluster, via: Machine, gone: Machine): Promise<void> {
   let exits = 0;
   gone.onRemoved = () => exits++;
   // A member that removes itself may exit before it responds.

@@ -1,8 +1,8 @@
 /** Scripted clusters whose members have leader priorities. */
-import type { Cluster, Machine } from './cluster.js';
+import type { Machine, ScenarioCluster } from './cluster.js';
 
 /** Starts one machine for each priority. */
-export async function launchWith<const P extends readonly number[]>(cluster: Cluster, priorities: P) {
+export async function launchWith<const P extends readonly number[]>(cluster: ScenarioCluster, priorities: P) {
   const machines = cluster.prepare(priorities.map((_, i) => `m${i + 1}`));
   for (const [i, machine] of machines.entries()) machine.overrides = { leaderPriority: priorities[i] };
   await cluster.start(...machines);
@@ -12,7 +12,7 @@ export async function launchWith<const P extends readonly number[]>(cluster: Clu
 export const leads = ({ process }: Machine): boolean => process?.member.isLeader === true;
 
 /** The times of the handovers for priority, to one running member or to any, whether they succeeded or not. */
-export function priorityHandovers({ machines }: Cluster, to?: Machine): number[] {
+export function priorityHandovers({ machines }: ScenarioCluster, to?: Machine): number[] {
   const wanted = `${to === undefined ? '' : to.process!.member.options.memberId} reason=priority`;
   const lines = machines.flatMap(({ output }) => output.split('\n'));
   return lines

@@ -3,7 +3,7 @@
  * fault for that long. To make hours cheap, the heartbeat interval is 2 s, and there is one put every ten seconds.
  */
 import assert from 'node:assert/strict';
-import { type Cluster, type Machine, scenario } from './cluster.js';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
 import { launchWith, leads, priorityHandovers } from './prioritized.js';
 
 const HOUR_MS = 3_600_000;
@@ -12,7 +12,10 @@ const TUNING = { heartbeatMs: 2000, electionMs: 10_000, backendBatchMs: 5000, sc
 const PUT_MS = 10_000;
 
 /** Each strikes the favourite when it leads, which is the worst time, and ends soon after. */
-const FAULTS: Record<string, (cluster: Cluster, favourite: Machine, others: Machine[]) => Promise<void>> = {
+const FAULTS: Record<
+  string,
+  (cluster: ScenarioCluster, favourite: Machine, others: Machine[]) => Promise<void>
+> = {
   async flaps(cluster, favourite, others) {
     const { network } = favourite.parts;
     for (const { address } of others) {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { starve } from '../../../src/simulation/sim/nemesis/starve.js';
 import { deafen, transfer } from '../sim/failover/faults.js';
-import { type Cluster, type Machine, scenario } from './cluster.js';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
 import { launchWith, leads, priorityHandovers } from './prioritized.js';
 
 const MINUTE_MS = 60_000;
@@ -11,14 +11,14 @@ const LONG_MS = 30_000;
 /** Makes minutes cheap. */
 const SLOW_TICKS = { heartbeatMs: 1000, electionMs: 5000 };
 
-async function leadsWithin(cluster: Cluster, machine: Machine, ms: number): Promise<void> {
+async function leadsWithin(cluster: ScenarioCluster, machine: Machine, ms: number): Promise<void> {
   const began = cluster.queue.now;
   await cluster.until(() => leads(machine));
   assert.ok(cluster.queue.now - began <= ms, `${machine.name} led after ${cluster.queue.now - began} ms`);
 }
 
 /** Writes through the machine until the result is called, which rejects if a put has failed. */
-function keepWriting(cluster: Cluster, { client }: Machine): () => Promise<void> {
+function keepWriting(cluster: ScenarioCluster, { client }: Machine): () => Promise<void> {
   let isOver = false;
   const writing = (async () => {
     for (; !isOver; await cluster.sleep(200)) await client.put('key', 'value');
@@ -31,7 +31,7 @@ function keepWriting(cluster: Cluster, { client }: Machine): () => Promise<void>
 }
 
 /** Returns the favourite, which has just restarted, the leader, and an arbiter. */
-async function withReturningFavourite(cluster: Cluster): Promise<[Machine, Machine, Machine]> {
+async function withReturningFavourite(cluster: ScenarioCluster): Promise<[Machine, Machine, Machine]> {
   const [favourite, second, arbiter] = await launchWith(cluster, [2, 1, 0]);
   await cluster.until(() => leads(favourite));
   await cluster.sleep(2000);
@@ -41,7 +41,12 @@ async function withReturningFavourite(cluster: Cluster): Promise<[Machine, Machi
   return [favourite, second, arbiter];
 }
 
-async function assertStays(cluster: Cluster, leader: Machine, reason: string | undefined, ms = LONG_MS) {
+async function assertStays(
+  cluster: ScenarioCluster,
+  leader: Machine,
+  reason: string | undefined,
+  ms = LONG_MS,
+) {
   const [{ member }, before] = [leader.process!, priorityHandovers(cluster).length];
   const { term } = member;
   await cluster.sleep(ms);
@@ -100,7 +105,10 @@ scenario('a learner does not lead until it is promoted', async (cluster) => {
 });
 
 /** Each starts a trouble of the favourite, and returns what ends it. */
-const TROUBLES: Record<string, (cluster: Cluster, favourite: Machine, arbiter: Machine) => () => void> = {
+const TROUBLES: Record<
+  string,
+  (cluster: ScenarioCluster, favourite: Machine, arbiter: Machine) => () => void
+> = {
   behind: (_, favourite) => deafen(favourite),
   unreachable(_, favourite) {
     favourite.pause(Number.POSITIVE_INFINITY);

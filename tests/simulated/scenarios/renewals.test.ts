@@ -1,14 +1,14 @@
 /** Lease requests that a follower forwards to the leader. */
 import assert from 'node:assert/strict';
 import { deafen, transfer } from '../sim/failover/faults.js';
-import { type Cluster, scenario, type Three } from './cluster.js';
+import { type ScenarioCluster, scenario, type Three } from './cluster.js';
 
 const IDS = Array.from({ length: 200 }, (_, i) => BigInt(i + 1));
 /** Four connections would need 100 round trips of 2 ms for all of them. */
 const PROMPT_MS = 50;
 
 /** Returns the leader first. The leases have had their first renewal, so later ones need no log entry. */
-async function withLeases(cluster: Cluster, isLeaderOld = false): Promise<Three> {
+async function withLeases(cluster: ScenarioCluster, isLeaderOld = false): Promise<Three> {
   const machines = cluster.prepare(['a', 'b', 'c']) as Three;
   const [leader] = machines;
   leader.overrides = { waitsForTimeouts: isLeaderOld };
@@ -21,7 +21,7 @@ async function withLeases(cluster: Cluster, isLeaderOld = false): Promise<Three>
   return machines;
 }
 
-async function within<T>(cluster: Cluster, ms: number, work: Promise<T>): Promise<T> {
+async function within<T>(cluster: ScenarioCluster, ms: number, work: Promise<T>): Promise<T> {
   const began = cluster.queue.now;
   const result = await work;
   assert.ok(cluster.queue.now - began <= ms, `it took ${cluster.queue.now - began} ms`);

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { storedRecords } from '../../../src/simulation/sim/damage/inflict.js';
 import { MANIFEST_KEY } from '../../../src/store/storage/backend/integrity/manifest.js';
-import { type Cluster, ELECTION_MS, type Machine, scenario, type Three } from './cluster.js';
+import { ELECTION_MS, type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
 
 /** The logs no longer go back to the beginning, so a repair needs a peer. */
 const SHORT_LOGS = { snapshotCount: 5 };
 
 /** Returns the leader first. */
-async function launch(cluster: Cluster, flags = {}): Promise<Three> {
+async function launch(cluster: ScenarioCluster, flags = {}): Promise<Three> {
   const machines = await cluster.launch(3, flags);
   for (let i = 0; i < 30; i++) await machines[0]!.client.put(`k${i}`, `AMOUNT=${i}000`);
   await cluster.sleep(5000);

@@ -4,7 +4,7 @@ import { Prng } from '../../../src/base/stdx/index.js';
 import { restoredImage } from '../../../src/simulation/sim/mistakes/restore.js';
 import type { MemoryBackend } from '../../../src/store/storage/index.js';
 import { environment } from '../sim/environment.js';
-import { type Cluster, ELECTION_MS, type Machine, scenario, type Three } from './cluster.js';
+import { ELECTION_MS, type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
 
 const FLAGS = { token: 'production' };
 const LINGER_MS = 5 * ELECTION_MS;
@@ -13,7 +13,10 @@ const OTHER_SNAPSHOT = /did not begin with the same snapshot/;
 const COMPACT = 'compact';
 
 /** The database of a cluster that has put these values, has granted these leases, and has compacted at {@link COMPACT}. */
-async function snapshotOf(cluster: Cluster, ...writes: readonly (string | bigint)[]): Promise<MemoryBackend> {
+async function snapshotOf(
+  cluster: ScenarioCluster,
+  ...writes: readonly (string | bigint)[]
+): Promise<MemoryBackend> {
   const source = (await cluster.launch(1))[0]!;
   for (const each of writes) {
     if (each === COMPACT) await source.client.compact(source.process!.member.machine.store.revision);
@@ -31,7 +34,7 @@ async function restore(snapshot: MemoryBackend, ...hosts: Machine[]): Promise<vo
 }
 
 /** Two machines with the right snapshot, and a third with one that has `writes`. */
-async function restoreThree(cluster: Cluster, writes: readonly (string | bigint)[]): Promise<Three> {
+async function restoreThree(cluster: ScenarioCluster, writes: readonly (string | bigint)[]): Promise<Three> {
   const [a, b, c] = cluster.prepare(['a', 'b', 'c'], FLAGS) as Three;
   await restore(await snapshotOf(cluster, ...RIGHT), a, b);
   await restore(await snapshotOf(cluster, ...writes), c);
@@ -54,7 +57,11 @@ const neverServes = ({ process }: Machine): void =>
   assert.ok(!process?.member.isReady, 'the odd member serves');
 
 /** Kills the machines at the first event after which the condition holds. */
-async function killWhen(cluster: Cluster, condition: () => boolean, ...machines: Machine[]): Promise<void> {
+async function killWhen(
+  cluster: ScenarioCluster,
+  condition: () => boolean,
+  ...machines: Machine[]
+): Promise<void> {
   cluster.onEvent = () => {
     if (!condition()) return;
     cluster.onEvent = undefined;

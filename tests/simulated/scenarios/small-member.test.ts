@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Memory } from '../../../src/base/memory/index.js';
 import type { FirstStart } from '../../../src/simulation/sim/index.js';
-import { type Cluster, type Machine, scenario, type Three } from './cluster.js';
+import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
 import { leads } from './prioritized.js';
 
 const MIB = 2 ** 20;
@@ -19,7 +19,11 @@ function resize(machine: Machine, bytes: number, heapBytes = 1024 * MIB): void {
   machine.extras = { limits: { readMemory: () => memories.get(machine)! } };
 }
 
-async function launch(cluster: Cluster, sizes: number[], flags: Partial<FirstStart> = {}): Promise<Three> {
+async function launch(
+  cluster: ScenarioCluster,
+  sizes: number[],
+  flags: Partial<FirstStart> = {},
+): Promise<Three> {
   const machines = cluster.prepare(
     sizes.map((_, i) => `m${i + 1}`),
     flags,
@@ -41,7 +45,7 @@ let lastKey = 0;
 
 /** Rejects if a write is refused for lack of space. */
 async function fill(
-  cluster: Cluster,
+  cluster: ScenarioCluster,
   { client }: Machine,
   count: number,
   keyBytes = KEY_BYTES,
@@ -59,7 +63,11 @@ const count = ({ output }: Machine, text: string): number => output.split(text).
 const alarmsOf = ({ process }: Machine): number => process!.member.machine.alarms.list(1).length;
 
 /** Two large members, and a small one that has withdrawn. */
-async function withdrawn(cluster: Cluster, keys: number, flags: Partial<FirstStart> = {}): Promise<Three> {
+async function withdrawn(
+  cluster: ScenarioCluster,
+  keys: number,
+  flags: Partial<FirstStart> = {},
+): Promise<Three> {
   const [a, b, small] = await launch(cluster, [LARGE, LARGE, SMALL], flags);
   await fill(cluster, a, keys);
   await cluster.until(() => hasWithdrawn(small));

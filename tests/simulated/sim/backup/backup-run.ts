@@ -3,7 +3,7 @@ import type { SimulationResult } from '../../../../src/simulation/sim/index.js';
 import { demand, Violation } from '../../../../src/simulation/sim/violation.js';
 import { environment } from '../environment.js';
 import { Auditor, covers, type Listed } from './audit.js';
-import type { Cluster } from './cluster.js';
+import type { BackupCluster } from './cluster.js';
 import { EXEMPTIONS } from './exemptions.js';
 import { isUndecidable } from './fork-check.js';
 import { Incidents } from './incidents.js';
@@ -151,7 +151,7 @@ class BackupRun {
     await this.#until(() => this.#standbyProblem());
   }
 
-  async #awaitExpiry(living: readonly Cluster[]): Promise<void> {
+  async #awaitExpiry(living: readonly BackupCluster[]): Promise<void> {
     const world = this.#world;
     const { retentionMs, baseIntervalMs, intervalMs } = world.plan.settings;
     const isSoon = retentionMs > 0 && retentionMs + baseIntervalMs <= EXPIRY_INTERVALS_MAX * intervalMs;

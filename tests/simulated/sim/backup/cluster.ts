@@ -63,7 +63,7 @@ const IGNORED = { message: () => true, end: () => {}, lost: () => {} };
 export const lacksLineage = ({ notes: { lineage } }: Pick<Image, 'notes'>): boolean =>
   (lineage.timeline ?? lineage.parent) === undefined;
 
-export class Cluster {
+export class BackupCluster {
   readonly history: History;
   readonly machines: readonly Machine[];
   readonly network: SimNetwork;

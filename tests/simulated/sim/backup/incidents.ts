@@ -1,7 +1,7 @@
 /** What happens to the clusters and their bucket. Each incident resolves when it is over. */
 import { demand } from '../../../../src/simulation/sim/violation.js';
 import type { Auditor } from './audit.js';
-import { Cluster, lacksLineage } from './cluster.js';
+import { BackupCluster, lacksLineage } from './cluster.js';
 import { History, type State } from './model.js';
 import type { Incident } from './plan.js';
 import { orRefusal, Reader, type Target } from './product.js';
@@ -14,10 +14,10 @@ const RESTORE_ATTEMPTS = 4;
 export class Incidents {
   readonly #world: World;
   readonly #auditor: Auditor;
-  readonly #clusters: Cluster[] = [];
+  readonly #clusters: BackupCluster[] = [];
   /** The flags with which each restored history began, and its first revision. */
   readonly #restores = new Map<History, { target: Target; id: string; revision: number }>();
-  production: Cluster;
+  production: BackupCluster;
 
   constructor(world: World, auditor: Auditor) {
     this.#world = world;
@@ -29,11 +29,11 @@ export class Incidents {
     this.production.start();
   }
 
-  get clusters(): readonly Cluster[] {
+  get clusters(): readonly BackupCluster[] {
     return this.#clusters;
   }
 
-  get living(): Cluster[] {
+  get living(): BackupCluster[] {
     return this.#clusters.filter(({ isAlive }) => isAlive);
   }
 
@@ -90,7 +90,7 @@ export class Incidents {
     bucket.capacityBytes = Number.POSITIVE_INFINITY;
   }
 
-  async #restart({ machines, leader }: Cluster): Promise<void> {
+  async #restart({ machines, leader }: BackupCluster): Promise<void> {
     const world = this.#world;
     const { prng } = world;
     const chosen = prng.chance(0.3) ? machines : [(prng.chance(0.5) && leader) || prng.pick(machines)];
@@ -101,7 +101,7 @@ export class Incidents {
   }
 
   /** The leader is cut off from its peers, but still reaches the bucket. */
-  async #changeLeader(cluster: Cluster): Promise<void> {
+  async #changeLeader(cluster: BackupCluster): Promise<void> {
     const { leader, machines, network } = cluster;
     if (leader === undefined || machines.length === 1) return this.#restart(cluster);
     for (const { host } of machines.filter((each) => each !== leader)) {
@@ -112,7 +112,7 @@ export class Incidents {
     network.heal();
   }
 
-  async #stepClock(cluster: Cluster): Promise<void> {
+  async #stepClock(cluster: BackupCluster): Promise<void> {
     const world = this.#world;
     const { prng } = world;
     const { machines, leader } = cluster;
@@ -131,14 +131,14 @@ export class Incidents {
     await set(0);
   }
 
-  async #quietly(cluster: Cluster, meanwhile: () => Promise<void>): Promise<void> {
+  async #quietly(cluster: BackupCluster, meanwhile: () => Promise<void>): Promise<void> {
     cluster.pauses++;
     await meanwhile();
     cluster.pauses--;
   }
 
   /** Production is busy or quiet while a second cluster begins, which may be removed again. */
-  async #besideProduction(begin: () => Promise<Cluster | undefined>): Promise<void> {
+  async #besideProduction(begin: () => Promise<BackupCluster | undefined>): Promise<void> {
     const world = this.#world;
     const live = async (): Promise<void> => {
       await world.wait(3);
@@ -182,7 +182,7 @@ export class Incidents {
   }
 
   /** Takes a snapshot of production's volumes, and returns a function that starts a cluster on them. */
-  #takeImages(name: string): () => Cluster {
+  #takeImages(name: string): () => BackupCluster {
     const { model, prng } = this.#world;
     const original = this.production;
     const { machines, history: parent, token } = original;
@@ -200,7 +200,7 @@ export class Incidents {
   }
 
   /** Restores production, at first through the faulty bucket while the archive changes. */
-  async #restore(name: string, size: number): Promise<Cluster | undefined> {
+  async #restore(name: string, size: number): Promise<BackupCluster | undefined> {
     const world = this.#world;
     const { model, prng, bucket } = world;
     const parent = this.production.history;
@@ -248,8 +248,8 @@ export class Incidents {
     demand(restored instanceof Error, () => `flags of an earlier restore discard revision ${tip.revision}`);
   }
 
-  #newCluster(history: History, size: number, token: string): Cluster {
-    const cluster = new Cluster(this.#world, history, size, token);
+  #newCluster(history: History, size: number, token: string): BackupCluster {
+    const cluster = new BackupCluster(this.#world, history, size, token);
     this.#world.tell(history.name, 'starts');
     this.#clusters.push(cluster);
     return cluster;

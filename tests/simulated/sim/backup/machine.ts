@@ -4,7 +4,7 @@ import type { Member } from '../../../../src/member/server/index.js';
 import type { Death, SimHost } from '../../../../src/simulation/sim/index.js';
 import type { Volume } from '../../../../src/simulation/sim/memory-copies.js';
 import { Violation } from '../../../../src/simulation/sim/violation.js';
-import type { Cluster } from './cluster.js';
+import type { BackupCluster } from './cluster.js';
 import { type Notes, openUploader, type Uploader, verify } from './product.js';
 import type { ClockError, World } from './world.js';
 
@@ -19,7 +19,7 @@ export class Machine {
   readonly host: SimHost;
   readonly name: string;
   readonly #world: World;
-  readonly #cluster: Pick<Cluster, 'history' | 'settings' | 'machines'>;
+  readonly #cluster: Pick<BackupCluster, 'history' | 'settings' | 'machines'>;
   #uploader: Uploader | undefined;
   #clockError: ClockError | undefined;
   /** The number of incidents that keep it down. */
@@ -29,7 +29,7 @@ export class Machine {
   notes: Notes = { lineage: {}, progress: undefined };
   lastPutAt = Number.NEGATIVE_INFINITY;
 
-  constructor(world: World, cluster: Cluster, host: SimHost) {
+  constructor(world: World, cluster: BackupCluster, host: SimHost) {
     this.#world = world;
     this.#cluster = cluster;
     this.host = host;

@@ -56,7 +56,7 @@ export interface ClusterOptions {
   readonly appendBytesMax?: number;
 }
 
-export class Cluster {
+export class FailoverCluster {
   readonly hash = new EventHash();
   readonly queue = new EventQueue(this.hash);
   readonly counts = noFaults();

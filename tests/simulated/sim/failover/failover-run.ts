@@ -5,7 +5,7 @@ import type { SimulationResult } from '../../../../src/simulation/sim/index.js';
 import { lastLogOf } from '../../../../src/simulation/sim/last-log.js';
 import { demand } from '../../../../src/simulation/sim/violation.js';
 import { environment } from '../environment.js';
-import { Cluster } from './cluster.js';
+import { FailoverCluster } from './cluster.js';
 import { transfer } from './faults.js';
 import { INCIDENTS, type Incident } from './incidents.js';
 import { Load, type Request } from './load.js';
@@ -16,7 +16,7 @@ const ROUND_TRIPS_MAX = 14;
 const REQUEST_TIMEOUT_MS = 8000;
 
 function checkRequests(
-  cluster: Cluster,
+  cluster: FailoverCluster,
   incident: Incident,
   requests: readonly Request[],
   end: number,
@@ -30,7 +30,7 @@ function checkRequests(
   }
 }
 
-async function play(cluster: Cluster, incident: Incident, loads: Load[]): Promise<void> {
+async function play(cluster: FailoverCluster, incident: Incident, loads: Load[]): Promise<void> {
   const { hosts, prng, queue } = cluster;
   incident.prepare?.(cluster);
   for (const host of hosts) host.start();
@@ -64,7 +64,12 @@ export async function simulateFailover(seed: number): Promise<SimulationResult> 
   const incident = INCIDENTS[name]!;
   const prng = new Prng(seed);
   const drawn = { size: prng.pick([3, 5]), roundTripMs: prng.pick([0.2, 1, 10, 40]) };
-  const cluster = new Cluster(prng, { ...drawn, preVote: true, hasShortLog: false, ...incident.options });
+  const cluster = new FailoverCluster(prng, {
+    ...drawn,
+    preVote: true,
+    hasShortLog: false,
+    ...incident.options,
+  });
   const { queue, hosts, fail } = cluster;
   const loads: Load[] = [];
   let isOver = false;

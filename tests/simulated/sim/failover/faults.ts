@@ -4,10 +4,10 @@ import { PutRequest, RequestKind } from '../../../../src/rpc/wire/index.js';
 import type { SimHost } from '../../../../src/simulation/sim/index.js';
 import { starve } from '../../../../src/simulation/sim/nemesis/starve.js';
 import { demand } from '../../../../src/simulation/sim/violation.js';
-import type { Cluster } from './cluster.js';
+import type { FailoverCluster } from './cluster.js';
 
 export interface Scene {
-  readonly cluster: Cluster;
+  readonly cluster: FailoverCluster;
   readonly leader: SimHost;
   /** The first one has a client, and so has the last one unless the incident has a victim. */
   readonly followers: readonly SimHost[];
@@ -18,7 +18,7 @@ export interface Scene {
 export const NO_EVENT: RaftEvent = { kind: 'report-unreachable', peer: 0n };
 
 export function starveFor(
-  { queue, prng }: Cluster,
+  { queue, prng }: FailoverCluster,
   host: SimHost,
   ms: number,
   periodMs = prng.pick([170, 400]),
@@ -67,7 +67,7 @@ export async function killAndAwaitTimeout({ cluster, leader, followers }: Scene,
   await cluster.sleep(ms);
 }
 
-export function rollBackOne({ hosts }: Cluster): void {
+export function rollBackOne({ hosts }: FailoverCluster): void {
   hosts[0]!.overrides = { waitsForTimeouts: true };
 }
 
@@ -137,7 +137,7 @@ export async function withholdEntries({ cluster, leader, followers, stopFirstCli
   await cluster.sleep(2000);
 }
 
-export async function stayStarved(cluster: Cluster, host: SimHost): Promise<void> {
+export async function stayStarved(cluster: FailoverCluster, host: SimHost): Promise<void> {
   starveFor(cluster, host, 5000);
   await cluster.sleep(6000);
 }

@@ -1,7 +1,7 @@
 /** The incidents of a failover run, each with what the clients of the unaffected members may notice. */
 import type { RaftEvent } from '../../../../src/raft/index.js';
 import { demand } from '../../../../src/simulation/sim/violation.js';
-import type { Cluster, ClusterOptions } from './cluster.js';
+import type { ClusterOptions, FailoverCluster } from './cluster.js';
 import {
   abandonPutsAt,
   deafen,
@@ -22,7 +22,7 @@ import {
 export interface Incident {
   readonly options?: Partial<ClusterOptions>;
   /** Called before the members start. */
-  prepare?(cluster: Cluster): void;
+  prepare?(cluster: FailoverCluster): void;
   /** True if the first host must be the leader. */
   readonly startsWithFirst?: true;
   /** True if the last follower is affected, and has no client. */

@@ -9,7 +9,7 @@ import {
   RangeRequest,
 } from '../../../../src/rpc/wire/index.js';
 import type { SimHost } from '../../../../src/simulation/sim/index.js';
-import type { Cluster } from './cluster.js';
+import type { FailoverCluster } from './cluster.js';
 
 const INTERVAL_MS = 30;
 const LEASE_SECONDS = 5;
@@ -24,12 +24,12 @@ export interface Request {
 
 export class Load {
   readonly requests: Request[] = [];
-  readonly #cluster: Cluster;
+  readonly #cluster: FailoverCluster;
   readonly #host: SimHost;
   readonly #lease: bigint;
   #isOver = false;
 
-  constructor(cluster: Cluster, host: SimHost) {
+  constructor(cluster: FailoverCluster, host: SimHost) {
     this.#cluster = cluster;
     this.#host = host;
     this.#lease = BigInt(host.address + 1);
