@@ -373,7 +373,6 @@ test('npm run bench lists every benchmark, and rejects other names', () => {
   assert.deepEqual(
     Array.from(bench().stdout.matchAll(/^([\w-]+) {2,}\S/gm), ([, name]) => `bench:${name}`).sort(),
     SCRIPTS.filter((name) => name.startsWith('bench:')).sort(),
-    'each bench: script has one row under "All benchmarks" in bench/README.md',
   );
   assert.equal(bench('nothing').status, 2);
 });
