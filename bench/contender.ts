@@ -1,11 +1,11 @@
 /** A cluster of one program under measurement: real etcd or Quoin, started alike with etcd's flags. */
 import { join } from 'node:path';
-import { call, type LoadConnection, STATUS } from '../src/clients/bench/index.js';
+import type { LoadConnection } from '../src/clients/bench/index.js';
 import { connectForLoad } from '../src/programs/cmd/bench-connect.js';
 import {
+  ClusterProcess,
   describeExit,
-  freePort,
-  MemberProcess,
+  type MemberProcess,
   removeDir,
   type TestAuthority,
   tempDir,
@@ -33,13 +33,15 @@ export class Contender {
   readyMs = 0;
   /** The authority of the servers' certificates, if they use TLS. */
   readonly caFile: string | undefined;
+  readonly #cluster: ClusterProcess;
   readonly #members: readonly MemberProcess[];
   #leader: MemberProcess | undefined;
 
-  private constructor(label: string, members: readonly MemberProcess[], caFile: string | undefined) {
+  private constructor(label: string, cluster: ClusterProcess, caFile: string | undefined) {
     this.label = label;
     this.caFile = caFile;
-    this.#members = members;
+    this.#cluster = cluster;
+    this.#members = cluster.members;
   }
 
   static async launch(
@@ -51,28 +53,19 @@ export class Contender {
   ): Promise<Contender> {
     const flags = [...given, ...(authority === undefined ? [] : await tlsFlags(authority))];
     const secure = authority && { tls: { peers: true, clients: { ca: authority.ca } } };
-    const scheme = secure === undefined ? 'http' : 'https';
-    const peerPorts: number[] = [];
-    for (let i = 0; i < memberCount; i++) peerPorts.push(await freePort());
-    const initialCluster = peerPorts.map((port, i) => `m${i + 1}=${scheme}://127.0.0.1:${port}`).join(',');
-    const members: MemberProcess[] = [];
-    for (const [i, peerPort] of peerPorts.entries()) {
-      const folder = tempDir(`versus-${label}`);
-      const files = { dataDir: join(folder, 'member.etcd'), logFile: join(folder, 'server.log') };
-      const options = {
-        ...files,
-        ...secure,
-        path: program,
-        name: `m${i + 1}`,
-        peerPort,
-        initialCluster,
-        flags,
-        env,
-        launcher: launchers[i] ?? [],
-      };
-      members.push(await MemberProcess.prepare(label === 'etcd' ? 'etcd' : 'quoin', options));
-    }
-    const contender = new Contender(label, members, authority?.ca);
+    const cluster = await ClusterProcess.prepare(label === 'etcd' ? 'etcd' : 'quoin', {
+      ...secure,
+      size: memberCount,
+      path: program,
+      flags,
+      env,
+      optionsOf: (_name, i) => {
+        const folder = tempDir(`versus-${label}`);
+        const files = { dataDir: join(folder, 'member.etcd'), logFile: join(folder, 'server.log') };
+        return { ...files, launcher: launchers[i] ?? [] };
+      },
+    });
+    const contender = new Contender(label, cluster, authority?.ca);
     await contender.start();
     return contender;
   }
@@ -83,7 +76,7 @@ export class Contender {
     for (const member of this.#members) member.spawn();
     for (const member of this.#members) await member.waitReady();
     this.readyMs = performance.now() - beganMs;
-    this.#leader = await this.#findLeader();
+    this.#leader = await this.#cluster.leader();
   }
 
   /** `host:port` of the leader's client listener. */
@@ -128,15 +121,5 @@ export class Contender {
     const ended = this.#members.find((member) => !member.isRunning);
     if (ended === undefined) return;
     throw new Error(`${ended.name} ended with ${describeExit(ended.exited!)}\n${ended.log.slice(-2000)}`);
-  }
-
-  async #findLeader(): Promise<MemberProcess> {
-    for (const member of this.#members) {
-      const connection = await this.#connectTo(member);
-      const status = await call(connection, STATUS, {});
-      connection.close();
-      if (status.leader === status.header?.memberId) return member;
-    }
-    throw new Error(`${this.label}: no member says that it leads`);
   }
 }

@@ -4,9 +4,10 @@ import { call, type LoadConnection, STATUS } from '../../src/clients/bench/index
 import { connectForLoad } from '../../src/programs/cmd/bench-connect.js';
 import { Network } from '../../tests/faults/netns/network.js';
 import {
+  ClusterProcess,
   eventually,
   freePort,
-  MemberProcess,
+  type MemberProcess,
   type Program,
   removeDir,
   TcpRelay,
@@ -74,29 +75,23 @@ export class Testbed {
   /** Picks ports and opens relays, but starts no member. */
   async prepare(): Promise<void> {
     const { size, network, tls, wiring } = this.#site;
-    const scheme = tls === undefined ? 'http' : 'https';
-    const places: { name: string; node: number; host: string; peerPort: number }[] = [];
-    for (let i = 0; i < size; i++) {
-      const node = this.#firstNode + i;
-      const host = network?.address(node) ?? '127.0.0.1';
-      places.push({ name: `m${i + 1}`, node, host, peerPort: await freePort() });
-    }
-    const initialCluster = places.map((at) => `${at.name}=${scheme}://${at.host}:${at.peerPort}`).join(',');
-    for (const { node, ...place } of places) {
-      const member = await MemberProcess.prepare(this.entrant.program, {
-        ...place,
-        initialCluster,
-        path: this.entrant.path,
-        dataDir: join(this.#folder, place.name),
-        logFile: join(this.#folder, `${place.name}.log`),
-        launcher: network?.launcher(node) ?? [],
-        ...(tls !== undefined && { tls: { clients: tls, peers: true }, flags: tlsFlags(tls) }),
-      });
-      this.members.push(member);
-      if (wiring.valves === undefined) continue;
+    const { members } = await ClusterProcess.prepare(this.entrant.program, {
+      size,
+      path: this.entrant.path,
+      ...(tls !== undefined && { tls: { clients: tls, peers: true }, flags: tlsFlags(tls) }),
+      optionsOf: (name, i) => ({
+        host: network?.address(this.#firstNode + i) ?? '127.0.0.1',
+        launcher: network?.launcher(this.#firstNode + i) ?? [],
+        dataDir: join(this.#folder, name),
+        logFile: join(this.#folder, `${name}.log`),
+      }),
+    });
+    this.members.push(...members);
+    if (wiring.valves === undefined) return;
+    for (const member of members) {
       const hiddenPort = await freePort();
-      member.addFlags(`--listen-peer-urls=${scheme}://127.0.0.1:${hiddenPort}`);
-      this.relays.push(await TcpRelay.open(hiddenPort, { port: place.peerPort, valves: wiring.valves }));
+      member.addFlags(`--listen-peer-urls=${tls === undefined ? 'http' : 'https'}://127.0.0.1:${hiddenPort}`);
+      this.relays.push(await TcpRelay.open(hiddenPort, { port: member.peerPort, valves: wiring.valves }));
     }
   }
 

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import { connect } from '../../support/harness/clients/client.js';
 import {
   eventually,
   findEtcdProgram,
@@ -18,25 +18,11 @@ import {
   skipWithoutServer,
   tempDir,
 } from '../../support/harness/index.js';
+import { withMember } from '../../support/harness/with-member.js';
 
 const program = programUnderTest();
 
 const notIn35 = program === 'etcd' ? 'not in 3.5' : false;
-
-/** Starts a member with some flags more, and stops it after `use`. */
-async function withMember(
-  flags: readonly string[],
-  use: (client: TestClient, member: MemberProcess) => Promise<void>,
-): Promise<void> {
-  const member = await MemberProcess.launch(program, { flags });
-  const client = connect(member.endpoint);
-  try {
-    await use(client, member);
-  } finally {
-    client.close();
-    await member.stop();
-  }
-}
 
 /** GET /version with one header. */
 function getWith(member: MemberProcess, header: string, value: string): Promise<IncomingMessage> {
@@ -71,7 +57,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
 
   test('data-dir and wal-dir', async () => {
     const walDir = join(tempDir('wal'), 'log');
-    await withMember([`--wal-dir=${walDir}`], async (_client, member) => {
+    await withMember({ flags: [`--wal-dir=${walDir}`] }, async ({ member }) => {
       assert.ok(existsSync(walDir));
       assert.ok(existsSync(member.dataDir));
       assert.ok(!existsSync(join(member.dataDir, 'member', 'wal')));
@@ -79,7 +65,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
   });
 
   test('max-txn-ops', async () => {
-    await withMember(['--max-txn-ops=2'], async (client) => {
+    await withMember({ flags: ['--max-txn-ops=2'] }, async ({ client }) => {
       const put = (key: string) => ({ requestPut: { key } });
       await client.kv.txn({ success: [put('a'), put('b')] });
       await assert.rejects(client.kv.txn({ success: [put('a'), put('b'), put('c')] }), {
@@ -90,7 +76,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
   });
 
   test('max-request-bytes limits the replicated request, and 512 KiB more the message', async () => {
-    await withMember(['--max-request-bytes=1000'], async (client) => {
+    await withMember({ flags: ['--max-request-bytes=1000'] }, async ({ client }) => {
       await client.kv.put({ key: 'a', value: 'v'.repeat(900) });
       await assert.rejects(client.kv.put({ key: 'a', value: 'v'.repeat(1000) }), {
         code: 3,
@@ -106,19 +92,22 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
 
   test('watch-progress-notify-interval', async () => {
     // The name that 3.5 has for it, which is known to Quoin, too.
-    await withMember([`--experimental-watch-progress-notify-interval=100ms`], async (client) => {
-      const { header } = await client.kv.put({ key: 'a' });
-      const watch = client.watch();
-      watch.send({ createRequest: { key: 'quiet', progressNotify: true } });
-      assert.equal((await watch.must()).created, true);
-      const progress = await watch.must(5000);
-      assert.deepEqual([progress.events.length, progress.header?.revision], [0, header?.revision]);
-      watch.cancel();
-    });
+    await withMember(
+      { flags: [`--experimental-watch-progress-notify-interval=100ms`] },
+      async ({ client }) => {
+        const { header } = await client.kv.put({ key: 'a' });
+        const watch = client.watch();
+        watch.send({ createRequest: { key: 'quiet', progressNotify: true } });
+        assert.equal((await watch.must()).created, true);
+        const progress = await watch.must(5000);
+        assert.deepEqual([progress.events.length, progress.header?.revision], [0, header?.revision]);
+        watch.cancel();
+      },
+    );
   });
 
   test('cors', async () => {
-    await withMember(['--cors=http://ok.example:8080'], async (_client, member) => {
+    await withMember({ flags: ['--cors=http://ok.example:8080'] }, async ({ member }) => {
       const allowed = await getWith(member, 'origin', 'http://ok.example:8080');
       assert.equal(allowed.headers['access-control-allow-origin'], 'http://ok.example:8080');
       const other = await getWith(member, 'origin', 'http://no.example:8080');
@@ -128,7 +117,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
   });
 
   test('host-whitelist', async () => {
-    await withMember(['--host-whitelist=ok.example,127.0.0.1'], async (_client, member) => {
+    await withMember({ flags: ['--host-whitelist=ok.example,127.0.0.1'] }, async ({ member }) => {
       assert.equal((await getWith(member, 'host', 'ok.example')).statusCode, 200);
       assert.equal((await getWith(member, 'host', 'rebound.example')).statusCode, 421);
     });
@@ -136,7 +125,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
 
   test('log-outputs, log-level and log-format', async () => {
     const file = join(tempDir('log'), 'member.log');
-    await withMember([`--log-outputs=${file}`, '--log-level=debug'], async () => {
+    await withMember({ flags: [`--log-outputs=${file}`, '--log-level=debug'] }, async () => {
       await eventually(() => existsSync(file) && readFileSync(file, 'utf8').includes('\n'));
       const first = JSON.parse(readFileSync(file, 'utf8').split('\n')[0]!) as Record<string, unknown>;
       assert.ok(['debug', 'info', 'warn'].includes(first['level'] as string));
@@ -197,7 +186,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
 
   test('warning-unary-request-duration: a slower put is logged', { skip: notIn35 }, async () => {
     const slow = '--warning-unary-request-duration';
-    await withMember([`${slow}=1ns`], async (client, member) => {
+    await withMember({ flags: [`${slow}=1ns`] }, async ({ client, member }) => {
       await client.kv.put({ key: 'a', value: 'v' });
       const isTold = (): boolean =>
         member.log.split('\n').some((line) => {
@@ -207,14 +196,14 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
         });
       await eventually(isTold, { details: () => member.log });
     });
-    await withMember([`${slow}=1h`], async (client, member) => {
+    await withMember({ flags: [`${slow}=1h`] }, async ({ client, member }) => {
       await client.kv.put({ key: 'a', value: 'v' });
       assert.ok(!member.log.includes('request stats'));
     });
   });
 
   test('feature-gates show as a metric', { skip: notIn35 }, async () => {
-    await withMember(['--feature-gates=CompactHashCheck=true'], async (_client, member) => {
+    await withMember({ flags: ['--feature-gates=CompactHashCheck=true'] }, async ({ member }) => {
       const { body } = await httpGet(`${member.clientUrl}/metrics`, 5000);
       assert.match(body, /^etcd_server_feature_enabled\{name="CompactHashCheck",stage="ALPHA"\} 1$/m);
       assert.match(body, /^etcd_server_feature_enabled\{name="LeaseCheckpoint",stage="ALPHA"\} 0$/m);
@@ -222,7 +211,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
   });
 
   test('socket-reuse-address and socket-reuse-port are taken', async () => {
-    await withMember(['--socket-reuse-address', '--socket-reuse-port'], async (client) => {
+    await withMember({ flags: ['--socket-reuse-address', '--socket-reuse-port'] }, async ({ client }) => {
       await client.kv.put({ key: 'a' });
     });
   });
@@ -236,7 +225,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
       `--log-rotation-config-json=${rotation}`,
     ];
     writeFileSync(join(folder, 'member.log'), `${'x'.repeat(1024 * 1024 - 200)}\n`);
-    await withMember(flags, async () => {
+    await withMember({ flags }, async () => {
       const isRotated = (): boolean =>
         readdirSync(folder).some((name) => /^member-\d{4}-\d\d-\d\dT.*\.log$/.test(name));
       await eventually(isRotated);

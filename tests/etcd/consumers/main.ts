@@ -43,7 +43,11 @@ async function findLauncher(): Promise<string[]> {
 async function play(scenario: Scenario, path: string): Promise<void> {
   const program = flags.etcd ? 'etcd' : 'quoin';
   const stage = new Stage(
-    await ClusterProcess.launch(program, { path, flags: scenario.flags ?? [], launcherOf: () => launcher }),
+    await ClusterProcess.launch(program, {
+      path,
+      flags: scenario.flags ?? [],
+      optionsOf: () => ({ launcher }),
+    }),
   );
   try {
     await scenario.play(stage);

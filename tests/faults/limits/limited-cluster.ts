@@ -73,10 +73,10 @@ export class LimitedCluster {
         ...(setting.flags ?? []),
       ],
       ...(setting.isSecure && { tls: { clients: {} } }),
-      launcherOf: (name) => {
+      optionsOf: (name) => {
         const group = makeMemoryGroup(`quoin-limits-${process.pid}-${name}`, setting.mebibytes);
         groups.push(group.path);
-        return group.launcher;
+        return { launcher: group.launcher };
       },
     });
     const cluster = new LimitedCluster(processes, groups);

@@ -3,36 +3,25 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { connect, type TestClient } from '../../support/harness/clients/client.js';
+import type { TestClient } from '../../support/harness/clients/client.js';
 import {
   eventually,
   httpGet,
   lengthDelimited,
-  MemberProcess,
   programUnderTest,
-  RawClient,
   removeDir,
   skipWithoutServer,
   sleep,
   tempDir,
 } from '../../support/harness/index.js';
+import { withMember } from '../../support/harness/with-member.js';
 import { AUTH_EXPECTED } from './auth-expected.js';
 import { AuthScenario } from './auth-scenario.js';
 
 const program = programUnderTest();
 
-async function withMember(
-  flags: readonly string[],
-  body: (member: MemberProcess) => Promise<void>,
-): Promise<void> {
-  // The cheapest hash: how long it takes is not the point here.
-  const member = await MemberProcess.launch(program, { flags: ['--bcrypt-cost=4', ...flags] });
-  try {
-    await body(member);
-  } finally {
-    await member.stop('SIGKILL');
-  }
-}
+/** The cheapest hash: how long it takes is not the point here. */
+const FAST_HASH = '--bcrypt-cost=4';
 
 /** A root user, a user `u` who may read and write `a`, and auth switched on. */
 async function prepare({ auth }: TestClient): Promise<void> {
@@ -53,37 +42,32 @@ const failure = (call: Promise<unknown>): Promise<string> =>
 
 describe('auth', { skip: skipWithoutServer(program) }, () => {
   test('every call has the outcome that etcd gives it', () =>
-    withMember([], async (member) => {
+    withMember({ flags: [FAST_HASH] }, async ({ member }) => {
       assert.deepEqual(await AuthScenario.run(member.endpoint), AUTH_EXPECTED);
     }));
 
   test('a denied transaction does not reveal the result of its comparisons', () =>
-    withMember([], async (member) => {
-      const client = connect(member.endpoint);
+    withMember({ flags: [FAST_HASH] }, async ({ client }) => {
       await client.kv.put({ key: 'b', value: 'right' });
       await prepare(client);
       const success = [{ requestPut: { key: 'b' } }, { requestRange: { key: 'b', revision: 1000 } }];
       const guess = (value: string) =>
         failure(client.kv.txn({ compare: [{ key: 'b', target: 3, value }], success }));
       const responses = [await guess('right'), await guess('wrong')];
-      client.close();
       assert.deepEqual(responses, Array(2).fill('etcdserver: user name is empty'));
     }));
 
   test('a lock without a user leaves no lease behind', { skip: program === 'etcd' && 'not compared' }, () =>
-    withMember([], async (member) => {
-      const client = connect(member.endpoint);
+    withMember({ flags: [FAST_HASH] }, async ({ client, member }) => {
       await prepare(client);
       assert.match(await failure(client.lock.lock({ name: 'a' })), /user name is empty/);
-      client.close();
       const { body } = await httpGet(`${member.clientUrl}/metrics`);
       assert.match(body, /^etcd_debugging_lease_granted_total 0$/m);
     }),
   );
 
   test('users and roles survive a restart, simple tokens do not', () =>
-    withMember([], async (member) => {
-      const client = connect(member.endpoint);
+    withMember({ flags: [FAST_HASH] }, async ({ client, member }) => {
       await prepare(client);
       const { token } = await client.auth.authenticate({ name: 'u', password: 'password' });
       await member.stop('SIGTERM');
@@ -96,12 +80,10 @@ describe('auth', { skip: skipWithoutServer(program) }, () => {
       client.token = (await client.auth.authenticate({ name: 'u', password: 'password' })).token;
       await put();
       assert.equal(await failure(client.kv.put({ key: 'b' })), 'etcdserver: permission denied');
-      client.close();
     }));
 
   test('a simple token lives as long as it is used', () =>
-    withMember(['--auth-token-ttl=1'], async (member) => {
-      const client = connect(member.endpoint);
+    withMember({ flags: [FAST_HASH, '--auth-token-ttl=1'] }, async ({ client }) => {
       await prepare(client);
       // If the machine stalls for a second, the token rightly expires, and the attempt begins again.
       await eventually(async () => {
@@ -117,36 +99,39 @@ describe('auth', { skip: skipWithoutServer(program) }, () => {
         await sleep(1600);
         assert.equal(await failure(client.kv.range({ key: 'a' })), 'etcdserver: invalid auth token');
       });
-      client.close();
     }));
 
   test('a JSON web token survives a restart, and is too old after any change of users or roles', async () => {
     const folder = tempDir('jwt');
     const key = join(folder, 'key');
     writeFileSync(key, 'a secret of some length, shared by all members');
-    await withMember([`--auth-token=jwt,priv-key=${key},sign-method=HS256`], async (member) => {
-      const client = connect(member.endpoint);
-      await prepare(client);
-      const { token } = await client.auth.authenticate({ name: 'u', password: 'password' });
-      assert.match(token, /^[\w-]+\.[\w-]+\.[\w-]+$/);
-      const claims = JSON.parse(Buffer.from(token.split('.')[1]!, 'base64url').toString());
-      assert.deepEqual([claims.username, claims.revision], ['u', 7]);
-      await member.stop('SIGKILL');
-      await member.start();
-      client.token = token;
-      await client.kv.put({ key: 'a', value: '1' });
-      const watch = client.watch();
-      watch.send({ createRequest: { key: 'a', startRevision: 2 } });
-      assert.equal((await watch.must()).created, true);
-      watch.cancel();
-      client.token = (await client.auth.authenticate({ name: 'root', password: 'secret' })).token;
-      await client.auth.roleAdd({ name: 'other' });
-      client.token = token;
-      assert.equal(await failure(client.kv.range({ key: 'a' })), 'etcdserver: revision of auth store is old');
-      client.token = `${token}x`;
-      assert.equal(await failure(client.kv.range({ key: 'a' })), 'etcdserver: invalid auth token');
-      client.close();
-    });
+    await withMember(
+      { flags: [FAST_HASH, `--auth-token=jwt,priv-key=${key},sign-method=HS256`] },
+      async ({ client, member }) => {
+        await prepare(client);
+        const { token } = await client.auth.authenticate({ name: 'u', password: 'password' });
+        assert.match(token, /^[\w-]+\.[\w-]+\.[\w-]+$/);
+        const claims = JSON.parse(Buffer.from(token.split('.')[1]!, 'base64url').toString());
+        assert.deepEqual([claims.username, claims.revision], ['u', 7]);
+        await member.stop('SIGKILL');
+        await member.start();
+        client.token = token;
+        await client.kv.put({ key: 'a', value: '1' });
+        const watch = client.watch();
+        watch.send({ createRequest: { key: 'a', startRevision: 2 } });
+        assert.equal((await watch.must()).created, true);
+        watch.cancel();
+        client.token = (await client.auth.authenticate({ name: 'root', password: 'secret' })).token;
+        await client.auth.roleAdd({ name: 'other' });
+        client.token = token;
+        assert.equal(
+          await failure(client.kv.range({ key: 'a' })),
+          'etcdserver: revision of auth store is old',
+        );
+        client.token = `${token}x`;
+        assert.equal(await failure(client.kv.range({ key: 'a' })), 'etcdserver: invalid auth token');
+      },
+    );
     removeDir(folder);
   });
 });
@@ -155,24 +140,19 @@ test(
   'a password may be any bytes, but a name must be UTF-8',
   { skip: program !== 'quoin' && 'the releases of etcd differ here' },
   () =>
-    withMember([], async (member) => {
-      const client = new RawClient(member.endpoint);
+    withMember({ flags: [FAST_HASH] }, async ({ raw: client }) => {
       const codeOf = async (method: string, ...texts: string[]): Promise<number> => {
         const fields = texts.map((text, i) => lengthDelimited(i + 1, Buffer.from(text, 'latin1')));
         return (await client.unary(`/etcdserverpb.Auth/${method}`, Buffer.concat(fields))).code;
       };
-      try {
-        assert.equal(await codeOf('UserAdd', 'j\xf6rg', 'secret'), 13);
-        assert.equal(await codeOf('RoleAdd', 'b\xfcro'), 13);
-        assert.equal(await codeOf('UserAdd', 'root', 'gr\xfcn'), 0);
-        assert.equal(await codeOf('UserGrantRole', 'root', 'b\xfcro'), 13);
-        assert.equal(await codeOf('UserGrantRole', 'root', 'root'), 0);
-        assert.equal(await codeOf('AuthEnable'), 0);
-        assert.equal(await codeOf('Authenticate', 'root', 'gr\xfcn'), 0);
-        assert.equal(await codeOf('Authenticate', 'root', 'gr\xf6n'), 3);
-        assert.equal(await codeOf('Authenticate', 'j\xf6rg', 'secret'), 13);
-      } finally {
-        client.close();
-      }
+      assert.equal(await codeOf('UserAdd', 'j\xf6rg', 'secret'), 13);
+      assert.equal(await codeOf('RoleAdd', 'b\xfcro'), 13);
+      assert.equal(await codeOf('UserAdd', 'root', 'gr\xfcn'), 0);
+      assert.equal(await codeOf('UserGrantRole', 'root', 'b\xfcro'), 13);
+      assert.equal(await codeOf('UserGrantRole', 'root', 'root'), 0);
+      assert.equal(await codeOf('AuthEnable'), 0);
+      assert.equal(await codeOf('Authenticate', 'root', 'gr\xfcn'), 0);
+      assert.equal(await codeOf('Authenticate', 'root', 'gr\xf6n'), 3);
+      assert.equal(await codeOf('Authenticate', 'j\xf6rg', 'secret'), 13);
     }),
 );

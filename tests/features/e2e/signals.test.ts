@@ -9,13 +9,14 @@ import {
   eventually,
   findInPath,
   freePort,
-  MemberProcess,
+  type MemberProcess,
   programUnderTest,
   REPOSITORY_ROOT,
   skipUnless,
   skipWithoutServer,
   sleep,
 } from '../../support/harness/index.js';
+import { withMember } from '../../support/harness/with-member.js';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);
@@ -41,21 +42,8 @@ function canConnect(port: number): Promise<boolean> {
   });
 }
 
-async function withMember(
-  options: Parameters<typeof MemberProcess.prepare>[1],
-  use: (member: MemberProcess) => Promise<void>,
-): Promise<void> {
-  const member = await MemberProcess.prepare(program, options);
-  try {
-    await use(member);
-  } finally {
-    await member.stop('SIGKILL');
-  }
-}
-
 test('a member keeps running after unrelated signals', { skip }, () =>
-  withMember({}, async (member) => {
-    await member.start();
+  withMember({}, async ({ member }) => {
     for (const signal of IGNORED) {
       process.kill(member.pid, signal);
       await sleep(50);
@@ -69,7 +57,7 @@ test('SIGUSR1 opens no debugger, however early it comes', { skip }, async () => 
   for (const delayMs of [30, 60, 90, 150, 300, 1000]) {
     const port = await freePort();
     const env = { NODE_OPTIONS: `--inspect-port=127.0.0.1:${port}` };
-    await withMember({ env }, async (member) => {
+    await withMember({ env, start: false }, async ({ member }) => {
       member.spawn();
       await sleep(delayMs);
       process.kill(member.pid, 'SIGUSR1');
@@ -83,8 +71,7 @@ test('SIGUSR1 opens no debugger, however early it comes', { skip }, async () => 
 });
 
 test('closing the terminal stops a member', { skip }, () =>
-  withMember({}, async (member) => {
-    await member.start();
+  withMember({}, async ({ member }) => {
     assert.deepEqual(await member.stop('SIGHUP'), { code: null, signal: 'SIGHUP' });
   }),
 );
@@ -93,8 +80,7 @@ const skipNohup = skip || skipUnless(findInPath('nohup') !== undefined, 'there i
 
 for (const program of ['quoin', 'quoin.cjs']) {
   test(`under nohup bin/${program} outlives its terminal`, { skip: skipNohup }, () =>
-    withMember({ launcher: ['nohup'], path: join(REPOSITORY_ROOT, 'bin', program) }, async (member) => {
-      await member.start();
+    withMember({ launcher: ['nohup'], path: join(REPOSITORY_ROOT, 'bin', program) }, async ({ member }) => {
       process.kill(member.pid, 'SIGHUP');
       await sleep(500);
       assert.ok(await member.isHealthy());
@@ -125,8 +111,7 @@ for (const [signal, code] of [
   ['SIGHUP', 2],
 ] as const) {
   test(`the first process of a container exits on ${signal}`, { skip: skipApart }, () =>
-    withMember({ launcher: APART }, async (member) => {
-      await member.start();
+    withMember({ launcher: APART }, async ({ member }) => {
       process.kill(firstProcessOf(member), signal);
       assert.deepEqual(await member.waitExit(), { code, signal: null });
     }),
@@ -134,7 +119,7 @@ for (const [signal, code] of [
 }
 
 test('the first process of a container can be stopped while it starts', { skip: skipApart }, () =>
-  withMember({ launcher: APART }, async (member) => {
+  withMember({ launcher: APART, start: false }, async ({ member }) => {
     member.spawn();
     // The kernel drops the signal until the process has a handler for it.
     await eventually(() => {
@@ -153,8 +138,7 @@ const skipBash =
 
 for (const redirection of ['>&- 2>&-', '> >(head -c 1 >/dev/null) 2>&1']) {
   test(`a member keeps running when its log has no reader: ${redirection}`, { skip: skipBash }, () =>
-    withMember({ launcher: ['bash', '-c', `exec "$0" "$@" ${redirection}`] }, async (member) => {
-      await member.start();
+    withMember({ launcher: ['bash', '-c', `exec "$0" "$@" ${redirection}`] }, async ({ member }) => {
       await sleep(100);
       assert.ok(await member.isHealthy());
     }),

@@ -22,23 +22,13 @@ import {
   tempDir,
   WAIT_TIMEOUT_MS,
 } from '../../support/harness/index.js';
+import { withMember } from '../../support/harness/with-member.js';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);
 
-async function withMember(use: (member: MemberProcess, client: RawClient) => Promise<void>): Promise<void> {
-  const member = await MemberProcess.launch(program);
-  const client = new RawClient(member.endpoint);
-  try {
-    await use(member, client);
-  } finally {
-    client.close();
-    await member.stop('SIGKILL');
-  }
-}
-
 test('the first start serves, and says so', { skip }, (t) =>
-  withMember(async (member, client) => {
+  withMember({}, async ({ member, raw: client }) => {
     t.diagnostic(`first start to ready: ${member.readyMs.toFixed(0)} ms`);
     assert.match(member.log, /ready to serve client requests/);
     assert.equal(await revisionNow(client), 1);
@@ -86,7 +76,7 @@ function refusedOrThrow(error: NodeJS.ErrnoException): number {
 
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGKILL'] as const) {
   test(`a restart after ${signal} keeps everything`, { skip }, (t) =>
-    withMember(async (member, client) => {
+    withMember({}, async ({ member, raw: client }) => {
       const ids = async (): Promise<unknown[]> => {
         const { header } = (await call(client, 'Range', 'Range', { key: Buffer.from('a') })) as {
           header: Message;
@@ -119,7 +109,7 @@ for (const signal of ['SIGTERM', 'SIGINT', 'SIGKILL'] as const) {
 }
 
 test('a stop by signal waits for calls in progress, and ends watches', { skip }, () =>
-  withMember(async (member, client) => {
+  withMember({}, async ({ member, raw: client }) => {
     const stream = client.stream('/etcdserverpb.Watch/Watch', () => {});
     stream.send(encode('WatchRequest', { create_request: { key: Buffer.from('a') } }));
     await put(client, 'a', '0');
@@ -146,7 +136,7 @@ test(
     skip: skip || (program === 'etcd' ? 'etcd waits instead of refusing' : false),
   },
   () =>
-    withMember(async (member, client) => {
+    withMember({}, async ({ member, raw: client }) => {
       await put(client, 'a', '1');
       const second = await MemberProcess.prepare(program, { dataDir: member.dataDir });
       second.spawn();
@@ -166,7 +156,7 @@ test(
 );
 
 test('a client port in use ends the start with exit code 1', { skip }, () =>
-  withMember(async (member) => {
+  withMember({}, async ({ member }) => {
     const second = await MemberProcess.prepare(program, {
       flags: [`--listen-client-urls=${member.clientUrl}`, `--advertise-client-urls=${member.clientUrl}`],
     });
@@ -221,7 +211,7 @@ test('a log folder of its own', { skip }, async () => {
 });
 
 test('the data directory is for its owner alone', { skip }, () =>
-  withMember(async (member) => {
+  withMember({}, async ({ member }) => {
     for (const path of [member.dataDir, join(member.dataDir, 'member')]) {
       assert.equal(statSync(path).mode & 0o777, 0o700, path);
     }

@@ -18,14 +18,16 @@ import { decode, encode, type Message } from './proto-codec.js';
 import { RawClient } from './raw-client.js';
 import { eventually, WAIT_TIMEOUT_MS } from './wait.js';
 
+type OwnOptions = Pick<MemberOptions, 'host' | 'dataDir' | 'logFile' | 'launcher'>;
+
 export interface ClusterOptions
   extends Pick<MemberOptions, 'env' | 'readyTimeoutMs' | 'flags' | 'tls' | 'path'> {
   /** Default: 3. */
   readonly size?: number;
   /** Default: `quoin-test`. */
   readonly token?: string;
-  /** Returns the command that runs the member with this name. */
-  readonly launcherOf?: (name: string) => readonly string[];
+  /** Returns the options in which a member differs from the others. The first member has the index 0. */
+  readonly optionsOf?: (name: string, index: number) => OwnOptions;
 }
 
 /** The part of Maintenance/Status that says where a member stands. */
@@ -63,20 +65,20 @@ export class ClusterProcess {
 
   /** Picks ports, but starts nothing. */
   static async prepare(program: Program, options: ClusterOptions = {}): Promise<ClusterProcess> {
-    const names = Array.from({ length: options.size ?? 3 }, (_, i) => `m${i + 1}`);
-    const peerPorts = new Map<string, number>();
-    for (const name of names) peerPorts.set(name, await freePort());
+    const places: MemberOptions[] = [];
+    for (let i = 0; i < (options.size ?? 3); i++) {
+      const name = `m${i + 1}`;
+      places.push({ name, peerPort: await freePort(), ...options.optionsOf?.(name, i) });
+    }
     const scheme = options.tls?.peers === true ? 'https' : 'http';
-    const initialCluster = names
-      .map((name) => `${name}=${scheme}://127.0.0.1:${peerPorts.get(name)}`)
+    const initialCluster = places
+      .map(({ name, host = '127.0.0.1', peerPort }) => `${name}=${scheme}://${host}:${peerPort}`)
       .join(',');
     const members: MemberProcess[] = [];
-    for (const name of names) {
-      const peerPort = peerPorts.get(name)!;
+    for (const place of places)
       members.push(
-        await MemberProcess.prepare(program, memberOptions(options, { name, peerPort, initialCluster })),
+        await MemberProcess.prepare(program, memberOptions(options, { ...place, initialCluster })),
       );
-    }
     return new ClusterProcess(program, options, members);
   }
 
@@ -239,7 +241,8 @@ export class ClusterProcess {
     more: readonly string[] = [],
   ): Promise<MemberProcess> {
     const flags = [...(this.#options.flags ?? []), '--initial-cluster-state=existing', ...more];
-    const options = memberOptions({ ...this.#options, flags }, { name, peerPort, initialCluster });
+    const own = this.#options.optionsOf?.(name, this.members.length);
+    const options = memberOptions({ ...this.#options, flags }, { name, peerPort, initialCluster, ...own });
     const member = await MemberProcess.prepare(program, options);
     this.members.push(member);
     return member;
@@ -284,7 +287,6 @@ function memberOptions(cluster: ClusterOptions, member: MemberOptions): MemberOp
     flags: [token, ...(cluster.flags ?? [])],
     ...(cluster.tls === undefined ? {} : { tls: cluster.tls }),
     ...(cluster.path === undefined ? {} : { path: cluster.path }),
-    ...(cluster.launcherOf === undefined ? {} : { launcher: cluster.launcherOf(member.name!) }),
     ...(cluster.env === undefined ? {} : { env: cluster.env }),
     ...(cluster.readyTimeoutMs === undefined ? {} : { readyTimeoutMs: cluster.readyTimeoutMs }),
   };
