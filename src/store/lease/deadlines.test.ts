@@ -177,3 +177,35 @@ test('after a change of leader many leases do not end at once', () => {
   }
   assert.equal(ended, 20_000);
 });
+
+test('leases that run down share a checkpoint within five minutes, and one that is kept alive gets none', () => {
+  const f = new Fixture();
+  f.deadlines.promote();
+  f.grant(99n, 86_400);
+  f.lessor.checkpoint(99n, 0);
+  const lastAt = new Map<bigint, number>();
+  let entries = 0;
+  for (; f.nowMs < 3_600_000; f.nowMs += 1000) {
+    if (f.nowMs < 50_000) f.grant(BigInt(lastAt.size + 1), 86_400);
+    if (f.nowMs < 50_000) lastAt.set(BigInt(lastAt.size + 1), f.nowMs);
+    const { toCheckpoint } = f.deadlines.takeDue(100, 100);
+    if (toCheckpoint.length > 0) entries++;
+    for (const { id } of toCheckpoint) {
+      f.lessor.checkpoint(id, Math.ceil(f.remaining(id)));
+      lastAt.set(id, f.nowMs);
+    }
+    assert.ok(f.nowMs - Math.min(...lastAt.values()) < 295_000, `at ${f.nowMs} ms`);
+  }
+  assert.ok(!lastAt.has(99n) && entries <= 3 * 14, `${entries} entries`);
+});
+
+test('a failed checkpoint of a lease that runs down is repeated', () => {
+  const f = new Fixture();
+  f.deadlines.promote();
+  f.grant(1n, 86_400);
+  f.nowMs = 300_000;
+  assert.deepEqual([f.due(), f.due()], [['1:86100'], []]);
+  f.deadlines.retryCheckpoint(f.lessor.get(1n)!);
+  f.nowMs += 3000;
+  assert.deepEqual(f.due(), ['1:86097']);
+});

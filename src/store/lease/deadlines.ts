@@ -6,6 +6,7 @@
  * - The first renewal is logged as a checkpoint of 0. Later ones are not, so only the leader knows the deadline.
  * - When half of what the others believe to be left is gone, the leader replicates the rest. A client that renews after a
  *   third, as they do, never lets it come to that.
+ * - A member that restarts has lost its count, so a lease that runs down also gets a checkpoint every few minutes.
  *
  * A new leader gives each lease what the log says is left of it and one election timeout (`extensionMs`) on top, in
  * which the old leader may still have answered. All times are lease time ({@link LeaseClock}).
@@ -13,7 +14,14 @@
 import { assert } from '../../base/stdx/index.js';
 import type { Lease } from './lease.js';
 import type { LeaseListener, Lessor } from './lessor.js';
-import { CHECKPOINT_TTL_MIN, REVOKE_RETRY_MS, SPREAD_ENDS_PER_SECOND, SPREAD_LEASES_MIN } from './limits.js';
+import {
+  CHECKPOINT_INTERVAL_MS,
+  CHECKPOINT_STEP_MS,
+  CHECKPOINT_TTL_MIN,
+  REVOKE_RETRY_MS,
+  SPREAD_ENDS_PER_SECOND,
+  SPREAD_LEASES_MIN,
+} from './limits.js';
 import { WakeQueue } from './wake-queue.js';
 
 /**
@@ -154,6 +162,16 @@ export class LeaseDeadlines implements LeaseListener {
     if (lease !== undefined) lease.renewalsPending++;
   }
 
+  /**
+   * A checkpoint has failed, and may have been lost. It is repeated for a lease that runs down, whose next renewal is
+   * logged in any case.
+   */
+  retryCheckpoint(lease: Lease): void {
+    if (!this.#isPrimary || lease.keptAlive || this.#lessor.get(lease.id) !== lease) return;
+    lease.checkpointPending = false;
+    this.#queue.set(lease, Math.min(lease.deadlineMs, this.#now() + REVOKE_RETRY_MS));
+  }
+
   /** Returns the milliseconds left, which are negative after expiry and Infinity on a follower. */
   remainingMs(lease: Lease): number {
     return lease.deadlineMs - this.#now();
@@ -195,14 +213,19 @@ export class LeaseDeadlines implements LeaseListener {
   }
 
   /**
-   * Returns when half of the TTL known to the followers will have passed. No checkpoint is due while a renewal is in
-   * flight, because it would follow the renewal in the log but describe an older state.
+   * Returns when half of the TTL known to the followers will have passed, or the interval of a lease that runs down.
+   * No checkpoint is due while a renewal is in flight, because it would follow the renewal in the log but
+   * describe an older state.
    */
   #checkpointAt(lease: Lease): number {
     if (lease.checkpointPending || lease.renewalsPending > 0) return Number.POSITIVE_INFINITY;
     if (!this.#makesCheckpoints) return lease.remainingTtl > 0 ? 0 : Number.POSITIVE_INFINITY;
     const believed = lease.believedTtl;
-    return believed < CHECKPOINT_TTL_MIN ? Number.POSITIVE_INFINITY : lease.deadlineMs - believed * 500;
+    if (believed < CHECKPOINT_TTL_MIN) return Number.POSITIVE_INFINITY;
+    const halfwayMs = lease.deadlineMs - believed * 500;
+    if (lease.keptAlive) return halfwayMs;
+    const dueMs = lease.deadlineMs - believed * 1000 + CHECKPOINT_INTERVAL_MS;
+    return Math.min(halfwayMs, Math.floor(dueMs / CHECKPOINT_STEP_MS) * CHECKPOINT_STEP_MS);
   }
 
   #nextWake(lease: Lease): number {

@@ -15,5 +15,13 @@ export const SPREAD_ENDS_PER_SECOND = 5000;
  */
 export const CHECKPOINT_TTL_MIN = 8;
 
+/**
+ * A member that starts counts a lease from its last checkpoint, so one that is not kept alive gets a checkpoint within this
+ * time. It leaves ten seconds of five minutes for an election and for rounding.
+ */
+export const CHECKPOINT_INTERVAL_MS = 290_000;
+/** Those checkpoints are made at multiples of this time, so that many leases share an entry. */
+export const CHECKPOINT_STEP_MS = 30_000;
+
 /** The delay before a revocation is retried, in case the request was lost. It is etcd's interval. */
 export const REVOKE_RETRY_MS = 3000;

@@ -48,3 +48,20 @@ scenario('a lease outlasts a time without a majority, and then expires', async (
   await cluster.sleep(13_000);
   assert.equal(await a.client.get('key'), undefined);
 });
+
+scenario(
+  'a restart adds at most five minutes to a long lease, and never shortens it',
+  async (cluster) => {
+    const machine = (await cluster.launch(1))[0]!;
+    await machine.client.grant(7n, 86_400);
+    for (const minutes of [4.7, 12]) {
+      const before = await machine.client.timeToLive(7n);
+      await cluster.sleep(minutes * 60_000);
+      machine.die('power-failure');
+      await cluster.start(machine);
+      const added = (await machine.client.timeToLive(7n)) - (before - minutes * 60);
+      assert.ok(added >= -1 && added <= 300, `${added} s were added after ${minutes} minutes`);
+    }
+  },
+  { scrubMs: 3_600_000 },
+);

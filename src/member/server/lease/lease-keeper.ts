@@ -213,7 +213,9 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     let hasEtcdMembers = false;
     for (const { id, isLearner } of this.machine.cluster.list()) {
       const program = id === this.#options.memberId ? 'quoin' : network.programOf(id);
-      if (program === 'etcd') hasEtcdMembers = true;
+      // What is stored also covers an etcd member that has been down since this member started.
+      if (program === 'etcd' || (program === undefined && this.machine.etcdPeers.has(id)))
+        hasEtcdMembers = true;
       if (program !== 'quoin' && !isLearner) this.deadlines.noteUnreportedRenewals();
     }
     this.deadlines.makesCheckpoints = !hasEtcdMembers;

@@ -92,7 +92,9 @@ export class LeaseNotices {
       return { id: lease.id, remainingTtl: Math.min(Math.max(seconds, 1), lease.ttl) };
     });
     const body = LeaseTimes.toBytes({ term: this.#term, checkpoints });
-    this.#send(RequestKind.LEASE_CHECKPOINT, body, () => {});
+    this.#send(RequestKind.LEASE_CHECKPOINT, body, () => {
+      for (const lease of leases) if (lease.checkpointPending) this.#deadlines.retryCheckpoint(lease);
+    });
   }
 
   /** `settled` is called when the entry is applied or fails, unless the term has ended by then. */
