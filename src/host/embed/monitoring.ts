@@ -55,6 +55,7 @@ export function openMonitoring(
     calls: new CallMetrics(calls, services.keys()),
     health,
     traffic: context.traffic,
+    logins: context.logins,
     watchTimes,
     version: API_VERSION,
     featureGates,

@@ -55,7 +55,7 @@ export { healthService } from './v3/maintenance/health.js';
 export { maintenanceService } from './v3/maintenance/maintenance.js';
 export { snapshotService } from './v3/maintenance/snapshot.js';
 export type { Digest } from './v3/maintenance/snapshot-stream.js';
-export { OpenEndedCalls } from './v3/open-ended-calls.js';
+export { isOpenEnded, OpenEndedCalls } from './v3/open-ended-calls.js';
 export { StandbyServices } from './v3/standby.js';
 export { type WatchServiceOptions, watchService } from './v3/watch/watch.js';
 export { WatchTimes } from './v3/watch/watch-times.js';

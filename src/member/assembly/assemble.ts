@@ -82,7 +82,11 @@ export async function assembleMember<B extends ReplaceableBackend, N extends Pee
   const { member, watchable, traffic, openEnded } = newMember(restored, limits, ports);
   running = member;
   // This must exist before any entry is applied, because the log contains logins.
-  const logins = new (ports.Logins ?? Logins)(member, { ...ports.logins, random });
+  const logins = new (ports.Logins ?? Logins)(member, {
+    ...ports.logins,
+    random,
+    tokenBytesMax: () => member.storageChecks.memory.plan.queueBytes,
+  });
   keepIndexImage(member, ports);
   closing.add(() => {
     traffic.files?.close();

@@ -4,7 +4,7 @@ import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
 import type { TokenSigner } from '../../base/platform/index.js';
 import { encodeUtf8 } from '../../base/stdx/index.js';
 import { AuthenticateResponse, Reason, type RequestKind } from '../../rpc/wire/index.js';
-import { AuthStore } from '../../store/auth/index.js';
+import { AuthStore, SIMPLE_TOKEN_BYTES } from '../../store/auth/index.js';
 import { applyAuth } from '../../store/state-machine/apply-auth.js';
 import type { LoginListener } from '../../store/state-machine/index.js';
 import { SIGNED_LOGINS_MAX } from './limits.js';
@@ -65,9 +65,9 @@ const hasher = {
 };
 const random = { float: () => 0.5, bytes: (length: number) => new Uint8Array(length).fill(7) };
 
-function open(signer?: TokenSigner) {
+function open(signer?: TokenSigner, tokenBytesMax = Number.POSITIVE_INFINITY) {
   const member = new FakeMember();
-  const options = { hasher, signer, simpleTokenTtlMs: 1000, random };
+  const options = { hasher, signer, simpleTokenTtlMs: 1000, random, tokenBytesMax: () => tokenBytesMax };
   const logins = new Logins(member as unknown as ConstructorParameters<typeof Logins>[0], options);
   const logIn = async (user: string, password: string) => {
     let outcome: unknown;
@@ -88,6 +88,37 @@ test('a password gives a token, the token a user with his present rights', async
   assert.equal(logins.known(token)!.revision, member.auth.revision, 'a change of roles does not end it');
   member.clock.advance(1000);
   assert.equal(logins.known(token), undefined, 'unused it ends');
+});
+
+test('a token that is held does not expire, but ends with the password', async () => {
+  const { member, logins, logIn } = open();
+  const [first, second] = [await logIn('root', 'secret'), await logIn('root', 'secret')];
+  const release = logins.hold(first)!;
+  logins.hold(second);
+  member.clock.advance(60_000);
+  release();
+  member.clock.advance(999);
+  assert.equal(logins.tokenCount, 2);
+  member.clock.advance(2000);
+  assert.deepEqual([logins.known(first), logins.known(second)?.user], [undefined, 'root']);
+  logins.onUserChanged('root');
+  assert.deepEqual([logins.known(second), logins.hold(second)], [undefined, undefined]);
+});
+
+test('of too many tokens, those go that have been unused for longest', () => {
+  const { member, logins } = open(undefined, 10 * SIMPLE_TOKEN_BYTES);
+  logins.onLogin('held', 'root');
+  logins.hold('held');
+  member.clock.advance(500);
+  for (let i = 0; i < 30; i++) logins.onLogin(`t${i}`, 'root');
+  member.clock.advance(100);
+  logins.known('t0');
+  member.clock.advance(400);
+  assert.deepEqual([logins.tokenCount, logins.evictedCount], [10, 21]);
+  assert.deepEqual(
+    ['held', 't0', 't1', 't29'].map((token) => logins.known(token) !== undefined),
+    [true, true, false, true],
+  );
 });
 
 test('wrong passwords, unknown users and users of certificates do not get in', async () => {

@@ -23,7 +23,7 @@ import {
 } from '../../base/stdx/index.js';
 import { AuthenticateResponse, Reason, type Refusal, RequestKind, TokenIssue } from '../../rpc/wire/index.js';
 import type { AuthStore, Credentials } from '../../store/auth/index.js';
-import { randomTokenPart, SimpleTokens, tokenIndex } from '../../store/auth/index.js';
+import { randomTokenPart, SIMPLE_TOKEN_BYTES, SimpleTokens, tokenIndex } from '../../store/auth/index.js';
 import type { LoginListener } from '../../store/state-machine/index.js';
 import { LOGIN_TRIES_MAX, LOGINS_WAITING_MAX, SIGNED_LOGINS_MAX, TOKEN_SWEEP_MS } from './limits.js';
 import type { Member } from './member.js';
@@ -45,6 +45,8 @@ export interface LoginOptions {
   readonly signer: TokenSigner | undefined;
   readonly simpleTokenTtlMs: number;
   readonly random: Random;
+  /** The memory for simple tokens. It is not a part of the data, so tokens never raise NOSPACE. Default: no limit. */
+  readonly tokenBytesMax?: () => number;
 }
 
 type LoginMember = Pick<Member, 'machine' | 'clock' | 'propose' | 'readBarrier'> & {
@@ -77,6 +79,8 @@ export class Logins implements LoginListener {
   readonly #clock: Clock;
   readonly #tokens: SimpleTokens;
   readonly #signed = new Map<string, KnownLogin>();
+  /** The simple tokens that were forgotten before they had expired. */
+  evictedCount = 0;
   #checkingCount = 0;
   #sweep: Timer | undefined;
 
@@ -104,6 +108,16 @@ export class Logins implements LoginListener {
 
   stop(): void {
     this.#sweep?.cancel();
+  }
+
+  /** The simple tokens, or the signed ones that are cached. */
+  get tokenCount(): number {
+    return this.#tokens.size + this.#signed.size;
+  }
+
+  /** Keeps a simple token from expiring on this member, until the returned function is called. */
+  hold(token: string | undefined): (() => void) | undefined {
+    return token === undefined ? undefined : this.#tokens.hold(token, () => this.#clock.now());
   }
 
   /** The credentials of a token, if they are known without waiting. */
@@ -245,6 +259,8 @@ export class Logins implements LoginListener {
     this.#sweep = this.#clock.setTimer(TOKEN_SWEEP_MS, () => {
       this.#sweep = undefined;
       this.#tokens.sweep(this.#clock.now());
+      const bytesMax = this.#options.tokenBytesMax?.() ?? Number.POSITIVE_INFINITY;
+      this.evictedCount += this.#tokens.evict(bytesMax / SIMPLE_TOKEN_BYTES);
       if (this.#tokens.size > 0) this.#armSweep();
     });
   }

@@ -16,7 +16,7 @@ export type { ClientCall, ClientStream, UnaryDone } from './grpc/client-call.js'
 export { ClientConnection } from './grpc/client-connection.js';
 export type { ClientOptions } from './grpc/client-options.js';
 export type { HttpCall, HttpCallHandler } from './grpc/http-call.js';
-export { RECV_MESSAGE_BYTES_DEFAULT } from './grpc/limits.js';
+export { OPEN_ENDED_CALL_BYTES, RECV_MESSAGE_BYTES_DEFAULT } from './grpc/limits.js';
 export type { Metadata } from './grpc/metadata.js';
 export { ServerConnection } from './grpc/server-connection.js';
 export type { ServerKeepaliveOptions, ServerOptions } from './grpc/server-options.js';
@@ -26,5 +26,6 @@ export { type ResponseHandlers, ResponseReader } from './http1/response-reader.j
 export { refusalFrames } from './http2/control-frames.js';
 export { type Flushable, FlushQueue } from './http2/flush-queue.js';
 export type { KeepaliveOptions } from './http2/keepalive.js';
+export { SHARED_PIECE_BYTES, SharedPiece } from './http2/shared-piece.js';
 export { type Claim, Intake, UNGRANTED_MESSAGE_BYTES_MAX } from './intake.js';
 export { type Outlet, UnsentBytes } from './unsent-bytes.js';

@@ -110,6 +110,28 @@ for (const [count, bytes, connections] of [
   });
 }
 
+test('the streams of busy connections are narrowed, so that thousands of waiting messages are not refused', () => {
+  const rig = new Rig(2 * MB, 8 * MB);
+  const clients = Array.from({ length: 8 }, () => rig.connect());
+  for (let n = 0; n < 2000; n++) {
+    rig.call(clients[n % 8]!, n, 20_000);
+    if (n % 50 === 0) rig.settle();
+  }
+  rig.respondToAll();
+  assert.deepEqual(rig.results.sort(), namesUpTo(2000).sort());
+});
+
+test('a connection with a reduced window receives messages of any size, also before it has announced that window', () => {
+  const rig = new Rig(2 * MB, 3 * MB);
+  for (let n = 0; n < 100; n++) rig.intake.windows.open();
+  const client = rig.connect();
+  rig.call(client, 'early', 60_000, ECHO);
+  rig.settle();
+  for (const bytes of [10, 10_000, 20_000, MB]) rig.call(client, bytes, bytes, ECHO);
+  rig.settle();
+  assert.deepEqual(rig.results.sort(), ['10', '10000', '1000000', '20000', 'early']);
+});
+
 test('sizes that are not whole numbers leave nothing behind', () => {
   const { intake } = new Rig(MB, MB);
   const claims = [20_000.1, 30_000.2].map((bytes) => {

@@ -29,8 +29,19 @@ export class UnsentBytes {
   /** At least as many bytes as are unsent. */
   bound = 0;
   evictedCount = 0;
+  readonly #bytesMax: () => number;
   readonly #outlets = new Map<Outlet, Progress>();
   #recountAt = OUTLETS_KEPT_MIN;
+
+  /** Responses that nothing has held back can exceed `bytesMax`. Their connections then count them, and may be closed. */
+  constructor(bytesMax: () => number = () => 0) {
+    this.#bytesMax = bytesMax;
+  }
+
+  /** True if the outlet's bytes are counted here, and fit. */
+  covers(outlet: Outlet): boolean {
+    return this.#outlets.has(outlet) && this.bound <= this.#bytesMax();
+  }
 
   /** Call this after the bytes were queued. */
   add(outlet: Outlet, bytes: number): void {

@@ -19,3 +19,10 @@ test('a lone connection has a large window, and hundreds fit the memory together
   for (const _ of sizers) shares.close();
   assert.equal(shares.open().initialBytes, 8 * MIB);
 });
+
+test('the first reads of thousands of connections fit the memory together, and hundreds keep the full window', () => {
+  const shares = new WindowShares(new ManualClock(), () => 36 * MIB);
+  const windows = Array.from({ length: 2500 }, () => Math.min(shares.open().streamBytesMax, 65_536));
+  assert.deepEqual([windows[280], windows.at(-1)], [65_536, 1024]);
+  assert.ok(windows.reduce((sum, bytes) => sum + bytes) < 36 * MIB);
+});

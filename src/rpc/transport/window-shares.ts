@@ -3,7 +3,12 @@
  * must fit the memory that there is for it.
  */
 import type { Clock } from '../../base/platform/index.js';
-import { CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES, WINDOW_BYTES_DEFAULT } from './http2/limits.js';
+import {
+  CONNECTION_WINDOW_BYTES,
+  NARROW_STREAM_WINDOW_BYTES,
+  STREAM_WINDOW_BYTES,
+  WINDOW_BYTES_DEFAULT,
+} from './http2/limits.js';
 import type { WindowSizer } from './http2/receive-windows.js';
 
 /** The memory holds the smallest windows of this many connections, or the windows of half as many streams. */
@@ -48,10 +53,23 @@ export class WindowShares {
     return this.#memoryBytes() * BUSY_SHARE;
   }
 
+  /**
+   * When all connections begin a large request at once, each sends a window of it, and one read of at most 64 KiB waits for
+   * its turn. Half of the memory holds those of the first connections. Later ones get ever smaller windows, whose sum stays
+   * within the other half, and pay a round trip for a request that is larger.
+   */
+  get #streamBytesMax(): number {
+    const wideCount = this.#memoryBytes() / 2 / WINDOW_BYTES_DEFAULT;
+    if (this.#openCount < wideCount) return STREAM_WINDOW_BYTES;
+    const bytes = WINDOW_BYTES_DEFAULT * (wideCount / this.#openCount) ** 2;
+    return within(NARROW_STREAM_WINDOW_BYTES, bytes, WINDOW_BYTES_DEFAULT);
+  }
+
   /** {@link close} must follow when the connection ends. */
   open(): WindowSizer {
     let busyPeriod = 0;
     return {
+      streamBytesMax: this.#streamBytesMax,
       initialBytes: this.#limit(this.#sharedBytes * OPENING_DECAY ** this.#openCount++),
       nextBytes: (bytes) => {
         const busy = this.#busyNow();

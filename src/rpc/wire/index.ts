@@ -1,4 +1,5 @@
 export { Permission, PermissionType, Role, User, UserAddOptions } from './auth.js';
+export { missesCancelReason, WATCHER_DENIED } from './denied-watchers.js';
 export type { Empty } from './empty.js';
 export { type EnumType, Kind, type MessageCodec } from './field.js';
 export { ResponseHeader } from './header.js';

@@ -81,6 +81,8 @@ export class AuthStore {
   readonly #roles = new Map<string, Role>();
   /** The merged permissions of each user, computed on first use. */
   readonly #granted = new Map<string, Granted>();
+  /** See {@link serialOf}. */
+  readonly #serials = new Map<string, number>();
   #enabled = false;
   #revision = 1;
   #switchCount = 0;
@@ -105,11 +107,19 @@ export class AuthStore {
     assert(revision >= 1, 'the auth revision begins with 1');
     this.#enabled = enabled;
     this.#revision = revision;
+    const before = new Map(this.#users);
     this.#users.clear();
     this.#roles.clear();
     this.#granted.clear();
     this.changeCount++;
-    for (const user of users) this.#users.set(user.name, user);
+    for (const user of users) {
+      this.#users.set(user.name, user);
+      // A hash is salted, so another one may mean that the user was deleted and created again.
+      const hash = before.get(user.name)?.passwordHash;
+      if (hash === undefined || !equalBytes(hash, user.passwordHash))
+        this.#serials.set(user.name, this.changeCount);
+    }
+    for (const name of before.keys()) if (!this.#users.has(name)) this.#serials.delete(name);
     for (const role of roles) this.#roles.set(role.name, role);
   }
 
@@ -133,6 +143,11 @@ export class AuthStore {
 
   user(name: string): User | undefined {
     return this.#users.get(name);
+  }
+
+  /** A number that changes when a user is deleted and created again. It is local to this process. */
+  serialOf(name: string): number | undefined {
+    return this.#serials.get(name);
   }
 
   role(name: string): Role | undefined {
@@ -162,12 +177,14 @@ export class AuthStore {
     if (this.#users.has(name)) return 'user-exists';
     this.#users.set(name, { name, passwordHash, noPassword, roles: [] });
     this.#changed();
+    this.#serials.set(name, this.changeCount);
     return undefined;
   }
 
   deleteUser(name: string): AuthRefusal | undefined {
     if (this.#enabled && name === ROOT) return 'invalid-management';
     if (!this.#users.delete(name)) return 'user-not-found';
+    this.#serials.delete(name);
     this.#changed();
     return undefined;
   }

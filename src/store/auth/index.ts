@@ -9,4 +9,4 @@ export {
   type User,
 } from './auth-store.js';
 export { isGrantable, isOpenEnd, PermissionSet } from './permission-set.js';
-export { randomTokenPart, SimpleTokens, tokenIndex } from './simple-tokens.js';
+export { randomTokenPart, SIMPLE_TOKEN_BYTES, SimpleTokens, tokenIndex } from './simple-tokens.js';

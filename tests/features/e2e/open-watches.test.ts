@@ -1,13 +1,16 @@
 /** Watches that are open while permissions change, through each way to a member. */
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { type TestContext, test } from 'node:test';
 import { WatchSession } from '../../../src/programs/ctl/watch-session.js';
 import { type Client, connect } from '../../../src/programs/exports/client.js';
 import { startServer } from '../../../src/programs/exports/server.js';
-import { eventually, skipWithoutServer } from '../../support/harness/index.js';
+import { eventually, findEtcdProgram, skipWithoutServer } from '../../support/harness/index.js';
 import { ProxyProcess } from '../proxy/proxy-process.js';
 
 const OPTIONS = { skip: skipWithoutServer('quoin'), timeout: 120_000 };
+const etcdctl = findEtcdProgram('etcdctl');
+const WITH_ETCDCTL = { ...OPTIONS, skip: OPTIONS.skip || skipWithoutServer('etcd') };
 const ANN = { name: 'ann', password: 'a' };
 
 async function stage(t: TestContext) {
@@ -124,3 +127,43 @@ test('JSON, WebSocket, shared watches and observers give a deleted user nothing'
   await become(shared, ['first', 'PERMISSION_DENIED']);
   for (const text of texts.values()) assert.ok(!text.includes(btoa('secret')), text);
 });
+
+test(
+  "a Go program's watches outlive a brief loss of permission, and show the error of a lasting one",
+  WITH_ETCDCTL,
+  async (t) => {
+    const { url, proxy, root } = await stage(t);
+    await root.roles.grant('ann', 'read', { prefix: 'other' });
+    await root.auth.enable();
+    const outputs = [url, proxy.endpoint].map((endpoint) => {
+      const child = spawn(etcdctl!, [`--endpoints=${endpoint}`, '--user=ann:a', 'watch', '--interactive']);
+      t.after(() => child.kill('SIGKILL'));
+      child.stdin.write('watch --rev=1 k\nwatch --rev=1 other\n');
+      const output = { text: '' };
+      for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output.text += text));
+      return output;
+    });
+    const allShow = (part: string) =>
+      eventually(() =>
+        assert.ok(
+          outputs.every(({ text }) => text.includes(part)),
+          `${part}: ${JSON.stringify(outputs)}`,
+        ),
+      );
+    const putAndSee = (key: string, value: string) => root.put(key, value).then(() => allShow(value));
+    await putAndSee('k', 'first');
+    await putAndSee('other', 'second');
+    await root.roles.revoke('ann', { prefix: 'k' });
+    await root.put('k', 'withheld');
+    await putAndSee('other', 'meanwhile');
+    assert.ok(outputs.every(({ text }) => !text.includes('withheld')));
+    await root.roles.grant('ann', 'read', { prefix: 'k' });
+    await allShow('withheld');
+    await root.roles.revoke('ann', { prefix: 'k' });
+    await root.put('k', 'secret');
+    await allShow('etcdserver: permission denied');
+    await putAndSee('other', 'last');
+    for (const { text } of outputs)
+      assert.ok(!text.includes('secret') && text.split('meanwhile').length === 2, text);
+  },
+);

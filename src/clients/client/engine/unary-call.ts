@@ -112,6 +112,7 @@ export class UnaryCall<A> {
         : [...fields, ...this.#trace.metadata],
       this.#onDone,
       leftMs,
+      this.#method.isRepeatable,
     );
     if (this.#deadlineAt === 0) this.#deadlineAt = this.#wire.deadlineAt;
   }

@@ -54,3 +54,7 @@ export class CallerMetadata {
 export function demandsLeader(metadata: Metadata): boolean {
   return metadata.some(([name, value]) => name === 'hasleader' && value === 'true');
 }
+
+export function hasToken(metadata: Metadata): boolean {
+  return metadata.some(([name]) => name === 'token' || name === 'authorization');
+}

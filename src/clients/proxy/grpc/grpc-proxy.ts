@@ -14,6 +14,7 @@ import { Namespace } from './namespace/namespace.js';
 import { type Rewriters, rewritersOf, stripEvents } from './namespace/rewriters.js';
 import type { ProxyCounters } from './proxy-counters.js';
 import type { Upstream } from './upstream.js';
+import { EventBodies } from './watch/event-bodies.js';
 import { WatchProxy } from './watch/watch-proxy.js';
 
 export interface GrpcProxyOptions {
@@ -23,6 +24,8 @@ export interface GrpcProxyOptions {
   readonly sendBytesMax: number;
   /** If true, no serializable range may be older than an earlier response. */
   readonly ordersReads: boolean;
+  /** The bytes of shared events that may wait for a slow caller, if that is more than the default. */
+  readonly backlogBytesMax?: () => number;
 }
 
 const KV = '/etcdserverpb.KV/';
@@ -51,7 +54,14 @@ export class GrpcProxy {
     this.#ranges = new JoinedRanges(upstream, counters);
     this.#latest = options.ordersReads ? new LatestRevision() : undefined;
     const rewrite = space && stripEvents(space);
-    const watches = new WatchProxy({ upstream, counters, space, rewrite });
+    const watches = new WatchProxy({
+      upstream,
+      counters,
+      space,
+      rewrite,
+      bodies: new EventBodies(),
+      backlogBytesMax: options.backlogBytesMax,
+    });
     const keepAlives = new KeepAliveProxy(upstream);
     const lasting = (call: StreamCall) => this.#metadata.lasting(call);
     this.services = new Map<string, MethodHandler>([

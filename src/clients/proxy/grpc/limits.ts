@@ -21,9 +21,13 @@ export const PENDING_WATCH_BYTES = 700;
 /** Responses of at least this size are forwarded without a copy. */
 export const LONG_RESPONSE_BYTES = 65_536;
 
+/** Events of this size are sent without a copy for each caller. Those of the second size are too, if they have to wait. */
+export const SHARED_EVENTS_BYTES_MIN = 16_384;
+export const SHARED_WAITING_BYTES_MIN = 1024;
+
 /**
- * When this many bytes wait for a slow client, it is moved to its own watch, where backpressure reaches the
- * member.
+ * When this many bytes wait for a slow client alone, it is moved to its own watch, where backpressure reaches the member.
+ * Events that it shares with others may take more, if the proxy has the memory.
  */
 export const SHARED_BACKLOG_BYTES = 4_194_304;
 

@@ -6,6 +6,7 @@ import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import type { ByteStream, LogSink } from '../../../base/platform/index.js';
 import { must } from '../../../base/stdx/index.js';
+import { isOpenEnded } from '../../../member/api/index.js';
 import {
   FlushQueue,
   type HttpCallHandler,
@@ -19,6 +20,7 @@ import type { ConnectionHandlers } from '../../node/http/protocol-choice.js';
 import { ShortRequests, type ShortRequestsOwner } from '../../node/http/short-requests.js';
 import { clientInputOf } from '../../node/net/client-input.js';
 import { heldSince, holdInput, releaseInput } from '../../node/net/held-input.js';
+import { callsMaxFor } from '../../node/net/held-memory.js';
 import { type Listener, listenClient } from '../../node/net/listener.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
 import type { Rejection, TlsAcceptorOptions } from '../../node/tls/acceptor.js';
@@ -315,6 +317,7 @@ export class HeldListeners {
       flushQueue: this.#flushQueue,
       log: this.#options.log,
       maxConcurrentStreams: this.#options.maxConcurrentStreams,
+      ...(input && { isOpenEnded, ordinaryCallsMax: () => callsMaxFor(this.#options.connections!.plan()) }),
       keepalive: (servesHttp ? this.#options.keepaliveBesideHttp : undefined) ?? this.#options.keepalive,
       ...(this.#options.side === 'peer'
         ? { onDistrusted: (reason) => this.#noteDistrust(stream, reason) }

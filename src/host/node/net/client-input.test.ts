@@ -11,9 +11,14 @@ import { InputTurns, TURN_MS } from './input-turns.js';
 
 const KB = 1000;
 
-function memoryOf(hasRoom = (): boolean => true): HeldMemory {
-  const plan = { ...UNLIMITED_PLAN, queueBytes: 80 * KB, dataBytes: 200 * KB };
-  return new HeldMemory({ plan: () => plan, hasRoom, onEvicted() {} });
+function relieve(memory: HeldMemory): void {
+  for (const holder of memory.excess()) holder.evict();
+}
+
+function memoryOf(hasRoom = (): boolean => true, queueBytes = 80 * KB): HeldMemory {
+  const plan = { ...UNLIMITED_PLAN, queueBytes, dataBytes: 200 * KB };
+  const memory: HeldMemory = new HeldMemory({ plan: () => plan, hasRoom, onShort: () => relieve(memory) });
+  return memory;
 }
 
 function connectionOf(memory: HeldMemory, turns = new InputTurns(() => 0)) {
@@ -44,15 +49,15 @@ test('the connections that hold most are closed, and only when all do not fit', 
   assert.deepEqual(closed(), [false, true, false, false]);
   // Their own room stays when the data needs the rest.
   hasRoom = false;
-  memory.relieve();
+  relieve(memory);
   assert.deepEqual([closed(), memory.borrowedBytes], [[false, true, true, false], 0]);
 });
 
 test('without a limit, no connection is closed', () => {
-  const memory = new HeldMemory({ plan: () => UNLIMITED_PLAN, hasRoom: () => true, onEvicted() {} });
+  const memory = memoryOf(() => true, Number.POSITIVE_INFINITY);
   const { socket, input } = connectionOf(memory);
   Object.assign(input, { measure: () => 100 * KB }).note();
-  memory.relieve();
+  relieve(memory);
   assert.equal(socket.destroyed, false);
 });
 
@@ -71,27 +76,15 @@ test('connections without a login are closed first, apart from a few small ones'
   assert.deepEqual([probe.destroyed, greedy.destroyed], [false, true]);
 });
 
-test('a burst is not read until it has been served, or for a second', (t) => {
-  t.mock.timers.enable({ apis: ['setTimeout'] });
-  const plan = { ...UNLIMITED_PLAN, queueBytes: 2000 * KB };
-  const { handle, input } = connectionOf(
-    new HeldMemory({ plan: () => plan, hasRoom: () => false, onEvicted() {} }),
-  );
-  const readsAfter = (kilobytes: number, recounts: number): boolean => {
-    input.measure = () => kilobytes * KB;
-    input.note();
-    for (let i = 0; i < recounts; i++) t.mock.timers.tick(100);
-    return handle.isReading;
-  };
-  assert.deepEqual([readsAfter(900, 1), readsAfter(1400, 5), readsAfter(900, 1)], [true, false, true]);
-  assert.deepEqual([readsAfter(1400, 5), readsAfter(1400, 6), readsAfter(1450, 0)], [false, true, true]);
+test('a connection is read on while its burst borrows memory', () => {
+  const { handle, input, socket } = connectionOf(memoryOf(() => true, 2000 * KB));
+  Object.assign(input, { measure: () => 2090 * KB }).note();
+  assert.deepEqual([handle.isReading, socket.destroyed], [true, false]);
 });
 
 test('requests that were pipelined before the end of the input are answered', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
-  const { socket } = connectionOf(
-    new HeldMemory({ plan: () => UNLIMITED_PLAN, hasRoom: () => true, onEvicted() {} }),
-  );
+  const { socket } = connectionOf(memoryOf(() => true, Number.POSITIVE_INFINITY));
   let answered = 0;
   createHttpServer((_request, respond) => {
     answered++;
@@ -130,9 +123,7 @@ test('large chunks take turns in order, small ones pass, and an end follows its 
 });
 
 test('an HTTP/1.1 connection counts its unfinished head and its open requests, and is not read behind many', async () => {
-  const { socket, handle, input } = connectionOf(
-    new HeldMemory({ plan: () => UNLIMITED_PLAN, hasRoom: () => true, onEvicted() {} }),
-  );
+  const { socket, handle, input } = connectionOf(memoryOf(() => true, Number.POSITIVE_INFINITY));
   const responds: (() => void)[] = [];
   createHttpServer(
     (_request, respond) => void responds.push(() => respond({ status: 200, headers: {}, body: '' })),

@@ -43,7 +43,6 @@ export const clientInputOf = (socket: Socket): ClientInput | undefined => inputs
 
 export class ClientInput implements Holder, WaitingInput {
   countedBytes = 0;
-  settledBytes = 0;
   hasLogin = (): boolean => false;
   /** Returns what the connection's current protocol holds. */
   measure: () => number = () => 0;
@@ -56,7 +55,6 @@ export class ClientInput implements Holder, WaitingInput {
   #waiting: Buffer[] | undefined;
   #waitingBytes = 0;
   #isStopped = false;
-  #isPaused = false;
 
   constructor(socket: Socket, memory: HeldMemory, turns = inputTurns) {
     this.#socket = socket;
@@ -83,11 +81,6 @@ export class ClientInput implements Holder, WaitingInput {
 
   evict(): void {
     this.#socket.destroy();
-  }
-
-  pause(isPaused: boolean): void {
-    this.#isPaused = isPaused;
-    this.#follow();
   }
 
   /** Stops reading from the kernel for the protocol's sake, or goes on. */
@@ -121,7 +114,7 @@ export class ClientInput implements Holder, WaitingInput {
       this.note();
       return true;
     }
-    if (this.#isStopped || this.#isPaused) this.#follow();
+    if (this.#isStopped) this.#follow();
     return this.#deliver(chunk);
   }
 
@@ -133,7 +126,7 @@ export class ClientInput implements Holder, WaitingInput {
   #follow(): void {
     const handle = (this.#socket as Internals)._handle;
     if (this.#socket.destroyed) return;
-    const isHeld = this.#isStopped || this.#isPaused || this.#waiting !== undefined;
+    const isHeld = this.#isStopped || this.#waiting !== undefined;
     if (isHeld || handle?.reading === false) handle?.readStop?.();
     else handle?.readStart?.();
   }

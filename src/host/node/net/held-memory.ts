@@ -1,7 +1,7 @@
 /**
- * Counts what clients' connections hold beyond their idle size: headers, open calls, input that waits, and short responses that
- * are not read. Flow control cannot hold that back, so a burst is read only as fast as it is served. If it still does not fit, the
- * connections that hold most are closed, those without a login first. Request bodies and long responses have budgets of their own (docs/decisions/0013-fair-shares.md).
+ * Counts what clients' connections hold beyond their idle size, and what no other budget counts: headers, open calls, input that
+ * waits for its turn, and unread responses. The stream limit and the windows keep an ordinary client's part small. If the sum
+ * still does not fit, `OpenConnections` closes connections (docs/decisions/0013-fair-shares.md).
  */
 import type { MemoryPlan } from '../../../base/memory/index.js';
 import { noteActivity } from '../../../base/stdx/index.js';
@@ -14,20 +14,20 @@ const BORROWED_SHARE = 1 / 2;
 const SLACK_SHARE = 1 / 8;
 /** Responses are also queued and sent without any input, so a change is followed by a recount. */
 const RECOUNT_MS = 100;
-/** Some hundred calls between two recounts are a burst. Watches never end, so the pause after a burst is limited. */
-const BURST_BYTES = 256 * 1024;
-const PAUSE_RECOUNTS_MAX = 10;
 /** Callers without a login keep this share of the own room, so that probes and logins pass beside one that has logged in. */
 const ANONYMOUS_SHARE = 1 / 2;
 
+/** A connection may have one call open for so many bytes of the own room. A dozen busy connections then fit into it. */
+const BYTES_PER_CALL = 16_384;
+
+/** The calls that a client is asked to have open at most, apart from the open-ended ones. */
+export const callsMaxFor = ({ queueBytes }: MemoryPlan): number => Math.ceil(queueBytes / BYTES_PER_CALL);
+
 export interface Holder {
   readonly heldBytes: number;
-  /** What it counts for, now and at the last recount before any pause. Only {@link HeldMemory} changes them. */
+  /** What it counts for. Only {@link HeldMemory} changes this. */
   countedBytes: number;
-  settledBytes: number;
   hasLogin(): boolean;
-  /** Stops reading its input, or goes on. */
-  pause(isPaused: boolean): void;
   evict(): void;
 }
 
@@ -35,14 +35,13 @@ export interface HeldMemoryParts {
   plan(): MemoryPlan;
   /** True if the memory has room for this much beyond what is counted. */
   hasRoom(bytes: number): boolean;
-  onEvicted(): void;
+  /** Is called when the holders may not fit. It must close those that {@link HeldMemory.excess} names. */
+  onShort(): void;
 }
 
 export class HeldMemory {
   readonly #parts: HeldMemoryParts;
   readonly #holders = new Set<Holder>();
-  /** With the number of recounts since the pause began. */
-  readonly #paused = new Map<Holder, number>();
   #bytes = 0;
   #willRecount = false;
 
@@ -65,23 +64,16 @@ export class HeldMemory {
     this.#count(holder, holder.heldBytes + comingBytes);
     if (holder.countedBytes <= before) return;
     this.#recountLater();
-    holder.settledBytes = Math.min(holder.settledBytes, before);
-    const isBurst = holder.countedBytes - holder.settledBytes >= BURST_BYTES && !this.#paused.has(holder);
-    if (isBurst && !this.#fits(this.#bytes)) {
-      this.#paused.set(holder, 0);
-      holder.pause(true);
-    }
-    if (!this.#fits(0)) this.relieve();
+    if (!this.#fits(0)) this.#parts.onShort();
     noteActivity(Math.max(0, holder.countedBytes - before));
   }
 
   forget(holder: Holder): void {
     this.#count(holder, 0);
-    this.#paused.delete(holder);
   }
 
-  /** Counts anew, and closes connections until the others fit. */
-  relieve(): void {
+  /** Counts anew, and yields holders until the others fit: those that hold most, and those without a login first. */
+  *excess(): Generator<Holder> {
     for (const holder of this.#holders) this.#count(holder, holder.heldBytes);
     const slackBytes = this.#ownBytes * SLACK_SHARE;
     if (this.#bytes === 0 || this.#fits(slackBytes)) return;
@@ -94,8 +86,7 @@ export class HeldMemory {
     const first = anonymous.filter(({ countedBytes }) => (excessBytes -= countedBytes) + countedBytes > 0);
     for (const holder of new Set([...first, ...largest])) {
       this.forget(holder);
-      holder.evict();
-      this.#parts.onEvicted();
+      yield holder;
       if (this.#fits(slackBytes)) break;
     }
   }
@@ -123,21 +114,8 @@ export class HeldMemory {
     setTimeout(() => {
       this.#willRecount = false;
       const before = this.#bytes;
-      this.relieve();
-      this.#settle();
-      if (this.borrowedBytes > 0 || this.#bytes > before || this.#paused.size > 0) this.#recountLater();
+      this.#parts.onShort();
+      if (this.borrowedBytes > 0 || this.#bytes > before) this.#recountLater();
     }, RECOUNT_MS).unref();
-  }
-
-  /** Ends each pause whose burst has been served. */
-  #settle(): void {
-    for (const [holder, recounts] of this.#paused) {
-      this.#paused.set(holder, recounts + 1);
-      if (holder.countedBytes > holder.settledBytes && recounts < PAUSE_RECOUNTS_MAX) continue;
-      this.#paused.delete(holder);
-      holder.pause(false);
-    }
-    for (const holder of this.#holders)
-      if (!this.#paused.has(holder)) holder.settledBytes = holder.countedBytes;
   }
 }

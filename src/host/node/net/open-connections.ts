@@ -62,14 +62,10 @@ export class OpenConnections {
   /** The clients' connections with their sizes, oldest first. */
   readonly #counted = new Map<Socket, number>();
   #idleBytes = 0;
-  readonly #held = new HeldMemory({
+  readonly #held: HeldMemory = new HeldMemory({
     plan: () => this.plan(),
     hasRoom: (bytes) => this.hasRoom(bytes, bytes),
-    onEvicted: () =>
-      this.#noteClosed(
-        'closed the client connections that held most memory',
-        'headers, open calls, waiting input and unread responses do not fit',
-      ),
+    onShort: () => this.shed(0),
   });
   #probes = 0;
   readonly #descriptorsMax: number;
@@ -131,10 +127,20 @@ export class OpenConnections {
 
   readonly closeIdle = closeIdle;
 
-  /** Closes the newest connections of clients. */
+  /**
+   * The one place that closes connections for their memory, and the last resort. It closes those that hold most until the rest
+   * fits, and then the newest until `bytes` have been freed for the data.
+   */
   shed(bytes: number): void {
     const wantedBytes = this.bytes - bytes;
-    this.#held.relieve();
+    for (const holder of this.#held.excess()) {
+      holder.evict();
+      this.#noteClosed(
+        'closed the client connections that held most memory',
+        'headers, open calls, waiting input and unread responses do not fit',
+      );
+    }
+    if (bytes === 0) return;
     for (const socket of [...this.#counted.keys()].reverse()) {
       if (this.bytes <= wantedBytes) return;
       this.#uncount(socket);

@@ -45,7 +45,7 @@ interface Claim {
 }
 
 /** Responses that cannot wait may exceed the limit by this, such as that to a write which has grown since its estimate. */
-const BURST_FACTOR = 1.25;
+export const BURST_FACTOR = 1.25;
 const CLAIMS_KEPT_MIN = 64;
 
 export class ResponseBudget {

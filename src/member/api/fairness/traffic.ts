@@ -10,7 +10,7 @@ import { overloaded } from '../../server/index.js';
 import { RESPONSE_BYTES_MAX, TXN_ITEM_BYTES, TXN_ITEMS_MIN } from '../v3/limits.js';
 import { COMMON_ROOM_SHARE, FILE_BYTES_MIN } from './limits.js';
 import { ReadQueue } from './read-queue.js';
-import { ResponseBudget } from './response-budget.js';
+import { BURST_FACTOR, ResponseBudget } from './response-budget.js';
 import { countingFile, ResponseFile, ResponseFiles } from './response-files.js';
 import { Shares } from './shares.js';
 import { type LeaderView, WriteGate } from './write-gate.js';
@@ -22,7 +22,7 @@ export class Traffic {
   readonly shares = new Shares();
   readonly refusals: Refusals;
   /** The transports report to this. */
-  readonly unsent = new UnsentBytes();
+  readonly unsent: UnsentBytes = new UnsentBytes(() => this.responses.bytesMax * BURST_FACTOR);
   readonly responses: ResponseBudget;
   readonly reads: ReadQueue;
   readonly writes: WriteGate;

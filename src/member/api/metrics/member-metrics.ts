@@ -1,5 +1,5 @@
 /** All metrics that a member exports on `/metrics`, under etcd's names. */
-import type { AutomaticActions, Member } from '../../server/index.js';
+import type { AutomaticActions, Logins, Member } from '../../server/index.js';
 import type { Traffic } from '../fairness/traffic.js';
 import type { HealthCounters } from '../http/health-counters.js';
 import type { WatchTimes } from '../v3/watch/watch-times.js';
@@ -31,6 +31,7 @@ export interface MeasuredMember {
   readonly calls: CallMetrics;
   readonly health: HealthCounters;
   readonly traffic: Traffic;
+  readonly logins: Pick<Logins, 'tokenCount' | 'evictedCount'>;
   readonly watchTimes: WatchTimes;
   /** `X.Y.Z`. */
   readonly version: string;
@@ -57,5 +58,15 @@ export function writeMemberMetrics(out: Exposition, measured: MeasuredMember): v
   writeActionMetrics(out, measured.actions);
   writeMemoryMetrics(out, member.storageChecks.memory);
   writeTrafficMetrics(out, measured.traffic);
+  out.gauge(
+    'quoin_auth_tokens',
+    'The simple tokens that the member holds, or the signed ones that it has cached.',
+    measured.logins.tokenCount,
+  );
+  out.counter(
+    'quoin_auth_tokens_evicted_total',
+    'Simple tokens that were dropped before they expired, because there were too many for the memory.',
+    measured.logins.evictedCount,
+  );
   if (out.wants('etcd_grpc_proxy_cache_hits_total')) writeAbsentMetrics(out);
 }

@@ -7,8 +7,13 @@
 
 import type { Refusals } from '../../../base/platform/index.js';
 import { must } from '../../../base/stdx/index.js';
-import type { MethodHandler, ServerCall, ServiceTable } from '../../../rpc/transport/index.js';
-import { Reason, type Refusal } from '../../../rpc/wire/index.js';
+import {
+  type MethodHandler,
+  OPEN_ENDED_CALL_BYTES,
+  type ServerCall,
+  type ServiceTable,
+} from '../../../rpc/transport/index.js';
+import { Reason, type Refusal, RPC_METHODS } from '../../../rpc/wire/index.js';
 import { overloaded } from '../../server/index.js';
 import { refuse } from './context.js';
 
@@ -23,14 +28,23 @@ export const OPEN_ENDED_METHODS: readonly string[] = [
   '/grpc.health.v1.Health/Watch',
 ];
 
+/** The ends of the gateway's paths, which may begin with `/v3` or `/v3beta`. */
+const GATEWAY_ENDINGS = RPC_METHODS.filter(({ path }) => OPEN_ENDED_METHODS.includes(path)).flatMap(
+  ({ gatewayPaths }) => gatewayPaths.map((path) => path.slice('/v3'.length)),
+);
+
+/** Takes the path of a gRPC call, or of a request to the gateway. */
+export function isOpenEnded(path: string): boolean {
+  if (!path.startsWith('/v3/') && !path.startsWith('/v3beta/')) return OPEN_ENDED_METHODS.includes(path);
+  return GATEWAY_ENDINGS.some((ending) => path.split('?', 1)[0]!.endsWith(ending));
+}
+
 /** Finished calls are pruned when this many are tracked, or twice as many as survived the last pruning. */
 const FORGET_AT_MIN = 64;
 /** A recount checks this many calls, and the next one goes on from there. */
 const RECOUNTED_MAX = 2000;
 /** A finished call keeps its headers, which are no longer counted, so there is a recount after this many new calls. */
 const RECOUNT_EACH = 16;
-/** What an idle call adds to the RSS, in the transport and in its service. */
-const CALL_BYTES = 3000;
 
 export class OpenEndedCalls {
   readonly #calls = new Set<ServerCall>();
@@ -50,7 +64,7 @@ export class OpenEndedCalls {
   }
 
   get bytes(): number {
-    return this.#calls.size * CALL_BYTES;
+    return this.#calls.size * OPEN_ENDED_CALL_BYTES;
   }
 
   /** The number of open calls, plus a limited number of finished ones. */
@@ -87,7 +101,7 @@ export class OpenEndedCalls {
 
   /** Ends the newest calls. */
   shed(bytes: number): void {
-    const keptCount = Math.max(0, this.#calls.size - Math.ceil(bytes / CALL_BYTES));
+    const keptCount = Math.max(0, this.#calls.size - Math.ceil(bytes / OPEN_ENDED_CALL_BYTES));
     this.#forgetEnded();
     const others = [...this.#calls].filter((call) => !this.#isAssured(call));
     const assuredCount = this.#calls.size - others.length;
@@ -128,7 +142,7 @@ export class OpenEndedCalls {
       this.#assured.set(source, call);
     if (this.#calls.size >= this.#forgetAt) this.#forgetEnded();
     else if (++this.#begunCount % RECOUNT_EACH === 0) this.recount();
-    if (this.#isOver || !(this.#isAssured(call) || this.#hasRoom(CALL_BYTES))) {
+    if (this.#isOver || !(this.#isAssured(call) || this.#hasRoom(OPEN_ENDED_CALL_BYTES))) {
       refuse(call, this.#isOver ? Reason.STOPPED : this.#overloaded());
       return false;
     }

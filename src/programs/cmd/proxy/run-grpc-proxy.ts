@@ -129,13 +129,14 @@ export async function runGrpcProxy(settings: Settings, log: LogSink): Promise<()
   const { client } = members;
   const { refusals } = listeners;
   const counters = new ProxyCounters();
+  const plan = followPlan();
   const options = {
+    backlogBytesMax: () => plan().queueBytes,
     namespace: encodeUtf8(settings.text('namespace')),
     sendBytesMax: settings.number('max-send-bytes'),
     ordersReads: settings.isOn('experimental-serializable-ordering'),
   };
   const proxy = new GrpcProxy(new Upstream(members.engine, log), options, counters);
-  const plan = followPlan();
   // The other half is for the calls that the proxy makes for them.
   const openEnded: OpenEndedCalls = new OpenEndedCalls(
     refusals,

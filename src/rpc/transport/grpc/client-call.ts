@@ -37,6 +37,8 @@ export interface ClientStream extends ClientCall {
   /** The call is over; called once. */
   onStatus: ((status: number, statusMessage: string) => void) | undefined;
   onDrain: (() => void) | undefined;
+  /** Receives the size of the input that a pause has left undelivered, whenever it changes. */
+  onPausedInput: ((bytes: number) => void) | undefined;
 }
 
 /** The connection as its calls need it. */
@@ -70,6 +72,7 @@ export class GrpcClientCall extends Http2Stream implements ClientStream {
   onMessage: ((message: Uint8Array, start: number, end: number) => void) | undefined = undefined;
   onStatus: ((status: number, statusMessage: string) => void) | undefined = undefined;
   onDrain: (() => void) | undefined = undefined;
+  onPausedInput: ((bytes: number) => void) | undefined = undefined;
 
   constructor(
     id: number,
@@ -97,6 +100,11 @@ export class GrpcClientCall extends Http2Stream implements ClientStream {
 
   cancel(): void {
     if (!this.finished) this.owner.cancelCall(this);
+  }
+
+  notePausedInput(moreBytes: number): void {
+    this.uncreditedBytes += moreBytes;
+    this.onPausedInput?.(this.uncreditedBytes);
   }
 
   pause(): void {

@@ -57,7 +57,7 @@ export class ClientConnection {
 
   /**
    * A unary call. The message is copied before this returns; `onDone` is called once, never before this returns.
-   * Without `timeoutMs` the call has no deadline.
+   * Without `timeoutMs` the call has no deadline. At the server's stream limit, reads take turns with the other calls.
    */
   unary(
     path: string,
@@ -65,8 +65,9 @@ export class ClientConnection {
     metadata: Metadata | undefined,
     onDone: UnaryDone,
     timeoutMs: number = Number.POSITIVE_INFINITY,
+    isRead = false,
   ): ClientCall {
-    return this.#host.unary(path, message, metadata, onDone, timeoutMs);
+    return this.#host.unary(path, message, metadata, onDone, timeoutMs, isRead);
   }
 
   /** Starts a streaming call. Set its callbacks before the next event-loop iteration. */

@@ -1,8 +1,7 @@
 /**
  * Calls of one client connection. As on the server, the common unary call is one pass each way: head and
  * message are written to the output buffer together, and a response that is one DATA frame is handed on from
- * the input buffer. Calls above the server's stream limit wait here, in order, with their messages in their
- * queues.
+ * the input buffer. Calls above the server's stream limit wait here, with their messages in their queues.
  */
 
 import { readUint32BE, Status } from '../../../base/stdx/index.js';
@@ -21,15 +20,9 @@ import type { Metadata } from './metadata.js';
 import { RequestBlocks } from './request-blocks.js';
 import { statusOfReset } from './reset-status.js';
 import { parseResponseHead, type ResponseHead, statusOfHttp } from './response-head.js';
+import { CallKind, WaitingCalls } from './waiting-calls.js';
 
 const NO_METADATA: Metadata = [];
-
-interface WaitingCall {
-  readonly call: GrpcClientCall;
-  readonly path: string;
-  readonly metadata: Metadata;
-  readonly timeoutMs: number;
-}
 
 export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>, ClientCallOwner {
   readonly #options: ClientOptions;
@@ -41,8 +34,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   #connection!: Http2Connection<GrpcClientCall, ResponseHead>;
   #blocks!: RequestBlocks;
   #nextId = 1;
-  #waiting: WaitingCall[] = [];
-  #waitingHead = 0;
+  readonly #waiting = new WaitingCalls();
   #isReady = false;
   /** Why new calls are refused: the server sent GOAWAY, the connection closed, or the stream ids ran out. */
   #refusal: string | undefined;
@@ -68,7 +60,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   }
 
   get callCount(): number {
-    return this.#connection.streamCount + this.#waiting.length - this.#waitingHead;
+    return this.#connection.streamCount + this.#waiting.count;
   }
 
   /** True while new calls are taken. */
@@ -84,29 +76,32 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     metadata: Metadata | undefined,
     onDone: UnaryDone,
     timeoutMs: number,
+    isRead: boolean,
   ): GrpcClientCall {
     const call = new GrpcClientCall(0, 0, FAR_STREAM_WINDOW_BYTES, this, onDone);
-    if (!this.#begin(call, path, metadata ?? NO_METADATA, timeoutMs, message)) return call;
+    const kind = isRead ? CallKind.READ : CallKind.WRITE;
+    if (!this.#begin(call, kind, path, metadata ?? NO_METADATA, timeoutMs, message)) return call;
     if (!call.localClosed) this.#connection.sender.message(call, message, 0, message.length, true);
     return call;
   }
 
   stream(path: string, metadata: Metadata | undefined, timeoutMs: number): GrpcClientCall {
     const call = new GrpcClientCall(0, 0, FAR_STREAM_WINDOW_BYTES, this, undefined);
-    this.#begin(call, path, metadata ?? NO_METADATA, timeoutMs, undefined);
+    this.#begin(call, CallKind.STREAM, path, metadata ?? NO_METADATA, timeoutMs, undefined);
     return call;
   }
 
   /** Opens the call, or lets it wait. False if it has failed at once. */
   #begin(
     call: GrpcClientCall,
+    kind: CallKind,
     path: string,
     metadata: Metadata,
     timeoutMs: number,
     message: Uint8Array | undefined,
   ): boolean {
     const refusal = this.#connection.closed ? 'connection closed' : this.#refusal;
-    if (refusal !== undefined || this.#waiting.length >= WAITING_CALLS_MAX) {
+    if (refusal !== undefined || (this.#waiting.count >= WAITING_CALLS_MAX && kind !== CallKind.STREAM)) {
       call.finished = true;
       call.untouched = true;
       const text = refusal ?? 'too many calls are waiting for the server';
@@ -114,14 +109,11 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
       return false;
     }
     if (timeoutMs !== Number.POSITIVE_INFINITY) call.deadlineAt = this.#deadlines.begin(timeoutMs);
-    if (this.#hasRoom()) this.#open(call, path, metadata, timeoutMs, message);
-    else this.#waiting.push({ call, path, metadata, timeoutMs });
+    const { streamCount, peer } = this.#connection;
+    if (this.#waiting.admits(kind, streamCount, peer.maxConcurrentStreams))
+      this.#open(call, path, metadata, timeoutMs, message);
+    else this.#waiting.add(kind, call, path, metadata);
     return true;
-  }
-
-  #hasRoom(): boolean {
-    const connection = this.#connection;
-    return this.#waiting.length === 0 && connection.streamCount < connection.peer.maxConcurrentStreams;
   }
 
   #open(
@@ -166,18 +158,23 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   /** Opens waiting calls as far as the server's limit allows. */
   #openWaiting(): void {
     const connection = this.#connection;
-    while (this.#waitingHead < this.#waiting.length && !connection.closed) {
-      if (connection.streamCount >= connection.peer.maxConcurrentStreams) break;
-      const { call, path, metadata, timeoutMs } = this.#waiting[this.#waitingHead++]!;
-      if (call.finished) continue;
-      this.#open(call, path, metadata, timeoutMs, undefined);
+    while (this.usable) {
+      const next = this.#waiting.take(connection.streamCount, connection.peer.maxConcurrentStreams);
+      if (next === undefined) return;
+      const { call, path, metadata } = next;
+      const leftMs = Math.max(1, call.deadlineAt - this.#options.clock.now());
+      this.#open(call, path, metadata, leftMs, undefined);
       if (call.queuedBytes > 0) connection.sender.streamOpened(call);
       else if (call.endPending) call.writeEnd();
     }
-    if (this.#waitingHead === this.#waiting.length) {
-      this.#waiting = [];
-      this.#waitingHead = 0;
-    }
+    if (!connection.closed) this.#failWaiting(this.#refusal!);
+  }
+
+  /** They have not begun, so they can be retried on another connection. */
+  #failWaiting(reason: string): void {
+    const calls = this.#waiting.all();
+    for (const call of calls) this.#waiting.remove(call);
+    for (const call of calls) this.#finish(call, Status.UNAVAILABLE, reason);
   }
 
   send(call: GrpcClientCall, message: Uint8Array, start: number, end: number): boolean {
@@ -268,7 +265,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     } else {
       call.assembler ??= new MessageAssembler(this.#maxRecvMessageBytes);
       call.assembler.feed(buf, start, end);
-      if (call.paused) call.uncreditedBytes += end - start;
+      if (call.paused) call.notePausedInput(end - start);
       else this.#connection.windows.consume(call, end - start);
       this.#deliver(call, call.assembler);
     }
@@ -310,7 +307,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
       // time.
       const delivered = call.uncreditedBytes - (call.paused ? assembler.unreadBytes : 0);
       if (delivered > 0) {
-        call.uncreditedBytes -= delivered;
+        call.notePausedInput(-delivered);
         this.#connection.windows.consume(call, delivered);
       }
     }
@@ -339,8 +336,10 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   #finish(call: GrpcClientCall, status: number, message: string): void {
     if (call.finished) return;
     call.finished = true;
-    if (call.id === 0) call.untouched = true;
-    if (this.#waiting.length > 0) this.#openWaiting();
+    if (call.id === 0) {
+      call.untouched = true;
+      this.#waiting.remove(call);
+    } else if (this.#waiting.count > 0) this.#openWaiting();
     this.#report(call, status, message);
     if (this.#refusal !== undefined && this.callCount === 0) this.#connection.end(this.#refusal);
   }
@@ -380,8 +379,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   onGoAway(lastStreamId: number, errorCode: number, text: string): void {
     this.#refusal = `the server is closing the connection: error code ${errorCode}${text === '' ? '' : `, ${text}`}`;
     const refusal = this.#refusal;
-    for (const { call } of this.#waiting.splice(0)) this.#finish(call, Status.UNAVAILABLE, refusal);
-    this.#waitingHead = 0;
+    this.#failWaiting(refusal);
     for (const call of this.#connection.streams()) {
       if (call.id <= lastStreamId) continue;
       this.#connection.remove(call);
@@ -394,17 +392,12 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   onClosed(reason: string): void {
     this.#deadlines.stop();
     const why = this.#refusal ?? reason;
-    const calls = this.#allCalls();
-    this.#waiting = [];
-    this.#waitingHead = 0;
-    for (const call of calls) this.#finish(call, Status.UNAVAILABLE, why);
+    for (const call of this.#allCalls()) this.#finish(call, Status.UNAVAILABLE, why);
     this.#onClosed(why);
   }
 
   #allCalls(): GrpcClientCall[] {
-    const calls = this.#connection.streams();
-    for (let i = this.#waitingHead; i < this.#waiting.length; i++) calls.push(this.#waiting[i]!.call);
-    return calls;
+    return [...this.#connection.streams(), ...this.#waiting.all()];
   }
 
   #expire(call: GrpcClientCall): void {

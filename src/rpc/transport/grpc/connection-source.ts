@@ -1,6 +1,9 @@
 /** A server connection as the services and the count of unsent bytes see it. */
 import type { Http2Connection } from '../http2/connection.js';
+import { writeRaw } from '../http2/control-frames.js';
 import { ErrorCode } from '../http2/frame.js';
+import { streamLimitFrame } from '../http2/settings.js';
+import type { StreamLimit } from '../http2/stream-limit.js';
 import type { Outlet, UnsentBytes } from '../unsent-bytes.js';
 import type { CallSource } from './call.js';
 import type { RequestHead } from './request-head.js';
@@ -12,14 +15,37 @@ const REPORTED_BYTES_MIN = 16_384;
 
 export class ConnectionSource implements CallSource, Outlet {
   readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
+  readonly #limit: StreamLimit;
+  readonly #options: ServerOptions;
   readonly #unsent: UnsentBytes | undefined;
-  readonly #onHeld: (() => void) | undefined;
 
-  constructor(connection: Http2Connection<GrpcServerCall, RequestHead>, { unsent, onHeld }: ServerOptions) {
-    this.#onHeld = onHeld;
+  constructor(
+    connection: Http2Connection<GrpcServerCall, RequestHead>,
+    limit: StreamLimit,
+    options: ServerOptions,
+  ) {
     this.#connection = connection;
-    this.#unsent = unsent;
-    connection.sender.onLoaded = (bytes) => unsent?.add(this, bytes);
+    this.#limit = limit;
+    this.#options = options;
+    this.#unsent = options.unsent;
+    connection.sender.onLoaded = (bytes) => options.unsent?.add(this, bytes);
+    connection.sender.onShared = options.onHeld;
+  }
+
+  /** Adds the stream of a new call. */
+  add(call: GrpcServerCall): void {
+    const connection = this.#connection;
+    call.heldSince = this.#options.heldSince?.();
+    connection.addStream(call);
+    if (call.head.isOpenEnded && this.#limit.raiseFor(connection.openEndedCount))
+      writeRaw(connection.sender.out, streamLimitFrame(this.#limit.announced));
+  }
+
+  /** The short responses that the client has not read, unless the budget for responses counts them. */
+  get uncoveredBytes(): number {
+    const { queuedBytes, sharedBytes, out } = this.#connection.sender;
+    const bytes = queuedBytes + sharedBytes + out.backlogBytes;
+    return bytes > 0 && this.#unsent?.covers(this) === true ? 0 : bytes;
   }
 
   get unsentBytes(): number {
@@ -46,7 +72,7 @@ export class ConnectionSource implements CallSource, Outlet {
   /** A call holds more or less, and perhaps not in answer to a chunk. */
   noteKept(bytes: number): void {
     this.#connection.noteKept(bytes);
-    if (bytes >= 0) this.#onHeld?.();
+    if (bytes >= 0) this.#options.onHeld?.();
   }
 
   close(): void {

@@ -152,7 +152,7 @@ export class HeldRequests {
       return windows.invite(call, missingBytes, windows.isNarrow ? GRANTED_AHEAD_BYTES : 2 * missingBytes);
     }
     windows.consume(call, 0);
-    if (!windows.isNarrow || call.isHeld) return;
+    if (!windows.isReduced || call.isHeld) return;
     if (call.head.isHttp) {
       const aheadBytes = call.hasLargeBody ? GRANTED_AHEAD_BYTES : UNGRANTED_MESSAGE_BYTES_MAX;
       windows.invite(call, aheadBytes, aheadBytes);

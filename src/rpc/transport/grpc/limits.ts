@@ -14,6 +14,9 @@ export const CALL_BYTES = 1000;
 export const HTTP_CALL_BYTES = 4000;
 export const FIELD_BYTES = 80;
 
+/** What an idle open-ended call with ordinary headers adds to the RSS, in the transport and in its service. */
+export const OPEN_ENDED_CALL_BYTES = 3000;
+
 /** Longer time-outs count as unlimited, because timers hold 31 bits of milliseconds. */
 export const TIMEOUT_MS_MAX = 2_000_000_000;
 
@@ -31,6 +34,8 @@ export const GOAWAY_GRACE_MS = 1000;
 
 /** Calls a client connection holds back while the server's stream limit is reached. */
 export const WAITING_CALLS_MAX = 100_000;
+/** Unary calls leave so many of the server's streams, but at most an eighth, to watches and renewals. */
+export const STREAMS_KEPT_FREE = 16;
 
 /** Maximum number of distinct client version strings that are counted separately. */
 export const CLIENT_VERSIONS_MAX = 64;

@@ -27,6 +27,7 @@ export interface RequestHead {
   readonly isHttp: boolean;
   /** Undefined exactly when there is a refusal or an error code, or the request is not gRPC. */
   readonly handler: MethodHandler | undefined;
+  readonly isOpenEnded: boolean;
   readonly timeoutMs: number;
   /** `grpc-encoding`; empty for none. */
   readonly encoding: string;
@@ -48,6 +49,13 @@ export interface RequestHead {
   askedValue: string | undefined;
 }
 
+/** The part of a server's options that decides what a path means. */
+interface Routes {
+  readonly services: ServiceTable;
+  readonly onHttpCall?: unknown;
+  readonly isOpenEnded?: ((path: string) => boolean) | undefined;
+}
+
 /** The fields that matter, collected in one pass. */
 interface RequestFields {
   method: string | undefined;
@@ -67,9 +75,8 @@ interface RequestFields {
 export function parseRequestHead(
   fields: readonly HeaderField[],
   overflowed: boolean,
-  services: ServiceTable,
+  { services, onHttpCall, isOpenEnded }: Routes,
   counters: CallCounters,
-  servesHttp: boolean,
 ): RequestHead {
   const found = collect(fields);
   const complete = found.method !== undefined && found.scheme !== undefined && found.path !== undefined;
@@ -77,7 +84,8 @@ export function parseRequestHead(
   if (overflowed) errorCode = ErrorCode.FRAME_SIZE_ERROR;
   else if (found.malformed || !complete || found.path === '') errorCode = ErrorCode.PROTOCOL_ERROR;
   const path = found.path ?? '';
-  const isHttp = servesHttp && errorCode === ErrorCode.NO_ERROR && !isGrpcContentType(found.contentType);
+  const isHttp =
+    onHttpCall !== undefined && errorCode === ErrorCode.NO_ERROR && !isGrpcContentType(found.contentType);
   const timeout =
     isHttp || found.timeout === undefined ? Number.POSITIVE_INFINITY : parseTimeout(found.timeout);
   const isCall = errorCode === ErrorCode.NO_ERROR && !isHttp;
@@ -88,6 +96,7 @@ export function parseRequestHead(
     path,
     isHttp,
     handler,
+    isOpenEnded: isOpenEnded?.(path) === true,
     timeoutMs: typeof timeout === 'number' ? timeout : Number.POSITIVE_INFINITY,
     encoding: found.encoding,
     contentType: responseType(found.contentType),

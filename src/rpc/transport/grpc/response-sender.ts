@@ -10,6 +10,7 @@ import type { Http2Connection } from '../http2/connection.js';
 import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from '../http2/frame.js';
 import { QueueContent } from '../http2/send-queue.js';
 import { MESSAGE_PREFIX_BYTES, putMessage, type Sender } from '../http2/sender.js';
+import { SharedPiece } from '../http2/shared-piece.js';
 import type { ConnectionSource } from './connection-source.js';
 import { PLAIN_CONTENT_TYPE, type RequestHead } from './request-head.js';
 import { ResponseBlocks } from './response-blocks.js';
@@ -96,7 +97,9 @@ export class ResponseSender {
   /** {@link send} of a long message in pieces that do not change any more. */
   sendPieces(call: GrpcServerCall, pieces: readonly Piece[]): boolean {
     this.#sendHead(call);
-    this.#sender.pieces(call, pieces, QueueContent.LONG_MESSAGE);
+    // A shared piece counts itself, and what is left is short.
+    const isShared = pieces.at(-1) instanceof SharedPiece;
+    this.#sender.pieces(call, pieces, isShared ? QueueContent.SHORT : QueueContent.LONG_MESSAGE);
     this.#source.noteSent(call, heldBytesOfPieces(pieces));
     return !this.#sender.shouldWait(call);
   }

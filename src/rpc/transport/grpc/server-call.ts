@@ -5,6 +5,7 @@ import { Http2Stream } from '../http2/stream.js';
 import type { Claim } from '../intake.js';
 import type { Outlet } from '../unsent-bytes.js';
 import type { CallSource, CallTrace, StreamCall } from './call.js';
+import { OPEN_ENDED_CALL_BYTES } from './limits.js';
 import type { MessageAssembler } from './message-assembler.js';
 import { findMetadata } from './metadata.js';
 import type { RequestHead } from './request-head.js';
@@ -66,6 +67,7 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   /** A compressed message that waits for memory or for its turn. */
   compressed: { readonly bytes: Uint8Array; readonly retry: () => void } | undefined = undefined;
   #keptBytes = 0;
+  #isCountedInService = false;
   endCode = 0;
   endMessage = '';
   onCancel: (() => void) | undefined = undefined;
@@ -87,6 +89,18 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
     if (this.gone) return;
     this.#keptBytes += bytes;
     this.owner.source.noteKept(bytes);
+  }
+
+  override get isOpenEnded(): boolean {
+    return this.head.isOpenEnded;
+  }
+
+  /** While an open-ended call runs, its service counts its memory, and the connection only what exceeds that. */
+  countInService(isCounted: boolean): void {
+    if (!this.head.isOpenEnded || isCounted === this.#isCountedInService) return;
+    this.#isCountedInService = isCounted;
+    const bytes = Math.min(this.head.bytes, OPEN_ENDED_CALL_BYTES);
+    this.noteKept(isCounted ? -bytes : bytes);
   }
 
   /** True while further messages must wait. */

@@ -9,6 +9,7 @@ import { ErrorCode } from '../http2/frame.js';
 import { Keepalive } from '../http2/keepalive.js';
 import { WINDOW_BYTES_LIMIT } from '../http2/limits.js';
 import { PingPolicy } from '../http2/ping-policy.js';
+import { StreamLimit } from '../http2/stream-limit.js';
 import { GOAWAY_GRACE_MS, HANDSHAKE_MS_MAX } from './limits.js';
 import type { RequestHead } from './request-head.js';
 import type { GrpcServerCall } from './server-call.js';
@@ -45,17 +46,19 @@ export class ServerConnection {
       },
       () => this.#endIfDrained(),
     );
+    const limit = new StreamLimit(options.maxConcurrentStreams, options.ordinaryCallsMax);
     this.#connection = new Http2Connection(stream, host, {
       role: 'server',
       clock: options.clock,
       flushQueue: options.flushQueue ?? new FlushQueue(options.clock),
       maxConcurrentStreams: options.maxConcurrentStreams,
+      announcedStreams: limit.announced,
       pingPolicy: new PingPolicy(options.clock, options.keepalive),
       streamWindowBytes: streamWindowBytesOf(options),
       windowSizer: options.intake?.windows.open(),
     });
     this.#host = host;
-    host.attach(this.#connection);
+    host.attach(this.#connection, limit);
     const handshake = options.clock.setTimer(HANDSHAKE_MS_MAX, () => {
       if (!this.#connection.established) this.#connection.destroy('no HTTP/2 handshake');
     });
@@ -75,9 +78,9 @@ export class ServerConnection {
     return this.#connection.streamCount;
   }
 
-  /** The memory that the client has made the connection hold, without request messages and long responses. */
+  /** The memory that the client has made the connection hold, without what the other budgets count. */
   get heldBytes(): number {
-    return this.#connection.heldBytes + this.#host.lastHeadBytes;
+    return this.#connection.heldBytes + this.#host.lastHeadBytes + this.#host.source.uncoveredBytes;
   }
 
   /** True if such a call is open. */

@@ -13,6 +13,7 @@ import { ErrorCode } from '../http2/frame.js';
 import type { HeaderField } from '../http2/hpack-table.js';
 import { UNSENT_BYTES_MAX } from '../http2/limits.js';
 import { MESSAGE_PREFIX_BYTES } from '../http2/sender.js';
+import type { StreamLimit } from '../http2/stream-limit.js';
 import type { StreamHandler, UnaryHandler } from './call.js';
 import { countEnd, countSent, countStart, reportCancel, reportEnd } from './call-accounting.js';
 import { CallCounters } from './call-counters.js';
@@ -57,12 +58,15 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   }
 
   /** The connection is constructed with its host, so it is attached afterwards, before any event. */
-  attach(connection: Http2Connection<GrpcServerCall, RequestHead>): void {
+  attach(connection: Http2Connection<GrpcServerCall, RequestHead>, limit: StreamLimit): void {
     this.#connection = connection;
     this.#requests = new HeldRequests(connection, this.#options);
-    this.source = new ConnectionSource(connection, this.#options);
+    this.source = new ConnectionSource(connection, limit, this.#options);
     this.#responses = new ResponseSender(connection, this.source, this.#onIdle);
-    this.#held = new HeldCalls(connection, (call, buf, start, end) => this.#handle(call, buf, start, end));
+    this.#held = new HeldCalls(connection, (call, buf, start, end) => {
+      call.enter('handle');
+      this.#handle(call, call.head.handler!.handle as UnaryHandler, buf, start, end);
+    });
   }
 
   get remoteAddress(): string {
@@ -82,8 +86,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   parseHead(fields: readonly HeaderField[], overflowed: boolean): RequestHead {
     const similar = this.#lastHead && !overflowed ? withOtherTimeout(this.#lastHead, fields) : undefined;
     if (similar !== undefined) return similar;
-    const { services, onHttpCall } = this.#options;
-    this.#lastHead = parseRequestHead(fields, overflowed, services, this.#counters, onHttpCall !== undefined);
+    this.#lastHead = parseRequestHead(fields, overflowed, this.#options, this.#counters);
     return this.#lastHead;
   }
 
@@ -106,8 +109,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       this,
     );
     call.remoteClosed = endStream;
-    call.heldSince = this.#options.heldSince?.();
-    connection.addStream(call);
+    this.source.add(call);
     if (head.timeoutMs !== Number.POSITIVE_INFINITY) {
       call.deadlineAt = this.#deadlines.begin(head.timeoutMs);
     }
@@ -133,8 +135,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     const windows = { send: peer.initialWindowBytes, receive: streamWindowBytes };
     const call = new HttpServerCall(id, windows, head, this, this.#responses);
     call.remoteClosed = endStream;
-    call.heldSince = this.#options.heldSince?.();
-    this.#connection.addStream(call);
+    this.source.add(call);
     this.#guard(call, () => {
       this.#options.onHttpCall?.(call);
       if (endStream && !call.finished) call.onHalfClose?.();
@@ -199,7 +200,12 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       call.requestBytes = end - start;
       if (call.mark !== undefined) this.slowCalls.noteReceived(call);
     }
-    if (this.#held.park(call, buf, start, end)) return call.enter('send');
+    if (this.#held.park(call, buf, start, end)) call.enter('send');
+    else this.#handle(call, handle, buf, start, end);
+  }
+
+  #handle(call: GrpcServerCall, handle: UnaryHandler, buf: Uint8Array, start: number, end: number): void {
+    call.countInService(true);
     try {
       handle(call, buf, start, end);
     } catch (error) {
@@ -207,20 +213,9 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     }
   }
 
-  /** Hands a request that was held back to its handler. */
-  #handle(call: GrpcServerCall, buf: Uint8Array, start: number, end: number): void {
-    const { handler } = call.head;
-    if (handler === undefined || handler.kind !== 'unary') return;
-    call.enter('handle');
-    try {
-      handler.handle(call, buf, start, end);
-    } catch (error) {
-      this.#thrown(call, error);
-    }
-  }
-
   #open(call: GrpcServerCall, handle: StreamHandler): void {
     countStart(call, this.#options.clock);
+    call.countInService(true);
     try {
       handle(call);
     } catch (error) {
@@ -344,8 +339,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     this.#requests.noteInput(call, 0);
   }
 
-  // --- responses
-  // -------------------------------------------------------------------------------------------------
+  // --- responses -------------------------------------------------------------------------------------------------
 
   reply(call: GrpcServerCall, message: Uint8Array, start: number, end: number): void {
     this.#replied(call, end - start);
@@ -362,6 +356,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
 
   #replied(call: GrpcServerCall, bytes: number): void {
     call.finished = true;
+    call.countInService(false);
     if (call.assembler !== undefined) this.#requests.release(call);
     countSent(call, bytes);
     countEnd(call, Status.OK, this.#options.clock);
@@ -393,6 +388,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   finish(call: GrpcServerCall, code: number, message: string): void {
     if (call.finished) return;
     call.finished = true;
+    call.countInService(false);
     call.endCode = code;
     call.endMessage = message;
     countEnd(call, code, this.#options.clock);

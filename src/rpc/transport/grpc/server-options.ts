@@ -28,7 +28,15 @@ export interface ServerOptions {
   readonly services: ServiceTable;
   readonly clock: Clock;
   readonly maxRecvMessageBytes: number;
+  /** Further streams are refused. */
   readonly maxConcurrentStreams: number;
+  /** The calls that a client is asked to have open at most, apart from the open-ended ones. By default there is no such limit. */
+  readonly ordinaryCallsMax?: (() => number) | undefined;
+  /**
+   * True for the path of a call that may last as long as its client wants. The service of such a gRPC call must count
+   * `OPEN_ENDED_CALL_BYTES` for it, because the connection does not.
+   */
+  readonly isOpenEnded?: ((path: string) => boolean) | undefined;
   readonly keepalive: ServerKeepaliveOptions;
   /** True if other members connect here. They may have more data in flight. */
   readonly servesMembers?: boolean;

@@ -36,8 +36,10 @@ export interface ConnectionOptions {
   readonly role: Side;
   readonly clock: Clock;
   readonly flushQueue: FlushQueue;
-  /** Streams the peer may have open at once; a client allows none. */
+  /** Further streams are refused; a client allows none. */
   readonly maxConcurrentStreams: number;
+  /** The limit that the peer is told first, if that is lower. */
+  readonly announcedStreams?: number;
   readonly pingPolicy: PingPolicy | undefined;
   /** Bytes that the peer may send on one stream beyond those we consumed. */
   readonly streamWindowBytes: number;
@@ -95,24 +97,30 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
       onClose: (reason) => this.#close(reason ?? 'connection closed'),
     };
     if (options.role === 'client') writeRaw(out, PREFACE);
-    writeRaw(out, openingFrames(options, this.windows.sizeBytes));
+    writeRaw(
+      out,
+      openingFrames(options.role, options.announcedStreams ?? options.maxConcurrentStreams, this.windows),
+    );
   }
 
   get remoteAddress(): string {
     return this.#stream.remoteAddress;
   }
 
-  /** The memory of the streams with their headers, of unfinished frames and blocks, and of short responses that wait. */
+  /** The memory of the streams with their headers, and of unfinished frames and blocks. */
   get heldBytes(): number {
-    const { queuedBytes, out } = this.sender;
     const inputBytes = this.#reader.heldBytes + this.#block.buf.length + this.#decoder.table.bytes;
-    return this.#streams.ownBytes + inputBytes + queuedBytes + out.backlogBytes;
+    return this.#streams.ownBytes + inputBytes;
   }
 
   // --- streams ---------------------------------------------------------------------------------------------------
 
   get streamCount(): number {
     return this.#streams.count;
+  }
+
+  get openEndedCount(): number {
+    return this.#streams.openEndedCount;
   }
 
   /** All open streams, in order of opening. */

@@ -8,6 +8,8 @@ import type { Http2Stream } from './stream.js';
 /** Sizes a connection's window. Credit cannot be taken back, so a new size takes effect as the old credit is used. */
 export interface WindowSizer {
   readonly initialBytes: number;
+  /** The most that the streams' window may be. */
+  readonly streamBytesMax: number;
   /** Called whenever half of the window has been used. */
   nextBytes(bytes: number): number;
 }
@@ -18,11 +20,13 @@ export class ReceiveWindows {
   readonly #sender: Sender;
   readonly #sizer: WindowSizer | undefined;
   readonly #wideBytes: number;
+  /** The streams' window while no message waits for memory. */
+  readonly #usualBytes: number;
   /**
    * The streams' window as last announced. Their `recvWindow` always counts from the wide one, because the peer uses that
    * until it has seen a change.
    */
-  #streamBytes: number;
+  streamBytes: number;
   #leftBytes: number;
   #withheldBytes = 0;
 
@@ -30,13 +34,19 @@ export class ReceiveWindows {
     this.#sender = sender;
     this.#sizer = sizer;
     this.#wideBytes = streamWindowBytes;
-    this.#streamBytes = streamWindowBytes;
+    this.#usualBytes = Math.min(streamWindowBytes, sizer?.streamBytesMax ?? streamWindowBytes);
+    this.streamBytes = this.#usualBytes;
     this.sizeBytes = sizer?.initialBytes ?? Math.max(CONNECTION_WINDOW_BYTES, streamWindowBytes);
     this.#leftBytes = this.sizeBytes;
   }
 
+  /** True if a message of one frame may not fit, so that its rest must be invited. */
+  get isReduced(): boolean {
+    return this.streamBytes < this.#wideBytes;
+  }
+
   get isNarrow(): boolean {
-    return this.#streamBytes < this.#wideBytes;
+    return this.streamBytes === NARROW_STREAM_WINDOW_BYTES;
   }
 
   /** Counts DATA. Returns false if the peer has exceeded the connection's window. */
@@ -64,12 +74,12 @@ export class ReceiveWindows {
   /** Bytes of a stream have been consumed: the peer may send as many more. */
   consume(stream: Http2Stream, count: number): void {
     stream.recvConsumed += count;
-    if (stream.recvConsumed >= this.#streamBytes / 2) this.#credit(stream, stream.recvConsumed);
+    if (stream.recvConsumed >= this.streamBytes / 2) this.#credit(stream, stream.recvConsumed);
   }
 
   /** Lets the peer send the `missingBytes` of a message, up to `aheadBytes` at a time, whatever the streams' window is. */
   invite(stream: Http2Stream, missingBytes: number, aheadBytes: number): void {
-    const left = stream.recvWindow - this.#wideBytes + this.#streamBytes;
+    const left = stream.recvWindow - this.#wideBytes + this.streamBytes;
     if (left < Math.min(missingBytes, aheadBytes / 2))
       this.#credit(stream, Math.min(missingBytes, aheadBytes) - left);
   }
@@ -79,14 +89,14 @@ export class ReceiveWindows {
    * runs before the peer is told, because a stream that is blocked for a moment loses its place in the peer's order.
    */
   narrow(exempt: () => void): void {
-    this.#streamBytes = NARROW_STREAM_WINDOW_BYTES;
+    this.streamBytes = NARROW_STREAM_WINDOW_BYTES;
     exempt();
-    writeRaw(this.#sender.out, streamWindowFrame(this.#streamBytes));
+    writeRaw(this.#sender.out, streamWindowFrame(this.streamBytes));
   }
 
   widen(): void {
-    this.#streamBytes = this.#wideBytes;
-    writeRaw(this.#sender.out, streamWindowFrame(this.#streamBytes));
+    this.streamBytes = this.#usualBytes;
+    writeRaw(this.#sender.out, streamWindowFrame(this.streamBytes));
   }
 
   #credit(stream: Http2Stream, count: number): void {

@@ -50,6 +50,8 @@ interface Chunk {
   readonly block: Uint8Array | undefined;
   /** Bytes that have not been loaded yet. `bytes` is empty then. */
   readonly stored?: FilePiece;
+  /** Ends the hold on bytes that other queues have too. */
+  readonly release?: () => void;
 }
 
 function storedChunk(stored: FilePiece): Chunk {
@@ -60,6 +62,8 @@ export class SendQueue {
   bytes = 0;
   /** The part of `bytes` that lies in files. */
   fileBytes = 0;
+  /** The part of `bytes` that is counted as a `SharedPiece`. */
+  #sharedBytes = 0;
   content: QueueContent = QueueContent.SHORT;
   readonly #chunks: Chunk[] = [];
   /** Read position in the first chunk, write position in the last. */
@@ -67,7 +71,7 @@ export class SendQueue {
   #tail = 0;
 
   get heldBytes(): number {
-    return this.bytes - this.fileBytes;
+    return this.bytes - this.fileBytes - this.#sharedBytes;
   }
 
   /**
@@ -96,6 +100,12 @@ export class SendQueue {
     if (bytes.length === 0) return;
     this.#append({ bytes, isOwn: false, block });
     this.bytes += bytes.length;
+  }
+
+  giveShared(bytes: Uint8Array, release: () => void): void {
+    this.#append({ bytes, isOwn: false, block: undefined, release });
+    this.bytes += bytes.length;
+    this.#sharedBytes += bytes.length;
   }
 
   giveStored(stored: FilePiece): void {
@@ -139,7 +149,7 @@ export class SendQueue {
     this.bytes -= count;
     let rest = count;
     while (rest > 0) {
-      const { bytes, isOwn, block } = this.#chunks[0]!;
+      const { bytes, isOwn, block, release } = this.#chunks[0]!;
       const end = this.#chunks.length === 1 ? this.#tail : bytes.length;
       const from = this.#head;
       const n = Math.min(rest, end - from);
@@ -150,6 +160,7 @@ export class SendQueue {
         copyBytes(out.buf, out.len, bytes, from, from + n);
         out.len += n;
       }
+      if (release !== undefined) this.#sharedBytes -= n;
       rest -= n;
       this.#head += n;
       if (this.#head < end) continue;
@@ -163,10 +174,12 @@ export class SendQueue {
     while (this.#chunks.length > 0) this.#dropFirst();
     this.bytes = 0;
     this.fileBytes = 0;
+    this.#sharedBytes = 0;
   }
 
   #dropFirst(): void {
-    const { bytes, isOwn, stored } = this.#chunks.shift()!;
+    const { bytes, isOwn, stored, release } = this.#chunks.shift()!;
+    release?.();
     stored?.file.close();
     if (isOwn && bytes.length === CHUNK_BYTES && freeChunks.length < FREE_CHUNKS_MAX) freeChunks.push(bytes);
     this.#head = 0;

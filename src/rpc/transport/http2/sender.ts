@@ -14,12 +14,13 @@ import { FLUSH_BYTES, STREAM_QUEUE_BYTES_LOW, WINDOW_BYTES_DEFAULT } from './lim
 import type { OutBuffer } from './out-buffer.js';
 import { SendOrder } from './send-order.js';
 import { QueueContent, SendQueue } from './send-queue.js';
+import { type PieceHolder, SharedPiece } from './shared-piece.js';
 import type { Http2Stream } from './stream.js';
 
 /** Compressed-flag and length in front of each gRPC message. */
 export const MESSAGE_PREFIX_BYTES = 5;
 
-export class Sender {
+export class Sender implements PieceHolder {
   readonly out: OutBuffer;
   /** Bytes we may still send on the connection. */
   window = WINDOW_BYTES_DEFAULT;
@@ -31,6 +32,9 @@ export class Sender {
   active = false;
   /** Called when bytes of a message have moved from its file into memory. */
   onLoaded: ((bytes: number) => void) | undefined = undefined;
+  /** What this connection counts of the shared pieces in its queues. `onShared` is called when that grows. */
+  sharedBytes = 0;
+  onShared: (() => void) | undefined = undefined;
   readonly #sendable = new SendOrder<Http2Stream>();
   readonly #prefix = new Uint8Array(MESSAGE_PREFIX_BYTES);
   #pumping = false;
@@ -58,6 +62,11 @@ export class Sender {
   /** Like {@link unsentBytes}, and with the large messages of streams. */
   get heldBytes(): number {
     return this.unsentBytes + this.#queued[QueueContent.LONG_MESSAGE]!;
+  }
+
+  countShared(bytes: number): void {
+    this.sharedBytes += bytes;
+    if (bytes > 0) this.onShared?.();
   }
 
   /** True if `count` bytes of DATA can go as one frame at once. */
@@ -128,6 +137,7 @@ export class Sender {
     queue.give(prefix.slice(0, MESSAGE_PREFIX_BYTES));
     for (const piece of pieces) {
       if ('file' in piece) queue.giveStored(piece);
+      else if (piece instanceof SharedPiece) queue.giveShared(piece.bytes, piece.hold(this));
       else queue.give(piece.bytes, piece.block);
     }
     this.#countMore(queue, queue.heldBytes);
@@ -226,10 +236,11 @@ export class Sender {
     }
     out.reserve(FRAME_HEADER_BYTES);
     out.len = putFrameHeader(out.buf, out.len, n, FrameType.DATA, 0, stream.id);
+    const { heldBytes } = queue;
     queue.moveTo(out, n);
     this.window -= n;
     stream.sendWindow -= n;
-    this.#countMore(queue, -n);
+    this.#countMore(queue, queue.heldBytes - heldBytes);
     this.active = true;
     return true;
   }

@@ -82,17 +82,14 @@ function applySetting(id: number, value: number, role: Side, settings: PeerSetti
   return ErrorCode.NO_ERROR;
 }
 
-export interface OwnSettings {
-  readonly role: Side;
-  readonly maxConcurrentStreams: number;
-  readonly streamWindowBytes: number;
-}
-
 /** Our first frames: SETTINGS, and the WINDOW_UPDATE that opens the connection's window. */
-export function openingFrames(own: OwnSettings, windowBytes: number): Uint8Array {
-  const { role, maxConcurrentStreams, streamWindowBytes } = own;
+export function openingFrames(
+  role: Side,
+  maxConcurrentStreams: number,
+  windows: { readonly sizeBytes: number; readonly streamBytes: number },
+): Uint8Array {
   const settings: [number, number][] = [
-    [SettingId.INITIAL_WINDOW_SIZE, streamWindowBytes],
+    [SettingId.INITIAL_WINDOW_SIZE, windows.streamBytes],
     [SettingId.MAX_HEADER_LIST_SIZE, HEADER_LIST_BYTES_MAX],
   ];
   if (role === 'client') settings.push([SettingId.ENABLE_PUSH, 0]);
@@ -107,15 +104,21 @@ export function openingFrames(own: OwnSettings, windowBytes: number): Uint8Array
     at = putUint32BE(frames, at + 2, value);
   }
   at = putFrameHeader(frames, at, 4, FrameType.WINDOW_UPDATE, 0, 0);
-  putUint32BE(frames, at, windowBytes - WINDOW_BYTES_DEFAULT);
+  putUint32BE(frames, at, windows.sizeBytes - WINDOW_BYTES_DEFAULT);
   return frames;
 }
 
-/** SETTINGS that change the window of all streams. */
-export function streamWindowFrame(windowBytes: number): Uint8Array {
+function settingFrame(id: number, value: number): Uint8Array {
   const frame = new Uint8Array(FRAME_HEADER_BYTES + SETTING_BYTES);
   const at = putFrameHeader(frame, 0, SETTING_BYTES, FrameType.SETTINGS, 0, 0);
-  frame[at + 1] = SettingId.INITIAL_WINDOW_SIZE;
-  putUint32BE(frame, at + 2, windowBytes);
+  frame[at + 1] = id;
+  putUint32BE(frame, at + 2, value);
   return frame;
 }
+
+/** SETTINGS that change the window of all streams. */
+export const streamWindowFrame = (bytes: number): Uint8Array =>
+  settingFrame(SettingId.INITIAL_WINDOW_SIZE, bytes);
+
+export const streamLimitFrame = (count: number): Uint8Array =>
+  settingFrame(SettingId.MAX_CONCURRENT_STREAMS, count);

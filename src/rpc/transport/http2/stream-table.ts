@@ -8,6 +8,7 @@ const placeOf = (id: number): number => id >>> 1;
 export class StreamTable<S extends Http2Stream> {
   /** The sum of the streams' `ownBytes`. */
   ownBytes = 0;
+  openEndedCount = 0;
   readonly #streams = new RecentMap<S>();
   #newest: S | undefined;
 
@@ -17,6 +18,7 @@ export class StreamTable<S extends Http2Stream> {
 
   add(stream: S): void {
     this.ownBytes += stream.ownBytes;
+    if (stream.isOpenEnded) this.openEndedCount++;
     if (this.#newest !== undefined) this.#streams.add(placeOf(this.#newest.id), this.#newest);
     this.#newest = stream;
   }
@@ -29,6 +31,7 @@ export class StreamTable<S extends Http2Stream> {
 
   remove(stream: S): void {
     this.ownBytes -= stream.ownBytes;
+    if (stream.isOpenEnded) this.openEndedCount--;
     if (this.#newest === stream) this.#newest = undefined;
     else this.#streams.delete(placeOf(stream.id));
   }
@@ -42,6 +45,7 @@ export class StreamTable<S extends Http2Stream> {
 
   clear(): void {
     this.ownBytes = 0;
+    this.openEndedCount = 0;
     this.#streams.clear();
     this.#newest = undefined;
   }

@@ -36,6 +36,11 @@ export abstract class Http2Stream {
     return 0;
   }
 
+  /** True if it may stay open for as long as the peer wants. */
+  get isOpenEnded(): boolean {
+    return false;
+  }
+
   constructor(id: number, sendWindow: number, recvWindow: number) {
     this.id = id;
     this.sendWindow = sendWindow;

@@ -458,11 +458,11 @@ export class CatchUp {
       if (isFull && i > sent && revision !== last) {
         if (reader.admits?.(pieces.bytes) === false) return bytes;
         bytes += pieces.bytes;
-        watcher.next = revision;
         this.deliveredEventCount += i - sent;
         sent = i;
         this.#responseCount++;
         watcher.sink.deliver(isJoined ? revision - 1 : last, pieces);
+        watcher.next = revision;
         this.#previous.beginResponse();
         pieces.clear();
         if (!reader.ready || watcher.state !== WatcherState.LAGGING) return bytes;

@@ -96,8 +96,9 @@ export class LongDelivery {
         if (this.#bytes + pieces.bytes >= RESPONSE_BYTES_TARGET) {
           this.#append(pieces);
           if (!this.#admit()) return true;
+          const goesOn = this.#deliver(revision - 1);
           watcher.next = revision;
-          if (!this.#deliver(revision - 1)) return true;
+          if (!goesOn) return true;
           pieces.clear();
         }
         this.#revision = revision;

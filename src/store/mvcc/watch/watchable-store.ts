@@ -430,6 +430,7 @@ export class WatchableStore implements CommitListener {
     if (sink.reader.admits?.(pieces.bytes) === false) return this.#holdBack(watcher, revision);
     watcher.clearPending();
     this.#liveEventCount += count;
+    watcher.next = revision;
     sink.deliver(revision, pieces);
     return pieces.bytes;
   }

@@ -44,6 +44,7 @@ export interface WatchSink {
    * Sends one response. It has all matching events since the last response up to `revision`, which for a synced
    * watcher are only those of `revision`. `events` is valid only during the call.
    * Some clients resume after the header's revision, so `revision` never passes an event that has not been sent.
+   * During the call, the watcher's `next` is a revision from which a new watcher would get these events again.
    */
   deliver(revision: number, events: EventPieces): void;
   /**

@@ -18,6 +18,13 @@ export interface ResumingStreamOwner {
   onBreak(): void;
   /** Called when the stream fails permanently. Nothing is called afterwards. */
   onEnd(outcome: Outcome): void;
+  /** Receives the size of the input that a pause has left undelivered. */
+  onPausedInput?(bytes: number): void;
+}
+
+/** Streams that share this object prefer the member of the last one that was opened. */
+export interface Affinity {
+  link: Link | undefined;
 }
 
 export class ResumingStream {
@@ -25,6 +32,7 @@ export class ResumingStream {
   readonly #path: string;
   readonly #metadata: Metadata;
   readonly #owner: ResumingStreamOwner;
+  readonly #affinity: Affinity | undefined;
   #wire: ClientStream | undefined;
   #giveUp: GiveUp | undefined;
   #isPaused = false;
@@ -33,7 +41,14 @@ export class ResumingStream {
   #failures = 0;
   #failingSince: number;
 
-  constructor(upstream: Upstream, path: string, metadata: Metadata, owner: ResumingStreamOwner) {
+  constructor(
+    upstream: Upstream,
+    path: string,
+    metadata: Metadata,
+    owner: ResumingStreamOwner,
+    affinity?: Affinity,
+  ) {
+    this.#affinity = affinity;
     this.#upstream = upstream;
     this.#path = path;
     this.#metadata = metadata;
@@ -69,11 +84,13 @@ export class ResumingStream {
     this.#giveUp?.();
     this.#wire?.cancel();
     this.#wire = undefined;
+    this.#owner.onPausedInput?.(0);
   }
 
   #open(): void {
     if (this.#hasEnded) return;
-    this.#giveUp = this.#upstream.reach((link) => {
+    this.#giveUp = this.#upstream.reach((picked) => {
+      const link = this.#preferredTo(picked);
       const connection = link?.connection;
       if (link === undefined || connection === undefined) {
         this.#onFailure(this.#upstream.unreachable, undefined);
@@ -91,12 +108,26 @@ export class ResumingStream {
         if (this.#wire !== wire) return;
         this.#wire = undefined;
         if (this.#failures === 0) this.#failingSince = this.#upstream.clock.now();
+        this.#owner.onPausedInput?.(0);
         this.#owner.onBreak();
         this.#onFailure({ code, message, untouched: wire.untouched }, link);
+      };
+      wire.onPausedInput = (bytes) => {
+        if (this.#wire === wire) this.#owner.onPausedInput?.(bytes);
       };
       if (this.#isPaused) wire.pause();
       this.#owner.onOpen();
     });
+  }
+
+  #preferredTo(picked: Link | undefined): Link | undefined {
+    const affinity = this.#affinity;
+    if (affinity === undefined) return picked;
+    const { link } = affinity;
+    const isFit = link?.isConnected === true && link.restsUntil <= this.#upstream.clock.now();
+    // After one failure the member may still be the best choice, as when it has ended the stream on purpose.
+    if (!isFit || this.#failures > 1) affinity.link = picked;
+    return affinity.link;
   }
 
   #onFailure(outcome: Outcome, link: Link | undefined): void {

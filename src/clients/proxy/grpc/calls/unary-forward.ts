@@ -1,7 +1,7 @@
 /** Forwards one unary call unchanged to a member, and retries it on another if that is safe. */
 
 import { Status } from '../../../../base/stdx/index.js';
-import type { ClientCall, Metadata, ServerCall } from '../../../../rpc/transport/index.js';
+import type { ClientCall, Metadata, ServerCall, UnaryDone } from '../../../../rpc/transport/index.js';
 import type { Link } from '../../../client/index.js';
 import { LONG_RESPONSE_BYTES, WAIT_MS } from '../limits.js';
 import type { GiveUp, Outcome, Upstream } from '../upstream.js';
@@ -55,17 +55,18 @@ export class UnaryForward {
   }
 
   #attempt(): void {
-    const { path, request, metadata } = this.#call;
+    const { path, request, metadata, isRepeatable } = this.#call;
     this.#giveUp = this.#upstream.reach((link) => {
       const connection = link?.connection;
       if (link === undefined || connection === undefined) {
         this.#fail(this.#upstream.unreachable);
         return;
       }
-      const wire = connection.unary(path, request, metadata, (code, message, response, start, end) => {
+      const onDone: UnaryDone = (code, message, response, start, end) => {
         if (this.#hasEnded) return;
         this.#onDone(link, { code, message, untouched: wire.untouched }, response, start, end);
-      });
+      };
+      const wire = connection.unary(path, request, metadata, onDone, undefined, isRepeatable);
       this.#wire = wire;
     }, this.#tried);
   }

@@ -1,8 +1,8 @@
 /** One caller's Watch stream: its requests, its watches and its backpressure. */
 import { MalformedError, Status } from '../../../../base/stdx/index.js';
-import type { StreamCall } from '../../../../rpc/transport/index.js';
-import type { WatchCreateRequest } from '../../../../rpc/wire/index.js';
-import { SHARED_BACKLOG_BYTES } from '../limits.js';
+import { SHARED_PIECE_BYTES, type StreamCall } from '../../../../rpc/transport/index.js';
+import { missesCancelReason, WATCHER_DENIED, type WatchCreateRequest } from '../../../../rpc/wire/index.js';
+import { SHARED_BACKLOG_BYTES, SHARED_EVENTS_BYTES_MIN, SHARED_WAITING_BYTES_MIN } from '../limits.js';
 import type { Outcome } from '../upstream.js';
 import { ClientWatch, type WatchOwner } from './client-watch.js';
 import { type ProgressSubject, StreamProgress } from './stream-progress.js';
@@ -27,6 +27,9 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   #nextId = 0n;
   /** The caller reads too slowly. */
   #isBlocked = false;
+  /** What has been queued for it alone since then, and what the member has sent to its own stream meanwhile. */
+  #ownBacklogBytes = 0;
+  #pausedBytes = 0;
   #hasEnded = false;
   readonly #progress: StreamProgress;
 
@@ -150,13 +153,44 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   }
 
   send(message: Uint8Array): void {
-    if (this.#hasEnded || this.#call.send(message, 0, message.length)) return;
+    if (!this.#hasEnded) this.#sent(this.#call.send(message, 0, message.length), message.length);
+  }
+
+  sendEvents(message: WatchMessage, idField: Uint8Array, from: number): void {
+    const bytesMin = this.#call.bufferedBytes > 0 ? SHARED_WAITING_BYTES_MIN : SHARED_EVENTS_BYTES_MIN;
+    if (message.body.length < bytesMin || message.events[0]!.revision < from)
+      return this.send(message.withIdFrom(idField, from));
+    if (this.#hasEnded) return;
+    const head = { bytes: message.headWithId(idField), block: undefined };
+    this.#sent(this.#call.sendPieces([head, this.#pool.parts.bodies.of(message)]), SHARED_PIECE_BYTES);
+  }
+
+  #sent(hasRoom: boolean, ownBytes: number): void {
+    if (hasRoom) return;
     if (!this.#isBlocked) {
       this.#isBlocked = true;
+      this.#ownBacklogBytes = 0;
       this.#own?.pause();
       this.#call.pause();
     }
-    if (this.#call.bufferedBytes > SHARED_BACKLOG_BYTES) this.#leaveShared();
+    this.#ownBacklogBytes += ownBytes;
+    const backlogBytesMax = Math.max(SHARED_BACKLOG_BYTES, this.#pool.parts.backlogBytesMax?.() ?? 0);
+    if (this.#ownBacklogBytes > SHARED_BACKLOG_BYTES || this.#call.bufferedBytes > backlogBytesMax)
+      this.#leaveShared();
+  }
+
+  onPausedInput(bytes: number): void {
+    const moreBytes = bytes - this.#pausedBytes;
+    this.#pausedBytes = bytes;
+    if (moreBytes !== 0) this.#call.noteKept?.(moreBytes);
+  }
+
+  restart(): boolean {
+    if (!missesCancelReason(this.#call)) return false;
+    const header = this.#own?.header ?? this.#pool.header;
+    for (const watch of this.#watches.values()) watch.sendProgress(header);
+    this.onEnd({ ...WATCHER_DENIED, untouched: false });
+    return true;
   }
 
   /** Shared watches continue without this caller, which rejoins them when it has caught up. */

@@ -4,12 +4,13 @@
  */
 import { Status } from '../../../../base/stdx/index.js';
 import type { Outcome } from '../upstream.js';
-import { type WatchMessage, watchIdField, writeControl } from './watch-message.js';
+import { type WatchMessage, watchIdField, writeControl, writeProgress } from './watch-message.js';
 import type { SourceWatch, WatchSink } from './watch-source.js';
 import type { WatchSpec } from './watch-spec.js';
 
 /** The errors for an expired token, or for none once auth is enabled. Clients then get a new token and continue. */
 const OLD_TOKEN = /etcdserver: (invalid auth token|revision of auth store is old|user name is empty)/;
+const DENIED = /etcdserver: permission denied/;
 
 /** The stream that the watch was asked for on. */
 export interface WatchOwner {
@@ -24,6 +25,10 @@ export interface WatchOwner {
   /** Ends the watch. One that failed because of compaction keeps its id until it is cancelled. */
   end(watch: ClientWatch, keepsId: boolean): void;
   send(message: Uint8Array): void;
+  /** Sends the events of the message from a revision on. */
+  sendEvents(message: WatchMessage, idField: Uint8Array, from: number): void;
+  /** Makes a caller that needs it open its stream again, and returns true if it has. */
+  restart(): boolean;
   /** Called when the stream fails permanently. */
   onEnd(outcome: Outcome): void;
 }
@@ -102,7 +107,7 @@ export class ClientWatch implements WatchSink {
   }
 
   #pass(message: WatchMessage): void {
-    if (message.events.length > 0) this.#stream.send(message.withIdFrom(this.#idField, this.next));
+    if (message.events.length > 0) this.#stream.sendEvents(message, this.#idField, this.next);
     else if (this.#wantsProgress) this.#stream.send(message.withId(this.#idField));
   }
 
@@ -112,6 +117,7 @@ export class ClientWatch implements WatchSink {
       this.fail({ code: Status.UNAVAILABLE, message: message.reason, untouched: false });
       return;
     }
+    if (message.created && DENIED.test(message.reason) && this.#stream.restart()) return;
     this.isOver = true;
     // If the member rejects an existing watch, the caller sees a cancellation.
     const { reason } = message;
@@ -120,6 +126,11 @@ export class ClientWatch implements WatchSink {
       : message.withId(this.#idField);
     this.#stream.end(this, message.isCompacted);
     this.#stream.send(response);
+  }
+
+  /** Tells the caller where it can resume, however long ago its last event was. */
+  sendProgress(header: Uint8Array): void {
+    if (!this.isOver && this.next > 1) this.#stream.send(writeProgress(header, this.#idField, this.next - 1));
   }
 
   /** Everything from `next` on comes from the shared watch. */

@@ -1,8 +1,9 @@
 /**
  * Watch responses as the proxy sees them: parsed only as far as needed, and given another watch id without
- * being decoded. Fields may come in any order, so the id is put first.
+ * being decoded. Fields may come in any order, so the id is put first, and the events last.
  */
 import { ByteReader, ByteWriter } from '../../../../base/stdx/index.js';
+import type { SharedPiece } from '../../../../rpc/transport/index.js';
 
 /** WatchResponse. */
 const HEADER = 1;
@@ -43,6 +44,9 @@ export class WatchMessage {
   /** More of the same revision follows. */
   hasMore = false;
   readonly events: EventPlace[] = [];
+  /** The encoded events, which are the end of the message. */
+  readonly body: Uint8Array;
+  sharedBody: SharedPiece | undefined;
   /** Room for a `watch_id`, and all other fields. */
   readonly #bytes: Uint8Array;
 
@@ -51,6 +55,7 @@ export class WatchMessage {
     const out = new ByteWriter(ID_FIELD_BYTES_MAX + end - start);
     out.len = ID_FIELD_BYTES_MAX;
     const reader = new ByteReader(message, start, end);
+    const events: EventPlace[] = [];
     while (!reader.done) {
       const from = reader.pos;
       const tag = reader.tag();
@@ -59,12 +64,17 @@ export class WatchMessage {
         continue;
       }
       this.#readField(tag, reader);
-      if (tag >>> 3 === EVENTS) {
-        const at = out.len;
-        this.events.push({ start: at, end: at + reader.pos - from, revision: revisionOf(reader, from) });
-      }
-      out.raw(message, from, reader.pos);
+      if (tag >>> 3 === EVENTS)
+        events.push({ start: from, end: reader.pos, revision: revisionOf(reader, from) });
+      else out.raw(message, from, reader.pos);
     }
+    const bodyAt = out.len;
+    for (const event of events) {
+      const at = out.len;
+      out.raw(message, event.start, event.end);
+      this.events.push({ start: at, end: out.len, revision: event.revision });
+    }
+    this.body = out.buf.subarray(bodyAt, out.len);
     this.#bytes = out.buf.subarray(0, out.len);
   }
 
@@ -104,6 +114,11 @@ export class WatchMessage {
     const start = ID_FIELD_BYTES_MAX - idField.length;
     this.#bytes.set(idField, start);
     return this.#bytes.subarray(start);
+  }
+
+  /** A copy of {@link withId} without the {@link body}. */
+  headWithId(idField: Uint8Array): Uint8Array {
+    return this.withId(idField).slice(0, -this.body.length);
   }
 
   /** {@link withId} without the events before a revision. */
@@ -181,4 +196,12 @@ export function writeControl(
   out.boolField(CANCELED, canceled);
   out.stringField(CANCEL_REASON, reason);
   return out.finish();
+}
+
+/** A response that says that a watch has all its events up to `revision`. Of two fields for the revision, the last counts. */
+export function writeProgress(header: Uint8Array, idField: Uint8Array, revision: number): Uint8Array {
+  const out = new ByteWriter(header.length + ID_FIELD_BYTES_MAX);
+  out.raw(header);
+  out.intField(HEADER_REVISION, revision);
+  return writeControl(out.finish(), idField, {});
 }

@@ -2,12 +2,15 @@
 import type { Timer } from '../../../../base/platform/index.js';
 import type { Metadata } from '../../../../rpc/transport/index.js';
 import type { WatchCreateRequest } from '../../../../rpc/wire/index.js';
+import { hasToken } from '../caller-metadata.js';
+import type { Affinity } from '../calls/resuming-stream.js';
 import type { Rewrite } from '../calls/stream-forward.js';
 import { PROGRESS_RETRIES_MAX, PROGRESS_RETRY_MS } from '../limits.js';
 import type { Namespace } from '../namespace/namespace.js';
 import type { ProxyCounters } from '../proxy-counters.js';
 import type { Outcome, Upstream } from '../upstream.js';
 import type { ClientWatch } from './client-watch.js';
+import type { EventBodies } from './event-bodies.js';
 import { SharedWatch } from './shared-watch.js';
 import type { WatchMessage } from './watch-message.js';
 import { WatchSource, type WatchSourceOwner } from './watch-source.js';
@@ -32,15 +35,19 @@ export interface WatchPoolParts {
   readonly space: Namespace | undefined;
   /** Takes the namespace off a member's message. */
   readonly rewrite: Rewrite | undefined;
+  readonly bodies: EventBodies;
+  readonly backlogBytesMax: (() => number) | undefined;
 }
 
 export class WatchPool implements WatchSourceOwner {
   /** Those that are open. */
   readonly streams = new Set<object>();
-  readonly #parts: WatchPoolParts;
+  readonly parts: WatchPoolParts;
   readonly #metadata: Metadata;
   /** Called when the last stream is gone. */
   readonly #onEmpty: () => void;
+  /** Only a member that has a stream with a token keeps that token alive, so the streams with one stay together. */
+  readonly #affinity: Affinity | undefined;
   readonly #groups = new Map<string, Group>();
   #source: WatchSource | undefined;
   /**
@@ -52,9 +59,10 @@ export class WatchPool implements WatchSourceOwner {
   #askingAgain: Timer | undefined;
 
   constructor(parts: WatchPoolParts, metadata: Metadata, onEmpty: () => void) {
-    this.#parts = parts;
+    this.parts = parts;
     this.#metadata = metadata;
     this.#onEmpty = onEmpty;
+    if (hasToken(metadata)) this.#affinity = { link: undefined };
   }
 
   get header(): Uint8Array {
@@ -63,14 +71,14 @@ export class WatchPool implements WatchSourceOwner {
 
   /** The caller's watch, as a member knows it. */
   specOf(request: WatchCreateRequest): WatchSpec {
-    const { space } = this.#parts;
+    const { space } = this.parts;
     if (space === undefined) return specOf(request);
     const key = request.key.length === 0 ? FIRST_KEY : request.key;
     return specOf(space.addTo({ ...request, key }));
   }
 
   newSource(owner: WatchSourceOwner): WatchSource {
-    return new WatchSource(this.#parts.upstream, this.#metadata, owner, this.#parts.rewrite);
+    return new WatchSource(this.parts.upstream, this.#metadata, owner, this.parts.rewrite, this.#affinity);
   }
 
   /** Offers an up-to-date watch for sharing, which starts once there are two equal watches. */
@@ -89,7 +97,7 @@ export class WatchPool implements WatchSourceOwner {
 
   #share(group: Group, { spec }: ClientWatch): void {
     this.#source ??= this.newSource(this);
-    group.shared = new SharedWatch(this.#source, spec, group.waiting, this.#parts.counters, () => {
+    group.shared = new SharedWatch(this.#source, spec, group.waiting, this.parts.counters, () => {
       group.shared = undefined;
       group.isRefused = true;
       this.#settle(spec.name, group);
@@ -134,7 +142,7 @@ export class WatchPool implements WatchSourceOwner {
       return;
     }
     this.#source.askProgress();
-    this.#askingAgain = this.#parts.upstream.clock.setTimer(PROGRESS_RETRY_MS, () => this.#ask(retries + 1));
+    this.#askingAgain = this.parts.upstream.clock.setTimer(PROGRESS_RETRY_MS, () => this.#ask(retries + 1));
   }
 
   onProgress(message: WatchMessage): void {

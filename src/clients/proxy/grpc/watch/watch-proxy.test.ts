@@ -15,6 +15,7 @@ import { Prng } from '../../../../base/stdx/index.js';
 import type { Metadata, StreamCall } from '../../../../rpc/transport/index.js';
 import { ProxyCounters } from '../proxy-counters.js';
 import { Upstream } from '../upstream.js';
+import { EventBodies } from './event-bodies.js';
 import { WatchProxy } from './watch-proxy.js';
 
 const KEYS = ['a', 'b', 'c', 'd'];
@@ -36,7 +37,14 @@ class Scene {
   constructor(seed: number) {
     this.prng = new Prng(seed);
     const upstream = new Upstream(engineOf(this.members, this.clock, this.prng), { log: () => {} });
-    this.#proxy = new WatchProxy({ upstream, counters: this.counters, space: undefined, rewrite: undefined });
+    this.#proxy = new WatchProxy({
+      upstream,
+      counters: this.counters,
+      space: undefined,
+      rewrite: undefined,
+      bodies: new EventBodies(),
+      backlogBytesMax: undefined,
+    });
   }
 
   newCaller(): FakeCaller {

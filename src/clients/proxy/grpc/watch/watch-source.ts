@@ -6,7 +6,7 @@
 import { MalformedError, Status } from '../../../../base/stdx/index.js';
 import type { Metadata } from '../../../../rpc/transport/index.js';
 import { WatchRequest } from '../../../../rpc/wire/index.js';
-import { ResumingStream, type ResumingStreamOwner } from '../calls/resuming-stream.js';
+import { type Affinity, ResumingStream, type ResumingStreamOwner } from '../calls/resuming-stream.js';
 import type { Outcome, Upstream } from '../upstream.js';
 import { WatchMessage, watchIdField, writeControl } from './watch-message.js';
 import type { WatchSpec } from './watch-spec.js';
@@ -47,6 +47,8 @@ export interface WatchSourceOwner {
   onProgress(message: WatchMessage): void;
   /** No member takes the stream. */
   onEnd(outcome: Outcome): void;
+  /** Receives the size of the input that {@link WatchSource.pause} has left undelivered. */
+  onPausedInput?(bytes: number): void;
 }
 
 export class WatchSource implements ResumingStreamOwner {
@@ -68,10 +70,11 @@ export class WatchSource implements ResumingStreamOwner {
     metadata: Metadata,
     owner: WatchSourceOwner,
     rewrite: ((message: Uint8Array) => Uint8Array) | undefined,
+    affinity?: Affinity,
   ) {
     this.#owner = owner;
     this.#rewrite = rewrite;
-    this.#stream = new ResumingStream(upstream, PATH, metadata, this);
+    this.#stream = new ResumingStream(upstream, PATH, metadata, this, affinity);
   }
 
   get watchCount(): number {
@@ -162,6 +165,10 @@ export class WatchSource implements ResumingStreamOwner {
       const confirmation = writeControl(this.header, watchIdField(0n), { canceled: true });
       entry.sink.onCanceled(new WatchMessage(confirmation, 0, confirmation.length));
     }
+  }
+
+  onPausedInput(bytes: number): void {
+    this.#owner.onPausedInput?.(bytes);
   }
 
   onEnd(outcome: Outcome): void {

@@ -141,18 +141,30 @@ export function watchRefusal(
 /** The code makes clients open another stream, and the text makes them log in first. */
 export const LOG_IN_AGAIN: Refusal = { code: Status.UNAVAILABLE, message: Reason.INVALID_AUTH_TOKEN.message };
 
+/** The user for whom a stream was admitted. */
+export interface StreamUser {
+  readonly name: string;
+  readonly serial: number | undefined;
+}
+
+export function streamUserOf(auth: AuthStore, name: string | undefined): StreamUser | undefined {
+  return name === undefined ? undefined : { name, serial: auth.serialOf(name) };
+}
+
 /**
  * Checks that an open stream may still read an interval. Only the present roles of its user count, so it outlasts its
- * token, as in etcd. A stream has no user if it was admitted while auth was disabled.
+ * token, as in etcd. It needs a new login if it was admitted while auth was disabled, or if its user was deleted and created
+ * again, because the old login may have been stolen.
  */
 export function refusalOfOpenStream(
   auth: AuthStore,
-  user: string | undefined,
+  user: StreamUser | undefined,
   { key, rangeEnd }: { readonly key: Uint8Array; readonly rangeEnd: Uint8Array },
 ): Refusal | undefined {
   if (!auth.enabled) return undefined;
   if (user === undefined) return LOG_IN_AGAIN;
-  return authReason(auth.check({ user, revision: auth.revision }, 'read', key, rangeEnd));
+  const refusal = authReason(auth.check({ user: user.name, revision: auth.revision }, 'read', key, rangeEnd));
+  return refusal ?? (auth.serialOf(user.name) === user.serial ? undefined : LOG_IN_AGAIN);
 }
 
 /**

@@ -23,7 +23,7 @@ import {
   type WatchReader,
   type WatchSink,
 } from '../../../../store/mvcc/index.js';
-import { knownUser, refusalOfOpenStream } from '../auth/credentials.js';
+import { knownUser, refusalOfOpenStream, type StreamUser, streamUserOf } from '../auth/credentials.js';
 import { always, type CallerKv, firstFound } from '../kv/caller-kv.js';
 import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.js';
 import { type KeyInterval, oldestIn } from './queue-keys.js';
@@ -47,7 +47,7 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
   readonly #keys: KeyInterval;
   #watcher: Watcher | undefined;
   /** The user for whom the election was read. */
-  #user: string | undefined;
+  #user: StreamUser | undefined;
   /** True while watching one leader's key, rather than waiting for the election's first key. */
   #isFollowing = false;
   /** True while the events of the current watcher are ignored. */
@@ -110,7 +110,7 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
   #read(): void {
     this.#kv.txn(always(oldestIn(this.#keys)), (response) => {
       if (this.#isOver) return;
-      this.#user ??= knownUser(this.#kv.context, this.#call);
+      this.#user ??= streamUserOf(this.#kv.context.machine.auth, knownUser(this.#kv.context, this.#call));
       const { revision } = response.header!;
       const kv = firstFound(response, 0);
       if (kv === undefined) {

@@ -10,6 +10,7 @@ import {
 } from '../../../../../tests/support/fixtures/api/watch-fixture.js';
 import { Status } from '../../../../base/stdx/index.js';
 import type { AuthStore } from '../../../../store/auth/index.js';
+import { PERMISSION_WAIT_MS } from './suspended-watchers.js';
 
 const NONE = new Uint8Array();
 const DENIED = {
@@ -31,8 +32,8 @@ function setUp(isEnabled = true) {
   auth.grantPermission('ann', { access: 'read', key: key('a'), rangeEnd: key('b') });
   auth.grantPermission('ann', { access: 'read', key: key('z'), rangeEnd: NONE });
   if (isEnabled) auth.enable();
-  const watch = (user = 'ann'): FakeCall => {
-    const call = f.open({ user });
+  const watch = (user = 'ann', metadata = {}): FakeCall => {
+    const call = f.open({ user, ...metadata });
     f.create(call, { key: key('a'), rangeEnd: key('b'), prevKv: true });
     call.take();
     return call;
@@ -41,10 +42,20 @@ function setUp(isEnabled = true) {
     f.clock.turns();
     return call.take().map(brief);
   };
-  return { f, auth, watch, taken };
+  const takenAfterWait = (call: FakeCall) => {
+    f.clock.turns();
+    f.clock.advance(PERMISSION_WAIT_MS);
+    return taken(call);
+  };
+  return { f, auth, watch, taken, takenAfterWait };
 }
 
 const revoke = (auth: AuthStore) => auth.revokePermission('ann', key('a'), key('b'));
+
+const grant = (auth: AuthStore) =>
+  auth.grantPermission('ann', { access: 'read', key: key('a'), rangeEnd: key('b') });
+const eventsOf = (responses: readonly { events?: unknown }[]) =>
+  responses.flatMap(({ events }) => events ?? []);
 
 const LOSSES: Record<string, (auth: AuthStore) => unknown> = {
   'the user is deleted': (auth) => auth.deleteUser('ann'),
@@ -61,19 +72,20 @@ const LOSSES: Record<string, (auth: AuthStore) => unknown> = {
 };
 
 for (const [name, lose] of Object.entries(LOSSES)) {
-  test(`the next event cancels a watch if ${name}, and those of others go on`, () => {
-    const { f, auth, watch, taken } = setUp();
+  test(`a watch gets no event and is cancelled if ${name}, and those of others go on`, () => {
+    const { f, auth, watch, taken, takenAfterWait } = setUp();
     const [ann, root] = [watch(), watch('root')];
     lose(auth);
     assert.deepEqual(taken(ann), []);
     for (const value of ['1', '2']) f.history.put('a1', value);
-    assert.deepEqual(taken(ann), [DENIED]);
+    assert.deepEqual([taken(ann), f.logged], [[], []]);
+    assert.deepEqual([takenAfterWait(ann), f.logged.length], [[DENIED], 1]);
     assert.deepEqual([taken(root).length, f.store.watcherCount, ann.status], [2, 1, undefined]);
   });
 }
 
 test("the stream's other watchers go on, and the ID is free again", () => {
-  const { f, auth, watch, taken } = setUp();
+  const { f, auth, watch, taken, takenAfterWait } = setUp();
   const call = watch();
   f.create(call, { key: key('z') });
   f.create(call, { key: key('a1'), watchId: 7 });
@@ -81,22 +93,21 @@ test("the stream's other watchers go on, and the ID is free again", () => {
   revoke(auth);
   f.history.put('a1', 'secret');
   f.history.put('z', '1');
-  const responses = taken(call);
-  assert.deepEqual(responses.pop(), { rev: 3, id: 1, events: ['put z=1@3'] });
-  assert.deepEqual(new Set(responses), new Set([DENIED, { ...DENIED, id: 7 }]));
+  assert.deepEqual(taken(call), [{ rev: 3, id: 1, events: ['put z=1@3'] }]);
+  assert.deepEqual(new Set(takenAfterWait(call)), new Set([DENIED, { ...DENIED, id: 7 }]));
   f.create(call, { key: key('z'), watchId: 7 });
   assert.deepEqual(taken(call), [{ rev: 3, id: 7, created: true }]);
 });
 
 test('a watcher that lags gets nothing of its backlog, and the store serves the next one', () => {
-  const { f, auth, watch, taken } = setUp();
+  const { f, auth, watch, taken, takenAfterWait } = setUp();
   const call = watch();
   call.room = 1;
   for (let i = 0; i < 5; i++) f.history.put('a1', String(i));
   assert.equal(taken(call).length, 1);
   revoke(auth);
   call.drain();
-  assert.deepEqual(taken(call), [DENIED]);
+  assert.deepEqual(takenAfterWait(call), [DENIED]);
   assert.deepEqual([f.store.watcherCount, f.store.slowWatcherCount], [0, 0]);
   const next = f.open({ user: 'root' });
   f.create(next, { key: key('a1'), startRevision: 6 });
@@ -104,7 +115,7 @@ test('a watcher that lags gets nothing of its backlog, and the store serves the 
 });
 
 test('a long response that is being assembled is withheld, and its file and memory are freed', () => {
-  const { f, auth, watch, taken } = setUp();
+  const { f, auth, watch, takenAfterWait } = setUp();
   const disk = new FakeTemporaryFiles();
   const traffic = limitedTraffic(f, { responseBytesMax: 8e6, files: { disk, bytesMax: 1e8 } });
   Object.assign(f.parts, { traffic });
@@ -117,7 +128,7 @@ test('a long response that is being assembled is withheld, and its file and memo
   putAll(1);
   f.clock.turns(3);
   revoke(auth);
-  assert.deepEqual(taken(call), [DENIED]);
+  assert.deepEqual(takenAfterWait(call), [DENIED]);
   assert.deepEqual([disk.openedCount, disk.openCount, traffic.responses.usedBytes], [1, 0, 0]);
 });
 
@@ -152,4 +163,102 @@ test('a stream from before auth ends with UNAVAILABLE, also if a snapshot enable
     f.history.put('a1', 'secret');
     assert.deepEqual([taken(call), call.status?.[0], f.store.watcherCount], [[], Status.UNAVAILABLE, 0]);
   }
+});
+
+test('a watcher misses nothing if its permission returns in time, and no progress passes a withheld event', () => {
+  const { f, auth, taken } = setUp();
+  const call = f.open({ user: 'ann' });
+  f.create(call, { key: key('a1'), progressNotify: true });
+  call.take();
+  revoke(auth);
+  for (const value of ['1', '2']) f.history.put('a1', value);
+  f.progress(call);
+  f.clock.advance(PERMISSION_WAIT_MS - 200);
+  assert.deepEqual(taken(call), []);
+  grant(auth);
+  f.history.put('a1', '3');
+  f.clock.advance(2 * PERMISSION_WAIT_MS);
+  assert.deepEqual(eventsOf(taken(call)), ['put a1=1@2', 'put a1=2@3', 'put a1=3@4']);
+  assert.deepEqual([call.status, f.logged], [undefined, []]);
+});
+
+for (const bytes of [1, 100_000, 1_500_000]) {
+  test(`a watcher that lags resumes at its first withheld event, with values of ${bytes} bytes`, () => {
+    const { f, auth, watch } = setUp();
+    const call = watch();
+    call.room = 1;
+    for (let i = 0; i < 6; i++)
+      f.history.txn([{ kind: 'put', key: key('a1'), value: new Uint8Array(bytes) }]);
+    f.clock.turns();
+    revoke(auth);
+    call.drain();
+    f.clock.turns();
+    assert.equal(f.store.watcherCount, 0);
+    grant(auth);
+    f.clock.advance(1000);
+    const revisions = call.take().flatMap(({ events }) => events.map(({ kv }) => kv!.modRevision));
+    assert.deepEqual(revisions, [2, 3, 4, 5, 6, 7]);
+  });
+}
+
+test('a suspended watcher can be cancelled, and stays so', () => {
+  const { f, auth, watch, taken, takenAfterWait } = setUp();
+  const call = watch();
+  revoke(auth);
+  f.history.put('a1', 'secret');
+  f.clock.turns();
+  f.cancel(call, 0);
+  assert.deepEqual(taken(call), [{ rev: 2, id: 0, canceled: true }]);
+  grant(auth);
+  assert.deepEqual([takenAfterWait(call), f.store.watcherCount, f.clock.timerCount], [[], 0, 0]);
+});
+
+test("the stream of Go's client ends instead, after its other watchers have learned where to resume", () => {
+  const { f, auth, watch, takenAfterWait } = setUp();
+  const call = watch('ann', { 'client-api-version': '3.7' });
+  f.create(call, { key: key('z') });
+  call.take();
+  revoke(auth);
+  f.history.put('a1', 'secret');
+  assert.deepEqual([takenAfterWait(call), call.status?.[0]], [[{ rev: 2, id: 1 }], Status.UNAVAILABLE]);
+});
+
+const RENEWALS: Record<string, (auth: AuthStore) => unknown> = {
+  'by requests': (auth) => [
+    auth.deleteUser('ann'),
+    auth.addUser('ann', NONE, false),
+    auth.grantRole('ann', 'ann'),
+  ],
+  'in a snapshot': (auth) => {
+    const users = [auth.user('root')!, { ...auth.user('ann')!, passwordHash: key('other') }];
+    auth.restore(true, auth.revision + 3, users, [...auth.roles().values()]);
+  },
+};
+
+for (const [way, renew] of Object.entries(RENEWALS)) {
+  test(`a user who was deleted and created again ${way} must log in again`, () => {
+    for (const isSuspended of [false, true]) {
+      const { f, auth, watch, takenAfterWait } = setUp();
+      const call = watch();
+      if (isSuspended) auth.revokeRole('ann', 'ann');
+      if (isSuspended) f.history.put('a1', 'secret');
+      f.clock.turns();
+      auth.grantRole('ann', 'ann');
+      renew(auth);
+      f.history.put('a1', 'secret');
+      assert.deepEqual(
+        [takenAfterWait(call), call.status],
+        [[], [Status.UNAVAILABLE, 'etcdserver: invalid auth token']],
+      );
+    }
+  });
+}
+
+test("a stream holds its caller's token until it ends", () => {
+  let holds = 0;
+  const f = new WatchFixture({ holdToken: () => (holds++ >= 0 ? () => void holds-- : undefined) });
+  const call = f.open();
+  assert.equal(holds, 1);
+  call.cancel();
+  assert.equal(holds, 0);
 });

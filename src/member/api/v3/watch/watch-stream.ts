@@ -5,39 +5,33 @@
  * and again before its first event after any change of users or roles.
  */
 
-import type { Clock, Random, Timer } from '../../../../base/platform/index.js';
-import {
-  compareBytes,
-  copyOf,
-  EMPTY_BYTES,
-  MalformedError,
-  type PieceFile,
-} from '../../../../base/stdx/index.js';
+import type { Clock, LogSink, Random, Timer } from '../../../../base/platform/index.js';
+import { compareBytes, copyOf, EMPTY_BYTES, MalformedError } from '../../../../base/stdx/index.js';
 import type { StreamCall } from '../../../../rpc/transport/index.js';
 import { Status } from '../../../../rpc/transport/index.js';
-import type { WatchCreateRequest } from '../../../../rpc/wire/index.js';
-import { FilterType } from '../../../../rpc/wire/index.js';
+import type { Refusal, WatchCreateRequest } from '../../../../rpc/wire/index.js';
+import { FilterType, missesCancelReason, WATCHER_DENIED } from '../../../../rpc/wire/index.js';
 import type { AuthStore } from '../../../../store/auth/index.js';
-import type {
-  EventPieces,
-  LongEvents,
-  WatchableStore,
-  Watcher,
-  WatchReader,
-  WatchSink,
-} from '../../../../store/mvcc/index.js';
+import type { EventPieces, LongEvents, WatchableStore, WatchSpec } from '../../../../store/mvcc/index.js';
 import { bytesOfWatcher, EVENT_DELETE, EVENT_PUT } from '../../../../store/mvcc/index.js';
 import { overloaded } from '../../../server/index.js';
 import type { ResponseFile } from '../../fairness/response-files.js';
 import type { Traffic } from '../../fairness/traffic.js';
-import { cancelReasonOf, LOG_IN_AGAIN, refusalOfOpenStream } from '../auth/credentials.js';
+import {
+  cancelReasonOf,
+  LOG_IN_AGAIN,
+  refusalOfOpenStream,
+  type StreamUser,
+  streamUserOf,
+} from '../auth/credentials.js';
 import { tooLongFor } from '../context.js';
 import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.js';
 import { WATCH_QUEUE_BYTES_HIGH } from '../limits.js';
+import { StreamWatcher, type WatcherStream } from './stream-watcher.js';
+import { SuspendedWatchers, type SuspendingStream } from './suspended-watchers.js';
 import { WatchMemory } from './watch-memory.js';
 import { decodeWatchRequest } from './watch-request.js';
 import type { WatchResponses } from './watch-response.js';
-import { compactWatchId, type WatchId } from './watch-response.js';
 
 const PROGRESS_STEP_MS_MAX = 500;
 
@@ -57,6 +51,9 @@ export interface WatchStreamParts {
   readonly traffic: Traffic;
   readonly auth: AuthStore;
   readonly userOf: (call: StreamCall) => string | undefined;
+  /** Keeps the caller's simple token from expiring, until the returned function is called. */
+  readonly holdToken: (call: StreamCall) => (() => void) | undefined;
+  readonly log: LogSink;
   readonly random: Random;
   readonly leaderMonitor: LeaderMonitor;
   /** Between the progress responses of a stream; up to a tenth is added, so that streams do not all tick together. */
@@ -70,79 +67,15 @@ export interface WatchStreamParts {
   readonly hasRoomForWatcher?: (bytes: number) => boolean;
 }
 
-/** A watcher as its client knows it. */
-class StreamWatcher implements WatchSink {
-  readonly reader: WatchStream;
-  readonly id: WatchId;
-  readonly mayFragment: boolean;
-  readonly progressNotify: boolean;
-  /** Has had no events since the last progress tick. */
-  quiet = true;
-  /** The `changeCount` of the auth store when its permission was last checked. */
-  checkedAt: number;
-  /** Undefined once it has been dropped. Like a compacted one it stays registered, because proxies wait for a response to its cancel. */
-  watcher: Watcher | undefined;
-  /** The file of the long response that is being assembled. */
-  file: ResponseFile | undefined;
-  /** Set if the stream is traced. */
-  endSpan: (() => void) | undefined;
-
-  constructor(reader: WatchStream, id: bigint, request: WatchCreateRequest, checkedAt: number) {
-    this.reader = reader;
-    this.checkedAt = checkedAt;
-    this.id = compactWatchId(id);
-    this.mayFragment = request.fragment;
-    this.progressNotify = request.progressNotify;
-  }
-
-  deliver(revision: number, events: EventPieces): void {
-    if (!this.reader.mayRead(this)) return;
-    this.quiet = false;
-    this.reader.sendEvents(this, revision, events);
-  }
-
-  get partBytes(): number | undefined {
-    return this.mayFragment ? this.reader.partBytes : undefined;
-  }
-
-  shed(revision: number): void {
-    this.reader.shed(this, revision);
-  }
-
-  newFile(): PieceFile | undefined {
-    this.file = this.reader.newFile();
-    return this.file;
-  }
-
-  admitsLong(heldBytes: number, revision: number): boolean {
-    return this.reader.admitsLong(this, heldBytes, revision);
-  }
-
-  deliverLong(revision: number, events: LongEvents): void {
-    const { file } = this;
-    this.file = undefined;
-    if (!this.reader.mayRead(this)) return file?.close();
-    file?.detach();
-    this.quiet = false;
-    this.reader.sendLongEvents(this, revision, events);
-  }
-
-  caughtUp(revision: number): void {
-    if (this.progressNotify) this.reader.sendProgress(this, revision);
-  }
-
-  compacted(compactRevision: number): void {
-    this.reader.sendCompacted(this, compactRevision);
-  }
-}
-
-export class WatchStream implements WatchReader, LeaderDependent {
+export class WatchStream implements WatcherStream, SuspendingStream, LeaderDependent {
   readonly #call: StreamCall;
   readonly #parts: WatchStreamParts;
   readonly #memory: WatchMemory;
   readonly #watchers = new Map<bigint, StreamWatcher>();
   /** The user for whom watchers were authorized. It is kept, because the token may expire. */
-  #user: string | undefined;
+  #user: StreamUser | undefined;
+  #suspended: SuspendedWatchers | undefined;
+  readonly #releaseToken: (() => void) | undefined;
   #nextId = 0n;
   #ready = true;
   #ended = false;
@@ -157,6 +90,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     this.#parts = parts;
     const share = parts.traffic.shares.of(call, parts.userOf(call));
     this.#memory = new WatchMemory(call, share, parts, () => this.ready && parts.store.resume(this));
+    this.#releaseToken = parts.holdToken(call);
     this.#lastTickAt = parts.clock.now();
     this.#progressPeriodMs = parts.progressNotifyMs * (1 + parts.random.float() / 10);
     call.queueBytesHigh = WATCH_QUEUE_BYTES_HIGH;
@@ -185,29 +119,63 @@ export class WatchStream implements WatchReader, LeaderDependent {
   }
 
   onLeaderLost(): void {
-    this.#end();
-    this.#call.finish(Status.UNAVAILABLE, NO_LEADER);
+    this.#finish({ code: Status.UNAVAILABLE, message: NO_LEADER });
   }
 
-  /** After false, the watcher or the whole stream has ended. */
   mayRead(watcher: StreamWatcher): boolean {
     return watcher.checkedAt === this.#parts.auth.changeCount || this.#checkAgain(watcher);
   }
 
   #checkAgain(watcher: StreamWatcher): boolean {
-    const { auth, responses } = this.#parts;
+    const { auth, store, clock } = this.#parts;
+    const { spec, next } = watcher.watcher!;
     watcher.checkedAt = auth.changeCount;
-    const refusal = refusalOfOpenStream(auth, this.#user, watcher.watcher!.spec);
+    const refusal = this.refusalFor(spec);
     if (refusal === undefined) return true;
-    if (refusal === LOG_IN_AGAIN) {
-      this.#end();
-      this.#call.finish(refusal.code, refusal.message);
-    } else {
-      this.#memory.release();
-      this.#remove(watcher);
-      this.#sent(responses.denied(this.#call, watcher.id, cancelReasonOf(refusal)));
-    }
+    store.cancel(watcher.watcher!);
+    watcher.watcher = undefined;
+    this.#memory.release();
+    this.#suspended ??= new SuspendedWatchers(this, clock);
+    this.#suspended.add(watcher, { ...spec, startRevision: next });
+    if (refusal === LOG_IN_AGAIN) this.deny([watcher], refusal);
     return false;
+  }
+
+  refusalFor(spec: WatchSpec): Refusal | undefined {
+    return refusalOfOpenStream(this.#parts.auth, this.#user, spec);
+  }
+
+  resumeWatcher(watcher: StreamWatcher, spec: WatchSpec): void {
+    watcher.watcher = this.#parts.store.watch(spec, watcher);
+  }
+
+  deny(watchers: readonly StreamWatcher[], refusal: Refusal): void {
+    if (refusal === LOG_IN_AGAIN) return this.#finish(refusal);
+    this.#parts.log.log('warn', 'cancelled watchers whose user may no longer read their keys', {
+      'user-name': this.#user?.name,
+      watchers: watchers.length,
+      remote: this.remoteAddress,
+    });
+    if (missesCancelReason(this.#call)) {
+      // The others then resume at the newest revision, and not at one that may have been compacted.
+      this.#parts.store.flush();
+      for (const watcher of this.#watchers.values())
+        if (this.#isCaughtUp(watcher)) this.sendProgress(watcher, this.#parts.store.revision);
+      return this.#finish(WATCHER_DENIED);
+    }
+    for (const watcher of watchers) {
+      this.#remove(watcher);
+      this.#sent(this.#parts.responses.denied(this.#call, watcher.id, cancelReasonOf(refusal)));
+    }
+  }
+
+  #isCaughtUp({ watcher }: StreamWatcher): boolean {
+    return watcher !== undefined && this.#parts.store.isCaughtUp(watcher);
+  }
+
+  #finish({ code, message }: Refusal): void {
+    this.#end();
+    this.#call.finish(code, message);
   }
 
   sendEvents(watcher: StreamWatcher, revision: number, events: EventPieces): void {
@@ -291,7 +259,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
       return;
     }
     const id = requestedId === 0n ? this.#takeId() : requestedId;
-    this.#user ??= this.#parts.userOf(this.#call);
+    this.#user ??= streamUserOf(this.#parts.auth, this.#parts.userOf(this.#call));
     const watcher = new StreamWatcher(this, id, request, this.#parts.auth.changeCount);
     this.#watchers.set(id, watcher);
     watcher.endSpan = this.#call.trace?.child('watch', {
@@ -349,6 +317,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
 
   #remove(watcher: StreamWatcher): void {
     this.#watchers.delete(BigInt(watcher.id));
+    this.#suspended?.remove(watcher);
     watcher.endSpan?.();
     if (watcher.watcher !== undefined) this.#parts.store.cancel(watcher.watcher);
   }
@@ -358,6 +327,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     const { store, responses } = this.#parts;
     if (this.#watchers.size === 0) return;
     store.flush();
+    if (this.#ended || (this.#suspended?.count ?? 0) > 0) return;
     for (const watcher of this.#watchers.values())
       if (watcher.watcher !== undefined && !store.isCaughtUp(watcher.watcher)) return;
     this.#sent(responses.streamProgress(this.#call, store.revision));
@@ -385,8 +355,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     for (const watcher of this.#watchers.values()) {
       if (!watcher.progressNotify) continue;
       wanted = true;
-      if (watcher.quiet && watcher.watcher !== undefined && store.isCaughtUp(watcher.watcher))
-        this.sendProgress(watcher, store.revision);
+      if (watcher.quiet && this.#isCaughtUp(watcher)) this.sendProgress(watcher, store.revision);
       watcher.quiet = true;
     }
     if (wanted && !this.#ended) this.#armProgress();
@@ -411,6 +380,8 @@ export class WatchStream implements WatchReader, LeaderDependent {
     this.#ended = true;
     this.#ready = false;
     this.#progressTimer?.cancel();
+    this.#suspended?.clear();
+    this.#releaseToken?.();
     this.#memory.release();
     this.#parts.leaderMonitor.remove(this);
     for (const { watcher } of this.#watchers.values())

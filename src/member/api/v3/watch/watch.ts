@@ -3,7 +3,7 @@
 import type { Clock, Random } from '../../../../base/platform/index.js';
 import type { MethodHandler } from '../../../../rpc/transport/index.js';
 import type { WatchableStore } from '../../../../store/mvcc/index.js';
-import { knownUser, watchRefusal, whenTokenKnown } from '../auth/credentials.js';
+import { knownUser, tokenOf, watchRefusal, whenTokenKnown } from '../auth/credentials.js';
 import { type ApiContext, admit } from '../context.js';
 import { LeaderMonitor } from '../leader-monitor.js';
 import { WatchResponses } from './watch-response.js';
@@ -44,6 +44,8 @@ export function watchService(
     traffic: context.traffic,
     auth: machine.auth,
     userOf: (call) => knownUser(context, call),
+    holdToken: (call) => context.logins.hold(tokenOf(call)),
+    log: context.log,
     random,
     leaderMonitor:
       options.leaderMonitor ?? new LeaderMonitor(clock, () => member.hasLeader, config.electionMs),

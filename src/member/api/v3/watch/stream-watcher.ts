@@ -1,0 +1,90 @@
+/** A watcher as its client knows it. The store delivers to it, and it passes that on to its stream. */
+import type { PieceFile } from '../../../../base/stdx/index.js';
+import type { WatchCreateRequest } from '../../../../rpc/wire/index.js';
+import type {
+  EventPieces,
+  LongEvents,
+  Watcher,
+  WatchReader,
+  WatchSink,
+} from '../../../../store/mvcc/index.js';
+import type { ResponseFile } from '../../fairness/response-files.js';
+import { compactWatchId, type WatchId } from './watch-response.js';
+
+export interface WatcherStream extends WatchReader {
+  readonly partBytes: number;
+  /** After false, the watcher is suspended or the whole stream has ended. */
+  mayRead(watcher: StreamWatcher): boolean;
+  sendEvents(watcher: StreamWatcher, revision: number, events: EventPieces): void;
+  sendLongEvents(watcher: StreamWatcher, revision: number, events: LongEvents): void;
+  sendProgress(watcher: StreamWatcher, revision: number): void;
+  sendCompacted(watcher: StreamWatcher, compactRevision: number): void;
+  shed(watcher: StreamWatcher, revision: number): void;
+  newFile(): ResponseFile | undefined;
+  admitsLong(watcher: StreamWatcher, heldBytes: number, revision: number): boolean;
+}
+
+export class StreamWatcher implements WatchSink {
+  readonly reader: WatcherStream;
+  readonly id: WatchId;
+  readonly mayFragment: boolean;
+  readonly progressNotify: boolean;
+  /** Has had no events since the last progress tick. */
+  quiet = true;
+  /** The `changeCount` of the auth store when its permission was last checked. */
+  checkedAt: number;
+  /** Undefined while it is suspended, and once it has been dropped. It stays registered, because proxies wait for a response to its cancel. */
+  watcher: Watcher | undefined;
+  /** The file of the long response that is being assembled. */
+  file: ResponseFile | undefined;
+  /** Set if the stream is traced. */
+  endSpan: (() => void) | undefined;
+
+  constructor(reader: WatcherStream, id: bigint, request: WatchCreateRequest, checkedAt: number) {
+    this.reader = reader;
+    this.checkedAt = checkedAt;
+    this.id = compactWatchId(id);
+    this.mayFragment = request.fragment;
+    this.progressNotify = request.progressNotify;
+  }
+
+  deliver(revision: number, events: EventPieces): void {
+    if (!this.reader.mayRead(this)) return;
+    this.quiet = false;
+    this.reader.sendEvents(this, revision, events);
+  }
+
+  get partBytes(): number | undefined {
+    return this.mayFragment ? this.reader.partBytes : undefined;
+  }
+
+  shed(revision: number): void {
+    this.reader.shed(this, revision);
+  }
+
+  newFile(): PieceFile | undefined {
+    this.file = this.reader.newFile();
+    return this.file;
+  }
+
+  admitsLong(heldBytes: number, revision: number): boolean {
+    return this.reader.admitsLong(this, heldBytes, revision);
+  }
+
+  deliverLong(revision: number, events: LongEvents): void {
+    const { file } = this;
+    this.file = undefined;
+    if (!this.reader.mayRead(this)) return file?.close();
+    file?.detach();
+    this.quiet = false;
+    this.reader.sendLongEvents(this, revision, events);
+  }
+
+  caughtUp(revision: number): void {
+    if (this.progressNotify) this.reader.sendProgress(this, revision);
+  }
+
+  compacted(compactRevision: number): void {
+    this.reader.sendCompacted(this, compactRevision);
+  }
+}

@@ -1,0 +1,78 @@
+/**
+ * The calls of a client connection that wait for the server's stream limit. Streams go first, so that watches and lease
+ * renewals never wait for a backlog of puts. Reads and writes take turns, and the calls of each kind stay in order.
+ */
+import type { GrpcClientCall } from './client-call.js';
+import { STREAMS_KEPT_FREE } from './limits.js';
+import type { Metadata } from './metadata.js';
+
+export const CallKind = { STREAM: 0, READ: 1, WRITE: 2 } as const;
+export type CallKind = (typeof CallKind)[keyof typeof CallKind];
+
+export interface WaitingCall {
+  readonly call: GrpcClientCall;
+  readonly path: string;
+  readonly metadata: Metadata;
+}
+
+interface Link extends WaitingCall {
+  readonly kind: CallKind;
+  previous: Link | undefined;
+  next: Link | undefined;
+}
+
+/** The number of streams from which a call of this kind waits. */
+function limitFor(kind: CallKind, streamsMax: number): number {
+  return kind === CallKind.STREAM ? streamsMax : streamsMax - Math.min(STREAMS_KEPT_FREE, streamsMax >>> 3);
+}
+
+export class WaitingCalls {
+  readonly #links = new Map<GrpcClientCall, Link>();
+  /** The ends of a list for each kind. */
+  readonly #first: (Link | undefined)[] = [undefined, undefined, undefined];
+  readonly #last: (Link | undefined)[] = [undefined, undefined, undefined];
+  #isTurnOfReads = false;
+
+  get count(): number {
+    return this.#links.size;
+  }
+
+  all(): GrpcClientCall[] {
+    return [...this.#links.keys()];
+  }
+
+  /** True if a new call need not wait. */
+  admits(kind: CallKind, streamCount: number, streamsMax: number): boolean {
+    return this.#first[kind] === undefined && streamCount < limitFor(kind, streamsMax);
+  }
+
+  add(kind: CallKind, call: GrpcClientCall, path: string, metadata: Metadata): void {
+    const previous = this.#last[kind];
+    const link = { call, path, metadata, kind, previous, next: undefined };
+    if (previous === undefined) this.#first[kind] = link;
+    else previous.next = link;
+    this.#last[kind] = link;
+    this.#links.set(call, link);
+  }
+
+  remove(call: GrpcClientCall): void {
+    const link = this.#links.get(call);
+    if (link === undefined) return;
+    this.#links.delete(call);
+    const { kind, previous, next } = link;
+    if (previous === undefined) this.#first[kind] = next;
+    else previous.next = next;
+    if (next === undefined) this.#last[kind] = previous;
+    else next.previous = previous;
+  }
+
+  /** Removes and returns the next call for which there is room. */
+  take(streamCount: number, streamsMax: number): WaitingCall | undefined {
+    const [stream, read, write] = this.#first;
+    const link = stream ?? (this.#isTurnOfReads ? (read ?? write) : (write ?? read));
+    if (link === undefined || streamCount >= limitFor(link.kind, streamsMax)) return undefined;
+    if (link !== stream) this.#isTurnOfReads = link === write;
+    this.remove(link.call);
+    return link;
+  }
+}
