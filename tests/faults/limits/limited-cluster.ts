@@ -32,7 +32,7 @@ export interface Setting {
   readonly mebibytes: number;
   readonly members: number;
   readonly flags?: readonly string[];
-  /** Clients use TLS. */
+  /** Clients and peers use TLS. */
   readonly isSecure?: boolean;
 }
 
@@ -69,10 +69,10 @@ export class LimitedCluster {
       // Memory must run out first.
       flags: [
         '--quota-backend-bytes=100000000000',
-        ...(setting.isSecure ? ['--auto-tls'] : []),
+        ...(setting.isSecure ? ['--auto-tls', '--peer-auto-tls'] : []),
         ...(setting.flags ?? []),
       ],
-      ...(setting.isSecure && { tls: { clients: {} } }),
+      ...(setting.isSecure && { tls: { clients: {}, peers: true } }),
       optionsOf: (name) => {
         const group = makeMemoryGroup(`quoin-limits-${process.pid}-${name}`, setting.mebibytes);
         groups.push(group.path);

@@ -9,6 +9,7 @@ import { findEtcdProgram, versionOf } from '../../support/harness/index.js';
 import { makeMemoryGroup } from '../../support/harness/memory-group.js';
 import { compare, type Result } from './comparison.js';
 import { fill, SHAPES } from './filling.js';
+import { IMPORTS, importEach } from './importing.js';
 import { LEAKS, leakEach } from './leaking.js';
 import type { Outcome, Setting } from './limited-cluster.js';
 import { KINDS } from './trials.js';
@@ -47,7 +48,7 @@ function report({ kind, details, quoin, etcd, hasFailed }: Result): void {
 }
 
 const kinds = new RegExp(flags.kinds);
-const names = [...KINDS, ...SHAPES, ...LEAKS].map(({ name }) => name);
+const names = [...KINDS, ...SHAPES, ...LEAKS, ...IMPORTS].map(({ name }) => name);
 if (!names.some((name) => kinds.test(name))) exitWith(2, `--kinds matches none of ${names.join(', ')}`);
 try {
   rmdirSync(makeMemoryGroup(`quoin-limits-${process.pid}`, 256).path);
@@ -72,8 +73,8 @@ for (const mebibytes of numbersOf('mebibytes')) {
   for (const members of numbersOf('members')) {
     console.log(`\n${mebibytes} MiB, ${members} ${members === 1 ? 'member' : 'members'}`);
     const setting: Setting = { program: 'quoin', mebibytes, members };
-    const leaks = members === 1 ? [leakEach(setting, kinds)] : [];
-    for (const results of [compare(setting, options), fill(setting, options), ...leaks]) {
+    const others = (members === 1 ? leakEach : importEach)(setting, kinds);
+    for (const results of [compare(setting, options), fill(setting, options), others]) {
       for await (const result of results) {
         report(result);
         trials++;

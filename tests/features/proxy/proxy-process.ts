@@ -6,7 +6,7 @@ import { eventually, findServer, freePort, type MemberOptions } from '../../supp
 
 export type ProxyKind = 'gateway' | 'grpc-proxy';
 
-type ProxyOptions = Pick<MemberOptions, 'path' | 'env'>;
+type ProxyOptions = Pick<MemberOptions, 'path' | 'env' | 'launcher'>;
 
 const running = new Set<ChildProcess>();
 
@@ -56,8 +56,12 @@ export class ProxyProcess {
 
   async start(): Promise<void> {
     const words = [this.kind, 'start', `--listen-addr=${this.endpoint}`, ...this.#flags];
-    const { path = findServer('quoin')!, env } = this.#options;
-    const child = spawn(path, words, { env: { ...process.env, ...env }, stdio: ['ignore', 'pipe', 'pipe'] });
+    const { path = findServer('quoin')!, env, launcher = [] } = this.#options;
+    const [command, ...rest] = [...launcher, path, ...words];
+    const child = spawn(command!, rest, {
+      env: { ...process.env, ...env },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
     running.add(child);
     this.#child = child;
     this.log = '';
