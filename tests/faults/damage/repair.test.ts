@@ -241,6 +241,9 @@ describe('repair', { concurrency: 2 }, () => {
       flags: ['--backend-batch-interval=1m'],
     });
     t.after(() => member.stop('SIGKILL').then(() => removeDir(dirname(member.dataDir))));
+    // After a stop, the database has the first entries. Only the log will have the following ones.
+    await member.stop();
+    await member.start();
     await using(member, (client) =>
       put(client, 'kept', 'before').then(() => put(client, 'owner', 'ACKNOWLEDGED')),
     );

@@ -5,7 +5,7 @@ import { RepairDonor, type RepairDonorParts } from './repair-donor.js';
 const DAMAGED = 2n;
 
 /** A leader of term 5 that has applied 10 of its 14 entries. `confirm` ends its read barrier. */
-function setUp() {
+function setUp(isInDoubt = false) {
   const node = { id: 1n, role: 'leader', term: 5, lastIndex: 14 };
   const cluster = { get: (id: bigint) => (id === DAMAGED ? {} : undefined) };
   const sent: number[] = [];
@@ -14,7 +14,7 @@ function setUp() {
   const donor = new RepairDonor({
     node,
     machine: { appliedIndex: 10, appliedTerm: 5, cluster },
-    isInDoubt: () => false,
+    isInDoubt: () => isInDoubt,
     readBarrier: (read: typeof barrier) => {
       barrier = read;
     },
@@ -51,4 +51,11 @@ test('a database is replaced only by a snapshot from which the log can continue'
   ask(undefined, 10);
   assert.deepEqual(refusals, ['it is behind this member', undefined]);
   assert.deepEqual(sent, [10]);
+});
+
+test('a member that doubts its own keys gives them to no peer', () => {
+  const { sent, refusals, ask } = setUp(true);
+  ask(undefined);
+  ask(5);
+  assert.deepEqual([sent, refusals], [[], Array(2).fill('it is comparing its keys with those of its peers')]);
 });
