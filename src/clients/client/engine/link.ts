@@ -137,6 +137,7 @@ export class Link {
       scheme: endpoint.isSecure ? 'https' : 'http',
       flushQueue: this.#flushQueue,
       keepsDeadlines: true,
+      streamWindowBytes: this.#ports.streamWindowBytes,
       keepalive: {
         restsWhenIdle: pingsWhenIdle !== true,
         intervalMs: pingIntervalMs ?? PING_INTERVAL_MS,

@@ -7,6 +7,8 @@ export interface ClientPorts {
   readonly clock: Clock;
   /** For the timers of connections (pings, redials), if they differ from the others. */
   readonly connectionClock?: Clock | undefined;
+  /** Lowers what a server may send to a stream that is paused. */
+  readonly streamWindowBytes?: number;
   readonly random: Random;
   /**
    * Opens a connection, with TLS if the endpoint says so, until `signal` is aborted. Rejects with an error whose message

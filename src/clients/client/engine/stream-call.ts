@@ -135,6 +135,7 @@ export class StreamCall {
       this.#deadlineAt === Number.POSITIVE_INFINITY
         ? this.#deadlineAt
         : this.#deadlineAt - host.ports.clock.now(),
+      this.#isHalfClosed,
     );
     this.#wire = wire;
     wire.onMessage = (message, start, end) => {

@@ -3,6 +3,7 @@
 import type { LogSink } from '../../../base/platform/index.js';
 import { Client, Engine, type EngineOptions, syncEndpoints } from '../../../clients/client/index.js';
 import { nodePorts } from '../../../host/node/client/node-ports.js';
+import { followPlan } from '../../../host/node/runtime/memory-limit.js';
 import { ReloadingFiles } from '../../../host/node/tls/reloading-files.js';
 import { settingsToConnect } from '../../../host/node/tls/settings.js';
 import { CommandLineError, type Settings } from './command-line.js';
@@ -12,6 +13,14 @@ import { tlsToMembers } from './proxy-tls.js';
 
 /** The same interval as the client's. etcd allows one ping every five seconds. */
 const PING_INTERVAL_MS = 5000;
+
+/**
+ * A member may send this much to a watch that the proxy has paused for a slow caller. Several such watches must fit in the
+ * proxy's budget for responses.
+ */
+function streamWindowBytes(): number {
+  return Math.min(16 << 20, Math.max(512 << 10, Math.floor(followPlan()().queueBytes / 16)));
+}
 
 export class ProxiedMembers {
   /** Carries the callers' requests. */
@@ -28,7 +37,7 @@ export class ProxiedMembers {
     hasTlsSettings: boolean,
     log: LogSink,
   ) {
-    const ports = nodePorts({ files, hasTlsSettings });
+    const ports = { ...nodePorts({ files, hasTlsSettings }), streamWindowBytes: streamWindowBytes() };
     this.engine = new Engine(options, ports);
     this.client = new Client(options, ports);
     this.#files = files;

@@ -12,6 +12,10 @@ export type UnaryDone = (
   end: number,
 ) => void;
 
+/** Decides a call's turn at the server's stream limit. */
+export const CallKind = { STREAM: 0, READ: 1, WRITE: 2 } as const;
+export type CallKind = (typeof CallKind)[keyof typeof CallKind];
+
 /** A call that can be cancelled. */
 export interface ClientCall {
   /** Resets the stream; the call ends with CANCELLED. */
@@ -51,6 +55,7 @@ export interface ClientCallOwner {
 }
 
 export class GrpcClientCall extends Http2Stream implements ClientStream {
+  readonly kind: CallKind;
   readonly owner: ClientCallOwner;
   /** Defined for a unary call. */
   readonly onDone: UnaryDone | undefined;
@@ -74,14 +79,9 @@ export class GrpcClientCall extends Http2Stream implements ClientStream {
   onDrain: (() => void) | undefined = undefined;
   onPausedInput: ((bytes: number) => void) | undefined = undefined;
 
-  constructor(
-    id: number,
-    sendWindow: number,
-    recvWindow: number,
-    owner: ClientCallOwner,
-    onDone: UnaryDone | undefined,
-  ) {
-    super(id, sendWindow, recvWindow);
+  constructor(kind: CallKind, recvWindow: number, owner: ClientCallOwner, onDone: UnaryDone | undefined) {
+    super(0, 0, recvWindow);
+    this.kind = kind;
     this.owner = owner;
     this.onDone = onDone;
   }

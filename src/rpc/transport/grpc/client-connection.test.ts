@@ -1,59 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
-import { type EchoLog, testOptions } from '../../../../tests/support/fixtures/transport/echo-service.js';
+import { Pair } from '../../../../tests/support/fixtures/transport/connection-pair.js';
 import { MemoryStream, settle } from '../../../../tests/support/fixtures/transport/memory-stream.js';
 import { frame, RawPeer, uint32 } from '../../../../tests/support/fixtures/transport/raw-peer.js';
-import { encodeUtf8, equalBytes, Prng, toHex } from '../../../base/stdx/index.js';
+import { encodeUtf8, equalBytes, Prng } from '../../../base/stdx/index.js';
 import { Flag, FrameType } from '../http2/frame.js';
-import { SharedPiece } from '../http2/shared-piece.js';
-import { UnsentBytes } from '../unsent-bytes.js';
-import type { StreamCall } from './call.js';
 import { ClientConnection } from './client-connection.js';
-import type { ClientOptions } from './client-options.js';
-import { WAITING_CALLS_MAX } from './limits.js';
-import { ServerConnection } from './server-connection.js';
-import type { ServerOptions } from './server-options.js';
 
 const HELLO = encodeUtf8('hello');
-
-/** A client and a server joined in memory. */
-class Pair {
-  readonly clock = new ManualClock();
-  readonly log: EchoLog = { events: [], later: [] };
-  readonly ends: [MemoryStream, MemoryStream] = MemoryStream.pair();
-  readonly client: ClientConnection;
-  readonly server: ServerConnection;
-  /** One line per finished call. */
-  readonly results: string[] = [];
-  cut: ((length: number) => number) | undefined;
-
-  constructor(server: Partial<ServerOptions> = {}, client: Partial<ClientOptions> = {}) {
-    this.server = new ServerConnection(this.ends[1], { ...testOptions(this.clock, this.log), ...server });
-    this.client = new ClientConnection(this.ends[0], { clock: this.clock, authority: 'test', ...client });
-  }
-
-  call(
-    method: string,
-    message: Uint8Array,
-    timeoutMs?: number,
-    metadata?: [string, string][],
-  ): { cancel(): void } {
-    return this.client.unary(
-      `/test.Echo/${method}`,
-      message,
-      metadata,
-      (status, text, buf, start, end) => {
-        this.results.push(status === 0 ? `ok ${toHex(buf.slice(start, end))}` : `${status} ${text}`);
-      },
-      timeoutMs,
-    );
-  }
-
-  settle(): void {
-    settle(this.ends, this.clock, this.cut);
-  }
-}
 
 test('unary calls, good and bad', () => {
   const p = new Pair();
@@ -357,111 +312,5 @@ test('valid and invalid responses of other servers are handled', () => {
   assert.match(
     answer((p) => p.headers(2, [[':status', '200']])),
     /^14 /,
-  );
-});
-
-/** A server that asks for at most `count` ordinary calls. The streams and the calls of `Later` can be open-ended. */
-function limitedPair(count: number, openEnded = /Bidi/, more: Partial<ServerOptions> = {}): Pair {
-  const p = new Pair({ ordinaryCallsMax: () => count, isOpenEnded: (path) => openEnded.test(path), ...more });
-  p.settle();
-  return p;
-}
-
-test('the announced limit grows with the open-ended calls, so that they never block the others', () => {
-  const p = limitedPair(64, /Later/);
-  for (let i = 0; i < 3000; i++) p.call('Later', HELLO);
-  p.call('Unary', HELLO);
-  p.settle();
-  assert.deepEqual([p.log.later.length, p.results], [3000, ['ok 68656c6c6f']]);
-});
-
-test('the announced limit never exceeds the configured one', () => {
-  const p = limitedPair(64, /Bidi/, { maxConcurrentStreams: 100 });
-  for (let i = 0; i < 200; i++) p.client.stream('/test.Echo/Bidi');
-  p.settle();
-  assert.deepEqual([p.server.streamCount, p.client.callCount], [100, 200]);
-});
-
-test('a client that has not seen the announced limit is not refused', () => {
-  const p = new Pair({ ordinaryCallsMax: () => 64 });
-  for (let i = 0; i < 500; i++) p.call('Later', HELLO);
-  p.settle();
-  assert.deepEqual([p.log.later.length, p.results], [500, []]);
-});
-
-test('streams and reads do not wait for a backlog of writes', () => {
-  const p = limitedPair(64);
-  for (let i = 0; i < 1000; i++) p.call('Later', HELLO);
-  p.client.unary('/test.Echo/Unary', HELLO, undefined, () => p.results.push('read'), undefined, true);
-  p.client.stream('/test.Echo/Bidi');
-  p.settle();
-  assert.deepEqual([p.log.later.length, p.log.events], [56, ['open']]);
-  for (const call of p.log.later.splice(0, 3)) call.reply(HELLO, 0, 1);
-  p.settle();
-  assert.deepEqual(p.results, ['ok 68', 'ok 68', 'ok 68', 'read']);
-});
-
-test('a queue that never empties takes any number of calls', () => {
-  const p = limitedPair(500);
-  let begun = 0;
-  const next = (status = 0): void => {
-    assert.equal(status, 0);
-    if (begun++ < WAITING_CALLS_MAX + 5000) p.client.unary('/test.Echo/Unary', HELLO, undefined, next);
-  };
-  for (let i = 0; i < 2000; i++) next();
-  p.settle();
-  assert.deepEqual([begun > WAITING_CALLS_MAX, p.client.callCount], [true, 0]);
-});
-
-test('the connection leaves the ordinary memory of an open-ended call to its service, until the call ends', () => {
-  const p = limitedPair(64, /Later/);
-  for (let i = 0; i < 40; i++) p.call('Later', HELLO);
-  p.settle();
-  assert.ok(p.server.heldBytes < 5000, `${p.server.heldBytes}`);
-  // The client reads nothing, so the streams stay.
-  const long = new Uint8Array(300_000);
-  for (const call of p.log.later) call.replyPieces([{ bytes: long, block: undefined }]);
-  assert.ok(p.server.heldBytes - p.ends[1].bufferedBytes > 40_000, `${p.server.heldBytes}`);
-});
-
-test('unread responses count for the connection only where the budget for responses does not hold them', () => {
-  const heldWith = (bytesMax: number): number => {
-    const p = new Pair({ unsent: new UnsentBytes(() => bytesMax) });
-    for (let i = 0; i < 40; i++) p.call('Later', HELLO);
-    p.settle();
-    for (const call of p.log.later) call.reply(new Uint8Array(50_000), 0, 50_000);
-    return p.server.heldBytes;
-  };
-  assert.ok(heldWith(3e6) < 100_000 && heldWith(1e6) > 2e6, `${heldWith(3e6)} and ${heldWith(1e6)}`);
-});
-
-test('a shared piece is counted for one connection at a time, until the last has sent it', () => {
-  const holds: boolean[] = [];
-  const piece = new SharedPiece(new Uint8Array(4e6).fill(3), (isHeld) => holds.push(isHeld));
-  const services = new Map([
-    ['/s', { kind: 'stream', handle: (call: StreamCall) => void call.sendPieces([piece]) }] as const,
-  ]);
-  const pairs = [1, 2, 3].map(() => new Pair({ services }));
-  const received: boolean[] = [];
-  for (const { client, clock, ends } of pairs) {
-    client.stream('/s').onMessage = (bytes, start, end) =>
-      received.push(equalBytes(bytes.subarray(start, end), piece.bytes));
-    clock.runDeferred();
-    ends[0].deliver();
-  }
-  const counting = (): boolean[] => pairs.map(({ server }) => !server.closed && server.heldBytes > 4e6);
-  assert.deepEqual(counting(), [true, false, false]);
-  pairs[0]!.settle();
-  assert.deepEqual(counting(), [false, true, false]);
-  pairs[1]!.ends[0].destroy();
-  assert.deepEqual([counting(), holds], [[false, false, true], [true]]);
-  pairs[2]!.settle();
-  assert.deepEqual(
-    [counting(), holds, received],
-    [
-      [false, false, false],
-      [true, false],
-      [true, true],
-    ],
   );
 });

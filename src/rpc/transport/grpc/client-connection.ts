@@ -28,7 +28,10 @@ export class ClientConnection {
       flushQueue: options.flushQueue ?? new FlushQueue(options.clock),
       maxConcurrentStreams: 0,
       pingPolicy: undefined,
-      streamWindowBytes: FAR_STREAM_WINDOW_BYTES,
+      streamWindowBytes: Math.min(
+        options.streamWindowBytes ?? FAR_STREAM_WINDOW_BYTES,
+        FAR_STREAM_WINDOW_BYTES,
+      ),
     });
     this.#host.attach(this.#connection);
     if (options.keepalive === undefined) return;
@@ -70,9 +73,14 @@ export class ClientConnection {
     return this.#host.unary(path, message, metadata, onDone, timeoutMs, isRead);
   }
 
-  /** Starts a streaming call. Set its callbacks before the next event-loop iteration. */
-  stream(path: string, metadata?: Metadata, timeoutMs: number = Number.POSITIVE_INFINITY): ClientStream {
-    return this.#host.stream(path, metadata, timeoutMs);
+  /** Starts a streaming call. Set its callbacks before the next event-loop iteration. Unless it is a read, it waits for no unary call. */
+  stream(
+    path: string,
+    metadata?: Metadata,
+    timeoutMs: number = Number.POSITIVE_INFINITY,
+    isRead = false,
+  ): ClientStream {
+    return this.#host.stream(path, metadata, timeoutMs, isRead);
   }
 
   /** Calls open or waiting. */

@@ -11,7 +11,7 @@ import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from '
 import type { HeaderField } from '../http2/hpack-table.js';
 import { FAR_STREAM_WINDOW_BYTES, WINDOW_BYTES_LIMIT } from '../http2/limits.js';
 import { MESSAGE_PREFIX_BYTES, putMessage } from '../http2/sender.js';
-import { type ClientCallOwner, GrpcClientCall, type UnaryDone } from './client-call.js';
+import { CallKind, type ClientCallOwner, GrpcClientCall, type UnaryDone } from './client-call.js';
 import type { ClientOptions } from './client-options.js';
 import { Deadlines } from './deadlines.js';
 import { WAITING_CALLS_MAX } from './limits.js';
@@ -20,7 +20,7 @@ import type { Metadata } from './metadata.js';
 import { RequestBlocks } from './request-blocks.js';
 import { statusOfReset } from './reset-status.js';
 import { parseResponseHead, type ResponseHead, statusOfHttp } from './response-head.js';
-import { CallKind, WaitingCalls } from './waiting-calls.js';
+import { WaitingCalls } from './waiting-calls.js';
 
 const NO_METADATA: Metadata = [];
 
@@ -35,7 +35,10 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   #blocks!: RequestBlocks;
   #nextId = 1;
   readonly #waiting = new WaitingCalls();
+  /** The calls that the server has ended, and whose last messages wait for their readers. */
+  readonly #unread = new Set<GrpcClientCall>();
   #isReady = false;
+  #willOpenWaiting = false;
   /** Why new calls are refused: the server sent GOAWAY, the connection closed, or the stream ids ran out. */
   #refusal: string | undefined;
 
@@ -60,7 +63,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   }
 
   get callCount(): number {
-    return this.#connection.streamCount + this.#waiting.count;
+    return this.#connection.streamCount + this.#waiting.count + this.#unread.size;
   }
 
   /** True while new calls are taken. */
@@ -78,30 +81,33 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     timeoutMs: number,
     isRead: boolean,
   ): GrpcClientCall {
-    const call = new GrpcClientCall(0, 0, FAR_STREAM_WINDOW_BYTES, this, onDone);
     const kind = isRead ? CallKind.READ : CallKind.WRITE;
-    if (!this.#begin(call, kind, path, metadata ?? NO_METADATA, timeoutMs, message)) return call;
+    const call = new GrpcClientCall(kind, this.#connection.streamWindowBytes, this, onDone);
+    if (!this.#begin(call, path, metadata ?? NO_METADATA, timeoutMs, message)) return call;
     if (!call.localClosed) this.#connection.sender.message(call, message, 0, message.length, true);
     return call;
   }
 
-  stream(path: string, metadata: Metadata | undefined, timeoutMs: number): GrpcClientCall {
-    const call = new GrpcClientCall(0, 0, FAR_STREAM_WINDOW_BYTES, this, undefined);
-    this.#begin(call, CallKind.STREAM, path, metadata ?? NO_METADATA, timeoutMs, undefined);
+  stream(path: string, metadata: Metadata | undefined, timeoutMs: number, isRead: boolean): GrpcClientCall {
+    const kind = isRead ? CallKind.READ : CallKind.STREAM;
+    const call = new GrpcClientCall(kind, this.#connection.streamWindowBytes, this, undefined);
+    this.#begin(call, path, metadata ?? NO_METADATA, timeoutMs, undefined);
     return call;
   }
 
   /** Opens the call, or lets it wait. False if it has failed at once. */
   #begin(
     call: GrpcClientCall,
-    kind: CallKind,
     path: string,
     metadata: Metadata,
     timeoutMs: number,
     message: Uint8Array | undefined,
   ): boolean {
     const refusal = this.#connection.closed ? 'connection closed' : this.#refusal;
-    if (refusal !== undefined || (this.#waiting.count >= WAITING_CALLS_MAX && kind !== CallKind.STREAM)) {
+    if (
+      refusal !== undefined ||
+      (this.#waiting.count >= WAITING_CALLS_MAX && call.kind !== CallKind.STREAM)
+    ) {
       call.finished = true;
       call.untouched = true;
       const text = refusal ?? 'too many calls are waiting for the server';
@@ -110,9 +116,9 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     }
     if (timeoutMs !== Number.POSITIVE_INFINITY) call.deadlineAt = this.#deadlines.begin(timeoutMs);
     const { streamCount, peer } = this.#connection;
-    if (this.#waiting.admits(kind, streamCount, peer.maxConcurrentStreams))
+    if (this.#waiting.admits(call.kind, streamCount, peer.maxConcurrentStreams))
       this.#open(call, path, metadata, timeoutMs, message);
-    else this.#waiting.add(kind, call, path, metadata);
+    else this.#waiting.add(call, path, metadata);
     return true;
   }
 
@@ -131,6 +137,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     if (this.#nextId > WINDOW_BYTES_LIMIT) this.#refusal = 'the connection has no stream IDs left';
     call.sendWindow = connection.peer.initialWindowBytes;
     connection.addStream(call);
+    if (call.kind === CallKind.WRITE) this.#waiting.openWriteCount++;
     const announcedMs = this.#options.keepsDeadlines === true ? Number.POSITIVE_INFINITY : timeoutMs;
     const block = this.#blocks.fixed(path, metadata, announcedMs);
     if (block === undefined) {
@@ -162,12 +169,26 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
       const next = this.#waiting.take(connection.streamCount, connection.peer.maxConcurrentStreams);
       if (next === undefined) return;
       const { call, path, metadata } = next;
-      const leftMs = Math.max(1, call.deadlineAt - this.#options.clock.now());
+      const leftMs = call.deadlineAt - this.#options.clock.now();
+      if (leftMs <= 0) {
+        this.#expire(call);
+        continue;
+      }
       this.#open(call, path, metadata, leftMs, undefined);
       if (call.queuedBytes > 0) connection.sender.streamOpened(call);
       else if (call.endPending) call.writeEnd();
     }
     if (!connection.closed) this.#failWaiting(this.#refusal!);
+  }
+
+  /** Calls often time out or are cancelled together. The next one would then be sent only to be reset. */
+  #openWaitingSoon(): void {
+    if (this.#willOpenWaiting || this.#waiting.count === 0) return;
+    this.#willOpenWaiting = true;
+    this.#options.clock.defer(() => {
+      this.#willOpenWaiting = false;
+      this.#openWaiting();
+    });
   }
 
   /** They have not begun, so they can be retried on another connection. */
@@ -268,8 +289,15 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
       if (call.paused) call.notePausedInput(end - start);
       else this.#connection.windows.consume(call, end - start);
       this.#deliver(call, call.assembler);
+      this.#inviteRest(call, call.assembler);
     }
     if (endStream) this.#complete(call, Status.INTERNAL, 'server closed the stream without sending trailers');
+  }
+
+  /** A small window limits what a paused call holds, and must not slow down a long message that is being read. */
+  #inviteRest(call: GrpcClientCall, { missingBytes }: MessageAssembler): void {
+    if (!call.paused && missingBytes > 0 && this.#options.streamWindowBytes !== undefined)
+      this.#connection.windows.invite(call, missingBytes, FAR_STREAM_WINDOW_BYTES);
   }
 
   #respond(call: GrpcClientCall, buf: Uint8Array, start: number, end: number): void {
@@ -310,20 +338,24 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
         call.notePausedInput(-delivered);
         this.#connection.windows.consume(call, delivered);
       }
+      this.#inviteRest(call, assembler);
     }
     if (call.heldStatus >= 0 && !call.paused) this.#complete(call, call.heldStatus, call.heldMessage);
   }
 
   /** The server has ended the call. */
   #complete(call: GrpcClientCall, status: number, message: string): void {
-    if (call.paused && call.assembler?.midMessage === true) {
-      call.heldStatus = status;
-      call.heldMessage = message;
-      return;
-    }
     const connection = this.#connection;
     if (call.localClosed) connection.remove(call);
     else connection.reset(call, ErrorCode.NO_ERROR);
+    if (call.paused && call.assembler?.midMessage === true) {
+      call.heldStatus = status;
+      call.heldMessage = message;
+      // Its reader may wait for another call before it reads on, so the stream is free already.
+      this.#unread.add(call);
+      this.#openWaitingSoon();
+      return;
+    }
     if (status === Status.OK && call.assembler?.midMessage === true) {
       this.#finish(call, Status.INTERNAL, 'unexpected end of the response');
     } else if (status === Status.OK && call.onDone !== undefined && !call.answered) {
@@ -336,10 +368,14 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   #finish(call: GrpcClientCall, status: number, message: string): void {
     if (call.finished) return;
     call.finished = true;
+    if (call.heldStatus >= 0) this.#unread.delete(call);
     if (call.id === 0) {
       call.untouched = true;
       this.#waiting.remove(call);
-    } else if (this.#waiting.count > 0) this.#openWaiting();
+    } else {
+      if (call.kind === CallKind.WRITE) this.#waiting.openWriteCount--;
+      this.#openWaitingSoon();
+    }
     this.#report(call, status, message);
     if (this.#refusal !== undefined && this.callCount === 0) this.#connection.end(this.#refusal);
   }
@@ -397,7 +433,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   }
 
   #allCalls(): GrpcClientCall[] {
-    return [...this.#connection.streams(), ...this.#waiting.all()];
+    return [...this.#connection.streams(), ...this.#waiting.all(), ...this.#unread];
   }
 
   #expire(call: GrpcClientCall): void {

@@ -11,6 +11,8 @@ export interface ClientOptions {
   readonly userAgent?: string;
   /** The largest response message accepted. Default: no limit. */
   readonly maxRecvMessageBytes?: number;
+  /** What the server may send on a stream that is paused. Default: enough for a long and fast link. */
+  readonly streamWindowBytes?: number | undefined;
   /** Detects a server that dies after its first response. Without this option no pings are sent. */
   readonly keepalive?: KeepaliveOptions;
   /** Receives the round-trip time of each keepalive ping. */

@@ -34,10 +34,15 @@ export class ConnectionSource implements CallSource, Outlet {
 
   /** Adds the stream of a new call. */
   add(call: GrpcServerCall): void {
-    const connection = this.#connection;
     call.heldSince = this.#options.heldSince?.();
-    connection.addStream(call);
-    if (call.head.isOpenEnded && this.#limit.raiseFor(connection.openEndedCount))
+    this.#connection.addStream(call);
+    if (call.head.isOpenEnded) this.markOpenEnded(call);
+  }
+
+  /** The call no longer counts towards the stream limit. */
+  markOpenEnded(call: GrpcServerCall): void {
+    const connection = this.#connection;
+    if (!call.isOpenEnded && !call.gone && this.#limit.raiseFor(connection.markOpenEnded(call)))
       writeRaw(connection.sender.out, streamLimitFrame(this.#limit.announced));
   }
 

@@ -91,7 +91,7 @@ export class ResponseSender {
     const sender = this.#sender;
     sender.message(call, message, start, end, false);
     this.#source.noteSent(call, end - start);
-    return !sender.shouldWait(call);
+    return this.#hasRoom(call);
   }
 
   /** {@link send} of a long message in pieces that do not change any more. */
@@ -101,6 +101,12 @@ export class ResponseSender {
     const isShared = pieces.at(-1) instanceof SharedPiece;
     this.#sender.pieces(call, pieces, isShared ? QueueContent.SHORT : QueueContent.LONG_MESSAGE);
     this.#source.noteSent(call, heldBytesOfPieces(pieces));
+    return this.#hasRoom(call);
+  }
+
+  /** A stream whose own window is used up waits for its reader, which may make other calls before it reads on. */
+  #hasRoom(call: GrpcServerCall): boolean {
+    if (call.sendWindow < call.queuedBytes) this.#source.markOpenEnded(call);
     return !this.#sender.shouldWait(call);
   }
 

@@ -91,10 +91,6 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
     this.owner.source.noteKept(bytes);
   }
 
-  override get isOpenEnded(): boolean {
-    return this.head.isOpenEnded;
-  }
-
   /** While an open-ended call runs, its service counts its memory, and the connection only what exceeds that. */
   countInService(isCounted: boolean): void {
     if (!this.head.isOpenEnded || isCounted === this.#isCountedInService) return;

@@ -2,12 +2,9 @@
  * The calls of a client connection that wait for the server's stream limit. Streams go first, so that watches and lease
  * renewals never wait for a backlog of puts. Reads and writes take turns, and the calls of each kind stay in order.
  */
-import type { GrpcClientCall } from './client-call.js';
+import { CallKind, type GrpcClientCall } from './client-call.js';
 import { STREAMS_KEPT_FREE } from './limits.js';
 import type { Metadata } from './metadata.js';
-
-export const CallKind = { STREAM: 0, READ: 1, WRITE: 2 } as const;
-export type CallKind = (typeof CallKind)[keyof typeof CallKind];
 
 export interface WaitingCall {
   readonly call: GrpcClientCall;
@@ -16,14 +13,8 @@ export interface WaitingCall {
 }
 
 interface Link extends WaitingCall {
-  readonly kind: CallKind;
   previous: Link | undefined;
   next: Link | undefined;
-}
-
-/** The number of streams from which a call of this kind waits. */
-function limitFor(kind: CallKind, streamsMax: number): number {
-  return kind === CallKind.STREAM ? streamsMax : streamsMax - Math.min(STREAMS_KEPT_FREE, streamsMax >>> 3);
 }
 
 export class WaitingCalls {
@@ -32,6 +23,8 @@ export class WaitingCalls {
   readonly #first: (Link | undefined)[] = [undefined, undefined, undefined];
   readonly #last: (Link | undefined)[] = [undefined, undefined, undefined];
   #isTurnOfReads = false;
+  /** The writes that have a stream. The connection counts them. */
+  openWriteCount = 0;
 
   get count(): number {
     return this.#links.size;
@@ -43,12 +36,20 @@ export class WaitingCalls {
 
   /** True if a new call need not wait. */
   admits(kind: CallKind, streamCount: number, streamsMax: number): boolean {
-    return this.#first[kind] === undefined && streamCount < limitFor(kind, streamsMax);
+    return this.#first[kind] === undefined && this.#hasRoom(kind, streamCount, streamsMax);
   }
 
-  add(kind: CallKind, call: GrpcClientCall, path: string, metadata: Metadata): void {
+  /** Writes can be stuck for seconds, so many of them do not take the last streams. */
+  #hasRoom(kind: CallKind, streamCount: number, streamsMax: number): boolean {
+    const keptFree = Math.min(STREAMS_KEPT_FREE, streamsMax >>> 3);
+    const mustLeaveRoom = kind === CallKind.WRITE && this.openWriteCount >= keptFree;
+    return streamCount < (mustLeaveRoom ? streamsMax - keptFree : streamsMax);
+  }
+
+  add(call: GrpcClientCall, path: string, metadata: Metadata): void {
+    const { kind } = call;
     const previous = this.#last[kind];
-    const link = { call, path, metadata, kind, previous, next: undefined };
+    const link = { call, path, metadata, previous, next: undefined };
     if (previous === undefined) this.#first[kind] = link;
     else previous.next = link;
     this.#last[kind] = link;
@@ -59,7 +60,8 @@ export class WaitingCalls {
     const link = this.#links.get(call);
     if (link === undefined) return;
     this.#links.delete(call);
-    const { kind, previous, next } = link;
+    const { kind } = call;
+    const { previous, next } = link;
     if (previous === undefined) this.#first[kind] = next;
     else previous.next = next;
     if (next === undefined) this.#last[kind] = previous;
@@ -68,9 +70,11 @@ export class WaitingCalls {
 
   /** Removes and returns the next call for which there is room. */
   take(streamCount: number, streamsMax: number): WaitingCall | undefined {
-    const [stream, read, write] = this.#first;
+    if (streamCount >= streamsMax) return undefined;
+    const [stream, read, waitingWrite] = this.#first;
+    const write = this.#hasRoom(CallKind.WRITE, streamCount, streamsMax) ? waitingWrite : undefined;
     const link = stream ?? (this.#isTurnOfReads ? (read ?? write) : (write ?? read));
-    if (link === undefined || streamCount >= limitFor(link.kind, streamsMax)) return undefined;
+    if (link === undefined) return undefined;
     if (link !== stream) this.#isTurnOfReads = link === write;
     this.remove(link.call);
     return link;

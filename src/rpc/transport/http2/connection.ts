@@ -119,8 +119,8 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     return this.#streams.count;
   }
 
-  get openEndedCount(): number {
-    return this.#streams.openEndedCount;
+  markOpenEnded(stream: S): number {
+    return this.#streams.markOpenEnded(stream);
   }
 
   /** All open streams, in order of opening. */

@@ -8,7 +8,7 @@ const placeOf = (id: number): number => id >>> 1;
 export class StreamTable<S extends Http2Stream> {
   /** The sum of the streams' `ownBytes`. */
   ownBytes = 0;
-  openEndedCount = 0;
+  #openEndedCount = 0;
   readonly #streams = new RecentMap<S>();
   #newest: S | undefined;
 
@@ -18,9 +18,14 @@ export class StreamTable<S extends Http2Stream> {
 
   add(stream: S): void {
     this.ownBytes += stream.ownBytes;
-    if (stream.isOpenEnded) this.openEndedCount++;
     if (this.#newest !== undefined) this.#streams.add(placeOf(this.#newest.id), this.#newest);
     this.#newest = stream;
+  }
+
+  /** Returns the number of open-ended streams, with this one. */
+  markOpenEnded(stream: S): number {
+    stream.isOpenEnded = true;
+    return ++this.#openEndedCount;
   }
 
   find(id: number): S | undefined {
@@ -31,7 +36,7 @@ export class StreamTable<S extends Http2Stream> {
 
   remove(stream: S): void {
     this.ownBytes -= stream.ownBytes;
-    if (stream.isOpenEnded) this.openEndedCount--;
+    if (stream.isOpenEnded) this.#openEndedCount--;
     if (this.#newest === stream) this.#newest = undefined;
     else this.#streams.delete(placeOf(stream.id));
   }
@@ -45,7 +50,7 @@ export class StreamTable<S extends Http2Stream> {
 
   clear(): void {
     this.ownBytes = 0;
-    this.openEndedCount = 0;
+    this.#openEndedCount = 0;
     this.#streams.clear();
     this.#newest = undefined;
   }

@@ -30,15 +30,12 @@ export abstract class Http2Stream {
   queueBytesHigh = STREAM_QUEUE_BYTES_HIGH;
   /** `drained` is due when the queue is short. */
   wantsDrain = false;
+  /** True if it may stay open for as long as the peer wants. Only the table of streams sets this. */
+  isOpenEnded = false;
 
   /** The memory of the stream with its headers, if the peer chose them. */
   get ownBytes(): number {
     return 0;
-  }
-
-  /** True if it may stay open for as long as the peer wants. */
-  get isOpenEnded(): boolean {
-    return false;
   }
 
   constructor(id: number, sendWindow: number, recvWindow: number) {

@@ -109,6 +109,10 @@ export class WatchableStore implements CommitListener {
     return this.#history.revision;
   }
 
+  get compactedRevision(): number {
+    return this.#history.compactedRevision;
+  }
+
   /** All watchers that are not cancelled. */
   get watcherCount(): number {
     return this.#watchers.size;

@@ -71,7 +71,7 @@ export class StreamForward {
         this.#finish(this.#upstream.unreachable);
         return;
       }
-      const wire = connection.stream(path, metadata);
+      const wire = connection.stream(path, metadata, undefined, true);
       this.#wire = wire;
       wire.onMessage = (message, start, end) => this.#onResponse(message, start, end);
       wire.onStatus = (code, message) => this.#onStatus({ code, message, untouched: wire.untouched }, link);

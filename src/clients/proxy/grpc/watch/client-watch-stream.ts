@@ -4,7 +4,7 @@ import { SHARED_PIECE_BYTES, type StreamCall } from '../../../../rpc/transport/i
 import { missesCancelReason, WATCHER_DENIED, type WatchCreateRequest } from '../../../../rpc/wire/index.js';
 import { SHARED_BACKLOG_BYTES, SHARED_EVENTS_BYTES_MIN, SHARED_WAITING_BYTES_MIN } from '../limits.js';
 import type { Outcome } from '../upstream.js';
-import { ClientWatch, type WatchOwner } from './client-watch.js';
+import { ClientWatch, OLD_TOKEN, type WatchOwner } from './client-watch.js';
 import { type ProgressSubject, StreamProgress } from './stream-progress.js';
 import { NO_WATCH_ID, type WatchMessage, writeControl } from './watch-message.js';
 import type { WatchPool } from './watch-pool.js';
@@ -187,8 +187,6 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
 
   restart(): boolean {
     if (!missesCancelReason(this.#call)) return false;
-    const header = this.#own?.header ?? this.#pool.header;
-    for (const watch of this.#watches.values()) watch.sendProgress(header);
     this.onEnd({ ...WATCHER_DENIED, untouched: false });
     return true;
   }
@@ -213,6 +211,8 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   }
 
   onEnd({ code, message }: Outcome): void {
+    if (message === WATCHER_DENIED.message || OLD_TOKEN.test(message))
+      for (const watch of this.#watches.values()) watch.sendProgress();
     this.#close();
     this.#call.finish(code, message);
   }

@@ -4,12 +4,12 @@
  */
 import { Status } from '../../../../base/stdx/index.js';
 import type { Outcome } from '../upstream.js';
-import { type WatchMessage, watchIdField, writeControl, writeProgress } from './watch-message.js';
+import { type WatchMessage, watchIdField, writeControl } from './watch-message.js';
 import type { SourceWatch, WatchSink } from './watch-source.js';
 import type { WatchSpec } from './watch-spec.js';
 
 /** The errors for an expired token, or for none once auth is enabled. Clients then get a new token and continue. */
-const OLD_TOKEN = /etcdserver: (invalid auth token|revision of auth store is old|user name is empty)/;
+export const OLD_TOKEN = /etcdserver: (invalid auth token|revision of auth store is old|user name is empty)/;
 const DENIED = /etcdserver: permission denied/;
 
 /** The stream that the watch was asked for on. */
@@ -47,6 +47,8 @@ export class ClientWatch implements WatchSink {
   readonly #stream: WatchOwner;
   readonly #wantsProgress: boolean;
   #id: bigint | undefined;
+  /** The header of the last message, if that was a progress notification that the caller has not asked for. */
+  #unsentProgress: Uint8Array | undefined;
   #idField: Uint8Array = new Uint8Array(0);
   /** On the stream's own source, or on a shared one; on neither while its caller reads too slowly. */
   own: SourceWatch | undefined;
@@ -107,6 +109,8 @@ export class ClientWatch implements WatchSink {
   }
 
   #pass(message: WatchMessage): void {
+    this.#unsentProgress =
+      message.events.length === 0 && !this.#wantsProgress ? message.progressHeader : undefined;
     if (message.events.length > 0) this.#stream.sendEvents(message, this.#idField, this.next);
     else if (this.#wantsProgress) this.#stream.send(message.withId(this.#idField));
   }
@@ -128,9 +132,10 @@ export class ClientWatch implements WatchSink {
     this.#stream.send(response);
   }
 
-  /** Tells the caller where it can resume, however long ago its last event was. */
-  sendProgress(header: Uint8Array): void {
-    if (!this.isOver && this.next > 1) this.#stream.send(writeProgress(header, this.#idField, this.next - 1));
+  /** Tells the caller where it can resume, because its last event may have been compacted. */
+  sendProgress(): void {
+    if (!this.isOver && this.#unsentProgress !== undefined)
+      this.#stream.send(writeControl(this.#unsentProgress, this.#idField, {}));
   }
 
   /** Everything from `next` on comes from the shared watch. */

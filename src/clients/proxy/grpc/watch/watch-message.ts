@@ -2,7 +2,7 @@
  * Watch responses as the proxy sees them: parsed only as far as needed, and given another watch id without
  * being decoded. Fields may come in any order, so the id is put first, and the events last.
  */
-import { ByteReader, ByteWriter } from '../../../../base/stdx/index.js';
+import { ByteReader, ByteWriter, copyOf } from '../../../../base/stdx/index.js';
 import type { SharedPiece } from '../../../../rpc/transport/index.js';
 
 /** WatchResponse. */
@@ -47,6 +47,7 @@ export class WatchMessage {
   /** The encoded events, which are the end of the message. */
   readonly body: Uint8Array;
   sharedBody: SharedPiece | undefined;
+  #ownHeader: Uint8Array | undefined;
   /** Room for a `watch_id`, and all other fields. */
   readonly #bytes: Uint8Array;
 
@@ -102,6 +103,12 @@ export class WatchMessage {
       default:
         reader.skip(tag);
     }
+  }
+
+  /** The header of a message without events, in memory of its own. {@link header} is a view of the connection's input. */
+  get progressHeader(): Uint8Array {
+    this.#ownHeader ??= copyOf(this.header);
+    return this.#ownHeader;
   }
 
   /** The revision of the last event; 0 if there is none. */
@@ -196,12 +203,4 @@ export function writeControl(
   out.boolField(CANCELED, canceled);
   out.stringField(CANCEL_REASON, reason);
   return out.finish();
-}
-
-/** A response that says that a watch has all its events up to `revision`. Of two fields for the revision, the last counts. */
-export function writeProgress(header: Uint8Array, idField: Uint8Array, revision: number): Uint8Array {
-  const out = new ByteWriter(header.length + ID_FIELD_BYTES_MAX);
-  out.raw(header);
-  out.intField(HEADER_REVISION, revision);
-  return writeControl(out.finish(), idField, {});
 }

@@ -13,7 +13,7 @@ import { compactWatchId, type WatchId } from './watch-response.js';
 
 export interface WatcherStream extends WatchReader {
   readonly partBytes: number;
-  /** After false, the watcher is suspended or the whole stream has ended. */
+  /** After false, the watcher is suspended. */
   mayRead(watcher: StreamWatcher): boolean;
   sendEvents(watcher: StreamWatcher, revision: number, events: EventPieces): void;
   sendLongEvents(watcher: StreamWatcher, revision: number, events: LongEvents): void;
@@ -31,6 +31,8 @@ export class StreamWatcher implements WatchSink {
   readonly progressNotify: boolean;
   /** Has had no events since the last progress tick. */
   quiet = true;
+  /** The revision from which its client would watch again. */
+  resumesAt = 0;
   /** The `changeCount` of the auth store when its permission was last checked. */
   checkedAt: number;
   /** Undefined while it is suspended, and once it has been dropped. It stays registered, because proxies wait for a response to its cancel. */
@@ -51,6 +53,7 @@ export class StreamWatcher implements WatchSink {
   deliver(revision: number, events: EventPieces): void {
     if (!this.reader.mayRead(this)) return;
     this.quiet = false;
+    this.resumesAt = revision;
     this.reader.sendEvents(this, revision, events);
   }
 
@@ -77,6 +80,7 @@ export class StreamWatcher implements WatchSink {
     if (!this.reader.mayRead(this)) return file?.close();
     file?.detach();
     this.quiet = false;
+    this.resumesAt = revision;
     this.reader.sendLongEvents(this, revision, events);
   }
 

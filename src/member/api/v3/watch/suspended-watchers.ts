@@ -14,8 +14,11 @@ const CHECK_MS = 100;
 export interface SuspendingStream {
   refusalFor(spec: WatchSpec): Refusal | undefined;
   resumeWatcher(watcher: StreamWatcher, spec: WatchSpec): void;
-  /** Ends the watchers, or the whole stream. */
+  /** False while the user may not read the keys of one of the stream's watchers. */
+  isEachPermitted(): boolean;
   deny(watchers: readonly StreamWatcher[], refusal: Refusal): void;
+  /** Ends the stream with an error after which its client resumes the watchers on another one. */
+  restart(refusal: Refusal): void;
 }
 
 export class SuspendedWatchers {
@@ -32,6 +35,11 @@ export class SuspendedWatchers {
 
   get count(): number {
     return this.#watchers.size;
+  }
+
+  /** Undefined unless the watcher is suspended. */
+  specOf(watcher: StreamWatcher): WatchSpec | undefined {
+    return this.#watchers.get(watcher)?.spec;
   }
 
   add(watcher: StreamWatcher, spec: WatchSpec): void {
@@ -57,9 +65,10 @@ export class SuspendedWatchers {
     const now = this.#clock.now();
     const denied: StreamWatcher[] = [];
     let reason: Refusal | undefined;
+    let needsLogin = false;
     for (const [watcher, { spec, until }] of this.#watchers) {
       const refusal = this.#stream.refusalFor(spec);
-      if (refusal === LOG_IN_AGAIN) return this.#stream.deny([watcher], refusal);
+      needsLogin ||= refusal === LOG_IN_AGAIN;
       if (refusal === undefined) {
         this.#watchers.delete(watcher);
         this.#stream.resumeWatcher(watcher, spec);
@@ -68,6 +77,9 @@ export class SuspendedWatchers {
         reason = refusal;
       }
     }
+    // A user who is created again gets one role after the other, and a client gives up a watcher that is refused.
+    if (needsLogin && (reason !== undefined || this.#stream.isEachPermitted()))
+      return this.#stream.restart(LOG_IN_AGAIN);
     if (reason !== undefined) this.#stream.deny(denied, reason);
     this.#arm();
   }

@@ -161,6 +161,8 @@ test('a stream from before auth ends with UNAVAILABLE, also if a snapshot enable
     call.take();
     enable(auth);
     f.history.put('a1', 'secret');
+    f.clock.turns();
+    f.clock.advance(100);
     assert.deepEqual([taken(call), call.status?.[0], f.store.watcherCount], [[], Status.UNAVAILABLE, 0]);
   }
 });
@@ -213,14 +215,39 @@ test('a suspended watcher can be cancelled, and stays so', () => {
   assert.deepEqual([takenAfterWait(call), f.store.watcherCount, f.clock.timerCount], [[], 0, 0]);
 });
 
-test("the stream of Go's client ends instead, after its other watchers have learned where to resume", () => {
-  const { f, auth, watch, takenAfterWait } = setUp();
-  const call = watch('ann', { 'client-api-version': '3.7' });
+for (const isCompacted of [false, true]) {
+  test(`the stream of Go's client ends instead, with progress only after a compaction (${isCompacted})`, () => {
+    const { f, auth, watch, takenAfterWait } = setUp();
+    const call = watch('ann', { 'client-api-version': '3.7' });
+    f.create(call, { key: key('z') });
+    call.take();
+    for (const value of ['1', '2']) f.history.put('other', value);
+    if (isCompacted) f.history.compact(3);
+    revoke(auth);
+    f.history.put('a1', 'secret');
+    const progress = isCompacted
+      ? [
+          { rev: 3, id: 0 },
+          { rev: 4, id: 1 },
+        ]
+      : [];
+    assert.deepEqual([takenAfterWait(call), call.status?.[0]], [progress, Status.UNAVAILABLE]);
+  });
+}
+
+test('a stream is asked to log in again only when the new user may read all its keys', () => {
+  const { f, auth, watch } = setUp();
+  const call = watch();
   f.create(call, { key: key('z') });
-  call.take();
-  revoke(auth);
+  auth.revokePermission('ann', key('z'), NONE);
+  RENEWALS['by requests']!(auth);
   f.history.put('a1', 'secret');
-  assert.deepEqual([takenAfterWait(call), call.status?.[0]], [[{ rev: 2, id: 1 }], Status.UNAVAILABLE]);
+  f.clock.turns();
+  f.clock.advance(5000);
+  assert.equal(call.status, undefined);
+  auth.grantPermission('ann', { access: 'read', key: key('z'), rangeEnd: NONE });
+  f.clock.advance(200);
+  assert.equal(call.status?.[0], Status.UNAVAILABLE);
 });
 
 const RENEWALS: Record<string, (auth: AuthStore) => unknown> = {

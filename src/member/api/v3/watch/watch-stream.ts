@@ -137,7 +137,6 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     this.#memory.release();
     this.#suspended ??= new SuspendedWatchers(this, clock);
     this.#suspended.add(watcher, { ...spec, startRevision: next });
-    if (refusal === LOG_IN_AGAIN) this.deny([watcher], refusal);
     return false;
   }
 
@@ -150,23 +149,37 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
   }
 
   deny(watchers: readonly StreamWatcher[], refusal: Refusal): void {
-    if (refusal === LOG_IN_AGAIN) return this.#finish(refusal);
     this.#parts.log.log('warn', 'cancelled watchers whose user may no longer read their keys', {
       'user-name': this.#user?.name,
       watchers: watchers.length,
       remote: this.remoteAddress,
     });
-    if (missesCancelReason(this.#call)) {
-      // The others then resume at the newest revision, and not at one that may have been compacted.
-      this.#parts.store.flush();
-      for (const watcher of this.#watchers.values())
-        if (this.#isCaughtUp(watcher)) this.sendProgress(watcher, this.#parts.store.revision);
-      return this.#finish(WATCHER_DENIED);
-    }
+    if (missesCancelReason(this.#call)) return this.restart(WATCHER_DENIED);
     for (const watcher of watchers) {
       this.#remove(watcher);
       this.#sent(this.#parts.responses.denied(this.#call, watcher.id, cancelReasonOf(refusal)));
     }
+  }
+
+  isEachPermitted(): boolean {
+    return [...this.#watchers.values()].every((watcher) => {
+      const spec = watcher.watcher?.spec ?? this.#suspended?.specOf(watcher);
+      return spec === undefined || (this.refusalFor(spec) ?? LOG_IN_AGAIN) === LOG_IN_AGAIN;
+    });
+  }
+
+  /** A quiet watcher would resume after its last response. If that is compacted, it gets progress although it has not asked for any. */
+  restart(refusal: Refusal): void {
+    const { store, responses } = this.#parts;
+    store.flush();
+    for (const watcher of this.#watchers.values()) {
+      const next = this.#isCaughtUp(watcher)
+        ? store.revision + 1
+        : this.#suspended?.specOf(watcher)?.startRevision;
+      if (next !== undefined && (watcher.progressNotify || watcher.resumesAt < store.compactedRevision))
+        responses.progress(this.#call, watcher.id, next - 1);
+    }
+    this.#finish(refusal);
   }
 
   #isCaughtUp({ watcher }: StreamWatcher): boolean {
@@ -261,6 +274,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     const id = requestedId === 0n ? this.#takeId() : requestedId;
     this.#user ??= streamUserOf(this.#parts.auth, this.#parts.userOf(this.#call));
     const watcher = new StreamWatcher(this, id, request, this.#parts.auth.changeCount);
+    watcher.resumesAt = request.startRevision || store.revision;
     this.#watchers.set(id, watcher);
     watcher.endSpan = this.#call.trace?.child('watch', {
       key,
@@ -327,7 +341,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     const { store, responses } = this.#parts;
     if (this.#watchers.size === 0) return;
     store.flush();
-    if (this.#ended || (this.#suspended?.count ?? 0) > 0) return;
+    if ((this.#suspended?.count ?? 0) > 0) return;
     for (const watcher of this.#watchers.values())
       if (watcher.watcher !== undefined && !store.isCaughtUp(watcher.watcher)) return;
     this.#sent(responses.streamProgress(this.#call, store.revision));
