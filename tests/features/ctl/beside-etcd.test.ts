@@ -1,7 +1,4 @@
-/**
- * The same command lines through the installed etcdctl and through quoinctl, against an installed etcd and against Quoin:
- * all four ways alike.
- */
+/** The command lines through quoinctl against an installed etcd, and through the installed etcdctl against Quoin. */
 import { SCRIPTS } from './scripts.js';
 import { besideEtcd } from './suites.js';
 

@@ -1,6 +1,12 @@
-/** Two comparisons of the command lines: with the kept answers of etcdctl 3.5, and with an installed one, four ways. */
+/** Plays command lines with a client and a server, and compares the outcomes with those recorded from etcdctl 3.5 and etcd. */
 import { after, before, describe, test } from 'node:test';
-import { findEtcdProgram, skipUnless, skipWithoutServer, versionOf } from '../../support/harness/index.js';
+import {
+  findEtcdProgram,
+  type Program,
+  skipUnless,
+  skipWithoutServer,
+  versionOf,
+} from '../../support/harness/index.js';
 import { compare } from './compare.js';
 import type { Outcome } from './mask.js';
 import { readRecorded, writeRecorded } from './recorded.js';
@@ -8,77 +14,54 @@ import { runAsEtcdctl, runnerOf } from './runners.js';
 import type { Script } from './script.js';
 import { Session } from './session.js';
 
-/** quoinctl with Quoin beside the responses that are kept. */
-export function besideRecorded(scripts: readonly Script[]): void {
-  const responses = readRecorded();
-  for (const script of scripts) {
-    const title = `quoinctl ${Object.keys(script.commands).join(', ')}`;
-    describe(title, { skip: skipWithoutServer('quoin') }, () => {
-      let session: Session;
-      before(async () => {
-        session = await Session.begin('quoin', runAsEtcdctl, script);
-      });
-      after(() => session.end());
+type Runner = Parameters<typeof Session.begin>[1];
 
-      for (const [command, lines] of Object.entries(script.commands)) {
-        test(command, async () => {
-          const actual: Outcome[] = [];
-          for (const line of lines) actual.push(await session.run(line));
-          compare(lines, responses[command]!, actual, 'quoinctl with Quoin');
+function play(
+  client: string,
+  run: Runner,
+  server: Program,
+  scripts: readonly Script[],
+  records = false,
+): void {
+  const recorded = readRecorded();
+  const pair = `${client} with ${server}`;
+  for (const script of scripts) {
+    describe(
+      `${pair}: ${Object.keys(script.commands).join(', ')}`,
+      { skip: skipWithoutServer(server) },
+      () => {
+        let session: Session;
+        before(async () => {
+          session = await Session.begin(server, run, script);
         });
-      }
-    });
+        after(() => session.end());
+
+        for (const [command, lines] of Object.entries(script.commands)) {
+          test(command, async () => {
+            const actual: Outcome[] = [];
+            for (const line of lines) actual.push(await session.run(line));
+            if (records) writeRecorded({ ...readRecorded(), [command]: actual });
+            else compare(lines, recorded[command]!, actual, pair);
+          });
+        }
+      },
+    );
   }
 }
 
-const WAYS = [
-  'etcdctl with etcd',
-  'quoinctl with Quoin',
-  'quoinctl with etcd',
-  'etcdctl with Quoin',
-] as const;
+export function besideRecorded(scripts: readonly Script[]): void {
+  play('quoinctl', runAsEtcdctl, 'quoin', scripts);
+}
 
-/** All four ways, where `QUOIN_ETCD` names etcd's programs; `QUOIN_RECORD=1` keeps the responses of the first. */
+/** Each of our programs with etcd's counterpart. With `QUOIN_RECORD=1`, this records etcdctl with etcd instead. */
 export function besideEtcd(scripts: readonly Script[]): void {
   const isAsked = process.env['QUOIN_ETCD'] !== undefined;
   const etcdctl = isAsked ? findEtcdProgram('etcdctl') : undefined;
   const isKnown = etcdctl !== undefined && versionOf(etcdctl, ['version']).includes(' 3.5.');
   describe('quoinctl beside etcdctl', { skip: skipUnless(isKnown, 'QUOIN_ETCD names no etcd 3.5') }, () => {
-    const recorded: Record<string, readonly Outcome[]> = {};
-    after(() => {
-      if (process.env['QUOIN_RECORD'] === '1') writeRecorded({ ...readRecorded(), ...recorded });
-    });
-    for (const script of scripts) fourWays(script, etcdctl!, recorded);
-  });
-}
-
-function fourWays(script: Script, etcdctl: string, recorded: Record<string, readonly Outcome[]>): void {
-  describe(Object.keys(script.commands).join(', '), () => {
-    let sessions: Session[];
-    before(async () => {
-      sessions = await Promise.all(
-        WAYS.map((way) =>
-          Session.begin(
-            way.endsWith('etcd') ? 'etcd' : 'quoin',
-            way.startsWith('etcdctl') ? runnerOf(etcdctl) : runAsEtcdctl,
-            script,
-          ),
-        ),
-      );
-    });
-    after(() => Promise.all(sessions.map((session) => session.end())));
-
-    for (const [command, lines] of Object.entries(script.commands)) {
-      test(command, async () => {
-        const outcomes: Outcome[][] = WAYS.map(() => []);
-        for (const line of lines) {
-          const all = await Promise.all(sessions.map((session) => session.run(line)));
-          for (const [i, outcome] of all.entries()) outcomes[i]!.push(outcome);
-        }
-        const [expected, ...others] = outcomes as [Outcome[], ...Outcome[][]];
-        recorded[command] = expected;
-        for (const [i, actual] of others.entries()) compare(lines, expected, actual, WAYS[i + 1]!);
-      });
-    }
+    if (process.env['QUOIN_RECORD'] === '1')
+      return play('etcdctl', runnerOf(etcdctl!), 'etcd', scripts, true);
+    play('quoinctl', runAsEtcdctl, 'etcd', scripts);
+    play('etcdctl', runnerOf(etcdctl!), 'quoin', scripts);
   });
 }
