@@ -74,6 +74,8 @@ supervise() {
 run_step() {
   local began=$SECONDS outcome cpu=
   supervise "$1" "${QUOIN_DEADLINE_SECONDS:-$((60 * $(deadline_minutes "$1")))}" >>"$work/$1.log" 2>&1
+  # A program that lacks a privilege says so, and exits with 0.
+  if [ "$outcome" = ok ] && grep -aq '^skipped: ' "$work/$1.log"; then outcome=SKIPPED; fi
   [ ! -e "$work/$1.times" ] ||
     cpu=$(awk -F'[ms ]+' 'NR == 2 { printf "(%d s of CPU time)", $1 * 60 + $2 + $3 * 60 + $4 }' "$work/$1.times")
   line "$1" $((SECONDS - began)) "$(printf '%-7s %s' "$outcome" "$cpu")" >"$work/$1.result"
@@ -121,14 +123,14 @@ run_background() {
 explain_failure() {
   local start
   printf '\n=== why %s failed\n' "$1"
-  start=$(grep -a -n -m 1 'failing tests:\|^The step .* has not ended' "$2" | cut -d: -f1) || true
+  start=$(grep -a -n -m 1 'failing tests:\|^The step .* has not ended\|^skipped: ' "$2" | cut -d: -f1) || true
   if [ -n "$start" ]; then sed -n "$((start > 10 ? start - 10 : 1)),+90p" "$2"; else tail -n 40 "$2"; fi | cut -c1-300
 }
 
 report_steps() {
   local name failed=0
   for name in "$@"; do
-    grep -qs ' ok ' "$work/$name.result" && continue
+    grep -Eqs " ($accepted) " "$work/$name.result" && continue
     failed=1
     explain_failure "$name" "$work/$name.log"
   done

@@ -6,6 +6,13 @@ on:
   pull_request:
   schedule:
     - cron: "17 2 * * *"
+  # The release workflow waits for the gate and for the extended tests.
+  workflow_call:
+    inputs:
+      lists:
+        description: The lists of steps to run, as a regular expression. See .ci/run --list.
+        type: string
+        required: true
 
 permissions:
   contents: read
@@ -20,8 +27,9 @@ jobs:
       - uses: actions/checkout@v4
       - id: list
         env:
-          KIND: ${{ github.event_name == 'schedule' && 'explore' || 'gate' }}
-        run: .ci/run --list | grep "^$KIND:" | jq -Rr '"names=" + (split(" ") | map(select(. != ""))[1:] | tojson)' >>"$GITHUB_OUTPUT"
+          LISTS: ${{ inputs.lists || (github.event_name == 'schedule' && 'extended|explore') || 'gate' }}
+        shell: bash
+        run: .ci/run --list | sed -nE "s/^($LISTS)://p" | xargs | jq -Rr '"names=" + (split(" ") | tojson)' >>"$GITHUB_OUTPUT"
 
   linux:
     name: ${{ matrix.step }}

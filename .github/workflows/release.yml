@@ -14,6 +14,11 @@ env:
   TAG: ${{ github.ref_name }}
 
 jobs:
+  gate:
+    uses: ./.github/workflows/gate.yml
+    with:
+      lists: gate|extended
+
   # Code of the dependencies runs here, so this job can neither sign nor publish.
   build:
     runs-on: ubuntu-24.04
@@ -47,7 +52,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: build
+    needs: [gate, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     environment: release

@@ -9,19 +9,11 @@ import {
   tempDir,
 } from '../../support/harness/index.js';
 import { Load } from './load.js';
-import { chaos } from './presets/chaos.js';
 import { runFaults } from './runner.js';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);
 const seed = Number(process.env['QUOIN_SEED'] ?? 1);
-
-test('a cluster loses nothing when its leader or all its members are killed', { skip }, async () => {
-  const only = 'kill the leader,kill all';
-  const { problems } = await chaos.run({ ...chaos.defaults, program, rounds: 3, only }, seed, () => {});
-  const replay = `npm run chaos -- --program ${program} --rounds 3 --only '${only}' --seed ${seed}`;
-  assert.deepEqual(problems, [], `${replay}\n${problems.join('\n')}`);
-});
 
 test('the runner reports an acknowledged write that a member has lost', { skip }, async (t) => {
   const member = await MemberProcess.launch(program);

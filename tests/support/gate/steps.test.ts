@@ -69,25 +69,51 @@ test('the first failed command fails a step in any lane, and each step runs once
   assert.equal(output.match(/^\w +\S+ FAILED/gm)?.length, 7, output);
 });
 
-test('every test file belongs to exactly one step of the gate', { skip }, async () => {
+test(
+  'a step that has skipped its work is reported, and fails if it was asked for by name',
+  { skip },
+  async () => {
+    const script = `step_lacks() { echo 'skipped: no privilege'; true; }; GATE=(lacks)`;
+    for (const [words, expected] of [
+      ['lacks', 1],
+      ['', 0],
+    ] as const) {
+      const { code, output } = await startGate(`${script}; main ${words}`).ended;
+      assert.equal(code, expected, output);
+      assert.match(output, /^lacks +\S+ SKIPPED/m);
+    }
+  },
+);
+
+const list = (words: string): string[] =>
+  execFileSync(process.execPath, ['scripts/test.mjs', '--list', ...words.split(' ').filter(Boolean)], {
+    cwd: REPOSITORY_ROOT,
+    encoding: 'utf8',
+  })
+    .trim()
+    .split('\n');
+
+/** The files that these steps run in full, once for each run. */
+async function filesOf(steps: 'GATE' | 'EXTENDED'): Promise<string[]> {
   // Without a PATH, the steps find none of their programs.
   const { output } = await startGate(`
     command_not_found_handle() { [ "$1 \${2-}" != 'npm test' ] || echo "npm test \${*:4}"; }
     work=$TMPDIR
-    for each in "\${GATE[@]}"; do (PATH=$TMPDIR; "step_$each") || true; done`).ended;
-  const list = (words: string): string[] =>
-    execFileSync(process.execPath, ['scripts/test.mjs', '--list', ...words.split(' ').filter(Boolean)], {
-      cwd: REPOSITORY_ROOT,
-      encoding: 'utf8',
-    })
-      .trim()
-      .split('\n');
-  const files = [...output.matchAll(/^npm test (.*)$/gm)].flatMap(
-    ([, words]) => /^(?:--all )?(\S+\.test\.ts)$/.exec(words!)?.[1] ?? list(words!),
-  );
-  const all = list('--all');
+    for each in "\${${steps}[@]}"; do (PATH=$TMPDIR; "step_$each") || true; done`).ended;
+  return [...output.matchAll(/^npm test (.*)$/gm)]
+    .map(([, words]) => words!)
+    .filter((words) => !words.includes('--name'))
+    .flatMap((words) => /^(?:--all )?(\S+\.test\.ts)$/.exec(words)?.[1] ?? list(words));
+}
+
+test('every test file belongs to a step, and the gate runs none twice', { skip }, async () => {
+  const [gate, extended] = [await filesOf('GATE'), await filesOf('EXTENDED')];
   assert.deepEqual(
-    all.filter((file) => files.filter((each) => each === file).length !== 1),
+    list('--all').filter((file) => !gate.includes(file) && !extended.includes(file)),
+    [],
+  );
+  assert.deepEqual(
+    gate.filter((file, i) => gate.indexOf(file) !== i),
     [],
   );
 });

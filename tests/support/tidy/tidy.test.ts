@@ -396,9 +396,9 @@ test('every entry of tiers.json matches a test, and only folders have a tier', (
   );
 });
 
-test('every step of .ci/run is in GATE or EXPLORATIONS', () => {
+test('every step of .ci/run is in GATE, EXTENDED or EXPLORATIONS', () => {
   const gate = read('.ci/run');
-  const listed = [...gate.matchAll(/^(?:GATE|EXPLORATIONS)=\((.*)\)$/gm)].flatMap(([, names]) =>
+  const listed = [...gate.matchAll(/^(?:GATE|EXTENDED|EXPLORATIONS)=\((.*)\)$/gm)].flatMap(([, names]) =>
     names!.split(' '),
   );
   const defined = [...gate.matchAll(/^step_([\w-]+)\(\)/gm)].map(([, name]) => name);
