@@ -1,19 +1,9 @@
 /** The autopilot with real processes, files, TLS and etcd members. tests/simulated/scenarios has its other rules. */
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { peerCaller } from '../../../src/host/embed/peer-network.js';
-import { systemClock } from '../../../src/host/node/clock.js';
-import { systemRandom } from '../../../src/host/node/random.js';
-import { newMemberId } from '../../../src/member/lifecycle/autopilot/member-id.js';
-import { OutsideClient } from '../../../src/member/peer/index.js';
-import { EntryKind } from '../../../src/raft/index.js';
-import { MemberChange } from '../../../src/rpc/wire/index.js';
-import { EtcdEntries } from '../../../src/store/formats/index.js';
 import {
-  eventually,
   findServer,
   freePort,
   httpGet,
@@ -22,17 +12,7 @@ import {
   TestAuthority,
   tempDir,
 } from '../../support/harness/index.js';
-import {
-  conditionOf,
-  copiesOf,
-  ctl,
-  FAST,
-  listedBy,
-  logs,
-  loseDisk,
-  prepare,
-  settled,
-} from './autopilot-support.js';
+import { copiesOf, ctl, FAST, listedBy, logs, loseDisk, prepare, settled } from './autopilot-support.js';
 
 const flags = ['--autopilot'];
 const ROOT = '--user=root:secret';
@@ -42,27 +22,6 @@ async function enableAuth(member: MemberProcess): Promise<void> {
   await ctl(member, 'user', 'add', 'root:secret');
   await ctl(member, 'user', 'grant-role', 'root', 'root');
   await ctl(member, 'auth', 'enable');
-}
-
-/** Proposes a learner with a chosen ID on the peer port, as a member without data does. */
-async function addLearner(member: MemberProcess, nodeId: bigint, peerUrl: string): Promise<void> {
-  const { clusterId, memberId } = await conditionOf(member);
-  const target = {
-    url: member.peerUrl,
-    clusterId: BigInt(`0x${clusterId}`),
-    memberId: BigInt(`0x${memberId}`),
-  };
-  const context = MemberChange.create({ id: nodeId, peerUrls: [peerUrl], isLearner: true });
-  const format = new EtcdEntries({ memberId: 1n, leaseTtlMin: 0, learnersMax: () => 0 });
-  const entry = {
-    kind: EntryKind.CONF_CHANGE,
-    data: format.encodeChange({ type: 'add-learner', nodeId }, context),
-  };
-  const client = new OutsideClient({ http: peerCaller(undefined), clock: systemClock });
-  await eventually(async () => {
-    await client.sendProposal(target, 1n, entry);
-    assert.equal((await listedBy(member)).length, 4);
-  });
 }
 
 /** Prepares a member at a new address, whose list has `others` and itself. */
@@ -165,19 +124,6 @@ test('a change of the size file adds and removes members, whose processes exit',
   }
   // They have returned with the data of their removed IDs.
   assert.equal(copiesOf(c).length, 1);
-});
-
-test('a silent learner is removed to admit the next member', async (t) => {
-  const cluster = await prepare(t, { flags });
-  await cluster.start();
-  // The ID has the autopilot's mark, and its process never starts.
-  const nodeId = newMemberId((bytes) => createHash('sha1').update(bytes).digest(), systemRandom, true);
-  await addLearner(cluster.members[0]!, nodeId, `http://127.0.0.1:${await freePort()}`);
-  const b = cluster.members[1]!;
-  await loseDisk(b);
-  b.spawn();
-  await logs(b, /removed member .* blocks the next member/);
-  await settled(cluster.members);
 });
 
 test("an operator's learner stays a learner, and does not block healing; auth keeps strangers out", async (t) => {

@@ -102,6 +102,7 @@ scenario('a learner that dies before its promotion does not block the next membe
   cluster.onEvent = undefined;
   next.start();
   await cluster.settled([...members, next]);
+  assert.match(next.output, /removed member .* blocks the next member/);
 });
 
 scenario('all members may move at once', async (cluster) => {

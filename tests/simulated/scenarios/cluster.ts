@@ -21,6 +21,7 @@ const TUNING = {
   ...{ backendBatchMs: 100, backendBatchLimit: 1000, compactionBatchLimit: 1000, compactionSleepMs: 10 },
   ...{ ringBytes: 0, watchLogBytes: 1 << 12, progressNotifyMs: 600_000, segments: TINY_SEGMENTS },
   scrubMs: 2000,
+  quotaBackendBytes: 2 ** 31,
 };
 
 const NETWORK = {
