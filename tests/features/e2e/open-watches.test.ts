@@ -133,12 +133,12 @@ test(
   WITH_ETCDCTL,
   async (t) => {
     const { url, proxy, root } = await stage(t);
-    await root.roles.grant('ann', 'read', { prefix: 'other' });
+    for (const prefix of ['other', 'quiet']) await root.roles.grant('ann', 'read', { prefix });
     await root.auth.enable();
     const outputs = [url, proxy.endpoint].map((endpoint) => {
       const child = spawn(etcdctl!, [`--endpoints=${endpoint}`, '--user=ann:a', 'watch', '--interactive']);
       t.after(() => child.kill('SIGKILL'));
-      child.stdin.write('watch --rev=1 k\nwatch --rev=1 other\n');
+      child.stdin.write('watch --rev=1 k\nwatch --rev=1 other\nwatch --rev=1 quiet\nwatch --rev=1 quiet\n');
       const output = { text: '' };
       for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output.text += text));
       return output;
@@ -153,17 +153,23 @@ test(
     const putAndSee = (key: string, value: string) => root.put(key, value).then(() => allShow(value));
     await putAndSee('k', 'first');
     await putAndSee('other', 'second');
+    // The proxy shares the two equal watches. Their last event is compacted when the stream is opened again.
+    await putAndSee('quiet', 'third');
     await root.roles.revoke('ann', { prefix: 'k' });
     await root.put('k', 'withheld');
     await putAndSee('other', 'meanwhile');
     assert.ok(outputs.every(({ text }) => !text.includes('withheld')));
     await root.roles.grant('ann', 'read', { prefix: 'k' });
     await allShow('withheld');
+    await root.rpc.kv.compact({
+      revision: (await root.rpc.kv.range({ key: Buffer.from('k') })).header!.revision,
+    });
     await root.roles.revoke('ann', { prefix: 'k' });
     await root.put('k', 'secret');
     await allShow('etcdserver: permission denied');
     await putAndSee('other', 'last');
+    await putAndSee('quiet', 'awake');
     for (const { text } of outputs)
-      assert.ok(!text.includes('secret') && text.split('meanwhile').length === 2, text);
+      assert.ok(!/secret|compacted/.test(text) && text.split('meanwhile').length === 2, text);
   },
 );

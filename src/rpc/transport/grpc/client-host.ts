@@ -116,7 +116,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     }
     if (timeoutMs !== Number.POSITIVE_INFINITY) call.deadlineAt = this.#deadlines.begin(timeoutMs);
     const { streamCount, peer } = this.#connection;
-    if (this.#waiting.admits(call.kind, streamCount, peer.maxConcurrentStreams))
+    if (this.#waiting.count === 0 && streamCount < peer.maxConcurrentStreams)
       this.#open(call, path, metadata, timeoutMs, message);
     else this.#waiting.add(call, path, metadata);
     return true;
@@ -137,7 +137,6 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     if (this.#nextId > WINDOW_BYTES_LIMIT) this.#refusal = 'the connection has no stream IDs left';
     call.sendWindow = connection.peer.initialWindowBytes;
     connection.addStream(call);
-    if (call.kind === CallKind.WRITE) this.#waiting.openWriteCount++;
     const announcedMs = this.#options.keepsDeadlines === true ? Number.POSITIVE_INFINITY : timeoutMs;
     const block = this.#blocks.fixed(path, metadata, announcedMs);
     if (block === undefined) {
@@ -166,7 +165,8 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   #openWaiting(): void {
     const connection = this.#connection;
     while (this.usable) {
-      const next = this.#waiting.take(connection.streamCount, connection.peer.maxConcurrentStreams);
+      if (connection.streamCount >= connection.peer.maxConcurrentStreams) return;
+      const next = this.#waiting.take();
       if (next === undefined) return;
       const { call, path, metadata } = next;
       const leftMs = call.deadlineAt - this.#options.clock.now();
@@ -373,7 +373,6 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
       call.untouched = true;
       this.#waiting.remove(call);
     } else {
-      if (call.kind === CallKind.WRITE) this.#waiting.openWriteCount--;
       this.#openWaitingSoon();
     }
     this.#report(call, status, message);

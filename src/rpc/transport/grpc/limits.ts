@@ -34,8 +34,6 @@ export const GOAWAY_GRACE_MS = 1000;
 
 /** Calls a client connection holds back while the server's stream limit is reached. */
 export const WAITING_CALLS_MAX = 100_000;
-/** Writes leave so many of the server's streams, but at most an eighth, to reads, watches and renewals. */
-export const STREAMS_KEPT_FREE = 16;
 
 /** Maximum number of distinct client version strings that are counted separately. */
 export const CLIENT_VERSIONS_MAX = 64;

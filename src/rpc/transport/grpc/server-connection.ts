@@ -52,7 +52,7 @@ export class ServerConnection {
       clock: options.clock,
       flushQueue: options.flushQueue ?? new FlushQueue(options.clock),
       maxConcurrentStreams: options.maxConcurrentStreams,
-      announcedStreams: limit.announced,
+      streamLimit: limit,
       pingPolicy: new PingPolicy(options.clock, options.keepalive),
       streamWindowBytes: streamWindowBytesOf(options),
       windowSizer: options.intake?.windows.open(),

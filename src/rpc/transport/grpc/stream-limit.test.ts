@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Pair } from '../../../../tests/support/fixtures/transport/connection-pair.js';
 import { encodeUtf8, equalBytes } from '../../../base/stdx/index.js';
+import { RESET_BURST } from '../http2/limits.js';
 import { SharedPiece } from '../http2/shared-piece.js';
 import { UnsentBytes } from '../unsent-bytes.js';
 import type { StreamCall } from './call.js';
@@ -40,13 +41,44 @@ test('a client that has not seen the announced limit is not refused', () => {
   assert.deepEqual([p.log.later.length, p.results], [500, []]);
 });
 
-test('streams and reads do not wait for a backlog of writes', () => {
+test('streams and reads pass a backlog of writes', () => {
   const p = limitedPair(64);
   for (let i = 0; i < 1000; i++) p.call('Later', HELLO);
   p.client.unary('/test.Echo/Unary', HELLO, undefined, () => p.results.push('read'), undefined, true);
   p.client.stream('/test.Echo/Bidi');
   p.settle();
-  assert.deepEqual([p.log.later.length, p.log.events, p.results], [56, ['open'], ['read']]);
+  for (const call of p.log.later.slice(0, 3)) call.reply(HELLO, 0, 0);
+  p.settle();
+  assert.deepEqual([p.log.events, p.results.at(-1)], [['open'], 'read']);
+});
+
+test('readers that fill the limit do not starve a write', () => {
+  const p = limitedPair(64);
+  let reads = 0;
+  let readsBeforeWrite = 0;
+  const read = (): void => {
+    if (reads++ < 5000) p.client.unary('/test.Echo/Unary', HELLO, undefined, read, undefined, true);
+  };
+  for (let i = 0; i < 64; i++) read();
+  p.client.unary('/test.Echo/Unary', HELLO, undefined, () => (readsBeforeWrite = reads));
+  p.settle();
+  assert.ok(readsBeforeWrite > 0 && readsBeforeWrite < 200, `${readsBeforeWrite}`);
+});
+
+test('calls that time out just after their wait are not taken for a flood of resets', () => {
+  const p = new Pair(
+    { ordinaryCallsMax: () => 512, isOpenEnded: (path) => /Bidi/.test(path) },
+    { keepsDeadlines: true },
+  );
+  p.settle();
+  p.client.stream('/test.Echo/Bidi');
+  for (let ms = 0; ms < 700; ms++) {
+    if (ms < 300) for (let i = 0; i < 100; i++) p.call('Later', HELLO, 350);
+    p.settle();
+    p.clock.advance(1);
+  }
+  assert.ok(p.log.later.length > RESET_BURST, `${p.log.later.length}`);
+  assert.deepEqual([p.server.closed, p.client.callCount], [false, 1]);
 });
 
 test('writes and reads take turns, and neither waits for ever', () => {
@@ -65,14 +97,6 @@ test('writes and reads take turns, and neither waits for ever', () => {
   assert.match(p.results.join(''), /^wwww(wr){16}rrrr$/);
 });
 
-test('a write gets one of the last streams if the others are watches', () => {
-  const p = limitedPair(64, /Bidi/, { maxConcurrentStreams: 100 });
-  for (let i = 0; i < 99; i++) p.client.stream('/test.Echo/Bidi');
-  p.call('Unary', HELLO);
-  p.settle();
-  assert.deepEqual(p.results, ['ok 68656c6c6f']);
-});
-
 test('a backlog that is cancelled or times out is never sent', () => {
   for (const isCancelled of [true, false]) {
     const p = limitedPair(64);
@@ -81,7 +105,7 @@ test('a backlog that is cancelled or times out is never sent', () => {
     if (isCancelled) for (const call of calls) call.cancel();
     else p.clock.advance(60);
     p.settle();
-    assert.deepEqual([p.log.later.length, p.results.length], [56, 1000]);
+    assert.deepEqual([p.log.later.length, p.results.length], [64, 1000]);
   }
 });
 

@@ -2,8 +2,7 @@
  * The calls of a client connection that wait for the server's stream limit. Streams go first, so that watches and lease
  * renewals never wait for a backlog of puts. Reads and writes take turns, and the calls of each kind stay in order.
  */
-import { CallKind, type GrpcClientCall } from './client-call.js';
-import { STREAMS_KEPT_FREE } from './limits.js';
+import type { GrpcClientCall } from './client-call.js';
 import type { Metadata } from './metadata.js';
 
 export interface WaitingCall {
@@ -23,8 +22,6 @@ export class WaitingCalls {
   readonly #first: (Link | undefined)[] = [undefined, undefined, undefined];
   readonly #last: (Link | undefined)[] = [undefined, undefined, undefined];
   #isTurnOfReads = false;
-  /** The writes that have a stream. The connection counts them. */
-  openWriteCount = 0;
 
   get count(): number {
     return this.#links.size;
@@ -32,18 +29,6 @@ export class WaitingCalls {
 
   all(): GrpcClientCall[] {
     return [...this.#links.keys()];
-  }
-
-  /** True if a new call need not wait. */
-  admits(kind: CallKind, streamCount: number, streamsMax: number): boolean {
-    return this.#first[kind] === undefined && this.#hasRoom(kind, streamCount, streamsMax);
-  }
-
-  /** Writes can be stuck for seconds, so many of them do not take the last streams. */
-  #hasRoom(kind: CallKind, streamCount: number, streamsMax: number): boolean {
-    const keptFree = Math.min(STREAMS_KEPT_FREE, streamsMax >>> 3);
-    const mustLeaveRoom = kind === CallKind.WRITE && this.openWriteCount >= keptFree;
-    return streamCount < (mustLeaveRoom ? streamsMax - keptFree : streamsMax);
   }
 
   add(call: GrpcClientCall, path: string, metadata: Metadata): void {
@@ -68,11 +53,9 @@ export class WaitingCalls {
     else next.previous = previous;
   }
 
-  /** Removes and returns the next call for which there is room. */
-  take(streamCount: number, streamsMax: number): WaitingCall | undefined {
-    if (streamCount >= streamsMax) return undefined;
-    const [stream, read, waitingWrite] = this.#first;
-    const write = this.#hasRoom(CallKind.WRITE, streamCount, streamsMax) ? waitingWrite : undefined;
+  /** Removes and returns the call whose turn it is. */
+  take(): WaitingCall | undefined {
+    const [stream, read, write] = this.#first;
     const link = stream ?? (this.#isTurnOfReads ? (read ?? write) : (write ?? read));
     if (link === undefined) return undefined;
     if (link !== stream) this.#isTurnOfReads = link === write;

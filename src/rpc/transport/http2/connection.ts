@@ -30,6 +30,7 @@ import { RecentIds } from './recent-ids.js';
 import { Sender } from './sender.js';
 import { defaultSettings, openingFrames, type PeerSettings, readSettings, type Side } from './settings.js';
 import type { Http2Stream } from './stream.js';
+import type { StreamLimit } from './stream-limit.js';
 import { StreamTable } from './stream-table.js';
 
 export interface ConnectionOptions {
@@ -38,8 +39,8 @@ export interface ConnectionOptions {
   readonly flushQueue: FlushQueue;
   /** Further streams are refused; a client allows none. */
   readonly maxConcurrentStreams: number;
-  /** The limit that the peer is told first, if that is lower. */
-  readonly announcedStreams?: number;
+  /** What a client is told, which may be less. */
+  readonly streamLimit?: StreamLimit;
   readonly pingPolicy: PingPolicy | undefined;
   /** Bytes that the peer may send on one stream beyond those we consumed. */
   readonly streamWindowBytes: number;
@@ -67,6 +68,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   readonly #host: ConnectionHost<S, H>;
   readonly #role: Side;
   readonly #streamsMax: number;
+  readonly #streamLimit: StreamLimit | undefined;
   readonly streamWindowBytes: number;
   readonly #pingPolicy: PingPolicy | undefined;
   readonly #reader: FrameReader;
@@ -83,6 +85,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     this.#host = host;
     this.#role = options.role;
     this.#streamsMax = Math.min(options.maxConcurrentStreams, limits.STREAMS_MAX);
+    this.#streamLimit = options.streamLimit;
     this.#pingPolicy = options.pingPolicy;
     this.streamWindowBytes = options.streamWindowBytes;
     this.#floods = new FloodGuard(options.clock);
@@ -97,10 +100,8 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
       onClose: (reason) => this.#close(reason ?? 'connection closed'),
     };
     if (options.role === 'client') writeRaw(out, PREFACE);
-    writeRaw(
-      out,
-      openingFrames(options.role, options.announcedStreams ?? options.maxConcurrentStreams, this.windows),
-    );
+    const announced = options.streamLimit?.announced ?? options.maxConcurrentStreams;
+    writeRaw(out, openingFrames(options.role, announced, this.windows));
   }
 
   get remoteAddress(): string {
@@ -387,7 +388,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   #headOnUnknown(id: number, head: H, endStream: boolean): boolean {
     if (this.#role === 'server' && (id & 1) === 1 && id > this.lastStreamId) {
       this.lastStreamId = id;
-      this.#floods.ages.opened(id);
+      this.#floods.ages.opened(id, this.#streamLimit?.holdsBackAt(this.#streams.count + 1));
       if (id > this.#acceptMax) return this.#idleFrame();
       if (this.#streams.count >= this.#streamsMax) {
         this.refuse(id, ErrorCode.REFUSED_STREAM);
@@ -405,9 +406,8 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   #onConnectionWindow(increment: number): boolean {
     if (increment === 0) return this.fail(ErrorCode.PROTOCOL_ERROR, 'window increment of 0');
     this.sender.window += increment;
-    if (this.sender.window > limits.WINDOW_BYTES_LIMIT) {
+    if (this.sender.window > limits.WINDOW_BYTES_LIMIT)
       return this.fail(ErrorCode.FLOW_CONTROL_ERROR, 'connection window overflow');
-    }
     this.sender.pump();
     this.#host.onRoom();
     return true;

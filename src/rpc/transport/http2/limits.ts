@@ -54,7 +54,7 @@ export const STREAMS_MAX = 100_000;
 
 /**
  * Limits resets of newly opened streams (the rapid reset attack) to a burst and then a rate. Cancelling calls
- * that have a response or have run for a while does not count, however many. The burst is large because legitimate
+ * that have a response, have run for a while or have waited for our limit does not count, however many. The burst is large because legitimate
  * clients also cancel thousands of calls at once when their deadlines pass.
  */
 export const RAPID_RESET_MS = 20;

@@ -21,6 +21,11 @@ export class StreamLimit {
     this.announced = Math.min(streamsMax, ordinaryMax());
   }
 
+  /** True if a client with so many streams must hold further calls back, although they would not be refused. */
+  holdsBackAt(streamCount: number): boolean {
+    return streamCount === this.announced && streamCount < this.#streamsMax;
+  }
+
   /** Returns true if a higher limit must be announced. */
   raiseFor(openEndedCount: number): boolean {
     const ordinaryMax = this.#ordinaryMax();

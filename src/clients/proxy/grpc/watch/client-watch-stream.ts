@@ -2,7 +2,12 @@
 import { MalformedError, Status } from '../../../../base/stdx/index.js';
 import { SHARED_PIECE_BYTES, type StreamCall } from '../../../../rpc/transport/index.js';
 import { missesCancelReason, WATCHER_DENIED, type WatchCreateRequest } from '../../../../rpc/wire/index.js';
-import { SHARED_BACKLOG_BYTES, SHARED_EVENTS_BYTES_MIN, SHARED_WAITING_BYTES_MIN } from '../limits.js';
+import {
+  PROGRESS_RETRY_MS,
+  SHARED_BACKLOG_BYTES,
+  SHARED_EVENTS_BYTES_MIN,
+  SHARED_WAITING_BYTES_MIN,
+} from '../limits.js';
 import type { Outcome } from '../upstream.js';
 import { ClientWatch, OLD_TOKEN, type WatchOwner } from './client-watch.js';
 import { type ProgressSubject, StreamProgress } from './stream-progress.js';
@@ -30,6 +35,7 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   /** What has been queued for it alone since then, and what the member has sent to its own stream meanwhile. */
   #ownBacklogBytes = 0;
   #pausedBytes = 0;
+  #isEnding = false;
   #hasEnded = false;
   readonly #progress: StreamProgress;
 
@@ -46,7 +52,7 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   }
 
   #onMessage(message: Uint8Array, start: number, end: number): void {
-    if (this.#hasEnded) return;
+    if (this.#isEnding || this.#hasEnded) return;
     try {
       const { request, watchId } = readWatchRequest(message, start, end);
       if (request.createRequest !== undefined) this.#create(request.createRequest, watchId);
@@ -210,9 +216,22 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
     this.#call.resume();
   }
 
-  onEnd({ code, message }: Outcome): void {
-    if (message === WATCHER_DENIED.message || OLD_TOKEN.test(message))
+  onEnd(outcome: Outcome): void {
+    const willResume = outcome.message === WATCHER_DENIED.message || OLD_TOKEN.test(outcome.message);
+    if (!willResume || this.#watches.size === 0) return this.#finish(outcome);
+    if (this.#isEnding) return;
+    // The caller resumes each watch after its last event, which may be compacted. Only the stream that has ended has sent progress.
+    this.#isEnding = true;
+    this.#own?.askProgressOfEach();
+    this.#pool.askProgressOfEach();
+    this.#pool.parts.upstream.clock.setTimer(PROGRESS_RETRY_MS, () => {
       for (const watch of this.#watches.values()) watch.sendProgress();
+      this.#finish(outcome);
+    });
+  }
+
+  #finish({ code, message }: Outcome): void {
+    if (this.#hasEnded) return;
     this.#close();
     this.#call.finish(code, message);
   }

@@ -133,6 +133,10 @@ export class WatchPool implements WatchSourceOwner {
     if (this.#asked.length === 0) this.#ask(0);
   }
 
+  askProgressOfEach(): void {
+    this.#source?.askProgressOfEach();
+  }
+
   #ask(retries: number): void {
     this.#asked = this.#asked.concat(this.#asking);
     this.#asking = [];

@@ -62,6 +62,8 @@ export class WatchSource implements ResumingStreamOwner {
   #creating: (Entry | undefined)[] = [];
   /** The number of progress requests to send once the stream is open. */
   #progressRequests = 0;
+  /** The next progress response also goes to each watch. */
+  #spreadsProgress = false;
   /** The header of the last message. */
   header: Uint8Array = new Uint8Array(0);
 
@@ -119,6 +121,12 @@ export class WatchSource implements ResumingStreamOwner {
   askProgress(): void {
     if (this.#stream.isOpen) this.#send({ progressRequest: {} });
     else this.#progressRequests++;
+  }
+
+  /** Requests a progress notification for each watch. */
+  askProgressOfEach(): void {
+    this.#spreadsProgress = true;
+    this.askProgress();
   }
 
   pause(): void {
@@ -192,8 +200,16 @@ export class WatchSource implements ResumingStreamOwner {
     }
     if (message.revision > 0) this.header = message.header;
     if (message.created) this.#onCreated(message);
-    else if (message.watchId === -1n) this.#owner.onProgress(message);
-    else this.#onWatchMessage(message);
+    else if (message.watchId === -1n) this.#onProgress(message);
+    else this.#onWatchMessage(this.#byId.get(message.watchId), message);
+  }
+
+  /** The response covers the watches whose creation the member has confirmed before it. */
+  #onProgress(message: WatchMessage): void {
+    const entries = this.#spreadsProgress ? [...this.#byId.values()] : [];
+    this.#spreadsProgress = false;
+    for (const entry of entries) if (!entry.isOver && !entry.isLeaving) this.#onWatchMessage(entry, message);
+    this.#owner.onProgress(message);
   }
 
   #onCreated(message: WatchMessage): void {
@@ -214,8 +230,7 @@ export class WatchSource implements ResumingStreamOwner {
     else if (message.canceled) entry.sink.onCanceled(message);
   }
 
-  #onWatchMessage(message: WatchMessage): void {
-    const entry = this.#byId.get(message.watchId);
+  #onWatchMessage(entry: Entry | undefined, message: WatchMessage): void {
     if (entry === undefined) return;
     if (message.canceled) {
       // The member keeps a watch that failed because of compaction until it is cancelled.

@@ -31,8 +31,8 @@ export class StreamWatcher implements WatchSink {
   readonly progressNotify: boolean;
   /** Has had no events since the last progress tick. */
   quiet = true;
-  /** The revision from which its client would watch again. */
-  resumesAt = 0;
+  /** Its client would watch again from this revision or a later one. */
+  startRevision = 0;
   /** The `changeCount` of the auth store when its permission was last checked. */
   checkedAt: number;
   /** Undefined while it is suspended, and once it has been dropped. It stays registered, because proxies wait for a response to its cancel. */
@@ -53,7 +53,6 @@ export class StreamWatcher implements WatchSink {
   deliver(revision: number, events: EventPieces): void {
     if (!this.reader.mayRead(this)) return;
     this.quiet = false;
-    this.resumesAt = revision;
     this.reader.sendEvents(this, revision, events);
   }
 
@@ -80,7 +79,6 @@ export class StreamWatcher implements WatchSink {
     if (!this.reader.mayRead(this)) return file?.close();
     file?.detach();
     this.quiet = false;
-    this.resumesAt = revision;
     this.reader.sendLongEvents(this, revision, events);
   }
 

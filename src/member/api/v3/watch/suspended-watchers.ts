@@ -65,22 +65,22 @@ export class SuspendedWatchers {
     const now = this.#clock.now();
     const denied: StreamWatcher[] = [];
     let reason: Refusal | undefined;
-    let needsLogin = false;
+    let loginDueAt = Number.POSITIVE_INFINITY;
     for (const [watcher, { spec, until }] of this.#watchers) {
       const refusal = this.#stream.refusalFor(spec);
-      needsLogin ||= refusal === LOG_IN_AGAIN;
       if (refusal === undefined) {
         this.#watchers.delete(watcher);
         this.#stream.resumeWatcher(watcher, spec);
-      } else if (now >= until) {
+      } else if (refusal === LOG_IN_AGAIN) loginDueAt = Math.min(loginDueAt, until);
+      else if (now >= until) {
         denied.push(watcher);
         reason = refusal;
       }
     }
-    // A user who is created again gets one role after the other, and a client gives up a watcher that is refused.
-    if (needsLogin && (reason !== undefined || this.#stream.isEachPermitted()))
-      return this.#stream.restart(LOG_IN_AGAIN);
     if (reason !== undefined) this.#stream.deny(denied, reason);
+    // A user who is created again gets one role after the other, and a client gives up a watcher that is refused.
+    else if (now >= loginDueAt || (Number.isFinite(loginDueAt) && this.#stream.isEachPermitted()))
+      this.#stream.restart(LOG_IN_AGAIN);
     this.#arm();
   }
 }

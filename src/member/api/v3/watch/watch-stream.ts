@@ -168,7 +168,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     });
   }
 
-  /** A quiet watcher would resume after its last response. If that is compacted, it gets progress although it has not asked for any. */
+  /** A watcher resumes after its last event. If that may be compacted, it gets progress although it has not asked for any. */
   restart(refusal: Refusal): void {
     const { store, responses } = this.#parts;
     store.flush();
@@ -176,7 +176,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
       const next = this.#isCaughtUp(watcher)
         ? store.revision + 1
         : this.#suspended?.specOf(watcher)?.startRevision;
-      if (next !== undefined && (watcher.progressNotify || watcher.resumesAt < store.compactedRevision))
+      if (next !== undefined && (watcher.progressNotify || watcher.startRevision < store.compactedRevision))
         responses.progress(this.#call, watcher.id, next - 1);
     }
     this.#finish(refusal);
@@ -274,7 +274,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     const id = requestedId === 0n ? this.#takeId() : requestedId;
     this.#user ??= streamUserOf(this.#parts.auth, this.#parts.userOf(this.#call));
     const watcher = new StreamWatcher(this, id, request, this.#parts.auth.changeCount);
-    watcher.resumesAt = request.startRevision || store.revision;
+    watcher.startRevision = request.startRevision || store.revision;
     this.#watchers.set(id, watcher);
     watcher.endSpan = this.#call.trace?.child('watch', {
       key,
