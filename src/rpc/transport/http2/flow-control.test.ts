@@ -220,6 +220,17 @@ test('responses to a client that opens no window are limited, and further reques
   assert.equal(f.server.streamCount, 0);
 });
 
+test('requests are not handled while too many small responses wait for a window', () => {
+  const f = new ServerFixture();
+  f.send(f.peer.opening(concatBytes([Uint8Array.of(0, 4), uint32(0)])));
+  const calls = Math.ceil((2 * UNSENT_BYTES_MAX) / 10_000);
+  for (let i = 0; i < calls; i++) f.send(f.peer.call(2 * i + 1, uint32(10_000), SIZE));
+  assert.ok(f.server.heldBytes < 1.5 * UNSENT_BYTES_MAX, `${f.server.heldBytes}`);
+  let received = dataBytes(f.send(windowUpdate(0, 0x7fffffff - 65_535), setting(4, 20_000)));
+  for (let frames = f.frames(); frames.length > 0; frames = f.frames()) received += dataBytes(frames);
+  assert.equal(received, calls * 10_005);
+});
+
 test('a client that does not read stops responses and then requests, and both resume', () => {
   const f = new ServerFixture();
   f.send(
