@@ -63,6 +63,7 @@ function readOptions() {
   const situations = all
     .filter(({ name }) => positionals.length === 0 || positionals.includes(name))
     .filter(canPlay);
+  if (situations.length === 0) throw new Error('none of the situations can be played here');
   return { ...values, rounds: whole('rounds'), situations };
 }
 

@@ -1,7 +1,7 @@
 /**
  * Command line of the rolling upgrade. Exit code 0: all promises held; 1: faults.
  *
- *   npm run upgrade -- [--rounds 3] [--seed N] [--from RELEASE|PROGRAM] [--to PROGRAM] [--writers 12]
+ *   npm run upgrade -- [--rounds 3] [--seed N] [--from RELEASE|PATH] [--to RELEASE|PATH] [--writers 12]
  *
  * `--from` is a release such as 0.1, the default, which is built from the repository's history.
  * It can also be the path of a server, or of a built checkout.
@@ -9,7 +9,7 @@
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findServer } from '../../support/harness/index.js';
+import { findInPath, findServer } from '../../support/harness/index.js';
 import { RELEASES, releasedProgram } from './released-program.js';
 import { upgradeRounds } from './upgrade-rounds.js';
 
@@ -28,6 +28,8 @@ function programOf(name: string): string {
   if (commit !== undefined) return releasedProgram(commit);
   const found = statSync(name, { throwIfNoEntry: false });
   if (found !== undefined) return resolve(found.isDirectory() ? join(name, 'bin', 'quoin') : name);
+  const inPath = findInPath(name);
+  if (inPath !== undefined) return inPath;
   console.error(`"${name}" is neither a path nor one of the releases ${[...RELEASES.keys()].join(', ')}.`);
   process.exit(2);
 }

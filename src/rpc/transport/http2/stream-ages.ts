@@ -22,13 +22,9 @@ export class StreamAges {
     this.#markedAt = clock.now();
   }
 
-  /**
-   * The peer has opened a stream. `hasWaited` says that its calls have been waiting for our limit. They are then older than their
-   * streams, and may time out at once.
-   */
-  opened(id: number, hasWaited = false): void {
-    if (hasWaited) this.#oldId = this.#markId = id;
-    else if ((id & SAMPLED_BITS) === 1) this.#mark(id);
+  /** The peer has opened a stream. */
+  opened(id: number): void {
+    if ((id & SAMPLED_BITS) === 1) this.#mark(id);
   }
 
   /** `lastId`: the last one that was opened. */
