@@ -20,7 +20,7 @@ import type { Metadata } from './metadata.js';
 import { RequestBlocks } from './request-blocks.js';
 import { statusOfReset } from './reset-status.js';
 import { parseResponseHead, type ResponseHead, statusOfHttp } from './response-head.js';
-import { WaitingCalls } from './waiting-calls.js';
+import { hasRoomFor, WaitingCalls } from './waiting-calls.js';
 
 const NO_METADATA: Metadata = [];
 
@@ -116,9 +116,12 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     }
     if (timeoutMs !== Number.POSITIVE_INFINITY) call.deadlineAt = this.#deadlines.begin(timeoutMs);
     const { streamCount, peer } = this.#connection;
-    if (this.#waiting.count === 0 && streamCount < peer.maxConcurrentStreams)
+    if (this.#waiting.count === 0 && hasRoomFor(call.kind, streamCount, peer.maxConcurrentStreams)) {
       this.#open(call, path, metadata, timeoutMs, message);
-    else this.#waiting.add(call, path, metadata);
+    } else {
+      this.#waiting.add(call, path, metadata);
+      if (call.kind === CallKind.STREAM) this.#openWaitingSoon();
+    }
     return true;
   }
 
@@ -165,8 +168,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   #openWaiting(): void {
     const connection = this.#connection;
     while (this.usable) {
-      if (connection.streamCount >= connection.peer.maxConcurrentStreams) return;
-      const next = this.#waiting.take();
+      const next = this.#waiting.take(connection.streamCount, connection.peer.maxConcurrentStreams);
       if (next === undefined) return;
       const { call, path, metadata } = next;
       const leftMs = call.deadlineAt - this.#options.clock.now();

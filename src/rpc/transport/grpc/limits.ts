@@ -34,6 +34,9 @@ export const GOAWAY_GRACE_MS = 1000;
 
 /** Calls a client connection holds back while the server's stream limit is reached. */
 export const WAITING_CALLS_MAX = 100_000;
+/** The server's streams that only a watch or a renewal may take. A lower limit than a member's least is an operator's, and has none to spare. */
+export const STREAMS_KEPT_FREE = 8;
+export const RESERVING_LIMIT_MIN = 512;
 
 /** Maximum number of distinct client version strings that are counted separately. */
 export const CLIENT_VERSIONS_MAX = 64;

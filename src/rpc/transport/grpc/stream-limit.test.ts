@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Pair } from '../../../../tests/support/fixtures/transport/connection-pair.js';
 import { encodeUtf8, equalBytes } from '../../../base/stdx/index.js';
-import { RESET_BURST } from '../http2/limits.js';
+import { RESET_BURST, STREAMS_MAX } from '../http2/limits.js';
 import { SharedPiece } from '../http2/shared-piece.js';
 import { UnsentBytes } from '../unsent-bytes.js';
 import type { StreamCall } from './call.js';
@@ -39,6 +39,26 @@ test('a client that has not seen the announced limit is not refused', () => {
   for (let i = 0; i < 500; i++) p.call('Later', HELLO);
   p.settle();
   assert.deepEqual([p.log.later.length, p.results], [500, []]);
+});
+
+test('a stream does not wait for calls that are stuck', () => {
+  const p = limitedPair(512);
+  for (let i = 0; i < 1000; i++) p.call('Later', HELLO);
+  p.settle();
+  for (let i = 0; i < 2; i++) p.client.stream('/test.Echo/Bidi');
+  p.settle();
+  assert.deepEqual([p.log.later.length, p.log.events], [504, ['open', 'open']]);
+});
+
+test('a client at the announced limit cannot reset calls without end', () => {
+  const p = limitedPair(512);
+  for (let i = 0; i < 500; i++) p.call('Later', HELLO);
+  let resets = 0;
+  for (; resets < 2 * STREAMS_MAX && !p.server.closed; resets++) {
+    p.call('Later', HELLO).cancel();
+    if (resets % 1000 === 0) p.settle();
+  }
+  assert.ok(p.server.closed && resets > 4 * RESET_BURST, `${resets}`);
 });
 
 test('streams and reads pass a backlog of writes', () => {

@@ -2,7 +2,8 @@
  * The calls of a client connection that wait for the server's stream limit. Streams go first, so that watches and lease
  * renewals never wait for a backlog of puts. Reads and writes take turns, and the calls of each kind stay in order.
  */
-import type { GrpcClientCall } from './client-call.js';
+import { CallKind, type GrpcClientCall } from './client-call.js';
+import { RESERVING_LIMIT_MIN, STREAMS_KEPT_FREE } from './limits.js';
 import type { Metadata } from './metadata.js';
 
 export interface WaitingCall {
@@ -14,6 +15,12 @@ export interface WaitingCall {
 interface Link extends WaitingCall {
   previous: Link | undefined;
   next: Link | undefined;
+}
+
+/** Unary calls can be stuck for seconds, so they leave the last streams to watches and renewals. */
+export function hasRoomFor(kind: CallKind, streamCount: number, streamsMax: number): boolean {
+  const keptFree = kind === CallKind.STREAM || streamsMax < RESERVING_LIMIT_MIN ? 0 : STREAMS_KEPT_FREE;
+  return streamCount < streamsMax - keptFree;
 }
 
 export class WaitingCalls {
@@ -53,11 +60,11 @@ export class WaitingCalls {
     else next.previous = previous;
   }
 
-  /** Removes and returns the call whose turn it is. */
-  take(): WaitingCall | undefined {
+  /** Removes and returns the call whose turn it is, if there is room for it. */
+  take(streamCount: number, streamsMax: number): WaitingCall | undefined {
     const [stream, read, write] = this.#first;
     const link = stream ?? (this.#isTurnOfReads ? (read ?? write) : (write ?? read));
-    if (link === undefined) return undefined;
+    if (link === undefined || !hasRoomFor(link.call.kind, streamCount, streamsMax)) return undefined;
     if (link !== stream) this.#isTurnOfReads = link === write;
     this.remove(link.call);
     return link;

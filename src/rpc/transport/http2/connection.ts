@@ -298,8 +298,8 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   }
 
   /** Counts a running stream that the peer ended, by sending an early RST_STREAM or provoking one. */
-  #countReset(): boolean {
-    if (this.#role === 'client' || this.#floods.resets.take()) return true;
+  #countReset(cost = 1): boolean {
+    if (this.#role === 'client' || cost === 0 || this.#floods.resets.take(cost)) return true;
     return this.fail(ErrorCode.ENHANCE_YOUR_CALM, 'too many resets');
   }
 
@@ -388,7 +388,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   #headOnUnknown(id: number, head: H, endStream: boolean): boolean {
     if (this.#role === 'server' && (id & 1) === 1 && id > this.lastStreamId) {
       this.lastStreamId = id;
-      this.#floods.ages.opened(id, this.#streamLimit?.holdsBackAt(this.#streams.count + 1));
+      this.#floods.opened(id, this.#streamLimit?.holdsBackAt(this.#streams.count + 1));
       if (id > this.#acceptMax) return this.#idleFrame();
       if (this.#streams.count >= this.#streamsMax) {
         this.refuse(id, ErrorCode.REFUSED_STREAM);
@@ -440,7 +440,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     this.#host.onReset(stream, errorCode);
     // The Go client's KeepAliveOnce cancels its stream after each response.
     if (stream.headersSent || stream.localClosed) return true;
-    return this.#floods.ages.isOld(id, this.lastStreamId) || this.#countReset();
+    return this.#countReset(this.#floods.resetCostOf(id, this.lastStreamId));
   }
 
   #onPing(flags: number, high: number, low: number): boolean {

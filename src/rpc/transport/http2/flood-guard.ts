@@ -18,15 +18,28 @@ export class FloodGuard {
   readonly idle: RateLimit;
 
   /** The ages of the streams that the peer has opened. */
-  readonly ages: StreamAges;
+  readonly #ages: StreamAges;
+  /** The last stream with which the peer came close to our announced limit. */
+  #heldBackId = 0;
   #lateFrames = 0;
 
   constructor(clock: Clock) {
-    this.ages = new StreamAges(clock, limits.RAPID_RESET_MS);
+    this.#ages = new StreamAges(clock, limits.RAPID_RESET_MS);
     this.resets = new RateLimit(clock, limits.RESET_BURST, limits.RESETS_PER_SECOND);
     this.settings = new RateLimit(clock, limits.SETTINGS_BURST, limits.SETTINGS_PER_SECOND);
     this.pings = new RateLimit(clock, limits.PING_BURST, limits.PINGS_PER_SECOND);
     this.idle = new RateLimit(clock, limits.IDLE_FRAME_BURST, limits.IDLE_FRAMES_PER_SECOND);
+  }
+
+  opened(id: number, isHeldBack = false): void {
+    this.#ages.opened(id);
+    if (isHeldBack) this.#heldBackId = id;
+  }
+
+  /** The tokens of {@link resets} that the reset of a running stream takes. `lastId` is the last one that was opened. */
+  resetCostOf(id: number, lastId: number): number {
+    if (this.#ages.isOld(id, lastId)) return 0;
+    return id <= this.#heldBackId ? limits.HELD_BACK_RESET_COST : 1;
   }
 
   /** We have ended a stream, which the peer cannot know yet. */

@@ -54,12 +54,14 @@ export const STREAMS_MAX = 100_000;
 
 /**
  * Limits resets of newly opened streams (the rapid reset attack) to a burst and then a rate. Cancelling calls
- * that have a response, have run for a while or have waited for our limit does not count, however many. The burst is large because legitimate
+ * that have a response or have run for a while does not count, however many. The burst is large because legitimate
  * clients also cancel thousands of calls at once when their deadlines pass.
  */
 export const RAPID_RESET_MS = 20;
 export const RESET_BURST = 20_000;
 export const RESETS_PER_SECOND = 2000;
+/** Calls that have waited for our stream limit may time out as soon as they are sent. A whole backlog of them fits in the burst. */
+export const HELD_BACK_RESET_COST = RESET_BURST / STREAMS_MAX;
 
 /** SETTINGS frames; each costs an acknowledgement. Honest peers send a handful in a connection's life. */
 export const SETTINGS_BURST = 200;

@@ -16,15 +16,15 @@ export class RateLimit {
     this.#filledAt = clock.now();
   }
 
-  /** Takes a token. False when there is none: the peer does this too often. */
-  take(): boolean {
+  /** Takes a token, or a part of one. False when there is none: the peer does this too often. */
+  take(tokens = 1): boolean {
     if (this.#tokens < 1) {
       const now = this.#clock.now();
       this.#tokens = Math.min(this.#burst, this.#tokens + ((now - this.#filledAt) * this.#perSecond) / 1000);
       this.#filledAt = now;
       if (this.#tokens < 1) return false;
     }
-    this.#tokens--;
+    this.#tokens -= tokens;
     return true;
   }
 }

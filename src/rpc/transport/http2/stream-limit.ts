@@ -21,9 +21,9 @@ export class StreamLimit {
     this.announced = Math.min(streamsMax, ordinaryMax());
   }
 
-  /** True if a client with so many streams must hold further calls back, although they would not be refused. */
+  /** True if a client with so many streams may be holding further calls back, although they would not be refused. */
   holdsBackAt(streamCount: number): boolean {
-    return streamCount === this.announced && streamCount < this.#streamsMax;
+    return this.announced < this.#streamsMax && streamCount >= this.announced * (1 - TAKEN_SHARE_MAX);
   }
 
   /** Returns true if a higher limit must be announced. */

@@ -100,7 +100,8 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   }
 
   respondToProgress(message: WatchMessage): void {
-    this.send(message.withId(NO_WATCH_ID));
+    // The response does not cover a watch that the member has just refused, and that its caller will resume.
+    if (!this.#isEnding) this.send(message.withId(NO_WATCH_ID));
   }
 
   onProgress(message: WatchMessage): void {

@@ -289,3 +289,15 @@ test("a stream holds its caller's token until it ends", () => {
   call.cancel();
   assert.equal(holds, 0);
 });
+
+test('while a watcher is suspended, a progress request is answered only for the others that want progress', () => {
+  const { f, auth, watch, taken } = setUp();
+  const call = watch();
+  for (const progressNotify of [true, false]) f.create(call, { key: key('z'), progressNotify });
+  revoke(auth);
+  f.history.put('a1', 'secret');
+  f.clock.turns();
+  call.take();
+  f.progress(call);
+  assert.deepEqual(taken(call), [{ rev: 2, id: 1 }]);
+});

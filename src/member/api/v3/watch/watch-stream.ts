@@ -341,7 +341,12 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     const { store, responses } = this.#parts;
     if (this.#watchers.size === 0) return;
     store.flush();
-    if ((this.#suspended?.count ?? 0) > 0) return;
+    if ((this.#suspended?.count ?? 0) > 0) {
+      // A proxy asks before its caller resumes elsewhere, and needs the progress of the other watchers.
+      for (const watcher of this.#watchers.values())
+        if (watcher.progressNotify && this.#isCaughtUp(watcher)) this.sendProgress(watcher, store.revision);
+      return;
+    }
     for (const watcher of this.#watchers.values())
       if (watcher.watcher !== undefined && !store.isCaughtUp(watcher.watcher)) return;
     this.#sent(responses.streamProgress(this.#call, store.revision));
