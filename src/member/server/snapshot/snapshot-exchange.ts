@@ -78,6 +78,11 @@ export class SnapshotExchange {
     });
   }
 
+  /** The backend has committed everything up to this index. */
+  get durableIndex(): number {
+    return this.#sender.durableIndex;
+  }
+
   noteDurable(index: number): void {
     this.#sender.noteDurable(index);
   }

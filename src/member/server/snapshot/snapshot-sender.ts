@@ -84,6 +84,10 @@ export class SnapshotSender {
     this.#startDue();
   }
 
+  get durableIndex(): number {
+    return this.#durableIndex;
+  }
+
   /** The backend has everything up to `index`. */
   noteDurable(index: number): void {
     if (index > this.#durableIndex) this.#durableIndex = index;

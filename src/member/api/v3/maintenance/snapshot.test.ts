@@ -137,10 +137,11 @@ async function service(isRoot: boolean) {
     backend.commit((tx) => tx.put('meta', encodeUtf8('applied'), Uint8Array.of(index, 1)));
   await commit(4);
   const maintenance = { commitBackend: mock.fn() };
+  const more = { requestTimeoutMs: 7000, snapshots: { durableIndex: 4 }, fail: mock.fn() };
   const context = {
     log: { log: () => {} },
     traffic: { responses: { bytesMax: Number.POSITIVE_INFINITY } },
-    member: { clock, maintenance, counters: new MemberCounters(), hasLeader: true, isLearner: true },
+    member: { clock, maintenance, counters: new MemberCounters(), hasLeader: true, isLearner: true, ...more },
     machine: {
       appliedIndex: 5,
       store: { snapshot: () => backend.snapshot() },
@@ -165,7 +166,7 @@ async function service(isRoot: boolean) {
     }
     clock.run();
   };
-  return { begin, pass, commit, maintenance };
+  return { begin, pass, commit, maintenance, clock, ...more };
 }
 
 test('the file holds what was applied before the call', async () => {
@@ -178,6 +179,18 @@ test('the file holds what was applied before the call', async () => {
   pass();
   assert.equal(call.status, '0');
   assert.ok(call.messages.length >= 2);
+});
+
+test('a slow commit is waited for, but one that the disk has lost is damage', async () => {
+  const { begin, pass, clock, snapshots, fail } = await service(true);
+  const call = begin();
+  clock.now = () => 60_000;
+  pass();
+  assert.deepEqual([call.status, fail.mock.callCount()], [undefined, 0]);
+  snapshots.durableIndex = 5;
+  pass();
+  assert.match(`${call.status}`, /^14.*has lost the record/);
+  assert.equal(fail.mock.callCount(), 1);
 });
 
 test('a snapshot beyond the limit waits until another one ends', async () => {

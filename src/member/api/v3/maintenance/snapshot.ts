@@ -1,7 +1,7 @@
 /** Maintenance.Snapshot: this member's state as a file that etcdctl saves and etcdutl or quoinutl restores. */
 
 import { bytesText, durationText } from '../../../../base/platform/index.js';
-import { Status } from '../../../../base/stdx/index.js';
+import { DamageError, Status } from '../../../../base/stdx/index.js';
 import type { MethodHandler, StreamCall } from '../../../../rpc/transport/index.js';
 import { SnapshotRequest } from '../../../../rpc/wire/index.js';
 import type { Backend } from '../../../../store/mvcc/index.js';
@@ -32,15 +32,26 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
   const { clock, counters } = context.member;
   const turns = new SnapshotTurns(clock, () => snapshotStreamsFor(context.traffic.responses.bytesMax));
   /** All writes acknowledged before the call are in the file: waits until the backend has committed that much. */
-  const begin = (call: StreamCall, index: number): void => {
+  const begin = (call: StreamCall, index: number, askedAt = clock.now()): void => {
     if (call.finished) return turns.end();
     if (context.machine.ahead !== undefined) {
       refuse(call, CATCHING_UP);
       return turns.end();
     }
     const committed = readStatePoint(parts.backend)?.index ?? 0;
+    const isOverdue = clock.now() - askedAt > context.member.requestTimeoutMs;
+    if (committed < index && isOverdue && context.member.snapshots.durableIndex >= index) {
+      // The disk has lost a write. In a quiet cluster no later commit would end the wait.
+      const error = new DamageError(
+        'database',
+        `the database has lost the record that it holds index ${index}`,
+      );
+      refuse(call, { code: Status.UNAVAILABLE, message: `etcdserver: ${error.message}` });
+      turns.end();
+      return context.member.fail(error);
+    }
     if (committed < index) {
-      clock.setTimer(SNAPSHOT_VIEW_POLL_MS, () => begin(call, index));
+      clock.setTimer(SNAPSHOT_VIEW_POLL_MS, () => begin(call, index, askedAt));
       return;
     }
     const began = clock.now();
