@@ -1,4 +1,5 @@
 /** Programs that hold a lock while they start all their calls at once, on one connection with TLS. Every fourth call is a get. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { goProgram } from '../../../bench/go-program.js';
 import { connect } from '../../../src/programs/exports/client.js';
 import { TestClient } from '../../support/harness/clients/client.js';
@@ -17,11 +18,16 @@ export interface Imported {
 
 type Call = (key: string) => Promise<unknown>;
 
-async function failuresOf(put: Call, get: Call): Promise<string[]> {
-  const calls = Array.from({ length: CALLS }, (_, n) => (n % 4 === 3 ? get : put)(`import/${n}`));
-  return (await Promise.allSettled(calls)).flatMap((each) =>
-    each.status === 'rejected' ? [`${each.reason}`] : [],
-  );
+/** Other events are handled after every `callsPerTurn` calls. */
+async function failuresOf(put: Call, get: Call, callsPerTurn = CALLS): Promise<string[]> {
+  const failures: string[] = [];
+  const calls: Promise<unknown>[] = [];
+  for (let n = 1; n <= CALLS; n++) {
+    calls.push((n % 4 === 0 ? get : put)(`import/${n}`).catch((error) => failures.push(`${error}`)));
+    if (n % callsPerTurn === 0) await nextTurn();
+  }
+  await Promise.all(calls);
+  return failures;
 }
 
 async function withGo(endpoint: string): Promise<Imported> {
@@ -60,7 +66,8 @@ async function withGrpcJs(endpoint: string): Promise<Imported> {
   const renewing = setInterval(() => renewals.send({ id }), (TTL_SECONDS * 1000) / 3);
   try {
     const put: Call = (key) => client.kv.put({ key, value: VALUE }, patient);
-    const failures = await failuresOf(put, (key) => client.kv.range({ key }, patient));
+    // Starting them in one turn can take grpc-js longer than the TTL, and it would not send its own renewals meanwhile.
+    const failures = await failuresOf(put, (key) => client.kv.range({ key }, patient), CALLS / 10);
     const hasLock = (await client.lease.timeToLive({ id })).ttl > 0;
     if (hasLock) await client.lease.revoke({ id });
     return { failures, hasLock };
