@@ -58,12 +58,15 @@ async function watch() {
 /** Builds as little as the files need, and returns each with the path to run. */
 function prepare(files, flags) {
   ensureInstalled();
+  const preload = (path) => {
+    process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --require=${JSON.stringify(join(root, path))}`;
+  };
+  preload('tests/support/poison.cjs');
   const readsTypeScript =
     Number.parseInt(process.versions.node, 10) >= 24 && process.features.typescript && module.registerHooks;
   if (readsTypeScript && !flags.all && files.every(isUnitTest)) {
     // The variables also reach the processes and threads that a test starts. The cache keeps the sources without their types.
-    const hook = JSON.stringify(join(root, 'scripts/test-source.mjs'));
-    process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --require=${hook}`;
+    preload('scripts/test-source.mjs');
     process.env.NODE_COMPILE_CACHE ??= join(root, 'dist/.compile-cache');
     return files.map((name) => ({ name, path: join(root, name) }));
   }

@@ -1,7 +1,22 @@
-/** Memory for long messages. Blocks that are given back are used again: fresh ones cost more than what is copied into them. */
+/**
+ * Large buffers that are used again. V8 frees a buffer that has lived for a while only by marking its whole heap, so the bytes that a
+ * member allocates decide how often that delays its requests. These are the rules for every block:
+ *
+ * - Only the code that has taken a block gives it back, and only if it is the block's one holder. Raft entries, event segments and the
+ *   chunks of a socket are shared, and whatever reaches a user's code is theirs. Those are left to the garbage collector.
+ * - A function never gives back its argument, because the caller may retry with it.
+ * - A block that was passed to a socket, a file or zlib is in use until Node.js has reported that write as finished. A response, a
+ *   timeout or a closed connection does not show that. After any failure the block is left to the garbage collector.
+ *
+ * In tests, a block is overwritten when it is given back, so that a further holder reads wrong bytes at once (tests/support/poison.cjs).
+ */
 import { allocateBytes } from './activity.js';
+import { assert } from './assert.js';
 
 export const BLOCK_BYTES = 65_536;
+
+const IS_POISONING = Symbol.for('quoin.poison') in globalThis;
+const POISON = 0xdb;
 
 /**
  * 64 MiB, the size of a large Kubernetes list. V8 marks its whole heap for every few dozen megabytes of new
@@ -13,8 +28,9 @@ const freeBlocks: Uint8Array[] = [];
 /** So many of the oldest free blocks have not been used since {@link dropUnusedBlocks} was called. */
 let unusedCount = 0;
 
-/** Large blocks have a few sizes, up to that of the largest request. They have this share of the others' room. */
-const LARGE_BLOCK_BYTES_MAX = 32 * BLOCK_BYTES;
+/** Large blocks have a few sizes, up to that of a part of a backup. They have this share of the others' room. */
+const LARGE_STEP_BYTES = 32 * BLOCK_BYTES;
+const LARGE_BLOCK_BYTES_MAX = 6 * LARGE_STEP_BYTES;
 const FREE_LARGE_SHARE = 1 / 2;
 const freeLargeBlocks: Uint8Array[] = [];
 let freeLargeBytes = 0;
@@ -29,13 +45,29 @@ export function takeBlock(): Uint8Array {
   return block;
 }
 
-/** Returns a block of at least `bytes`, rounded up to a power of two, with arbitrary content. */
-export function takeLargeBlock(bytes: number): Uint8Array {
-  const length = bytes > LARGE_BLOCK_BYTES_MAX ? bytes : 2 ** Math.ceil(Math.log2(bytes));
-  const at = freeLargeBlocks.findLastIndex((block) => block.length === length);
+/**
+ * Returns a block of at least `bytes`, with arbitrary content. A new one's size is a power of two, or a multiple of 2 MiB. A free one
+ * may be `excess` times as large.
+ */
+export function takeLargeBlock(bytes: number, excess = 1): Uint8Array {
+  if (bytes > LARGE_BLOCK_BYTES_MAX) return allocateBytes(bytes);
+  const step = Math.min(2 ** Math.ceil(Math.log2(bytes)), LARGE_STEP_BYTES);
+  const length = Math.ceil(bytes / step) * step;
+  const at = freeLargeBlocks.findLastIndex(
+    (block) => block.length >= length && block.length <= excess * length,
+  );
   const block = at < 0 ? allocateBytes(length) : removeLargeBlock(at);
-  if (length <= LARGE_BLOCK_BYTES_MAX) takenLargeBlocks.add(block);
+  takenLargeBlocks.add(block);
   return block;
+}
+
+/**
+ * Returns a buffer of at least `bytes`, with arbitrary content, for a short use. It is a block unless that would waste most of one. It
+ * may be much larger, so that a user whose sizes vary does not fill the pool with blocks of every size.
+ */
+export function takeBlockFor(bytes: number): Uint8Array {
+  if (bytes > BLOCK_BYTES) return takeLargeBlock(bytes, 4);
+  return bytes > BLOCK_BYTES / 4 ? takeBlock() : new Uint8Array(bytes);
 }
 
 function removeLargeBlock(at: number): Uint8Array {
@@ -47,6 +79,10 @@ function removeLargeBlock(at: number): Uint8Array {
 
 /** Takes a block back, which must be out of use. Blocks that are not given back are left to the garbage collector. */
 export function giveBlockBack(block: Uint8Array): void {
+  if (IS_POISONING) {
+    assert(!freeBlocks.includes(block) && !freeLargeBlocks.includes(block), 'a block is given back once');
+    if (block.length === BLOCK_BYTES || takenLargeBlocks.has(block)) block.fill(POISON);
+  }
   if (block.length === BLOCK_BYTES && freeBlocks.length < freeBlocksMax) freeBlocks.push(block);
   if (block.length <= BLOCK_BYTES || !takenLargeBlocks.delete(block)) return;
   freeLargeBlocks.push(block);

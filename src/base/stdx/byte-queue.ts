@@ -29,8 +29,13 @@ export class ByteQueue {
   }
 
   copy(position: number, length: number): Uint8Array {
+    return this.copyInto(allocateBytes(length), position);
+  }
+
+  /** Fills `bytes`, and returns them. */
+  copyInto(bytes: Uint8Array, position: number): Uint8Array {
+    const { length } = bytes;
     assert(position >= this.#start && position + length <= this.#end, 'the bytes are in the queue');
-    const bytes = allocateBytes(length);
     for (let to = 0; to < length; ) {
       const offset = position + to - this.#start;
       const at = offset % BLOCK_BYTES;

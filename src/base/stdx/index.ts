@@ -15,6 +15,7 @@ export {
   giveBlockBack,
   limitFreeBlocks,
   takeBlock,
+  takeBlockFor,
   takeLargeBlock,
 } from './block-pool.js';
 export { BucketHistogram, exponentialBounds } from './bucket-histogram.js';
