@@ -5,7 +5,14 @@
  * includes its timeline. Two uploaders of one cluster therefore write overlapping segments with equal entries. Decision 15
  * explains how two clusters are kept apart.
  */
-import { decodeUtf8, encodeUtf8, equalBytes, MalformedError } from '../../base/stdx/index.js';
+import {
+  decodeUtf8,
+  encodeUtf8,
+  equalBytes,
+  giveBlockBack,
+  MalformedError,
+  takeBlockFor,
+} from '../../base/stdx/index.js';
 import { ArchiveDamageError, BackupError, ColdObjectError, RefusedError } from './errors.js';
 import {
   type BaseName,
@@ -44,11 +51,13 @@ export class Archive {
     this.newSha256 = newSha256;
   }
 
-  /** Resolves with the size of the stored object. */
+  /** Resolves with the size of the stored object. `content` is free again then. */
   async write(name: string, content: Uint8Array): Promise<number> {
-    const stored = await this.#envelope.seal(name, content);
+    let memory: Uint8Array | undefined;
+    const stored = await this.#envelope.seal(name, content, (bytes) => (memory = takeBlockFor(bytes)));
     try {
       await this.store.put(name, stored);
+      if (memory !== undefined && this.store.isDoneWith?.(stored) === true) giveBlockBack(memory);
     } catch (error) {
       // A bucket that forbids overwriting refuses a retry whose first attempt has arrived.
       if (!(error instanceof RefusedError) || error.isFull) throw error;

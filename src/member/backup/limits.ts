@@ -88,7 +88,7 @@ export const BRANCH_MS_MAX = 60_000;
 export const STEP_REPORT_MS = 24 * 3_600_000;
 
 /** The uploader keeps its entries until it has listed them. It lists the log early when they have this size. */
-export const UNLISTED_BYTES_MAX = 8 * MEBIBYTE;
+export const UNLISTED_BYTES_MAX = 4 * MEBIBYTE;
 
 /** A verification compares at most this many hashes between two bases, because each reads the whole store. */
 export const HASHES_PER_BASE = 16;

@@ -17,6 +17,8 @@ export interface ObjectStore {
   readonly isVersioned?: boolean;
   /** Stores the object durably. It appears whole or not at all. */
   put(name: string, bytes: Uint8Array): Promise<void>;
+  /** True if every write of these bytes, which were put, is known to have finished. Without this method they stay in use. */
+  isDoneWith?(bytes: Uint8Array): boolean;
   /** Resolves with undefined if there is no such object. Rejects with a ColdObjectError if it is in cold storage. */
   get(name: string): Promise<Uint8Array | undefined>;
   /** Rejects with a ColdObjectError if it finds a cold object in a listing. It tries a few, which depend on `turn`, and downloads none. */
@@ -48,7 +50,8 @@ export interface LinkCipher {
 export interface Envelope {
   /** Present if objects are encrypted. */
   readonly linkCipher?: LinkCipher | undefined;
-  seal(name: string, content: Uint8Array): Promise<Uint8Array>;
+  /** The result shares no memory with `content`. `allocate` returns the buffer for it, which may be larger and need not be empty. */
+  seal(name: string, content: Uint8Array, allocate?: (bytes: number) => Uint8Array): Promise<Uint8Array>;
   /** Rejects with a ArchiveDamageError, or with a BackupError if the key is wrong. */
   open(name: string, stored: Uint8Array): Promise<Uint8Array>;
 }

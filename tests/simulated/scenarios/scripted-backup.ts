@@ -33,7 +33,7 @@ const TICK_MS = 250;
 const BUFFER_BYTES = 4096;
 
 const archiveOf = (store: ObjectStore): Archive =>
-  new Archive(store, { seal: async (_, bytes) => bytes, open: async (_, bytes) => bytes }, () =>
+  new Archive(store, { seal: async (_, bytes) => bytes.slice(), open: async (_, bytes) => bytes }, () =>
     createHash('sha256'),
   );
 

@@ -8,11 +8,13 @@
  */
 
 import { type CipherGCM, createCipheriv, createHmac, hkdfSync, randomBytes, subtle } from 'node:crypto';
-import { finished } from 'node:stream/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { createGzip, deflateRawSync, gunzip } from 'node:zlib';
+import { gunzip } from 'node:zlib';
+import { allocateBytes } from '../../../base/stdx/index.js';
 import { ArchiveDamageError, BackupError, type Envelope } from '../../../member/backup/index.js';
 import { threadPool } from '../thread-pool.js';
+import { chunkSizeFor, gzipBytesMax, gzipInto } from './gzip-into.js';
 import { NodeLinkCipher } from './link-cipher.js';
 
 const MAGIC = Buffer.from('QBK1');
@@ -20,31 +22,20 @@ const GZIP_MAGIC = Buffer.of(0x1f, 0x8b);
 const ID_END = MAGIC.length + 8;
 const HEADER_BYTES = ID_END + 32;
 
-/** zlib returns to the event loop after each chunk of output, so the chunks are large. */
-const CHUNK_BYTES_MAX = 4 * 1024 * 1024;
+const TAG_BYTES = 16;
 
-/** Large content is stored without compression if a sample of it shrinks by less than a fifth. */
-const SAMPLE_BYTES = 16 * 1024;
-const SAMPLED_BYTES_MIN = 16 * SAMPLE_BYTES;
-const RATIO_MAX = 0.8;
+/** The cipher allocates its output, so it gets pieces that are garbage at once. A turn of the event loop takes several. */
+const CIPHER_PIECE_BYTES = 64 * 1024;
+const TURN_BYTES_MIN = 4 * CIPHER_PIECE_BYTES;
+const TURNS_MAX = 4;
 
-const chunkSizeFor = (bytes: number): number => Math.min(bytes + 1024, CHUNK_BYTES_MAX);
-
-/** V8 frees a zlib stream only in a major collection, and with it the last chunk, so that is only a part of the output. */
-const COMPRESSED_CHUNKS = 4;
-
-function levelFor(content: Uint8Array): number {
-  if (content.length < SAMPLED_BYTES_MIN) return 1;
-  const sample = content.subarray(content.length >> 1).subarray(0, SAMPLE_BYTES);
-  return deflateRawSync(sample, { level: 1 }).length < SAMPLE_BYTES * RATIO_MAX ? 1 : 0;
-}
-
-/** `zlib.gzip` would keep its whole output until a major collection. So would a listener that is not removed. */
-async function compress(content: Uint8Array, take: (chunk: Buffer) => void): Promise<void> {
-  const chunkSize = chunkSizeFor(Math.ceil(content.length / COMPRESSED_CHUNKS));
-  const stream = createGzip({ level: levelFor(content), chunkSize });
-  await finished(stream.on('data', take).end(content));
-  stream.off('data', take);
+async function encryptInPlace(cipher: CipherGCM, bytes: Uint8Array): Promise<void> {
+  const turnBytes = Math.max(TURN_BYTES_MIN, bytes.length / TURNS_MAX);
+  for (let [at, turns] = [0, 1]; at < bytes.length; at += CIPHER_PIECE_BYTES) {
+    if (at >= turns * turnBytes) await nextTurn(turns++);
+    bytes.set(cipher.update(bytes.subarray(at, at + CIPHER_PIECE_BYTES)), at);
+  }
+  cipher.final();
 }
 
 function idOf(key: Buffer): Buffer {
@@ -78,21 +69,18 @@ export class NodeEnvelope implements Envelope {
     this.linkCipher = keys.length === 0 ? undefined : new NodeLinkCipher(keys);
   }
 
-  async seal(name: string, content: Uint8Array): Promise<Uint8Array> {
+  async seal(name: string, content: Uint8Array, allocate = allocateBytes): Promise<Uint8Array> {
     const [first] = this.#keys;
-    const parts: Buffer[] = [];
-    let cipher: CipherGCM | undefined;
-    if (first !== undefined) {
-      const header = Buffer.concat([MAGIC, first.id, randomBytes(HEADER_BYTES - ID_END)]);
-      parts.push(header);
-      cipher = createCipheriv('aes-256-gcm', ...secretsOf(first.key, header)).setAAD(Buffer.from(name));
-    }
-    // Each chunk is encrypted on the main thread, because the thread pool would need two more copies.
-    await threadPool.run('compute', () =>
-      compress(content, (chunk) => parts.push(cipher?.update(chunk) ?? chunk)),
-    );
-    if (cipher !== undefined) parts.push(cipher.final(), cipher.getAuthTag());
-    return Buffer.concat(parts);
+    const out = allocate(HEADER_BYTES + gzipBytesMax(content.length) + TAG_BYTES);
+    if (first === undefined) return await gzipInto(out, content);
+    const header = Buffer.concat([MAGIC, first.id, randomBytes(HEADER_BYTES - ID_END)]);
+    const cipher = createCipheriv('aes-256-gcm', ...secretsOf(first.key, header)).setAAD(Buffer.from(name));
+    const body = await gzipInto(out.subarray(HEADER_BYTES), content);
+    // The thread pool would need two more copies.
+    await encryptInPlace(cipher, body);
+    out.set(header);
+    out.set(cipher.getAuthTag(), HEADER_BYTES + body.length);
+    return out.subarray(0, HEADER_BYTES + body.length + TAG_BYTES);
   }
 
   async open(name: string, stored: Uint8Array): Promise<Uint8Array> {

@@ -59,6 +59,11 @@ export class FolderStore implements ObjectStore {
     this.url = path;
   }
 
+  /** A put that has succeeded has awaited its writes. */
+  isDoneWith(): boolean {
+    return true;
+  }
+
   put(name: string, bytes: Uint8Array): Promise<void> {
     return this.#run('write to', async () => {
       if (!this.#isTidied) await this.#tidy();

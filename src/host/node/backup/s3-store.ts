@@ -19,6 +19,7 @@ import { checksumsOf } from './s3-checksums.js';
 import { S3Client } from './s3-client.js';
 import { REAL_TIMING, type RetryOptions } from './s3-retries.js';
 import { ANY_BUCKET } from './s3-sdk.js';
+import { isBeingSent } from './s3-transfer.js';
 
 /** Amazon never returns more names at once, and some servers refuse a request for more. */
 const PAGE_SIZE_MAX = 1000;
@@ -68,6 +69,10 @@ export class S3Store implements ObjectStore {
       sha256,
       send: (sdk) => sdk.send(new PutObjectCommand(upload)),
     });
+  }
+
+  isDoneWith(body: Uint8Array): boolean {
+    return !isBeingSent(body);
   }
 
   get(name: string): Promise<Uint8Array | undefined> {

@@ -21,13 +21,32 @@ export interface Sent {
   bytes: number;
 }
 
+/** The number of requests that have begun to send from a buffer, and whose last write has not succeeded. */
+const senders = new WeakMap<ArrayBufferLike, number>();
+
+/** A response can come before the end of its request, and a request that has failed counts for ever. */
+export function isBeingSent({ buffer }: Uint8Array): boolean {
+  return (senders.get(buffer) ?? 0) > 0;
+}
+
+function countSender({ buffer }: Uint8Array, change: 1 | -1): void {
+  senders.set(buffer, (senders.get(buffer) ?? 0) + change);
+}
+
 /** Writes the body and ends the request, which must have the header `Content-Length`. */
 export function sendBody(request: ClientRequest, body: Uint8Array | string | undefined, sent: Sent): void {
   if (body === undefined || typeof body === 'string') return void request.end(body);
+  countSender(body, 1);
+  sendPiece(request, body, sent);
+}
+
+function sendPiece(request: ClientRequest, body: Uint8Array, sent: Sent): void {
   const piece = body.subarray(sent.bytes, sent.bytes + PIECE_BYTES);
   request.write(piece, (error) => {
     sent.bytes += piece.length;
-    if (!error && sent.bytes < body.length) sendBody(request, body, sent);
+    if (error) return;
+    if (sent.bytes < body.length) sendPiece(request, body, sent);
+    else countSender(body, -1);
   });
   if (sent.bytes + piece.length === body.length) request.end();
 }

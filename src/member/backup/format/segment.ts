@@ -6,7 +6,13 @@
  *     body:  for each entry: kind + 4 * step, term and time as differences from the entry before, data (bytes)
  */
 
-import { ByteReader, ByteWriter, encodeUtf8, MalformedError } from '../../../base/stdx/index.js';
+import {
+  allocateBytes,
+  ByteReader,
+  ByteWriter,
+  encodeUtf8,
+  MalformedError,
+} from '../../../base/stdx/index.js';
 import type { Entry, EntryKind } from '../../../raft/index.js';
 import type { Point } from './names.js';
 
@@ -33,8 +39,10 @@ export interface Block extends Point {
 
 const BLOCK_HEADER_BYTES = 256;
 
-export function encodeSegment(blocks: readonly Block[]): Uint8Array {
-  const out = new ByteWriter(blocks.reduce((sum, { body }) => sum + body.length + BLOCK_HEADER_BYTES, 0));
+/** `allocate` returns the buffer, which may be larger and need not be empty. */
+export function encodeSegment(blocks: readonly Block[], allocate = allocateBytes): Uint8Array {
+  const out = new ByteWriter(0);
+  out.buf = allocate(blocks.reduce((sum, { body }) => sum + body.length + BLOCK_HEADER_BYTES, 1));
   for (const { firstIndex, index, revisionBefore, revision, since, time, rules, body } of blocks) {
     for (const value of [firstIndex, index, revisionBefore, revision, since, time]) out.varint(value);
     for (const bytes of [encodeUtf8(rules), body]) {

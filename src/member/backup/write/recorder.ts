@@ -3,7 +3,7 @@
  * that any of them can take over the upload.
  */
 import type { Clock } from '../../../base/platform/index.js';
-import { ByteQueue } from '../../../base/stdx/index.js';
+import { assert, ByteQueue } from '../../../base/stdx/index.js';
 import type { Entry } from '../../../raft/index.js';
 import { cursorAt } from '../format/fingerprint.js';
 import { isRequest, linkAt, linkOf } from '../format/link.js';
@@ -224,6 +224,16 @@ export class Recorder {
       if (bytes >= bytesMax || this.clockWatch.jumpsAfter(block.index)) break;
     }
     return run;
+  }
+
+  /** Returns blocks that outlast their time in the recorder. Their bodies are in `into`, which has room for all. */
+  copyOf(blocks: readonly RecordedBlock[], into: Uint8Array): Block[] {
+    let at = 0;
+    return blocks.map(({ firstIndex, index, revisionBefore, revision, since, time, rules, start, bytes }) => {
+      const body = this.#bodies.copyInto(into.subarray(at, (at += bytes)), start);
+      assert(body.length === bytes, 'there is room for the body');
+      return { firstIndex, index, revisionBefore, revision, since, time, rules, body };
+    });
   }
 
   /** Returns the link of an entry in the closed blocks or just before them. It is empty if it is unknown. */

@@ -1,5 +1,5 @@
 /** Writes a member's entries to its timeline, with the notes about its clock and the heads that belong to them. */
-import { assert } from '../../../base/stdx/index.js';
+import { assert, giveBlockBack, takeBlockFor } from '../../../base/stdx/index.js';
 import type { Archive } from '../archive.js';
 import { RefusedError } from '../errors.js';
 import {
@@ -42,6 +42,13 @@ interface Stint {
   readonly notes: string[];
   /** The last head, unless there is news for the next. */
   head: Head | undefined;
+}
+
+interface NextSegment {
+  readonly segment: SegmentName;
+  readonly blocks: readonly Block[];
+  /** The pooled memory that the blocks' bodies are in. */
+  readonly bodies: Uint8Array;
 }
 
 export class SegmentWriter {
@@ -91,7 +98,7 @@ export class SegmentWriter {
       for (; stint.notes.length > 0; stint.notes.shift()) await archive.writeRecord(stint.notes[0]!, {});
       if (next === undefined) return;
       const isFirst = tail.last === undefined;
-      await this.#write(stint, next.segment, next.blocks);
+      await this.#write(stint, next);
       if (isFirst) this.#queueEarlierSteps(stint);
     }
   }
@@ -166,13 +173,15 @@ export class SegmentWriter {
     stint.head = undefined;
   }
 
-  #nextSegment({ timeline, index, last }: Tail): { segment: SegmentName; blocks: Block[] } | undefined {
+  #nextSegment({ timeline, index, last }: Tail): NextSegment | undefined {
     const { recorder, writer } = this.#parts.source;
-    // The bodies are copied now, because the recorder may drop the blocks while the upload waits.
-    const recorded = recorder.blocksAfter(index, SEGMENT_BYTES).map((block) => ({ ...block }));
+    const recorded = recorder.blocksAfter(index, SEGMENT_BYTES);
     if (recorded.length === 0) return undefined;
+    // The bodies are copied now, because the recorder may drop the blocks while the upload waits.
+    const bodies = takeBlockFor(recorded.reduce((sum, { bytes }) => sum + bytes, 0));
+    const copied = recorder.copyOf(recorded, bodies);
     const isContinuation = last?.index === index;
-    const blocks = isContinuation ? entriesAfter(recorded, index, last.revision) : recorded;
+    const blocks = isContinuation ? entriesAfter(copied, index, last.revision) : copied;
     const { firstIndex } = blocks[0]!;
     const { index: lastIndex, revision, time, link } = recorded.at(-1)!;
     // After a restart, the member knows no link until it applies a request.
@@ -181,10 +190,10 @@ export class SegmentWriter {
     const fields = { index: lastIndex, firstIndex, revision, time, writer, ...links };
     const segment = { ...fields, level: 0, firstTime: time, coveredBytes: 0, isHollow: false };
     const name = segmentName(timeline.id, segment, this.#parts.archive.linkCipher);
-    return { segment: { ...segment, name }, blocks };
+    return { segment: { ...segment, name }, blocks, bodies };
   }
 
-  async #write(stint: Stint, segment: SegmentName, blocks: readonly Block[]): Promise<void> {
+  async #write(stint: Stint, { segment, blocks, bodies }: NextSegment): Promise<void> {
     const { archive, status, onProgress } = this.#parts;
     const { index, link } = segment;
     assert(stint.index === stint.tail.index, 'nothing else moves the end of the log during an upload');
@@ -194,12 +203,15 @@ export class SegmentWriter {
       'the entries of a segment are consecutive',
     );
     assert(stint.notes.length === 0, 'a jump of the clock is noted before the entries that follow it');
-    const content = encodeSegment(blocks);
+    let memory: Uint8Array | undefined;
+    const content = encodeSegment(blocks, (bytes) => (memory = takeBlockFor(bytes)));
+    giveBlockBack(bodies);
     if (this.attempted === undefined || this.attempted.index <= stint.index) this.attempted = { index, link };
     onProgress();
     const storedBytes = await archive.write(segment.name, content);
     status.uploadedBytes += storedBytes;
     this.logBytes += content.length;
+    giveBlockBack(memory!);
     this.written = segment;
     stint.tail.add(segment);
     const now = this.#parts.source.clock.now();

@@ -36,7 +36,7 @@ export type { Summary, Target, Uploader };
 
 /** The bucket damages nothing, so objects need no checksum. */
 const PLAIN: Envelope = {
-  seal: async (_name, content) => content,
+  seal: async (_name, content) => content.slice(),
   open: async (_name, stored) => stored.slice(),
 };
 
