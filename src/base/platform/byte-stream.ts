@@ -5,10 +5,13 @@
  * keep them; bytes given to `write` belong to the stream until it has sent them and must not change meanwhile.
  */
 export interface ByteStream {
-  /** Queues bytes. Returns false when more than the stream's high-water mark waits to be sent. */
-  write(bytes: Uint8Array): boolean;
+  /**
+   * Queues bytes. Returns false when more than the stream's high-water mark waits to be sent. If some are still buffered afterwards, a
+   * stream may call `onEnd` later, once, and tell whether they were sent and are free again.
+   */
+  write(bytes: Uint8Array, onEnd?: (isSent: boolean) => void): boolean;
   /** {@link write} of many pieces, which leave together. */
-  writeAll(pieces: readonly Uint8Array[]): boolean;
+  writeAll(pieces: readonly Uint8Array[], onEnd?: (isSent: boolean) => void): boolean;
   /** Bytes queued and not yet taken by the system. */
   readonly bufferedBytes: number;
   /** Stops and resumes `onData`, to hold back a sender. */

@@ -40,15 +40,15 @@ export class PendingStream implements ByteStream {
     return this.#stream?.bufferedBytes ?? this.#waitingBytes;
   }
 
-  write(bytes: Uint8Array): boolean {
-    if (this.#stream !== undefined) return this.#stream.write(bytes);
+  write(bytes: Uint8Array, onEnd?: (isSent: boolean) => void): boolean {
+    if (this.#stream !== undefined) return this.#stream.write(bytes, onEnd);
     this.#waiting.push(bytes);
     this.#waitingBytes += bytes.length;
     return true;
   }
 
-  writeAll(pieces: readonly Uint8Array[]): boolean {
-    if (this.#stream !== undefined) return this.#stream.writeAll(pieces);
+  writeAll(pieces: readonly Uint8Array[], onEnd?: (isSent: boolean) => void): boolean {
+    if (this.#stream !== undefined) return this.#stream.writeAll(pieces, onEnd);
     for (const piece of pieces) this.write(piece);
     return true;
   }

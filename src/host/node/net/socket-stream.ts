@@ -58,12 +58,12 @@ export class SocketStream implements ByteStream {
     return this.#socket.connecting;
   }
 
-  write(bytes: Uint8Array): boolean {
-    return this.#writer.write(bytes);
+  write(bytes: Uint8Array, onEnd?: (isSent: boolean) => void): boolean {
+    return this.#writer.write(bytes, onEnd);
   }
 
-  writeAll(pieces: readonly Uint8Array[]): boolean {
-    return this.#writer.writeAll(pieces);
+  writeAll(pieces: readonly Uint8Array[], onEnd?: (isSent: boolean) => void): boolean {
+    return this.#writer.writeAll(pieces, onEnd);
   }
 
   pause(): void {

@@ -35,9 +35,18 @@ export class SocketWriter {
   }
 
   /** False if the other side reads too slowly: `drain` follows. */
-  write(bytes: Uint8Array): boolean {
+  write(bytes: Uint8Array, onEnd?: (isSent: boolean) => void): boolean {
     const written = this.#tryWrite(bytes, bytes.length);
-    return written === bytes.length || this.#socket.write(written === 0 ? bytes : bytes.subarray(written));
+    if (written === bytes.length) return true;
+    return this.#socket.write(
+      written === 0 ? bytes : bytes.subarray(written),
+      onEnd && this.#reporting(onEnd),
+    );
+  }
+
+  /** Node.js also reports success for a write that was cancelled because its socket was destroyed. */
+  #reporting(onEnd: (isSent: boolean) => void): (error?: Error | null) => void {
+    return (error) => onEnd(!error && !this.#socket.destroyed);
   }
 
   /** {@link write} of the first bytes of a buffer that the caller uses again. What has to wait is copied. */
@@ -56,7 +65,7 @@ export class SocketWriter {
   }
 
   /** {@link write} of pieces that leave together, without being joined. */
-  writeAll(pieces: readonly Uint8Array[]): boolean {
+  writeAll(pieces: readonly Uint8Array[], onEnd?: (isSent: boolean) => void): boolean {
     let written = 0;
     try {
       if (this.#isFree() && pieces.length <= PIECES_MAX) written = writevSync(this.#fd, pieces);
@@ -68,8 +77,8 @@ export class SocketWriter {
     if (next === pieces.length) return true;
     const socket = this.#socket;
     socket.cork();
-    let hasRoom = socket.write(pieces[next++]!.subarray(written));
-    while (next < pieces.length) hasRoom = socket.write(pieces[next++]!);
+    for (; next < pieces.length - 1; written = 0) socket.write(pieces[next++]!.subarray(written));
+    const hasRoom = socket.write(pieces[next]!.subarray(written), onEnd && this.#reporting(onEnd));
     socket.uncork();
     return hasRoom;
   }

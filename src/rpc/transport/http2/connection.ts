@@ -10,7 +10,7 @@
  * A method `#on...` handles one type of frame and returns false when it has ended the connection.
  */
 import type { ByteStream, Clock } from '../../../base/platform/index.js';
-import { equalBytes, readUint32BE } from '../../../base/stdx/index.js';
+import { decodeLatin1, equalBytes, readUint32BE } from '../../../base/stdx/index.js';
 import { BlockCache } from './block-cache.js';
 import type { ConnectionHost } from './connection-host.js';
 import { writeGoAway, writePing, writePingAck, writeRaw, writeSettingsAck } from './control-frames.js';
@@ -232,6 +232,10 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     this.#host.onRoom();
   }
 
+  takesData(id: number): boolean {
+    return this.#streams.find(id)?.remoteClosed === false;
+  }
+
   onOversizedFrame(): void {
     this.fail(ErrorCode.FRAME_SIZE_ERROR, 'frame too large');
   }
@@ -355,9 +359,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   #onContinuation(flags: number, id: number, buf: Uint8Array, start: number, end: number): boolean {
     const block = this.#block;
     if (block.streamId === 0) return this.fail(ErrorCode.PROTOCOL_ERROR, 'unexpected CONTINUATION');
-    if (!block.add(buf, start, end)) {
-      return this.fail(ErrorCode.ENHANCE_YOUR_CALM, 'header block too large');
-    }
+    if (!block.add(buf, start, end)) return this.fail(ErrorCode.ENHANCE_YOUR_CALM, 'header block too large');
     if ((flags & Flag.END_HEADERS) === 0) return true;
     const { buf: whole, length } = block;
     block.close();
@@ -462,9 +464,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
       if (start === end) return this.#idleFrame();
       return this.fail(ErrorCode.FRAME_SIZE_ERROR, 'SETTINGS acknowledgement with a payload');
     }
-    if (!this.#floods.settings.take()) {
-      return this.fail(ErrorCode.ENHANCE_YOUR_CALM, 'too many SETTINGS');
-    }
+    if (!this.#floods.settings.take()) return this.fail(ErrorCode.ENHANCE_YOUR_CALM, 'too many SETTINGS');
     const windowBefore = this.peer.initialWindowBytes;
     const error = readSettings(buf, start, end, this.#role, this.peer);
     if (error !== ErrorCode.NO_ERROR) return this.fail(error, 'bad SETTINGS');
@@ -491,9 +491,9 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   }
 
   #onGoAway(buf: Uint8Array, start: number, end: number): boolean {
-    let text = '';
-    const textEnd = Math.min(end, start + 8 + limits.GOAWAY_TEXT_BYTES_MAX);
-    for (let i = start + 8; i < textEnd; i++) text += String.fromCharCode(buf[i]!);
+    const text = decodeLatin1(
+      buf.subarray(start + 8, Math.min(end, start + 8 + limits.GOAWAY_TEXT_BYTES_MAX)),
+    );
     this.#host.onGoAway(readUint31(buf, start), readUint32BE(buf, start + 4), text);
     return this.#idleFrame();
   }

@@ -88,3 +88,27 @@ test('reading stops when the sink says so', () => {
   self.reader.read(frame(6, 0, 4, new Uint8Array(8)), 0);
   assert.equal(self.lines.length, 2);
 });
+
+test('a long DATA frame that spans chunks is handed on where it is, in two parts at most', () => {
+  for (let seed = 1; seed <= 100; seed++) {
+    const prng = new Prng(seed);
+    const payloads = Array.from({ length: 5 }, () => prng.bytes(prng.between(8192, 16_384)));
+    const bytes = concatBytes(payloads.map((payload, i) => frame(0, i === 4 ? 1 : 0, 1, payload)));
+    const parts: Uint8Array[] = [];
+    const endsAt: number[] = [];
+    const reader = new FrameReader({
+      takesData: () => true,
+      onFrame(_type, flags, _id, buf, start, end) {
+        parts.push(buf.subarray(start, end));
+        if (flags === 1) endsAt.push(parts.length);
+        return true;
+      },
+      onOversizedFrame() {},
+    });
+    const chunkBytes = prng.pick([1, 7, 5000, 16_384]);
+    for (let at = 0; at < bytes.length; at += chunkBytes) reader.read(bytes.subarray(at, at + chunkBytes), 0);
+    assert.deepEqual([concatBytes(parts), endsAt], [concatBytes(payloads), [parts.length]], `seed ${seed}`);
+    assert.ok(parts.length <= 9 && parts.every(({ length }) => length > 0));
+    if (chunkBytes === 16_384) assert.ok(parts.slice(0, -1).every(({ buffer }) => buffer === bytes.buffer));
+  }
+});

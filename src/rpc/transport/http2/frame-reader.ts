@@ -1,12 +1,18 @@
 /**
  * Cuts incoming chunks into frames. A frame that lies in one chunk is handed on where it is; one that is spread over
- * chunks is collected in a buffer of its own, which is never reused, so receivers may keep what they are given.
+ * chunks is collected in a buffer of its own, which is never reused, so receivers may keep what they are given. With TLS nearly every
+ * frame of a long message spans two chunks, so such a frame is handed on as several instead, each where it is.
  */
 import { copyBytes, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { FRAME_HEADER_BYTES, readUint31 } from './frame.js';
+import { Flag, FRAME_HEADER_BYTES, FrameType, readUint31 } from './frame.js';
 import { FRAME_BYTES_MAX } from './limits.js';
 
+/** A shorter frame is cheap to collect. */
+const DIVIDED_BYTES_MIN = FRAME_BYTES_MAX / 2;
+
 export interface FrameSink {
+  /** True if the stream is open for DATA, so that one frame means the same to it as several. */
+  takesData?(streamId: number): boolean;
   /** A whole frame; its payload is `buf[start, end)`. Returns false to stop reading for good. */
   onFrame(
     type: number,
@@ -27,6 +33,8 @@ export class FrameReader {
   #headerFill = 0;
   #payload: Uint8Array = EMPTY_BYTES;
   #payloadFill = 0;
+  /** What has not come of a frame that is handed on in parts. */
+  #restBytes = 0;
 
   constructor(sink: FrameSink) {
     this.#sink = sink;
@@ -68,7 +76,8 @@ export class FrameReader {
     this.#payloadFill = 0;
     if (n < FRAME_HEADER_BYTES) return;
     this.#openPayload();
-    this.#fillPayload(chunk, at + n);
+    if (this.#restBytes > 0) this.#passOn(chunk, at + n);
+    else this.#fillPayload(chunk, at + n);
   }
 
   /** Adds to the frame begun earlier; returns where the next one starts. */
@@ -86,6 +95,7 @@ export class FrameReader {
       }
       this.#openPayload();
     }
+    if (this.#restBytes > 0) return this.#passOn(chunk, at);
     at = this.#fillPayload(chunk, at);
     if (this.#payloadFill < this.#payload.length) return at;
     const payload = this.#payload;
@@ -96,8 +106,29 @@ export class FrameReader {
   }
 
   #openPayload(): void {
-    this.#payload = new Uint8Array(frameLength(this.#header, 0));
+    const header = this.#header;
+    const length = frameLength(header, 0);
+    const isPlainData = header[3] === FrameType.DATA && (header[4]! & (Flag.PADDED | Flag.END_STREAM)) === 0;
+    if (isPlainData && length >= DIVIDED_BYTES_MIN && this.#sink.takesData?.(readUint31(header, 5)) === true)
+      this.#restBytes = length;
+    else this.#payload = new Uint8Array(length);
     this.#payloadFill = 0;
+  }
+
+  /** Hands on one part. The rest is collected if it needs more than one further chunk, so a frame becomes two at most. */
+  #passOn(chunk: Uint8Array, at: number): number {
+    const header = this.#header;
+    const end = Math.min(chunk.length, at + this.#restBytes);
+    const isBegun = this.#restBytes < frameLength(header, 0);
+    if (isBegun && end - at < this.#restBytes) {
+      this.#payload = new Uint8Array(this.#restBytes);
+      this.#restBytes = 0;
+      return this.#fillPayload(chunk, at);
+    }
+    this.#restBytes -= end - at;
+    if (this.#restBytes === 0) this.#headerFill = 0;
+    if (end > at) this.#frame(header, 0, chunk, at, end);
+    return end;
   }
 
   #fillPayload(chunk: Uint8Array, at: number): number {

@@ -100,12 +100,9 @@ export const OUT_BYTES_INITIAL = 512;
 export const OUT_BYTES_USUAL = 4096;
 export const OUT_BYTES_KEPT = 65_536;
 
-/** The size and maximum number of the output buffers that connections share when their own is too small. */
-export const OUT_BYTES_SHARED = 131_072;
-export const OUT_SHARED_MAX = 16;
-
-/** Once this many blocks wait for a stream to drain, later ones are not kept for reuse. A busy stream may never drain. */
-export const OUT_BLOCKS_KEPT_MAX = 16;
+/** The least size of the block that a connection borrows when its own buffer is too small, and how many connections may at once. */
+export const OUT_BYTES_BORROWED = 131_072;
+export const OUT_BORROWERS_MAX = 16;
 
 /**
  * Above this many unsent bytes in the byte stream, messages wait in their streams' queues. The kernel already

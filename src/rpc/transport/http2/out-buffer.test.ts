@@ -4,7 +4,7 @@ import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js'
 import type { ByteStream } from '../../../base/platform/index.js';
 import { takeBlock } from '../../../base/stdx/index.js';
 import { FlushQueue } from './flush-queue.js';
-import { OUT_BLOCKS_KEPT_MAX, TURN_BYTES_MAX } from './limits.js';
+import { OUT_BORROWERS_MAX, TURN_BYTES_MAX } from './limits.js';
 import { OutBuffer } from './out-buffer.js';
 import { QueueContent } from './send-queue.js';
 import { Sender } from './sender.js';
@@ -82,50 +82,54 @@ test('a connection has small buffers until it needs more, and then keeps the lar
   );
 });
 
-/** As with TLS, no write finishes at once, and only a write that returns false is followed by the drain event. */
-function deferringPeer(hasRoom: boolean) {
+/** As with TLS, no write finishes at once. */
+function deferringPeer() {
   const clock = new ManualClock();
   const written: Uint8Array[] = [];
-  const writeAll = (pieces: Uint8Array[]): boolean => {
+  const ends: ((isSent: boolean) => void)[] = [];
+  const writeAll = (pieces: Uint8Array[], onEnd = (_: boolean) => {}): void => {
     written.push(...pieces);
+    ends.push(onEnd);
     peer.bufferedBytes = 1;
-    return hasRoom;
   };
-  const peer = { bufferedBytes: 0, write: (bytes: Uint8Array) => writeAll([bytes]), writeAll };
+  const peer = {
+    bufferedBytes: 0,
+    write: (bytes: Uint8Array, onEnd?: () => void) => writeAll([bytes], onEnd),
+    writeAll,
+  };
   const out = new OutBuffer(peer as unknown as ByteStream, new FlushQueue(clock), () => {});
-  return { clock, written, peer, out };
+  return { clock, written, ends, peer, out };
 }
 
-for (const [when, hasRoom, kept] of [
-  ['no drain event will come', true, 0],
-  ['the drain event is late', false, OUT_BLOCKS_KEPT_MAX],
-] as const) {
-  test(`sent blocks do not pile up when ${when}`, () => {
-    const { clock, peer, out } = deferringPeer(hasRoom);
-    const blocks = Array.from({ length: 100 }, takeBlock);
-    for (const block of blocks) {
-      out.refer(block.subarray(0, 3000));
-      out.giveBackOnceSent(block);
-      clock.runDeferred();
-    }
-    assert.ok(!blocks.includes(takeBlock()), 'a block was reused before it was sent');
-    peer.bufferedBytes = 0;
-    out.drained();
-    assert.equal(blocks.filter(() => blocks.includes(takeBlock())).length, kept);
-  });
-}
-
-test('a stream that finishes no write at once does not use up the shared buffers', () => {
-  const { clock, written, out } = deferringPeer(true);
-  for (const [i, bytes] of [10, 5000, 6000, 7000].entries()) {
-    out.reserve(bytes);
-    out.buf.fill(i, 0, bytes);
-    out.len = bytes;
+test('a block is used again only after its own write has succeeded, whatever else ends', () => {
+  const { clock, ends, peer, out } = deferringPeer();
+  const blocks = Array.from({ length: 3 }, takeBlock);
+  for (const block of blocks) {
+    out.refer(block.subarray(0, 3000));
+    out.giveBackOnceSent(block);
     clock.runDeferred();
   }
+  peer.bufferedBytes = 0;
+  out.drained();
+  out.close();
+  ends[0]!(true);
+  ends[1]!(false);
+  const taken = Array.from({ length: 3 }, takeBlock);
   assert.deepEqual(
-    written.map(({ buffer }) => buffer.byteLength),
-    [512, 5000, 6000, 7000],
+    blocks.map((block) => taken.includes(block)),
+    [true, false, false],
   );
+});
+
+test('a stream that stalls holds only a few blocks that are mostly empty', () => {
+  const { clock, written, ends, out } = deferringPeer();
+  for (let i = 0; i < 2 * OUT_BORROWERS_MAX; i++) {
+    out.reserve(5000);
+    out.buf.fill(i, 0, 5000);
+    out.len = 5000;
+    clock.runDeferred();
+  }
+  assert.equal(written.filter(({ buffer }) => buffer.byteLength > 5000).length, OUT_BORROWERS_MAX);
   assert.ok(written.every((bytes, i) => bytes.every((byte) => byte === i)));
+  for (const end of ends) end(true);
 });

@@ -1,29 +1,28 @@
 /**
  * The one output buffer of a connection. The frames of all streams are appended and leave together in one `write`; long
  * pieces of messages are not copied in but referred to, and take their place as it leaves. The bytes given to `write` belong
- * to the byte stream until it has sent them: the buffer is used again only if the stream had nothing left afterwards, which
- * is the usual case.
+ * to the byte stream until it has sent them: memory is used again only if the stream had nothing left afterwards, or reports
+ * the end of the write.
  */
 import type { ByteStream } from '../../../base/platform/index.js';
-import { copyOf, giveBlockBack } from '../../../base/stdx/index.js';
+import { copyOf, giveBlockBack, takeLargeBlock } from '../../../base/stdx/index.js';
 import type { Flushable, FlushQueue } from './flush-queue.js';
 import {
   BACKLOG_BYTES_HIGH,
   BACKLOG_BYTES_STOP,
   FLUSH_BYTES,
-  OUT_BLOCKS_KEPT_MAX,
+  OUT_BORROWERS_MAX,
+  OUT_BYTES_BORROWED,
   OUT_BYTES_INITIAL,
   OUT_BYTES_KEPT,
-  OUT_BYTES_SHARED,
   OUT_BYTES_USUAL,
-  OUT_SHARED_MAX,
   TURN_BYTES_MAX,
 } from './limits.js';
 
-/** Buffers of `OUT_BYTES_SHARED` bytes that no connection uses. */
-const sharedBuffers: Uint8Array[] = [];
-/** The number of shared buffers, free or borrowed. */
-let sharedCount = 0;
+/** The number of connections that are filling a block of the pool. Many at once would hold much more memory than they have to send. */
+let borrowerCount = 0;
+/** The number of mostly empty blocks that streams have not sent yet. It has the same limit, because a stream may stall. */
+let sparseCount = 0;
 
 export class OutBuffer implements Flushable {
   /** Writers `reserve`, store at `len` and advance it. `reserve` may replace `buf`. */
@@ -40,10 +39,8 @@ export class OutBuffer implements Flushable {
   #ownBytes = OUT_BYTES_INITIAL;
   /** The earlier own buffer. TLS never finishes a write at once, so two take turns. */
   #spare: Uint8Array | undefined;
-  /** True if `buf` is a shared buffer. */
-  #isShared = false;
-  /** True if the stream did not finish the last write at once. */
-  #wasUnfinished = false;
+  /** True if `buf` is a block of the pool. */
+  #isBorrowed = false;
   /** Bytes of the last write: the next buffer is likely to need as many. */
   #lastBytes = 0;
   #scheduled = false;
@@ -56,9 +53,8 @@ export class OutBuffer implements Flushable {
   /** Bytes referenced since the last flush. */
   #turnBytes = 0;
   readonly #onNextTurn: () => void;
-  /** The blocks that hold pieces: those not yet written, and those written but not yet sent. */
+  /** The blocks that are free once the next write has been sent. */
   #blocks: Uint8Array[] = [];
-  #blocksOnWay: Uint8Array[] = [];
 
   /** See {@link sendAfter}. */
   #late: Uint8Array | undefined;
@@ -148,12 +144,11 @@ export class OutBuffer implements Flushable {
     this.#closed = true;
     this.len = 0;
     this.#forgetReferred();
-    this.#giveBack(this.buf, true);
+    this.#endUse(true);
   }
 
   drained(): void {
     this.congested = false;
-    if (this.#stream.bufferedBytes === 0) this.#giveBlocksBack();
     if (!this.#paused) return;
     this.#paused = false;
     this.#stream.resume();
@@ -165,11 +160,12 @@ export class OutBuffer implements Flushable {
     const need = this.len + count;
     if (need <= this.buf.length) return;
     const { buf, len } = this;
-    const wasShared = this.#isShared;
+    const wasBorrowed = this.#isBorrowed;
+    if (wasBorrowed) borrowerCount--;
     const larger = this.#larger(need);
     if (len > 0) larger.set(buf.subarray(0, len));
     this.buf = larger;
-    if (wasShared) sharedBuffers.push(buf);
+    if (wasBorrowed) giveBlockBack(buf);
   }
 
   #write(): void {
@@ -178,7 +174,7 @@ export class OutBuffer implements Flushable {
       this.#forgetReferred();
     }
     if (this.len === 0 && this.#referredBytes === 0) {
-      this.#giveBack(this.buf, true);
+      this.#endUse(true);
       return;
     }
     const stream = this.#stream;
@@ -188,21 +184,18 @@ export class OutBuffer implements Flushable {
     this.#lastBytes = length;
     this.#bytesSinceLate += length + this.#referredBytes;
     this.len = 0;
-    // A copy of the bytes costs less than a new shared buffer for each write.
-    const isCopied = this.#isShared && this.#wasUnfinished;
+    const isBorrowed = this.#isBorrowed;
+    const isSparse = isBorrowed && length < sent.length / 4;
+    const isCopied = isSparse && sparseCount >= OUT_BORROWERS_MAX;
     const bytes = isCopied ? copyOf(sent, 0, length) : sent.subarray(0, length);
-    const hasRoom =
-      this.#referredBytes === 0 ? stream.write(bytes) : stream.writeAll(this.#takePieces(bytes, length));
+    if (isBorrowed && !isCopied) this.#blocks.push(sent);
+    if (isBorrowed) this.#endUse(isCopied);
+    const onEnd = this.#blocks.length === 0 ? undefined : lend(this.#blocks.splice(0), isSparse && !isCopied);
+    if (this.#referredBytes === 0) stream.write(bytes, onEnd);
+    else stream.writeAll(this.#takePieces(bytes, length), onEnd);
     const buffered = stream.bufferedBytes;
-    this.#wasUnfinished = buffered > 0;
-    if (this.#blocks.length > 0) {
-      // Without a drain event nothing tells when the blocks are free, so they are left to the garbage collector.
-      const isKept = buffered === 0 || (!hasRoom && this.#blocksOnWay.length < OUT_BLOCKS_KEPT_MAX);
-      if (isKept) this.#blocksOnWay.push(...this.#blocks);
-      this.#blocks = [];
-    }
-    if (buffered === 0) this.#giveBlocksBack();
-    this.#giveBack(sent, isCopied || buffered === 0);
+    if (buffered === 0) onEnd?.(true);
+    if (!isBorrowed) this.#endUse(buffered === 0);
     if (buffered <= BACKLOG_BYTES_HIGH) return;
     this.congested = true;
     // Acknowledgements and resets are still appended; a peer that provokes them without reading is not read either.
@@ -227,12 +220,6 @@ export class OutBuffer implements Flushable {
     return pieces;
   }
 
-  #giveBlocksBack(): void {
-    if (this.#blocksOnWay.length === 0) return;
-    for (const block of this.#blocksOnWay) giveBlockBack(block);
-    this.#blocksOnWay = [];
-  }
-
   #forgetReferred(): void {
     this.#referred.length = 0;
     this.#positions.length = 0;
@@ -240,7 +227,7 @@ export class OutBuffer implements Flushable {
   }
 
   /**
-   * Returns a buffer for `need` bytes, preferably a shared one, since busy connections send one at a time.
+   * Returns a buffer for `need` bytes, preferably a block of the pool, since busy connections send one at a time.
    */
   #larger(need: number): Uint8Array {
     if (need <= OUT_BYTES_USUAL) {
@@ -249,32 +236,43 @@ export class OutBuffer implements Flushable {
       this.#spare = undefined;
       return this.#own;
     }
-    this.#isShared = need <= OUT_BYTES_SHARED && (sharedBuffers.length > 0 || sharedCount < OUT_SHARED_MAX);
-    if (this.#isShared) {
-      const shared = sharedBuffers.pop();
-      if (shared !== undefined) return shared;
-      sharedCount++;
-      return new Uint8Array(OUT_BYTES_SHARED);
+    this.#isBorrowed = borrowerCount < OUT_BORROWERS_MAX;
+    if (this.#isBorrowed) {
+      borrowerCount++;
+      return takeLargeBlock(Math.max(need, OUT_BYTES_BORROWED));
     }
     let capacity = Math.max(this.buf.length * 2, this.#lastBytes);
     while (capacity < need) capacity *= 2;
     return new Uint8Array(capacity);
   }
 
-  /** Called after `sent` was written to the stream. `isFree` is true if the stream has also sent it. */
-  #giveBack(sent: Uint8Array, isFree: boolean): void {
+  /** Goes back to the connection's own buffer. `isFree` is true if nothing else holds the present one. */
+  #endUse(isFree: boolean): void {
+    const sent = this.buf;
     if (sent === this.#own) {
       if (!isFree) {
         this.#own = this.#spare ?? new Uint8Array(this.#ownBytes);
         this.#spare = sent.length === this.#ownBytes ? sent : undefined;
       }
-    } else if (this.#isShared) {
-      if (isFree) sharedBuffers.push(sent);
-      else sharedCount--;
+    } else if (this.#isBorrowed) {
+      borrowerCount--;
+      if (isFree) giveBlockBack(sent);
     } else if (isFree && sent.length <= OUT_BYTES_KEPT) {
       this.#own = sent;
     }
-    this.#isShared = false;
+    this.#isBorrowed = false;
     this.buf = this.#own;
   }
+}
+
+/** Returns the function that ends a write of these blocks. Only its first call counts, since a stream that had nothing left may call it too. */
+function lend(blocks: readonly Uint8Array[], isSparse: boolean): (isSent: boolean) => void {
+  let isOver = false;
+  if (isSparse) sparseCount++;
+  return (isSent) => {
+    if (isOver) return;
+    isOver = true;
+    if (isSparse) sparseCount--;
+    if (isSent) for (const block of blocks) giveBlockBack(block);
+  };
 }

@@ -4,11 +4,12 @@
  */
 import {
   assert,
+  BLOCK_BYTES,
   copyBytes,
-  copyOf,
   EMPTY_BYTES,
   type FilePiece,
   loadPiece,
+  takeBlock,
 } from '../../../base/stdx/index.js';
 import type { OutBuffer } from './out-buffer.js';
 
@@ -16,7 +17,7 @@ const CHUNK_BYTES = 16_384;
 /** A queue begins with what it needs, often little for a client that does not read, and grows to whole chunks. */
 const SMALL_BYTES_MAX = 6 * 1024;
 const SMALL_BYTES_MIN = 256;
-/** More than this in one piece gets memory of its own. */
+/** More than this in one piece goes into blocks of the pool, which are passed on by reference. */
 const PIECE_BYTES_MAX = 8 * CHUNK_BYTES;
 /** Payloads up to this size are cheaper to copy than to write as a separate piece. */
 const COPIED_BYTES_MAX = 2048;
@@ -78,9 +79,15 @@ export class SendQueue {
    * Appends a copy. `more` is the number of bytes that follow immediately, and is used to size a small chunk.
    */
   push(src: Uint8Array, start: number, end: number, more = 0): void {
-    if (end - start > PIECE_BYTES_MAX) return this.give(copyOf(src, start, end));
-    this.bytes += end - start;
     let at = start;
+    if (end - start > PIECE_BYTES_MAX) {
+      for (; end - at >= BLOCK_BYTES; at += BLOCK_BYTES) {
+        const block = takeBlock();
+        copyBytes(block, 0, src, at, at + BLOCK_BYTES);
+        this.give(block, block);
+      }
+    }
+    this.bytes += end - at;
     while (at < end) {
       let last = this.#chunks[this.#chunks.length - 1]?.bytes;
       if (last === undefined || this.#tail === last.length) {

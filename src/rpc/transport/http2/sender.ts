@@ -20,6 +20,9 @@ import type { Http2Stream } from './stream.js';
 /** Compressed-flag and length in front of each gRPC message. */
 export const MESSAGE_PREFIX_BYTES = 5;
 
+/** Room for the frames' headers and for what precedes them, so that a write fits a block of {@link FLUSH_BYTES}. */
+const FRAMING_BYTES = 1024;
+
 export class Sender implements PieceHolder {
   readonly out: OutBuffer;
   /** Bytes we may still send on the connection. */
@@ -281,7 +284,7 @@ export class Sender implements PieceHolder {
   #sendableBytes(stream: Http2Stream, wanted: number): number {
     const count = Math.min(wanted, stream.sendWindow, this.window);
     if (count > 0) {
-      const inOneWrite = Math.min(count, FLUSH_BYTES);
+      const inOneWrite = Math.min(count, FLUSH_BYTES - FRAMING_BYTES);
       this.out.reserve(inOneWrite + FRAME_HEADER_BYTES * Math.ceil(inOneWrite / this.frameBytesMax));
     }
     return count;
