@@ -45,6 +45,7 @@ export class LmdbSnapshot implements BackendSnapshot {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#trees.close();
     this.#transaction.close();
   }
 

@@ -8,10 +8,12 @@ import { fstatSync, readSync } from 'node:fs';
 import {
   compareSlices,
   EMPTY_BYTES,
+  giveBlockBack,
   readUint16LE,
   readUint32LE,
   readUint64LE,
   successorOf,
+  takeBlockFor,
 } from '../../../base/stdx/index.js';
 import { CorruptBackendError } from './check.js';
 import {
@@ -61,6 +63,12 @@ class ScanMemory {
   value = EMPTY_BYTES;
   /** By length. */
   readonly keys: Uint8Array[] = [];
+
+  /** What was read into a buffer is valid only until the next read, so it is free when a larger one is needed. */
+  replace(buffer: Uint8Array, bytes: number): Uint8Array {
+    giveBlockBack(buffer);
+    return takeBlockFor(bytes);
+  }
 }
 
 /**
@@ -84,6 +92,13 @@ export class LmdbTrees {
     this.#fd = fd;
     this.#pageBytes = pageBytes;
     this.#path = path;
+  }
+
+  /** Ends the life of all values that were read. A scan that is in progress keeps its memory. */
+  close(): void {
+    if (this.#memory === undefined) return;
+    for (const block of [this.#memory.leaves, this.#memory.value]) giveBlockBack(block);
+    this.#memory = undefined;
   }
 
   /** As a backend's get. */
@@ -165,7 +180,7 @@ export class LmdbTrees {
     if (memory.value.length < size) {
       if (size >= 2 ** 31 || size > fstatSync(this.#fd).size)
         this.#fail(firstPage, `a value claims to have ${size} bytes`);
-      memory.value = new Uint8Array(Math.ceil(size * 1.25));
+      memory.value = memory.replace(memory.value, Math.ceil(size * 1.25));
     }
     if (size <= readBytesMax) this.#read(memory.value, size, firstPage, PAGE_HEADER_BYTES);
     return memory.value.subarray(0, size);
@@ -200,7 +215,8 @@ export class LmdbTrees {
 
   #readLeaves(memory: ScanMemory, first: number, count: number): void {
     const bytes = count * this.#pageBytes;
-    if (memory.leaves.length < bytes) memory.leaves = new Uint8Array(count > 1 ? RUN_BYTES_MAX : bytes);
+    if (memory.leaves.length < bytes)
+      memory.leaves = memory.replace(memory.leaves, count > 1 ? RUN_BYTES_MAX : bytes);
     this.#read(memory.leaves, bytes, first, 0);
     memory.firstPage = first;
     memory.pageCount = count;

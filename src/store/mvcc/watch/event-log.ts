@@ -41,9 +41,11 @@ export class EventLog {
       this.#tail === undefined || committed.revision === this.#lastRevision + 1,
       'revisions reach the event log without a gap',
     );
-    const segment = this.#segmentForNext();
+    const first = committed.at(0);
+    const segment = this.#segmentForNext(first.end - first.start);
     const before = segment.length;
-    for (let i = 0; i < committed.count; i++) segment.append(committed.at(i));
+    segment.append(first);
+    for (let i = 1; i < committed.count; i++) segment.append(committed.at(i));
     const appended = segment.length - before;
     this.#bytes += appended;
     this.#lastRevision = committed.revision;
@@ -68,14 +70,16 @@ export class EventLog {
     this.#bytes = 0;
   }
 
-  #segmentForNext(): EventSegment {
+  /** A segment that had to grow for a large value would be copied, and stay half empty. */
+  #segmentForNext(firstBytes: number): EventSegment {
     const tail = this.#tail;
-    if (tail !== undefined && tail.length < SEGMENT_BYTES - SEGMENT_SLACK_BYTES) return tail;
+    const bytes = firstBytes + SEGMENT_SLACK_BYTES;
+    if (tail !== undefined && tail.length + bytes < SEGMENT_BYTES) return tail;
     // The next segment is likely to be filled as this one was.
     const fresh =
       tail === undefined
         ? new EventSegment()
-        : new EventSegment(SEGMENT_BYTES, tail.count + (tail.count >> 3) + 8);
+        : new EventSegment(Math.max(SEGMENT_BYTES, bytes), tail.count + (tail.count >> 3) + 8);
     if (tail === undefined) this.#head = fresh;
     else tail.next = fresh;
     this.#tail = fresh;
