@@ -40,7 +40,7 @@ test('the room follows the rate of garbage', () => {
     for (let i = 0; i < 10; i++) room = roomAfter(room, (1000 * room) / MIB / mibPerSecond);
     return Math.round(room / MIB);
   };
-  assert.deepEqual([0.1, 8, 100, Number.POSITIVE_INFINITY].map(settledMib), [32, 40, 64, 64]);
+  assert.deepEqual([0.1, 8, 100, Number.POSITIVE_INFINITY].map(settledMib), [24, 40, 64, 64]);
 });
 
 test('a heap grows into no more than half of the memory that is free', () => {
@@ -78,5 +78,5 @@ test('the room of a burst is taken back when no marking follows', () => {
     console.log(during, flag);`;
   const flags = ['--expose-gc', '--input-type=module', '--eval', program];
   const { stdout, stderr } = spawnSync(process.execPath, flags, { encoding: 'utf8' });
-  assert.equal(stdout + stderr, '--heap-growing-percent=200 --heap-growing-percent=100\n');
+  assert.equal(stdout + stderr, '--heap-growing-percent=200 --heap-growing-percent=75\n');
 });

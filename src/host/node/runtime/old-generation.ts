@@ -12,7 +12,7 @@ import { promptCollection } from './spare-memory.js';
 /** The room follows the load, so that the heap is marked about this often. A marking takes some 50 ms of CPU time. */
 const MARKING_INTERVAL_MS = 5000;
 /** A semi-space and the buffers that are still young take about half of this. */
-const ROOM_BYTES_MIN = 32 * 1024 * 1024;
+const ROOM_BYTES_MIN = 24 * 1024 * 1024;
 /** V8 begins to mark after this many bytes of buffers in any case. */
 const ROOM_BYTES_MAX = 64 * 1024 * 1024;
 /** With less memory than this, saving memory matters more than saving CPU time, and the memory guard collects. */
