@@ -1,7 +1,7 @@
 /** Loads that real etcd and Quoin get in turn, round by round, and the table of what came of them. */
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findEtcdProgram, findServer } from '../tests/support/harness/index.js';
+import { findEtcdProgram, findServer, type TestAuthority } from '../tests/support/harness/index.js';
 import { Contender } from './contender.js';
 import { formatColumns, formatRatio, median, pairedRatio } from './samples.js';
 
@@ -20,6 +20,8 @@ export interface PairOptions {
   readonly etcd: string | undefined;
   readonly quoin: string | undefined;
   readonly members: number;
+  /** With it, the members use TLS. */
+  readonly authority?: TestAuthority;
 }
 
 /** Returns the paths of both programs. Says so and returns undefined if one is missing. */
@@ -42,10 +44,10 @@ export async function withPair(
 ): Promise<void> {
   const programs = findPrograms(options);
   if (programs === undefined) return;
-  const [{ etcd, quoin }, { members }] = [programs, options];
-  const pair = [await Contender.launch('etcd', etcd, members)];
+  const [{ etcd, quoin }, { members, authority }] = [programs, options];
+  const pair = [await Contender.launch('etcd', etcd, members, [], { authority })];
   try {
-    pair.push(await Contender.launch('quoin', quoin, members));
+    pair.push(await Contender.launch('quoin', quoin, members, [], { authority }));
     await use(pair);
   } finally {
     await Promise.all(pair.map((contender) => contender.stop()));
