@@ -6,8 +6,8 @@
  */
 export interface ByteStream {
   /**
-   * Queues bytes. Returns false when more than the stream's high-water mark waits to be sent. If some are still buffered afterwards, a
-   * stream may call `onEnd` later, once, and tell whether they were sent and are free again.
+   * Queues bytes. Returns false when more than the stream's high-water mark waits to be sent. If some stay buffered, the
+   * stream calls `onEnd` at most once. Its argument is true if they have been sent and are free again, and false if that will never be known.
    */
   write(bytes: Uint8Array, onEnd?: (isSent: boolean) => void): boolean;
   /** {@link write} of many pieces, which leave together. */

@@ -73,3 +73,11 @@ test('a connection error is reported, also after a close', async () => {
   assert.deepEqual(recorder.calls, ['destroy']);
   assert.deepEqual(told, ['closed: no way', 'closed: undefined']);
 });
+
+test('a write before the connection stands is reported as one whose end is unknown', () => {
+  const stream = new PendingStream(() => new Promise(() => {}));
+  const ends: boolean[] = [];
+  stream.write(Uint8Array.of(1), (isSent) => ends.push(isSent));
+  stream.writeAll([Uint8Array.of(2), Uint8Array.of(3)], (isSent) => ends.push(isSent));
+  assert.deepEqual(ends, [false, false]);
+});

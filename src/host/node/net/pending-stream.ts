@@ -44,12 +44,15 @@ export class PendingStream implements ByteStream {
     if (this.#stream !== undefined) return this.#stream.write(bytes, onEnd);
     this.#waiting.push(bytes);
     this.#waitingBytes += bytes.length;
+    // This happens once for each connection, so the bytes are simply left to the garbage collector.
+    onEnd?.(false);
     return true;
   }
 
   writeAll(pieces: readonly Uint8Array[], onEnd?: (isSent: boolean) => void): boolean {
     if (this.#stream !== undefined) return this.#stream.writeAll(pieces, onEnd);
     for (const piece of pieces) this.write(piece);
+    onEnd?.(false);
     return true;
   }
 

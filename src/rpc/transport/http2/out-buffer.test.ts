@@ -121,15 +121,17 @@ test('a block is used again only after its own write has succeeded, whatever els
   );
 });
 
-test('a stream that stalls holds only a few blocks that are mostly empty', () => {
-  const { clock, written, ends, out } = deferringPeer();
-  for (let i = 0; i < 2 * OUT_BORROWERS_MAX; i++) {
-    out.reserve(5000);
-    out.buf.fill(i, 0, 5000);
-    out.len = 5000;
-    clock.runDeferred();
-  }
-  assert.equal(written.filter(({ buffer }) => buffer.byteLength > 5000).length, OUT_BORROWERS_MAX);
-  assert.ok(written.every((bytes, i) => bytes.every((byte) => byte === i)));
-  for (const end of ends) end(true);
-});
+for (const bytes of [5000, 70_000]) {
+  test(`a stream that stalls holds only a few blocks that are partly empty, with writes of ${bytes} bytes`, () => {
+    const { clock, written, ends, out } = deferringPeer();
+    for (let i = 0; i < 2 * OUT_BORROWERS_MAX; i++) {
+      out.reserve(bytes);
+      out.buf.fill(i, 0, bytes);
+      out.len = bytes;
+      clock.runDeferred();
+    }
+    assert.equal(written.filter(({ buffer }) => buffer.byteLength > bytes).length, OUT_BORROWERS_MAX);
+    assert.ok(written.every((sent, i) => sent.every((byte) => byte === i)));
+    for (const end of ends) end(true);
+  });
+}

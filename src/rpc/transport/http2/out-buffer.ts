@@ -21,8 +21,9 @@ import {
 
 /** The number of connections that are filling a block of the pool. Many at once would hold much more memory than they have to send. */
 let borrowerCount = 0;
-/** The number of mostly empty blocks that streams have not sent yet. It has the same limit, because a stream may stall. */
+/** The number of partly empty blocks that streams have not sent yet. It has the same limit, because no budget counts their empty part. */
 let sparseCount = 0;
+const FULL_SHARE = 7 / 8;
 
 export class OutBuffer implements Flushable {
   /** Writers `reserve`, store at `len` and advance it. `reserve` may replace `buf`. */
@@ -185,7 +186,7 @@ export class OutBuffer implements Flushable {
     this.#bytesSinceLate += length + this.#referredBytes;
     this.len = 0;
     const isBorrowed = this.#isBorrowed;
-    const isSparse = isBorrowed && length < sent.length / 4;
+    const isSparse = isBorrowed && length < sent.length * FULL_SHARE;
     const isCopied = isSparse && sparseCount >= OUT_BORROWERS_MAX;
     const bytes = isCopied ? copyOf(sent, 0, length) : sent.subarray(0, length);
     if (isBorrowed && !isCopied) this.#blocks.push(sent);
