@@ -6,7 +6,7 @@
 import { assert } from '../../../base/stdx/index.js';
 import type { CommittedRevision } from '../commit-listener.js';
 import { EventSegment } from './event-segment.js';
-import { SEGMENT_BYTES, SEGMENT_SLACK_BYTES } from './limits.js';
+import { RESPONSE_ENVELOPE_BYTES, SEGMENT_BYTES, SEGMENT_SLACK_BYTES } from './limits.js';
 
 export class EventLog {
   #head: EventSegment | undefined;
@@ -73,7 +73,7 @@ export class EventLog {
   /** A segment that had to grow for a large value would be copied, and stay half empty. */
   #segmentForNext(firstBytes: number): EventSegment {
     const tail = this.#tail;
-    const bytes = firstBytes + SEGMENT_SLACK_BYTES;
+    const bytes = Math.max(firstBytes + RESPONSE_ENVELOPE_BYTES, SEGMENT_SLACK_BYTES);
     if (tail !== undefined && tail.length + bytes < SEGMENT_BYTES) return tail;
     // The next segment is likely to be filled as this one was.
     const fresh =
