@@ -198,7 +198,7 @@ async function measureOutage(): Promise<string[][]> {
     const page = await browser.open(await linkOf(cluster.members[0]!));
     await sees(page, 'm3 leads');
     const times: string[] = [];
-    for (const text of ['2 of 3 voting members respond, and', 'Stopped: 1 of 3', 'This picture is']) {
+    for (const text of ['2 of 3 voting members respond, and', 'Stopped: 1 of 3', 'This information is']) {
       await cluster.running.at(-1)!.kill9();
       times.push(ms(await timeInPage(page, '', `document.body.textContent.includes('${text}')`)));
     }

@@ -1,3 +1,9 @@
+/**
+ * The entry point of the web console's page, a Solid application whose server side is `src/admin/console`. Start with
+ * `shell/App.tsx`, which shows the login form or the current screen. The screens have folders of their own, such as
+ * `overview/` and `keys/`. `parts/` has shared components, `values/` displays and edits values, and `texts/` has the
+ * English and Chinese texts.
+ */
 import { render, setTrustedTypesPolicy } from 'solid-js/web';
 import { setLanguageOnce } from '../kit/language.js';
 import { followTheme } from '../kit/theme.js';

@@ -67,7 +67,7 @@ export const ACCESS_WRITES: Handlers<'changeAccess'> = {
       authEnabled: true,
     };
     const lockout = lockoutBy(subject, actor);
-    // The picture's copy of this setting may be half a minute old.
+    // The value of this setting in the `Picture` may be half a minute old.
     if (lockout !== undefined && (await rpc.auth.authStatus({})).enabled)
       throw new ConsoleError('other', LOCKOUTS[lockout]);
     const range = request.has('key') && {

@@ -61,7 +61,10 @@ export class Console {
     this.sessions = new Sessions(options);
   }
 
-  /** Observes the cluster while no page does, so that the charts have a past. Returns the function that stops it. */
+  /**
+   * Observes the cluster while no page does, so that the charts have earlier samples to show. Returns the function that
+   * stops it.
+   */
   follow(source: Source): () => void {
     const observe = (): void => {
       this.#monitor.picture(source, OBSERVATION_IDLE_MS / 2).catch((error) => this.noteBug(error));
@@ -95,7 +98,10 @@ export class Console {
     const handler = READS.get(name) ?? WRITES.get(name);
     if (handler === undefined) throw new ConsoleError('invalid', 'there is no such call');
     if (session.isOverviewOnly)
-      throw new ConsoleError('overview-only', 'the login is not confirmed by a majority yet');
+      throw new ConsoleError(
+        'overview-only',
+        'a majority of the members has not yet confirmed your credentials',
+      );
     const isWrite = WRITES.has(name);
     if (isWrite && !this.#options.mayWrite) throw new ConsoleError('read-only', 'this console is read-only');
     const picture = await this.#monitor.picture(source, isWrite ? undefined : READ_PICTURE_AGE_MS);
@@ -111,7 +117,10 @@ export class Console {
     const { sessions } = this;
     const kind = sessions.loginKind(users);
     if (kind === 'impossible')
-      throw new ConsoleError('session', 'beyond loopback, the console needs a cluster with users');
+      throw new ConsoleError(
+        'session',
+        'a console on an address other than loopback requires authentication to be enabled',
+      );
     const user = kind === 'password' ? request.text('name') : undefined;
     try {
       const token =

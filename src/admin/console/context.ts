@@ -46,7 +46,7 @@ export interface Context extends Pick<Workspace, 'source' | 'rpc' | 'inspector'>
   readonly picture: Picture;
   readonly masks: Masks;
   readonly clock: RevisionClock;
-  /** True while keys are read from one member's own copy. */
+  /** True while keys are read from one member's local replica. */
   readonly serializable: boolean;
   /** The options of a read. It is cancelled when the page stops waiting. */
   readonly options: CallOptions;

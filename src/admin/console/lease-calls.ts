@@ -13,7 +13,8 @@ async function detailsOf(
   { rpc, options, serializable }: Context,
   id: bigint,
 ): Promise<LeaseDetails | undefined> {
-  if (serializable) throw new ConsoleError('unavailable', 'only a leader knows the time of a lease');
+  if (serializable)
+    throw new ConsoleError('unavailable', 'only the leader knows the remaining time of a lease');
   const { ttl, grantedTtl, keys } = await rpc.lease.timeToLive({ id, keys: true }, options);
   if (grantedTtl === 0) return undefined;
   const names = keys.map((key) => decodeLossless(key)).sort();

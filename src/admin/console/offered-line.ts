@@ -4,8 +4,9 @@ import { shellWord } from '../../base/stdx/index.js';
 const OWN_ENDPOINTS = / --endpoints=((?:'[^']*'|\S)+)/;
 
 /**
- * Names the cluster in `QUOINCTL_` variables, because a line is pasted into any shell. They override the variables that
- * are exported there, whereas a flag and its variable together are an error. `settings` has the values by flag.
+ * Names the cluster in `QUOINCTL_` environment variables, because the line may be pasted into any shell. They override
+ * those that the shell exports, whereas setting both a flag and its environment variable is an error. `settings` has
+ * the values by flag.
  */
 export function offeredLine(settings: Readonly<Record<string, string | undefined>>, command: string): string {
   const own = OWN_ENDPOINTS.exec(command)?.[1];

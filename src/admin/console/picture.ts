@@ -33,7 +33,7 @@ export interface Picture extends Observation {
   readonly revision: number;
   readonly alarms: readonly string[];
   readonly findings: readonly Finding[];
-  /** The member from whose own copy keys are read, while linearizable reads are not possible. */
+  /** The member from whose local replica keys are read, while linearizable reads are not possible. */
   readonly staleSource: MemberFacts | undefined;
 }
 

@@ -145,12 +145,12 @@ export interface Overview {
   readonly backup?: BackupState | undefined;
   /** The member that serves the page, if one does. */
   readonly servedBy?: string | undefined;
-  /** Set while keys are read from one member's own copy, which may be old. */
+  /** Set while keys are read from one member's local replica, which may be old. */
   readonly staleFrom?: { readonly name: string; readonly revision: number } | undefined;
   readonly authEnabled?: boolean | undefined;
   /** True if the cluster lacks the inspection service. */
   readonly usesRanges: boolean;
-  /** `quoinctl` with the variables that reach this cluster. */
+  /** `quoinctl` with the environment variables that connect it to this cluster. */
   readonly program: string;
   readonly session: {
     readonly user?: string | undefined;

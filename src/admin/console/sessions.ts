@@ -77,7 +77,7 @@ export class Sessions {
     }
   }
 
-  /** Returns the session of a token, unless it has been idle, or its user or the kind of login has changed. */
+  /** Returns the session of a token, unless it has been idle, or its user or the authentication method has changed. */
   find(token: string, users: Users | undefined): Session {
     const key = hashOf(token);
     const session = this.#sessions.get(key);

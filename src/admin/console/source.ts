@@ -12,7 +12,7 @@ export interface Observation {
   readonly self?: bigint;
   /** True if the source's own user is known to lack the root role. */
   readonly lacksRoot?: boolean | undefined;
-  /** Set if the source's own login fails although the members report their status. */
+  /** Set if the source's own authentication fails, although the members report their status. */
   readonly rejection?: Rejection | undefined;
 }
 
@@ -36,10 +36,10 @@ export interface Source {
   readonly users?: Users;
 }
 
-/** One member's own copy of the users, which works without a majority. */
+/** The users as one member has stored them locally. They can be read without a majority. */
 export interface Users {
   readonly isEnabled: boolean;
-  /** Resolves to true once the copy is known to be current, or to false if no majority confirms that in time. */
+  /** Resolves to true once the local data is known to be current, or to false if no majority confirms that in time. */
   catchUp(): Promise<boolean>;
   hasPassword(name: string, password: string): Promise<boolean>;
   /** Returns a text that changes with the user's password, or undefined if there is no such user. */

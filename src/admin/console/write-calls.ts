@@ -80,7 +80,7 @@ export const WRITE_CALLS: Handlers<
     return {};
   },
 
-  /** Only NOSPACE. Lifting CORRUPT takes the comparison of hashes that `doctor` makes. */
+  /** Only NOSPACE. CORRUPT must not be disarmed without the comparison of hashes that `doctor` makes. */
   async disarm({ rpc, audit }) {
     audit('disarm', { alarm: 'NOSPACE' });
     for (const raised of (await rpc.maintenance.alarm({})).alarms) {

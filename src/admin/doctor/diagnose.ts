@@ -72,7 +72,8 @@ export function notesOf(facts: Facts): Finding[] {
 
 /** Why no change can be advised now. */
 function obstacleOf(facts: Facts): string | undefined {
-  if (isSplit(facts)) return 'Change nothing while the histories differ. Run doctor again when one is left.';
+  if (isSplit(facts))
+    return 'Change nothing while the members belong to separate clusters. Run doctor again when only one cluster is left.';
   if (hasQuorum(facts) && leaderOf(facts) !== undefined) return undefined;
   return 'This cannot be changed without a leader. Run doctor again when the cluster has one.';
 }

@@ -12,7 +12,7 @@ import {
 import { isLoopback } from './hosts.js';
 
 export interface Rejection {
-  /** `permission`: the login is valid, but some versions of etcd report their status only to the root role. */
+  /** `permission`: the credentials are valid, but some versions of etcd report their status only to the root role. */
   readonly kind: 'login' | 'permission' | 'certificate';
   readonly problem: string;
 }

@@ -20,19 +20,18 @@ export interface Facts {
 export interface EndpointFacts {
   readonly endpoint: string;
   /**
-   * `closed`: nothing listens, or the address is unreachable. `refused`: something listens, but the
-   * connection fails. `silent`: no response came in time. `denied`: it requires a login.
-   * `leaderless`: it requires a login, which it cannot grant without a leader. `not-serving`: its condition says
-   * that it starts, waits or repairs.
+   * `closed`: nothing listens, or the address is unreachable. `refused`: something listens, but the connection fails.
+   * `silent`: no response came in time. `denied`: it requires authentication. `leaderless`: it requires authentication,
+   * which is impossible without a leader. `not-serving`: its condition says that it starts, waits or repairs.
    */
   readonly state: 'answers' | 'closed' | 'refused' | 'silent' | 'denied' | 'leaderless' | 'not-serving';
   /** Why there is no status. */
   readonly problem: string;
   readonly certificate: CertificateFacts | undefined;
   readonly status: StatusResponse | undefined;
-  /** Read only from a leaderless endpoint, because metrics need no login. */
+  /** Read only from a leaderless endpoint, because metrics need no authentication. */
   readonly metrics?: Metrics | undefined;
-  /** What the process says without a login. */
+  /** What the process reports without authentication. */
   readonly condition?: MemberCondition | undefined;
 }
 
@@ -131,7 +130,7 @@ export function responding({ members }: Facts): readonly MemberFacts[] {
   return members.filter(({ status }) => status !== undefined);
 }
 
-/** True if the member was not asked, because its client URLs are plain and must not get the login. */
+/** True if the member was not asked, because its client URLs do not use TLS, so credentials must not be sent to them. */
 export function isSkipped({ clientUrls, endpoints, seenByPeer }: MemberFacts, { seenFrom }: Facts): boolean {
   return (
     seenFrom === undefined && clientUrls.length > 0 && endpoints.length === 0 && seenByPeer !== 'starting'

@@ -43,7 +43,7 @@ function isIn(list: BlockList, host: string): boolean {
   return family !== 0 && list.check(host, family === 4 ? 'ipv4' : 'ipv6');
 }
 
-/** The URL for a command line that is offered to the user, who may add a login to it. */
+/** The URL for a command line that is offered to the user, who may add credentials to it. */
 export function preferredUrl(urls: readonly string[]): string | undefined {
   return urls.find((url) => url.startsWith('https:')) ?? urls[0];
 }

@@ -1,3 +1,10 @@
+/**
+ * Diagnoses a cluster, for `quoinctl doctor` and the console. The caller collects the status, metrics and settings of the
+ * members as `Facts` (`facts.ts`). This folder does no I/O: it turns those facts into findings (`finding.ts`), each with
+ * a problem, the reason why it matters, and a remedy.
+ *
+ * Start with `diagnose.ts`, which runs the checks in `checks/`. `commands.ts` builds the command lines of the remedies.
+ */
 export { type RecentAction, recentActions } from './actions.js';
 export { restoreFaultOf } from './checks/backup.js';
 export { recentSyncSeconds, repairShortage } from './checks/disks.js';

@@ -8,7 +8,10 @@ const QUOTA_USED = 'quoin_quota_used_bytes';
 /** etcd's default, assumed for a member that does not report its quota. */
 const QUOTA_BYTES_DEFAULT = 2 ** 31;
 export const QUOTA_PART_MAX = 0.8;
-/** A step that frees less than this part of the quota is not advised, and with less room a disarm would not last. */
+/**
+ * A step that frees less than this share of the quota is not advised. With less free space than this, a disarmed alarm
+ * would soon be raised again.
+ */
 const ROOM_PART_MIN = 0.02;
 const MIB = 2 ** 20;
 
@@ -50,7 +53,7 @@ export function isMostlyHistory(member: MemberFacts): boolean {
   return revisions > 2 * (figure('keys_total') ?? Number.POSITIVE_INFINITY);
 }
 
-/** A member that does not report it may have the setting in a file or a variable. */
+/** A member that does not report it may have the setting in a file or an environment variable. */
 export function hasAutoCompaction({ metrics, flags }: MemberFacts): boolean {
   const reported = metrics?.sum('quoin_auto_compaction_enabled');
   if (reported !== undefined) return reported === 1;
@@ -70,7 +73,7 @@ export function usefulCompaction(facts: Facts, members: readonly MemberFacts[]):
 /** The sentences that must precede a compaction command. */
 export function compactionNote(members: readonly MemberFacts[]): string {
   const discards =
-    'A compaction keeps the current value of every key and discards all old revisions: nobody can read or watch them afterwards.';
+    'A compaction keeps the current value of every key and discards all old revisions, which can then no longer be read or watched.';
   if (!members.some(isMostlyHistory)) return discards;
   const prevention = members.every(hasAutoCompaction)
     ? 'shorten --auto-compaction-retention, or raise --quota-backend-bytes'
@@ -78,7 +81,7 @@ export function compactionNote(members: readonly MemberFacts[]): string {
   return `Old revisions take most of the space. To keep that from happening again, ${prevention}. ${discards}`;
 }
 
-/** Leaves out the members whose disk has no room for a copy, because the command would fail there. */
+/** Leaves out the members whose disk has no space for the new file, because the command would fail there. */
 function defragmentationWithRoom(facts: Facts): string[] {
   const hasRoom = (member: MemberFacts): boolean => {
     const free = member.metrics?.sum('quoin_disk_free_bytes', { volume: 'data' });
@@ -95,7 +98,7 @@ function largerQuota(tight: readonly MemberFacts[]): string {
 }
 
 export interface Relief extends Pick<Finding, 'remedy' | 'commands' | 'variant'> {
-  /** False if the data leaves no room whatever the commands do. */
+  /** False if the data fills the quota even after the commands have run. */
   readonly makesRoom: boolean;
 }
 
@@ -124,6 +127,6 @@ export function relief(facts: Facts, tight: readonly MemberFacts[]): Relief {
     const remedy = `${lasting} A compaction would free little, but partly empty pages may still count. Defragment the database`;
     return { variant: 'compacted', remedy, commands: defragment, makesRoom };
   }
-  const remedy = `The current values take the space, so a compaction would not help. To make room, ${largerQuota(tight)}`;
+  const remedy = `The current values take the space, so a compaction would not help. To accept more data, ${largerQuota(tight)}`;
   return { variant: 'live-data', remedy, commands: [], makesRoom };
 }

@@ -1,4 +1,7 @@
-/** The slow requests that members report. They are shown beside the findings, because a slow request need not be a fault. */
+/**
+ * The slow requests that members report. They are shown separately from the findings, because a slow request need not
+ * be a fault.
+ */
 import { decodeLossless, statusName } from '../../base/stdx/index.js';
 import type { SlowRequest } from '../../rpc/wire/index.js';
 
@@ -43,8 +46,8 @@ function describe(member: string, request: SlowRequest): RecentSlowRequest {
 }
 
 /**
- * Returns the latest requests of `onlyUser`, or else of all users, newest first. One that is like a newer one is listed only
- * if there is room for all other kinds.
+ * Returns the latest requests of `onlyUser`, or else of all users, newest first. One that is like a newer one is listed
+ * only if the list can also hold all other kinds.
  */
 export function recentSlowRequests(members: readonly Reporter[], onlyUser?: string): RecentSlowRequest[] {
   const all = members

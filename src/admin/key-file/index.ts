@@ -1,4 +1,8 @@
-/** The files of an export and an import. The console's page and `quoinctl` both read and write them with this code. */
+/**
+ * The file format of `export` and `import`. The console's page and `quoinctl` both read and write it with this code.
+ * Start with `read.ts` and `write.ts`. `json.ts` is a parser that reports where a mistake is, `problems.ts` has the
+ * error messages, and `batches.ts` splits the keys into batches that the cluster accepts.
+ */
 export { BATCH_ITEMS_DEFAULT, batchesOf, isSizeRefusal, sendInParts } from './batches.js';
 export { FILE_PROBLEMS, type FileProblem, KeyFileError } from './problems.js';
 export { type KeyFile, readKeyFile } from './read.js';

@@ -1,4 +1,9 @@
-/** Reads and writes many keys over the client API, for any etcd cluster: export, import, copy and rename. */
+/**
+ * Reads and writes many keys over the client API, for any etcd cluster. Export, import, copy and rename are built on
+ * it. `scan.ts` reads a range at one revision, `entries.ts` compares the entries of a file with the cluster's keys, and
+ * `move.ts` copies and renames keys. Start with `write.ts`, which writes a key only if it has not changed since it was
+ * read.
+ */
 export { compareEntries, entryOf, fileEntryOf, type KeyEntry, putEntries } from './entries.js';
 export { applyMoves, type Move, planMoves } from './move.js';
 export { FIRST_PAGE_KEYS, type PageSize, readPage, type Scan, type ScanPage, TOOL_PAGE } from './scan.js';

@@ -26,5 +26,8 @@ test('a value without room for its comparison is written only if the key is unch
   const [same, changed, raced] = [clusterWith(5), clusterWith(6), clusterWith(5, 11)];
   assert.deepEqual([await same.commit(), same.puts], [{ outcome: 'done', revision: 12 }, [7n]]);
   assert.deepEqual([(await changed.commit()).outcome, changed.puts], ['conflict', []]);
-  await assert.rejects(raced.commit(), /replaced another client's change, which revision 11 still has/);
+  await assert.rejects(
+    raced.commit(),
+    /overwrote another client's change, which you can still read at revision 11/,
+  );
 });

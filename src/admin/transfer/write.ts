@@ -69,8 +69,8 @@ async function commitOnce(
 }
 
 /**
- * A value at the request limit leaves no room for a comparison, so the key is read just before a plain put. A write in between cannot
- * be prevented, but it is found afterwards and reported.
+ * A value at the request limit leaves no space in the request for a comparison, so the key is read just before a plain
+ * put. A write in between cannot be prevented, but it is found afterwards and reported.
  */
 async function putLargest({ kv }: WriteClient, write: Write & { value: Uint8Array }): Promise<Committed> {
   const { key, value, modRevision, lease } = write;
@@ -88,7 +88,7 @@ async function putLargest({ kv }: WriteClient, write: Write & { value: Uint8Arra
   if ((replaced?.modRevision ?? 0) === modRevision) return { outcome: 'done', revision };
   throw new EtcdError(
     Status.ABORTED,
-    `the key ${JSON.stringify(decodeLossless(key))} was written, and replaced another client's change, which revision ${revision - 1} still has`,
+    `the key ${JSON.stringify(decodeLossless(key))} was written, but this overwrote another client's change, which you can still read at revision ${revision - 1}`,
   );
 }
 

@@ -1,11 +1,13 @@
 /**
- * Undo and key history over the client API, for any etcd cluster. To undo:
+ * Reads the history of keys and undoes changes to them, over the client API of any etcd cluster. Start with `plan.ts`,
+ * which compares the keys with an earlier state (`past.ts`) and plans the transactions that `apply.ts` runs.
+ * `history.ts` lists the changes. To undo:
  *
  *     const plan = await planUndo(rpc, range, storedPast(rpc, revision), { goneLeases: 'skip' });
  *     // Show plan.changes, plan.skipped and plan.transactions.length, and ask.
  *     const result = await applyUndo(rpc, plan);
  *
- * `planRevert` takes back only some revisions. Its preview must also show `plan.changedSince`.
+ * `planRevert` undoes only the given revisions. Its preview must also show `plan.changedSince`.
  */
 export { type ApplyOptions, applyUndo, type UndoResult } from './apply.js';
 export { type HistoryClient, type KeyChange, type StoredHistory, storedHistory } from './history.js';

@@ -1,4 +1,7 @@
-/** Compares a range with its past, and plans the guarded transactions that bring the past back. It writes nothing. */
+/**
+ * Compares a range with an earlier state of it, and plans the guarded transactions that restore that state. It writes
+ * nothing.
+ */
 import { equalBytes } from '../../base/stdx/index.js';
 import type { KeyValue } from '../../rpc/wire/index.js';
 import { BATCH_ITEMS_DEFAULT, batchesOf } from '../key-file/index.js';
@@ -52,7 +55,7 @@ export interface UndoPlan {
   readonly transactions: readonly (readonly UndoChange[])[];
 }
 
-/** Plans to bring the whole range back to its past. Rejects with {@link UndoError}, or with the error of a call. */
+/** Plans to restore the whole range to its earlier state. Rejects with {@link UndoError}, or with the error of a call. */
 export function planUndo(
   client: UndoClient,
   range: KeyRange,
@@ -62,7 +65,7 @@ export function planUndo(
   return planBetween(client, range, past, undefined, options);
 }
 
-/** The mistake is everything between `past` and `after`, or between `past` and the present. */
+/** The changes to undo are all those between `past` and `after`, or between `past` and the present. */
 export async function planBetween(
   client: UndoClient,
   range: KeyRange,
@@ -143,7 +146,10 @@ function isEqual(a: KeyValue | undefined, b: KeyValue | undefined): boolean {
   return a.lease === b.lease && equalBytes(a.value, b.value);
 }
 
-/** A key that is older than the past revision must be in that past, or else the past is another cluster's. */
+/**
+ * A key that was created before the target revision must exist in the earlier state. Otherwise that state belongs to
+ * another cluster.
+ */
 function checkDescent(then: KeyValue | undefined, now: KeyValue | undefined, revision: number): void {
   if (now === undefined || now.createRevision > revision) return;
   const isSameKey = then?.createRevision === now.createRevision;

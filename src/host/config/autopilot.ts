@@ -9,7 +9,7 @@ import { parseMemberUrl } from './urls.js';
 export interface AutopilotConfig {
   /** The possible members in order, with their sorted peer URLs. */
   readonly candidates: ReadonlyMap<string, readonly string[]>;
-  /** How many of them are wanted at the start. Undefined for all. */
+  /** How many of the candidates are desired members when this member starts. Undefined means all of them. */
   readonly size: number | undefined;
   /** The file that has the size from then on, or '' for none. */
   readonly sizeFile: string;

@@ -35,5 +35,5 @@ function problemOf(url: MemberUrl, clientTls: TlsSettings): string | undefined {
   if (isSecure(url)) return hasCertificate(clientTls) ? undefined : 'https needs --cert-file and --key-file';
   return isLoopbackUrl(url)
     ? undefined
-    : 'beyond loopback the console needs https. Use that, or run "quoinctl console"';
+    : 'the console needs https on an address other than loopback. Use an https URL, or run "quoinctl console"';
 }

@@ -8,7 +8,7 @@ import type { ConfigNote, ResolvedFlags } from './resolved-flags.js';
 interface Gate {
   readonly stage: 'ALPHA' | 'BETA';
   readonly isOnByDefault: boolean;
-  /** Whether Quoin always does it; `switched` if the gate decides; undefined if there is nothing to switch. */
+  /** Whether Quoin always does it; `switched` if the feature gate decides; undefined if there is nothing to switch. */
   readonly isDone: boolean | 'switched' | undefined;
   readonly why: string;
 }
@@ -84,7 +84,7 @@ export const GATES: ReadonlyMap<string, Gate> = new Map<string, Gate>([
       stage: 'BETA',
       isOnByDefault: true,
       isDone: undefined,
-      why: "this gate controls a buffer of etcd's backend",
+      why: "this feature gate controls a buffer of etcd's backend",
     },
   ],
 ]);
@@ -94,7 +94,7 @@ const FALSE = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
 
 export const isTrue = (text: string): boolean => TRUE.has(text);
 
-/** Returns why this value of a known gate has no effect, if that is so. */
+/** Returns why this value of a known feature gate has no effect, if that is so. */
 export function whyIgnored(name: string, isOn: boolean): string | undefined {
   const gate = GATES.get(name);
   return gate?.isDone === isOn || gate?.isDone === 'switched' ? undefined : gate?.why;
@@ -125,12 +125,12 @@ function parseGates(text: string): Map<string, boolean> {
 }
 
 export interface FeatureGates {
-  /** Every gate with its stage, and whether it counts as on. */
+  /** Every feature gate with its stage, and whether it counts as on. */
   readonly gates: ReadonlyMap<string, { readonly stage: Gate['stage']; readonly isOn: boolean }>;
   readonly notes: readonly ConfigNote[];
 }
 
-/** Throws {@link ConfigError} for an unknown gate or a value that is not a boolean. */
+/** Throws {@link ConfigError} for an unknown feature gate or a value that is not a boolean. */
 export function readFeatureGates(flags: ResolvedFlags): FeatureGates {
   const text = flags.value('feature-gates') as string;
   let asked: Map<string, boolean>;

@@ -55,7 +55,7 @@ test('each flag and variable that a configuration file overrules is named, but n
 test('--root-password-file beside a configuration file is refused, unless something else gives a password', () => {
   const flag = `--root-password-file=${fileWith('from the flag')}`;
   const plain = configFile('name: a\n');
-  const refusal = /--root-password-file is ignored beside a configuration file/;
+  const refusal = /--root-password-file is ignored when a configuration file is used/;
   assert.throws(() => read([plain, flag]), refusal);
   assert.throws(
     () => read([flag], { ETCD_CONFIG_FILE: fileWith(''), ALLOW_NONE_AUTHENTICATION: 'yes' }),

@@ -31,7 +31,7 @@ const PEER_CHECKS = ['peer-crl-file', 'peer-cert-allowed-cn', 'peer-cert-allowed
 
 const TLS_CHOICES = ['tls-min-version', 'cipher-suites'];
 
-/** An empty value turns these off, and often means that a variable or a secret was missing. */
+/** An empty value turns these off, and often means that an environment variable or a secret was missing. */
 const PROTECTIONS = [
   ...['config-file', 'cert-file', 'trusted-ca-file', 'client-cert-auth', ...CLIENT_CHECKS],
   ...['peer-cert-file', 'peer-trusted-ca-file', 'peer-client-cert-auth', ...PEER_CHECKS],
@@ -46,7 +46,7 @@ function notesFor(flags: ResolvedFlags, names: readonly string[], because: strin
     .map((name) => ignoredNote(`--${name}`, because));
 }
 
-/** Returns the flag or variable by which a setting is empty, if it is. */
+/** Returns the flag or environment variable by which a setting is empty, if it is. */
 function emptySetting(flags: ResolvedFlags, environment: Environment, name: string): string | undefined {
   if (!flags.isSet(name)) return flags.isFromFile ? undefined : emptyVariable(environment, name);
   return String(flags.value(name)) === '' ? `--${name}` : undefined;
@@ -120,10 +120,12 @@ function loginNotes({ jwt, bcryptCost }: Config, flags: ResolvedFlags): ConfigNo
     ...unusedTokenOptions(flags.value('auth-token') as string).map((name) =>
       ignoredNote(
         `the option ${JSON.stringify(name)} of --auth-token`,
-        'this kind of token does not have it',
+        'this type of token has no such option',
       ),
     ),
-    ...(jwt === undefined ? [] : notesFor(flags, ['auth-token-ttl'], 'a JWT has the ttl of --auth-token')),
+    ...(jwt === undefined
+      ? []
+      : notesFor(flags, ['auth-token-ttl'], 'the lifetime of a JWT is the ttl option of --auth-token')),
     ...(flags.value('bcrypt-cost') === bcryptCost
       ? []
       : notesFor(flags, ['bcrypt-cost'], 'it is not between 4 and 31')),

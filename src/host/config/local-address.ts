@@ -3,7 +3,10 @@ import type { LogSink } from '../../base/platform/index.js';
 import type { ServerConfig } from './server-config.js';
 import { parseMemberUrl } from './urls.js';
 
-/** With the gate SetMemberLocalAddr, a member connects from its first advertised peer address that is neither loopback nor unspecified. */
+/**
+ * With the feature gate SetMemberLocalAddr, a member connects from its first advertised peer address that is neither
+ * loopback nor unspecified.
+ */
 export function localAddressOf(
   { featureGates, advertisePeerUrls }: Pick<ServerConfig, 'featureGates' | 'advertisePeerUrls'>,
   log: LogSink,

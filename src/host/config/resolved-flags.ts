@@ -1,7 +1,7 @@
 /**
- * The values of flags, from the command line and the environment, or from a configuration file, which is then alone.
- * Precedence and messages are etcd's: a flag and its environment variable may not both be set. Every variable may begin
- * with `QUOIN_` instead of `ETCD_`, and wins over the other.
+ * The values of the flags. They come from the command line and the environment, or else only from a configuration file.
+ * Precedence and messages are etcd's: a flag and its environment variable may not both be set. Every environment
+ * variable may begin with `QUOIN_` instead of `ETCD_`. If both are set, the `QUOIN_` one is used.
  */
 
 import {
@@ -38,7 +38,7 @@ export interface ResolvedFlags {
   isSet(name: string): boolean;
   /** True if a configuration file gave all settings. */
   readonly isFromFile: boolean;
-  /** The flags and variables that have no effect because of that file. */
+  /** The flags and environment variables that have no effect because of that file. */
   readonly ignored: readonly GivenSetting[];
   readonly notes: readonly ConfigNote[];
 }
@@ -63,12 +63,15 @@ function variableOf(prefix: string, flag: string): string {
 
 export const AS_VARIABLE: Notation = (flag, value) => `${variableOf('ETCD_', flag)}=${value}`;
 
-/** The value of a setting's variable, unless it is unset or empty. */
+/** The value of a setting's environment variable, unless it is unset or empty. */
 export function variableValue(environment: Environment, name: string): string | undefined {
   return PREFIXES.map((prefix) => environment[variableOf(prefix, name)]).find(Boolean);
 }
 
-/** The name of a variable of this setting that is set but empty, as a shell leaves it when a secret is missing. */
+/**
+ * The name of an environment variable of this setting that is set but empty, as a shell leaves it when a secret is
+ * missing.
+ */
 export function emptyVariable(environment: Environment, name: string): string | undefined {
   return PREFIXES.map((prefix) => variableOf(prefix, name)).find((variable) => environment[variable] === '');
 }
@@ -81,11 +84,14 @@ export function configFileOf(parsed: ParsedFlags, environment: Environment): str
 /** A setting that the user gave, by the name that the user wrote. */
 export interface GivenSetting {
   readonly flag: string;
-  /** `--flag`, or the variable. */
+  /** `--flag`, or the name of the environment variable. */
   readonly name: string;
 }
 
-/** Returns the variables that would change a setting of the file. Images and units set many that agree with it. */
+/**
+ * Returns the environment variables that would change a setting of the file. Images and units set many that agree with
+ * it.
+ */
 function overruledVariables(file: ConfigFile, environment: Environment): GivenSetting[] {
   return [...KNOWN_FLAGS.values()].flatMap(({ name: flag, default: fallback }) => {
     if (['config-file', 'version', 'root-password-file'].includes(flag)) return [];
@@ -140,7 +146,9 @@ export function resolveFile(
     notes.push(ignoredNote(key, 'the configuration file sets it more than once', { position }));
   if (file.secondDocumentAt !== undefined) {
     const fields = { position: file.secondDocumentAt };
-    notes.push(ignoredNote('the rest of the configuration file', 'only its first document counts', fields));
+    notes.push(
+      ignoredNote('the rest of the configuration file', 'only its first YAML document is read', fields),
+    );
   }
   const flags = [...parsed.given.keys()].filter((flag) => flag !== 'config-file');
   const ignored = [

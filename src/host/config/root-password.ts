@@ -48,7 +48,10 @@ function readPasswordFile(path: string, warn: Warn): string {
   }
 }
 
-/** An empty setting asks for authentication too, unless the variable of Bitnami's image says that none is wanted. */
+/**
+ * An empty setting also shows that authentication was intended, unless `ALLOW_NONE_AUTHENTICATION`, from Bitnami's
+ * image, says otherwise.
+ */
 function refuseMissingPassword(
   flags: ResolvedFlags,
   environment: Environment,
@@ -57,7 +60,7 @@ function refuseMissingPassword(
   // To honour the flag would turn authentication on at an upgrade, and lock the cluster's clients out.
   if (commandLine.get('root-password-file')) {
     refuse(
-      '--root-password-file is ignored beside a configuration file, so authentication would stay off. To turn it on, set root-password-file in that file. Otherwise remove the flag',
+      '--root-password-file is ignored when a configuration file is used, so authentication would stay off. To turn it on, set root-password-file in that file. Otherwise remove the flag',
     );
   }
   if (/^(yes|true|1)$/i.test(environment['ALLOW_NONE_AUTHENTICATION'] ?? '')) return;
@@ -74,8 +77,8 @@ function refuseMissingPassword(
 }
 
 /**
- * Undefined if none is given. Unlike all others, these variables also count beside a configuration file, because
- * ignoring them would leave the store open. Throws {@link ConfigError}.
+ * Undefined if none is given. Unlike all others, these environment variables also apply when a configuration file is
+ * used, because ignoring them would leave the store open. Throws {@link ConfigError}.
  */
 function readRootPassword(
   flags: ResolvedFlags,

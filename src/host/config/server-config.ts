@@ -1,5 +1,8 @@
 /**
- * From command line and environment, or a file, to a checked configuration; the first rule that is broken is reported.
+ * Builds the server's validated configuration from the command line and the environment, or from a YAML file, and
+ * reports the first invalid setting. Start with `loadServerConfig`. `flags/server-flags.ts` lists the flags,
+ * `resolved-flags.ts` decides where each value comes from, and `config-file.ts` reads the file. Most other files in
+ * this folder validate one group of settings, such as TLS or the backup.
  */
 import { readFileSync } from 'node:fs';
 import { FlagError, type ParsedFlags, parseFlags } from '../../base/flags/go-flags.js';

@@ -3,7 +3,7 @@ import { type FlagSpec, parseDuration } from '../../base/flags/go-flags.js';
 import { BACKUP_FLAGS } from './flags/backup-flags.js';
 import { parseSize } from './memory-limit.js';
 
-/** Writes a setting as the user has given it: in the file, as a flag or as a variable. */
+/** Writes a setting as the user has given it: in the file, as a flag or as an environment variable. */
 export type Notation = (flag: string, value: string) => string;
 
 export const AS_KEY: Notation = (flag, value) => `${flag}: ${value}`;

@@ -1,4 +1,4 @@
-/** `quoin-bench`: the load generator on Node's sockets. */
+/** The entry point of `quoin-bench`. It runs the load generator of `clients/bench` on Node's sockets. */
 import { runBench } from '../../clients/bench/index.js';
 import { connectForLoad } from './bench-connect.js';
 

@@ -1,4 +1,8 @@
-/** The server program: a member or a proxy. A probe for the version loads neither. */
+/**
+ * The entry point of `quoin`, the server program. It runs a member (`run-member.ts`, then `run-server.ts`) or a proxy
+ * (`proxy/run-proxy.ts`). `quoin --version` loads neither. This folder also has the entry points of the other programs,
+ * and the server's help text, signal handling and heap sizing.
+ */
 import { printVersion } from './print-version.js';
 
 const PROXIES = ['gateway', 'grpc-proxy'];

@@ -1,4 +1,4 @@
-/** The operator's client: what etcdctl is to etcd. */
+/** The entry point of `quoinctl`, the command-line client that corresponds to etcdctl. Its commands are in `../ctl`. */
 
 import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.js';
 import { runCtl } from '../ctl/run-ctl.js';

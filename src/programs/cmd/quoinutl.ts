@@ -1,4 +1,7 @@
-/** The offline tool: looks into snapshot files and data directories, and makes the one from the other. */
+/**
+ * The entry point of `quoinutl`, which corresponds to etcdutl. It inspects snapshot files and data directories, and
+ * converts between them. Its commands are in `../utl`.
+ */
 import { basename } from 'node:path';
 import { loadNativeChecksums } from '../../host/node/checksum.js';
 import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.js';

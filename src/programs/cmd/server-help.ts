@@ -67,7 +67,7 @@ export function serverHelp(): string {
   return [
     'Usage: quoin [flags]\n       quoin gateway start [flags]\n       quoin grpc-proxy start [flags]',
     'Without flags, quoin runs one member on localhost:2379. Each flag is shown with its default.\n' +
-      'A variable such as ETCD_DATA_DIR or QUOIN_DATA_DIR can take the place of a flag.',
+      'You can also set a flag with an environment variable, such as ETCD_DATA_DIR or QUOIN_DATA_DIR for --data-dir.',
     helpSections(FLAG_GROUPS, working, ({ name }) => name, flagLines),
     `Accepted for compatibility with etcd, but without effect:\n${flagLines(withoutEffect)}`,
   ].join('\n\n');

@@ -31,12 +31,12 @@ export const CATALOG: readonly Listed[] = [
   ),
   listed(
     'undo',
-    'Brings a key or a range of keys back to an earlier time or revision',
+    'Restores a key or a range of keys to an earlier time or revision',
     async () => (await import('./commands/undo.js')).undo,
   ),
   listed(
     'export',
-    'Prints the keys below a prefix as a file for import',
+    'Prints the keys below a prefix in the file format that import reads',
     async () => (await import('./commands/export.js')).exportCommand,
   ),
   listed(

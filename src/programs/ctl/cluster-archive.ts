@@ -17,7 +17,9 @@ const CATCH_UP_PAUSE_MS = 400;
 export interface ClusterTimelines {
   /** The cluster's timelines and their ancestors. */
   readonly related: readonly Summary[];
-  /** The timeline that the cluster writes. There are several if a copy of a member, which has the same IDs, writes too. */
+  /**
+   * The timeline that the cluster writes. There are several if a clone of a member, which has the same IDs, writes too.
+   */
   readonly own: readonly Summary[];
 }
 

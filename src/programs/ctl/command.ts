@@ -64,12 +64,12 @@ export class Call extends Arguments {
     // DNS discovery would override the command's own endpoints.
     if (flags.includes('endpoints')) flags.push('discovery-srv');
     const own = words.filter((word) => !flags.some((flag) => word.startsWith(`--${flag}=`)));
-    // A flag and its variable must not both be set.
+    // A flag and its environment variable must not both be set.
     const cleared = flags.flatMap((flag) => variablesSetFor(flag, this.terminal.environment));
     return [...cleared.map((variable) => `${variable}=`), name, ...own, command].join(' ');
   }
 
-  /** For the pages that members serve beside gRPC. */
+  /** For the pages that members serve in addition to gRPC. */
   http(): Promise<HttpClient> {
     return this.#connection.http();
   }
@@ -100,7 +100,7 @@ export class Call extends Arguments {
     return members.flatMap((member) => member.clientUrls);
   }
 
-  /** Resolves with a test of whether the login may be sent to a URL that a member advertises. */
+  /** Resolves with a test of whether the credentials may be sent to a URL that a member advertises. */
   mayAsk(): Promise<(url: string) => boolean> {
     return this.#connection.mayAsk();
   }

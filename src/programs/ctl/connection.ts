@@ -59,7 +59,7 @@ export class Connection {
       : `https://${endpoint}`;
   }
 
-  /** Resolves with a test of whether the login may be sent to a URL that a member advertises. */
+  /** Resolves with a test of whether the credentials may be sent to a URL that a member advertises. */
   async mayAsk(): Promise<(url: string) => boolean> {
     if (!hasLogin(this.#settings)) return () => true;
     const parsed = (endpoint: string) => parseEndpoint(this.addressOf(endpoint));
@@ -162,7 +162,7 @@ export async function endpointsOf(
   } catch (error) {
     throw new CommandError((error as Error).message);
   }
-  // The flag is on by default, which is no consent to send a login in plain text when TLS was asked for.
+  // The flag is on by default, which is no consent to send credentials in plain text when TLS was asked for.
   const guardsLogin =
     !given.has('insecure-discovery') && hasLogin(settings) && tlsOptions(settings, given) !== undefined;
   if (guardsLogin || settings.get('insecure-discovery') !== true) {

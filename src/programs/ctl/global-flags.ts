@@ -1,4 +1,4 @@
-/** The flags that every command takes, and the variables that stand for them. */
+/** The flags that every command takes, and the environment variables that can set them. */
 import { type ParsedCommand, parseToolValue, type ToolFlag, ToolFlagError } from '../../base/flags/pflag.js';
 import { CommandError } from '../tool/command-error.js';
 import type { Environment } from './terminal.js';
@@ -50,7 +50,10 @@ const PREFIXES = ['QUOINCTL_', 'ETCDCTL_'];
 /** Known to etcdctl, but not global flags. */
 const OTHER_VARIABLES = ['WATCH_KEY', 'WATCH_RANGE_END', 'API', 'CLUSTER'];
 
-/** The command line, completed from the environment. `warn` gets a line for each variable without a meaning. */
+/**
+ * The command line, completed from the environment. `warn` gets a line for each environment variable that is not
+ * recognised.
+ */
 export function withEnvironment(
   parsed: ParsedCommand,
   environment: Environment,
@@ -66,7 +69,7 @@ export function withEnvironment(
       if (text === undefined || text === '') continue;
       if (parsed.given.has(global.name)) {
         throw new CommandError(
-          `${variable} and --${global.name} are both set: unset the variable or leave out the flag`,
+          `${variable} and --${global.name} are both set: unset the environment variable or leave out the flag`,
         );
       }
       if (given.has(global.name)) continue;
@@ -106,7 +109,7 @@ export function connectionWords({ values, given }: ParsedCommand): string[] {
   });
 }
 
-/** The variables of the environment that stand for a flag and have a value. */
+/** The environment variables that correspond to a flag and have a value. */
 export function variablesSetFor(name: string, environment: Environment): string[] {
   return PREFIXES.map((prefix) => variableOf(prefix, name)).filter((variable) => environment[variable]);
 }
@@ -136,7 +139,7 @@ function valueIn(
   }
 }
 
-/** Reads a variable that has no flag, under either prefix. */
+/** Reads an environment variable that has no flag, under either prefix. */
 export function variable(name: string, environment: Environment): string {
   const found = PREFIXES.map((prefix) => environment[prefix + name]).find((text) => text);
   return found ?? '';

@@ -24,7 +24,10 @@ export function permissionRange(call: Call, [start = '', end]: readonly string[]
   return { key, rangeEnd: isPrefix ? prefixEnd(key) : rawBytes(end ?? '') };
 }
 
-/** etcdctl ignores the end of a range after an empty key, which may be an unset variable. Returns the key alone in that case. */
+/**
+ * etcdctl ignores the end of a range after an empty key, which may be an unset shell variable. Returns the key alone in
+ * that case.
+ */
 export function withoutIgnoredEnd({ key }: KeyRange, [start, end]: readonly string[]): KeyRange | undefined {
   return start === '' && end ? { key, rangeEnd: new Uint8Array() } : undefined;
 }

@@ -1,4 +1,9 @@
-/** The tool's main function: finds the command, reads flags and variables, runs it, and says how it ended. */
+/**
+ * `quoinctl`, the command-line client. Start here: the main function finds the command, reads its flags and environment
+ * variables, runs it, and returns the exit code. `catalog.ts` lists the commands, each of which has a file in
+ * `commands/`. `command.ts` defines what a command receives, `connection.ts` connects to the cluster, and `print/` has
+ * the output formats.
+ */
 import { basename } from 'node:path';
 import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../../base/flags/pflag.js';
 import { goDuration } from '../../base/platform/index.js';
@@ -78,7 +83,8 @@ async function runParsed(
 ): Promise<number> {
   let connection: Connection | undefined;
   try {
-    // In etcdctl `--cluster` belongs to the group `endpoint`, and so has a variable like the global flags.
+    // In etcdctl `--cluster` belongs to the group `endpoint`, and so has an environment variable, like the global
+    // flags.
     const inherited = path[0] === 'endpoint' ? command.flags?.filter(({ name }) => name === 'cluster') : [];
     const warn = (line: string): void => terminal.note(`warning: ${line}`);
     const settled = withEnvironment(parsed, terminal.environment, warn, inherited);
@@ -92,7 +98,7 @@ async function runParsed(
     const lacksLeader = isEtcdError(error) && /^(NO_LEADER|DEADLINE_EXCEEDED|TIMEOUT)/.test(error.reason);
     if (lacksLeader && INSPECTING.includes(path[0]!) && parsed.values.get('consistency') === 'l')
       terminal.note(
-        "Without a leader, add --consistency=s to read one member's own copy, which may be stale.",
+        "Without a leader, add --consistency=s to read one member's local replica, which may be stale.",
       );
     return report(error, terminal);
   } finally {

@@ -1,4 +1,7 @@
-/** Commands on files that etcdctl had once and etcdutl has now: the program beside this one runs them. */
+/**
+ * Commands on files that have moved from etcdctl to etcdutl. They are run by the `quoinutl` that is installed next to
+ * this program.
+ */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { CommandError } from '../tool/command-error.js';

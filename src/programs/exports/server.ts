@@ -42,8 +42,8 @@ export interface ServerOptions {
   /** Keeps all data in memory. Nothing is written to disk, and the data are gone when the server closes. */
   readonly memory?: boolean;
   /**
-   * The memory that the server plans with, in bytes or as a text such as `512MiB`. Default: all that the process may use. The
-   * server takes the heap as it is, and assumes that your program needs little of it.
+   * The memory that the server plans with, in bytes or as a text such as `512MiB`. Default: all that the process may
+   * use. The server does not resize the JavaScript heap, and assumes that your program needs little of it.
    */
   readonly memoryLimit?: number | string;
   /** The member's name. Default: `default`. */
@@ -224,7 +224,7 @@ async function configOf(
       1,
     );
   }
-  // Alone, unless a cluster is spoken of.
+  // The server listens for peers only if the flags ask for it.
   const listenPeerUrls = 'listen-peer-urls' in flags ? config.listenPeerUrls : [];
   return { config: { ...config, listenPeerUrls }, settingNotes: command.flags.notes };
 }

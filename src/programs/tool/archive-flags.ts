@@ -20,7 +20,7 @@ const text = (name: string, usage: string): ToolFlag => ({
 });
 
 export const ARCHIVE_FLAGS: readonly ToolFlag[] = [
-  text('from', 'Folder or s3://BUCKET/PREFIX of the archive (default $ETCD_BACKUP_URL)'),
+  text('from', 'Directory or s3://BUCKET/PREFIX of the archive (default $ETCD_BACKUP_URL)'),
   text('backup-key-file', "File with the archive's key (default $ETCD_BACKUP_KEY_FILE)"),
   text('timeline', 'Timeline to use, as `quoinutl backup list` shows it'),
 ];
@@ -41,7 +41,10 @@ export function timeOf(given: Arguments, flag: string): number {
   }
 }
 
-/** Throws CommandError. An empty flag, as from an unset variable in a script, is an error and not the latest state. */
+/**
+ * Throws CommandError. An empty flag, as from an unset shell variable in a script, is an error, and does not select the
+ * latest state.
+ */
 export function targetOf(given: Arguments): Target {
   if (given.isGiven('to-time') && given.isGiven('to-revision')) {
     throw new CommandError('--to-time and --to-revision cannot be set at the same time', BAD_ARGUMENTS);
@@ -53,7 +56,7 @@ export function targetOf(given: Arguments): Target {
   return { kind: 'revision', revision: given.number('to-revision') };
 }
 
-/** Returns the URL of the archive, or an empty string. The server's variables are the defaults. */
+/** Returns the URL of the archive, or an empty string. The server's environment variables are the defaults. */
 export function archiveUrlOf(given: Arguments, environment: Environment): string {
   return given.isGiven('from') ? given.text('from') : (environment['ETCD_BACKUP_URL'] ?? '');
 }
@@ -66,7 +69,7 @@ export async function withArchive<T>(
 ): Promise<T> {
   const url = archiveUrlOf(given, environment);
   if (url === '')
-    throw new CommandError('--from is required: the folder or s3:// URL of the archive', BAD_ARGUMENTS);
+    throw new CommandError('--from is required: the directory or s3:// URL of the archive', BAD_ARGUMENTS);
   const keyFile = given.isGiven('backup-key-file')
     ? given.text('backup-key-file')
     : environment['ETCD_BACKUP_KEY_FILE'];

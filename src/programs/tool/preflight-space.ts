@@ -43,7 +43,10 @@ export function sizeAlertRemark(fileBytes: number, quotaBytes: number): Remark {
   return { code: 'size-alert', message: `etcd's alert etcdDatabaseQuotaLowSpace ${outlook}. ${REPLACEMENT}` };
 }
 
-/** A warning if `diskBytes`, the room for the database in `place`, cannot hold a full quota. `quota` names that in the message. */
+/**
+ * A warning if `diskBytes`, the disk space for the database in `place`, cannot hold a full quota. `quota` names that in
+ * the message.
+ */
 export function smallDiskRemarks(
   place: string,
   diskBytes: number,
@@ -55,7 +58,7 @@ export function smallDiskRemarks(
   return [
     {
       code: 'disk-too-small-for-quota',
-      message: `${place} has room for a quota of ${humanBytes(fittingBytes)}, and ${quota} is ${humanBytes(quotaBytes)}. Quoin's file can be half as large again as the quota, so writes may stop sooner. Enlarge the disk, or set --quota-backend-bytes to at most ${fittingBytes}.`,
+      message: `${place} has enough space for a quota of ${humanBytes(fittingBytes)}, and ${quota} is ${humanBytes(quotaBytes)}. Quoin's file can grow to 1.5 times the quota, so writes may stop sooner. Enlarge the disk, or set --quota-backend-bytes to at most ${fittingBytes}.`,
     },
   ];
 }

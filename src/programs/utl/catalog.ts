@@ -26,22 +26,22 @@ export const CATALOG: readonly Listed[] = [
   },
   {
     path: ['copies', 'delete'],
-    summary: 'Deletes a copy from a data directory',
+    summary: 'Deletes a preserved data directory',
     load: async () => (await import('./commands/copies-change.js')).copiesDelete,
   },
   {
     path: ['copies', 'list'],
-    summary: 'Lists the data in use and the copies in a data directory',
+    summary: "Lists a member's current data and its preserved data directories",
     load: async () => (await import('./commands/copies-list.js')).copiesList,
   },
   {
     path: ['copies', 'restore'],
-    summary: 'Brings a copy back into use, and keeps the data in use as a copy',
+    summary: 'Restores a preserved data directory, and preserves the current data',
     load: async () => (await import('./commands/copies-change.js')).copiesRestore,
   },
   {
     path: ['copies', 'set-aside'],
-    summary: 'Keeps the data in use as a copy, so that the member starts without data',
+    summary: 'Moves the current data to a preserved data directory, so that the member starts empty',
     load: async () => (await import('./commands/copies-change.js')).copiesSetAside,
   },
   {
@@ -71,7 +71,7 @@ export const CATALOG: readonly Listed[] = [
   },
   {
     path: ['preflight'],
-    summary: 'Checks whether Quoin can take over the data directory of a stopped etcd member',
+    summary: 'Checks whether the data directory of a stopped etcd member can be migrated in place',
     load: async () => (await import('./commands/preflight.js')).preflight,
   },
   {
@@ -102,7 +102,7 @@ export const CATALOG: readonly Listed[] = [
   },
   {
     path: ['truncate-log'],
-    summary: 'Drops the damaged log of a stopped member from the damage on, and accepts the loss',
+    summary: "Truncates a stopped member's damaged log at the damage, and discards later entries",
     load: async () => (await import('./commands/truncate-log.js')).truncateLog,
   },
   {

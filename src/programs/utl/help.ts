@@ -9,7 +9,7 @@ const COMMAND_GROUPS: readonly HelpGroup[] = [
   ['Snapshot files', 'snapshot *', 'hashkv'],
   ['Continuous backup', 'restore', 'backup *', 'standby *'],
   ['A stopped member', 'verify', 'defrag', 'export', 'wal *', 'truncate-log', 'salvage'],
-  ['Data that a member has given up', 'copies *'],
+  ['Preserved data directories', 'copies *'],
   ['Moving between etcd and Quoin', 'preflight', 'export-data-dir', 'migrate'],
 ];
 

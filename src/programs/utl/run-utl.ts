@@ -1,4 +1,9 @@
-/** The offline tool's main function: finds the command, reads its flags, runs it, and says how it ended. */
+/**
+ * `quoinutl`, the tool for snapshot files, backup archives and the data of stopped members. Start here: the main
+ * function finds the command, reads its flags, runs it, and returns the exit code. `catalog.ts` lists the commands,
+ * which are in `commands/`. `data-dir/` opens a member's files, `verify/` checks them for damage, `salvage/` extracts
+ * the intact records, and `log/` prints log entries.
+ */
 
 import { firstWordAt } from '../../base/flags/command-tree.js';
 import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../../base/flags/pflag.js';

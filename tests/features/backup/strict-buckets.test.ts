@@ -57,7 +57,7 @@ test('prune keeps a timeline whose head is cold, because its end is unknown', as
     kind === 'GET' && old.includes(key) ? refusal(403, 'InvalidObjectState') : undefined;
   const flags = [`--from=${bucket.url}`, '--ended-before=2999-01-01T00:00:00Z', '--yes'];
   const { stderr } = await tool('quoinutl', ['backup', 'prune', ...flags]);
-  assert.match(stderr, /stays, because its head is in cold storage/);
+  assert.match(stderr, /is kept: its head object is in cold storage/);
   assert.equal(bucket.counts.DELETE, 0);
 });
 

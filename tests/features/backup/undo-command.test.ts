@@ -78,10 +78,11 @@ test('a key that changed since stops the command, unless it may be skipped', asy
   for (const key of ['app/1', 'app/2', 'app/3']) await put(key, 'old');
   const revert = [...undo, `--revision=${await removeAll(rpc)}`];
   await put('app/1', 'theirs');
-  const refused = await fails(/"app\/1" has changed since the mistake.*--skip-changed/, 'quoinctl', [
-    ...revert,
-    '-y',
-  ]);
+  const refused = await fails(
+    /"app\/1" has changed since the revisions that you want to undo.*--skip-changed/,
+    'quoinctl',
+    [...revert, '-y'],
+  );
   assert.match(refused.stdout, /^conflict "app\/1": it was written since, at revision 6\n/);
   assert.deepEqual(await read(rpc), ['app/1=theirs']);
   const { stdout, stderr } = await atPrompt(t, [...revert, '--skip-changed'], () => put('app/2', 'theirs'));

@@ -107,7 +107,7 @@ describe('a console that cannot see', { skip: skipWithoutBrowser }, () => {
         const anonymous = await openTool(t, endpoints);
         await sees(anonymous, 'is the only voting member');
         for (const line of ['user add root:old', 'auth enable']) await ctl(line);
-        await sees(anonymous, "The cluster rejects this console's login.");
+        await sees(anonymous, "The cluster rejects this console's credentials.");
         await doesNotStart(/user name is empty.*--user/, endpoints);
         await doesNotStart(/invalid user ID or password/, endpoints, '--user=root:wrong');
         const page = await openTool(t, endpoints, '--user=root:old');
@@ -117,7 +117,7 @@ describe('a console that cannot see', { skip: skipWithoutBrowser }, () => {
           user: { name: 'root', password: 'old' },
         });
         await client.rpc.auth.userChangePassword({ name: 'root', password: 'new' });
-        await sees(page, "The cluster rejects this console's login.");
+        await sees(page, "The cluster rejects this console's credentials.");
         await sees(page, 'invalid user ID or password');
         await claimsNoOutage(page);
         await inspect(page, `${program}-rejected`);

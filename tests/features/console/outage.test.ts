@@ -84,7 +84,7 @@ describe('an outage', { skip: skipWithoutBrowser }, () => {
     await play(cluster, page, 'member');
     await visit(page, '#/overview');
     await cluster.members[0]!.kill9();
-    await sees(page, 'm1 does not respond. This picture is');
+    await sees(page, 'm1 does not respond. This information is');
     await sees(page, 'Open the console of m2');
     await inspect(page, 'member-gone');
     await page.close();

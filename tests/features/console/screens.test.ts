@@ -214,7 +214,7 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
 
   test('the overview and the members say what a failure would do, in both languages', async () => {
     await visit(page, '#/members');
-    await sees(page, /If m\d stops, 2 of 3 go on. Writes wait 1.0 to 2.0 s/);
+    await sees(page, /If m\d stops, 2 of 3 keep running. Writes wait 1.0 to 2.0 s/);
     await inspect(page, 'members');
     await press(page.getByTestId('member-m3'), 'Remove…');
     await sees(sheet(), 'so the next failure stops the cluster');

@@ -65,7 +65,7 @@ const OVERVIEW = { sinceMs: 0 };
 test('the console is off by default, and needs TLS beyond loopback', async (t) => {
   assert.equal((await httpGet(`${(await launch(t)).clientUrl}/`)).status, 404);
   const read = (url: string) => () => readServerConfig([`--listen-console-urls=${url}`], {});
-  assert.throws(read('http://0.0.0.0:2382'), /beyond loopback the console needs https/);
+  assert.throws(read('http://0.0.0.0:2382'), /the console needs https on an address other than loopback/);
   assert.throws(read('https://0.0.0.0:2382'), /https needs --cert-file/);
 });
 

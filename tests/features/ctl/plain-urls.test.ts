@@ -64,7 +64,7 @@ test('doctor, top and preflight ask at the secure URL, and say whom they did not
   await eventually(async () => {
     const { stdout } = await tool('quoinctl', [...flags, 'doctor', '--json']);
     assert.deepEqual(rolesIn(stdout), ['voter', 'voter', 'not asked']);
-    assert.match(stdout, /m2: the login is not sent to a URL without TLS/);
+    assert.match(stdout, /m2: credentials are not sent to a URL without TLS/);
     assert.doesNotMatch(stdout, /"(member-(closed|not-asked)|advertised-url-wrong|quorum-[\w-]+)"/);
   });
   const top = await tool('quoinctl', [...flags, 'top', '--once', '--write-out=json']);

@@ -1,4 +1,4 @@
-/** The changes of a key or a prefix, newest first, each with its difference and the way back. */
+/** The changes of a key or a prefix, newest first, each with its diff and a way to undo it. */
 import { createMemo, For, type JSX, Show } from 'solid-js';
 import type { ChangeRow, HistoryPage, RevisionRow, Scope } from '../../../src/admin/console/protocol.js';
 import { openSheet } from '../parts/sheet.js';

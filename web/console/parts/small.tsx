@@ -159,7 +159,7 @@ export function WriteButton(props: {
   );
 }
 
-/** A bar of parts, each a fraction of its width. The figures are always given as text beside it. */
+/** A bar of parts, each a fraction of its width. The figures are always given as text next to it. */
 export function Meter(props: {
   readonly parts: readonly (readonly [kind: string, fraction: number])[];
 }): JSX.Element {

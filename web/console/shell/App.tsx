@@ -1,4 +1,4 @@
-/** The page: the login, or the bar with one screen below it. */
+/** The page: the login form, or the bar with one screen below it. */
 import {
   createEffect,
   createSignal,

@@ -11,7 +11,7 @@ export const ADMIN_TEXTS = {
   'lease.deletes': ['Revoking it deletes {keys}:', '吊销它将删除 {keys}：'],
   'lease.no-keys': ['Revoking it deletes {keys}.', '吊销它将删除 {keys}。'],
   'lease.warning': [
-    'A lease cannot be brought back. Its client is not stopped, and may go on as if it held its locks, so stop that client first.',
+    'A revoked lease cannot be restored. Its client keeps running, and may act as if it still held its locks, so stop that client first.',
     '租约吊销后无法恢复。它的客户端不会被停止，可能仍以为自己持有锁，因此请先停止该客户端。',
   ],
   'lease.ended': ['This lease has ended.', '此租约已结束。'],
@@ -29,7 +29,7 @@ export const ADMIN_TEXTS = {
   'lock.see': ['See the holder and the queue', '查看持有者和队列'],
   'lock.name': ['Name of a lock or an election', '锁或选举的名称'],
   'lock.help': [
-    'For the root role, the names that appear among the leases are listed. Type any other name.',
+    'If you have the root role, the list shows the names that were found among the leases. You can also type any other name.',
     '对 root 角色，这里会列出在租约中发现的名称。其他名称请直接输入。',
   ],
   'lock.free': ['Nobody holds it.', '无人持有。'],

@@ -20,7 +20,7 @@ export const CLUSTER_TEXTS = {
     'It reaches {alive} of {voters} voting members. The others may still be serving.',
     '它只能联系到 {voters} 个投票成员中的 {alive} 个，其他成员可能仍在服务。',
   ],
-  'refused.login': ["The cluster rejects this console's login.", '集群拒绝了此控制台的登录。'],
+  'refused.login': ["The cluster rejects this console's credentials.", '集群拒绝了此控制台的登录。'],
   'refused.permission': [
     'This cluster reports its state only to the root role.',
     '此集群只向 root 角色报告其状态。',
@@ -110,7 +110,7 @@ export const CLUSTER_TEXTS = {
   'event.action': ['{name} took the automatic action {action}.', '{name} 自动执行了 {action}。'],
   'backup.title': ['Backups', '备份'],
   'backup.off': [
-    'Continuous backup is off. Start the members with --backup-url to be able to restore to any second.',
+    'Continuous backup is off. Start the members with --backup-url to enable point-in-time restores.',
     '持续备份未开启。使用 --backup-url 启动成员后，即可恢复到任意一秒。',
   ],
   'backup.etcd': ['etcd does not report backups.', 'etcd 不提供备份状态。'],
@@ -120,11 +120,11 @@ export const CLUSTER_TEXTS = {
   ],
   'backup.lag': ['Everything up to {age} ago has been uploaded.', '{age}前的所有数据都已上传。'],
   'backup.unrestorable': [
-    'The backup cannot be restored. The error on this page has the cause.',
+    'The backup cannot be restored. The error on this page gives the cause.',
     '备份无法恢复，原因见本页的错误。',
   ],
   'backup.failing': [
-    "The last backup task failed. The member's log has the reason.",
+    "The last backup task failed. The member's log gives the reason.",
     '最近一次备份任务失败，原因见该成员的日志。',
   ],
   'backup.damaged': ['The last verification found damage in the archive.', '最近一次校验发现归档已损坏。'],
@@ -161,7 +161,7 @@ export const CLUSTER_TEXTS = {
     '保留的最早修订版本（目前为 {oldest}，最新为 {newest}）',
   ],
   'compact.help': [
-    'All older values are discarded for good. Changes before this revision can no longer be shown or undone, and watchers that are further behind must start again.',
+    'All older values are discarded permanently. Changes before this revision can no longer be shown or undone, and watchers that are further behind must start again.',
     '更早的值将被永久丢弃。此修订版本之前的变更将无法查看或撤销，落后更多的监听者必须重新开始。',
   ],
   'compact.run': ['Compact', '压缩'],
@@ -178,7 +178,7 @@ export const CLUSTER_TEXTS = {
   ],
   'defragment.member': ['{name}: frees about {size}.', '{name}：约可释放 {size}。'],
   'defragment.elsewhere': [
-    '{name} has {size} free, but only the command reaches it.',
+    '{name} has {size} free, but this console cannot reach that member, so use the command.',
     '{name} 有 {size} 空闲，但只能通过命令整理。',
   ],
   'defragment.run': ['Defragment', '整理碎片'],
@@ -186,7 +186,7 @@ export const CLUSTER_TEXTS = {
   'disarm.button': ['Disarm…', '解除告警…'],
   'disarm.title': ['Disarm the alarm NOSPACE', '解除 NOSPACE 告警'],
   'disarm.help': [
-    'The cluster accepts writes again. If there is still no room, the next write raises the alarm again.',
+    'The cluster accepts writes again. If there is still not enough space, the next write raises the alarm again.',
     '集群将恢复接受写入。如果空间仍然不足，下一次写入会再次触发告警。',
   ],
   'disarm.run': ['Disarm', '解除'],
@@ -223,11 +223,11 @@ export const CLUSTER_TEXTS = {
   'members.priority': ['Leader priority', '领导者优先级'],
   'members.file': ['Database file', '数据库文件'],
   'what-if.leader': [
-    'If {name} stops, {alive} of {voters} go on. Writes wait {low} to {high} s for an election, unless it hands over first.',
+    'If {name} stops, {alive} of {voters} keep running. Writes wait {low} to {high} s for an election, unless it transfers the leadership first.',
     '如果 {name} 停止，{voters} 个成员中有 {alive} 个继续运行。除非它先移交领导权，否则写入需等待 {low} 至 {high} 秒的选举。',
   ],
   'what-if.follower': [
-    'If {name} stops, {alive} of {voters} go on, and writes do not wait.',
+    'If {name} stops, {alive} of {voters} keep running, and writes do not wait.',
     '如果 {name} 停止，{voters} 个成员中有 {alive} 个继续运行，写入无需等待。',
   ],
   'what-if.stops': [
@@ -258,13 +258,13 @@ export const CLUSTER_TEXTS = {
     '之后 {voters} 个投票成员中有 {alive} 个响应，至少需要 {quorum} 个，还能承受 {spare} 个故障。',
   ],
   'lead.button': ['Make leader…', '设为领导者…'],
-  'lead.title': ['Hand the leadership to {name}', '把领导权移交给 {name}'],
+  'lead.title': ['Transfer the leadership to {name}', '把领导权移交给 {name}'],
   'lead.help': [
     'Writes pause until the new leader has caught up, which usually takes milliseconds.',
     '写入会暂停到新领导者追上进度为止，通常只需几毫秒。',
   ],
   'lead.elsewhere': [
-    'Only the leader can hand over. Use the command, or the console of {name}.',
+    'Only the leader can transfer the leadership. Use the command, or the console of {name}.',
     '只有领导者才能移交。请使用命令，或 {name} 的控制台。',
   ],
   'lead.run': ['Hand over', '移交'],
@@ -286,7 +286,7 @@ export const CLUSTER_TEXTS = {
   'add.button': ['Add learner…', '添加学习者…'],
   'add.title': ['Add a learner', '添加学习者'],
   'add.help': [
-    'A learner copies the data but has no vote, so adding one cannot cost the majority. Promote it when it has caught up.',
+    'A learner replicates the data but has no vote, so adding one cannot cause a loss of quorum. Promote it when it has caught up.',
     '学习者复制数据但不投票，因此添加它不会影响多数派。待它追上进度后再提升。',
   ],
   'add.name': ['Name', '名称'],
@@ -325,7 +325,7 @@ export const CLUSTER_TEXTS = {
   'access.read': ['read', '读'],
   'access.write': ['write', '写'],
   'access.readwrite': ['read and write', '读写'],
-  'access.hint': ['Type a key to see the rule that decides.', '输入一个键，查看起决定作用的规则。'],
+  'access.hint': ['Type a key to see which permission applies to it.', '输入一个键，查看起决定作用的规则。'],
   'access.yes': ['Yes.', '允许。'],
   'access.no': ['No.', '不允许。'],
   'access.because': ['The role {role} may {access}: {range}.', '角色 {role} 拥有{access}权限：{range}。'],

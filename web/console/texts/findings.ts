@@ -4,7 +4,7 @@ import { REFUSAL_TEXTS } from './refusals.js';
 
 const LATER = '请先解决上面的问题，之后这里会给出处理步骤。';
 const SET_ASIDE = 'quoinutl copies set-aside --data-dir DIR';
-const IF_LOST = '如果它们的主机已永久丢失，请按 docs/OPERATING.md 中替换成员的步骤处理。';
+const IF_LOST = '如果它们的主机已永久丢失，请按 docs/guides/lost-quorum.md 中的步骤处理。';
 const UNKNOWN = '从这里无法检查它，它可能仍在正常工作。请先检查网络，再查看它的日志。';
 const DISK = '每次写入都要等待磁盘。请把数据移到更快的或专用的磁盘上。';
 const MISPLACED = '优先级最高，但不是领导者';
@@ -15,7 +15,7 @@ const RECOVERS = '问题解决后，领导权会自动移交。';
 export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: string]>> = {
   'quorum-lost': [
     '集群失去了多数派',
-    '请启动缺失的成员或重新扩容；如有成员在等待或修复，请先查看其原因。只有在它们的磁盘永久丢失时，才用 --force-new-cluster 启动一个幸存成员并随后去掉该参数，或从快照恢复；两者都可能丢失最近的写入。',
+    '请启动缺失的成员或重新扩容；如有成员在等待或修复，请先查看其原因。只有在它们的磁盘永久丢失时，才用 --force-new-cluster 启动一个幸存成员并随后去掉该参数，或从快照恢复；两者都可能丢失最近的写入，请先阅读 docs/guides/lost-quorum.md。',
   ],
   'quorum-lost cut-off': [
     '无法联系到多数成员',
@@ -82,8 +82,8 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     `请停止不在成员列表中对等 URL 上的那个进程。要让它成为独立的成员，请给它另一个名字，并对它运行 ${SET_ASIDE}。`,
   ],
   'histories-differ': [
-    '同一个集群 ID 下存在不同的历史',
-    `请不要删除任何文件，先为仍在服务的每一方保存快照，再决定保留哪一份历史；成员最多的一方未必正确。然后停止其他历史的每个成员，对它运行 ${SET_ASIDE}，再启动它。`,
+    '这些成员的集群 ID 相同，但属于相互独立的集群',
+    `请不要删除任何文件，先为仍在服务的每一方保存快照，再决定保留哪一个集群；成员最多的一方未必正确。然后停止其他集群的每个成员，对它运行 ${SET_ASIDE}，再启动它。`,
   ],
   'list-spans-clusters': [
     '期望的成员属于不同的集群',
@@ -108,8 +108,8 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '请在它的日志中搜索 "automatic action"，并消除其中给出的原因。如果是修复，请更换磁盘。',
   ],
   'copies-take-room': [
-    '搁置的数据副本占用了空间',
-    '请用 quoinutl copies list 查看。其他历史的副本可能是某些写入的唯一记录；确定不再需要后，再用 quoinutl copies delete 删除。',
+    '保留的数据目录占用了磁盘空间',
+    '请用 quoinutl copies list 查看。来自集群其他世代（例如恢复之前）的保留数据目录可能是某些写入的唯一记录；确定不再需要后，再用 quoinutl copies delete 删除。',
   ],
   'member-unstarted': ['已添加但从未启动', '请用添加时给出的参数启动它，或将它移除：'],
   'member-lags': ['落后于领导者', '它返回的数据可能已过时。请检查它的磁盘、CPU 和网络。'],

@@ -1,4 +1,4 @@
-/** The frame of the page, the login, and words that several screens use. */
+/** The frame of the page, the login form, and words that several screens use. */
 export const PAGE_TEXTS = {
   'screen.overview': ['Overview', '概览'],
   'screen.keys': ['Keys', '键'],
@@ -26,11 +26,11 @@ export const PAGE_TEXTS = {
   'cluster.label': ['Cluster', '集群'],
   'cluster.details': ['Cluster ID {id}, at {address}', '集群 ID {id}，地址 {address}'],
   'gone.banner': [
-    '{name} does not respond. This picture is {age} old. Trying again…',
+    '{name} does not respond. This information is {age} old. Trying again…',
     '{name} 没有响应。以下是 {age}前的状态。正在重试…',
   ],
   'gone.headline': ['The state of the cluster is not known.', '集群状态未知。'],
-  'gone.last': ['The last picture said: {state}', '最后一次看到的状态：{state}'],
+  'gone.last': ['Last known state: {state}', '最后一次看到的状态：{state}'],
   'gone.other': ['Open the console of {name}', '打开 {name} 的控制台'],
   'gone.never': ["The console's server does not respond. Trying again…", '控制台的服务器没有响应。正在重试…'],
   'login.title': ['Quoin console', 'Quoin 控制台'],
@@ -41,7 +41,7 @@ export const PAGE_TEXTS = {
     '每个链接只能使用一次。最新的链接在提供本页面的程序的终端或日志中。',
   ],
   'login.impossible': [
-    'This console listens beyond loopback, so it admits only the cluster\'s users. Enable authentication, or run "quoinctl console" on your machine.',
+    'This console listens on an address other than loopback, so you must log in as a user of the cluster. Enable authentication, or run "quoinctl console" on your machine.',
     '此控制台监听在回环地址之外，因此只允许集群用户登录。请启用认证，或在本机运行“quoinctl console”。',
   ],
   'login.again': [
@@ -59,7 +59,7 @@ export const PAGE_TEXTS = {
     '此控制台为只读，请改用上面的命令。',
   ],
   'failure.overview-only': [
-    'Your password was checked without a majority, so only the Overview is open until the cluster has one again.',
+    'Your password was checked while the cluster had no majority. Only the Overview is available until it has a majority again.',
     '密码是在没有多数派的情况下验证的，因此在多数派恢复之前只能查看概览。',
   ],
   'failure.compacted': [
@@ -79,7 +79,7 @@ export const PAGE_TEXTS = {
     '控制台的服务器拒绝了本页面请求的请求头（{message}）。代理必须原样转发它们，Host 需包含端口（nginx：proxy_set_header Host $http_host），并且代理的域名必须列在 --console-hosts 中。',
   ],
   'failure.blocked': [
-    "A proxy in front of the console rejected the request with HTTP status {message}. Check the proxy's login (401, 403) or its size limit (413; in nginx: client_max_body_size).",
+    "A proxy in front of the console rejected the request with HTTP status {message}. Check the proxy's authentication (401, 403) or its size limit (413; in nginx: client_max_body_size).",
     '控制台前面的代理拒绝了该请求，HTTP 状态码为 {message}。请检查代理的登录（401、403）或大小限制（413；nginx：client_max_body_size）。',
   ],
   'failure.gone': ["The console's server does not respond.", '控制台的服务器没有响应。'],

@@ -114,7 +114,7 @@ export const TRANSFER_TEXTS = {
     'An export, or the output of "quoinctl get --write-out=json". The keys keep their names.',
     '选择导出的文件，或“quoinctl get --write-out=json”的输出。键名保持不变。',
   ],
-  'import.is-base64': ['The file is base64. Read it as such.', '此文件确实是 base64，按 base64 读取。'],
+  'import.is-base64': ['The file really is in base64. Decode it.', '此文件确实是 base64，按 base64 读取。'],
   'import.summary': [
     '{create} new, {change} changed, {equal} equal.',
     '新增 {create} 个，修改 {change} 个，相同 {equal} 个。',
@@ -154,7 +154,7 @@ export const TRANSFER_TEXTS = {
     '另有 {n} 个键因被跳过或在此期间写入，仍在旧前缀下。',
   ],
   'move.overlap': [
-    '{key} would become {to}, which is still below the old prefix. Go by way of a third prefix.',
+    '{key} would become {to}, which is still below the old prefix. Move the keys to a temporary prefix first.',
     '{key} 会变成 {to}，仍在旧前缀之下。请借助第三个前缀中转。',
   ],
   'move.taken': [
@@ -236,7 +236,7 @@ export const TRANSFER_TEXTS = {
     '数据量太大，控制台无法恢复。在历史被压缩之前，“quoinctl undo”每次最多可恢复 1 GB。',
   ],
   'delete.compacts': [
-    'This cluster has been compacted before, and that may happen again at any moment. An export is safe from it.',
+    'This cluster has been compacted before, and that may happen again at any moment. A compaction does not affect an exported file.',
     '此集群曾被压缩过，随时可能再次压缩。先导出则不受影响。',
   ],
   'delete.way-back': [

@@ -63,7 +63,7 @@ export const VALUE_TEXTS = {
     '以下键之后又被修改，因此保持不变：{keys}（共 {n} 个）。',
   ],
   'revert.may-miss': [
-    'Not all later changes were searched. A key to create may have been created and deleted again since.',
+    'Not all later changes were searched. A key that this undo recreates may have been created and deleted again in the meantime.',
     '未能搜索之后的全部变更。将要创建的键可能在此之后被创建过又被删除。',
   ],
   'writers.users': ['Users', '用户'],

@@ -1,4 +1,7 @@
-/** The lines that an editor shows for a value, and the way back to its bytes. A line that is not edited keeps them all. */
+/**
+ * The lines that an editor shows for a value, and their conversion back to bytes. A line that is not edited keeps its
+ * exact bytes.
+ */
 import { indentedJson, kindOf } from './formats.js';
 import { type Hunk, hunksOf, withHunks } from './hunks.js';
 import { JSON_STRING } from './json-string.js';

@@ -21,7 +21,8 @@ export function checkAudit(facts: Facts): Finding[] {
       code: 'audit-log-partial',
       subjects: without,
       problem: `only ${keeping.length} of ${known.length} members keep an audit log`,
-      reason: 'A member records only the calls that it receives, so a client of the others leaves no trace.',
+      reason:
+        'A member records only the calls that it receives, so calls to the other members are not recorded.',
       remedy: 'Start every member with --audit-log. etcd members cannot keep one.',
       commands: [],
     });
@@ -33,7 +34,8 @@ export function checkAudit(facts: Facts): Finding[] {
       subjects: failing,
       problem: 'the audit log cannot be written, or has lost lines since the member started',
       reason: 'The member keeps serving, and drops lines once its buffer is full.',
-      remedy: "Make room on its volume, or restore its folder or its reader. The member's log has any error.",
+      remedy:
+        "Free some disk space on its volume, and check that its directory exists, or that the program that reads it is running. The member's log shows any error.",
       commands: [],
     });
   }

@@ -43,12 +43,12 @@ function missingVoters(facts: Facts, voices: readonly Voice[]): Finding[] {
       code: 'voters-missing',
       ...(isSplit(facts) && { variant: 'later' }),
       subjects: [...new Set(absent)],
-      problem: `${most.label} wants ${most.condition.wantedCount} members, but the cluster has ${voters.length === 1 ? '1 voter' : `${voters.length} voters`}`,
+      problem: `${most.label} is configured for ${most.condition.wantedCount} members, but the cluster has ${voters.length === 1 ? '1 voter' : `${voters.length} voters`}`,
       reason:
-        'Writes are acknowledged with fewer copies than intended, and the cluster tolerates fewer failures.',
+        'Writes are acknowledged with fewer replicas than intended, and the cluster tolerates fewer failures.',
       remedy: isSplit(facts)
-        ? 'Follow the steps for the different histories.'
-        : 'Start the missing members, and they join by themselves. If one runs and does not join, add it to --endpoints to see its reason. If the cluster is meant to be smaller, lower its size or shorten the list.',
+        ? 'First follow the steps for the separate clusters that have the same cluster ID.'
+        : 'Start the missing members. They join automatically. If one is running but does not join, add it to --endpoints to see why. If the cluster is meant to be smaller, lower --autopilot-size (or the number in --autopilot-size-file), or shorten --initial-cluster.',
       commands: [],
     },
   ];
@@ -67,10 +67,10 @@ function lists(voices: readonly Voice[]): Finding[] {
       severity: 'warning',
       code: 'lists-differ',
       subjects: groups.flat().map(({ label }) => label),
-      problem: `the lists of wanted members differ (${shown.join('; ')})`,
+      problem: `the lists of desired members differ (${shown.join('; ')})`,
       reason:
-        'The autopilot removes no lost member until they agree. This is normal while a change is rolled out.',
-      remedy: 'Give every member the same --initial-cluster and the same size.',
+        'The autopilot does not remove a lost member until all members have the same list. A difference is normal while a change is being rolled out.',
+      remedy: 'Give every member the same --initial-cluster and the same cluster size.',
       commands: [],
     },
   ];
@@ -86,7 +86,7 @@ function blocked({ label, condition, endpoint, member }: Voice): Finding[] {
       subjects: [label],
       problem: `reports: ${condition.reason}`,
       reason: 'The autopilot makes no change that it cannot prove to be safe.',
-      remedy: 'Do what the member reports. It goes on by itself once the cause is gone.',
+      remedy: "Follow the member's instructions. It continues automatically once the cause is fixed.",
       commands: [],
     },
   ];
@@ -101,9 +101,10 @@ function forced(facts: Facts, { label, condition, member }: Voice): Finding[] {
       code: 'force-new-cluster-set',
       subjects: [label],
       problem: 'was started with --force-new-cluster',
-      reason: 'Each start with this flag splits the member off as a cluster of its own, with a new history.',
+      reason:
+        'Each start with this flag turns the member into a separate cluster, which the other members are not part of.',
       remedy:
-        'Remove --force-new-cluster or ETCD_FORCE_NEW_CLUSTER from its settings, and restart it. If the other members still serve without it, it can rejoin them after "quoinutl copies set-aside --data-dir DIR".',
+        'Remove --force-new-cluster or ETCD_FORCE_NEW_CLUSTER from its settings, and restart it. If the other members are still serving without it, it can rejoin them after you stop it and run "quoinutl copies set-aside --data-dir DIR".',
       commands: [],
     },
   ];

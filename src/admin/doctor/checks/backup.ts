@@ -3,10 +3,10 @@ import { timeText } from '../../../base/platform/index.js';
 import { type Facts, type MemberFacts, nameOf, quoinReleaseOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 
-/** A takeover by another member and a few retries take seconds. */
+/** It takes only seconds for another member to take over the uploads and retry a few times. */
 const LAG_SECONDS_MAX = 60;
 
-const READ_THE_LOG = 'The log of the member has the cause after "the backup failed".';
+const READ_THE_LOG = 'The member logs the cause in a line that contains "the backup failed".';
 
 /** The problem and the remedy for each cause in `quoin_backup_unrestorable`. */
 const CAUSES = new Map<string, readonly [string, string]>([
@@ -21,7 +21,7 @@ const CAUSES = new Map<string, readonly [string, string]>([
     'listing',
     [
       "the archive's listings are wrong",
-      'Use a server that implements ListObjectsV2 as Amazon S3 does, or a folder.',
+      'Use a server that implements ListObjectsV2 as Amazon S3 does, or a directory.',
     ],
   ],
   [
@@ -35,24 +35,27 @@ const CAUSES = new Map<string, readonly [string, string]>([
     'damaged',
     [
       'its newest objects are missing or damaged',
-      'Run "quoinutl backup verify", and check what changes the archive.',
+      'Run "quoinutl backup verify", and find out what is modifying the archive.',
     ],
   ],
   [
     'cold',
     [
       'objects that it needs are in cold storage',
-      'Exempt the archive from the lifecycle rule that moves them. The uploader replaces a cold base snapshot once a day, and after a restart.',
+      'Exempt the archive from the lifecycle rule that moves them. If the base snapshot is in cold storage, the uploading member replaces it once a day, and after a restart.',
     ],
   ],
   [
     'key',
     [
-      'the key does not fit the archive',
+      'the encryption key does not match the archive',
       'Give every member the --backup-key-file with which the archive was written.',
     ],
   ],
-  ['foreign', ['the archive belongs to another cluster', 'Set --backup-url to an empty folder or prefix.']],
+  [
+    'foreign',
+    ['the archive belongs to another cluster', 'Set --backup-url to an empty directory or prefix.'],
+  ],
 ]);
 
 /** The findings that follow from one gauge. */
@@ -64,12 +67,12 @@ const NOTICES: Record<string, Omit<Finding, 'subjects' | 'commands'>> = {
     reason:
       'A restore needs --timeline, and --restore-from cannot start a cluster without --restore-timeline.',
     remedy:
-      'Give the other cluster its own --backup-url. "quoinutl backup list" shows its timeline, and "quoinutl backup prune --timeline ID" deletes it. If it is the cluster from before a restore, add --end-only to keep its data.',
+      'Give the other cluster its own --backup-url. "quoinutl backup list" shows its timeline, and "quoinutl backup prune --timeline ID" deletes it. If that timeline belongs to this cluster as it was before a restore, add --end-only to keep its data.',
   },
   timeline_lost: {
     severity: 'warning',
     code: 'backup-lost',
-    problem: "the cluster's earlier backup has vanished from the archive, and a new one was begun",
+    problem: "the cluster's earlier backup has vanished from the archive, and a new backup was started",
     reason:
       'Earlier states cannot be restored. If a volume is not mounted, the new backup may be on the same disk as the data.',
     remedy: 'Check that the backup volume is mounted, and that nothing deletes objects from the bucket.',
@@ -81,13 +84,13 @@ const NOTICES: Record<string, Omit<Finding, 'subjects' | 'commands'>> = {
       'the scheduled verification of the backup was skipped, for lack of memory or because of cold storage',
     reason: 'Damage in the archive may go unnoticed until a restore.',
     remedy:
-      'The log of the member has the cause after "skipped the verification". Double the memory of the members, or run "quoinutl backup verify" on another host.',
+      'The member logs the cause in a line that contains "skipped the verification". Double the memory of the members, or run "quoinutl backup verify" on another host.',
   },
   clock_suspect: {
     severity: 'warning',
     code: 'backup-clock',
     problem:
-      "a member's clock has stepped within the last day, or differs from that of the previous uploader or the bucket",
+      "a member's clock has jumped within the last day, or differs from the clock of the bucket or of the member that uploaded before it",
     reason: 'A restore to a time at which the clock was wrong may be refused. Revisions are not affected.',
     remedy: 'Check the time synchronization of the host.',
   },
@@ -112,9 +115,10 @@ export function notePlainBackup({ members }: Facts): Finding[] {
       code: 'backup-not-encrypted',
       subjects,
       problem: 'the archive of the backup is not encrypted',
-      reason: 'Whoever can read it has every value, the password hashes and recent login tokens.',
+      reason:
+        'Anyone who can read the archive can read every value, the password hashes and recent authentication tokens.',
       remedy:
-        'To encrypt it, give every member --backup-key-file, and a --backup-url with no archive yet. With --config-file, set both in that file.',
+        'To encrypt it, give every member --backup-key-file, and a --backup-url that does not contain an archive yet. With --config-file, set both in that file.',
       commands: [],
     },
   ];
@@ -157,7 +161,7 @@ function checkUploads(backing: readonly MemberFacts[], nowMs: number): Finding |
   const subjects = failing.map(nameOf);
   const lagSeconds = Math.min(...backing.map((member) => metricOf(member, 'lag_seconds')!));
   const intervalSeconds = Math.max(...backing.map((member) => metricOf(member, 'interval_seconds') ?? 0));
-  // Without a base, the lag counts from the member's start.
+  // Without a base snapshot, the lag counts from the member's start.
   const progress = backing.every((member) => metricOf(member, 'base_timestamp_seconds') === 0)
     ? 'no member knows of a base snapshot, without which nothing can be restored'
     : `changes were uploaded until ${Math.round(lagSeconds)} s ago, at ${timeText(Math.round(nowMs - 1000 * lagSeconds))}`;
@@ -178,10 +182,10 @@ function checkUploads(backing: readonly MemberFacts[], nowMs: number): Finding |
     severity: 'warning',
     code: 'backup-failing',
     subjects,
-    problem: `a backup task fails; ${progress}`,
+    problem: `a backup task is failing; ${progress}`,
     reason: isOld
-      ? 'Release 0.6 and older say only in their log whether a restore "would fail".'
-      : 'The member retries, and leaves a gap in the archive if the failure lasts.',
+      ? 'Release 0.6 and older report only in their log whether a restore "would fail".'
+      : 'The member keeps retrying. If the failure persists, the archive will have a gap.',
     remedy: READ_THE_LOG,
     commands: [],
   };

@@ -10,14 +10,14 @@ const RECENT_COUNT_MIN = 2;
 const STALLED_SECONDS_MIN = 2;
 /**
  * A disk is short of space only if both the share and the bytes are low, so that neither a small empty disk nor a large
- * one with plenty of room is reported. deploy/monitoring/rules.yaml has the same limits.
+ * one with plenty of free space is reported. deploy/monitoring/rules.yaml has the same limits.
  */
 const LOW = { part: 0.2, bytes: 2 ** 30 };
 const CRITICAL = { part: 0.1, bytes: 2 ** 28 };
-/** A repair needs room for this many further copies of the database. */
+/** A repair needs free disk space for this many further copies of the database. */
 const SPARE_COPIES = 2;
 const MAKE_ROOM =
-  'Enlarge the disk, or delete other files on it. "quoinutl copies list" shows old data that the member keeps.';
+  'Enlarge the disk, or delete other files on it. "quoinutl copies list" shows the preserved data directories, which hold old data of the member.';
 
 interface Operation {
   /** The common part of the names of its metrics. */
@@ -90,7 +90,8 @@ function nearlyFull(member: MemberFacts): Finding[] {
         code: 'disk-nearly-full',
         subjects: [nameOf(member)],
         problem: `the disk of ${disk} has only ${bytesText(free)} of ${bytesText(size)} free`,
-        reason: 'A member stops when its disk is full. A repair or a defragmentation needs room before that.',
+        reason:
+          'A member stops when its disk is full. Repairs and defragmentations need free disk space, so they can fail earlier.',
         remedy: MAKE_ROOM,
         commands: [],
       },
@@ -98,7 +99,10 @@ function nearlyFull(member: MemberFacts): Finding[] {
   });
 }
 
-/** A finding if the member's disk could not take a snapshot beside its database. etcd does not report its free space. */
+/**
+ * A finding if the member's disk has no space for a snapshot in addition to its database. etcd does not report its free
+ * space.
+ */
 export function repairShortage(member: MemberFacts): Finding | undefined {
   const free = member.metrics?.sum('quoin_disk_free_bytes', { volume: 'data' });
   const needed = SPARE_COPIES * (member.status?.dbSizeInUse ?? 0);
@@ -108,7 +112,8 @@ export function repairShortage(member: MemberFacts): Finding | undefined {
     code: 'no-room-for-repair',
     subjects: [nameOf(member)],
     problem: `a repair needs at least ${bytesText(needed)}, but the disk of the data directory has only ${bytesText(free)} free`,
-    reason: 'If its files are damaged, the member stays down until it has room for a snapshot beside them.',
+    reason:
+      'If its files are damaged, the member stays down until the disk has enough free space for a snapshot in addition to those files.',
     remedy: MAKE_ROOM,
     commands: [],
   };

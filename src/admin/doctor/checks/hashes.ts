@@ -37,7 +37,10 @@ export function damagedMembers(facts: Facts): MemberFacts[] {
   );
 }
 
-/** True while the data may be wrong. Compacting would then destroy evidence, and disarming would lift CORRUPT too. */
+/**
+ * True while the data may be wrong. Compacting would then destroy evidence, and `alarm disarm` would disarm CORRUPT
+ * too.
+ */
 export function isDataInDoubt(facts: Facts): boolean {
   const raised = alarmed(facts, 'CORRUPT').length > 0;
   return compare(facts).groups.length > 1 || (raised && adviceFor(facts).variant !== 'stale');
@@ -71,7 +74,9 @@ export function checkCorruption(facts: Facts): Finding[] {
   const { right = [] } = compare(facts);
   const innocent = accused.filter((member) => right.includes(member)).map(nameOf);
   const correction =
-    innocent.length === 0 ? '' : `; the alarm names ${innocent.join(', ')}, but the majority decides`;
+    innocent.length === 0
+      ? ''
+      : `; the alarm names ${innocent.join(', ')}, but the data there matches the majority's`;
   const problem =
     advice.variant === 'stale'
       ? 'the alarm CORRUPT is still raised, although the members have the same keys'
@@ -109,7 +114,7 @@ function adviceFor(facts: Facts): Advice {
     return {
       variant: 'undecided',
       remedy:
-        'No hash has a majority, so it is not known which data is right. Do not remove a member yet. Start any member that is down, and run doctor again. Save each version of the data:',
+        'No majority of the members has the same hash, so it is not known which data is correct. Do not remove a member yet. Start any member that is down, and run doctor again. Save each version of the data:',
       commands: groups.map(([member]) => saveSnapshot(facts, member, `backup-${member!.id.toString(16)}.db`)),
     };
   }
@@ -122,7 +127,7 @@ function adviceFor(facts: Facts): Advice {
   return {
     variant: 'undecided',
     remedy:
-      'The alarm may name a healthy member, because a damaged leader blames its followers. Do not remove a member before the hashes of all are compared:',
+      'The alarm may name a healthy member, because a leader with damaged data reports its followers as corrupt. Do not remove a member until you have compared the hashes of all members:',
     commands: ['doctor --hashes --command-timeout=10m'],
   };
 }

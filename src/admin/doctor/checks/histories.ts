@@ -1,4 +1,7 @@
-/** Processes that must not be taken for one cluster: other histories, other clusters on one list, and twins. */
+/**
+ * Finds processes that look like one cluster but are not: different incarnations of a cluster, different clusters in
+ * one list of desired members, and two processes that act as the same member.
+ */
 import { shellWord } from '../../../base/stdx/index.js';
 import { type Voice, voicesOf } from '../conditions.js';
 import type { Facts } from '../facts.js';
@@ -8,7 +11,7 @@ import { groupsOf } from '../groups.js';
 export function checkHistories(facts: Facts): Finding[] {
   const voices = voicesOf(facts);
   const differing = histories(voices);
-  // Members also take a peer of another history for another cluster, and one remedy covers both.
+  // Members also report a peer of another incarnation as another cluster, and one remedy covers both.
   return [...(differing.length > 0 ? differing : clusters(voices)), ...twins(voices)];
 }
 
@@ -19,7 +22,7 @@ export function isSplit(facts: Facts): boolean {
 
 /** Goes before the remedy of a conflict that is known only from the members' memory. */
 const MAY_BE_OVER =
-  'Members report this for a minute, so if you have just resolved it, run doctor again later. ';
+  'Members keep reporting a conflict for a minute, so if you have just resolved it, run doctor again later. ';
 
 const labelsOf = (voices: readonly Voice[]): string[] => [...new Set(voices.map(({ label }) => label))];
 
@@ -40,20 +43,25 @@ function histories(voices: readonly Voice[]): Finding[] {
     .map((cluster) => groupsOf(cluster, ({ condition }) => condition.history))
     .filter((sides) => sides.length > 1)
     .flat();
-  const [reporters, texts] = reported(voices, 'history', 'a process of another history');
+  const [reporters, texts] = reported(
+    voices,
+    'history',
+    'a member of a separate cluster with the same cluster ID',
+  );
   if (split.length === 0 && reporters.length === 0) return [];
   const shown = split.map((side) => `${labelsOf(side).join(', ')}: ${side[0]!.condition.history}`);
   const sources = split.flatMap((side) => side.find(({ endpoint }) => endpoint !== undefined) ?? []);
-  const snapshots = sources.length === 0 ? '' : ' Save each side that serves first:';
+  const snapshots =
+    sources.length === 0 ? '' : ' Before you do that, save a snapshot of each cluster that is serving:';
   return [
     {
       severity: 'error',
       code: 'histories-differ',
       subjects: labelsOf(split.length > 0 ? split.flat() : reporters),
-      problem: `there are different histories under one cluster ID (${(split.length > 0 ? shown : texts).join('; ')})`,
+      problem: `these members have the same cluster ID, but belong to separate clusters (${(split.length > 0 ? shown : texts).join('; ')})`,
       reason:
-        'They come from different foundings, restores or forced starts, and each may hold writes that the others lack.',
-      remedy: `${split.length > 0 ? '' : MAY_BE_OVER}Delete nothing, and decide which history to keep: it need not be the one with the most members. Then stop each member of the others, run "quoinutl copies set-aside --data-dir DIR" for it, and start it again. Its data is kept as a copy.${snapshots}`,
+        'This happens after a second bootstrap, a restore, or a start with --force-new-cluster. Each cluster may have writes that the others lack.',
+      remedy: `${split.length > 0 ? '' : MAY_BE_OVER}Delete nothing, and decide which cluster to keep. It need not be the one with the most members. Then stop each member of the other clusters, run "quoinutl copies set-aside --data-dir DIR" for it, and start it again. Its old data is kept in a preserved data directory.${snapshots}`,
       commands: sources.map(
         ({ condition, endpoint }) =>
           `snapshot save ${shellWord(`backup-${condition.history}.db`)} --endpoints=${shellWord(endpoint!)}`,
@@ -67,7 +75,11 @@ function clusters(voices: readonly Voice[]): Finding[] {
     .map((list) => groupsOf(list, ({ condition }) => condition.clusterId))
     .filter((sides) => sides.length > 1)
     .flat();
-  const [reporters, texts] = reported(voices, 'cluster', 'another cluster at a wanted address');
+  const [reporters, texts] = reported(
+    voices,
+    'cluster',
+    'another cluster at the address of a desired member',
+  );
   if (split.length === 0 && reporters.length === 0) return [];
   const shown = split.map((side) => `${labelsOf(side).join(', ')}: cluster ${side[0]!.condition.clusterId}`);
   return [
@@ -75,10 +87,10 @@ function clusters(voices: readonly Voice[]): Finding[] {
       severity: 'error',
       code: 'list-spans-clusters',
       subjects: labelsOf(split.length > 0 ? split.flat() : reporters),
-      problem: `the wanted members belong to different clusters (${(split.length > 0 ? shown : texts).join('; ')})`,
+      problem: `the desired members belong to different clusters (${(split.length > 0 ? shown : texts).join('; ')})`,
       reason:
-        'The autopilot never merges clusters, so each keeps its own data, with fewer members than wanted.',
-      remedy: `${split.length > 0 ? '' : MAY_BE_OVER}If the list names a wrong address, correct it. If the members are meant to be one cluster, decide whose data to keep. Then stop each of the others, run "quoinutl copies set-aside --data-dir DIR" for it, and start it again.`,
+        'The autopilot never merges clusters, so each keeps its own data, with fewer members than desired.',
+      remedy: `${split.length > 0 ? '' : MAY_BE_OVER}If the list of desired members has a wrong address, correct it. If the members are meant to be one cluster, decide whose data to keep. Then stop each member of the other clusters, run "quoinutl copies set-aside --data-dir DIR" for it, and start it again.`,
       commands: [],
     },
   ];
@@ -102,8 +114,8 @@ function twins(voices: readonly Voice[]): Finding[] {
       subjects: labelsOf(pairs.length > 0 ? pairs.flat() : reporters),
       problem: `two processes act as one member (${[...shown, ...texts].join('; ')})`,
       reason:
-        'Only one of them can take part. The usual causes are a cloned disk and an old host that has returned.',
-      remedy: `${pairs.length > 0 ? '' : MAY_BE_OVER}Stop the process that is not at the peer URL in the member list. To make it a member of its own, give it another name, and run "quoinutl copies set-aside --data-dir DIR" for it.`,
+        'Only one of them can take part in the cluster. The usual causes are a cloned disk and an old host that has returned.',
+      remedy: `${pairs.length > 0 ? '' : MAY_BE_OVER}Stop the process that is not at the peer URL in the member list. To make it a separate member, give it another name, and run "quoinutl copies set-aside --data-dir DIR" for it.`,
       commands: ['member list'],
     },
   ];

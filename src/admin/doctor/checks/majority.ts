@@ -20,11 +20,12 @@ import { preferredUrl } from '../hosts.js';
 type Advice = Pick<Finding, 'variant' | 'reason' | 'remedy'>;
 
 const STOPPED = 'The cluster cannot serve writes or linearizable reads.';
-const IF_LOST = 'If their hosts are lost for good, follow "Replace a member" in docs/OPERATING.md.';
+const IF_LOST = 'If their hosts are permanently lost, follow docs/guides/lost-quorum.md.';
 
 const CUT_OFF: Advice = {
   variant: 'cut-off',
-  reason: 'The network may have cut off this side, and the other members may still be serving.',
+  reason:
+    'A network partition may have cut off this side of the cluster, and the other members may still be serving.',
   remedy: `Check the network, and run doctor on the host of a missing member before you change anything. ${IF_LOST}`,
 };
 
@@ -50,7 +51,7 @@ const NO_SURVIVOR: Advice = {
 function lost(survivor: string): Advice {
   return {
     reason: STOPPED,
-    remedy: `Start the missing members, or scale up again. Only if their disks are permanently lost, start ${survivor} once with --force-new-cluster and then remove that flag, or restore a snapshot. Both can lose the latest writes.`,
+    remedy: `Start the missing members, or scale up again. Only if their disks are permanently lost, start ${survivor} once with --force-new-cluster and then remove that flag, or restore a snapshot. Both can lose the latest writes, so read docs/guides/lost-quorum.md first.`,
   };
 }
 
@@ -65,7 +66,7 @@ export function withoutMajority(facts: Facts): Finding {
   const count = `${voters.length - missing.length} of ${voters.length} voting members`;
   const finding = findingOf(count, quorumOf(facts), adviceFor(facts));
   const first = missing.some((member) => idlePhaseOf(member) !== undefined)
-    ? 'Members that wait or repair keep their data, which may be the newest, so read their reasons first. '
+    ? 'Some members are waiting or repairing their files. They still have their data, which may be the newest, so first read the reasons that they report. '
     : '';
   const urls = voters.flatMap(({ clientUrls }) => preferredUrl(clientUrls) ?? []);
   return {

@@ -26,7 +26,7 @@ export function checkMembers(facts: Facts): Finding[] {
     if (idlePhaseOf(member) !== undefined) return [notServing(nameOf(member), conditionOf(member))];
     if (member.name === '' && member.clientUrls.length === 0) return [unstarted(facts, member)];
     if (isSkipped(member, facts) && !isAlive(facts, member)) return [skipped(member)];
-    // The finding about the quorum or the leader covers a member that cannot grant a login.
+    // The finding about the quorum or the leader covers a member that cannot authenticate clients.
     if (member.endpoints.some(({ state }) => state === 'leaderless')) return [];
     const denial = member.endpoints.find(({ state }) => state === 'denied');
     if (denial !== undefined && !isAlive(facts, member)) return [denied(denial)];
@@ -70,8 +70,8 @@ function internalNames(members: readonly MemberFacts[]): Finding {
     code: 'advertised-url-internal',
     subjects: members.map(nameOf),
     problem: `advertised by names that resolve only within the cluster's network: ${members.flatMap(({ clientUrls }) => clientUrls).join(', ')}`,
-    reason: `Clients here must not take addresses from the member list.${gap}`,
-    remedy: 'Give clients here the address of every member in --endpoints, or run them within that network.',
+    reason: `Clients outside that network cannot use the addresses in the member list.${gap}`,
+    remedy: 'Give those clients the address of every member in --endpoints, or run them within that network.',
     commands: [],
   };
 }
@@ -143,9 +143,10 @@ function skipped(member: MemberFacts): Finding {
     severity: 'warning',
     code: 'member-not-asked',
     subjects: [nameOf(member)],
-    problem: `advertises only ${member.clientUrls.join(', ')}, without TLS, so the login was not sent there`,
+    problem: `advertises only ${member.clientUrls.join(', ')}, without TLS, so your credentials were not sent there`,
     reason: 'It may be down, because no other member reports a connection to it.',
-    remedy: 'Add an address of it to --endpoints. One with http:// gets the login in plain text.',
+    remedy:
+      'Add one of its addresses to --endpoints. If that address begins with http://, your credentials are sent in plain text.',
     commands: [],
   };
 }
@@ -220,7 +221,7 @@ function down(facts: Facts, member: MemberFacts): Finding {
   if (state === 'refused' || !hasQuorum(facts) || leaderOf(facts) === undefined) return finding;
   if (damagedMembers(facts).includes(member))
     return { ...finding, remedy: 'Follow the steps for the alarm CORRUPT.' };
-  const autopilot = facts.members.some(isQuoin) ? ' With --autopilot, starting it is enough.' : '';
+  const autopilot = facts.members.some(isQuoin) ? ' With --autopilot, you only need to start it again.' : '';
   const [remove, add] = replacement(facts, [member]) as [string, string];
   const lost = `${REMEDIES[state]} If its disk is lost, it must be replaced.${autopilot}`;
   if (facts.members.every((other) => other === member || isAlive(facts, other))) {
@@ -233,7 +234,7 @@ function down(facts: Facts, member: MemberFacts): Finding {
 /** The member is alive, so if it does not respond at a URL, either the URL or the route to it is wrong. */
 function wrongUrls(member: MemberFacts): Finding[] {
   return advertisedEndpoints(member).flatMap(({ endpoint, status, problem, condition }) => {
-    // A member of another history is at its address, but refuses this cluster's login.
+    // A member of another cluster incarnation is at its address, but refuses this cluster's credentials.
     if (status === undefined && condition?.memberId === member.id.toString(16)) return [];
     if (status?.header?.memberId === member.id) return [];
     const what =

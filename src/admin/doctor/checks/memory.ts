@@ -67,8 +67,8 @@ export function memoryAdvice(
   const commands = compaction(facts, { isSlow: true });
   const cleanUp =
     commands.length > 0
-      ? 'A compaction discards all old revisions, and frees the keys that were deleted before the last write:'
-      : 'The history is compacted. Keys that were deleted by the last write are freed by the next compaction.';
+      ? 'A compaction discards all old revisions, and frees the memory of the keys that were deleted before the last write:'
+      : 'The history is already compacted. The memory of keys that the last write deleted is freed by the next compaction.';
   const remedy = `${enlarge}, or delete what you do not need and run doctor again. ${cleanUp}`;
   return { subjects, problem, remedy, commands };
 }
@@ -82,8 +82,8 @@ export function nearMemoryLimit(facts: Facts, reported: readonly string[]): Find
   );
   if (members.length === 0) return [];
   const reason = members.every(({ isLearner }) => isLearner)
-    ? 'A learner raises no alarm, but withdraws or may be killed for lack of memory. Do not promote it as it is.'
-    : 'When the data takes 100%, a voter raises NOSPACE and the cluster refuses writes, or it withdraws if a majority has much more memory. Watchers that do not fit are cancelled.';
+    ? 'A learner raises no alarm when it runs out of memory. It stops serving, or may be killed. Do not promote it until it has enough memory.'
+    : 'When the data reaches 100%, a voter raises NOSPACE and the cluster refuses writes. If a majority of the voters has much more memory, that voter stops serving instead. Watchers that do not fit in memory are cancelled.';
   return [{ severity: 'warning', code: 'memory-nearly-used', reason, ...memoryAdvice(facts, members) }];
 }
 

@@ -3,7 +3,7 @@ import { type Facts, leaderOf, nameOf, priorityOf, votersOf } from '../facts.js'
 import type { Finding } from '../finding.js';
 
 const WAIT = 'Nothing needs to be done.';
-const RECOVERS = 'The leadership moves by itself once that is fixed.';
+const RECOVERS = 'The leadership moves automatically once that is fixed.';
 
 /** By the label of `quoin_leader_misplaced`. `old-leader` stands for a leader without that metric. */
 const CAUSES: Readonly<Record<string, readonly [cause: string, remedy: string]>> = {
@@ -12,7 +12,7 @@ const CAUSES: Readonly<Record<string, readonly [cause: string, remedy: string]>>
     'The leadership returns ten minutes after the move. To return it sooner, run move-leader again.',
   ],
   'older-member': [
-    'a member runs etcd or Quoin 0.3, and would lose requests in a handover',
+    'a member runs etcd or Quoin 0.3, and would lose requests during a leadership transfer',
     'Replace or upgrade that member, or run move-leader.',
   ],
   'old-leader': [
@@ -20,8 +20,8 @@ const CAUSES: Readonly<Record<string, readonly [cause: string, remedy: string]>>
     'Upgrade it, or run move-leader.',
   ],
   'back-off': [
-    'the leadership has moved for priority too often in the last hour',
-    "It moves again within an hour. Look for restarts and stalls in that member's log, or run move-leader.",
+    'leader priorities have caused too many leadership transfers in the last hour',
+    "The leadership can move again within an hour. Look for restarts and stalls in that member's log, or run move-leader.",
   ],
   probation: ['that member has been healthy for only a few seconds', WAIT],
   unreachable: ['that member does not respond to the leader', RECOVERS],
@@ -46,7 +46,7 @@ export function checkPlacement(facts: Facts): Finding[] {
   const samples = leader.metrics?.samples('quoin_leader_misplaced');
   const variant =
     samples?.length === 0 ? 'old-leader' : samples?.find(({ value }) => value > 0)?.labels['reason'];
-  // The leader has not heard of the favourite, has just handed over, or is out of reach.
+  // The leader has not heard of the voter with the highest priority, has just handed over, or is out of reach.
   if (variant === undefined || CAUSES[variant] === undefined) return [];
   const [cause, remedy] = CAUSES[variant];
   const priorities = voters.map(({ member, priority }) => `${nameOf(member)}: ${priority}`).join(', ');

@@ -1,4 +1,7 @@
-/** Members that wait or repair, automatic actions that repeat, and the copies that they leave behind. */
+/**
+ * Members that wait or repair, automatic actions that repeat, and the preserved data directories that they leave
+ * behind.
+ */
 import { bytesText } from '../../../base/platform/index.js';
 import type { MemberCondition } from '../../../rpc/wire/index.js';
 import { type Voice, voicesOf } from '../conditions.js';
@@ -11,7 +14,7 @@ const HOUR_MS = 3_600_000;
 const RECOVERIES_MIN = 3;
 /** Scaling from five members to one takes four actions of one kind. */
 const ACTIONS_PER_HOUR_MIN = 5;
-/** Smaller copies are listed, but are no finding. */
+/** Preserved data directories below this size are listed, but cause no finding. */
 const COPY_BYTES_MIN = 500_000_000;
 
 export function checkRecoveries(facts: Facts): Finding[] {
@@ -37,10 +40,11 @@ export function notServing(subject: string, condition: MemberCondition | undefin
       ...finding,
       severity: 'error',
       code: 'member-withdrawn',
-      problem: `takes no part${why}`,
+      problem: `has stopped serving${why}`,
       reason:
-        'It keeps its files, but serves no clients, does not vote and uploads no backup. The cluster has one current replica fewer.',
-      remedy: 'Give it the memory or the heap that it names, before you stop any other member.',
+        'It has too little memory for the data. It keeps its files, but serves no clients, does not vote and uploads no backup, so the cluster has one current replica fewer.',
+      remedy:
+        'Give it the amount of memory or JavaScript heap that it reports, before you stop any other member.',
     };
   }
   if (condition?.phase === 'waiting') {
@@ -48,10 +52,10 @@ export function notServing(subject: string, condition: MemberCondition | undefin
       ...finding,
       severity: 'error',
       code: 'member-waiting',
-      problem: `is running, but waits${why}`,
+      problem: `is running, but is waiting${why}`,
       reason: 'It serves no clients, and keeps its files.',
       remedy:
-        'It goes on by itself once the cause is gone. Otherwise choose one of the ways out that it names. A restart does not help, and its data may be the only copy, so delete nothing.',
+        'It continues automatically once the cause is fixed. If you cannot fix the cause, follow one of the remedies that the member reports. A restart does not help. The member may have the only copy of its data, so delete nothing.',
     };
   }
   if (condition?.phase === 'repairing') {
@@ -62,7 +66,7 @@ export function notServing(subject: string, condition: MemberCondition | undefin
       problem: `is repairing its files${why}`,
       reason: 'It serves no clients and does not vote until it has finished.',
       remedy:
-        'A repair needs a healthy peer and free room on the disk. If it has both, wait, and do not restart the member. Otherwise choose one of the ways out that it names.',
+        'A repair needs a healthy peer and free disk space. If it has both, wait, and do not restart the member. Otherwise follow one of the remedies that it reports.',
     };
   }
   return {
@@ -82,11 +86,11 @@ function repeatedRepairs({ label, condition }: Voice): Finding[] {
       severity: 'error',
       code: 'repairs-repeat',
       subjects: [label],
-      problem: `has needed ${condition.recoveries} repairs or new IDs in short succession`,
+      problem: `has needed ${condition.recoveries} repairs or new member IDs in short succession`,
       reason:
-        'Damage that returns points to a failing disk. The member pauses longer before each further attempt.',
+        'Repeated damage suggests that the disk is failing. The member waits longer before each further attempt.',
       remedy:
-        'If its log reports damage or I/O errors, replace the disk, and keep the old one until the member has caught up. If it reports a lack of room, enlarge the disk. If it reports removals, find out who removes the member.',
+        'If its log reports damage or I/O errors, replace the disk, and keep the old one until the member has caught up. If it reports a lack of disk space, enlarge the disk. If it reports that the member was removed, find out who is removing it.',
       commands: [],
     },
   ];
@@ -107,10 +111,10 @@ function repeatedActions({ nowMs }: Facts, member: MemberFacts): Finding[] {
         code: 'action-repeats',
         subjects: [nameOf(member)],
         problem: `has taken the action ${action} ${same.length} times in the last hour${message === '' ? '' : ` (${message})`}`,
-        reason: 'An automatic action that repeats does not remove its cause.',
+        reason: 'When an automatic action repeats, the problem that triggers it has not been fixed.',
         remedy: /^repair-|damaged/.test(action)
           ? 'Look for I/O errors in the kernel log, and replace the disk.'
-          : 'Search its log for "automatic action", and remove the cause that it gives.',
+          : 'Search its log for "automatic action", and fix the cause that those lines report.',
         commands: [],
       };
     });
@@ -123,11 +127,11 @@ function copies({ label, condition }: Voice): Finding[] {
       severity: 'warning',
       code: 'copies-take-room',
       subjects: [label],
-      problem: `keeps ${bytesText(condition.copyBytes)} of data that it has set aside`,
+      problem: `keeps ${bytesText(condition.copyBytes)} of old data in preserved data directories`,
       reason:
-        'A copy is deleted automatically only when its room is needed and the cluster holds all of its writes.',
+        'A preserved data directory is deleted automatically only when its disk space is needed and the cluster has all the writes in it.',
       remedy:
-        'Look at them with "quoinutl copies list --data-dir DIR". A copy of another history may hold the only record of some writes. Once you are sure that you do not need one, run "quoinutl copies delete NAME --data-dir DIR".',
+        'List them with "quoinutl copies list --data-dir DIR". One that comes from another incarnation of the cluster, such as from before a restore, may hold the only record of some writes. Once you are sure that you do not need one, run "quoinutl copies delete NAME --data-dir DIR".',
       commands: [],
     },
   ];

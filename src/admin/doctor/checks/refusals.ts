@@ -32,7 +32,7 @@ function refusalsOf(facts: Facts): Finding[] {
         code: 'requests-refused',
         variant: reason,
         subjects: members.map(nameOf),
-        problem: `refused ${count === 1 ? 'a request or connection' : `${count} requests or connections`} since the start (${reason}), most recently ${ago} ago`,
+        problem: `refused ${count === 1 ? 'a request or connection' : `${count} requests or connections`} since the member started (${reason}), most recently ${ago} ago`,
         reason: `${cause[0]!.toUpperCase()}${cause.slice(1)}.`,
         remedy,
         commands: [],

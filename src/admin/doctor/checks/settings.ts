@@ -68,7 +68,7 @@ function meaningOf(text: string): string | number {
   return parseDuration(text) ?? text;
 }
 
-/** Members with TLS beside members without it. */
+/** Members with TLS in a cluster with members that do not use it. */
 function schemes({ members }: Facts): Finding[] {
   const schemeOf = ({ clientUrls }: MemberFacts): string =>
     [...new Set(clientUrls.map(protocolOf))].join('+');

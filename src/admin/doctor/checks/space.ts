@@ -45,10 +45,13 @@ export function noteSpace(facts: Facts): Finding[] {
   return [...unusedDatabases(facts), ...tooFullForEtcd(facts)];
 }
 
-/** A sentence to append to a reason, if an upgrade may give one of these members room. */
+/** A sentence to append to a reason, if an upgrade may free some of the quota on one of these members. */
 function olderReleases(tight: readonly MemberFacts[]): string {
   const names = tight.filter(countsPages).map(nameOf).join(', ');
-  return names && ` Quoin 0.6 and earlier (${names}) count whole pages, so an upgrade may make room.`;
+  return (
+    names &&
+    ` Quoin 0.6 and earlier (${names}) count whole pages towards the quota, so an upgrade may free some of it.`
+  );
 }
 
 type Advice = Pick<Finding, 'variant' | 'subjects' | 'problem' | 'remedy' | 'commands'>;
@@ -75,7 +78,10 @@ function fullMemory(facts: Facts, disarm: string): Advice | undefined {
   };
 }
 
-/** The pages that a compaction frees are used again, so it helps even where a defragmentation has no room. */
+/**
+ * The pages that a compaction frees are used again, so it helps even where there is too little disk space for a
+ * defragmentation.
+ */
 function fullDisk(facts: Facts, disarm: string): Advice | undefined {
   const missingOf = ({ metrics }: MemberFacts): number => metrics?.sum('quoin_disk_missing_bytes') ?? 0;
   const ids = alarmed(facts, 'NOSPACE');
@@ -92,14 +98,14 @@ function fullDisk(facts: Facts, disarm: string): Advice | undefined {
   const isViewed = ({ metrics }: MemberFacts) =>
     (metrics?.sum('etcd_mvcc_db_open_read_transactions') ?? 0) > 0;
   const view = short.some(isViewed)
-    ? ' A snapshot or a backup is keeping the free pages of the file in use, so it may be enough to wait for its end.'
+    ? ' A snapshot or a backup is keeping the free pages of the file in use, so it may be enough to wait until it finishes.'
     : '';
   const remedy = `${enlarge}. The member then disarms the alarm by itself.${view}`;
   if (short.some((member) => missingOf(member) >= diskReserveFor(quotaOf(member))))
     return { ...common, remedy, commands: [] };
   return {
     ...common,
-    remedy: `${remedy} Until then, disarm the alarm to use the room that is left:`,
+    remedy: `${remedy} Until then, disarm the alarm to use the remaining space:`,
     commands: [disarm],
   };
 }
@@ -110,9 +116,9 @@ function fullQuota(facts: Facts, tight: readonly MemberFacts[], disarm: string):
     return {
       variant: 'stale',
       subjects: [],
-      problem: `the alarm NOSPACE is still raised, although there is room again (${bytesText(largest)} used)`,
+      problem: `the alarm NOSPACE is still raised, although there is free space again (${bytesText(largest)} used)`,
       remedy:
-        'A running member of Quoin 0.8 or later disarms an alarm that it has raised after ten seconds with room. If nobody has set this one on purpose to stop writes, disarm it:',
+        'A running member of Quoin 0.8 or later disarms its own alarm once it has had enough free space for ten seconds. Unless someone raised this alarm on purpose to stop writes, disarm it:',
       commands: [disarm],
     };
   }
@@ -133,7 +139,7 @@ function fullQuota(facts: Facts, tight: readonly MemberFacts[], disarm: string):
   return {
     ...common,
     problem: `${usageOf(tight[0]!)}, and the alarm NOSPACE is still raised`,
-    remedy: `${remedy}. Until then, disarm the alarm to use the room that is left:`,
+    remedy: `${remedy}. Until then, disarm the alarm to use the remaining space:`,
     commands: [disarm],
   };
 }
@@ -189,7 +195,7 @@ function growingHistory(facts: Facts): Finding[] {
       subjects: [],
       problem: `${usageOf(found)}, mostly for old revisions, and nothing compacts them`,
       reason: 'Every write adds a revision. When they fill the quota, the cluster refuses writes.',
-      remedy: `Unless a client of yours compacts, ${AUTO_COMPACTION_ADVICE}.`,
+      remedy: `Unless one of your clients compacts the history, ${AUTO_COMPACTION_ADVICE}.`,
       commands: [],
     },
   ];
@@ -205,9 +211,10 @@ function unusedDatabases(facts: Facts): Finding[] {
         code: 'unused-database',
         subjects: [nameOf(member)],
         problem: `an unused database takes ${bytesText(bytes)} in the data directory (member/snap/db.unused* or member/replaced*)`,
-        reason: 'The member found two database files at a start, and kept the one that it does not use.',
+        reason:
+          'The member found two database files when it started. It uses one of them, and has not deleted the other.',
         remedy:
-          'If you need the room, move the file to another disk. Keep it until you are sure that the store has all your data.',
+          'If you need the disk space, move the file to another disk. Keep it until you are sure that the store has all your data.',
         commands: [],
       },
     ];
@@ -229,7 +236,7 @@ function pagesBeyondQuota(facts: Facts): Finding[] {
       subjects: found.map(nameOf),
       problem: `the data fits the quota of ${bytesText(quotaOf(largest))}, but its pages take ${bytesText(pageBytes(largest))}`,
       reason: 'With this data, a member of Quoin 0.6 or earlier would raise NOSPACE, and one of etcd might.',
-      remedy: `Before you add such a member or go back to one, restart all members with a larger quota: --quota-backend-bytes=${Math.ceil(pageBytes(largest) / QUOTA_PART_MAX)} or more for Quoin 0.6, and --quota-backend-bytes=${quotaForEtcd(countedBytes(largest))} for etcd.`,
+      remedy: `Before you add such a member or downgrade to one, restart all members with a larger quota: --quota-backend-bytes=${Math.ceil(pageBytes(largest) / QUOTA_PART_MAX)} or more for Quoin 0.6, and --quota-backend-bytes=${quotaForEtcd(countedBytes(largest))} for etcd.`,
       commands: [],
     },
   ];
@@ -249,7 +256,7 @@ function tooFullForEtcd(facts: Facts): Finding[] {
       subjects: [],
       problem: `${usageOf(found)}, and etcd can need twice as much for the same data`,
       reason: 'An etcd member could raise NOSPACE after its defragmentation, or when the keys are rewritten.',
-      remedy: `Before you add an etcd member or go back to etcd, restart all members with --quota-backend-bytes=${quotaForEtcd(countedBytes(found))}.`,
+      remedy: `Before you add an etcd member or migrate back to etcd, restart all members with --quota-backend-bytes=${quotaForEtcd(countedBytes(found))}.`,
       commands: [],
     },
   ];
@@ -273,7 +280,7 @@ function mostlyFree(facts: Facts): Finding[] {
       problem: `${bytesText(free(first))} of the ${bytesText(first.status!.dbSize)} of the database file are free`,
       reason: 'The free pages occupy disk space, and etcd counts them towards the quota.',
       remedy: found.every(isQuoin)
-        ? 'A member defragments by itself, unless writes refill the file or its log says "failed to defragment". To do it now, one member at a time:'
+        ? 'A member defragments automatically, unless new writes are reusing the free space or its log says "failed to defragment". To defragment now, one member at a time:'
         : 'Defragment one member at a time. An etcd member serves no requests while it defragments:',
       commands: found.map((member) => defragmentation([member])),
     },

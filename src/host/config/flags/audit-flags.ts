@@ -6,8 +6,13 @@ export const AUDIT_FLAGS: typeof BACKUP_FLAGS = [
     'audit-log',
     'string',
     '',
-    'File, or stdout, that gets a line for each write, administrative call, login and denial.',
+    'Path of the audit log, or stdout. It gets one line for each write, administrative call, authentication request and denied request.',
   ],
-  ['audit-reads', 'list', '', 'Prefixes whose reads also go into the audit log; * stands for all keys.'],
-  ['audit-log-max-size', 'int', '500', 'Most MiB that the files of the audit log take together.'],
+  [
+    'audit-reads',
+    'list',
+    '',
+    'Key prefixes whose reads are also recorded in the audit log; * means all keys.',
+  ],
+  ['audit-log-max-size', 'int', '500', "Maximum total size of the audit log's files in MiB."],
 ];

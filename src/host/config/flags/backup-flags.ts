@@ -7,16 +7,26 @@ export const BACKUP_FLAGS: readonly (readonly [
   fallback: string,
   usage: string,
 ])[] = [
-  ['backup-url', 'string', '', 'Folder or s3://BUCKET/PREFIX in which to keep a continuous backup.'],
+  ['backup-url', 'string', '', 'Directory or s3://BUCKET/PREFIX in which to keep a continuous backup.'],
   [
     'backup-key-file',
     'string',
     '',
     'File with the key that encrypts the archive of --backup-url and --restore-from.',
   ],
-  ['backup-retention', 'duration', '168h', 'How far back a restore stays possible; 0 keeps everything.'],
+  [
+    'backup-retention',
+    'duration',
+    '168h',
+    'How long the backup keeps old states, so that they can be restored; 0 keeps everything.',
+  ],
   ['backup-interval', 'duration', '1s', 'How often new changes are uploaded.'],
-  ['backup-base-interval', 'duration', '6h', 'How often a base snapshot is uploaded, if there were changes.'],
+  [
+    'backup-base-interval',
+    'duration',
+    '6h',
+    'How often a base snapshot (a full snapshot of the store) is uploaded, if there were changes.',
+  ],
   [
     'backup-verify-interval',
     'duration',
@@ -33,19 +43,19 @@ export const BACKUP_FLAGS: readonly (readonly [
     'restore-to-time',
     'string',
     '',
-    'Time to which --restore-from restores, with its zone; the latest if empty.',
+    'Time to which --restore-from restores, including the time zone; if empty, the latest state is restored.',
   ],
   ['restore-to-revision', 'uint', '0', 'Revision to which --restore-from restores; 0 means the latest.'],
   [
     'restore-timeline',
     'string',
     '',
-    'Timeline that --restore-from uses, if the archive has several that fit.',
+    'Timeline that --restore-from uses, if the archive has several that match.',
   ],
   [
     'standby',
     'bool',
     'false',
-    'Follow the archive of --restore-from and serve serializable reads, until promoted.',
+    'Run as a standby, which applies new changes from the archive of --restore-from and serves serializable reads until it is promoted.',
   ],
 ];

@@ -37,7 +37,7 @@ export const DISCOVERY_FLAGS: readonly Row[] = [
     'bool',
     'true',
     'accepted',
-    'Quoin uses TLS exactly for the discovery endpoints that start with https.',
+    'Quoin uses TLS for a discovery endpoint if its URL starts with https, and not otherwise.',
   ],
   [
     'discovery-insecure-skip-tls-verify',

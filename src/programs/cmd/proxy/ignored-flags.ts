@@ -2,7 +2,7 @@
 import type { LogSink } from '../../../base/platform/index.js';
 import type { Settings } from './command-line.js';
 
-/** An empty value turns these off, and often means that a variable was missing. */
+/** An empty value turns these off, and often means that an environment variable was missing. */
 const PROTECTIONS = [
   'cacert',
   'cert-file',

@@ -85,7 +85,10 @@ async function sourceOf(call: Call): Promise<Source> {
   };
 }
 
-/** What another shell, in another folder and with other variables, needs to reach this cluster. It has no password. */
+/**
+ * What another shell, in another directory and with other environment variables, needs to reach this cluster. It has no
+ * password.
+ */
 async function connectionSettings(call: Call): Promise<Record<string, string | undefined>> {
   const files = ['cacert', 'cert', 'key'].filter((flag) => call.text(flag) !== '');
   const switches = ['insecure-transport', 'insecure-skip-tls-verify'].filter((flag) => call.isGiven(flag));

@@ -19,7 +19,12 @@ export const du: Command = {
   operands: '[prefix]',
   example: 'du /registry/',
   flags: [
-    option('limit', 'int', 20, 'Maximum number of prefixes, the largest first; 0 means no limit'),
+    option(
+      'limit',
+      'int',
+      20,
+      'Maximum number of prefixes to show, starting with the largest; 0 means no limit',
+    ),
     SEPARATOR_FLAG,
     CONSISTENCY_FLAG,
   ],

@@ -22,7 +22,7 @@ export const exportCommand: Command = {
       'format',
       'string',
       'text',
-      'text, which people can read and edit, or base64, as get --write-out=json',
+      'Output format: text, which people can read and edit, or base64, like get --write-out=json',
     ),
     CONSISTENCY_FLAG,
   ],

@@ -29,7 +29,7 @@ export const history: Command = {
       'since',
       'string',
       '',
-      'Show only the changes after this time, such as "2h ago"; needs the archive',
+      'Show only the changes after this time, such as "2h ago"; requires the backup archive',
     ),
     ...ARCHIVE_FLAGS,
   ],

@@ -37,15 +37,20 @@ export const importCommand: Command = {
   example: 'import --dry-run keys.json',
   flags: [
     option('dry-run', 'bool', false, 'List every change, and make none'),
-    option('yes', 'bool', false, 'Make the changes without asking', 'y'),
+    option('yes', 'bool', false, 'Make the changes without asking for confirmation', 'y'),
     option(
       'gone-leases',
       'string',
       'skip',
-      'For keys whose lease has ended: skip them, or detach them from the lease',
+      'What to do with keys whose lease has ended: skip them, or detach them from the lease',
     ),
     option('base64', 'bool', false, 'Decode the list "kvs" as base64 even where it looks like plain text'),
-    option('max-txn-ops', 'uint', 128, "Most keys per transaction; at most the server's --max-txn-ops"),
+    option(
+      'max-txn-ops',
+      'uint',
+      128,
+      "Maximum number of keys per transaction; must not exceed the server's --max-txn-ops",
+    ),
   ],
   async run(call) {
     checkArguments(call);

@@ -18,7 +18,7 @@ export const makeMirror: Command = {
       'max-txn-ops',
       'uint',
       128,
-      'Most operations in a transaction; if given, it also splits larger ones of the source',
+      'Maximum number of operations in a transaction; if set, larger transactions of the source are split',
     ),
     option('dest-user', 'string', '', 'User for the destination, as NAME or NAME:PASSWORD'),
     option(

@@ -21,7 +21,7 @@ export const undo: Command = {
       'revision',
       'strings',
       [],
-      'Take back only this revision, or a span such as 42-45; the key is then optional',
+      'Undo only this revision, or a range of revisions such as 42-45; the key is then optional',
     ),
     option('only-deleted', 'bool', false, 'Only recreate deleted keys, and leave every existing key alone'),
     option(
@@ -32,14 +32,19 @@ export const undo: Command = {
     ),
     ...ARCHIVE_FLAGS,
     option('dry-run', 'bool', false, 'List every change, and make none'),
-    option('yes', 'bool', false, 'Make the changes without asking', 'y'),
+    option('yes', 'bool', false, 'Make the changes without asking for confirmation', 'y'),
     option(
       'gone-leases',
       'string',
       'skip',
-      'For keys whose lease has ended: skip them, or detach them from the lease',
+      'What to do with keys whose lease has ended: skip them, or detach them from the lease',
     ),
-    option('max-txn-ops', 'uint', 128, "Most keys per transaction; at most the server's --max-txn-ops"),
+    option(
+      'max-txn-ops',
+      'uint',
+      128,
+      "Maximum number of keys per transaction; must not exceed the server's --max-txn-ops",
+    ),
   ],
   async run(call) {
     const request = requestOf(call);

@@ -1,4 +1,4 @@
-/** The login of `quoinctl console`, which lasts as long as the tool runs. */
+/** The authentication of `quoinctl console`, which stays valid as long as the tool runs. */
 import { X509Certificate } from 'node:crypto';
 import { isCertificateProblem } from '../../../admin/doctor/index.js';
 import { hasReason, type Rpcs } from '../../../clients/client/index.js';
@@ -16,7 +16,7 @@ function isRejected(error: unknown): error is Error {
   return isEtcdError(error) && ['AUTH_FAILED', 'USER_EMPTY', 'INVALID_AUTH_TOKEN'].includes(error.reason);
 }
 
-/** Fails if the cluster rejects the login or TLS fails, and warns if the cluster does not respond. */
+/** Fails if the cluster rejects the credentials or TLS fails, and warns if the cluster does not respond. */
 export async function checkAtStart(call: Call, rpc: Rpcs): Promise<void> {
   try {
     const request = { key: Uint8Array.of(0), countOnly: true, serializable: true };
@@ -26,10 +26,10 @@ export async function checkAtStart(call: Call, rpc: Rpcs): Promise<void> {
     const { reason, message } = error;
     if (reason === 'PERMISSION_DENIED') return;
     if (isRejected(error))
-      throw new CommandError(`${message}. Give a valid login with --user.`, EXIT_BAD_CONNECTION);
+      throw new CommandError(`${message}. Give valid credentials with --user.`, EXIT_BAD_CONNECTION);
     if (isCertificateProblem(message) || /the server (uses|does not use) TLS/.test(message))
       throw new CommandError(`${message}. Check --cacert, --cert and --key.`, EXIT_BAD_CONNECTION);
-    call.terminal.note(`warning: the connection and the login could not be checked: ${message}`);
+    call.terminal.note(`warning: the connection and the credentials could not be checked: ${message}`);
   }
 }
 

@@ -22,11 +22,11 @@ const BRIEF_WAIT_MS = 100;
 const ACTIVE_PEERS = 'etcd_network_active_peers';
 const METRICS_MS = 1900;
 const AUTH_STATUS_MS = 30_000;
-/** Each login that fails costs a member a password check and a line in its log. */
+/** Each authentication request that fails costs a member a password check and a line in its log. */
 const DENIED_RETRY_MS = 3000;
 const ELECTION_MS_DEFAULT = 1000;
 
-/** What the tool's own login is good for. */
+/** What the tool's own credentials allow it to do. */
 export type Standing = Pick<Observation, 'lacksRoot' | 'rejection'>;
 
 /** A fact that is read again and again, with at most one request in flight. */

@@ -31,7 +31,7 @@ export interface ProbeOptions {
   readonly http: HttpClient;
   /** The endpoint as the client takes it, with the scheme that the flags ask for. */
   readonly addressOf: (endpoint: string) => string;
-  /** False for an advertised URL that must not get the login. */
+  /** False for an advertised URL to which credentials must not be sent. */
   readonly mayAsk: (url: string) => boolean;
   readonly timeoutMs: number;
   /** Paths of PEM files. */
@@ -81,7 +81,8 @@ export class Probe {
       const state = stateOf(error);
       const failed = { endpoint, ...reached, state, problem: error.message, status: undefined };
       if (state !== 'silent') return failed;
-      // A status needs no leader, so a member that has none and still serves its metrics failed at the login.
+      // A status needs no leader, so a member that has none and still serves its metrics must have failed to
+      // authenticate the client.
       const metrics = await this.metrics(endpoint);
       return metrics?.sum('etcd_server_has_leader') === 0
         ? { ...failed, state: 'leaderless', metrics }

@@ -83,7 +83,7 @@ function writeReport(out: Output, { facts, findings, gaps, lineOf }: Report): vo
   const copies = copiesOf(facts).map(
     ({ member, count, bytes }) => `${member}: ${count} (${humanBytes(bytes)})`,
   );
-  writeSection(out, 'Copies of data that was set aside (see "quoinutl copies list")', copies);
+  writeSection(out, 'Preserved data directories (see "quoinutl copies list")', copies);
   writeSection(out, 'Not checked', gaps);
   out.line(`\n${summaryOf(findings)}`);
 }
@@ -212,7 +212,7 @@ export function gapsOf(facts: Facts, hashes: boolean): string[] {
       .join(', ');
   const skipped = facts.members.filter((member) => isSkipped(member, facts)).map(nameOf);
   const lacks = [
-    [skipped.join(', '), 'the login is not sent to a URL without TLS, unless --endpoints names it'],
+    [skipped.join(', '), 'credentials are not sent to a URL without TLS, unless --endpoints names it'],
     [
       without(({ metrics }) => metrics !== undefined),
       'disks, leader changes and quota: /metrics cannot be read',

@@ -149,13 +149,13 @@ function redundancy(facts: Facts): Remark[] {
   if (voters === 1 || voters === 2) {
     warnings.push({
       code: 'downtime',
-      message: `With ${voters === 1 ? 'one voter' : 'two voters'} the cluster is unavailable during a swap. A join has no downtime.`,
+      message: `With ${voters === 1 ? 'one voter' : 'two voters'} the cluster is unavailable during an in-place migration. Adding a Quoin member instead causes no downtime.`,
     });
   }
   for (const member of facts.members.filter(({ isLearner }) => isLearner)) {
     warnings.push({
       code: 'learner-present',
-      message: `${nameOf(member)} is a learner. etcd allows only one by default, so promote or remove it before a join.`,
+      message: `${nameOf(member)} is a learner. etcd allows only one by default, so promote or remove it before you add a Quoin member.`,
     });
   }
   return warnings;
@@ -239,14 +239,17 @@ function needs(facts: Facts, space: readonly Remark[]): Remark[] {
   return [
     {
       code: 'disk',
-      message: `Free disk space: ${humanBytes(converted)} for a swap, ${humanBytes(converted + largest.status!.dbSize)} for a join.`,
+      message: `Free disk space: ${humanBytes(converted)} for an in-place migration, ${humanBytes(converted + largest.status!.dbSize)} for a member that joins.`,
     },
     ...space,
     memory(facts),
-    { code: 'time', message: `Time: a swapped member is down for about ${takeoverSeconds(bytes)} s.` },
+    {
+      code: 'time',
+      message: `Time: a member that is migrated in place is down for about ${takeoverSeconds(bytes)} s.`,
+    },
     {
       code: 'flags',
-      message: `Flags: a swapped member keeps etcd's${walDir}. A member that joins needs ${['--initial-cluster-state=existing', ...shared].join(' ')}.`,
+      message: `Flags: a member that is migrated in place keeps etcd's${walDir}. A member that joins needs ${['--initial-cluster-state=existing', ...shared].join(' ')}.`,
     },
     {
       code: 'files',
@@ -256,7 +259,7 @@ function needs(facts: Facts, space: readonly Remark[]): Remark[] {
     {
       code: 'removal-hook',
       message:
-        "If a hook removes a member as it stops, as in Bitnami's charts before 11, Quoin needs --autopilot. It then keeps the data as a copy, and joins as a new member.",
+        "If a hook removes a member as it stops, as in Bitnami's charts before 11, Quoin needs --autopilot. It then moves the old data to a preserved data directory, and joins as a new member.",
     },
   ];
 }

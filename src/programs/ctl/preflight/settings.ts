@@ -10,7 +10,7 @@ export function isQuoin({ metrics }: MemberFacts): boolean {
   return metrics?.sum('nodejs_version_info') !== undefined;
 }
 
-/** The gates on the command line, and those that the metrics show to differ from their defaults. */
+/** The feature gates on the command line, and those that the metrics show to differ from their defaults. */
 function gatesOf({ flags, metrics }: MemberFacts): Map<string, boolean> {
   const gates = new Map<string, boolean>();
   for (const [name, { isOnByDefault }] of GATES) {

@@ -1,4 +1,7 @@
-/** What a swap or a join means for the disks, the quota and etcd's alert on it. Only sizes are read, and no values. */
+/**
+ * What an in-place migration, or adding a Quoin member, means for the disks, the quota and etcd's alert on it. Only
+ * sizes are read, and no values.
+ */
 import {
   countsPages,
   type Facts,

@@ -7,7 +7,7 @@ export interface Column<T> {
 
 const GAP = '  ';
 
-/** As many columns, from the first on, as there is room for. */
+/** Shows as many columns as fit, starting with the first. */
 export function tableLines<T>(columns: readonly Column<T>[], rows: readonly T[], width: number): string[] {
   const cells = columns.map(({ title, cell }) => [title, ...rows.map(cell)]);
   const widths = cells.map((column) => Math.max(...column.map((text) => text.length)));

@@ -17,7 +17,7 @@ export interface MemberSample {
   readonly id: bigint;
   readonly name: string;
   readonly isLearner?: boolean;
-  /** True if it was not asked, because its URLs are plain and must not get the login. */
+  /** True if it was not asked, because its URLs do not use TLS, so credentials must not be sent to them. */
   readonly isSkipped?: boolean;
   /** Where it has responded. */
   readonly endpoint?: string;
@@ -73,7 +73,7 @@ export class Sampler {
     );
   }
 
-  /** With authentication, a cluster without a leader grants no login. Its metrics need none. */
+  /** A cluster without a leader cannot authenticate clients, but its metrics can be read without authentication. */
   async #byMetricsAlone(): Promise<MemberSample[]> {
     const samples = this.#endpoints.map(async (name) => {
       const metrics = await this.#probe.metrics(name);

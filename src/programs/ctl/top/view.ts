@@ -71,7 +71,7 @@ const SLOW_COLUMNS: readonly Column<RecentSlowRequest>[] = [
   { title: 'STATUS', isText: true, cell: ({ status }) => status },
 ];
 
-/** Kept free beside a prefix, however long that is. */
+/** The width that is reserved next to a prefix, however long the prefix is. */
 const RATE_WIDTH = 10;
 
 const PREFIX_COLUMNS: readonly Column<BusyPrefix>[] = [
@@ -113,7 +113,7 @@ function headLine({ members, problem }: Sample, clock: string): string {
 
 function quorumLines({ members, problem }: Sample): string[] {
   const advice = 'Run "doctor" for the remedy.';
-  if (problem !== '') return [`!! no leader, so no login is possible. ${advice}`];
+  if (problem !== '') return [`!! no leader, so authentication is not possible. ${advice}`];
   const voters = members.filter(({ isLearner }) => isLearner !== true);
   const missing = voters.filter(({ status }) => status === undefined).map(({ name }) => name);
   const quorum = Math.floor(voters.length / 2) + 1;

@@ -87,7 +87,7 @@ export function preview(call: Call, request: UndoRequest, plan: DatedPlan): void
         ? `${shownBytes(changedSince[0]!.key)} has`
         : `${changedSince.length} keys have`;
     throw new CommandError(
-      `${keys} changed since the mistake, so nothing was changed. ` +
+      `${keys} changed since the revisions that you want to undo, so nothing was changed. ` +
         `--skip-changed leaves such keys alone, and \`undo KEY --to-revision ${pastRevision}\` overwrites one`,
     );
   }
@@ -116,7 +116,7 @@ export function report(call: Call, request: UndoRequest, plan: UndoPlan, result:
     const hints = [
       request.skipChanged ? '' : '\n--skip-changed leaves such keys alone.',
       isRewind
-        ? '\n--revision takes back only the revisions of one mistake, and --only-deleted only recreates keys.'
+        ? '\n--revision undoes only the revisions that you name, and --only-deleted only recreates keys.'
         : '',
     ];
     throw new CommandError(

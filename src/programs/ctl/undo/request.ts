@@ -53,7 +53,7 @@ function goalOf(call: Call): PastTarget | RevisionSpan {
   const rewind = ['to-time', 'to-revision'].find((flag) => call.isGiven(flag));
   if (rewind !== undefined) {
     throw badArguments(
-      `--revision and --${rewind} cannot be set at the same time: --revision takes back only those revisions, and --${rewind} everything since`,
+      `--revision and --${rewind} cannot be set at the same time: --revision undoes only those revisions, whereas --${rewind} undoes everything after that point`,
     );
   }
   // The flag is a list only so that a second one is refused, instead of replacing the first.

@@ -40,10 +40,10 @@ export const backupPrune: Command = {
       'end-only',
       'bool',
       false,
-      'Delete nothing, and let the successor of --timeline take its place again',
+      'Delete nothing, but mark --timeline as ended, so that its successor replaces it again',
     ),
     flag('dry-run', 'bool', false, 'Only show what would be deleted'),
-    flag('yes', 'bool', false, 'Delete without asking'),
+    flag('yes', 'bool', false, 'Delete without asking for confirmation'),
   ],
   async run(call) {
     if (call.args.length > 0)
@@ -89,7 +89,7 @@ async function prune(call: Call, archive: Archive, endedBefore: number): Promise
   for (const summary of currentOf(kept)) console.log(`Timeline ${summary.id} stays: ${spanText(summary)}`);
   if (call.is('dry-run')) return;
   if (!call.is('yes')) {
-    if (!canAsk() || !(await isConfirmed('Delete them for good?'))) {
+    if (!canAsk() || !(await isConfirmed('Delete them permanently?'))) {
       throw new CommandError('nothing was deleted: answer y on a terminal, or use --yes');
     }
     all = await summarizeAll(archive);
@@ -127,7 +127,7 @@ async function chosenIds(
     }
     return ids;
   }
-  // A timeline without a base is the rest of an interrupted start or prune.
+  // A timeline without a base snapshot is left over from an interrupted start or prune.
   if (!all.some((each) => each.id === id) && (await archive.allTimelineIds()).includes(id)) return [id];
   const { timeline } = named(all, id);
   if (timeline.id !== id)
@@ -159,11 +159,14 @@ async function chosenIds(
 
 function warnOfColdHead(id: string): void {
   console.error(
-    `warning: timeline ${id} stays, because its head is in cold storage, so that nothing shows when it was last written. --timeline deletes it`,
+    `warning: timeline ${id} is kept: its head object is in cold storage, so the time of its last write is unknown. To delete it, name it with --timeline`,
   );
 }
 
-/** An interrupted prune leaves a timeline without bases. So does a lifecycle rule, while the cluster may write on. */
+/**
+ * An interrupted prune leaves a timeline without base snapshots. So can a lifecycle rule, even while the cluster is
+ * still writing.
+ */
 function isLeftOver(
   all: readonly Summary[],
   id: string,

@@ -1,4 +1,7 @@
-/** `copies set-aside`, `copies restore` and `copies delete`: a person's decisions about the data of a stopped member. */
+/**
+ * `copies set-aside`, `copies restore` and `copies delete`: the commands with which an operator manages the preserved
+ * data directories of a stopped member.
+ */
 import { dataFilesOf } from '../../../host/data-dir/copies/files.js';
 import { folderFlagsOf } from '../../../host/data-dir/folder-flags.js';
 import { isPresent } from '../../../host/data-dir/takeover/layout.js';
@@ -10,7 +13,12 @@ import { FOLDER_FLAGS, type MemberFolders } from '../data-dir/folders.js';
 import { truncate } from '../data-dir/truncate.js';
 import { findCopy, foldersOfCopy, withCopies } from '../data-dir/with-copies.js';
 
-const NO_LOG_FLAG = flag('no-log', 'bool', false, 'The log is lost, and not merely in another --wal-dir');
+const NO_LOG_FLAG = flag(
+  'no-log',
+  'bool',
+  false,
+  'Confirm that the log is lost, and is not in another --wal-dir',
+);
 
 export const copiesSetAside: Command = {
   operands: '--data-dir {data dir}',
@@ -40,9 +48,9 @@ export const copiesRestore: Command = {
     await withCopies(call, async (copies, folders) => {
       const copy = await findCopy(folders, name);
       const place = foldersOfCopy(folders, name);
-      // Even a copy without a log has a folder beside the log.
+      // Even a preserved data directory without a log has its own directory next to the log.
       if (!isPresent(place.walDir) && !call.is('no-log'))
-        throw noLogError(`copy ${name} has no folder`, folders);
+        throw noLogError(`copy ${name} has no directory`, folders);
       const facts = await factsOf(place);
       const flags = folderFlagsOf(folders);
       if (facts.database !== 'sound') {
@@ -90,7 +98,7 @@ function nameIn({ args }: Call, command: string): string {
   return args[0]!;
 }
 
-/** If `--wal-dir` was forgotten, the log would stay in use beside another database, or none. */
+/** If `--wal-dir` was forgotten, the log would stay in use together with another database, or without one. */
 async function factsInUse(call: Call, folders: MemberFolders): Promise<DataFacts> {
   const facts = await factsOf(folders);
   if (facts.log !== 'missing' || facts.index === undefined || facts.index === 0 || call.is('no-log'))

@@ -1,4 +1,7 @@
-/** `copies list`: the data in use and each copy in a data directory. It changes nothing, and works beside a running member. */
+/**
+ * `copies list`: shows the current data and each preserved data directory. It changes nothing, and works while the
+ * member runs.
+ */
 import { statSync } from 'node:fs';
 import type { Progress } from '../../../base/platform/index.js';
 import { FileCopies } from '../../../host/data-dir/copies/file-copies.js';

@@ -56,7 +56,7 @@ function reportOf(inspection: Inspection, walDir: string): PreflightReport {
   const removed = {
     code: 'member-removed',
     message:
-      'The member was removed from its cluster. The autopilot keeps its data as a copy, and joins as a new member.',
+      'The member was removed from its cluster. The autopilot moves its data to a preserved data directory, and joins as a new member.',
   };
   return {
     facts: [
@@ -67,7 +67,7 @@ function reportOf(inspection: Inspection, walDir: string): PreflightReport {
       .filter(({ neededBytes, freeBytes }) => neededBytes > freeBytes)
       .map(({ dirs, neededBytes, freeBytes }) => ({
         code: 'no-space',
-        message: `${dirs[0]} has ${humanBytes(freeBytes)} free, and the takeover may need ${humanBytes(neededBytes)}.`,
+        message: `${dirs[0]} has ${humanBytes(freeBytes)} free, and the in-place migration may need ${humanBytes(neededBytes)}.`,
       })),
     warnings: [
       ...etcd.warnings.map((message) => ({ code: 'v2-keys', message: `${message}.` })),
@@ -95,7 +95,10 @@ function reportOf(inspection: Inspection, walDir: string): PreflightReport {
 
 type Disk = { readonly dirs: readonly string[]; readonly freeBytes: number };
 
-/** `disk` is that of the database. The room of etcd's file counts as free, because it can be deleted after the swap. */
+/**
+ * `disk` is that of the database. The space of etcd's file counts as free, because the file can be deleted after the
+ * in-place migration.
+ */
 function repairShortage(databaseBytes: number, disk: Disk): Remark[] {
   const neededBytes = repairBytes(databaseBytes) - databaseBytes;
   if (disk.freeBytes >= neededBytes) return [];
@@ -124,7 +127,7 @@ function blockersOf({ layout, contents, blockers, isEtcdRunning }: Inspection): 
   if (blockers.length > 0) return blockers.map((message) => ({ code: 'data-refused', message }));
   const found = {
     quoin: 'It already holds a Quoin member.',
-    switching: 'A switch between etcd and Quoin was interrupted. Start Quoin to finish it.',
+    switching: 'A migration between etcd and Quoin was interrupted. Start Quoin to finish it.',
   }[String(contents)];
   return [
     {

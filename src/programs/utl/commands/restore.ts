@@ -35,7 +35,7 @@ const MEMBER_FLAGS = snapshotRestore.flags.filter(
   ({ name }) => !['bump-revision', 'mark-compacted'].includes(name),
 );
 
-/** The highest revision that a store can hold is 2^48 - 1, and the cluster needs room to grow. */
+/** The highest revision that a store can hold is 2^48 - 1, and the cluster needs revisions left for new writes. */
 const BUMP_MAX = 2 ** 47;
 
 interface Replayed {
@@ -62,7 +62,7 @@ export const restore: Command = {
       'bump-revision',
       'uint',
       0,
-      'How much to raise the revision; if not set, it rises above all in the archive',
+      'How much to raise the revision; if not set, it is raised above every revision in the archive',
     ),
     flag(
       'mark-compacted',

@@ -16,7 +16,12 @@ export const salvage: Command = {
   operands: '<filename> --data-dir {data dir}',
   example: 'salvage salvaged.db --data-dir /var/lib/quoin',
   flags: [
-    flag('copy', 'string', '', 'Read the copy with this name instead of the data in use'),
+    flag(
+      'copy',
+      'string',
+      '',
+      'Read the preserved data directory with this name instead of the current data',
+    ),
     ...FOLDER_FLAGS,
     flag(
       'disable-auth',

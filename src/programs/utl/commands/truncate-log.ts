@@ -19,7 +19,7 @@ export const truncateLog: Command = {
       'force',
       'bool',
       false,
-      'Also for a member that has peers. The cluster may then lose acknowledged writes',
+      'Truncate the log even if the member has peers. The cluster may then lose acknowledged writes',
     ),
   ],
   required: ['data-dir'],

@@ -1,4 +1,4 @@
-/** What the files of a stopped member, or of one of its copies, tell about themselves. */
+/** What can be read from the files of a stopped member, or from one of its preserved data directories. */
 import { join } from 'node:path';
 import { adopt, makeFolder } from '../../../host/data-dir/copies/files.js';
 import { isPresent } from '../../../host/data-dir/takeover/layout.js';
@@ -45,15 +45,18 @@ export async function historyIn(folders: MemberFolders, identity: Identity): Pro
   return memberId === identity.memberId.toString(16) ? history : undefined;
 }
 
-/** The file is replaced as a whole, so it can be read beside a running member. */
+/** The file is replaced as a whole, so it can be read while the member runs. */
 export async function historyFileOf({ memberDir, segmentSuffix }: MemberFolders): Promise<Position> {
-  // Release 0.3 knew no histories, and left its damaged files beside the data in use.
+  // Release 0.3 did not record cluster incarnations, and left its damaged files next to the data in use.
   const record =
     segmentSuffix || !isPresent(memberDir) ? undefined : await readHistory(new NodeDisk(), memberDir);
   return { history: record?.id, clusterId: record?.clusterId, memberId: record?.memberId };
 }
 
-/** A repair leaves the history file in use. Without one, the restored member would follow any history. */
+/**
+ * A repair leaves the file that records the cluster incarnation with the current data. Without such a file, the
+ * restored member would join any incarnation.
+ */
 export async function addHistoryFile(
   place: MemberFolders,
   note: CopyNote,
@@ -74,7 +77,7 @@ export async function addHistoryFile(
   adopt(path);
 }
 
-/** The note of a copy that a person has made, and that only a person may delete. */
+/** The note of a preserved data directory that an operator has created, and that is never deleted automatically. */
 export function keptNote(reason: string, { clusterId, memberId, history, index, term }: Position): CopyNote {
   return { reason, wallTime: Date.now(), clusterId, memberId, history, index, term, isKept: true };
 }

@@ -1,6 +1,7 @@
 /**
- * The quota that etcd needs for a store. etcd counts its whole file, which only a defragmentation shrinks. The quota has room for every
- * record twice, because a rewritten key keeps its old revision until a compaction. Later writes then reuse the freed pages.
+ * The quota that etcd needs for a store. etcd counts its whole file, which only a defragmentation shrinks. The quota
+ * allows for every record twice, because a rewritten key keeps its old revision until a compaction. Later writes then
+ * reuse the freed pages.
  */
 import { EMPTY_BYTES, Prng } from '../../../base/stdx/index.js';
 import { QUOTA_BYTES_DEFAULT, QUOTA_BYTES_RECOMMENDED_MAX } from '../../../member/server/index.js';
@@ -88,7 +89,7 @@ export function etcdQuotaText({ bytes, leastBytes }: EtcdQuota): string {
   const text = `etcd needs --quota-backend-bytes=${bytes} or more; its default is ${bytes > QUOTA_BYTES_DEFAULT ? 'too small' : 'enough'}`;
   if (bytes <= QUOTA_BYTES_RECOMMENDED_MAX) return text;
   return (
-    `${text}. etcd accepts this quota, but warns above 8 GiB. It has room to rewrite all keys between two compactions: ` +
+    `${text}. etcd accepts this quota, but warns above 8 GiB. It leaves enough space to rewrite all keys between two compactions: ` +
     `the present data alone needs ${leastBytes} bytes, and less once old revisions are compacted`
   );
 }

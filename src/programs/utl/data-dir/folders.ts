@@ -22,7 +22,7 @@ export interface MemberFolders {
   readonly memberDir: string;
   readonly walDir: string;
   readonly backendPath: string;
-  /** Ends the names of the log's segments in a copy that release 0.3 has made. */
+  /** The suffix of the log's segment files in data that release 0.3 has preserved. */
   readonly segmentSuffix?: string;
 }
 
@@ -51,7 +51,7 @@ export function memberFolders(path: string, walDir = ''): MemberFolders {
     throw new CommandError(`${path} is not a data directory: open ${failed}: ${fileProblem(error)}`);
   }
   if (contents === 'etcd') {
-    throw new CommandError(`${path} was written by etcd: start quoin on it to take it over`);
+    throw new CommandError(`${path} was written by etcd: start quoin on it to migrate it in place`);
   }
   if (contents === 'switching') {
     throw new CommandError(

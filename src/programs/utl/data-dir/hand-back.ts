@@ -1,4 +1,4 @@
-/** The reverse of a takeover: replaces Quoin's files by etcd's in the same directories. */
+/** The reverse of an in-place migration from etcd: replaces Quoin's files by etcd's in the same directories. */
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { MARK_FILE } from '../../../host/data-dir/copies/files.js';
@@ -72,12 +72,13 @@ async function replaceFiles(layout: Layout, write: WriteEtcdFiles): Promise<stri
     for (const dir of [snapDir, stagedSnap, stagedLog]) makeDir(layout, dir);
     await write(memberFolders(dataDir, walDir), stagedSnap, stagedLog);
     deleteKept(layout, 'quoin.old');
-    // Snapshots that do not belong to the new log must not remain beside it.
+    // Snapshots that do not belong to the new log must not remain next to it.
     const keepStray = stepsToKeep(layout, 'quoin.old', filesIn(snapDir, FILES.etcdSnap));
     const old = [
       ...filesIn(walDir, FILES.quoinLog),
       ...filesIn(databaseDirOf(layout), FILES.quoinDatabase),
-      // etcd may be restored or forced, which begins another history without changing the file.
+      // etcd may be restored or started with `--force-new-cluster`, which begins a new cluster incarnation without
+      // changing this file.
       ...filesIn(layout.memberDir, MARK_FILE),
     ];
     const keepOld = stepsToKeep(layout, 'quoin.old', old);

@@ -30,8 +30,9 @@ const LEFTOVERS = {
 } as const;
 
 /**
- * `fill` builds the database in the restore folder, publishes it, and creates the log. If it rejects its input, the
- * directories are left as they were. The mark stays if the disk fails or is full, and once `fill` has called `keepMark`.
+ * `fill` builds the database in the restore directory, publishes it, and creates the log. If it rejects its input, the
+ * directories are left as they were. The mark stays if the disk fails or is full, and once `fill` has called
+ * `keepMark`.
  */
 export async function restoreInto<T>(
   dataDir: string,

@@ -16,7 +16,7 @@ import { readIntactLog, StoppedMember } from './stopped-member.js';
 export interface Truncated {
   /** The index of the last entry that is kept. */
   readonly lastIndex: number;
-  /** The copy with the old log, if there was one. */
+  /** The name of the preserved data directory that has the old log, if there was one. */
   readonly copy: string | undefined;
 }
 
@@ -38,11 +38,13 @@ export async function truncate(
     index < (intact?.marker.index ?? 0) ||
     index + (intact?.lastIndex ?? 0) === 0
   ) {
-    throw new CommandError('the database does not make up for the damaged log: restore a snapshot or backup');
+    throw new CommandError(
+      'the database lacks entries that the damaged log cannot supply: restore a snapshot or backup',
+    );
   }
   if (cluster.list().length > 1 && !isForced) {
     throw new CommandError(
-      'this member has peers, and repairs its log from them when it is started. If a majority is lost for good, add --force',
+      'this member has peers, and repairs its log from them when it is started. If a majority of the members is permanently lost, add --force',
     );
   }
   const after = intact?.entries.filter((entry) => entry.index > index) ?? [];
@@ -66,8 +68,8 @@ export async function truncate(
 }
 
 /**
- * The old log stays until the new one is whole, because only it has the entries that the database lacks. It then becomes a
- * copy with `note`, whose name is returned.
+ * The old log stays until the new one is whole, because only it has the entries that the database lacks. It is then
+ * moved to a preserved data directory with `note`, whose name is returned.
  */
 async function replaceLog(
   { path, memberDir, walDir }: MemberFolders,

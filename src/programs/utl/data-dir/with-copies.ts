@@ -1,4 +1,4 @@
-/** The copies in the data directory that a command's flags name. */
+/** Access to the preserved data directories of the member that a command's flags name. */
 import { FileCopies } from '../../../host/data-dir/copies/file-copies.js';
 import { makeFolder } from '../../../host/data-dir/copies/files.js';
 import { folderFlagsOf } from '../../../host/data-dir/folder-flags.js';
@@ -41,7 +41,7 @@ export async function findCopy(folders: MemberFolders, name: string): Promise<Co
   );
 }
 
-/** The copy's files, for reading them as a member's. */
+/** The paths in a preserved data directory, in the form of a member's, so that the same code can read them. */
 export function foldersOfCopy(folders: MemberFolders, name: string): MemberFolders {
   return { path: folders.path, ...new FileCopies(folders).placeOf(name) };
 }

@@ -36,7 +36,7 @@ export class SalvagedDatabase implements BackendReader {
     const hasNoChecksums = meta.records.size + this.keys.revisions.length === 0 && hasApplied(file, roots);
     if (manifest?.coverage.isComplete === false || hasNoChecksums) {
       throw new CommandError(
-        `${path} has the format of release 0.2, whose records have no checksums to tell the intact ones by; try quoinutl export`,
+        `${path} has the format of release 0.2, which has no checksums, so the intact records cannot be identified; try quoinutl export`,
       );
     }
     // A store cannot be built with a mark beyond its last record. The snapshot gets a new one.

@@ -22,7 +22,7 @@ export class Doubts {
   readonly lost: Set<string>;
   /** The key may have another value, or none. */
   readonly uncertain: Set<string>;
-  /** True if an entry in doubt has changed users, roles or the switch of authentication. */
+  /** True if an entry whose effect is uncertain has changed users or roles, or has enabled or disabled authentication. */
   hasAuthChange = false;
   /** The keys that a range may cover, with the lease of each. */
   readonly #leases: Map<string, bigint>;

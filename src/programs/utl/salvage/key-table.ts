@@ -174,7 +174,10 @@ function exact(revisions: readonly Revision[]): SalvagedKeys {
   return { ...withLosses(revisions, new Set(), START, 0), isExact: true };
 }
 
-/** `damaged` are the puts among `known` whose values are lost. The keys last changed before `lastUnnamed` are in doubt. */
+/**
+ * `damaged` are the puts among `known` whose values are lost. Keys that last changed before `lastUnnamed` may be out of
+ * date.
+ */
 function withLosses(
   known: readonly Revision[],
   damaged: ReadonlySet<Revision>,

@@ -13,7 +13,7 @@ export interface Situation {
 }
 
 const FROM_PEERS =
-  'start the member: it gets the data from its peers, or says what to do if they cannot help';
+  'start the member: it gets the data from its peers, or logs what to do if they cannot help';
 
 export function remedyFor({ part }: Damage, situation: Situation): string {
   const { memberCount, isDatabaseSound, isLogComplete, folderFlags, backendPath } = situation;
@@ -23,7 +23,7 @@ export function remedyFor({ part }: Damage, situation: Situation): string {
   const restore = 'restore the newest snapshot or backup';
   const alone =
     part === 'log' && isDatabaseSound
-      ? `${restore}, or accept the loss of the log from the damage on: quoinutl truncate-log ${folderFlags}`
+      ? `${restore}, or accept the loss of all log entries from the damage onwards: quoinutl truncate-log ${folderFlags}`
       : isDatabaseSound
         ? restore
         : `${restore}, or save the intact records: quoinutl salvage salvaged.db ${folderFlags}`;

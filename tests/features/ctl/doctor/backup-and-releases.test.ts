@@ -28,7 +28,7 @@ test('a backup that cannot be restored is one error, with its cause and without 
 });
 
 test('the fault of a member is a warning if another can read the archive', () => {
-  assert.match(shown(READ_BACK, DENIED, BACKING), /^warning b: a backup task fails.*$/);
+  assert.match(shown(READ_BACK, DENIED, BACKING), /^warning b: a backup task is failing.*$/);
 });
 
 test('no other member overrules the fault of the uploader', () => {
@@ -37,7 +37,7 @@ test('no other member overrules the fault of the uploader', () => {
 
 test('an archive without a base is given no time', () => {
   const empty = { ...FAILING, quoin_backup_base_timestamp_seconds: 0 };
-  assert.match(shown(empty, empty, empty), /fails; no member knows of a base snapshot/);
+  assert.match(shown(empty, empty, empty), /is failing; no member knows of a base snapshot/);
 });
 
 test('the failure of an old member may be one of restores', () => {

@@ -139,14 +139,14 @@ test('if no member serves, each gives its reason, and that is an error', () => {
   const findings = diagnose(factsOf([], { endpoints }));
   assert.deepEqual(
     findings.map(({ severity, problem }) => `${severity}: ${problem}`),
-    ['error: is running, but waits: REASON', 'error: is running, but does not serve clients yet'],
+    ['error: is running, but is waiting: REASON', 'error: is running, but does not serve clients yet'],
   );
 });
 
 test('members that wait are no majority, also in the console', () => {
   const facts = factsOf([a, relayed(2, WAITING), relayed(3, WAITING)]);
   assert.equal(pictureOf({ facts, electionMs: 1000 }).state, 'stopped');
-  assert.match(diagnose(facts)[0]!.remedy, /^Members that wait or repair keep their data/);
+  assert.match(diagnose(facts)[0]!.remedy, /^Some members are waiting or repairing their files/);
 });
 
 test('a majority of another history is no reason to replace a member', () => {

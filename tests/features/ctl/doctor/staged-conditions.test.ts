@@ -30,7 +30,7 @@ test('a member that waits gives its reason, directly and through its peers', { s
   assert.deepEqual(await untilFound([first.endpoint], 'member-waiting', quick), [third.name]);
   const { code, output } = await run('doctor', `--endpoints=${moved}`, quick);
   assert.equal(code, 2);
-  assert.match(output, /ERROR .* is running, but waits: \w/);
+  assert.match(output, /ERROR .* is running, but is waiting: \w/);
 });
 
 test(
