@@ -1,6 +1,6 @@
 # Prometheus alerting rules for Quoin. They need only the members' own metrics. Give each cluster its own `job`, or its
-# own `namespace` if your targets have that label. `description` has the first remedy, and `runbook` names the section of the
-# manual that has the rest.
+# own `namespace` if your targets have that label. `description` gives the first step to take, and `runbook` names the section
+# of docs/OPERATING.md that has the others.
 groups:
   - name: quoin
     rules:
@@ -20,7 +20,7 @@ groups:
           severity: critical
         annotations:
           summary: No member of {{ $labels.job }} can be scraped.
-          description: Check that the members run, and that Prometheus reaches their metrics port. If they do not start, the end of their logs says why.
+          description: Check that the members run, and that Prometheus reaches their metrics port. If they do not start, the last lines of their logs give the reason.
           runbook: See "A member is down or has no leader" in Quoin's operating manual.
       # A member that is cut off reports all others as down, so its reports count only if nobody has a leader.
       # etcd keeps reporting a removed member as down, so a member counts only if it is still known, or nobody lists them.
@@ -70,7 +70,7 @@ groups:
           severity: warning
         annotations:
           summary: The disk of {{ $labels.instance }} is slow.
-          description: Give the log a faster disk, or one of its own with --wal-dir.
+          description: Move the write-ahead log to a faster or dedicated disk with --wal-dir.
           runbook: See "A member is slow" in Quoin's operating manual.
       - alert: QuoinSlowApply
         expr: rate(etcd_server_slow_apply_total[5m]) > 0.1
@@ -105,7 +105,7 @@ groups:
           severity: critical
         annotations:
           summary: The alarm {{ $labels.alarm_type }} stops the writes to {{ $labels.job }}.
-          description: Run "quoinctl doctor", which names the member and prints the commands. After NOSPACE, writes resume when a compaction or a larger quota has made room.
+          description: Run "quoinctl doctor", which names the member and prints the commands. After NOSPACE, writes resume once a compaction or a larger quota has freed enough space and the alarm is disarmed.
           runbook: See "Alarms" in Quoin's operating manual.
       - alert: QuoinQuotaNearlyUsed
         # Quoin up to 0.6 counts the pages in use, and etcd counts its file.
@@ -115,7 +115,7 @@ groups:
           severity: warning
         annotations:
           summary: The data of {{ $labels.job }} takes {{ $value | humanizePercentage }} of the quota.
-          description: Writes stop at 100%. Delete keys and compact, set --auto-compaction-retention, or raise --quota-backend-bytes. A member of etcd also needs a defragmentation.
+          description: Writes stop at 100%. Delete keys and compact, set --auto-compaction-retention, or raise --quota-backend-bytes. An etcd member also needs a defragmentation.
           runbook: See "Alarms" in Quoin's operating manual.
       - alert: QuoinMemoryNearlyUsed
         expr: quoin_memory_needed_bytes and (quoin_data_memory_bytes + quoin_watcher_memory_bytes + (quoin_connection_memory_bytes or 0 * quoin_data_memory_bytes)) / quoin_data_memory_limit_bytes > 0.75
@@ -124,7 +124,7 @@ groups:
           severity: warning
         annotations:
           summary: Data and clients are outgrowing the memory of {{ $labels.instance }}, which needs {{ $value | humanize1024 }}B.
-          description: Writes stop when the data no longer fits. Give the members that much memory, delete keys and compact, or find the client that leaks watchers or connections. If they have that much, doctor gives the heap that they need.
+          description: Writes stop when the data no longer fits. Give the members that much memory, delete keys and compact, or find the client that leaks watchers or connections. If the members already have that much memory, "quoinctl doctor" shows the size of the JavaScript heap that they need.
           runbook: See "Memory" in Quoin's operating manual.
       - alert: QuoinMemoryStaysHigh
         expr: quoin_anonymous_memory_bytes / quoin_memory_bytes > 0.85
@@ -133,7 +133,7 @@ groups:
           severity: warning
         annotations:
           summary: The process of {{ $labels.instance }} holds {{ $value | humanizePercentage }} of its memory.
-          description: The kernel may kill it at the limit. Give it more memory. If "quoinctl doctor" shows that data and clients account for little of it, restart it while the others are healthy, and look for a leak.
+          description: The kernel may kill it when it reaches its memory limit. Give it more memory. If "quoinctl doctor" shows that data and clients account for little of it, restart it while the others are healthy, and look for a leak.
           runbook: See "Memory stays high" in Quoin's operating manual.
       - alert: QuoinMemberWithdrawn
         expr: quoin_withdrawn_memory_needed_bytes > 0
@@ -141,8 +141,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The member {{ $labels.instance }} has withdrawn for lack of memory, and needs {{ $value | humanize1024 }}B.
-          description: It does not vote and uploads no backup, so another failure may stop the cluster. Give it that much memory, and it returns by itself. Its log and doctor say if it needs a larger heap.
+          summary: The member {{ $labels.instance }} has withdrawn (stopped serving) for lack of memory, and needs {{ $value | humanize1024 }}B.
+          description: It does not vote and uploads no backup, so another failure may stop the cluster. Give it that much memory, and it resumes automatically. Its log and "quoinctl doctor" show whether it also needs a larger JavaScript heap.
           runbook: See "A member has withdrawn" in Quoin's operating manual.
       - alert: QuoinFilesRepaired
         expr: time() - quoin_automatic_action_last_timestamp_seconds{action=~"repair-.+"} < 3600
@@ -173,9 +173,9 @@ groups:
           severity: warning
         annotations:
           summary: The {{ $labels.volume }} volume of {{ $labels.instance }} has {{ $value | humanize1024 }}B free, and will be full within four hours at this rate.
-          description: Find out what grows. If it is the database, delete keys, compact and defragment. Otherwise delete other files, or enlarge the volume.
+          description: Find out what is growing. If it is the database, delete keys, compact and defragment. Otherwise delete other files, or enlarge the volume.
           runbook: See "A full disk" in Quoin's operating manual.
-      # A repair needs room for two more copies of the database. A member that waits does not report its size.
+      # A repair needs free space of twice the database's size. A member that is waiting does not report that size.
       - alert: QuoinDiskSpaceLow
         expr: |-
           quoin_disk_free_bytes < 0.2 * quoin_disk_size_bytes
@@ -186,7 +186,7 @@ groups:
           severity: warning
         annotations:
           summary: The {{ $labels.volume }} volume of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free.
-          description: A repair or a defragmentation may not fit. Enlarge the volume, or delete other files on it. "quoinutl copies list" shows old data that the member keeps.
+          description: There may not be enough space for a repair or a defragmentation. Enlarge the volume, or delete other files on it. "quoinutl copies list" shows the preserved data directories, which hold old data of the member.
           runbook: See "A full disk" in Quoin's operating manual.
       - alert: QuoinDiskNearlyFull
         expr: quoin_disk_free_bytes < 0.1 * quoin_disk_size_bytes and quoin_disk_free_bytes < 2 ^ 28
@@ -195,7 +195,7 @@ groups:
           severity: critical
         annotations:
           summary: The {{ $labels.volume }} volume of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free.
-          description: The member stops when it is full. Enlarge the volume, or delete other files on it. "quoinutl copies list" shows old data that the member keeps.
+          description: The member stops when the volume is full. Enlarge the volume, or delete other files on it. "quoinutl copies list" shows the preserved data directories, which hold old data of the member.
           runbook: See "A full disk" in Quoin's operating manual.
       # A short-lived certificate is renewed automatically, so it is reported only in the last part of its life.
       - alert: QuoinCertificateExpiresSoon
@@ -230,8 +230,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The wanted member {{ $labels.member }} is not a voter of {{ $labels.job }}.
-          description: The cluster keeps fewer copies than wanted. Start the member. If it runs, "quoinctl doctor" with its endpoint shows why it does not join.
+          summary: The desired member {{ $labels.member }} is not a voter of {{ $labels.job }}.
+          description: The cluster has fewer replicas than desired. Start the member. If it is already running, run "quoinctl doctor" with its endpoint to see why it does not join.
           runbook: See "The members are not the wanted ones" in Quoin's operating manual.
       - alert: QuoinListsDiffer
         expr: count by (namespace, job) (count by (namespace, job, wanted_digest) (quoin_member_info{wanted_digest!=""})) > 1
@@ -239,8 +239,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The members of {{ $labels.job }} have {{ $value }} different lists of wanted members.
-          description: Give every member the same --initial-cluster and size.
+          summary: The members of {{ $labels.job }} have {{ $value }} different lists of desired members.
+          description: Give every member the same --initial-cluster and the same cluster size.
           runbook: See "The members are not the wanted ones" in Quoin's operating manual.
       - alert: QuoinHistoriesDiffer
         expr: count by (namespace, job) (count by (namespace, job, cluster_id, history) (quoin_member_info{history!=""})) > 1
@@ -248,8 +248,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The members of {{ $labels.job }} hold {{ $value }} different histories.
-          description: They are separate clusters, and both may accept writes. Delete nothing, and run "quoinctl doctor" with the endpoints of all members.
+          summary: The members of {{ $labels.job }} belong to {{ $value }} separate clusters.
+          description: This can happen after a second bootstrap, a restore, or a start with --force-new-cluster. Each cluster may accept writes that the others lack. Delete nothing, and run "quoinctl doctor" with the endpoints of all members.
           runbook: See "Members disagree about their cluster" in Quoin's operating manual.
       - alert: QuoinConflict
         expr: max_over_time(quoin_conflicts[2m]) > 0
@@ -258,7 +258,7 @@ groups:
           severity: critical
         annotations:
           summary: The member {{ $labels.instance }} refuses another process (conflict {{ $labels.kind }}).
-          description: Delete nothing, and run "quoinctl doctor" with the endpoints of all members.
+          description: The other process belongs to a separate cluster, or has the name or ID of an existing member. Delete nothing, and run "quoinctl doctor" with the endpoints of all members.
           runbook: See "Members disagree about their cluster" in Quoin's operating manual.
       - alert: QuoinForcedStart
         expr: quoin_forced_start == 1
@@ -267,7 +267,7 @@ groups:
           severity: warning
         annotations:
           summary: The member {{ $labels.instance }} still runs with --force-new-cluster.
-          description: Remove the flag and restart the member, because each start with it splits the member off.
+          description: Remove the flag and restart the member, because each start with it turns the member into a separate cluster.
           runbook: See "Members disagree about their cluster" in Quoin's operating manual.
       - alert: QuoinMemberStuck
         expr: quoin_member_phase{phase=~"waiting|repairing"} == 1
@@ -276,7 +276,7 @@ groups:
           severity: warning
         annotations:
           summary: The member {{ $labels.instance }} has been {{ $labels.phase }} for 15 minutes.
-          description: Its log and /readyz on its metrics port give the reason and the ways out.
+          description: Read its log, or /readyz on its metrics port. Both give the reason and what you can do about it.
           runbook: See "A member waits or repairs" in Quoin's operating manual.
       - alert: QuoinRepairsRepeat
         expr: quoin_recoveries >= 3
@@ -307,7 +307,7 @@ groups:
           severity: critical
         annotations:
           summary: The backup of {{ $labels.job }} is {{ $value | humanizeDuration }} behind.
-          description: Newer writes are not in the archive. The leader's log has the cause after "the backup failed; retrying". Once that is fixed, the backup catches up.
+          description: Newer writes are not in the archive. The leader logs the cause with the message "the backup failed; retrying". Once that is fixed, the backup catches up.
           runbook: See "The backup is behind" in Quoin's operating manual.
       - alert: QuoinBackupFailing
         expr: quoin_backup_failing == 1
@@ -316,7 +316,7 @@ groups:
           severity: warning
         annotations:
           summary: A backup task of {{ $labels.instance }} keeps failing.
-          description: Its log has the cause after "the backup failed; retrying". Check the address, the credentials and the free space of the archive.
+          description: The member logs the cause with the message "the backup failed; retrying". Check the address, the credentials and the free space of the archive.
           runbook: See "The backup is behind" in Quoin's operating manual.
       - alert: QuoinBackupDamaged
         expr: max by (namespace, job) (quoin_backup_damaged) == 1
@@ -332,7 +332,7 @@ groups:
           severity: warning
         annotations:
           summary: The scheduled verification of the backup of {{ $labels.job }} was skipped.
-          description: It needs more memory, or an object that is in cold storage. Run "quoinctl doctor" for the remedy.
+          description: The member has too little memory for it, or an object that it needs is in cold storage. Run "quoinctl doctor" for the remedy.
           runbook: See "The backup is behind" in Quoin's operating manual.
       - alert: QuoinAuditLogLosesLines
         expr: quoin_audit_failing == 1 or increase(quoin_audit_lines_dropped_total[10m]) > 0
@@ -340,7 +340,7 @@ groups:
           severity: warning
         annotations:
           summary: The audit log of {{ $labels.instance }} cannot be written, or has lost lines.
-          description: Make room on its volume, or restore its folder or its reader.
+          description: Free some disk space on its volume, and check that its directory exists, or that the program that reads it is running.
           runbook: See "The audit log loses lines" in Quoin's operating manual.
       - alert: QuoinBackupForked
         expr: max by (namespace, job) (quoin_backup_forked or quoin_standby_forked) == 1
@@ -364,8 +364,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The clock of {{ $labels.instance }} has stepped, or differs from that of the backup's previous uploader or bucket.
-          description: Check its time synchronization. Restore to a revision instead of a time near the step.
+          summary: The clock of {{ $labels.instance }} has jumped, or differs from the clock of the backup's bucket or previous uploader.
+          description: Check its time synchronization. To restore a state from around the time of the jump, give a revision instead of a time.
           runbook: See "The backup is behind" in Quoin's operating manual.
       - alert: QuoinStandbyBehind
         expr: quoin_standby_lag_seconds > 180 or quoin_standby_failing == 1

@@ -1,10 +1,10 @@
 # Values that Bitnami's etcd chart also has keep their names and meanings. README.md explains the tasks.
 
-# The number of members: 1, 3 or 5. Change it with `helm upgrade`, because the members do not follow `kubectl scale`.
+# The number of members: 1, 3 or 5. Change it with `helm upgrade`, because `kubectl scale` does not change the membership.
 replicaCount: 3
 
-# Before an upgrade or a rollback to fewer members, a Job states the size and waits until the surplus members have left. If it fails, no
-# pod stops.
+# Before an upgrade or a rollback to fewer members, a Job sets the desired cluster size and waits until the surplus members
+# have left the cluster. If the Job fails, no pod is stopped.
 shrinkHook:
   enabled: true
   # Helm's --timeout, five minutes by default, must be a minute longer than this.
@@ -20,7 +20,7 @@ image:
   tag: ""
   digest: ""
   pullPolicy: IfNotPresent
-  # Names of secrets.
+  # The names of image pull secrets.
   pullSecrets: []
 
 nameOverride: ""
@@ -31,7 +31,7 @@ initialClusterToken: quoin
 initialClusterState: ""
 logLevel: info
 
-# The leader priorities of the pods 0, 1, 2 and so on, such as [2, 1, 0]. Pods that are not listed have 1.
+# The leader priorities of the pods 0, 1, 2 and so on, such as [2, 1, 0]. Pods that are not listed have priority 1.
 leaderPriorities: []
 
 # How much history is kept. An empty retention keeps all of it, until the quota is reached.
@@ -42,7 +42,7 @@ auth:
   rbac:
     # Turns authentication on before the first client is served.
     create: true
-    # The default is a random password. It counts only while authentication is off, and does not change an existing one.
+    # The default is a random password. It is used only to turn authentication on, and does not change root's password later.
     rootPassword: ""
     existingSecret: ""
     existingSecretPasswordKey: ""
@@ -58,13 +58,13 @@ auth:
       existingSecret: ""
 
   # TLS for clients and between members. The certificate comes from existingSecret, useAutoTLS or certManager. Without any of them the
-  # chart generates an authority, and issues a new certificate at each upgrade. Members read new certificates without a restart.
+  # chart generates a CA, and issues a new certificate at each upgrade. Members read new certificates without a restart.
   client:
     secureTransport: false
     # Requires a certificate from each client.
     enableAuthentication: false
     existingSecret: ""
-    # The keys in existingSecret. Setting caFilename also requires certificates; if it is empty, ca.crt is used.
+    # The keys in existingSecret. Setting caFilename also makes client certificates mandatory. If it is empty, ca.crt is used.
     certFilename: tls.crt
     certKeyFilename: tls.key
     caFilename: ""
@@ -75,7 +75,7 @@ auth:
       issuerRef: {}
     # Further DNS names for a certificate from the chart or from cert-manager.
     extraNames: []
-  # Whoever can use the peer port can read and change everything.
+  # Anyone who can use the peer port can read and change all data.
   peer:
     secureTransport: true
     enableAuthentication: true
@@ -87,29 +87,29 @@ auth:
     certManager:
       issuerRef: {}
 
-# The audit log (docs/guides/audit.md), if log is set.
+# The audit log (docs/guides/audit.md). Set `log` to enable it.
 audit:
   # stdout, or a path on a volume that the member can write to.
   log: ""
   # Prefixes whose reads are recorded too.
   reads: []
-  # The size of its files together, in MiB.
+  # The maximum total size of the audit log's files, in MiB.
   maxSize: 500
 
-# A continuous backup, if url or existingClaim is set.
+# The continuous backup. Set `url` or `existingClaim` to enable it.
 backup:
   # s3://BUCKET/PREFIX?region=...
   url: ""
-  # A claim that all members can mount at once. The archive is its folder "archive".
+  # A claim that all members can mount at once. The backup is written to its directory "archive".
   existingClaim: ""
-  # A secret with variables such as AWS_ACCESS_KEY_ID. For a workload identity, set serviceAccount.annotations instead.
+  # A secret with environment variables such as AWS_ACCESS_KEY_ID. For a workload identity, set serviceAccount.annotations instead.
   credentialsSecret: ""
   # A secret whose entry "backup.key" encrypts the archive.
   keySecret: ""
   retention: 168h
   interval: 1s
   baseInterval: 6h
-  # A verification needs as much memory again as the member.
+  # How often the archive is verified. A verification needs as much memory as the member itself, in addition to the member's.
   verifyInterval: ""
 
 # Starts a new cluster from an archive or a snapshot file. Members that have data, or find their cluster running, ignore this.
@@ -128,26 +128,28 @@ startFromSnapshot:
   existingClaim: ""
   snapshotFilename: ""
 
-# A pod reads these when it starts. Changing them restarts no pod.
+# Settings for manual recovery. A pod reads them when it starts, and changing them does not restart any pod.
 recovery:
   # Names of pods that wait in their init container "recovery", where you can run quoinutl.
   hold: []
-  # After a lost majority: the pod that becomes the only member, provided that its data is still at this index.
+  # To recover from a lost majority, set `survivor` to the pod that is to become the only member, and `index` to the Raft index
+  # of its data. Both are ignored if the data is no longer at that index.
   survivor: ""
   index: 0
-  # Gives root the password of the secret, provided that the auth revision is still this one.
+  # Resets root's password to the one in the secret, if the auth revision still equals this number.
   resetRootPasswordAt: 0
 
 persistence:
   enabled: true
   # Empty for the default class, and "-" for none.
   storageClass: ""
-  # For each GB of a full quota, a member takes up to 2.2 GB, and 4.2 GB during a defragmentation or a repair. A repair begins only
-  # if twice the database is free, so choose 10Gi or more if the data may fill the default quota of 2 GiB.
+  # Choose 10Gi or more if the data may fill the default quota of 2 GiB. For each GB of a full quota, a member uses up to 2.2 GB
+  # of disk space, and up to 4.2 GB during a defragmentation or a repair. A repair begins only if the free space is at least
+  # twice the size of the database.
   # An upgrade to a larger size enlarges the claims, if their class allows it.
   size: 8Gi
   accessModes: [ReadWriteOnce]
-  # These are read as templates only if the chart has the name or alias "etcd", as in place of Bitnami's.
+  # These are read as templates only if the chart has the name or alias "etcd", as it does when it replaces Bitnami's chart.
   annotations: {}
   labels: {}
   selector: {}
@@ -203,7 +205,7 @@ updateStrategy:
 
 # These two cannot change in a StatefulSet, and exist for releases of Bitnami's chart.
 podManagementPolicy: Parallel
-# false for a release of its chart 8. Needed only if the chart is rendered without access to the cluster.
+# Set this to false for a release of version 8 of Bitnami's chart. It is needed only if the chart is rendered without access to the cluster.
 # selectByComponent: true
 
 # Each takes `enabled` and the timing fields of a probe. The startup and liveness probes get /livez, and the readiness probe /readyz.
@@ -231,7 +233,7 @@ metrics:
     interval: 30s
     scrapeTimeout: ""
     labels: {}
-    # These follow the chart's own, which set `instance` and `job`.
+    # These are applied after the chart's own relabelings, which set `instance` and `job`.
     relabelings: []
     metricRelabelings: []
   prometheusRule:
@@ -245,10 +247,10 @@ tracing:
   # HOST:PORT
   address: ""
   serviceName: etcd
-  # Per million requests. Those that the client has traced are always traced.
+  # The number of requests to trace per million. Requests that the client traces are always traced.
   samplingRate: 0
 
-# Serves CPU and heap profiles at /debug/pprof/ on the client port. As in etcd, they need no login.
+# Serves CPU and heap profiles at /debug/pprof/ on the client port. As in etcd, they need no authentication.
 pprof:
   enabled: false
 
@@ -264,7 +266,7 @@ runtimeClassName: ""
 hostAliases: []
 podAnnotations: {}
 podLabels: {}
-# For all objects. Pods get only the labels.
+# Labels and annotations for all objects. Pods get only the labels.
 commonLabels: {}
 commonAnnotations: {}
 
@@ -286,8 +288,9 @@ containerSecurityContext:
   seccompProfile:
     type: RuntimeDefault
 
-# Every flag of the server has a variable, such as ETCD_QUOTA_BACKEND_BYTES. These replace the chart's own. Only extraEnvVars can replace
-# those with the pod's name: ETCD_NAME, the two advertised URLs and the instance ID of traces.
+# Every flag of the server has an environment variable, such as ETCD_QUOTA_BACKEND_BYTES. Those that you set here override
+# the chart's own. Only extraEnvVars can override the ones that contain the pod's name:
+# ETCD_NAME, the two advertised URLs and the instance ID of traces.
 extraEnvVars: []
 extraEnvVarsCM: ""
 extraEnvVarsSecret: ""
@@ -298,7 +301,7 @@ extraVolumeClaimTemplates: []
 # These may contain templates.
 sidecars: []
 initContainers: []
-# A preStop hook replaces the chart's own, which spaces out evictions.
+# A preStop hook replaces the chart's own, which keeps evictions of different members apart in time.
 lifecycleHooks: {}
-# Further objects.
+# Additional Kubernetes objects to deploy with the release.
 extraDeploy: []

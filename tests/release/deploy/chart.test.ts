@@ -34,7 +34,7 @@ const MISTAKES: readonly (readonly [values: string, error: RegExp])[] = [
   ['livenessProbe.periodSecond=3', /periodSecond/],
   ['startFromSnapshot.enabled=true', /needs startFromSnapshot.existingClaim/],
   ['recovery.hold={quoin-0}', /the pods are db-quoin-0, /],
-  ['recovery.survivor=db-quoin-0', /recovery.index go together/],
+  ['recovery.survivor=db-quoin-0', /recovery.index must be set together/],
   ['disasterRecovery.enabled=true', /continuous backup/],
   [`fullnameOverride=${'a'.repeat(53)}`, /at most 52 characters/],
 ];

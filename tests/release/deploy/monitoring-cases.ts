@@ -194,7 +194,7 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
     one(
       { quoin_withdrawn_memory_needed_bytes: steady(0, GIB / 2) },
       A,
-      'The member a has withdrawn for lack of memory, and needs 512MiB.',
+      'The member a has withdrawn (stopped serving) for lack of memory, and needs 512MiB.',
     ),
   ],
   QuoinFilesRepaired: [
@@ -268,7 +268,7 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
         'quoin_wanted_member_missing,member="c"': ['0x25 1x14', '1x40'],
       },
       { member: 'c' },
-      'The wanted member c is not a voter of quoin.',
+      'The desired member c is not a voter of quoin.',
     ),
   ],
   QuoinListsDiffer: [
@@ -279,7 +279,7 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
         'quoin_member_info,wanted_digest="bb"': ['_x25 1x14', '1x40'],
       },
       {},
-      'The members of quoin have 2 different lists of wanted members.',
+      'The members of quoin have 2 different lists of desired members.',
     ),
   ],
   QuoinHistoriesDiffer: [
@@ -290,7 +290,7 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
         'quoin_member_info,cluster_id="c",history="bb"': ['1x20 stale', '1x40'],
       },
       {},
-      'The members of quoin hold 2 different histories.',
+      'The members of quoin belong to 2 separate clusters.',
     ),
   ],
   QuoinConflict: [
@@ -386,7 +386,7 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
     one(
       { quoin_backup_clock_suspect: OFF_ON },
       A,
-      "The clock of a has stepped, or differs from that of the backup's previous uploader or bucket.",
+      "The clock of a has jumped, or differs from the clock of the backup's bucket or previous uploader.",
     ),
   ],
   QuoinStandbyBehind: [

@@ -90,7 +90,7 @@ async function failToShrink(): Promise<void> {
     /pre-upgrade hooks failed/,
   );
   const log = await kubectl('logs', '--selector=app.kubernetes.io/component=shrink-hook', '--tail=20');
-  assert.match(log, /The size is 5 again.*quoin-1 does not respond.*No pod was stopped/s);
+  assert.match(log, /The desired cluster size is 5 again.*quoin-1 does not respond.*No pod was stopped/s);
   assert.deepEqual(
     [
       await field('configmap/quoin-cluster', '.data.size'),

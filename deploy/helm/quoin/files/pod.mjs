@@ -7,7 +7,7 @@
  *   read FILE     prints a file
  *   delete FILE   deletes a file
  *
- * The settings are in a file beside it, so changing them restarts no pod.
+ * The settings are in a file next to this one, so changing them restarts no pod.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -52,13 +52,13 @@ const isReady = async (url, timeoutMs) => (await get(`${url}/readyz`, timeoutMs)
 
 async function hold() {
   const isHeld = () => settings().hold.includes(pod);
-  if (isHeld()) console.log(`${pod} is held until it is taken out of recovery.hold.`);
+  if (isHeld()) console.log(`${pod} is held, and does not start until you remove it from recovery.hold.`);
   while (isHeld()) await sleep(PAUSE_MS);
 }
 
 /**
- * Pods that are released with their data beside a survivor could form a second cluster. A survivor that was already named
- * when this pod started may be left over, and must not keep it down.
+ * Pods that are released with their data could form a second cluster while the survivor runs. If a survivor was already
+ * named when this pod started, the value may be left over from an earlier recovery, and must not keep the pod down.
  */
 async function waitUntilSetAside(atStart) {
   const isOtherNamed = () => {
@@ -77,7 +77,10 @@ async function waitUntilSetAside(atStart) {
   while (mustWait()) await sleep(PAUSE_MS);
 }
 
-/** Every write, election and forced start raises the index. So values that are left over match no later state before a restore. */
+/**
+ * Every write, election and start with `--force-new-cluster` raises the index. Values left over from an earlier
+ * recovery therefore cannot match again, unless the data is restored.
+ */
 async function reasonNotToForce(index) {
   for (const [name, url] of others())
     if (await isReady(url, BEFORE_FORCE_MS)) return `${name} has a working majority`;
@@ -101,7 +104,7 @@ async function force() {
   const exited = once(member, 'exit');
   while (!(await isReady(ownUrl()))) {
     if (member.exitCode !== null || member.signalCode !== null)
-      throw new Error('The forced start has failed.');
+      throw new Error('The start with --force-new-cluster has failed.');
     await sleep(PAUSE_MS);
   }
   member.kill();

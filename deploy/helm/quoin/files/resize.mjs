@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const REQUEST_MS = 10_000;
 const PAUSE_MS = 250;
 
-/** `account` is the folder of the service account. */
+/** `account` is the directory of the service account. */
 const { namespace, name, claims, size, account } = JSON.parse(process.env.SETTINGS);
 const STATEFUL_SET = `/apis/apps/v1/namespaces/${namespace}/statefulsets/${name}`;
 

@@ -13,7 +13,7 @@ const REQUEST_MS = 5000;
 const PUT_BACK_TRIES = 4;
 const MANAGER = 'quoin-shrink-hook';
 
-/** `memberUrl` has `#` for the pod's number, and `account` is the folder of the service account. */
+/** `memberUrl` has `#` for the pod's number, and `account` is the directory of the service account. */
 const { namespace, name, size, timeoutMs, pauseMs, memberUrl, account } = JSON.parse(process.env.SETTINGS);
 const STATEFUL_SET = `/apis/apps/v1/namespaces/${namespace}/statefulsets/${name}`;
 const CONFIG_MAP = `/api/v1/namespaces/${namespace}/configmaps/${name}-cluster`;
@@ -86,7 +86,8 @@ async function waitUntilLeft(replicas) {
   for (;;) {
     const pods = await lookAtAll(replicas);
     if (haveLeft(pods)) return;
-    if (Date.now() > deadline) throw new Error(`The surplus members have not left in time.${textOf(pods)}`);
+    if (Date.now() > deadline)
+      throw new Error(`The surplus members have not left the cluster in time.${textOf(pods)}`);
     await sleep(pauseMs);
   }
 }
@@ -95,7 +96,9 @@ async function putBack(stated, configMap) {
   for (let tries = 1; ; tries++) {
     try {
       await state(stated, configMap);
-      return console.error(`The size is ${stated} again. Members that have left will rejoin.`);
+      return console.error(
+        `The desired cluster size is ${stated} again. Members that have left will rejoin.`,
+      );
     } catch (error) {
       if (tries === PUT_BACK_TRIES)
         return console.error(
@@ -110,9 +113,9 @@ async function shrink() {
   const configMap = await kubernetes(CONFIG_MAP);
   // The pods outlive a StatefulSet that is deleted to change its volumes.
   const replicas = (await kubernetes(STATEFUL_SET))?.spec.replicas ?? Number(configMap?.data.size ?? 0);
-  if (replicas <= size) return console.log('No pod will be taken away.');
+  if (replicas <= size) return console.log('No pod will be removed.');
   if (configMap === undefined)
-    throw new Error(`These pods are of another chart. Upgrade with replicaCount=${replicas} first.`);
+    throw new Error(`These pods were created by another chart. Upgrade with replicaCount=${replicas} first.`);
   const pods = await lookAtAll(replicas);
   if (!pods.some(({ isReady }) => isReady)) {
     throw new Error(
@@ -125,7 +128,9 @@ async function shrink() {
   stopped.catch(() => {});
   try {
     await state(size, configMap);
-    console.log(`The size is ${size}. The kubelets may take a minute or two to tell the members.`);
+    console.log(
+      `The desired cluster size is ${size}. The kubelets may take a minute or two to pass it on to the members.`,
+    );
     await Promise.race([waitUntilLeft(replicas), stopped]);
     console.log('The surplus members have left.');
   } catch (error) {

@@ -28,7 +28,7 @@
 {{- end }}
 {{- with $values.recovery }}
   {{- if ne (empty .survivor) (empty .index) }}
-    {{- fail "recovery.survivor and recovery.index go together. The index is in the output of \"quoinutl copies list\" in the held pod." }}
+    {{- fail "recovery.survivor and recovery.index must be set together. The index is in the output of \"quoinutl copies list\" in the held pod." }}
   {{- end }}
   {{- if and .resetRootPasswordAt (not (include "quoin.passwordSecret" $)) }}
     {{- fail "recovery.resetRootPasswordAt needs auth.rbac.create=true." }}

@@ -16,8 +16,9 @@
 {{- end }}
 
 {{/*
-The chart's variables, as the maps "env" and "envFrom". Kubernetes prefers env to envFrom. So if the user's ConfigMap or Secret
-is to replace the chart's variables, these go into a ConfigMap that comes first. Only those with the pod's name cannot.
+The chart's environment variables, as the maps "env" and "envFrom". Kubernetes prefers env to envFrom. So if the user's
+ConfigMap or Secret is to replace the chart's variables, these go into a ConfigMap that comes first. Only those that
+contain the pod's name cannot.
 */}}
 {{- define "quoin.variables" -}}
 {{- $all := include "quoin.environment" . | fromYaml }}

@@ -1,5 +1,5 @@
 {{/*
-The server's settings as a map of variables. Nothing here depends on replicaCount, so scaling restarts no member.
+The server's settings as a map of environment variables. Nothing here depends on replicaCount, so scaling restarts no member.
 */}}
 {{- define "quoin.environment" -}}
 {{- $values := .Values }}

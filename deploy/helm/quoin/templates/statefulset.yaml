@@ -39,7 +39,7 @@ spec:
     spec:
       serviceAccountName: {{ include "quoin.serviceAccount" . }}
       automountServiceAccountToken: false
-      # A Service named etcd or quoin would add variables with the prefix of the server's own.
+      # A Service named etcd or quoin would add environment variables with the same prefix as the server's own.
       enableServiceLinks: false
       # A stopping member may linger. Then it hands over its leadership, and finishes its requests and its backup.
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | default (add 45 $minReady) | int }}
