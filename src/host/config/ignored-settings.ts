@@ -120,12 +120,10 @@ function loginNotes({ jwt, bcryptCost }: Config, flags: ResolvedFlags): ConfigNo
     ...unusedTokenOptions(flags.value('auth-token') as string).map((name) =>
       ignoredNote(
         `the option ${JSON.stringify(name)} of --auth-token`,
-        'this type of token has no such option',
+        'this kind of token does not have it',
       ),
     ),
-    ...(jwt === undefined
-      ? []
-      : notesFor(flags, ['auth-token-ttl'], 'the lifetime of a JWT is the ttl option of --auth-token')),
+    ...(jwt === undefined ? [] : notesFor(flags, ['auth-token-ttl'], 'a JWT has the ttl of --auth-token')),
     ...(flags.value('bcrypt-cost') === bcryptCost
       ? []
       : notesFor(flags, ['bcrypt-cost'], 'it is not between 4 and 31')),

@@ -146,9 +146,7 @@ export function resolveFile(
     notes.push(ignoredNote(key, 'the configuration file sets it more than once', { position }));
   if (file.secondDocumentAt !== undefined) {
     const fields = { position: file.secondDocumentAt };
-    notes.push(
-      ignoredNote('the rest of the configuration file', 'only its first YAML document is read', fields),
-    );
+    notes.push(ignoredNote('the rest of the configuration file', 'only its first document counts', fields));
   }
   const flags = [...parsed.given.keys()].filter((flag) => flag !== 'config-file');
   const ignored = [

@@ -52,7 +52,9 @@ function histories(voices: readonly Voice[]): Finding[] {
   const shown = split.map((side) => `${labelsOf(side).join(', ')}: ${side[0]!.condition.history}`);
   const sources = split.flatMap((side) => side.find(({ endpoint }) => endpoint !== undefined) ?? []);
   const snapshots =
-    sources.length === 0 ? '' : ' Before you do that, save a snapshot of each cluster that is serving:';
+    sources.length === 0
+      ? ''
+      : ' Before you stop any member, save a snapshot of each cluster that is serving:';
   return [
     {
       severity: 'error',

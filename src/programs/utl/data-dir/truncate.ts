@@ -39,7 +39,7 @@ export async function truncate(
     index + (intact?.lastIndex ?? 0) === 0
   ) {
     throw new CommandError(
-      'the database lacks entries that the damaged log cannot supply: restore a snapshot or backup',
+      'the database and the intact part of the log are not enough to recover the data: restore a snapshot or backup',
     );
   }
   if (cluster.list().length > 1 && !isForced) {
