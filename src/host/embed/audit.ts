@@ -31,12 +31,12 @@ export function writeAuditMetrics(
 ): void {
   out.counter(
     'quoin_audit_lines_total',
-    'Lines of the audit log, including dropped ones. It needs --audit-log.',
+    'The number of audit log lines, including dropped ones. Only with --audit-log.',
     lineCount,
   );
   out.counter(
     'quoin_audit_lines_dropped_total',
-    'Lines of the audit log that its destination did not take.',
+    'The number of audit log lines that were dropped because the destination did not accept them.',
     droppedCount,
   );
   out.gauge('quoin_audit_failing', 'Whether the last write to the audit log has failed.', Number(isBroken));

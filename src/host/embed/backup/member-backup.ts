@@ -78,7 +78,7 @@ export function writeBackupMetrics(
   const lagSeconds = Math.max(Date.now() - status.safeTime, 0) / 1000;
   gauge(
     'lag_seconds',
-    'Age of the last moment that this member knows to be uploaded. Use the lowest value of all members, and see quoin_backup_unrestorable.',
+    'Seconds since the latest time up to which this member knows that all changes are uploaded. Use the lowest value among the members, and also check quoin_backup_unrestorable.',
     lagSeconds,
   );
   gauge('interval_seconds', 'How often new changes are uploaded.', intervalMs / 1000);
@@ -90,7 +90,7 @@ export function writeBackupMetrics(
     out.series(
       'quoin_backup_unrestorable',
       'gauge',
-      '1 if a restore by this member would fail, with the cause. 0 if it has found a restorable archive and no fault, which overrules every member but the uploader. Otherwise absent.',
+      '1 if a restore by this member would fail; the labels give the cause. 0 if the member has found the archive restorable. Absent if it has found neither. A 0 from one member overrules a 1 from any member except the uploader.',
       [
         [
           { cause: restoreFault?.cause ?? 'none', detail: restoreFault?.detail ?? '' },

@@ -188,7 +188,7 @@ export function writeStandbyMetrics(
   if (revision === undefined) return;
   out.gauge(
     'quoin_standby_lag_seconds',
-    'Age of the last moment up to which the standby is known to be complete.',
+    'Seconds since the latest time up to which the standby is known to have all changes.',
     lagSeconds,
   );
   out.gauge('quoin_standby_revision', 'Revision of the standby.', revision);

@@ -7,7 +7,7 @@ export function writeActionMetrics(out: Exposition, actions: AutomaticActions): 
   out.series(
     'quoin_automatic_actions_total',
     'counter',
-    'The total number of actions that this member has taken by itself.',
+    'The total number of actions that this member has taken automatically.',
     totals.map(([action, { count }]) => [{ action }, count]),
   );
   out.series(

@@ -19,7 +19,7 @@ export function writeConditionMetrics(
   out.series(
     'quoin_member_info',
     'gauge',
-    'The identity of this member. A label is empty while unknown. Equal lists of wanted members have equal digests.',
+    'The identity of this member. A label is empty while its value is unknown. The label history identifies the cluster incarnation. Members with the same list of desired members have the same digest.',
     [[{ name, cluster_id: clusterId, history, wanted_digest: wantedDigest }, 1]],
   );
   out.series(
@@ -29,24 +29,32 @@ export function writeConditionMetrics(
     PHASES.map((phase) => [{ phase }, Number(phase === condition.phase)]),
   );
   if (wantedCount > 0)
-    out.gauge('quoin_members_wanted', 'The number of members that the autopilot wants.', wantedCount);
+    out.gauge(
+      'quoin_members_wanted',
+      'The desired number of members, which the autopilot maintains.',
+      wantedCount,
+    );
   if (member !== undefined) writeMembership(out, member, condition.wanted ?? []);
   out.series(
     'quoin_conflicts',
     'gauge',
-    'The processes that this member has refused to work with in the last minute, by kind: history, cluster or twin.',
+    'The number of conflicts with other processes in the last minute, by kind: history (a separate cluster with the same cluster ID), cluster (the address of a desired member belongs to another cluster) or twin (two processes use one name or ID).',
     CONFLICT_KINDS.map((kind) => [{ kind }, condition.conflicts.filter((each) => each.kind === kind).length]),
   );
-  out.gauge('quoin_copies', 'The number of copies in the data directory.', condition.copies.count);
-  out.gauge('quoin_copies_bytes', 'The size of the copies in the data directory.', condition.copies.bytes);
+  out.gauge('quoin_copies', 'The number of preserved data directories, in copies/.', condition.copies.count);
+  out.gauge(
+    'quoin_copies_bytes',
+    'The total size of the preserved data directories, in copies/.',
+    condition.copies.bytes,
+  );
   out.gauge(
     'quoin_recoveries',
-    'The repairs and new IDs that this member has needed in short succession.',
+    'The number of times in short succession that this member has repaired its files or rejoined under a new ID.',
     condition.recoveries,
   );
   out.gauge(
     'quoin_withdrawn_memory_needed_bytes',
-    'The memory that this member needs to return, if it has withdrawn for lack of memory, and otherwise 0.',
+    'The memory that this member needs in order to serve again, if it has withdrawn (stopped serving for lack of memory). Otherwise 0.',
     condition.memoryNeededBytes ?? 0,
   );
   out.gauge(
@@ -78,7 +86,7 @@ function writeMembership(out: Exposition, member: Member, wanted: readonly strin
   out.series(
     'quoin_wanted_member_missing',
     'gauge',
-    '1 for each wanted member that is not a voter, and 0 for the others.',
+    '1 for each desired member that is not a voter, and 0 for the others.',
     [...names].map((name) => [{ member: name }, Number(!isVoter(name))]),
   );
 }

@@ -7,19 +7,19 @@ export function writeHandoverMetrics(out: Exposition, { handovers, counters }: M
   out.series(
     'quoin_leader_priority',
     'gauge',
-    'The leader priority of this member and of each one that has connected to it.',
+    'The leader priority of this member and of each member that has connected to it.',
     [...priorities].map(([id, priority]) => [{ Remote: id.toString(16) }, priority]),
   );
   out.series(
     'quoin_leader_misplaced',
     'gauge',
-    '1 for the reason why this member leads although a voter has a higher priority, and 0 for the others.',
+    'If this member is the leader although another voter has a higher priority, 1 for the reason why. 0 for all other reasons.',
     STAY_REASONS.map((reason) => [{ reason }, Number(reason === stayReason)]),
   );
   out.series(
     'quoin_leader_handovers_total',
     'counter',
-    'The transfers of the leadership that this member has started, by reason.',
+    'The number of leadership transfers that this member has started, by reason.',
     HANDOVER_REASONS.map((reason) => [{ reason }, counters.handovers.get(reason) ?? 0]),
   );
 }

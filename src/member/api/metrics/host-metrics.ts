@@ -29,13 +29,13 @@ export function writeHostMetrics(
 ): void {
   out.counter(
     'quoin_log_lines_dropped_total',
-    'Log lines that were dropped because an output did not take them, summed over the outputs.',
+    'The number of log lines that were dropped because an output did not accept them, summed over all outputs.',
     droppedLogLines,
   );
   out.series(
     'quoin_disk_free_bytes',
     'gauge',
-    'The space that the member can still use on the volume "data", and on "wal" if the log has its own.',
+    'The free disk space that the member can use on the volume "data", and on the volume "wal" if the write-ahead log has a separate one.',
     volumes.map(({ volume, freeBytes }): [Labels, number] => [{ volume }, freeBytes]),
   );
   out.series(
@@ -52,7 +52,7 @@ export function writeHostMetrics(
   out.series(
     'quoin_certificate_expiry_timestamp_seconds',
     'gauge',
-    'The earliest Unix time at which a certificate in the file of this TLS flag expires.',
+    'The earliest Unix time at which a certificate expires in the file that this TLS flag names.',
     certificates.map(({ flag, untilMs }): [Labels, number] => [{ flag }, untilMs / 1000]),
   );
   out.series(
@@ -63,7 +63,7 @@ export function writeHostMetrics(
   );
   out.gauge(
     'quoin_certificate_authority_shared',
-    'Whether the peer port trusts an authority that signs clients, and allows any name.',
+    'Whether a client certificate is also accepted on the peer port, because that port trusts a certificate authority of the clients and does not restrict names.',
     Number(admitsClientsAsPeers),
   );
 }
@@ -76,13 +76,13 @@ export function writeAnonymousMemoryMetrics(
   if (bytes !== undefined)
     out.gauge(
       'quoin_anonymous_memory_bytes',
-      "The process's memory that belongs to no file, resident or swapped. Only on Linux.",
+      'The memory of the process that is not backed by a file, whether resident or swapped out. Only on Linux.',
       bytes,
     );
   if (sustainedBytes !== undefined)
     out.gauge(
       'quoin_anonymous_memory_sustained_bytes',
-      'The least value of quoin_anonymous_memory_bytes in the last five minutes, once the member has run that long.',
+      'The lowest value of quoin_anonymous_memory_bytes in the last five minutes, once the member has run that long.',
       sustainedBytes,
     );
 }

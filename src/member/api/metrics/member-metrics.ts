@@ -66,12 +66,12 @@ export function writeMemberMetrics(out: Exposition, measured: MeasuredMember): v
   writeTrafficMetrics(out, measured.traffic);
   out.gauge(
     'quoin_auth_tokens',
-    'The simple tokens that the member holds, or the signed ones that it has cached.',
+    'The number of simple authentication tokens that the member holds, or of signed tokens (JWT) that it has cached.',
     measured.logins.tokenCount,
   );
   out.counter(
     'quoin_auth_tokens_evicted_total',
-    'Simple tokens that were dropped before they expired, because there were too many for the memory.',
+    'The number of simple tokens that were dropped before they expired, because they did not all fit into memory.',
     measured.logins.evictedCount,
   );
   if (out.wants('etcd_grpc_proxy_cache_hits_total')) writeAbsentMetrics(out);

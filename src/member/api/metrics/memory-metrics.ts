@@ -7,21 +7,25 @@ export function writeMemoryMetrics(out: Exposition, budget: MemoryBudget): void 
   const { dataBytes, usedBytes, limitBytes, memoryBytes, plan, reading } = budget;
   out.gauge(
     'quoin_data_memory_bytes',
-    'The memory of keys, revisions and leases, with the room to delete all keys.',
+    'The memory that keys, revisions and leases use, including the memory that deleting all keys would need.',
     dataBytes,
   );
   out.gauge(
     'quoin_data_memory_limit_bytes',
-    'The value of quoin_data_memory_bytes above which a member raises NOSPACE or withdraws.',
+    'The value of quoin_data_memory_bytes above which a member raises NOSPACE or stops serving for lack of memory.',
     limitBytes,
   );
-  out.gauge('quoin_watcher_memory_bytes', 'The memory of the watchers.', budget.watchers.watcherBytes);
+  out.gauge('quoin_watcher_memory_bytes', 'The memory that watchers use.', budget.watchers.watcherBytes);
   out.gauge(
     'quoin_connection_memory_bytes',
-    "The memory of the clients' connections and open-ended calls.",
+    'The memory that client connections and long-lived calls use.',
     budget.connectionBytes,
   );
-  out.gauge('quoin_memory_bytes', 'The memory with which the member plans.', memoryBytes);
+  out.gauge(
+    'quoin_memory_bytes',
+    'The total memory available to the member, from which it derives its memory limits.',
+    memoryBytes,
+  );
   out.series(
     'quoin_memory_source',
     'gauge',
@@ -35,12 +39,12 @@ export function writeMemoryMetrics(out: Exposition, budget: MemoryBudget): void 
   );
   out.gauge(
     'quoin_heap_needed_bytes',
-    'The heap with which the member would hold its leases, watchers and connections without a warning.',
+    'The size of the JavaScript heap that the member needs to hold its leases, watchers and connections without a warning.',
     budget.heapNeededBytes,
   );
   out.gauge(
     'quoin_memory_needed_bytes',
-    'The memory with which the member would hold its data, watchers and connections without a warning.',
+    'The memory that the member needs to hold its data, watchers and connections without a warning.',
     memoryNeededFor(usedBytes),
   );
 }

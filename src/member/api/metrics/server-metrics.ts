@@ -109,12 +109,12 @@ function writeQuota(out: Exposition, { storageChecks: { quota, judge }, machine 
   out.series(
     'quoin_quota_reclaimable_bytes',
     'gauge',
-    'An estimate of the part of quoin_quota_used_bytes that a compaction of all old revisions would free, and a defragmentation after that.',
+    'An estimate of the part of quoin_quota_used_bytes that can be freed: by a compaction of all old revisions, and by a defragmentation after that compaction.',
     (['compaction', 'defragmentation'] as const).map((by) => [{ by }, reclaimable[by]]),
   );
   out.gauge(
     'quoin_disk_missing_bytes',
-    'The further room that the disk needs, if it is nearly full and the database has outgrown the quota. Otherwise 0.',
+    'The additional free disk space that the member needs, if its disk is nearly full and the database file has outgrown the quota. Otherwise 0.',
     Math.ceil(judge?.missingDiskBytes ?? 0),
   );
 }
@@ -136,7 +136,7 @@ function writeProposals(out: Exposition, member: Member): void {
   );
   out.counter(
     'quoin_server_proposals_repeated_total',
-    'Proposals that were lost with a leader, and proposed again.',
+    'The number of proposals that were lost in a change of leader and were proposed again.',
     counters.repeatedProposals,
   );
   out.counter(

@@ -32,7 +32,7 @@ export function writeTrafficMetrics(
   out.series(
     'quoin_requests_waiting',
     'gauge',
-    'The number of requests that wait for their turn to read or write, or for memory or disk.',
+    'The number of requests that are waiting for their turn to read or write, or for memory or disk space.',
     [
       [{ for: 'disk' }, files?.waitingCount ?? 0],
       [{ for: 'memory' }, responses.waitingCount + intake.waitingCount],
@@ -48,7 +48,7 @@ export function writeTrafficMetrics(
   writeRefusalMetrics(out, refusals);
   out.gauge(
     'quoin_response_memory_bytes',
-    'The bytes of responses that are being built or are unread.',
+    'The bytes of responses that are being built, or that clients have not read yet.',
     responses.usedBytes,
   );
   out.gauge(
@@ -58,7 +58,7 @@ export function writeTrafficMetrics(
   );
   out.gauge(
     'quoin_response_file_bytes',
-    'The bytes of responses that lie in temporary files.',
+    'The bytes of responses that are stored in temporary files.',
     files?.usedBytes ?? 0,
   );
   out.counter(
