@@ -146,11 +146,11 @@ function refusalOf(folders: Folders, verdict: Verdict, index: number): string {
   const [path, { backendPath, walDir }] = [linkOf(folders), folders];
   const head = `${backendPath} (index ${index}) ${verdict === 'only-other-fits' ? 'does' : 'may'} not belong to the log in ${walDir}, and nothing was changed.`;
   if (verdict === 'only-other-fits') return `${head} ${adviceOf(folders)}`;
-  const keep = `If ${backendPath} is the right one, move ${path} to ${unusedPath(`${path}.unused`)}.`;
+  const keep = `If ${backendPath} is the correct database, move ${path} to ${unusedPath(`${path}.unused`)}.`;
   if (verdict === 'both-fit') return `${head} ${keep} ${adviceOf(folders)}`;
   if (verdict === 'other-is-damaged')
     return `${head} The database ${path} is empty or damaged. If it came from a backup, restore a complete one. ${keep}`;
-  return `${head} The database ${path} has other data, and is newer than the log. ${keep} To use the other, make a new data directory from it with "quoinutl snapshot restore --skip-hash-check".`;
+  return `${head} The database ${path} has different data, and is newer than the log. ${keep} To use ${path} instead, make a new data directory from it with "quoinutl snapshot restore --skip-hash-check".`;
 }
 
 /** The index image and the marks describe the old database, so they leave first. After a kill, the next start decides the same again. */

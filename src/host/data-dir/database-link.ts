@@ -103,7 +103,11 @@ function link(path: string, backendPath: string, log: LogSink | undefined): void
     // `snap` is on another disk, or the file system has no hard links.
     fs.symlinkSync(relative(fs.realpathSync(dirname(path)), fs.realpathSync(backendPath)), draft);
     const fields = { path, error: (error as Error).message };
-    log?.log('warn', 'the link to the database is symbolic, so an archive of its folder has no data', fields);
+    log?.log('warn', 'the link to the database is symbolic, so an archive of its folder has no data', {
+      ...fields,
+      remedy:
+        'do not back up member/snap alone, because it does not contain the database; use "quoinctl snapshot save"',
+    });
   }
   fs.renameSync(draft, path);
   syncFolder(dirname(path));

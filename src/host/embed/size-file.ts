@@ -27,7 +27,11 @@ export function followSize(
     } catch (error) {
       const { message } = error as Error;
       if (message !== problem)
-        log.log('warn', 'cannot read the wanted cluster size', { error: message, size: current });
+        log.log('warn', 'cannot read the wanted cluster size', {
+          error: message,
+          size: current,
+          remedy: 'correct the file; until then, the desired number of members stays as it was',
+        });
       problem = message;
     }
     return current;

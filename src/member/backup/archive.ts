@@ -90,7 +90,7 @@ export class Archive {
     try {
       const blocks = decodeSegment(await this.read(name));
       if (blocks[0]?.firstIndex === firstIndex && blocks.at(-1)!.index === index) return blocks;
-      throw new MalformedError('it has other entries than its name says');
+      throw new MalformedError('its entries do not match its name');
     } catch (error) {
       throw error instanceof MalformedError
         ? new ArchiveDamageError(name, `is damaged: ${error.message}`)

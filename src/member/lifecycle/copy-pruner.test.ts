@@ -49,5 +49,5 @@ test('a copy that the cluster is not known to hold stays, and the member says th
   };
   const { lack, left } = await prepare(150, notes);
   assert.deepEqual(left, Object.keys(notes));
-  assert.match(lack, /no room .* "quoinutl copies list --data-dir d"/);
+  assert.match(lack, /too little free space .* "quoinutl copies list --data-dir d"/);
 });

@@ -57,8 +57,10 @@ export class CopyPruner {
     if ((await this.#parts.copies.freeBytes()) >= SNAPSHOT_ROOM_FACTOR_MIN * databaseBytes) return undefined;
     const { report, folderFlags } = this.#parts;
     const kept =
-      report.copies.count === 0 ? '' : `, or delete a copy that "quoinutl copies list ${folderFlags}" shows`;
-    return `the volume has no room for the cluster's data, which needs about ${bytesText(SNAPSHOT_ROOM_FACTOR * databaseBytes)} while it arrives: enlarge the volume${kept}`;
+      report.copies.count === 0
+        ? ''
+        : `, or delete one of the preserved data directories that "quoinutl copies list ${folderFlags}" shows`;
+    return `the volume has too little free space for the cluster's data, which needs about ${bytesText(SNAPSHOT_ROOM_FACTOR * databaseBytes)} while it is being received: enlarge the volume${kept}`;
   }
 
   /** Runs beside a member that serves, for as long as there are copies. */
@@ -79,10 +81,10 @@ export class CopyPruner {
       if ((await this.#parts.copies.freeBytes()) >= neededBytes) break;
       assert(copy.history === holder.history && copy.isKept !== true, 'only a superseded copy is deleted');
       await copies.remove(copy.name);
-      const proof = `history ${copy.history} holds its entries up to index ${copy.index}`;
+      const proof = `the cluster (incarnation ${copy.history}) has all of its entries up to index ${copy.index}`;
       actions.record(
         'delete-copy',
-        `deleted copy ${copy.name}, because its disk space is needed and ${proof}`,
+        `deleted the preserved data directory ${copy.name}, because its disk space is needed and ${proof}`,
       );
       await this.list();
     }

@@ -109,7 +109,7 @@ export class Opening {
     // A sole voter would elect itself, and serve again before the other leader could contradict it.
     if (history.wasContradicted && !this.isForced && isAloneIn(member)) {
       throw new ContradictionError(
-        'this member is its only voter, but a leader with other data has called on it',
+        'this member is the only voter of its cluster, but a leader with different data has contacted it',
         undefined,
       );
     }
@@ -162,7 +162,11 @@ export class Opening {
       if (error instanceof AbandonedError) return;
       const isOfDisk = error instanceof DiskError || (error instanceof Error && 'code' in error);
       if (!isOfDisk) throw error;
-      sink.log('warn', 'failed to look after the copies', { error: error.message });
+      sink.log('warn', 'failed to look after the copies', {
+        error: error.message,
+        detail:
+          'the member has stopped the background task that deletes preserved data directories (copies/) when disk space runs low',
+      });
     });
     if (keeping !== undefined) this.#follow(keeping);
   }
@@ -217,7 +221,7 @@ export class Opening {
       theirs?.instance !== this.report.instance && (theirs?.memberId ?? theirs?.condition?.memberId) === id;
     const isListed = stored.name !== intention.settings.name && intention.wanted.has(stored.name);
     if (this.isForced || !(isRunning || isListed)) return;
-    const text = `this data directory belongs to member ${labelOf(stored)}, which ${isRunning ? 'runs' : 'is wanted'} at ${stored.peerUrls.join()}`;
+    const text = `this data directory belongs to member ${labelOf(stored)}, which ${isRunning ? 'runs' : 'is configured to run'} at ${stored.peerUrls.join()}`;
     this.report.settings.conflicts.note('twin', text);
     throw new TwinError(
       `${text}. Give this member its own volume. To let it join as a new one, ${setAsideText(files.folderFlags)}`,

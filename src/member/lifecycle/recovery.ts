@@ -69,7 +69,7 @@ export class Recovery {
       if (cause !== undefined) {
         report.memoryNeededBytes = undefined;
         report.note('starting');
-        return actions.record('return', `takes part again, because ${cause}`);
+        return actions.record('return', `resumed serving, because ${cause}`);
       }
       report.memoryNeededBytes = watch.memoryNeededBytes;
       await this.wait(watch.reason, electionMs);
@@ -99,7 +99,7 @@ export class Recovery {
         const lack = await this.#setAside(await this.#assessFiles(damage), error.message, damage);
         if (lack === undefined) return;
         await this.#retry(
-          `${error.message}. The member would join as a new one, but ${lack}. ${damagedText(files)}`,
+          `${error.message}. The member would set its data aside and join as a new member, but ${lack}. ${damagedText(files)}`,
         );
       }
     }
@@ -108,15 +108,15 @@ export class Recovery {
   /** The cluster has removed the member. Resolves with true once it can join as a new one, and with false if it is not wanted. */
   async rejoin(): Promise<boolean> {
     const { intention, files } = this.#parts;
-    const reason = 'the cluster has removed its id';
+    const reason = 'the cluster has removed its member ID';
     await this.#backOff(reason);
     const assessment = await this.#assessFiles(undefined);
     while (intention?.wantsRejoining === true) {
       const lack = await this.#setAside(assessment, reason);
       if (lack === undefined) return true;
       await this.#retry(
-        `this member was removed from its cluster, but ${lack}. Start the other members. If they are lost, save this data with ` +
-          `"quoinutl export snapshot.db ${files.folderFlags}" and restore it. To join another history, ${setAsideText(files.folderFlags)}`,
+        `this member was removed from its cluster, but keeps its data, because ${lack}. Start the other members. If they are lost, save this data with ` +
+          `"quoinutl export snapshot.db ${files.folderFlags}" and restore it. To join a different cluster, even one with the same cluster ID, ${setAsideText(files.folderFlags)}`,
       );
     }
     return false;
@@ -154,7 +154,7 @@ export class Recovery {
       ...this.#parts,
       ...files,
       copies: must(files.copies, 'only a member with files is repaired'),
-      pruner: must(this.#parts.pruner, 'a member with files has room'),
+      pruner: must(this.#parts.pruner, 'a member with files has a pruner'),
       openBackend: () => files.openBackend(),
       openNetwork: (self) => {
         history.bind(self);
@@ -215,7 +215,7 @@ export class Recovery {
     try {
       actions.record(
         'set-data-aside',
-        `set the data aside as copy ${await moving} to join as a new member, because ${reason}`,
+        `set the data aside as the preserved data directory ${await moving} to join as a new member, because ${reason}`,
       );
       return undefined;
     } catch (error) {
@@ -263,7 +263,7 @@ function damagedText({ folderFlags: flags, otherDatabase }: MemberFiles): string
   if (otherDatabase !== undefined)
     return `Start the other members, or use the other database. ${otherDatabase()}`;
   return (
-    'Start the other members. If a majority is lost for good, start a member with intact data once with --force-new-cluster; ' +
-    `to join it, ${setAsideText(flags)}. If no member has intact data, ${salvageText(flags)}`
+    'Start the other members. If a majority is permanently lost, start a member with intact data once with --force-new-cluster; ' +
+    `to join that new cluster, ${setAsideText(flags)}. If no member has intact data, ${salvageText(flags)}`
   );
 }

@@ -1,4 +1,4 @@
-/** The commands that a waiting member names. `flags` are those that name its directories. */
+/** The remedies that a waiting member suggests. `flags` are the flags that name its directories. */
 
 export function setAsideText(flags: string): string {
   return `stop this member, run "quoinutl copies set-aside ${flags}", and start it again`;
@@ -8,8 +8,8 @@ export function setAsideText(flags: string): string {
 export function choiceText(flags: string, hasAutopilot: boolean): string {
   const adding = hasAutopilot ? '' : ' after "quoinctl member remove" and "quoinctl member add"';
   return (
-    "If this member's data is the right one, start the members that share it, or start it once with --force-new-cluster. " +
-    `To join the others and keep this data as a copy, ${setAsideText(flags)}${adding}`
+    'If this member has the correct data, start the other members that have the same data, or start this member once with --force-new-cluster. ' +
+    `To join the other cluster instead, and keep this data as a preserved data directory, ${setAsideText(flags)}${adding}`
   );
 }
 

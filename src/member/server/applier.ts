@@ -282,7 +282,7 @@ export class Applier {
     const theirs = this.#network?.historyOf?.(this.#node.leader);
     if (isFirst && this.#history?.differsFrom(theirs) === true)
       throw new ContradictionError(
-        `this member did not begin with the same snapshot as history ${theirs}`,
+        `this member did not begin with the same snapshot as the leader's cluster (incarnation ${theirs})`,
         theirs,
       );
   }

@@ -209,6 +209,8 @@ export class Leadership {
     if (to === NOBODY) return;
     this.#gaveWayAt = now;
     this.#sink.log('warn', 'the log of this leader does not get on; handing over', {
+      detail: 'a write to the write-ahead log is stalled, so this member transfers the leadership',
+      remedy: 'check whether the disk is slow, failing or full',
       'stalled-for': `${Math.round(stalledMs)}ms`,
       to,
     });

@@ -119,7 +119,7 @@ test("a copy of a member's disk and its original part, and the standby stays wit
     parent,
     '--to-revision=3',
   ]);
-  assert.match(stderr, /may be the copy's|is outside the archive/);
+  assert.match(stderr, /may be that of the clone|is outside the archive/);
   await copy.member.stop();
   const other = currentOf(await summarizeAll(archive)).find((each) => each.id !== id)!;
   await succeeds('quoinutl', ['backup', 'prune', `--from=${folder}`, `--timeline=${other.id}`, '--yes']);

@@ -306,7 +306,7 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
     await admin.rpc.maintenance.alarm({ action: AlarmAction.ACTIVATE, alarm: AlarmType.NOSPACE, memberId });
     await page.close();
     page = await browser.open(await linkOf(member));
-    await sees(page.getByTestId('events'), 'lifted the NOSPACE alarm');
+    await sees(page.getByTestId('events'), 'disarmed the NOSPACE alarm');
     await sees(page.getByTestId('backup'), 'has been uploaded');
     await sees(page.getByTestId('finding-backup-not-encrypted'), 'is not encrypted');
     await inspect(page, 'overview-automatic');

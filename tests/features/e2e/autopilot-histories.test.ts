@@ -120,7 +120,7 @@ for (const hasHistory of [true, false]) {
       rmSync(member.dataDir, { recursive: true });
       renameSync(`${member.dataDir}-volume`, member.dataDir);
       member.spawn();
-      if (member === followers[0]) await reasonOf(member, /history.*copies set-aside/);
+      if (member === followers[0]) await reasonOf(member, /incarnation.*copies set-aside/);
     }
     await members[ids.indexOf(leader)]!.kill9();
     for (const member of followers) await serves(member, 'real');
@@ -219,7 +219,7 @@ test('a wrong address is not stored, and a cloned directory takes no part', asyn
   const wrong = `http://127.0.0.1:${await freePort()}`;
   c.addFlags(`--initial-advertise-peer-urls=${wrong}`, `--initial-cluster=${list(c.name, wrong)}`);
   c.spawn();
-  await reasonOf(c, /the peers do not reach this member there/);
+  await reasonOf(c, /the other members cannot reach this member at the new URLs/);
   const peerPort = await freePort();
   const initialCluster = list(c.name, `http://127.0.0.1:${peerPort}`);
   const clone = await MemberProcess.prepare('quoin', {

@@ -137,7 +137,7 @@ test("an operator's learner stays a learner, and does not block healing; auth ke
   await enableAuth(a);
   const stranger = await newcomer(t, 'stranger', cluster.members);
   stranger.spawn();
-  await logs(stranger, /the settings of a running member must list this member/);
+  await logs(stranger, /may join only if the settings of a running member list it/);
   await loseDisk(b);
   b.spawn();
   await settled(cluster.members);

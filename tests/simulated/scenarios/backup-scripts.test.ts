@@ -157,9 +157,9 @@ async function openWithCopy() {
 }
 
 async function assertCopysStateIsGuarded(scene: Scene, id: string): Promise<void> {
-  await assert.rejects(scene.restore(atRevision(6)), /where a copy of a member may have written/);
-  assert.match((await scene.restore(atRevision(6), id)).warnings, /the state may be the copy's/);
-  assert.doesNotMatch((await scene.restore(atRevision(3), id)).warnings, /copy|two clusters/);
+  await assert.rejects(scene.restore(atRevision(6)), /where a clone of a member may have written/);
+  assert.match((await scene.restore(atRevision(6), id)).warnings, /the state may be that of the clone/);
+  assert.doesNotMatch((await scene.restore(atRevision(3), id)).warnings, /clone|two clusters/);
 }
 
 test("a copy's states in a displaced timeline are not restored unasked", async () => {

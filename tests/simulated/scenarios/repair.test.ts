@@ -62,7 +62,7 @@ scenario(
     damageDatabase(damaged, 'AMOUNT=1000');
     await damaged.disk.remove(historyFile(damaged)!);
     for (const each of [intact, damaged]) each.start();
-    await cluster.logs(damaged, /does not know its history.*delete its file member\/history/);
+    await cluster.logs(damaged, /does not know which cluster incarnation.*delete its file member\/history/);
     await cluster.sleep(10_000);
     assert.doesNotMatch(damaged.output, /action=repair-database/);
     intact.die('kill');

@@ -294,7 +294,7 @@ scenario('a vetted peer that comes back with its old volume is refused', async (
   await cluster.start(b, ...others);
   await cluster.until(() => !isVetted());
   await cluster.sleep(LINGER_MS);
-  assert.match(a.output, /has data in which it has run before/);
+  assert.match(a.output, /has already run with its current data/);
 });
 
 scenario('a late member follows a leader that was added after the restore', async (cluster) => {

@@ -71,7 +71,7 @@ test('a full disk leaves the data in use', async () => {
       (count) => count === step,
       () => copies.setAside(NOTE),
     );
-    assert.match(String(error), /no room to set the data aside/);
+    assert.match(String(error), /no space left on the disk to set the data aside/);
     await copies.finish();
     assert.deepEqual([inUse(folders), await copies.list()], [DATA, []]);
   }

@@ -76,7 +76,7 @@ export class FileCopies implements CopyStore {
   }
 
   create(note: CopyNote): Promise<string> {
-    return this.#needingRoom('create a copy', () => this.#begin(note, 'complete'));
+    return this.#needingRoom('create a preserved data directory', () => this.#begin(note, 'complete'));
   }
 
   moveDatabase(name: string): Promise<void> {
@@ -96,7 +96,7 @@ export class FileCopies implements CopyStore {
 
   keepDatabase(name: string): Promise<void> {
     const { backendPath } = this.#folders;
-    return this.#needingRoom('keep the database', async () => {
+    return this.#needingRoom('preserve the database', async () => {
       if (!isPresent(backendPath) || this.#hasLinkedDatabase(name)) return;
       const to = this.#placeFor(name, backendPath);
       try {
@@ -146,7 +146,7 @@ export class FileCopies implements CopyStore {
    * Brings a copy back into use. The data in use first becomes a copy with `note`, whose name is returned.
    */
   restore(name: string, note: CopyNote): Promise<string | undefined> {
-    return this.#needingRoom('restore the copy', async () => {
+    return this.#needingRoom('restore the preserved data directory', async () => {
       const { backendPath } = this.placeOf(name);
       // After an interrupted repair, the database is also that of another copy, which must not change.
       if ((statSync(backendPath, { throwIfNoEntry: false })?.nlink ?? 1) > 1)
@@ -281,7 +281,8 @@ export class FileCopies implements CopyStore {
   }
 
   #placeFor(name: string, file: string): string {
-    if (!this.#names().includes(name)) throw new DataDirError(`there is no copy named ${name}`);
+    if (!this.#names().includes(name))
+      throw new DataDirError(`there is no preserved data directory named ${name}`);
     const part = join(dirname(file), COPIES, name);
     makeFolder(part);
     return unusedPath(join(part, basename(file)));
@@ -300,7 +301,12 @@ export class FileCopies implements CopyStore {
     } catch (error) {
       const { code, path = this.#folders.memberDir } = error as NodeJS.ErrnoException;
       if (code !== 'ENOSPC' && code !== 'EDQUOT') throw error;
-      throw new DiskError('ENOSPC', 'write', path, `no room to ${task}; nothing was deleted`);
+      throw new DiskError(
+        'ENOSPC',
+        'write',
+        path,
+        `no space left on the disk to ${task}; nothing was deleted`,
+      );
     }
   }
 }

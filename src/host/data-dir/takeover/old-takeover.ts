@@ -18,7 +18,7 @@ export function settleOldTakeover(layout: Layout): void {
   }
   if (holdsRecords(join(snapDir, 'db'))) {
     throw new DataDirError(
-      `etcd was started on ${dataDir} during an unfinished takeover and has written to ${snapDir}; ` +
+      `etcd was started on ${dataDir} during an unfinished in-place migration and has written to ${snapDir}; ` +
         'replace this member, or move away the files that etcd has created since',
     );
   }

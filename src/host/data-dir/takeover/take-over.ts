@@ -57,7 +57,7 @@ export async function takeOverEtcdData(
   } catch (error) {
     if (!isFileProblem(error) || error instanceof DataDirError) throw error;
     throw new DataDirError(
-      `cannot finish the takeover of ${dataDir}; the next start continues it: ${error.message}`,
+      `cannot finish the in-place migration of ${dataDir}; the next start continues it: ${error.message}`,
     );
   } finally {
     await lock.remove();
@@ -78,7 +78,11 @@ function clearFailedStart({ snapDir }: Layout, log: LogSink): void {
   const path = join(snapDir, 'db');
   try {
     if (holdsRecords(path)) {
-      log.log('warn', "ignoring a database of etcd that lies beside Quoin's data", { path });
+      log.log('warn', "ignoring a database of etcd that lies beside Quoin's data", {
+        path,
+        detail:
+          "the data directory holds both Quoin's data and a database file of etcd. Quoin uses its own data, and leaves that file unchanged",
+      });
     } else if (isPresent(path) && !isDatabaseLink(path)) {
       rmSync(path);
       removeIfEmpty(snapDir);
@@ -104,7 +108,7 @@ async function takeOver(layout: Layout, log: LogSink, options: TakeoverOptions):
     finishSwitch(layout);
     if (!isFileProblem(error)) throw error;
     throw new DataDirError(
-      `cannot take over ${layout.dataDir} from etcd, and has not changed it: ${error.message}`,
+      `cannot migrate ${layout.dataDir} from etcd, and has not changed it: ${error.message}`,
     );
   } finally {
     unlock();
@@ -140,7 +144,7 @@ async function stageAndDecide(
   }
   // etcd writes to its database before it tries to lock its log.
   if (changedAt() !== changedBefore)
-    throw new DataDirError('etcd was started during the takeover; disable it and try again');
+    throw new DataDirError('etcd was started during the in-place migration; disable etcd and try again');
   const stale = [
     ...filesIn(databaseDirOf(layout), FILES.quoinDatabase),
     ...filesIn(layout.memberDir, MARK_FILE),
@@ -195,7 +199,7 @@ async function stage(
       ({ dirs, neededBytes, freeBytes }) =>
         `up to ${bytesText(neededBytes)} in ${dirs[0]}, where ${bytesText(freeBytes)} are free`,
     );
-    throw new DataDirError(`no space left on device: the takeover needs ${needs.join(', and ')}`);
+    throw new DataDirError(`no space left on device: the in-place migration needs ${needs.join(', and ')}`);
   }
 }
 

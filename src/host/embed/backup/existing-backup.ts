@@ -14,9 +14,9 @@ export async function findBackup(
   const forget = closing.add(() => archive.store.close());
   try {
     if ((await archive.timelineIds()).length === 0) return undefined;
-    return `${start} ${url} holds a backup. Mount the volumes, or start the members with --restore-from=${url}. For an empty cluster, give them another --backup-url`;
+    return `${start} ${url} holds a backup. Mount the volumes, or start the members with --restore-from=${url}. To create an empty cluster, give them another --backup-url`;
   } catch (error) {
-    return `${start} it cannot tell whether ${url} holds a backup: ${(error as Error).message}. Correct that, or start the members once without --backup-url`;
+    return `${start} it cannot tell whether ${url} holds a backup: ${(error as Error).message}. Correct that error, or start the members once without --backup-url`;
   } finally {
     forget();
     archive.store.close();

@@ -20,7 +20,9 @@ const HASH_BYTES = 32;
 /** Resolves with the file's hash, or rejects with a BackupError if the file must not be restored. */
 export async function checkSnapshotFile(path: string, { restore, backup }: ServerConfig): Promise<string> {
   if (restore?.target.kind !== 'latest' || restore.timelineId !== '') {
-    throw new BackupError(`${path} is a snapshot file, in which no time, revision or timeline can be chosen`);
+    throw new BackupError(
+      `${path} is a snapshot file, which holds a single state, so no time, revision or timeline can be chosen`,
+    );
   }
   // A snapshot has no time to compare, and the flag may be left from an earlier restore.
   const archive = backup && (await openArchive(backup.location, backup.keyFile));
@@ -29,7 +31,7 @@ export async function checkSnapshotFile(path: string, { restore, backup }: Serve
   if (own !== undefined) {
     throw new BackupError(
       `nothing is restored, because --backup-url may be newer than ${path}: timeline ${own.id} ends at ${pointText(own.last)}. ` +
-        `To restore that, start the members with --restore-from=${backup?.url}. To restore the snapshot, give them an empty --backup-url`,
+        `To restore that backup, start the members with --restore-from=${backup?.url}. To restore the snapshot, give them an empty --backup-url`,
     );
   }
   const source = new FileBoltSource(path);
@@ -45,7 +47,7 @@ export async function checkSnapshotFile(path: string, { restore, backup }: Serve
     source.close();
   }
   throw new BackupError(
-    `${path} does not end with its hash, so it is damaged, incomplete or no snapshot. For a copy of a database, use "quoinutl snapshot restore --skip-hash-check"`,
+    `${path} does not end with its hash, so it is damaged, incomplete or not a snapshot. To restore a copy of a database file, use "quoinutl snapshot restore --skip-hash-check"`,
   );
 }
 

@@ -25,7 +25,7 @@ function toolPath(): string {
   const paths = ['.', '..', '../../../programs/cmd'].map((folder) => join(here, folder, 'quoinutl.js'));
   const path = here === '' ? undefined : paths.find((each) => existsSync(each));
   if (path === undefined)
-    throw new BackupError('quoinutl, which verifies the backup, is not installed beside the server');
+    throw new BackupError('quoinutl, which verifies the backup, is not installed next to the server');
   return path;
 }
 
@@ -62,7 +62,7 @@ export async function verifyInProcess(
 }
 
 function tooLarge({ memoryBytes }: MemberMemory): Skipped {
-  const reason = `it does not fit beside the member into ${bytesText(memoryBytes)} of memory, which is the limit of the machine, of the container or of --memory-limit`;
+  const reason = `the verification and the member together do not fit into ${bytesText(memoryBytes)} of memory, which is the limit of the machine, of the container or of --memory-limit`;
   return { cause: 'memory', reason };
 }
 

@@ -47,7 +47,11 @@ async function settingsOf(
 function withoutAuthority(settings: TlsSettings, log: LogSink): TlsSettings {
   const { allowedNames, allowedHostnames, crlFile } = settings;
   if (asksForCertificate(settings) || crlFile !== '' || allowedNames.length + allowedHostnames.length > 0) {
-    log.log('warn', 'ignoring what peer certificates must be, since members make them themselves');
+    log.log('warn', 'ignoring what peer certificates must be, since members make them themselves', {
+      detail:
+        'with --peer-auto-tls the peer certificates are self-signed, so they are not checked against a certificate authority, a revocation list or the allowed names',
+      remedy: 'to verify peers, use --peer-cert-file and --peer-key-file instead of --peer-auto-tls',
+    });
   }
   const checks = {
     trustedCaFile: '',

@@ -47,7 +47,7 @@ export function parseLocation(given: string, environment: Environment): Location
     return { kind: 'folder', path: resolve(text) };
   if (scheme !== 'file') {
     throw new LocationError(
-      'must be a folder or s3://BUCKET/PREFIX; for another S3 server, add ?endpoint=URL',
+      'must be a directory or s3://BUCKET/PREFIX; for another S3 server, add ?endpoint=URL',
     );
   }
   try {

@@ -154,14 +154,17 @@ test('leaves that are mostly empty are worth a copy, even without free pages', a
 
 test('a copy gives up when the disk lacks its spare room, at the start or later', async (t) => {
   const { backend, assertWhole, defragment } = await open(t, 100);
-  await assert.rejects(defragment({ roomBytes: 2 ** 60, spareBytes: 1 }), /no room for a second copy/);
+  await assert.rejects(
+    defragment({ roomBytes: 2 ** 60, spareBytes: 1 }),
+    /too little free space for the new database file/,
+  );
   const control = {
     ...{ memoryBytes: 65_536, roomBytes: 0, spareBytes: 1, onBegin() {} },
     async rest() {
       control.spareBytes = 2 ** 60;
     },
   };
-  await assert.rejects(backend.defragment(control), /no room for a second copy/);
+  await assert.rejects(backend.defragment(control), /too little free space for the new database file/);
   assertWhole();
 });
 

@@ -168,7 +168,7 @@ export class LmdbCopy implements RunningDefragmentation {
     if (spareBytes === 0) return;
     const { bavail, bsize } = statfsSync(dirname(this.#path));
     const leftBytes = bavail * bsize - neededBytes - spareBytes;
-    const data = `a second copy of the data (${bytesText(this.#dataBytes)})`;
+    const data = `the new database file (${bytesText(this.#dataBytes)})`;
     if (leftBytes < 0) this.#refuse(`${data} and the log`);
     if (keepsRoom !== true || !this.#from.isShown) return;
     const { allocatedBytes, inUseBytes } = this.#from.size();
@@ -177,7 +177,7 @@ export class LmdbCopy implements RunningDefragmentation {
   }
 
   #refuse(what: string): never {
-    const detail = `no space left on device: the volume has no room for ${what}`;
+    const detail = `no space left on device: the volume has too little free space for ${what}`;
     throw new DiskError('ENOSPC', 'write', this.#path, detail);
   }
 

@@ -57,7 +57,10 @@ export class OpenConnections {
   /** A member replaces this. */
   hasLogin = (_call: ServerCall): boolean => false;
   readonly reserve = new ConnectionReserve(systemClock, () =>
-    this.#noteClosed('closed a connection in the reserve', 'another client needs its place'),
+    this.#noteClosed(
+      'closed a connection in the reserve',
+      'all reserved connections are in use, and another client needs one',
+    ),
   );
   /** The clients' connections with their sizes, oldest first. */
   readonly #counted = new Map<Socket, number>();
@@ -137,7 +140,7 @@ export class OpenConnections {
       holder.evict();
       this.#noteClosed(
         'closed the client connections that held most memory',
-        'headers, open calls, waiting input and unread responses do not fit',
+        'the headers, open calls, pending input and unread responses of the connections do not fit into memory',
       );
     }
     if (bytes === 0) return;
@@ -195,7 +198,12 @@ export class OpenConnections {
     const now = performance.now();
     if (now - this.#reserveNotedAt < NOTE_INTERVAL_MS) return;
     this.#reserveNotedAt = now;
-    this.#log.log('warn', 'a client connection uses the reserve for short calls', this.#fields('memory'));
+    this.#log.log('warn', 'a client connection uses the reserve for short calls', {
+      ...this.#fields('memory'),
+      detail:
+        'the client got one of a few reserved connections, on which watches, locks and other calls that wait are refused',
+      remedy: 'give the member more memory, or reduce the number of connections or the size of the data',
+    });
   }
 
   #fields(limit: Limit): Record<string, unknown> {

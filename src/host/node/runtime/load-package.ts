@@ -33,6 +33,6 @@ export function loadPackage<T>(name: string): T {
   const require = requireFor(name);
   if (require !== undefined) return require(name) as T;
   throw new Error(
-    `the package ${name} is not installed. It has native code, so it must be installed beside a bundle.`,
+    `the package ${name} is not installed. It has native code, so it must be installed next to a bundle, and cannot be included in it.`,
   );
 }

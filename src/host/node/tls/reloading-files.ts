@@ -89,7 +89,13 @@ export class ReloadingFiles implements TlsSource {
       if (await group.reload()) this.#material = this.#combine();
     };
     const reloadAll = async (): Promise<void> => void (await Promise.all(groups.map(reload)));
-    const warn = (): void => log.log('warn', 'TLS files do not respond; the former ones go on', { paths });
+    const warn = (): void =>
+      log.log('warn', 'TLS files do not respond; the former ones go on', {
+        paths,
+        detail:
+          'reading the TLS files takes too long, so the member keeps using the certificates and keys that it loaded earlier',
+        remedy: 'check the file system that holds these files',
+      });
     this.#check = paths.length === 0 ? undefined : new SharedCheck(reloadAll, FILES_WAIT_MS_MAX, warn);
   }
 

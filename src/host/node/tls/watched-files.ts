@@ -62,6 +62,7 @@ export class WatchedFiles<T> {
         this.#log.log('warn', 'failed to reload TLS files; the former ones go on', {
           paths,
           error: error.message,
+          remedy: 'correct the files; until then, the member keeps using the versions that it loaded earlier',
         });
       return false;
     }

@@ -33,9 +33,9 @@ export async function choose(
   if (current.length > 1 && current.some((each) => each !== chosen && isRival(each, chosen, target)))
     throw new BackupError(forkText(current));
   if (await isAfterShared(archive, all, chosen, target)) {
-    const text = `${targetText(target)} is at the end of timeline ${chosen.id}, where a copy of a member may have written`;
+    const text = `${targetText(target)} is at the end of timeline ${chosen.id}, where a clone of a member may have written`;
     if (id === '') throw new BackupError(`${text}; ${HOW_TO_CHOOSE}:${listOf(all)}`);
-    warn(`${text}, so the state may be the copy's`);
+    warn(`${text}, so the state may be that of the clone`);
   }
   if (fitting.length > 1) {
     throw new BackupError(
@@ -194,7 +194,7 @@ export function originText({ id, timeline }: Summary): string {
   if (timeline.isCold === true) return ', whose origin is unknown while its record is in cold storage';
   if (parent === undefined) return '';
   const revision = parent.revision === undefined ? '' : `revision ${parent.revision} of `;
-  return `, continues ${revision}${parent.timeline}${isDisplaced ? ' after a copy of a member wrote there' : ''}`;
+  return `, continues ${revision}${parent.timeline}${isDisplaced ? ' after a clone of a member wrote there' : ''}`;
 }
 
 function listOf(summaries: readonly Summary[]): string {

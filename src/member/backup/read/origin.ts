@@ -60,7 +60,7 @@ export async function readOwnArchive(archive: Archive): Promise<Summary[]> {
   } catch (error) {
     if (!(error instanceof BackupError)) throw error;
     throw new BackupError(
-      `nothing is restored, because --backup-url may hold a newer backup: ${error.message}. Correct that, or start the members once without --backup-url`,
+      `nothing is restored, because --backup-url may hold a newer backup: ${error.message}. Correct that error, or start the members once without --backup-url`,
     );
   }
 }
@@ -90,7 +90,7 @@ function refuseOlderState(
   if (newer !== undefined) {
     throw new BackupError(
       `nothing is restored, because --backup-url has a newer backup than --restore-from: timeline ${newer.id} ends at ${pointText(newer.last)}. ` +
-        `To restore that, start the members with --restore-from=${url}. To restore the older state, give them an empty --backup-url`,
+        `To restore the newer backup, start the members with --restore-from=${url}. To restore the older state, give them an empty --backup-url`,
     );
   }
   const isUsed = ({ timeline: { parent }, last }: Summary): boolean => {

@@ -92,7 +92,7 @@ export class Replica {
       const replica = new Replica(scratch, workspace, timeline, base.time);
       replica.link = base.link;
       if (replica.point.index === base.index && replica.point.revision === base.revision) return replica;
-      throw new MalformedError('it has another state than its name says');
+      throw new MalformedError('its state does not match its name');
     } catch (error) {
       await scratch?.remove();
       const kinds = [CorruptBoltError, CorruptStoreError, SnapshotError, EtcdDataError, MalformedError];
@@ -174,7 +174,7 @@ export class Replica {
       return false;
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
-      throw new ArchiveDamageError(name, `does not continue the history before it: ${error.message}`);
+      throw new ArchiveDamageError(name, `does not continue the log before it: ${error.message}`);
     }
   }
 

@@ -95,7 +95,7 @@ export async function entryAtTime(
     );
   } else if (jumps.length > 0) {
     warn(
-      `the clock was stepped ${jumps.join(' and ')}. The archive does not show when it was right, so this state may be off by as much`,
+      `the clock was stepped ${jumps.join(' and ')}. The archive does not show when the clock was correct, so the time of this state may be wrong by the same amount`,
     );
   }
   return entry;

@@ -186,7 +186,7 @@ function foreignArchive({ archive, source }: TimelineParts, owner: string): Back
   const isNamesake = owner === source.member.options.clusterId.toString(16);
   return new BackupError(
     `${archive.store.url} is the archive of ${isNamesake ? 'another cluster with the same ID' : 'another cluster'} (${owner}), so nothing is written to it: ` +
-      'set --backup-url to an empty folder or prefix',
+      'set --backup-url to an empty directory or prefix',
     { cause: 'foreign', detail: '' },
   );
 }

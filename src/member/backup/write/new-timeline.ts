@@ -24,6 +24,17 @@ export interface Beginning {
   readonly lost?: string | undefined;
 }
 
+/** Logged with each warning, whose wording is fixed because earlier releases have it. */
+const DETAILS = {
+  displaced:
+    "a server that was started from a clone of a member's data directory has uploaded to the same --backup-url; stop it, or give it another --backup-url",
+  contested: 'two separate clusters use the same --backup-url; give each cluster its own',
+  diverged:
+    "the backup has log entries that this cluster lacks. This happens after --force-new-cluster, after a disk was rolled back, or when a clone of a member's data directory was started. The earlier timeline is not overwritten",
+  unproven:
+    'the member cannot verify that its own log continues the log in the backup. The earlier timeline is not overwritten',
+};
+
 const WARNINGS = {
   displaced:
     "a copy of a member has written to this cluster's timeline of the backup; starting a new timeline",
@@ -58,7 +69,7 @@ export async function createTimeline(parts: TimelineParts, beginning: Beginning)
   await archive.writeRecord(TIMELINES + id, timeline);
   await local.saveLineage({ ...local.lineage, timeline: id, url });
   if (cause !== 'first' && cause !== 'restored')
-    log.log('warn', WARNINGS[cause], { url, timeline: id, parent: parent?.timeline });
+    log.log('warn', WARNINGS[cause], { url, timeline: id, parent: parent?.timeline, detail: DETAILS[cause] });
 }
 
 /** The predecessors of each are included, so that they do not become current again when it is pruned. */

@@ -189,7 +189,7 @@ export class Tasks {
       (error: unknown) => {
         if (!(error instanceof RefusedError)) throw error;
         throw new BackupError(
-          `${error.message}. If the bucket locks its objects, set --backup-retention to more than its period and the base interval together, or to 0`,
+          `${error.message}. If the bucket locks its objects, set --backup-retention to more than the lock period plus the interval between base snapshots, or to 0`,
         );
       },
     );

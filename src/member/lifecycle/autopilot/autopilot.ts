@@ -145,7 +145,7 @@ export class Autopilot {
     if (silent.length === 0) return;
     return (
       `there is no leader, and these voters are not connected: ${silent.map(labelOf).join(', ')}. Start them again, or scale up ` +
-      'again if they were taken away. If they do run, this data may belong to an earlier cluster. Only if their data is lost for good, start one member once with --force-new-cluster'
+      "again if the cluster was scaled down. If they are running, this member's data may belong to an earlier cluster. Only if their data is permanently lost, start one member once with --force-new-cluster"
     );
   }
 
@@ -183,10 +183,10 @@ export class Autopilot {
     const isAlone = member.machine.cluster.list().length === 1;
     const isReached = isAlone || (await poller.isReached(peers, peerUrls, report.instance));
     if (isReached === false) {
-      return `the peer URLs are not changed ${change}, because the peers do not reach this member there: correct its flags`;
+      return `the peer URLs are not changed ${change}, because the other members cannot reach this member at the new URLs; check --initial-advertise-peer-urls and --listen-peer-urls`;
     }
     if (isReached === undefined) {
-      return `no peer can check the change of the peer URLs ${change}; if it is right, run "quoinctl member update ${self.id.toString(16)} --peer-urls=${peerUrls.join()}"`;
+      return `no other member can verify the change of the peer URLs ${change}; if the new URLs are correct, run "quoinctl member update ${self.id.toString(16)} --peer-urls=${peerUrls.join()}"`;
     }
     await this.#change('update-member', self, `changed the peer URLs of ${labelOf(self)} ${change}`, (done) =>
       member.reconfiguration.update(self.id, peerUrls, done),
@@ -208,7 +208,7 @@ export class Autopilot {
         continue;
       report.settings.conflicts.note(
         'cluster',
-        `the wanted member at ${cluster.peerUrl} runs in another cluster`,
+        `the desired member at ${cluster.peerUrl} runs in another cluster`,
       );
     }
   }
@@ -246,13 +246,13 @@ export class Autopilot {
     );
     if (!this.#intention.isSteady || !(await this.#isCurrent())) return;
     if (!this.#areAllPresent(wanted, seen)) {
-      return 'members are no longer wanted, but none is removed until every wanted member is a running voter';
+      return 'the cluster has members that are no longer desired, but none is removed until every desired member is a running voter';
     }
     // The size may have changed while the peers were asked.
     if (!this.#intention.confirms(wanted)) return;
     const gone = absent.find(({ id }) => this.#gone.msOf(id) >= GONE_ELECTIONS * this.#settings.electionMs);
     if (gone !== undefined) {
-      const text = `removed member ${labelOf(gone)}, because it is silent and no member's settings list it`;
+      const text = `removed member ${labelOf(gone)}, because it does not respond and no member's settings list it`;
       await this.#change('remove-member', gone, text, (done) => member.reconfiguration.remove(gone.id, done));
     } else if (isSurplus && cluster.voters().every((voter) => this.#responds(seen, voter))) {
       // If all voters are running, any number of them can leave at the same time.

@@ -6,7 +6,7 @@ import { listedAmong } from './evidence.js';
 import type { MemberList } from './settings.js';
 
 const nameOf = ({ cluster, report }: PeerResponse): string =>
-  `cluster ${cluster?.clusterId.toString(16)}${report?.history === undefined ? '' : ` with history ${report.history.id}`}`;
+  `cluster ${cluster?.clusterId.toString(16)}${report?.history === undefined ? '' : ` (incarnation ${report.history.id})`}`;
 
 function mayBeSame(a: PeerResponse, b: PeerResponse): boolean {
   const [ours, theirs] = [a.report?.history?.id, b.report?.history?.id];
@@ -25,7 +25,8 @@ export function chooseCluster(
 ): PeerResponses | string {
   const { known, strangers } = listedAmong(responses, wanted, token);
   for (const text of strangers) conflicts.note('cluster', text);
-  if (known.length === 0) return `no running member is one that the settings name: ${strangers.join('; ')}`;
+  if (known.length === 0)
+    return `none of the running members matches this member's settings: ${strangers.join('; ')}`;
   const [first] = known.filter(({ report }) => report?.history !== undefined);
   const isOne = known.every((response) => mayBeSame(response, first ?? known[0]!));
   const majority = known.find(
@@ -34,7 +35,7 @@ export function chooseCluster(
   const chosen = isOne ? (first ?? known[0]!) : majority;
   if (chosen === undefined) {
     const each = known.map((response) => `${response.cluster.peerUrl} to ${nameOf(response)}`).join(', ');
-    return `the peers belong to different clusters: ${each}; stop the members whose data is not the right one`;
+    return `the peers belong to different clusters: ${each}; decide which cluster has the correct data, and stop the members of the others`;
   }
   return new Map(
     [...responses].filter(([, response]) => response.cluster === undefined || mayBeSame(response, chosen)),

@@ -72,7 +72,7 @@ test('a cluster that has split this member off gets no consent', async () => {
 test('one member does not outweigh a majority that still has this one', async () => {
   assert.match(
     await lackFor('aa', [responseOf(1, [1], of('aa')), responseOf(2, [1, 2, 3], of('aa'))]),
-    /still has it/,
+    /still lists it/,
   );
 });
 
@@ -121,7 +121,7 @@ test('a joiner believes only members with the listed name and its own token', ()
   assert.match(chosenAmong([responseOf(1, [1], { token: 'other' })]), /another --initial-cluster-token/);
   assert.match(
     chosenAmong([responseOf(1, [1])], new Map([['test', ['u1']]])),
-    /named m1, but the list says test/,
+    /named m1, but this member's settings name it test/,
   );
 });
 

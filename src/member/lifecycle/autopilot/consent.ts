@@ -57,12 +57,13 @@ export async function lackOfConsent(
       ? listedAmong(responses, wanted, token).known
       : runningIn(responses, identity.clusterId);
   const view = await poller.current(running.filter(hasHistory).filter(agrees));
-  if (view === undefined || !agrees(view)) return 'no leader of its own history confirms that with a quorum';
+  if (view === undefined || !agrees(view))
+    return 'no leader of the same cluster incarnation has confirmed with a quorum that the cluster works without this member';
   if (needsRemoval && isKeptByMajority(standing, responses)) {
-    return 'a majority of the voters that this member last knew still has it as a member';
+    return 'a majority of the voters that this member last knew still lists it as a member';
   }
   if (identity !== undefined && view.report?.history?.splitOff.includes(identity.memberId.toString(16))) {
-    return 'the others follow a member that was started with --force-new-cluster, and may lack writes of this one';
+    return 'the other members follow a member that was started with --force-new-cluster, and may lack writes that this member has';
   }
   const isOwn = history.id !== undefined && view.report?.history?.id === history.id;
   const majority = standing.isJoining ? 'original' : agreeingMajority(standing, wanted, responses, view);
@@ -70,7 +71,7 @@ export async function lackOfConsent(
   if (majority !== 'original' && members.some(({ id }) => id === identity?.memberId))
     request.onUnconfirmed?.();
   if (!isOwn && majority === 'none') {
-    return 'the history of the cluster is unknown, and no majority of the voters that this member last knew confirms that';
+    return 'the running cluster may be a separate cluster with the same cluster ID, and no majority of the voters that this member last knew has confirmed that it is the same one';
   }
   const outline = view.report?.outline;
   if (outline === undefined || committed === undefined || compareWithOutline(outline, committed) === 'holds')

@@ -73,7 +73,7 @@ interface Situation {
 }
 
 const NO_MAJORITY =
-  'the cluster has no working majority; start the members that have data, or if a majority is lost for good, start one that has it once with --force-new-cluster, or restore a snapshot';
+  'the cluster has no working majority. Start the members that have data. If a majority is permanently lost, start one member that has the data once with --force-new-cluster, or restore a snapshot';
 
 export class Enrolment {
   readonly #intention: Intention;
@@ -115,7 +115,7 @@ export class Enrolment {
     if (!this.#settings.candidates.has(name)) throw unlistedName(name);
     if (!wanted.has(name)) {
       report.founds = undefined;
-      return `${name} is not among the wanted members ${[...wanted.keys()].join(', ')}`;
+      return `${name} is not among the desired members, which are ${[...wanted.keys()].join(', ')}`;
     }
     const founding = this.#founding.offer(wanted);
     const all = await poller.explore(urlsOf(wanted));
@@ -185,7 +185,7 @@ export class Enrolment {
     const namesake = members.find((member) => member.name === name && member !== ownEntry);
     if (namesake !== undefined) {
       if (!this.#isGone(namesake)) {
-        const text = `another member is named ${name}, and is replaced only if it stays silent at ${namesake.peerUrls.join()}`;
+        const text = `another member is named ${name}, and this member replaces it only after it has been unreachable for some time at ${namesake.peerUrls.join()}`;
         if (isSilent(answers, view, namesake)) return text;
         // The peer that reaches this process learns of the conflict.
         this.#twin(text);
@@ -195,7 +195,7 @@ export class Enrolment {
       return this.#remove(
         situation,
         namesake,
-        'it is silent, and its name has started without data at a new address',
+        'it does not respond, and a member with the same name has started without data at a new address',
       );
     }
     if (ownEntry === undefined) return this.#add(situation);
@@ -247,16 +247,16 @@ export class Enrolment {
     const { view, live } = situation;
     if (live.length < quorumOf(votersOf(view).length)) return NO_MAJORITY;
     if (!this.#isMeant(situation)) {
-      const text = `the member at ${view.cluster.peerUrl} belongs to a cluster of which the list names too few voters`;
+      const text = `the member at ${view.cluster.peerUrl} belongs to a cluster that may be the wrong one, because the desired members include too few of its voters`;
       this.#parts.waiting.report.settings.conflicts.note('cluster', text);
-      return `${text}: list them all, or correct the address`;
+      return `${text}. List all of its voters in --initial-cluster, or correct the address`;
     }
     if (!this.#isAdmitted(situation)) {
-      return 'authentication is on and peers need no certificate, so the settings of a running member must list this member';
+      return 'authentication is on and peers are not verified by certificate, so this member may join only if the settings of a running member list it; add it to the --initial-cluster of a running member';
     }
     // Where no peer can check the address, this member still cannot be promoted before the leader has reached it.
     if ((await this.#isReached(situation)) === false) {
-      return `the cluster does not reach this member at ${this.#settings.peerUrls.join()}`;
+      return `the cluster does not reach this member at ${this.#settings.peerUrls.join()}; check its peer URLs, DNS and the firewall`;
     }
     return this.#parts.pruner?.prepareFor({ ...view.report, history: view.report?.history?.id });
   }
@@ -299,7 +299,7 @@ export class Enrolment {
       const isStuck = this.#isGone(ahead) || this.#learning.msOf(ahead.id) >= LEARNER_TURN_MS;
       if (isStuck) return this.#remove(situation, ahead, 'it is a stuck learner and blocks the next member');
       this.#proposed.attempts = 0;
-      return `learner ${labelOf(ahead)} joins first`;
+      return `learner ${labelOf(ahead)} joins first, because members join one at a time`;
     }
     const obstacle = await this.#obstacle(situation);
     if (obstacle !== undefined) return obstacle;
@@ -308,7 +308,7 @@ export class Enrolment {
     const isFull = learners.length >= this.#settings.maxLearners || isRefused;
     // An operator's learner may hold the only place for good. A new voter is as safe if the others need not count on it.
     if (isFull && (staysLearner || live.length < quorumOf(votersOf(view).length + 1))) {
-      return `the cluster allows no learner beside ${learners.map(labelOf).join(', ')}; see --max-learners`;
+      return `the cluster allows no learner in addition to ${learners.map(labelOf).join(', ')}; promote or remove a learner, or raise --max-learners`;
     }
     return this.#propose(situation, 'adding this member', () => {
       const nodeId = newMemberId(sha1, random, !staysLearner);
@@ -345,7 +345,7 @@ export class Enrolment {
     };
     const problem = await waiting.waits.within(PROPOSAL_RETRY_MS, sendProposal(target, from, entry));
     if (problem === undefined) return what;
-    return `${what} failed at ${target.url}: ${problem}; a cluster of release 0.1 needs --peer-protocol=etcd first`;
+    return `${what} failed at ${target.url}: ${problem}; if the cluster still uses the peer protocol of Quoin 0.1, switch it with --peer-protocol=etcd first`;
   }
 
   async #take(

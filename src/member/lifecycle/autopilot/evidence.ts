@@ -26,7 +26,7 @@ export function listedAmong(responses: PeerResponses, wanted: MemberList, token:
       const theirs = nameOf(response);
       if (theirs !== name)
         strangers.push(
-          `the member at ${peerUrl} is ${theirs ? `named ${theirs}` : 'unnamed'}, but the list says ${name}`,
+          `the member at ${peerUrl} is ${theirs ? `named ${theirs}` : 'unnamed'}, but this member's settings name it ${name}`,
         );
       else if (token !== undefined && (response.report?.token ?? token) !== token)
         strangers.push(`the member at ${peerUrl} has another --initial-cluster-token`);

@@ -50,11 +50,11 @@ export class Founding {
     const missing = unconfirmed(founders, responses, metadata, report.instance);
     if (missing.length > 0) {
       const waiting = waitingForFounders(poller, responses, metadata, founders.length, missing);
-      return `${waiting}. If the cluster exists, start a member that has its data, or mount the volumes. To create it without them, start a majority once without --autopilot`;
+      return `${waiting}. If the cluster exists, start a member that has its data, or mount the volumes. To create a new cluster without the missing members, start a majority of the members once without --autopilot`;
     }
     const reports = [...responses.values()].flatMap((response) => response.report ?? []);
     if (reports.some(({ heardFrom }) => heardFrom?.includes(metadata.memberId.toString(16)))) {
-      return 'this member has run before, and the others have no leader yet';
+      return 'this member has run before, and cannot rejoin until the other members have elected a leader';
     }
     report.foundedWith = reports.map(({ instance }) => instance);
     return founding;
@@ -72,7 +72,7 @@ export class Founding {
       this.#settings.candidates.size === 1
         ? 'Give it an --initial-cluster that names the members with the data'
         : 'Start a member that has the data';
-    return `${start} it has set data aside. ${joining}, or stop this one and bring back a copy that "quoinutl copies list ${folderFlags}" shows. For an empty cluster, delete the copies`;
+    return `${start} it has set data aside. ${joining}, or stop this member and restore one of the preserved data directories that "quoinutl copies list ${folderFlags}" shows. To create an empty cluster instead, delete the preserved data directories`;
   }
 
   /** Resolves with undefined if the token that was offered is still the right one. */
@@ -81,7 +81,9 @@ export class Founding {
     const offered = this.#token;
     if (findToken !== undefined) {
       this.#token = await findToken();
-      return this.#token === offered ? undefined : 'the founders must agree on the state to restore';
+      return this.#token === offered
+        ? undefined
+        : 'waiting until all initial members have selected the same backup state; if this continues, give them all the same --restore-to-revision';
     }
     if (offered !== undefined) return undefined;
     if (this.#backup === undefined || clock.now() - this.#backup.at >= EVIDENCE_MS) {
@@ -90,7 +92,8 @@ export class Founding {
     }
     if (this.#backup === undefined) this.#token = this.#settings.token;
     return (
-      this.#backup?.finding ?? 'the archive is empty, and the founders must confirm that the cluster is new'
+      this.#backup?.finding ??
+      'the backup archive is empty; waiting until all initial members have confirmed that the cluster is new'
     );
   }
 }

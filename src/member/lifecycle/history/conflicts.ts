@@ -9,6 +9,15 @@ const MESSAGES: Readonly<Record<Conflict['kind'], string>> = {
   twin: 'two processes use one name or ID',
 };
 
+/** Logged with each message, whose wording is fixed because earlier releases have it. */
+const DETAILS: Readonly<Record<Conflict['kind'], string>> = {
+  history:
+    'the peer belongs to a separate cluster with the same cluster ID. This happens after a second bootstrap, a restore, or --force-new-cluster. Each cluster may have writes that the other lacks',
+  cluster:
+    "an address in this member's list of desired members leads to a member that does not belong to the expected cluster; check --initial-cluster and --initial-cluster-token",
+  twin: 'each member needs its own name, peer URL and data directory; stop the process that duplicates them',
+};
+
 export class Conflicts {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #sink: LogSink;
@@ -29,7 +38,11 @@ export class Conflicts {
     this.#seen.set(text, seen);
     if (now - seen.loggedAt < CONFLICT_MS) return;
     seen.loggedAt = now;
-    this.#sink.log('error', MESSAGES[kind], { conflict: text, ...(remedy !== undefined && { remedy }) });
+    this.#sink.log('error', MESSAGES[kind], {
+      conflict: text,
+      detail: DETAILS[kind],
+      ...(remedy !== undefined && { remedy }),
+    });
   }
 
   recent(): Conflict[] {

@@ -160,7 +160,11 @@ export class History implements MemberHistory {
     const id = this.#fingerprintOf(first);
     const splitOff = [...earlier, ...removed.map((member) => member.toString(16))].slice(-SPLIT_OFF_MAX);
     await this.#save({ id, splitOff });
-    this.#ports.sink.log('warn', 'the forced start begins a new history', { history: id });
+    this.#ports.sink.log('warn', 'the forced start begins a new history', {
+      history: id,
+      detail:
+        '--force-new-cluster has created a separate cluster with the same cluster ID. The former members cannot rejoin it with their old data',
+    });
   }
 
   noteContradiction(leaderHistory: string | undefined): void {
@@ -201,7 +205,12 @@ export class History implements MemberHistory {
   #saveSoon(change: Partial<HistoryRecord>): void {
     const { clock, sink } = this.#ports;
     this.#save(change).catch((error: Error) => {
-      sink.log('warn', 'failed to save the history', { error: error.message });
+      sink.log('warn', 'failed to save the history', {
+        error: error.message,
+        detail:
+          'the file member/history, which identifies the cluster incarnation, could not be written. The member will retry',
+        remedy: 'check the free disk space and the permissions of the data directory',
+      });
       this.#retry?.cancel();
       if (this.#isClosed) return;
       this.#retry = clock.setTimer(HISTORY_SAVE_PAUSE_MS, () => {

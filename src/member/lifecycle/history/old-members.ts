@@ -59,8 +59,8 @@ export async function admitOwnMembers({ member, history, poller, waits }: OldMem
       else if (response !== undefined) {
         // Without a leader this member may have missed the peer's publication.
         const finding = member.hasLeader
-          ? 'has the data from before'
-          : 'may have the data from before, which only another restored member can tell: start one first';
+          ? 'has the data from before the restore'
+          : 'may have the data from before the restore. Only another restored member can tell, so start one first';
         history.noteConflict(
           'history',
           `this member has been restored, but the member at ${response.cluster.peerUrl} ${finding}`,

@@ -108,7 +108,11 @@ export class RestoreGuard {
     const first = judgePeer(own, peer, peers);
     const verdict = first === 'compare-keys' ? this.#compareKeys(peer, hashed) : first;
     if (verdict === 'wait') return;
-    if (verdict === 'old') return this.#refuse(peer, 'has data in which it has run before');
+    if (verdict === 'old')
+      return this.#refuse(
+        peer,
+        'has already run with its current data, which may be from before the restore',
+      );
     if (verdict === 'different') return this.#refuse(peer, OTHER_SNAPSHOT);
     history.noteAdmitted(tokensOf(peer)[0]!);
     await history.settled();

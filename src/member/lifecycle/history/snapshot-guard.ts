@@ -31,7 +31,7 @@ export class SnapshotGuard {
       else
         this.#member.fail(
           new ContradictionError(
-            `the keys of this member were never those of history ${leaderHistory}`,
+            `the keys of this member differ from those that the leader's cluster (incarnation ${leaderHistory}) had at the same revision`,
             leaderHistory,
           ),
         );
@@ -45,7 +45,7 @@ export class SnapshotGuard {
     const { machine, options } = this.#member;
     const keep = async (): Promise<void> => {
       const name = await files.copies?.create({
-        reason: `a snapshot of history ${leaderHistory} has replaced this data, whose history is unknown`,
+        reason: `a snapshot from cluster incarnation ${leaderHistory} has replaced this data, which may belong to a separate cluster with the same cluster ID`,
         wallTime: clock.wallTime(),
         clusterId: options.clusterId.toString(16),
         memberId: options.memberId.toString(16),
@@ -59,6 +59,9 @@ export class SnapshotGuard {
     const keeping = keep().catch((error: Error) => {
       sink.log('warn', 'a snapshot must wait until the database can be kept as a copy', {
         error: error.message,
+        detail:
+          "the member preserves its database in copies/ before the leader's snapshot replaces it, because the data may belong to a separate cluster",
+        remedy: 'check the free disk space and the permissions of the data directory',
       });
       this.#state = 'unchecked';
     });

@@ -56,7 +56,11 @@ export function chooseDonors(
   if (serving.length === 0) {
     const all = [...statuses.values()];
     if (all.some(({ kind }) => kind === 'foreign')) {
-      return { kind: 'wait', reason: 'the peers that respond have another history', hasLeader: false };
+      return {
+        kind: 'wait',
+        reason: 'the peers that respond belong to a separate cluster with the same cluster ID',
+        hasLeader: false,
+      };
     }
     if (all.length > 0 && all.every(({ kind }) => kind === 'unable')) {
       return { kind: 'impossible', reason: 'its peers are etcd or an older release, and cannot repair it' };
@@ -80,7 +84,7 @@ function chooseDatabaseDonors(serving: readonly Donor[], knowsHistory: boolean):
   const donors = led.length > 0 ? led : serving.filter(({ status }) => status.history === undefined);
   if (donors.length > 0) return { kind: 'ask', donors };
   const reason =
-    'this member does not know its history, and its peers have no leader; to take the data of a peer that you know to be right, stop that peer, delete its file member/history, and start it';
+    'this member does not know which cluster incarnation it belongs to, and its peers have no leader. To repair it from a peer that you know to have the correct data, stop that peer, delete its file member/history, and start it again';
   return { kind: 'wait', reason, hasLeader: false };
 }
 
@@ -120,6 +124,6 @@ function chooseLeader(self: bigint, serving: readonly Donor[], statuses: Statuse
   }
   const silent = others.find((id) => ['silent', 'foreign'].includes(statusOf(id)));
   if (silent === undefined) return { kind: 'ask', donors: [leader] };
-  const reason = `member ${silent.toString(16)} does not respond, and may hold a vote of this member; start it or remove it`;
+  const reason = `member ${silent.toString(16)} does not respond, and may have received a vote that this member has lost with its log; start it or remove it`;
   return { kind: 'wait', reason, hasLeader: true };
 }

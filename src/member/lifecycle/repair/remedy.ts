@@ -24,12 +24,12 @@ export class RepairImpossibleError extends Error {
   remedy(folderFlags: string): string {
     const { identity, isDatabaseUsable } = this.#assessment;
     const member = identity === undefined ? 'this member' : `member ${identity.memberId.toString(16)}`;
-    const replace = `remove ${member} from the cluster, and add it again with an empty data directory, which "quoinutl copies set-aside ${folderFlags}" makes`;
+    const replace = `remove ${member} from the cluster, and add it again with an empty data directory ("quoinutl copies set-aside ${folderFlags}" empties the directory and preserves its data)`;
     if (this.#hasMetPeers) return replace;
     const restore = 'restore the newest snapshot or backup';
     const alone =
       this.hasLostLog && isDatabaseUsable
-        ? `${restore}, or accept the loss of the log from the damage on, which may include acknowledged writes: quoinutl truncate-log ${folderFlags}`
+        ? `${restore}, or discard the log from the damaged entry onwards, which may lose acknowledged writes: quoinutl truncate-log ${folderFlags}`
         : `${restore}, or ${salvageText(folderFlags)}`;
     return this.mayHavePeers ? `in a cluster, ${replace}; for a single member, ${alone}` : alone;
   }

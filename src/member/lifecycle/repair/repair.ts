@@ -280,7 +280,7 @@ export class Repair {
       if (this.#intake?.received !== undefined) return this.#pauses.wake();
       this.#transfers.note();
       this.#ports.onWait(
-        `${this.#transfers.count} snapshots have not arrived whole; see the log, and check the disk and its free space`,
+        `${this.#transfers.count} snapshot transfers did not complete; see the server's log, and check the disk and its free space`,
       );
     };
     this.#intake = new RepairIntake({ ...this.#ports, identity, backend: this.#backend, onEnd });

@@ -95,7 +95,7 @@ export class AlarmLifter {
     const limit = quota.bytes < 0 ? 'there is no quota' : `the quota is ${bytesText(quota.bytes)}`;
     actions.record(
       'disarm-nospace',
-      `lifted the NOSPACE alarm of member ${memberId.toString(16)}, because ${bytesText(usedBytes)} are in use and ${limit}`,
+      `disarmed the NOSPACE alarm of member ${memberId.toString(16)}, because ${bytesText(usedBytes)} are in use and ${limit}`,
     );
     return true;
   }

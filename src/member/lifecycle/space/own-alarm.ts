@@ -94,7 +94,8 @@ export class OwnAlarm {
     if (!(error instanceof DiskError)) throw error;
     this.#parts.sink.log('warn', 'failed to access the record of the NOSPACE alarm', {
       error: error.message,
-      remedy: 'if the alarm stays after a restart although there is room, run "quoinctl alarm disarm"',
+      remedy:
+        'if the alarm is still active after a restart although enough space is free, run "quoinctl alarm disarm"',
     });
     return undefined;
   }

@@ -149,7 +149,10 @@ export class OwnReport {
   #snapshotReason(): string {
     const problem = this.member?.snapshotProblem;
     if (problem === undefined) return '';
-    const copies = this.copies.count === 0 ? '' : ', or delete a copy that "quoinutl copies list" shows';
+    const copies =
+      this.copies.count === 0
+        ? ''
+        : ', or delete one of the preserved data directories that "quoinutl copies list" shows';
     return `this member cannot store the leader's snapshot: ${problem}. If its volume is full, enlarge it${copies}`;
   }
 

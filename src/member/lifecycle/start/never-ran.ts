@@ -198,7 +198,7 @@ export function waitingForFounders(
   const mismatch =
     differing.length === 0
       ? ''
-      : `; cluster ID mismatch, because of another member list or token: ${poller.describe(responses, differing)}`;
+      : `; cluster ID mismatch, because these members have a different --initial-cluster or --initial-cluster-token: ${poller.describe(responses, differing)}`;
   return `a new cluster needs ${needed} members that confirm that it is new; missing: ${poller.describe(responses, missing)}${mismatch}`;
 }
 

@@ -136,7 +136,8 @@ export class PeerPoller {
           cluster.peerUrl + REACH_PATH + encodeURIComponent(url),
           ASK_TO_JOIN_MS,
         );
-        if (parseReport(body)?.instance !== instance) throw new Error('another process or none responds');
+        if (parseReport(body)?.instance !== instance)
+          throw new Error('a different process responds at that URL, or none does');
         return true;
       }),
     );

@@ -60,20 +60,20 @@ export class ReturnWatch {
     const quorum =
       this.#lacksQuorumSince === undefined
         ? ''
-        : ' The others have no quorum without it: start the members that are down.';
+        : ' The other members have no quorum without it: start the members that are down.';
     const standing = this.#isMember
-      ? ` It returns by itself when it has that.${quorum}`
-      : ' The cluster has removed it since.';
+      ? ` It resumes serving automatically when it has that much.${quorum}`
+      : ' The cluster has removed it in the meantime.';
     const wouldFit =
       this.#cluster.dataBytes < capacityOf(memoryPlan(this.#memory), this.#cluster).limitBytes * RETURN_SHARE;
     // Without a quorum, a replacement would destroy the vote that can restore it.
     const replacing =
       this.#hasQuorum && wouldFit && !this.#canLoadOwnData()
-        ? " The cluster's data fits by now, so you can also replace this member."
+        ? " The cluster's current data would fit into its memory, so you can also replace this member."
         : '';
     return (
-      `this member has withdrawn, because it has too little memory for the data: ${this.#needs()}.${standing}${replacing} ` +
-      `To let it try with less, delete ${files.folders.memberDir}/${WITHDRAWAL_MARK_NAME} and restart it`
+      `this member has withdrawn (stopped serving), because it has too little memory for the data: ${this.#needs()}.${standing}${replacing} ` +
+      `To let it try with less memory, delete ${files.folders.memberDir}/${WITHDRAWAL_MARK_NAME} and restart it`
     );
   }
 
@@ -106,10 +106,10 @@ export class ReturnWatch {
     const { leaseBytes } = this.#toHold();
     const enlargedBytes = Math.max(bytes, neededBytes);
     const plan = memoryPlan({ ...this.#memory, bytes: enlargedBytes });
-    const memory = `it has ${mebibytesText(bytes)}${source === 'flag' ? ' by --memory-limit' : ''}, and needs at least ${mebibytesText(neededBytes)}`;
+    const memory = `it has ${mebibytesText(bytes)}${source === 'flag' ? ' (set by --memory-limit)' : ''}, and needs at least ${mebibytesText(neededBytes)}`;
     if (leaseBytes < plan.leaseBytes * RETURN_SHARE) return memory;
     const wantedBytes = Math.max(heapNeededFor(leaseBytes, plan.burstBytes), heapWantedFor(enlargedBytes));
-    const heap = `its JavaScript heap has ${mebibytesText(heapBytes)}, and needs a restart with ${mebibytesText(wantedBytes)} (if quoin does not choose that by itself, set NODE_OPTIONS=--max-old-space-size=${wantedBytes / 2 ** 20})`;
+    const heap = `its JavaScript heap has ${mebibytesText(heapBytes)}, and needs a restart with ${mebibytesText(wantedBytes)} (if quoin does not choose that size automatically, set NODE_OPTIONS=--max-old-space-size=${wantedBytes / 2 ** 20})`;
     return neededBytes > bytes ? `${memory}; ${heap}` : heap;
   }
 

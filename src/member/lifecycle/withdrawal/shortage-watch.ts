@@ -187,7 +187,7 @@ export class ShortageWatch implements ShortageJudge {
     const { memberId } = member.options;
     member.storageChecks.liftNoSpace(memberId, (isLifted) => {
       this.#isLifting = false;
-      const text = `lifted the NOSPACE alarm of member ${memberId.toString(16)}, because it is about to withdraw`;
+      const text = `disarmed the NOSPACE alarm of member ${memberId.toString(16)}, because it is about to stop serving for lack of memory`;
       if (isLifted) actions.record('disarm-nospace', text);
     });
   }
@@ -199,7 +199,7 @@ export class ShortageWatch implements ShortageJudge {
     const peerUrls = this.#members().flatMap(({ id, peerUrls }) => (id === memberId ? [] : peerUrls));
     actions.record(
       'withdraw',
-      `stopped taking part, because the data needs ${bytesText(own.dataBytes)} of memory and this member's limit is ${bytesText(limitBytes)}`,
+      `stopped serving, because the data needs ${bytesText(own.dataBytes)} of memory and this member's limit is ${bytesText(limitBytes)}`,
     );
     return new WithdrawalError({ clusterId, memberId, peerUrls, own });
   }

@@ -121,7 +121,7 @@ export function historyRefusal(env: Responder, request: IncomingRequest): PeerRe
 }
 
 export function otherHistoryText(url: string, history: string | undefined): string {
-  return `the member at ${url} has the same cluster ID, but ${history === undefined ? 'another history' : `the history ${history}`}`;
+  return `the member at ${url} has the same cluster ID, but belongs to a separate cluster${history === undefined ? '' : ` (incarnation ${history})`}`;
 }
 
 /** Returns the error response if another process may not act as member `from`. Otherwise it notes the sender. */

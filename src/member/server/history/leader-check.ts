@@ -78,7 +78,7 @@ export class LeaderCheck {
     // Data without a history is either an older copy from before an upgrade, or that of another cluster. Only its keys can tell.
     if (this.#isComparing) return false;
     this.#isComparing = true;
-    const text = `${finding}, and its data is not known to belong to history ${theirs}`;
+    const text = `${finding}, and its data is not known to belong to the leader's cluster (incarnation ${theirs})`;
     comparison.compareWith(from, (isEqual) =>
       failOnThrow(() => {
         if (!this.#parts.isStopped()) throw isEqual === true ? damage : new ContradictionError(text, theirs);

@@ -221,7 +221,11 @@ export class LogWriter {
       this.#onIdle?.();
       return;
     }
-    this.#parts.sink.log('warn', 'the disk is full; the log tries again', { error: error.message });
+    this.#parts.sink.log('warn', 'the disk is full; the log tries again', {
+      error: error.message,
+      remedy:
+        'free disk space or enlarge the volume; the member keeps retrying the write to its write-ahead log',
+    });
     this.#retry = this.#parts.clock.setTimer(DISK_FULL_RETRY_MS, () => {
       this.#retry = undefined;
       this.#append(hardState, entries, marker);

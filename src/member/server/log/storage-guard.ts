@@ -159,15 +159,14 @@ export class StorageGuard {
     const quota = { 'quota-size-bytes': this.quota.bytes, 'quota-size': bytesText(this.quota.bytes) };
     if (shortage === 'quota') return sink.log('warn', 'message exceeded backend quota; raising alarm', quota);
     if (shortage === 'memory')
-      return sink.log(
-        'warn',
-        'the data has reached the limit of the memory; raising alarm',
-        this.memory.fields,
-      );
+      return sink.log('warn', 'the data has reached the limit of the memory; raising alarm', {
+        ...this.memory.fields,
+        remedy: 'give the member more memory, or delete keys and compact',
+      });
     sink.log('warn', 'the database has outgrown the quota and its disk is nearly full; raising alarm', {
       ...quota,
       ...databaseSizeFields(backend.size()),
-      remedy: 'compact the history, or enlarge the disk',
+      remedy: 'compact old revisions, or enlarge the disk',
     });
   }
 

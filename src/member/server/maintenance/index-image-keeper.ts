@@ -56,7 +56,10 @@ export class IndexImageKeeper {
     } catch (error) {
       if (error instanceof GivenUp) return;
       // A missing image only slows the next start. The log or the backend will report a real disk problem.
-      sink.log('warn', 'failed to save an image of the index', { error: (error as Error).message });
+      sink.log('warn', 'failed to save an image of the index', {
+        error: (error as Error).message,
+        detail: 'the image only speeds up the next start, so no data is lost',
+      });
     }
   }
 

@@ -108,7 +108,12 @@ export class Scrubber {
 
   async #release(number: number, { message }: Error): Promise<void> {
     const { wal, backend, sink } = this.#parts;
-    sink.log('error', 'found damage in the log, and will release that part of it', { error: message });
+    sink.log('error', 'found damage in the log, and will release that part of it', {
+      error: message,
+      detail:
+        'the damaged segment of the write-ahead log will be deleted once the database has all of its entries',
+      remedy: 'check the disk for errors',
+    });
     while (wal.segmentNumbers.includes(number)) {
       if (this.#pauses.isStopped) throw new Stopped();
       if (wal.segmentNumbers.at(-1) === number) wal.beginSegment();
@@ -116,6 +121,6 @@ export class Scrubber {
       if (point !== undefined) this.#parts.releaseLog(point);
       await this.#wait(SCRUB_POLL_MS);
     }
-    this.#parts.onRepaired(`${message}; the segment was released, because the database has its entries`);
+    this.#parts.onRepaired(`${message}; the segment was deleted, because the database has its entries`);
   }
 }

@@ -11,7 +11,8 @@ const SLACK_MS = 2000;
 const LATEST: Target = { kind: 'latest' };
 
 /** The warnings by which a restore admits that its state may be another cluster's. */
-const DOUBTS_CLUSTER = /^two clusters .*written to timeline.* revision \d+|so the state may be the copy's/s;
+const DOUBTS_CLUSTER =
+  /^two clusters .*written to timeline.* revision \d+|so the state may be that of the clone/s;
 
 const CLAIMS_TWO_CLUSTERS = /^two clusters have written/;
 
