@@ -1,6 +1,11 @@
 /**
- * The composition root of the server: chooses the implementations, puts the ports around the assembled member, opens in the order in which a start may
- * fail, and closes in reverse. When to open and close is the supervisor's decision.
+ * The entry point of `embed`, which runs a member as a real server on Node.js. This file is the composition root: it
+ * chooses the implementations of the ports, opens the parts in the order in which a start may fail, and closes them in
+ * reverse. The supervisor in `member/lifecycle` decides when the member itself is opened and closed.
+ *
+ * Start reading here. `storage.ts` opens the data directory, `open-member.ts` assembles the member, `peer-network.ts`
+ * connects it to its peers, and `listeners/` holds the sockets. `backup/`, `console/` and `discovery/` connect the
+ * optional features.
  */
 
 import type { MemoryPlan } from '../../base/memory/index.js';

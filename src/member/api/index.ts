@@ -1,3 +1,13 @@
+/**
+ * Everything that a member serves to clients. The handlers decode and check requests, call the member in the folder
+ * `server`, and encode the responses.
+ *
+ * `v3/` has etcd's gRPC services; start with `v3/kv/kv.ts`. `gateway/` serves them as JSON over HTTP. `http/` has the
+ * other HTTP endpoints, such as `/health` and `/metrics`, and `metrics/` defines the metrics. `inspection/` is Quoin's
+ * own gRPC service. `fairness/` has the queues and limits that keep one client from starving the others, and
+ * `slow-requests/` records where slow requests spent their time.
+ */
+
 export { overloaded } from '../server/index.js';
 export type { RateLimits } from './fairness/rate-limits.js';
 export { Traffic } from './fairness/traffic.js';

@@ -1,3 +1,13 @@
+/**
+ * Continuous backup to a directory or an S3 bucket, and restore from it. The archive holds base snapshots of the whole
+ * state, and segments of the log that follows them. They are grouped into timelines, so that a restored or separate
+ * cluster does not overwrite the backup of another.
+ *
+ * Start with `archive.ts` and `format/names.ts`, which describe what is stored. `write/` is the uploader, whose main
+ * loop is in `write/uploader.ts`. `read/` implements restore (`read/replay.ts`), verification (`read/verify.ts`) and
+ * the standby (`read/follower.ts`). The storage itself is a port, declared in `ports.ts`.
+ */
+
 export { Archive, orCold } from './archive.js';
 export {
   ArchiveDamageError,

@@ -1,3 +1,17 @@
+/**
+ * Decides when a member may start, when it must stop, and how it recovers. The folder `server` implements a running
+ * member; this folder covers the time before and between its runs, and the automatic maintenance that steers it.
+ *
+ * Start with `supervisor.ts`, which opens and closes the member, and then read `recovery.ts`. The subfolders are
+ * `start/` (bootstrapping, joining and restarting), `repair/` (replacing damaged files with data from peers),
+ * `autopilot/` (keeping the membership in line with the desired members), `space/` (automatic defragmentation and
+ * disarming NOSPACE), `withdrawal/` (a member stops serving for lack of memory) and `history/`.
+ *
+ * Two names in the code need a definition. A "history" is a cluster incarnation: it tells apart separate clusters that
+ * have the same cluster ID, as after a restore or `--force-new-cluster`. A "copy" is a preserved data directory in
+ * `copies/`.
+ */
+
 export type { ProposalTarget, SendProposal } from './autopilot/enrolment.js';
 export type { AutopilotSettings } from './autopilot/settings.js';
 export { Closing } from './closing.js';

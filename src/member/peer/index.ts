@@ -1,3 +1,12 @@
+/**
+ * The network between members. It implements etcd's peer protocol over HTTP/1.1, so that Quoin and etcd members can
+ * form one cluster. It carries Raft messages, snapshots, and requests such as forwarded lease renewals.
+ *
+ * Start with `etcd/etcd-peer-network.ts`. `etcd/admission.ts` decides which requests are accepted, and
+ * `etcd/etcd-link.ts` manages the connection to one peer. The files outside `etcd/`, such as the address book and the
+ * counters, do not depend on that protocol.
+ */
+
 export { AddressBook } from './address-book.js';
 export { EtcdPeerNetwork, type EtcdPeerNetworkOptions } from './etcd/etcd-peer-network.js';
 export type { IncomingRequest, PeerResponse, Respond } from './etcd/incoming-request.js';

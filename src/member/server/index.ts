@@ -1,3 +1,15 @@
+/**
+ * The core of a running member. It connects Raft, the write-ahead log, the state machine and the backend, and is what
+ * the API calls to propose a write or to perform a linearizable read. It does no I/O itself, but uses ports, so the
+ * real server and the simulator run the same code.
+ *
+ * Start with `member.ts`. A write goes through `proposals.ts` and `request-batcher.ts` into Raft, `update-handler.ts`
+ * carries out what Raft decides, and `applier.ts` applies the committed entries. `read-barrier.ts` implements
+ * linearizable reads. The subfolders hold the other duties, such as `log/` (writing and truncating the log),
+ * `snapshot/`, `lease/`, `membership/`, `failover/`, `handover/` (leadership transfers), and `maintenance/`
+ * (compaction, defragmentation, the quota and the memory budget).
+ */
+
 export { deleteIfUnchanged } from './abandoned-locks.js';
 export { type ApplyCount, ApplyCounters } from './apply-counters.js';
 export { type AutomaticAction, AutomaticActions } from './automatic-actions.js';
