@@ -1,7 +1,8 @@
 /**
- * Decides which file is the database when `member/db` and `member/snap/db` are two. `cp -r` stores the content twice, `kubectl cp`
- * leaves one of the names empty, and a restore script for etcd replaces only the second. Two histories can have the same IDs, indexes and
- * terms, so fitting the log does not prove that a file belongs to it. No file is deleted here.
+ * Decides which file is the database when `member/db` and `member/snap/db` are two. `cp -r` stores the content twice,
+ * `kubectl cp` leaves one of the names empty, and a restore script for etcd replaces only the second. Two cluster
+ * incarnations can have the same IDs, indexes and terms, so fitting the log does not prove that a file belongs to it.
+ * No file is deleted here.
  */
 import { createHash } from 'node:crypto';
 import { linkSync, realpathSync, renameSync, rmSync } from 'node:fs';
@@ -26,8 +27,8 @@ import { isPresent, isQuoinLogFile, namesIn } from './takeover/layout.js';
 const EMPTY_START_ENTRIES_MAX = 1000;
 
 /**
- * True if `member/db` is empty, or if only `member/snap` and `member/wal` were unpacked. If it is missing beside the member's other
- * files, it was deleted on purpose.
+ * True if `member/db` is empty, or if only `member/snap` and `member/wal` were unpacked. If it is missing although the
+ * member's other files exist, it was deleted on purpose.
  */
 export function isDatabaseOnlyInSnap(folders: Folders): boolean {
   const { memberDir, backendPath } = folders;
@@ -60,7 +61,7 @@ export async function chooseDatabase(folders: Folders, sink?: LogSink): Promise<
     own?.close();
     other?.close();
   }
-  // A replay is only a precaution if the database fits, as after `kubectl cp`, so the history goes on.
+  // A replay is only a precaution if the database fits, as after `kubectl cp`, so the member keeps its cluster incarnation.
   const keepsHistory = verdict === 'log' && fits(own, log);
   if (verdict === 'other' || verdict === 'log') replaceOwn(folders, verdict, keepsHistory, sink);
   else if (verdict !== 'own') throw new DataDirError(refusalOf(folders, verdict, own.index));
@@ -121,7 +122,8 @@ function judge(own: Candidate, other: Candidate, log: Replay): Verdict {
   // A copy of the directory and an interrupted defragmentation leave the same records twice.
   if (own.index === other.index)
     return digestOf(own.records) === digestOf(other.records) ? 'own' : 'both-fit';
-  // If both are of one history, the newer file is as good as the older. If they are not, the log came with `member/snap`.
+  // If both belong to one cluster incarnation, the newer file is as good as the older. Otherwise the log came with
+  // `member/snap`.
   if (other.index > own.index) return hasLastWrite(other.records, own.records) ? 'other' : 'both-fit';
   const revision = lastRevision(other.records);
   if (revision === 0)

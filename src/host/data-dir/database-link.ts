@@ -30,7 +30,7 @@ export function hasOtherFile(folders: Folders): boolean {
   try {
     return fs.existsSync(path) && !isLinkTo(folders, statsOf(folders.backendPath)) && isDatabaseLink(path);
   } catch {
-    // The takeover has warned of a file that cannot be read.
+    // The in-place migration has already warned of a file that cannot be read.
     return false;
   }
 }

@@ -41,7 +41,7 @@ export class Database extends VerifiedBackend {
     return this.#file.snapshotCount;
   }
 
-  /** The copy has the records with their old checksums, so it hides no damage. */
+  /** The new file has the records with their old checksums, so it hides no damage. */
   override defragment(control?: DefragmentationControl): Promise<boolean> {
     return this.#file.defragment(control).catch((error: unknown) => {
       if (error instanceof DamageError) this.#report(error);

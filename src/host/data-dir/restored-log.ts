@@ -5,7 +5,7 @@ import { Wal } from '../../store/storage/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemRandom } from '../node/random.js';
 
-/** Creates the log of a restored member. It begins where the restored state ends: after one entry per founder. */
+/** Creates the log of a restored member. It begins where the restored state ends: after one entry per initial member. */
 export async function createRestoredLog(
   disk: Disk,
   walDir: string,

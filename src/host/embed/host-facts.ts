@@ -48,7 +48,7 @@ function spaceOf(
     if (blocks === 0) return undefined;
     return { volume, device: statSync(folder).dev, freeBytes: bavail * bsize, sizeBytes: blocks * bsize };
   } catch {
-    // A repair moves the folders. The other metrics must not fail with this one.
+    // A repair moves the directories. The other metrics must not fail with this one.
     return undefined;
   }
 }

@@ -1,4 +1,4 @@
-/** The member's monitoring: health, metrics and variables, wired to where they are counted. */
+/** The member's monitoring: health, metrics and `/debug/vars`, wired to where they are counted. */
 
 import type { Endpoint } from '../../member/api/index.js';
 import {

@@ -1,4 +1,4 @@
-/** Follows the file that holds the wanted number of members. */
+/** Follows the file that holds the desired number of members. */
 
 import type { LogSink } from '../../base/platform/index.js';
 import { type AutopilotConfig, readSizeFile } from '../config/autopilot.js';

@@ -1,4 +1,4 @@
-/** Where a member keeps its data: in folders on a disk, or in memory for as long as it runs. */
+/** Where a member keeps its data: in directories on a disk, or in memory for as long as it runs. */
 import { dirname, join, resolve } from 'node:path';
 import type { Disk, LogSink, TemporaryFiles } from '../../base/platform/index.js';
 import type { BackendHooks } from '../../member/assembly/index.js';
@@ -51,7 +51,7 @@ export type OpenStorage = (config: ServerConfig, log: LogSink, closing: Closing)
 /** A process that was killed may take a moment to end. */
 const LOCK_TIMEOUT_MS = 3000;
 
-/** Beside the backend, where there must be room for a database. */
+/** The file is next to the backend, whose disk must have enough free space for a second database. */
 const SPOOL_NAME = 'received';
 const RESPONSE_NAME = 'response';
 
@@ -116,7 +116,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   const image = new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32);
   const volume = new FileVolume(folders);
   volume.warnIfTooSmall(config.quotaBackendBytes || QUOTA_BYTES_DEFAULT, log);
-  // The way back to 0.1 and 0.2 is open until the conversion of their format begins, which may be during this run.
+  // A downgrade to 0.1 or 0.2 is possible until the conversion of their format begins, which may be during this run.
   let isConverted = (): boolean => false;
   let hasFitted = false;
   const onFitted = (): void => {

@@ -57,7 +57,7 @@ function neededInstead(method: JwtMethod, key: KeyObject): string | undefined {
   return isFit ? undefined : `an RSA key of at least ${RSA_BITS_MIN} bits`;
 }
 
-/** A key that does not fit its method would otherwise fail only at the first login. */
+/** A key that does not fit its method would otherwise fail only at the first authentication request. */
 function readKey(method: JwtMethod, path: string, parse: (pem: Buffer) => KeyObject): KeyObject {
   const content = readFileSync(path);
   let key: KeyObject;

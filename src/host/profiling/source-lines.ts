@@ -1,4 +1,4 @@
-/** Finds the source of a position in the bundled program, from the table that the build leaves beside each of its files. */
+/** Finds the source of a position in the bundled program, from the table that the build leaves next to each of its files. */
 import { readFileSync } from 'node:fs';
 
 export interface SourceLine {
@@ -13,7 +13,7 @@ interface LineTable {
   readonly line: readonly number[];
 }
 
-/** The server's files are in one folder, and this module is in one of them. */
+/** The server's files are in one directory, and this module is in one of them. */
 const BUNDLED = /(?:^|[\\/])member[\\/]([\w-]+\.cjs)$/;
 
 function readTable(url: string): LineTable | undefined {

@@ -1,9 +1,12 @@
-/** OpenTelemetry's variables, as the library for Go reads them in etcd. The one for JavaScript differs in TLS and in malformed lists. */
+/**
+ * OpenTelemetry's environment variables, as the library for Go reads them in etcd. The one for JavaScript differs in
+ * TLS and in malformed lists.
+ */
 import { readFileSync } from 'node:fs';
 import { type ChannelCredentials, credentials, Metadata } from '@grpc/grpc-js';
 import type { LogSink } from '../../base/platform/index.js';
 
-/** The variable for traces comes first, and takes precedence. */
+/** The environment variable for traces comes first, and takes precedence. */
 const namesOf = (setting: string): string[] => [
   `OTEL_EXPORTER_OTLP_TRACES_${setting}`,
   `OTEL_EXPORTER_OTLP_${setting}`,
@@ -52,7 +55,10 @@ export function resourceAttributes(log: LogSink): Record<string, string> {
   return Object.fromEntries(attributes);
 }
 
-/** Calls `create` with the headers. Their variables are hidden meanwhile, because the exporter throws on one malformed entry. */
+/**
+ * Calls `create` with the headers. Their environment variables are hidden meanwhile, because the exporter throws on one
+ * malformed entry.
+ */
 export function withHeaders<T>(log: LogSink, create: (metadata: Metadata) => T): T {
   const metadata = new Metadata();
   const variable = variableFor('HEADERS');

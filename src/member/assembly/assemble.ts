@@ -81,7 +81,7 @@ export async function assembleMember<B extends ReplaceableBackend, N extends Pee
   });
   const { member, watchable, traffic, openEnded } = newMember(restored, limits, ports);
   running = member;
-  // This must exist before any entry is applied, because the log contains logins.
+  // This must exist before any entry is applied, because the log contains authentication requests.
   const logins = new (ports.Logins ?? Logins)(member, {
     ...ports.logins,
     random,

@@ -1,4 +1,4 @@
-/** The work that runs beside a member. Each task is stopped when the member's opening closes. */
+/** The background tasks of a member. Each task is stopped when the member is closed. */
 import type { ReplaceableBackend } from '../../store/mvcc/index.js';
 import { VerifiedBackend, type Wal } from '../../store/storage/index.js';
 import { ProtocolMonitor } from '../legacy/index.js';

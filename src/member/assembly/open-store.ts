@@ -64,7 +64,7 @@ async function defragment(
   try {
     await backend.defragment?.();
   } catch (error) {
-    // There may be no room for the copy, which is no reason not to serve.
+    // There may be too little free disk space for the new file, which is no reason not to serve.
     if (!(error instanceof DiskError)) throw error;
     sink.log('warn', 'failed to defragment directory', { path, error: error.message });
     return;

@@ -34,7 +34,7 @@ export interface Rule {
   readonly result?: (response: ResponseReader) => string;
   /** True if the first response has no header with the revision. */
   readonly lacksHeader?: true;
-  /** True for the errors that can follow a change, beside those that leave any outcome open. */
+  /** True for the errors that can follow a change, in addition to those that leave any outcome open. */
   readonly failsLate?: (code: number) => boolean;
 }
 

@@ -1,9 +1,9 @@
 /**
  * Typed access to the objects of an archive.
  *
- * No write depends on a condition or a lock. Every object states a fact about committed history, under a name that
- * includes its timeline. Two uploaders of one cluster therefore write overlapping segments with equal entries. Decision 15
- * explains how two clusters are kept apart.
+ * No write depends on a condition or a lock. Every object states a fact about the committed log, under a name that
+ * includes its timeline. Two uploaders of one cluster therefore write overlapping segments with equal entries. Decision
+ * 15 explains how two clusters are kept apart.
  */
 import {
   decodeUtf8,
@@ -41,7 +41,7 @@ export class Archive {
   /** Present if the archive is encrypted. */
   readonly linkCipher: LinkCipher | undefined;
   readonly #envelope: Envelope;
-  /** The links that were read from manifests, by timeline and base. They never change. */
+  /** The links that were read from manifests, by timeline and base snapshot. They never change. */
   readonly #baseLinks = new Map<string, Map<string, string>>();
 
   constructor(store: ObjectStore, envelope: Envelope, newSha256: () => Sha256) {
@@ -126,7 +126,7 @@ export class Archive {
     return this.listed(TIMELINES, (name) => TIMELINE_ID.exec(name.slice(TIMELINES.length))?.[0]);
   }
 
-  /** Like {@link timelineIds}, but also finds the timelines whose record is lost, with one request for each folder. */
+  /** Like {@link timelineIds}, but also finds the timelines whose record is lost, with one request for each directory. */
   async allTimelineIds(): Promise<string[]> {
     const ids = new Set(await this.timelineIds());
     // IDs begin with the year, and `0` follows `/`.
@@ -161,10 +161,13 @@ export class Archive {
     return (await unlessDamaged(this.readHead(id)))?.timeline ?? { ...unknown, isCold: true };
   }
 
-  /** In an encrypted archive, the manifest of each base is read once for its link. A damaged one leaves that unknown. */
+  /**
+   * In an encrypted archive, the manifest of each base snapshot is read once for its link. A damaged one leaves that
+   * unknown.
+   */
   async bases(timeline: string): Promise<BaseName[]> {
     const bases = await this.listed(`${timeline}/bases/`, parseBase);
-    // An idle cluster can have several bases of one index, whose names do not sort by age.
+    // An idle cluster can have several base snapshots of one index, whose names do not sort by age.
     bases.sort((a, b) => a.index - b.index || (a.ageMs ?? 0) - (b.ageMs ?? 0));
     if (this.linkCipher === undefined) return bases;
     const known = this.#baseLinks.get(timeline);
@@ -198,7 +201,7 @@ export class Archive {
     }
   }
 
-  /** Lists a folder. Objects with foreign names are ignored. */
+  /** Lists a directory. Objects with foreign names are ignored. */
   async listed<T>(folder: string, parse: (name: string) => T | undefined): Promise<T[]> {
     return (await collect(this.store.list(folder))).map(parse).filter((item) => item !== undefined);
   }

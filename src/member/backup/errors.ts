@@ -1,4 +1,4 @@
-/** Why a restore would fail. The metrics show it without a login, so `detail` names no address, path or object. */
+/** Why a restore would fail. The metrics show it without authentication, so `detail` names no address, path or object. */
 export interface RestoreFault {
   /** Only `unavailable` may pass by itself. `foreign`: the archive is another cluster's. */
   readonly cause: 'denied' | 'listing' | 'unavailable' | 'damaged' | 'cold' | 'key' | 'foreign';

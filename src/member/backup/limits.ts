@@ -12,26 +12,26 @@ export const BLOCK_OVERHEAD_BYTES = 512;
 /** The size of a segment before compression. A larger backlog is uploaded as several. */
 export const SEGMENT_BYTES = 8 * MEBIBYTE;
 
-/** The size of a part of a base before compression. One is in memory at a time. */
+/** The size of a part of a base snapshot before compression. One is in memory at a time. */
 export const PART_BYTES = 8 * MEBIBYTE;
 
-/** The records and bytes that one slice of a base or a hash reads, so that requests are not delayed. */
+/** The records and bytes that one slice of a base snapshot or a hash reads, so that requests are not delayed. */
 export const SLICE_RECORDS = 1024;
 export const SLICE_BYTES = 256 * 1024;
 
 /** The times of buffered entries are kept on disk in at most this many marks. More are merged. */
 export const MARKS_MAX = 512;
 
-/** A base is taken early when the log since the last one exceeds twice its size plus this, to keep restores short. */
+/** A base snapshot is taken early when the log since the last one exceeds twice its size plus this, to keep restores short. */
 export const LOG_BYTES_PER_BASE = 256 * MEBIBYTE;
 
-/** The least time between two bases that are taken because of the size of the log. */
+/** The least time between two base snapshots that are taken because of the size of the log. */
 export const EARLY_BASE_PAUSE_MS = 10 * 60_000;
 
-/** Parts without a base belong to an upload that was interrupted, once they are this old. */
+/** Parts without a base snapshot belong to an upload that was interrupted, once they are this old. */
 export const ORPHAN_AGE_MS = 24 * 3_600_000;
 
-/** A member looks for its own history among this many of its cluster's newest timelines. */
+/** A member looks for its own log among this many of its cluster's newest timelines. */
 export const CANDIDATE_TIMELINES_MAX = 4;
 
 /** Requests that a reader keeps in flight, to hide the latency of a bucket. */
@@ -90,7 +90,7 @@ export const STEP_REPORT_MS = 24 * 3_600_000;
 /** The uploader keeps its entries until it has listed them. It lists the log early when they have this size. */
 export const UNLISTED_BYTES_MAX = 4 * MEBIBYTE;
 
-/** A verification compares at most this many hashes between two bases, because each reads the whole store. */
+/** A verification compares at most this many hashes between two base snapshots, because each reads the whole store. */
 export const HASHES_PER_BASE = 16;
 
 /** A lost timeline is reported for the retention period, but no longer than this. */
@@ -102,7 +102,7 @@ export const CHECK_INTERVAL_MS = 10 * 60_000;
 /** After a fault, it does so at least this often, however rarely it uploads. */
 export const CHECK_RETRY_MS_MAX = 10_000;
 
-/** What goes cold again within a day is under a lifecycle rule of zero days, which another base would not escape. */
+/** What goes cold again within a day is under a lifecycle rule of zero days, which another base snapshot would not escape. */
 export const COLD_BASE_PAUSE_MS = 24 * 3_600_000;
 
 /** A backup counts as one that cannot be restored once reads have timed out or met server errors for this long. */

@@ -7,7 +7,7 @@ export interface StoredObject {
   readonly bytes: number;
 }
 
-/** A folder or a bucket. Names are relative to the archive and use `/`. Failures are BackupErrors. */
+/** A directory or a bucket. Names are relative to the archive and use `/`. Failures are BackupErrors. */
 export interface ObjectStore {
   /** The location, for messages. */
   readonly url: string;

@@ -3,8 +3,8 @@
 /** Another process with which this member must not work. IDs are in hexadecimal. */
 export interface Conflict {
   /**
-   * `history`: it has the same cluster ID, but another history. `cluster`: a wanted address belongs to another cluster.
-   * `twin`: two processes use one member's ID or name.
+   * `history`: the peer has the same cluster ID, but belongs to another cluster incarnation. `cluster`: the address of
+   * a desired member belongs to another cluster. `twin`: two processes use one member's ID or name.
    */
   readonly kind: 'history' | 'cluster' | 'twin';
   /** A sentence that names the process. */
@@ -15,7 +15,7 @@ export interface Condition {
   readonly name: string;
   /** `starting` includes a member that has its data and waits for a quorum. */
   readonly phase: 'starting' | 'waiting' | 'repairing' | 'serving';
-  /** Why the member waits or repairs, or what its autopilot cannot do, with the ways out. Empty if there is nothing to say. */
+  /** Why the member waits or repairs, or what its autopilot cannot do, with the remedies. Empty if there is nothing to say. */
   readonly reason: string;
   readonly clusterId: string | undefined;
   readonly memberId: string | undefined;
@@ -27,10 +27,10 @@ export interface Condition {
   readonly isForced: boolean;
   /** The conflicts of the last minute. */
   readonly conflicts: readonly Conflict[];
-  /** The copies in the data directory. */
+  /** The preserved data directories. */
   readonly copies: { readonly count: number; readonly bytes: number };
   /** How many repairs and new IDs the member has needed in short succession. Each makes the pause before the next longer. */
   readonly recoveries: number;
-  /** The memory that the member needs to return. Undefined unless it has withdrawn. */
+  /** The memory that the member needs in order to serve again. Undefined unless it has stopped serving for lack of memory. */
   readonly memoryNeededBytes?: number | undefined;
 }

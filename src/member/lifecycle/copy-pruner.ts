@@ -1,4 +1,7 @@
-/** Deletes copies when their room is needed, and only those whose writes the cluster is known to hold. */
+/**
+ * Deletes preserved data directories when their disk space is needed, but only those whose writes the cluster is known
+ * to hold.
+ */
 import { bytesText } from '../../base/platform/index.js';
 import { assert } from '../../base/stdx/index.js';
 import { type AutomaticActions, compareWithOutline, type LogOutline, type Member } from '../server/index.js';
@@ -40,7 +43,7 @@ export class CopyPruner {
     this.#parts = parts;
   }
 
-  /** Lists the copies, and updates the member's report. */
+  /** Lists the preserved directories, and updates the member's report. */
   async list(): Promise<readonly Copy[]> {
     const copies = await this.#parts.copies.list();
     this.#parts.report.copies = {
@@ -50,7 +53,7 @@ export class CopyPruner {
     return copies;
   }
 
-  /** Makes room for a snapshot from `holder`. Resolves with the reason if it does not fit. */
+  /** Frees disk space for a snapshot from `holder`. Resolves with the reason if it does not fit. */
   async prepareFor(holder: Holdings): Promise<string | undefined> {
     const { databaseBytes = 0 } = holder;
     await this.#free(SNAPSHOT_ROOM_FACTOR * databaseBytes + LOG_ROOM_BYTES, holder);
@@ -63,7 +66,7 @@ export class CopyPruner {
     return `the volume has too little free space for the cluster's data, which needs about ${bytesText(SNAPSHOT_ROOM_FACTOR * databaseBytes)} while it is being received: enlarge the volume${kept}`;
   }
 
-  /** Runs beside a member that serves, for as long as there are copies. */
+  /** Runs while the member serves, for as long as there are preserved directories. */
   async keepFree(member: Member, holdings: () => Holdings, waits: CancellableWait): Promise<void> {
     for (let round = 1; this.#parts.report.copies.count > 0; round++) {
       await waits.within(ROOM_CHECK_MS);

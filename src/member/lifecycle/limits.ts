@@ -31,13 +31,22 @@ export const RETRY_PAUSE_MS_MAX = 15_000;
 /** If the member does not start after so many repairs, another one will not help. */
 export const REPAIRS_IN_A_ROW_MAX = 3;
 
-/** A member without a history asks its peers for theirs after this pause, which doubles. Beside etcd it may never get one. */
+/**
+ * A member without a cluster incarnation asks its peers for theirs after this pause, which doubles. In a cluster with
+ * etcd members it may never get one.
+ */
 export const HISTORY_PAUSE_MS_MIN = 50;
 export const HISTORY_PAUSE_MS_MAX = 5000;
 
-/** The pause before a failed write of the history is retried. Each failure is logged, and a disk may stay full for long. */
+/**
+ * The pause before a failed write of `member/history` is retried. Each failure is logged, and a disk may stay full for
+ * long.
+ */
 export const HISTORY_SAVE_PAUSE_MS = 30_000;
-/** A history remembers so many members that forced starts have split off, which is more than two clusters have. */
+/**
+ * An incarnation remembers at most this many members that `--force-new-cluster` has removed. That is more than the
+ * members of two clusters.
+ */
 export const SPLIT_OFF_MAX = 32;
 /** A restored member remembers so many peers that it has admitted, which allows for restoring each of them several times. */
 export const RESTORE_TOKENS_MAX = 32;
@@ -59,8 +68,11 @@ export const REASON_CHARACTERS_MAX = 1500;
 export const SNAPSHOT_ROOM_FACTOR = 2.5;
 /** With less than this, the member does not try. */
 export const SNAPSHOT_ROOM_FACTOR_MIN = 2;
-/** The room for the log, which is two of its largest segments. */
+/** The free disk space for the log, which is two of its largest segments. */
 export const LOG_ROOM_BYTES = 128 * 1024 * 1024;
-/** How often a member that has copies looks at its free space, and after how many looks it lists them again. */
+/**
+ * How often a member that has preserved data directories checks its free disk space, and after how many checks it lists
+ * them again.
+ */
 export const ROOM_CHECK_MS = 2000;
 export const ROOM_CHECKS_PER_LIST = 15;

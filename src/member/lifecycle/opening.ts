@@ -1,4 +1,4 @@
-/** One opening of a member: the ports for its start, and the loops that run beside it until it is closed. */
+/** One run of a member within the process: the ports for its start, and the background loops that run until it is closed. */
 
 import { DiskError } from '../../base/platform/index.js';
 import { must } from '../../base/stdx/index.js';
@@ -128,7 +128,7 @@ export class Opening {
     }
     report.member = member;
     if (this.#hasWaited) report.note('starting');
-    // A member in memory would lose its data by withdrawing.
+    // A member in memory would lose its data if it stopped serving for lack of memory.
     if (readMemory !== undefined && files.copies !== undefined) {
       this.#shortage = new ShortageWatch({
         ...parts,

@@ -22,7 +22,7 @@ export async function askPeer(
   return isPeer === true ? report : undefined;
 }
 
-/** Returns the revision samples of all peers that respond and share this member's history. */
+/** Returns the revision samples of all peers that respond and belong to this member's cluster incarnation. */
 export async function askRevisionAges(member: Member, http: HttpClient): Promise<RevisionAge[]> {
   const { id, members, history } = member.describe();
   const others = members.filter((each) => each.id !== id);

@@ -63,7 +63,7 @@ export interface Environment {
   readonly sha1: Sha1;
   readonly checksum: Checksum;
   readonly legacyProtocol?: LegacyProtocol | undefined;
-  /** The memory and the heap. Without it the member never withdraws. */
+  /** The memory and the heap. Without it the member never stops serving for lack of memory. */
   readonly readMemory?: (() => Memory) | undefined;
 }
 
@@ -80,7 +80,7 @@ export interface Shared extends Environment {
   readonly autoDefragment: boolean;
   /** True if `--force-new-cluster` applies to this opening. */
   readonly isForced: boolean;
-  /** True if the member had withdrawn for lack of memory, and has not served since. */
+  /** True if the member had stopped serving for lack of memory, and has not served since. */
   readonly isReturning: boolean;
   /** The peer URLs of the other members according to the settings. */
   readonly listedUrls: readonly string[];

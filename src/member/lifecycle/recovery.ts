@@ -1,6 +1,7 @@
 /**
- * What a process does between two openings of its member: it repairs the files, sets them aside, or waits. It gives data up only
- * with proof, and keeps it as a copy even then. Without proof it says what a person must decide.
+ * What a process does between closing its member and opening it again: it repairs the files, sets them aside, or waits.
+ * It gives data up only with proof, and keeps it as a preserved data directory even then. Without proof it says what a
+ * person must decide.
  */
 import { DiskError, durationText } from '../../base/platform/index.js';
 import { assert, DamageError, must } from '../../base/stdx/index.js';
@@ -56,7 +57,7 @@ export class Recovery {
     await this.#waits.within(ms);
   }
 
-  /** Resolves when a member that has withdrawn for lack of memory is to return. */
+  /** Resolves when a member that has stopped serving for lack of memory may serve again. */
   async awaitReturn(withdrawal: Withdrawal): Promise<void> {
     const { history, report, actions, electionMs } = this.#parts;
     const readMemory = must(this.#parts.readMemory, 'only a limited memory runs short');
@@ -105,7 +106,10 @@ export class Recovery {
     }
   }
 
-  /** The cluster has removed the member. Resolves with true once it can join as a new one, and with false if it is not wanted. */
+  /**
+   * The cluster has removed the member. Resolves with true once it can join as a new one, and with false if it is not a
+   * desired member.
+   */
   async rejoin(): Promise<boolean> {
     const { intention, files } = this.#parts;
     const reason = 'the cluster has removed its member ID';

@@ -201,8 +201,8 @@ export class Supervisor<Files extends MemberFiles> {
   }
 
   /**
-   * Throws the cause that an earlier opening has left in the files, or resolves with the names in the member's directory. A forced start
-   * uses the data as it is.
+   * Throws the cause that an earlier opening has left in the files, or resolves with the names in the member's
+   * directory. A start with `--force-new-cluster` uses the data as it is.
    */
   async #checkMarks({ disk, folders: { memberDir } }: MemberFiles): Promise<readonly string[]> {
     if (this.#ports.readMemory !== undefined && !this.#isReturning) {

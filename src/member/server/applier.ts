@@ -270,7 +270,7 @@ export class Applier {
     return true;
   }
 
-  /** Every founder agrees on the first publication, because that follows from the replicated member list alone. */
+  /** Every initial member agrees on the first publication, because that follows from the replicated member list alone. */
   #notePublication(entry: Entry): void {
     const { cluster, store } = this.#machine;
     const isFirst =

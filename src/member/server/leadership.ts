@@ -198,8 +198,8 @@ export class Leadership {
   }
 
   /**
-   * A leader whose log write hangs, or whose disk has no room for a segment, keeps sending heartbeats while its clients
-   * wait. In etcd such a leader falls silent and another member takes over. Here it must transfer leadership
+   * A leader whose log write hangs, or whose disk has no free space for a segment, keeps sending heartbeats while its
+   * clients wait. In etcd such a leader falls silent and another member takes over. Here it must transfer leadership
    * explicitly.
    */
   #giveWay(now: number, stalledMs: number): void {

@@ -58,7 +58,7 @@ export const POSTPONED_BYTES_MIN = 256 * 1024;
 /** Proposals wait once the backend lags by this many bytes of changes. */
 export const BACKEND_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
 
-/** A requested defragmentation leaves this much of the disk to the commits beside it. */
+/** A requested defragmentation leaves this much of the disk to the commits that happen during it. */
 export const DEFRAGMENTATION_SPARE_BYTES = 8 * 1024 * 1024;
 
 /** The memory of a defragmentation in a member that is told no limit. */
@@ -162,7 +162,7 @@ export const EXPIRIES_IN_FLIGHT_MAX = 2;
 /** The most leases in one entry, which is etcd's limit for checkpoints. */
 export const LEASE_TIMES_MAX = 1000;
 
-/** How often a login is tried when users or roles change during its password check. */
+/** How often an authentication request is tried when users or roles change during its password check. */
 export const LOGIN_TRIES_MAX = 10;
 
 /** The size of the cache of verified signed tokens. When it is full, tokens that were not used recently are evicted. */
@@ -233,7 +233,10 @@ export const INDEX_IMAGE_INTERVAL_MS = 5000;
 /** The index entries written between two yields to the event loop. They take a fraction of a millisecond. */
 export const INDEX_IMAGE_SLICE_ENTRIES = 1000;
 
-/** How long a takeover or a join waits for a peer to name its release. A peer that is down must not delay the start much. */
+/**
+ * How long an in-place migration or a join waits for a peer to name its release. A peer that is down must not delay the
+ * start much.
+ */
 export const ASK_ABOUT_RELEASE_MS = 2000;
 
 /** The automatic actions that a member remembers. Replacing a member takes three, and older ones are in the log. */
@@ -292,5 +295,5 @@ export const SHARED_SAMPLES_MAX = 32;
 /** A member that has started asks for them this many times, a step of its auto-compaction apart, because a peer may be away. */
 export const SAMPLE_REQUESTS_MAX = 3;
 
-/** The logins that may wait for their hash. Each takes about 3 kB, and the last would wait for minutes. */
+/** The authentication requests that may wait for their hash. Each takes about 3 kB, and the last would wait for minutes. */
 export const LOGINS_WAITING_MAX = 8192;

@@ -2,8 +2,8 @@
  * Maps tokens to users. Simple tokens are replicated through the log, and every member keeps them while they are in
  * use. Signed tokens (JWT) are self-contained.
  *
- * A login checks the password locally at a known auth revision and then creates the token through the log. If the auth
- * revision has changed in between, the login is retried (etcd's `Authenticate`).
+ * An authentication request checks the password locally at a known auth revision and then creates the token through the
+ * log. If the auth revision has changed in between, the request is retried (etcd's `Authenticate`).
  */
 
 import type {
@@ -33,7 +33,7 @@ import type { Requester } from './waiter.js';
 /** bcrypt reads only this many bytes of a password. Longer passwords are rejected, as in etcd. */
 const PASSWORD_BYTES_MAX = 72;
 
-/** Returns what bcrypt reads of a password, so that a login that waits keeps no more than that. */
+/** Returns what bcrypt reads of a password, so that an authentication request that waits keeps no more than that. */
 export function comparedPartOf(password: string): string {
   if (password.length <= PASSWORD_BYTES_MAX) return password;
   return decodeLossless(encodeLossless(password.slice(0, PASSWORD_BYTES_MAX + 1)), 0, PASSWORD_BYTES_MAX);
@@ -204,7 +204,7 @@ export class Logins implements LoginListener {
     return this.#issue(user, revision);
   }
 
-  /** Checks against this member's own copy of the users. */
+  /** Checks against this member's own replica of the users. */
   async checkPassword(name: string, password: string, call?: Requester): Promise<Refusal | undefined> {
     if (!this.#auth.enabled) return Reason.AUTH_NOT_ENABLED;
     const user = this.#auth.user(name);

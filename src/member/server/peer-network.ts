@@ -43,13 +43,13 @@ export interface PeerNetwork {
   programOf?(peer: bigint): 'quoin' | 'etcd' | undefined;
   /** True if the process that is connected now is etcd, or has announced that it reads shared leaves in a snapshot. */
   readsSharedLeaves?(peer: bigint): boolean;
-  /** Returns the history that the peer reported when it last connected, if any. */
+  /** Returns the cluster incarnation that the peer reported when it last connected, if any. */
   historyOf?(peer: bigint): string | undefined;
   /** Forwards lease requests to the leader. Without it a follower cannot serve them. */
   readonly leases?: LeaseForwarder;
   /** The other peer requests of etcd's protocol. Undefined if the log carries their results instead. */
   readonly queries?: MemberRequests | undefined;
-  /** Undefined if the protocol has no room for bound proposals and notices. */
+  /** Undefined if the protocol cannot carry bound proposals and notices. */
   readonly failover?: FailoverNetwork | undefined;
   /** Stops delivering messages and closes all connections. */
   stop(): void;
@@ -91,7 +91,7 @@ export interface MemberRequests {
   /** Asks for the hash of the peer's keys at `revision`. */
   hashKv(peer: bigint, revision: number, done: (hash: StateHash | undefined) => void): void;
   versions(peer: bigint, done: (versions: MemberVersions | undefined) => void): void;
-  /** Asks for {@link MemberResponder.digestOfEntry}. Only peers that have a history understand it. */
+  /** Asks for {@link MemberResponder.digestOfEntry}. Only peers that have a cluster incarnation understand it. */
   entryDigest?(peer: bigint, index: number, done: (digest: EntryDigest | undefined) => void): void;
 }
 

@@ -93,7 +93,7 @@ export class Proposals {
 
   /**
    * Queues a request for the next batch, or fails its waiter if the queue is full. `term` is for the entries of leases,
-   * which always find room, and are dropped unless this member leads in that term when the batch is taken.
+   * which are queued even then, and are dropped unless this member leads in that term when the batch is taken.
    */
   add(
     kind: RequestKind,

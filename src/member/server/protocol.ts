@@ -93,7 +93,7 @@ export interface LegacyProtocolParts {
 export interface LegacyProtocol {
   /** Asks a running member whether its cluster uses this protocol. Rejects if the member does not respond. */
   isUsedAt(peerUrl: string, http: HttpClient): Promise<boolean>;
-  /** Encodes the entry that adds a founding member to a new cluster. */
+  /** Encodes the entry that adds an initial member to a new cluster. */
   encodeFounder(member: ClusterMember): Uint8Array;
   /** The format of a stopped member's committed entries, which may include the switch to etcd's format. */
   formatOf(committed: readonly Entry[], machine: StateMachine, etcd: EntryFormat): EntryFormat;

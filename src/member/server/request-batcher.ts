@@ -94,7 +94,7 @@ export class RequestBatcher {
     // No log write or response follows an empty batch, so nothing else would flush the rest.
     if (batch.length === 0 && proposals.queuedCount > 0) this.schedule();
     const entries = reconfiguration.judge(batch);
-    // A rejected batch had no effect, so it waits here for a leader or for room.
+    // A rejected batch had no effect, so it waits here for a leader or until Raft accepts proposals again.
     const result = node.step({ kind: 'propose', entries, isBound });
     if (result === 'ok') retries?.noteSent(batch, isBound);
     else proposals.putBack(batch);

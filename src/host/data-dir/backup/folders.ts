@@ -19,7 +19,7 @@ export const promotionRequest = (folders: Folders): string => join(standbyFolder
 
 export const standbyStatusFile = (folders: Folders): string => join(standbyFolder(folders), 'status.json');
 
-/** Creates the restore folder durably. Until there is a log, it keeps a member from starting. */
+/** Creates the restore directory durably. Until there is a log, it keeps a member from starting. */
 export function markRestore(folders: Folders): void {
   makeFolder(restoreFolder(folders), 0o700);
   syncParents(restoreFolder(folders));
@@ -33,7 +33,7 @@ export function claimRestore(folders: Folders): void {
   syncDirOf(toolMark(folders));
 }
 
-/** What a restore has built in its folder. */
+/** What a restore has built in its directory. */
 export function restoreDrafts(folders: Folders): string[] {
   const folder = restoreFolder(folders);
   return namesIn(folder)

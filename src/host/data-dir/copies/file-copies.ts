@@ -1,7 +1,9 @@
 /**
- * The copies of a member on real files. A copy is a folder `copies/NAME` beside the log, the database and the marks, because
- * they may be on different disks and a rename needs no room. The note in the member's directory holds the copy's state, from
- * which {@link FileCopies.finish} completes whatever a kill has interrupted. Every change needs the lock of the directories.
+ * Implements preserved data directories, which the code calls copies, on real files. Each one is a directory
+ * `copies/NAME` next to the log, the database and the marker files. These may be on different disks, and a rename
+ * within one disk needs no free space. The note in the member's directory records how far the move has come, so that
+ * {@link FileCopies.finish} can complete it after a crash. The caller must hold the lock on the directories for every
+ * change.
  */
 import { randomBytes } from 'node:crypto';
 import { linkSync, readFileSync, rmSync, statfsSync, statSync } from 'node:fs';
@@ -41,15 +43,15 @@ import {
 } from './old-copies.js';
 
 const COPIES = 'copies';
-/** The number orders the copies without a clock. The random part keeps the name of a deleted copy from coming back. */
+/** The number orders the preserved directories without a clock. The random part prevents the reuse of a deleted one's name. */
 const COPY_NAME = /^\d+-[0-9a-f]{8}$/;
-/** A file whose name was already taken in its copy. */
+/** A file whose name was already taken in its preserved directory. */
 const LATER_FILE = /\.\d+$/;
 const UNFINISHED_DATABASE = 'unfinished-db';
-/** In the member's directory, with the name of the copy whose files are moving back into use. */
+/** A file in the member's directory. It names the preserved directory whose files are moving back into use. */
 const RESTORE_MARK = 'restoring';
 
-/** Where a copy's files are. */
+/** Where the files of a preserved directory are. */
 export interface CopyPlace extends Folders {
   /** Ends the names of the log's segments. */
   readonly segmentSuffix: string;
@@ -143,12 +145,13 @@ export class FileCopies implements CopyStore {
   }
 
   /**
-   * Brings a copy back into use. The data in use first becomes a copy with `note`, whose name is returned.
+   * Brings a preserved directory back into use. The current data is first preserved with `note`, under the name that is
+   * returned.
    */
   restore(name: string, note: CopyNote): Promise<string | undefined> {
     return this.#needingRoom('restore the preserved data directory', async () => {
       const { backendPath } = this.placeOf(name);
-      // After an interrupted repair, the database is also that of another copy, which must not change.
+      // After an interrupted repair, the database is also that of another preserved directory, which must not change.
       if ((statSync(backendPath, { throwIfNoEntry: false })?.nlink ?? 1) > 1)
         await copyDurably(backendPath, backendPath);
       const mark = join(this.#folders.memberDir, RESTORE_MARK);
@@ -225,7 +228,10 @@ export class FileCopies implements CopyStore {
     return join(this.#folders.memberDir, COPIES, name, NOTE_NAMES[state]);
   }
 
-  /** Undefined if the disk of the member's directory was lost, and another has kept its part of the copy. */
+  /**
+   * Undefined if the disk of the member's directory was lost, and another disk has kept its part of the preserved
+   * directory.
+   */
   #stateOf(name: string): CopyState | undefined {
     return (Object.keys(NOTE_NAMES) as CopyState[]).find((state) => isPresent(this.#notePath(name, state)));
   }
@@ -251,7 +257,10 @@ export class FileCopies implements CopyStore {
     return { ...note, name, bytes: bytesOf(this.#filesOf(name)) };
   }
 
-  /** Takes all the room that the copy will need, before anything is decided. Each disk gets the note, since any may be lost. */
+  /**
+   * Allocates all the disk space that the preserved directory will need, before anything is decided. Each disk gets the
+   * note, since any may be lost.
+   */
   #begin(note: CopyNote, state: CopyState): string {
     const number = Number.parseInt(this.#names().at(-1) ?? '0', 10) + 1;
     const name = `${number}-${randomBytes(4).toString('hex')}`;
@@ -273,7 +282,7 @@ export class FileCopies implements CopyStore {
   #fill(name: string): void {
     const moves = dataFilesOf(this.#folders).map((from) => ({ from, to: this.#placeFor(name, from) }));
     moveAll(moves, () => {
-      // What an earlier attempt has moved is still in the copy, so only completing it is safe then.
+      // What an earlier attempt has moved is still in the preserved directory, so only completing it is safe then.
       if (this.#filesOf(name).length === 0) this.#change(name, 'filling', 'draft');
     });
     updateDatabaseLink(this.#folders);

@@ -13,7 +13,7 @@ export interface Move {
 }
 
 export const SEGMENT_FILE = /\.wal$/;
-/** What release 0.3 has named `*.damaged` is a copy of its own, and not data in use. */
+/** The files that release 0.3 has named `*.damaged` count as a separate preserved directory, and not as data in use. */
 const DATABASE_FILE = /^(?:db|index|received)(?!\.damaged$)(?:[.-].*)?$/;
 export const MARK_FILE = /^(?:history|damaged|withdrawn|nospace)$/;
 
@@ -22,7 +22,7 @@ export function foldersOf({ memberDir, walDir, backendPath }: Folders): string[]
   return [...new Set([walDir, dirname(backendPath)].filter((each) => each !== memberDir)), memberDir];
 }
 
-/** The folders of a copy, as if they were a member's. */
+/** The paths within a preserved directory, which has the layout of a member's data. */
 export function foldersBelow({ memberDir, walDir, backendPath }: Folders, ...names: string[]): Folders {
   return {
     memberDir: join(memberDir, ...names),

@@ -1,11 +1,14 @@
-/** The note in a copy's folder. Its name is the copy's state, so a change of state is one rename and needs no room. */
+/**
+ * The note file in a preserved data directory. Its name is the directory's state, so a change of state is one rename
+ * and needs no free disk space.
+ */
 import { readFileSync } from 'node:fs';
 import type { CopyNote } from '../../../member/lifecycle/index.js';
 
 export const NOTE_NAMES = {
-  /** Nothing is decided, and the copy has no data. */
+  /** Nothing is decided, and the preserved directory has no data. */
   draft: 'note.draft',
-  /** The data in use is moving into the copy. */
+  /** The data in use is moving into the preserved directory. */
   filling: 'note.filling',
   complete: 'note.json',
   deleting: 'note.deleting',

@@ -1,4 +1,7 @@
-/** What release 0.3 has kept: a folder `set-aside` beside the log and the database, and files named `*.damaged`. */
+/**
+ * The data that release 0.3 has preserved: a directory `set-aside` next to the log and the database, and files named
+ * `*.damaged`.
+ */
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Copy } from '../../../member/lifecycle/index.js';
@@ -14,7 +17,7 @@ import {
   unusedPath,
 } from './files.js';
 
-/** The names of the two copies. */
+/** The names under which these two are listed. */
 export const OLD_SET_ASIDE = 'set-aside';
 export const OLD_DAMAGED = 'damaged';
 

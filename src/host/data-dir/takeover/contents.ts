@@ -34,7 +34,7 @@ export function contentsOf(layout: Layout): Contents {
   return hasEtcdLog || holdsRecords(join(layout.snapDir, 'db')) ? 'etcd' : 'none';
 }
 
-/** Quoin 0.2 decided a takeover by renaming `member`. */
+/** Quoin 0.2 committed an in-place migration by renaming `member`. */
 export function isOldTakeoverDecided(layout: Layout): boolean {
   if (isPresent(join(layout.dataDir, OLD_NAMES.leaving))) return true;
   const stagedLogs = [join(layout.walDir, OLD_NAMES.stagedLog), misplacedLogOf(layout)];

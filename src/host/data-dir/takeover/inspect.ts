@@ -1,4 +1,7 @@
-/** Says what a takeover of a data directory would do, what it needs and what blocks it. Changes nothing. */
+/**
+ * Reports what the in-place migration of an etcd data directory would do, what it needs and what blocks it. It changes
+ * nothing.
+ */
 import { statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DiskError } from '../../../base/platform/index.js';
@@ -19,7 +22,7 @@ export interface SpaceNeed {
   readonly freeBytes: number;
 }
 
-/** What a takeover of sound files would do. */
+/** What the migration of intact files would do. */
 export interface Outlook {
   readonly databasePath: string;
   /** The size of etcd's database. */
@@ -33,7 +36,7 @@ export interface Inspection {
   readonly layout: Layout;
   /** Undefined if the directories cannot be read. Only `etcd` is taken over. */
   readonly contents: Contents | undefined;
-  /** Why a takeover would be refused now; empty if it would not. */
+  /** Why the migration would be refused now; empty if it would not. */
   readonly blockers: readonly string[];
   /** etcd holds the directory. That is one of the blockers, and its files were not read, since they change. */
   readonly isEtcdRunning: boolean;

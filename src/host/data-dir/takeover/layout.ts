@@ -32,7 +32,10 @@ export const STAGED_DATABASE_NAME = 'new-db.tmp';
 /** The draft of the log that `export-data-dir` writes. etcd takes it for a log that it cannot read, and does not start. */
 export const EXPORT_DRAFT_NAME = 'unfinished-export.wal';
 
-/** What Quoin 0.2 left of an interrupted takeover: two directories beside `member`, and one in the log directory. */
+/**
+ * What Quoin 0.2 left of an interrupted in-place migration: two directories next to `member`, and one in the log
+ * directory.
+ */
 export const OLD_NAMES = { leaving: 'member.etcd', staged: 'member.quoin', stagedLog: 'quoin.new' } as const;
 
 /** An empty `walDir` stands for the default. */

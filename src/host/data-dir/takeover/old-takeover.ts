@@ -1,4 +1,7 @@
-/** Quoin 0.2 took over by renaming whole directories. This completes or discards a takeover that it left unfinished. */
+/**
+ * Quoin 0.2 migrated from etcd by renaming whole directories. This completes or discards an in-place migration that it
+ * left unfinished.
+ */
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isEtcdLogFile } from '../../../store/formats/index.js';

@@ -1,7 +1,7 @@
 /**
- * `--restore-from` for a member without data. If the cluster is running, the member joins it and the archive or snapshot
- * file is not read. Otherwise the founders agree on a new cluster as usual. Its ID includes the restored state, so they
- * can agree only if they have all found the same one.
+ * `--restore-from` for a member without data. If the cluster is running, the member joins it and the archive or
+ * snapshot file is not read. Otherwise the initial members agree on a new cluster as usual. Its ID includes the
+ * restored state, so they can agree only if they have all found the same one.
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -39,7 +39,7 @@ import type { MemberStorage } from '../storage.js';
 import { sha1 } from './founding.js';
 import { checkSnapshotFile, installSnapshotFile } from './snapshot-file.js';
 
-/** While the founders wait for each other, the archive is read again this often, in case it has grown. */
+/** While the initial members wait for each other, the archive is read again this often, in case it has grown. */
 const ORIGIN_AGE_MS_MAX = 3000;
 
 const ASK_PEER_MS = 2000;
@@ -69,12 +69,12 @@ interface Found {
 interface Source {
   /** The token of the new cluster. It includes the state that this member would restore. */
   token(): Promise<string>;
-  /** Creates the member's data, with the help of the restore folder. */
+  /** Creates the member's data, with the help of the restore directory. */
   install(start: FirstStart): Promise<void>;
   close(): void;
 }
 
-/** Resolves with the ports for opening the member, whose data has been restored if it is a founder. */
+/** Resolves with the ports for opening the member, whose data has been restored if it is an initial member. */
 export async function startFromArchive(
   parts: FirstStartParts,
   restore: RestoreConfig,

@@ -56,7 +56,7 @@ export async function backupOf(
   return backup && (await import('./member-backup.js')).openBackup(backup, memberDir, parts);
 }
 
-/** Returns the ports for opening the member. A founder without data restores it first, if it is told to. */
+/** Returns the ports for opening the member. An initial member without data restores it first, if it is told to. */
 export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts> {
   const { restore, backup } = parts.config;
   const { folders } = parts.storage;

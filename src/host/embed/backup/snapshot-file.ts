@@ -51,7 +51,7 @@ export async function checkSnapshotFile(path: string, { restore, backup }: Serve
   );
 }
 
-/** Builds the database in the restore folder, which must exist. The log is created last. */
+/** Builds the database in the restore directory, which must exist. The log is created last. */
 export async function installSnapshotFile(
   path: string,
   { disk, folders }: MemberStorage,

@@ -154,7 +154,7 @@ export class StandbyServer {
     ];
   }
 
-  /** The error itself is only in the log, because this page needs no login. */
+  /** The error itself is only in the log, because this page needs no authentication. */
   #health(): object {
     const { follower, error } = this.#parts;
     if (this.#copy === undefined)

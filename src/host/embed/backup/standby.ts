@@ -1,6 +1,6 @@
 /**
- * `--standby`: follows an archive until it is promoted, and then leaves the data of a new member. Its copy is kept on
- * disk, so that it can restart and be promoted while the archive is out of reach.
+ * `--standby`: follows an archive until it is promoted, and then leaves the data of a new member. Its replica of the
+ * data is kept on disk, so that it can restart and be promoted while the archive is out of reach.
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -41,7 +41,7 @@ const REQUEST_POLL_MS = 100;
 /** A promotion waits this long for the archive's last entries. */
 const LAST_POLL_MS = 10_000;
 
-/** A copy that was replaced stays this long for the reads in progress. */
+/** A replica that was replaced stays this long for the reads in progress. */
 const RETIREMENT_MS = 30_000;
 
 const NOTE = 'standby.json';
@@ -51,9 +51,9 @@ interface Note {
   readonly name: string;
   readonly timeline: Timeline;
   readonly time: number;
-  /** The copy is further than this after a crash. Release 0.3 does not record it. */
+  /** After a crash, the replica may be ahead of this position. Release 0.3 does not record it. */
   readonly position?: { readonly index: number; readonly link: string };
-  /** Set once the promotion has begun. The copy cannot follow the archive afterwards. */
+  /** Set once the promotion has begun. The replica cannot follow the archive afterwards. */
   readonly origin?: Origin;
 }
 
@@ -204,7 +204,7 @@ class Standby {
     return note;
   }
 
-  /** Resolves when the server is closed, or when a promotion is requested and the copy has the last entries. */
+  /** Resolves when the server is closed, or when a promotion is requested and the replica has the last entries. */
   async #follow(follower: Follower, server: StandbyServer): Promise<void> {
     const { closing, storage } = this.#parts;
     const isRequested = (): boolean => existsSync(promotionRequest(storage.folders));
@@ -274,7 +274,7 @@ class Standby {
   async #originOf(follower: Follower): Promise<Origin> {
     const { timeline, replica } = follower.current!;
     const last = replica.point;
-    // If the archive is out of reach, the copy has the highest revision that can be known.
+    // If the archive is out of reach, the replica has the highest revision that can be known.
     const summaries = this.#error === undefined ? await summarizeAll(this.#archive).catch(() => []) : [];
     return {
       timeline: timeline.id,

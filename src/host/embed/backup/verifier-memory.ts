@@ -13,11 +13,11 @@ const MIB = 1024 * 1024;
 const KEPT_SHARE = 1 / 8;
 const KEPT_BYTES_MAX = 256 * MIB;
 
-/** The least that a verifier needs: the program, and a share of the member's figure, which includes room for deletions. */
+/** The least that a verifier needs: the program, and a share of the member's figure, which includes memory for deletions. */
 const PROGRAM_BYTES = 32 * MIB;
 const DATA_SHARE = 1 / 2;
 
-/** The next look comes before a process that fills memory at this rate has used the room. */
+/** The next check comes before a process that allocates at this rate has used up the available memory. */
 const BYTES_PER_MS = 2 * MIB;
 const LOOK_MS_MIN = 5;
 const LOOK_MS_MAX = 250;
@@ -35,7 +35,10 @@ export function mayFit(memory: MemberMemory): boolean {
   return roomBytes(memory, 0) >= PROGRAM_BYTES + DATA_SHARE * memory.dataBytes;
 }
 
-/** Kills the child once the room is used up. It cannot watch itself, because it loads its index without a pause. */
+/**
+ * Kills the child once the available memory is used up. It cannot watch itself, because it loads its index without a
+ * pause.
+ */
 export function boundMemory(child: ChildProcess, memory: MemberMemory): void {
   let timer: NodeJS.Timeout | undefined;
   const look = (): void => {

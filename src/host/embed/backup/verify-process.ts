@@ -19,7 +19,7 @@ const YOUNG_GENERATION = '--max-semi-space-size=4';
 /** The log names only so many damaged objects. */
 const DAMAGE_SHOWN_MAX = 10;
 
-/** The tool is beside the bundle that this file has become a part of, or in the compiled sources. */
+/** The tool is next to the bundle that this file has become a part of, or in the compiled sources. */
 function toolPath(): string {
   const here = import.meta.url === undefined ? '' : dirname(fileURLToPath(import.meta.url));
   const paths = ['.', '..', '../../../programs/cmd'].map((folder) => join(here, folder, 'quoinutl.js'));

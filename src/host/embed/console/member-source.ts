@@ -17,7 +17,7 @@ import {
 import type { ApiContext, LocalCalls } from '../../../member/api/index.js';
 import { type MemberView, Reason } from '../../../rpc/wire/index.js';
 
-/** A login waits this long for a majority before it settles for the member's own copy of the users. */
+/** An authentication request waits this long for a majority before it settles for the member's own replica of the users. */
 const CATCH_UP_MS = 1000;
 
 export interface MemberSourceParts {

@@ -1,4 +1,4 @@
-/** What a connection may do while it has only a place in the reserve. */
+/** Restricts the calls on a reserved connection: one of the few that are accepted beyond the memory limit for connections. */
 import type { Refusals } from '../../../base/platform/index.js';
 import { Status } from '../../../base/stdx/index.js';
 import type { MethodHandler, ServerCall, ServiceTable } from '../../../rpc/transport/index.js';

@@ -22,7 +22,7 @@ const REAL_TIME_SIGNALS = Array.from({ length: 33 }, (_, i) => 32 + i);
 
 const SIG_IGN = 1;
 
-/** A write that is in progress can add a file while its folder is being removed. */
+/** A write that is in progress can add a file while its directory is being removed. */
 export function removeTree(path: string): void {
   rmSync(path, { recursive: true, force: true, maxRetries: 5, retryDelay: 10 });
 }

@@ -1,4 +1,4 @@
-/** An archive in a folder. Every call is asynchronous, so a network file system that hangs does not block the member. */
+/** An archive in a directory. Every call is asynchronous, so a network file system that hangs does not block the member. */
 
 import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs/promises';
@@ -32,7 +32,7 @@ async function ifPresent<T>(operation: Promise<T>): Promise<T | undefined> {
   }
 }
 
-/** Creates the folder and its missing parents, durably. */
+/** Creates the directory and its missing parents, durably. */
 async function makeFolder(folder: string): Promise<void> {
   if ((await ifPresent(fs.stat(folder))) !== undefined || dirname(folder) === folder) return;
   await makeFolder(dirname(folder));
@@ -50,7 +50,7 @@ async function syncFoldersBelow(folder: string): Promise<void> {
 
 export class FolderStore implements ObjectStore {
   readonly url: string;
-  /** The top-level folders whose names are known to be durable. */
+  /** The top-level directories whose names are known to be durable. */
   readonly #settled = new Set<string>();
   #isTidied = false;
   #isClosed = false;
@@ -110,7 +110,7 @@ export class FolderStore implements ObjectStore {
         for (let folder = dirname(name); folder !== '.'; folder = dirname(folder))
           await fs.rmdir(join(this.url, folder));
       } catch {
-        // The folder is not empty.
+        // The directory is not empty.
       }
     });
   }

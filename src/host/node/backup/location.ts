@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** What the URL and the variables say. Where a setting is undefined, the AWS profile or the default applies. */
+/** What the URL and the environment variables say. Where a setting is undefined, the AWS profile or the default applies. */
 export interface BucketLocation {
   readonly kind: 's3';
   readonly bucket: string;

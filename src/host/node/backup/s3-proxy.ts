@@ -1,4 +1,7 @@
-/** Chooses the proxy for a URL. The rules follow Go's, for which the variables on a host of etcd were written. */
+/**
+ * Chooses the proxy for a URL. The rules follow Go's, because the environment variables on an etcd host were written
+ * for those.
+ */
 import { BlockList, isIP } from 'node:net';
 import type { Environment } from './location.js';
 
@@ -24,7 +27,7 @@ export function routeTo(target: URL, environment: Environment): Route {
   const exceptions = environment[nameOf('NO_PROXY')]?.toLowerCase().match(/[^\s,]+/g) ?? [];
   if ([...THIS_HOST, ...exceptions].some((entry) => covers(entry, host, port))) return DIRECT;
   const proxy = parseProxy(value);
-  // The variable may be set for other programs, as with SOCKS, on a host that can reach the bucket.
+  // The environment variable may be set for other programs, as with SOCKS, on a host that can reach the bucket.
   if (proxy === undefined)
     return { proxy, note: ` (${variable} is ignored: it is not an http:// or https:// URL)` };
   return { proxy, note: ` through the proxy ${proxy.origin} (${variable})` };

@@ -47,7 +47,10 @@ export class Retries {
     this.#beganAt = timing.now();
   }
 
-  /** Returns the pause before the next attempt, or undefined if there is none. `isOutage` is false if the settings are in doubt. */
+  /**
+   * Returns the pause before the next attempt, or undefined if there is none. `isOutage` is false if the settings may
+   * be wrong.
+   */
   pauseAfter(problem: string, isOutage: boolean): number | undefined {
     const { isPatient = true, onRetry } = this.#options;
     const now = this.#timing.now();

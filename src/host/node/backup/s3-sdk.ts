@@ -33,7 +33,7 @@ export interface Exchange<T> {
   readonly error?: ErrorDocument | undefined;
 }
 
-/** What is left out here, the SDK takes from the host's variables and files. */
+/** What is left out here, the SDK takes from the host's environment variables and files. */
 const SETTINGS = {
   // The mode `auto` would query instance metadata.
   defaultsMode: 'legacy',

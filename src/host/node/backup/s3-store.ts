@@ -139,7 +139,7 @@ export class S3Store implements ObjectStore {
     let last = start;
     for (;;) {
       const { objects, token } = await this.#page({ ...common, ...position });
-      // Keys that end with a slash stand for folders. It does no harm if a server repeats the name to start after.
+      // Keys that end with a slash stand for directories. It does no harm if a server repeats the name to start after.
       const page = objects.filter(({ name }) => !name.endsWith('/') && name !== start);
       // The whole page is checked first, because a caller may stop at its first name.
       for (const { name } of page) {
@@ -153,7 +153,7 @@ export class S3Store implements ObjectStore {
       if (token === undefined) return;
       if (token === '' || token === position.ContinuationToken)
         throw this.#unusable('does not continue a listing as ListObjectsV2 requires');
-      // Some gateways refuse start-after beside a token.
+      // Some gateways refuse start-after together with a continuation token.
       position = { ContinuationToken: token };
     }
   }
@@ -208,8 +208,8 @@ const isDenial = (error: unknown): boolean =>
   error instanceof BackupError && error.fault?.detail === 'HTTP 403 AccessDenied';
 
 /**
- * S3 sorts by the bytes of UTF-8, which differs from JavaScript's order only beyond ASCII. SeaweedFS sorts folder by
- * folder, so it puts `a/b` before `a.b`. A restore depends on neither difference.
+ * S3 sorts by the bytes of UTF-8, which differs from JavaScript's order only beyond ASCII. SeaweedFS sorts directory by
+ * directory, so it puts `a/b` before `a.b`. A restore depends on neither difference.
  */
 function isBefore(first: string, second: string): boolean {
   return (

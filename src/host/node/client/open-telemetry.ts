@@ -31,7 +31,7 @@ const SPAN_KIND_CLIENT = 2;
 const SPAN_STATUS_ERROR = 2;
 const NO_TRACE = '0'.repeat(32);
 
-/** The package, if it is installed beside the program. */
+/** The package, if it is installed next to the program. */
 export function findOpenTelemetry(): OpenTelemetryApi | undefined {
   try {
     return loadPackage<OpenTelemetryApi>('@opentelemetry/api');

@@ -21,7 +21,7 @@ export class FileSpool implements BoltSource {
     this.#handle = handle;
   }
 
-  /** Rejects with the system's error if there is no room for it at `path`. */
+  /** Rejects with the system's error if there is not enough free disk space for it at `path`. */
   static async open(path: string): Promise<FileSpool> {
     const handle = await open(path, 'w+', 0o600);
     // An unlinked file also disappears after a crash.

@@ -1,6 +1,6 @@
 /**
  * A log file that is rotated when it grows too large, as lumberjack does for etcd: `x.log` becomes
- * `x-2006-01-02T15-04-05.000.log` beside it, and old ones are removed by number and by age, or compressed.
+ * `x-2006-01-02T15-04-05.000.log` in the same directory, and old ones are removed by number and by age, or compressed.
  */
 
 import { close, fchmod, fstat, fstatSync, open, openSync } from 'node:fs';
@@ -17,7 +17,7 @@ export interface LogRotation {
   readonly bytesMax: number;
   /** Files older than this are removed; 0: never. */
   readonly daysMax: number;
-  /** Files that are kept beside the one in use; 0: all. */
+  /** Files that are kept in addition to the one in use; 0: all. */
   readonly backupsMax: number;
   /** Names have the local time instead of UTC. */
   readonly isLocalTime: boolean;

@@ -1,4 +1,4 @@
-/** Temporary files in a folder of the member, since the system's temporary folder may be memory. */
+/** Temporary files in one of the member's directories, since the system's temporary directory may be held in memory. */
 import { close, fdatasync, openSync, readSync, statfsSync, unlinkSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { LogSink, TemporaryFile, TemporaryFiles } from '../../../base/platform/index.js';

@@ -15,7 +15,7 @@ import { inputTurns } from '../net/input-turns.js';
 
 /** Maximum total size of a request's headers, the same as for HTTP/2. */
 export const HEADER_BYTES_MAX = 65_536;
-/** The memory of a request with its response and its call, and that of a header's name or value beside its text. */
+/** The memory of a request with its response and its call, and that of a header's name or value in addition to its text. */
 const REQUEST_BYTES = 5000;
 const STRING_BYTES = 80;
 /** A head of tiny headers takes this multiple of its text, up to Node.js's limit on their number. */

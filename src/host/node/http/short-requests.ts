@@ -32,7 +32,7 @@ export interface ShortRequestsOwner {
   handOver(): void;
 }
 
-/** The memory of a parsed header beside its text. */
+/** The memory of a parsed header in addition to its text. */
 const HEADER_BYTES = 200;
 
 const NOTHING = Buffer.alloc(0);

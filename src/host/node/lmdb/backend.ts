@@ -57,11 +57,11 @@ export class LmdbBackend implements ReplaceableBackend {
   }
 
   /**
-   * Opens the database at `path` (a file; lmdb keeps `<path>-lock` beside it), or makes it. Rejects with
+   * Opens the database at `path` (a file; lmdb keeps `<path>-lock` next to it), or makes it. Rejects with
    * {@link CorruptBackendError} when the file is damaged.
    */
   static async open(path: string): Promise<LmdbBackend> {
-    // A copy left by a crash was never in use.
+    // If a crash interrupted a defragmentation, its new file was never in use.
     removeLmdbFiles(path + COPY_SUFFIX);
     return new LmdbBackend(path, await LmdbEnvironment.open(path));
   }
@@ -278,7 +278,7 @@ export class LmdbBackend implements ReplaceableBackend {
 
 const statsOf = (path: string) => statSync(path, { bigint: true, throwIfNoEntry: false });
 
-/** Removes the files if opening fails, so that a failed copy uses no disk space. */
+/** Removes the files if opening fails, so that a failed defragmentation uses no disk space. */
 async function openFresh(path: string): Promise<LmdbEnvironment> {
   try {
     return await LmdbEnvironment.open(path);

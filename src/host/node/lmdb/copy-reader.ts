@@ -1,7 +1,7 @@
 /**
- * Reads what a copy lacks, one slice at a time. Each slice comes from a new view, so the original goes on reusing its pages, and
- * records that are appended meanwhile are simply read when their turn comes. For any other change only the key is remembered, and
- * its record is read again.
+ * Reads the records that the new file of a defragmentation lacks, one slice at a time. Each slice comes from a new
+ * view, so the original goes on reusing its pages, and records that are appended meanwhile are simply read when their
+ * turn comes. For any other change only the key is remembered, and its record is read again.
  */
 import {
   ByteReader,
@@ -29,9 +29,9 @@ export interface Change {
 export interface Slice {
   /** They are valid until the next slice is read. */
   readonly changes: Change[];
-  /** The size of the records that the copy has not had before. */
+  /** The size of the records that the new file has not had before. */
   bytes: number;
-  /** True if the copy now has all finished commits. */
+  /** True if the new file now has all finished commits. */
   isLast: boolean;
 }
 
@@ -46,7 +46,7 @@ export class CopyReader implements CommitObserver {
   /** The changed keys of finished commits. */
   readonly #changed: ByteReader[] = [];
   #changedBytes = 0;
-  /** The size of the records that have been appended since the copy began. */
+  /** The size of the records that have been appended since the defragmentation began. */
   addedBytes = 0;
 
   /** A slice and the remembered keys each take about `bytesMax`. */

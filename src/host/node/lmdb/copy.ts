@@ -1,6 +1,7 @@
 /**
- * Copies an environment into a new file while it serves traffic, because lmdb reuses free pages but never shrinks its file. The copy
- * is synced only now and then, and holds back commits only while it takes its last records (decision 22).
+ * Defragments an lmdb environment by copying it into a new file while it serves traffic, because lmdb reuses free pages
+ * but never shrinks its file. The new file is synced only now and then, and commits are held back only while the last
+ * records are copied (decision 22).
  */
 import { statfsSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
@@ -18,7 +19,10 @@ import { removeLmdbFiles } from './files.js';
 
 /** Unsynced pages count towards a container's memory, and a long sync delays those of the log. etcd syncs about every 12 MB. */
 const SYNC_BYTES = 16 * 1024 * 1024;
-/** The copy ends if writes add at most this much for each byte that it takes, after a head start of this share of the data. */
+/**
+ * The defragmentation can finish if writes add at most this much for each byte that it copies, after a head start of
+ * this share of the data.
+ */
 const WRITTEN_PER_COPIED_MAX = 3 / 4;
 const HEAD_START_SHARE = 1 / 4;
 
@@ -28,7 +32,7 @@ interface HeldCommit {
   readonly reject: (error: unknown) => void;
 }
 
-/** The copy was abandoned, and the original is unchanged. */
+/** The defragmentation was abandoned, and the original is unchanged. */
 export class CopyAbandonedError extends Error {}
 
 export class LmdbCopy implements RunningDefragmentation {
@@ -69,7 +73,7 @@ export class LmdbCopy implements RunningDefragmentation {
     return this.#held !== undefined;
   }
 
-  /** Calls `send` when the copy has ended, whatever its outcome. Call this only while {@link holdsCommits}. */
+  /** Calls `send` when the defragmentation has ended, whatever its outcome. Call this only while {@link holdsCommits}. */
   hold(send: HeldCommit['send']): Promise<void> {
     return new Promise((resolve, reject) => void this.#held!.push({ send, resolve, reject }));
   }
@@ -86,7 +90,10 @@ export class LmdbCopy implements RunningDefragmentation {
     this.#settleHeld(({ resolve }) => resolve());
   }
 
-  /** Once the copy is durable and has every commit, calls `takeOver` to make it the backend's content. The caller removes what a failure leaves. */
+  /**
+   * Once the new file is durable and has every commit, calls `takeOver` to make it the backend's content. The caller
+   * removes what a failure leaves.
+   */
   async run(takeOver: (copy: LmdbEnvironment) => void | Promise<void>): Promise<void> {
     let copy: LmdbEnvironment | undefined;
     try {
@@ -146,7 +153,7 @@ export class LmdbCopy implements RunningDefragmentation {
       this.#copiedBytes += bytes;
       isDone = isLast;
       this.#checkRoom(0);
-      // A copy that falls behind the writes syncs less often.
+      // A defragmentation that falls behind the writes syncs less often.
       const isDue = this.#copiedBytes - this.#syncedBytes >= SYNC_BYTES * (this.#addedShare < 1 / 2 ? 1 : 4);
       if (isDue && !this.holdsCommits) await this.#sync(file);
       if (!this.holdsCommits) await this.#control.rest(workedMs);

@@ -162,7 +162,7 @@ export class LmdbEnvironment {
   }
 
   /**
-   * Opens the database at `path` (a file; lmdb keeps `<path>-lock` beside it), or makes it. Rejects with
+   * Opens the database at `path` (a file; lmdb keeps `<path>-lock` next to it), or makes it. Rejects with
    * {@link CorruptBackendError} when the file is damaged.
    */
   static async open(path: string, mode: OpenMode = 'durable'): Promise<LmdbEnvironment> {

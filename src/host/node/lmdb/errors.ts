@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { DiskError, type DiskErrorCode } from '../../../base/platform/index.js';
 import { CorruptBackendError, checkLmdbFile } from './check.js';
 
-/** With less room than this, a failed commit is blamed on the full disk. */
+/** With less free disk space than this, a failed commit is blamed on the full disk. */
 const FREE_BYTES_MIN = 1024 * 1024;
 
 /** The errors that lmdb raises only if its file is not what it wrote. */

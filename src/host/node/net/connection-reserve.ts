@@ -1,6 +1,7 @@
 /**
- * A few client connections beyond the memory budget, so that an operator can still free memory (decision 16). A connection keeps
- * its place only until another needs it: it then has to leave if it is idle, or has had its turn.
+ * Reserved connections: a few client connections that are accepted beyond the memory budget, so that an operator can
+ * still free memory (decision 16). A connection keeps its place only until another needs it: it then has to leave if it
+ * is idle, or has had its turn.
  *
  * A crowd that reconnects at once would take every place that becomes free. So while the operator is needed, new connections wait
  * in a queue, unread and therefore cheaply. At other times they are refused, which makes their clients back off.
@@ -40,7 +41,7 @@ export interface Occupant {
 
 export interface Applicant {
   readonly socket: Socket;
-  /** Moves the connection into the regular budget, if that has room now. */
+  /** Moves the connection into the regular budget, if that has capacity now. */
   promote(): boolean;
   /** Is called when a connection that had to wait may be served. */
   serve(): void;

@@ -8,16 +8,22 @@ import { noteActivity } from '../../../base/stdx/index.js';
 
 /** This much is a part of an idle connection's size. */
 const INCLUDED_BYTES = 3072;
-/** Beyond their own room, the connections may borrow this share of the limit for the data, if it is free. */
+/** Beyond their own budget, the connections may borrow this share of the limit for the data, if it is free. */
 const BORROWED_SHARE = 1 / 2;
-/** An eviction frees this share of the own room as well, so that the next chunk does not need another. */
+/** An eviction frees this share of the connections' own budget as well, so that the next chunk does not need another. */
 const SLACK_SHARE = 1 / 8;
 /** Responses are also queued and sent without any input, so a change is followed by a recount. */
 const RECOUNT_MS = 100;
-/** Callers without a login keep this share of the own room, so that probes and logins pass beside one that has logged in. */
+/**
+ * Unauthenticated callers keep this share of the connections' own budget, so that an authenticated caller cannot crowd
+ * out probes and authentication requests.
+ */
 const ANONYMOUS_SHARE = 1 / 2;
 
-/** A connection may have one call open for so many bytes of the own room. A dozen busy connections then fit into it. */
+/**
+ * A connection may have one call open for so many bytes of the connections' own budget. A dozen busy connections then
+ * fit into it.
+ */
 const BYTES_PER_CALL = 16_384;
 
 /** The calls that a client is asked to have open at most, apart from the open-ended ones. */
@@ -33,7 +39,7 @@ export interface Holder {
 
 export interface HeldMemoryParts {
   plan(): MemoryPlan;
-  /** True if the memory has room for this much beyond what is counted. */
+  /** True if this much memory is available beyond what is counted. */
   hasRoom(bytes: number): boolean;
   /** Is called when the holders may not fit. It must close those that {@link HeldMemory.excess} names. */
   onShort(): void;
@@ -49,7 +55,7 @@ export class HeldMemory {
     this.#parts = parts;
   }
 
-  /** What exceeds the own room, and so counts like the connections themselves. */
+  /** What exceeds the connections' own budget, and so counts like the connections themselves. */
   get borrowedBytes(): number {
     return this.#bytes === 0 ? 0 : Math.max(0, this.#bytes - this.#ownBytes);
   }
@@ -72,7 +78,7 @@ export class HeldMemory {
     this.#count(holder, 0);
   }
 
-  /** Counts anew, and yields holders until the others fit: those that hold most, and those without a login first. */
+  /** Counts anew, and yields holders until the others fit: those that hold most, and unauthenticated ones first. */
   *excess(): Generator<Holder> {
     for (const holder of this.#holders) this.#count(holder, holder.heldBytes);
     const slackBytes = this.#ownBytes * SLACK_SHARE;

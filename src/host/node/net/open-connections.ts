@@ -1,9 +1,9 @@
 /**
- * Limits accepted connections across all ports, to leave descriptors for the log, the database and peer
- * connections. Like etcd, we accept clients up to the open file limit minus 150; peers may use some of those
- * 150. Connections above the limit are closed, and may retry. The connections that forward requests to the leader
- * count too. Clients' connections are also limited by the memory, which never keeps a peer out, and beyond that limit
- * they share a small reserve.
+ * Limits accepted connections across all ports, to leave descriptors for the log, the database and peer connections.
+ * Like etcd, we accept clients up to the open file limit minus 150; peers may use some of those 150. Connections above
+ * the limit are closed, and may retry. The connections that forward requests to the leader count too. Clients'
+ * connections are also limited by the memory, which never keeps a peer out, and beyond that limit they share a few
+ * reserved connections.
  */
 import type { Socket } from 'node:net';
 import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
@@ -44,7 +44,7 @@ export class OpenConnections {
   readonly plan: () => MemoryPlan;
   /** The server counts its refused requests here too. */
   readonly refusals: Refusals;
-  /** A member replaces this, because its data and its watchers share the room. */
+  /** A member replaces this, because its data and its watchers share the available memory. */
   hasRoom = (bytes: number, heapBytes: number): boolean => {
     const { dataBytes, burstBytes, leaseBytes, heapBurstBytes } = this.plan();
     return (
@@ -52,7 +52,7 @@ export class OpenConnections {
       this.heapBytes + heapBytes <= leaseBytes + heapBurstBytes
     );
   };
-  /** A member replaces this too. It is true while only an operator can make room. */
+  /** A member replaces this too. It is true while only an operator can free memory. */
   needsOperator = (): boolean => false;
   /** A member replaces this. */
   hasLogin = (_call: ServerCall): boolean => false;
@@ -96,8 +96,8 @@ export class OpenConnections {
   }
 
   /**
-   * Counts a connection until it is closed, or closes it at once. Returns whether it may be served now. With `serveLater`, it
-   * may be left open to wait for the reserve.
+   * Counts a connection until it is closed, or closes it at once. Returns whether it may be served now. With
+   * `serveLater`, it may be left open to wait for a reserved connection.
    */
   admit(socket: Socket, side: ConnectionSide, kind: ConnectionKind = {}, serveLater?: () => void): boolean {
     if (this.#open >= this.#maxFor(side) && !closeIdle())

@@ -88,7 +88,7 @@ export class PendingStream implements ByteStream {
     const hasRoom = stream.writeAll(this.#waiting);
     this.#waiting = [];
     if (this.#isEnded) stream.end();
-    // If the stream has no room, it calls `onDrain` itself later.
+    // If the stream's buffer is full, it calls `onDrain` itself later.
     else if (hasRoom) this.#handlers.onDrain();
   }
 }

@@ -59,7 +59,7 @@ export class SocketWriter {
     try {
       return this.#isFree() ? writeNow(this.#fd, bytes, 0, length) : 0;
     } catch {
-      // No room, or an error that the stream meets again.
+      // The socket's buffer is full, or there is an error that the stream meets again.
       return 0;
     }
   }

@@ -2,8 +2,8 @@
 import { Module } from 'node:module';
 
 /**
- * Packages are looked for beside this file, and then beside the program: a CommonJS bundle has no `import.meta`, and webpack
- * replaces it with a path on the machine that built the bundle.
+ * Packages are looked for next to this file, and then next to the program: a CommonJS bundle has no `import.meta`, and
+ * webpack replaces it with a path on the machine that built the bundle.
  */
 function requires(): NodeJS.Require[] {
   // webpack would take over a plain call of `createRequire`.

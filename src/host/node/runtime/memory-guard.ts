@@ -36,7 +36,7 @@ export interface GuardedProcess {
   collect(isThorough?: boolean): void;
 }
 
-/** Returns the check, which collects whenever half of the room that the last collection left has been used. */
+/** Returns the check, which collects whenever half of the available memory that the last collection left has been used. */
 export function guardOf(process: GuardedProcess, memory: number): () => number {
   const kept = Math.min(KEPT_BYTES_MAX, memory * KEPT_SHARE);
   const limitAfter = (used: number): number =>

@@ -9,7 +9,10 @@ import { anonymousBytes } from './memory-limit.js';
 import { nodeOptions } from './node-options.js';
 import { promptCollection } from './spare-memory.js';
 
-/** The room follows the load, so that the heap is marked about this often. A marking takes some 50 ms of CPU time. */
+/**
+ * The headroom of the heap follows the load, so that the heap is marked about this often. A marking takes some 50 ms of
+ * CPU time.
+ */
 const MARKING_INTERVAL_MS = 5000;
 /** A semi-space and the buffers that are still young take about half of this. */
 const ROOM_BYTES_MIN = 24 * 1024 * 1024;
@@ -24,7 +27,7 @@ const PERCENT_MAX = 300;
 const SHORT_PERCENT_MIN = 5;
 const SHORT_PERCENT_MAX = 50;
 
-/** The next room, if the last one was used up in this time. */
+/** The next headroom, if the last one was used up in this time. */
 export function roomAfter(roomBytes: number, tookMs: number): number {
   return Math.max(
     ROOM_BYTES_MIN,
@@ -55,7 +58,7 @@ export function paceOldGeneration(memoryBytes: () => number): void {
     if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`);
     percent = wanted;
   };
-  // V8 sets its limit only after a marking, so a light load would slowly fill the room of the burst before it.
+  // V8 sets its limit only after a marking, so a light load would slowly fill the headroom of the burst before it.
   const endBurst = (): void => {
     roomBytes = ROOM_BYTES_MIN;
     look();

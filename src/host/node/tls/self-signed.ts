@@ -34,7 +34,7 @@ export async function selfSignedPair(options: SelfSignedOptions): Promise<SelfSi
   makeFolder(options.folder, 0o700);
   const { cert, key } = await makePair(options);
   syncParents(options.folder);
-  // The certificate is removed first and published last, so that a crash never leaves it beside another key.
+  // The certificate is removed first and published last, so that a crash never leaves it together with another key.
   rmSync(pair.certFile, { force: true });
   syncFolder(options.folder);
   await publishContent(pair.keyFile, key);

@@ -56,7 +56,7 @@ interface Line<T> {
   servedAt: number;
 }
 
-/** A request that the intake counts is bounded there. */
+/** A request that the transport's request memory budget counts is already bounded by that budget. */
 const bytesOf = ({ call, requestBytes }: Waiting): number =>
   requestBytes === undefined ? 0 : (call.isMetered === true ? 0 : requestBytes) + WAITING_CALL_BYTES;
 
@@ -66,7 +66,7 @@ export class FairQueue<T extends Waiting = Waiting> {
   #count = 0;
   #bytes = 0;
   #checks = 0;
-  /** The bytes of requests that the intake counts, and that were added since the last sweep. */
+  /** The bytes of requests that the request memory budget counts, and that were added since the last sweep. */
   #unsweptBytes = 0;
   #isChecking = false;
   /** The line that was last found to have most bytes. */
@@ -155,7 +155,7 @@ export class FairQueue<T extends Waiting = Waiting> {
     this.#account(line, entry, -1);
   }
 
-  /** The intake forgets a request when its call is cancelled, so the queue must not keep many of those. */
+  /** The request memory budget forgets a request when its call is cancelled, so the queue must not keep many of those. */
   #sweep(addedBytes: number): void {
     this.#unsweptBytes += addedBytes;
     if (this.#unsweptBytes < this.#options.bytesMax() * UNSWEPT_SHARE) return;

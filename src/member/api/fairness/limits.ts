@@ -79,7 +79,10 @@ export const VOLUME_RESERVE_BYTES = 256 * 1024 * 1024;
 /** The files are flushed in small steps, so that the log's syncs do not wait long. Reads pause at the second size. */
 export const FILE_FLUSH_BYTES = 4 * 1024 * 1024;
 export const FILE_UNFLUSHED_BYTES_MAX = 12 * 1024 * 1024;
-/** A file that is not read is closed after the first time, or after the second if another response waits for its room. */
+/**
+ * A file that is not read is closed after the first time, or after the second if another response waits for its disk
+ * space.
+ */
 export const FILE_IDLE_MS_MAX = 60_000;
 export const FILE_STALLED_MS = 5000;
 export const FILE_POLL_MS = 100;

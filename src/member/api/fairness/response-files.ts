@@ -1,7 +1,7 @@
 /**
  * Temporary files for the responses that do not fit into memory. A response is written completely before it is sent,
  * because a gRPC message states its length first, and because the store must never wait for a client. The files have a
- * common limit, leave the log its room on the volume, and are closed if their clients stop reading.
+ * common limit, leave enough free space for the log on the volume, and are closed if their clients stop reading.
  */
 import type { Clock, Refusals, TemporaryFile, TemporaryFiles, Timer } from '../../../base/platform/index.js';
 import { assert, noteActivity, type PieceFile } from '../../../base/stdx/index.js';
@@ -43,7 +43,7 @@ export class ResponseFile implements PieceFile {
   unflushedBytes = 0;
   usedAt = 0;
   isClosed = false;
-  /** True if the last bytes were refused while other files took up room. */
+  /** True if the last bytes were refused while other files took up disk space. */
   isCrowdedOut = false;
   /** The file is closed if this call ends. */
   call: ServerCall | undefined;
@@ -158,7 +158,10 @@ export class ResponseFiles {
     return this.#open.size < FILES_MAX && this.#fits(bytes, 1);
   }
 
-  /** Runs a call once there is room for its bytes, or no other file is left. Meanwhile stalled clients lose their files. */
+  /**
+   * Runs a call once there is disk space for its bytes, or no other file is left. Meanwhile stalled clients lose their
+   * files.
+   */
   wait(share: Share, waiting: WaitingForRoom): void {
     this.#queue.add(share, waiting);
     this.#schedule();
@@ -174,7 +177,10 @@ export class ResponseFiles {
     return this.#parts.clock.now();
   }
 
-  /** A write that is being applied cannot wait. It found room before it was proposed, which others may have taken since. */
+  /**
+   * A write that is being applied cannot wait. There was disk space for it before it was proposed, which others may
+   * have taken since.
+   */
   mayGrow(file: ResponseFile, bytes: number, isApplied: boolean): boolean {
     const factor = isApplied ? 2 : 1;
     const isNew = file.handle === undefined;

@@ -70,7 +70,7 @@ export class Shares {
     return this.#listed;
   }
 
-  /** True if a light client is active beside heavy ones. */
+  /** True if a light client is active at the same time as heavy ones. */
   get isProtecting(): boolean {
     return this.#period < this.#protectedUntil;
   }

@@ -1,6 +1,7 @@
 /**
  * Shares a member fairly among its clients, and bounds the memory that they can make it hold
- * (docs/decisions/0013-fair-shares.md). Raft's messages, lease renewals and health checks pass none of these gates.
+ * (docs/decisions/0013-fair-shares.md). Raft's messages, lease renewals and health checks bypass all of this admission
+ * control.
  */
 import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
 import { type Clock, Refusals, type TemporaryFiles } from '../../../base/platform/index.js';

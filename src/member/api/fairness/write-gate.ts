@@ -1,6 +1,7 @@
 /**
- * Limits the cost of the writes between their proposal and their response, because each new write waits for all of them.
- * The limit is wide while the clients are alike, and narrow while a light client is active beside heavy ones.
+ * Write admission control. It limits the cost of the writes between their proposal and their response, because each new
+ * write waits for all of them. The limit is wide while the clients are alike, and narrow while a light client is active
+ * at the same time as heavy ones.
  */
 import type { Clock, Phase, Refusals } from '../../../base/platform/index.js';
 import { assert, discardPieces, heldBytesOfPieces, type Piece } from '../../../base/stdx/index.js';
@@ -19,7 +20,7 @@ import {
 import type { ResponseBudget } from './response-budget.js';
 import type { Share, Shares } from './shares.js';
 
-/** What the gate knows of Raft. A standby has no term. */
+/** What admission control knows of Raft. A standby has no term. */
 export interface LeaderView {
   readonly hasLeader: boolean;
   readonly term?: number;
@@ -39,7 +40,7 @@ export interface WriteGateParts {
   readonly member: LeaderView;
 }
 
-/** A write that has passed the gate. */
+/** A write that has been admitted. */
 class Passed implements Waiter {
   readonly #gate: WriteGate;
   readonly call: ServerCall;
@@ -160,7 +161,7 @@ export class WriteGate {
     return this.#parts.responses.endWrite(call, responseBytes);
   }
 
-  /** Proposals that were lost with the old leader only end when they time out, and must not close the gate until then. */
+  /** Proposals that were lost with the old leader only end when they time out, and must not block new writes until then. */
   #noteTerm(): void {
     const { member } = this.#parts;
     if (member.term === this.#term || !member.hasLeader) return;
@@ -189,7 +190,8 @@ export class WriteGate {
 
   readonly #serve = (): void => {
     this.#isScheduled = false;
-    // The room that timeouts leave is of no use without a leader, and the error of the queue makes clients try another member.
+    // The capacity that timeouts free is of no use without a leader, and the error of the queue makes clients try
+    // another member.
     this.#waitsForLeader = !this.#parts.member.hasLeader;
     if (!this.#waitsForLeader) this.#queue.serve(this.#hasRoom);
   };

@@ -17,7 +17,7 @@ import type { Caller } from './caller.js';
 export interface CallResponse {
   /** Bytes that the client has not taken yet. */
   readonly bufferedBytes: number;
-  /** Sends one message, whose bytes are valid only during the call. Returns whether there is room for more. */
+  /** Sends one message, whose bytes are valid only during the call. Returns whether the buffer can take more. */
   message(bytes: Uint8Array, start: number, end: number): boolean;
   /** Like {@link message}, for pieces that do not change any more. */
   pieces(pieces: readonly Piece[]): boolean;

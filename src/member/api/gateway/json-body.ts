@@ -32,7 +32,7 @@ export interface BodyParts {
 }
 
 export class JsonBody implements Outlet {
-  /** Called when there is room again after a method has returned false. */
+  /** Called when the buffer can take data again after a method has returned false. */
   onDrain: (() => void) | undefined;
   readonly #type: MessageType<unknown>;
   readonly #envelope: Envelope;
@@ -86,7 +86,7 @@ export class JsonBody implements Outlet {
     this.#unsent?.forget(this);
   }
 
-  /** Sends a short message while the body is idle. Returns whether there is room for more. */
+  /** Sends a short message while the body is idle. Returns whether the buffer can take more. */
   sendShort(bytes: Uint8Array): boolean {
     return this.#writer.write(shortJson(this.#type, bytes, this.#envelope));
   }

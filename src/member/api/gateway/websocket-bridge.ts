@@ -124,7 +124,7 @@ function answer(socket: WebSocketPort, { body }: HttpResponse): void {
 class FrameWriter implements BodyWriter {
   onDrain: (() => void) | undefined;
   readonly #socket: WebSocketPort;
-  /** A writer waits for room. */
+  /** A writer waits for the buffer to drain. */
   #isAwaited = false;
   /** A message has been begun and not ended. */
   #isMidLine = false;

@@ -6,7 +6,7 @@ import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/
 import type { Endpoint } from './endpoint.js';
 import { NOT_FOUND, TEXT_HEADERS } from './endpoint.js';
 
-/** Files by their path in the page's folder, with forward slashes. */
+/** Files by their path in the page's directory, with forward slashes. */
 export type Assets = ReadonlyMap<string, Uint8Array>;
 
 const ROOT = '/lab/';

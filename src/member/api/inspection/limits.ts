@@ -1,4 +1,4 @@
-/** The bounds of the inspection service. They keep its cost small beside the clients' work. */
+/** The bounds of the inspection service. They keep its cost small compared with the clients' work. */
 
 /** The most children, hits, revisions or changes of one revision in a response. */
 export const PAGE_ITEMS_MAX = 1000;

@@ -23,7 +23,7 @@ export const SNAPSHOT_UNHASHED_BYTES_MAX = 768 * 1024;
 export const SNAPSHOT_STREAMS_MAX = 8;
 export const RESPONSE_BYTES_PER_SNAPSHOT = 48 * 1024 * 1024;
 
-/** After calls have waited this long for their turn, one more snapshot is sent beside the others. */
+/** After calls have waited this long for their turn, one more snapshot is sent at the same time as the others. */
 export const SNAPSHOT_WAIT_MS = 2000;
 
 /** The interval for polling the backend's committed index. A commit takes two syncs. */

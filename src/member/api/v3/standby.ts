@@ -1,4 +1,4 @@
-/** The services of a standby: serializable reads, logins and its status. It has a copy of the state, but no log. */
+/** The services of a standby: serializable reads, authentication and its status. It has a replica of the state, but no log. */
 
 import type { Clock, LogSink } from '../../../base/platform/index.js';
 import { ByteWriter } from '../../../base/stdx/index.js';
@@ -101,7 +101,7 @@ export class StandbyServices {
 
   readonly userOf = (call: ServerCall): string | undefined => this.#context && knownUser(this.#context, call);
 
-  /** Serves this copy from now on, or nothing. */
+  /** Serves this replica from now on, or nothing. */
   serve(copy: StandbyCopy | undefined): void {
     this.#context?.logins.stop();
     this.#context = copy && contextOf(this.#parts, copy);
@@ -131,7 +131,7 @@ function contextOf(
   { machine, header }: StandbyCopy,
 ): ReadContext {
   const readBarrier: Member['readBarrier'] = (read) => read(READ_ONLY);
-  // The only proposal is a login. Its token is valid on this standby alone.
+  // The only proposal is an authentication request. Its token is valid on this standby alone.
   const propose: Member['propose'] = (_kind, body, start, end, waiter) => {
     const issue = TokenIssue.decode(body, start, end);
     const token = `${issue.token}.${machine.appliedIndex}`;

@@ -1,4 +1,4 @@
-/** Fingerprints of the entries in blocks, by which a member recognizes its own history. */
+/** Fingerprints of the entries in blocks, by which a member recognizes the log of its own cluster incarnation. */
 import { crc32c } from '../../../base/stdx/index.js';
 import { isRequest } from './link.js';
 import type { Fingerprint } from './records.js';

@@ -1,13 +1,13 @@
 /**
- * The link of an entry is a hash of the last request up to it. Each request has a unique ID, so two histories with the
- * same link at an index are equal up to there. A segment's name has the links before and after it, which chains segments.
+ * The link of an entry is a hash of the last request up to it. Each request has a unique ID, so two logs with the same
+ * link at an index are equal up to there. A segment's name has the links before and after it, which chains segments.
  */
 
 import { crc32c, encodeUtf8 } from '../../../base/stdx/index.js';
 import { EntryKind } from '../../../raft/index.js';
 import { type Block, BlockCursor } from './segment.js';
 
-/** Empty entries and conf changes can be the same in two histories, and do not change a restored state. */
+/** Empty entries and conf changes can be the same in two cluster incarnations, and do not change a restored state. */
 export const isRequest = ({ kind, data }: { kind: EntryKind; data: Uint8Array }): boolean =>
   kind === EntryKind.NORMAL && data.length > 0;
 

@@ -3,7 +3,8 @@
  * listing is enough to plan a restore. They sort by log index.
  *
  * A link is a checksum of a request, from which a short value can be computed. The names in an encrypted archive
- * therefore have unknown links. Those of a segment follow in encrypted form, and that of a base is in its manifest.
+ * therefore have unknown links. Those of a segment follow in encrypted form, and that of a base snapshot is in its
+ * manifest.
  */
 import type { LinkCipher } from '../ports.js';
 
@@ -14,7 +15,10 @@ export interface Point {
   readonly time: number;
 }
 
-/** A place in one history. `link` is that of the entry `index` (see `link.ts`), or empty if it is unknown. */
+/**
+ * A position in the log of one cluster incarnation. `link` is that of the entry `index` (see `link.ts`), or empty if it
+ * is unknown.
+ */
 export interface Position {
   readonly index: number;
   readonly link: string;
@@ -24,7 +28,7 @@ export interface BaseName extends Point, Position {
   readonly name: string;
   /** The ID of the member that uploaded it, in hexadecimal. */
   readonly writer: string;
-  /** The age of the timeline when the base was taken. Release 0.3 does not record it. */
+  /** The age of the timeline when the base snapshot was taken. Release 0.3 does not record it. */
   readonly ageMs: number | undefined;
 }
 
@@ -105,7 +109,7 @@ export function baseOfPart(part: string): BaseName | undefined {
 export const segmentFolder = (timeline: string, level: number): string =>
   level === 0 ? `${timeline}/log/` : `${timeline}/merged/${level}/`;
 
-/** The start of the names of segments that end at `index`. Two levels of folders keep directories small. */
+/** The start of the names of segments that end at `index`. Two levels of subdirectories keep each directory small. */
 export function segmentPrefix(timeline: string, level: number, index: number): string {
   const digits = padded(index);
   const folders = level === 0 ? `${digits.slice(0, 8)}/${digits.slice(8, 12)}/` : '';

@@ -3,7 +3,7 @@ import type { Position } from './names.js';
 
 export const FORMAT_VERSION = 1;
 
-/** Identifies a log entry. A request contains a unique ID, so equal fingerprints mean equal histories up to there. */
+/** Identifies a log entry. A request contains a unique ID, so equal fingerprints mean equal logs up to there. */
 export interface Fingerprint {
   readonly index: number;
   readonly term: number;
@@ -25,7 +25,7 @@ export interface End {
   readonly time: number;
 }
 
-/** One history of one cluster. */
+/** The backup of one incarnation of one cluster. */
 export interface Timeline {
   readonly format: number;
   readonly id: string;
@@ -35,13 +35,13 @@ export interface Timeline {
   readonly parent?: Parent | undefined;
   /** An entry from the time of its creation. */
   readonly anchor?: Fingerprint | undefined;
-  /** The identity of the cluster's history, if it had one. */
+  /** The identity of the cluster incarnation, if it had one. */
   readonly history?: string | undefined;
   /** The timelines whose place it takes, as they were at its creation. Release 0.3 does not record this. */
   readonly follows?: Readonly<Record<string, End>> | undefined;
-  /** A place in the other history, if the cluster left the parent because another one wrote there too. */
+  /** A position in the other cluster's log, if the cluster left the parent because another one wrote there too. */
   readonly rival?: Position | undefined;
-  /** True if that history had a later term, as the copy of a member has after its start. */
+  /** True if that log had a later term, as the clone of a member has after its start. */
   readonly isDisplaced?: boolean | undefined;
   /** The last state in the parent that is known to be this cluster's, if it was displaced or had no proof. */
   readonly shared?: { readonly index: number; readonly revision: number } | undefined;
@@ -51,12 +51,12 @@ export interface Timeline {
   readonly isCold?: boolean;
 }
 
-/** Written after the parts of a base, which it completes. */
+/** Written after the parts of a base snapshot, which it completes. */
 export interface BaseManifest {
   readonly parts: number;
   /** The size of the snapshot file. */
   readonly bytes: number;
-  /** The link of the base, if its name must not show that. */
+  /** The link of the base snapshot, if its name must not show that. */
   readonly link?: string;
 }
 

@@ -79,8 +79,8 @@ function nodeBefore(nodes: readonly Node[], segment: SegmentName): Node | undefi
 }
 
 /**
- * Like {@link chainsFrom}, but with one chain for each history. Two members of one cluster can leave two chains that
- * agree. More than one result means that two clusters have written to the timeline.
+ * Like {@link chainsFrom}, but with one chain for each cluster incarnation. Two members of one cluster can leave two
+ * chains that agree. More than one result means that two clusters have written to the timeline.
  */
 export async function branchesFrom(
   archive: Archive,
@@ -96,7 +96,7 @@ export async function branchesFrom(
   return branches;
 }
 
-/** Resolves with false if the chain ends before the position, or has another history there. */
+/** Resolves with false if the chain ends before the position, or has a different log there. */
 export async function passes(archive: Archive, chain: Chain, { index, link }: Position): Promise<boolean> {
   const covering = chain.find((each) => each.index >= index);
   if (covering === undefined) return false;
@@ -109,7 +109,7 @@ export async function passes(archive: Archive, chain: Chain, { index, link }: Po
       return !contradicts(linkAt(blocks, index, segment.linkBefore), link);
     }
   }
-  // Cold storage is no sign of a second history. A replay that needs the segment fails on it.
+  // Cold storage is no sign of a second cluster incarnation. A replay that needs the segment fails on it.
   return isCold || covering.link === link;
 }
 

@@ -52,7 +52,7 @@ export async function choose(
   const wasShared = all.some(
     ({ timeline }) => timeline.rival && timeline.parent?.timeline === chosen.timeline.id,
   );
-  // A copy of a member signs its notes about the clock with the same ID.
+  // A clone of a member signs its notes about the clock with the same ID.
   if (target.kind === 'time' && (wasShared || chosen.split !== undefined) && chosen.jumps.length > 0) {
     warn(`two clusters have written to timeline ${chosen.timeline.id}, so its times may be wrong`);
   }

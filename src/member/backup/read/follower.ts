@@ -1,4 +1,4 @@
-/** A standby's copy of the cluster. It follows the archive across gaps, and onto the timeline of a restore. */
+/** A standby's replica of the cluster's data. It follows the archive across gaps, and onto the timeline of a restore. */
 import type { Clock, LogSink } from '../../../base/platform/index.js';
 import { type Archive, unlessDamaged } from '../archive.js';
 import { ArchiveDamageError, BackupError } from '../errors.js';
@@ -34,7 +34,7 @@ export interface FollowerParts {
   readonly log: LogSink;
   /** The timeline to stay on, or empty. */
   readonly timelineId: string;
-  /** Called when the copy has been rebuilt. The callee removes the previous one. */
+  /** Called when the replica has been rebuilt. The callee removes the previous one. */
   readonly onReplaced: (next: Followed, previous: Followed | undefined) => Promise<void>;
 }
 
@@ -46,20 +46,20 @@ export class Follower {
   #pollsSinceCheck = 0;
   #isBroken = false;
   #hasFailed = false;
-  /** True while the copy may be far behind, so that merged segments are worth a listing. */
+  /** True while the replica may be far behind, so that merged segments are worth a listing. */
   #isBehind = true;
   /** The timelines and the other heads when the choice was last made. Empty if it must be made again. */
   #chosenFor = '';
   #advancedAt: number;
   #grownAt: number | undefined;
   current: Followed | undefined;
-  /** The copy has everything that the cluster committed before this time, by the clock of the uploading member. */
+  /** The replica has everything that the cluster committed before this time, by the clock of the uploading member. */
   completeUntil = 0;
   isForked = false;
   /** The newest head at the last check. */
   head: Head | undefined;
 
-  /** `resumed` is the copy of an earlier run. */
+  /** `resumed` is the replica of an earlier run. */
   constructor(parts: FollowerParts, resumed: Followed | undefined) {
     this.#parts = parts;
     this.#advancedAt = parts.clock.now();
@@ -67,12 +67,12 @@ export class Follower {
     this.completeUntil = resumed?.replica.time ?? 0;
   }
 
-  /** True if the copy has applied entries that did not fit, so that it must not be used. */
+  /** True if the replica has applied entries that did not fit, so that it must not be used. */
   get isBroken(): boolean {
     return this.#isBroken;
   }
 
-  /** It is at least the time since the copy last advanced, whatever the clocks say. */
+  /** It is at least the time since the replica last advanced, whatever the clocks say. */
   get lagMs(): number {
     const { clock } = this.#parts;
     return Math.max(clock.wallTime() - this.completeUntil, clock.now() - this.#advancedAt);
@@ -125,7 +125,7 @@ export class Follower {
     return head.index > replica.point.index;
   }
 
-  /** Resolves with the reason if the timeline has more than the copy can apply. */
+  /** Resolves with the reason if the timeline has more than the replica can apply. */
   async #advance({ timeline, replica }: Followed, head: Head | undefined): Promise<BackupError | undefined> {
     const { archive, timelineId } = this.#parts;
     const before = { ...replica.point, link: replica.link };
@@ -167,7 +167,7 @@ export class Follower {
     this.#advancedAt = this.#parts.clock.now();
   }
 
-  /** Resolves with a summary if the copy must be rebuilt from it. An archive with one timeline costs one listing. */
+  /** Resolves with a summary if the replica must be rebuilt from it. An archive with one timeline costs one listing. */
   async #chooseAgain({ timeline, replica }: Followed): Promise<Summary | undefined> {
     const { archive } = this.#parts;
     const ids = await archive.timelineIds();
@@ -182,7 +182,7 @@ export class Follower {
     });
     if (chosen.timeline.id !== timeline.id) return chosen;
     if (chosen.split === undefined) return undefined;
-    // After a crash the copy does not know which branch it is on.
+    // After a crash the replica does not know which branch it is on.
     const position = { index: replica.point.index, link: replica.link };
     const isOnBranch =
       chosen.id === timeline.id ||
@@ -199,7 +199,7 @@ export class Follower {
     for (const { id } of all) if (!this.#seenAt.has(id)) this.#seenAt.set(id, clock.now());
     const own = this.current?.timeline.id;
     const isFinal = (later: Summary, earlier: Summary): boolean => {
-      // Only the step away from the standby's own copy is timed by its own clock. Earlier steps were taken long ago.
+      // Only the step away from the standby's own replica is timed by its own clock. Earlier steps were taken long ago.
       const elapsedMs =
         earlier.id === own
           ? clock.now() - this.#seenAt.get(later.id)!

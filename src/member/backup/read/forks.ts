@@ -11,7 +11,7 @@ import type { Summary } from './summary.js';
 export function replaces(later: Summary, earlier: Summary): boolean {
   const { id, createdAt, clusterId, follows } = earlier.timeline;
   if (later.timeline.id === id) return false;
-  // The copy writes on until it notices, and then begins a timeline of its own.
+  // The clone of a member keeps writing until it notices, and then begins a timeline of its own.
   if (later.timeline.isDisplaced === true && later.timeline.parent?.timeline === id) return true;
   const isUnchanged = (end: End): boolean => earlier.end.index <= end.index && earlier.end.time === end.time;
   const isNoted = later.successions.some(({ timeline, end }) => timeline === id && isUnchanged(end));
@@ -49,9 +49,9 @@ export function comesAfter(later: Summary, id: string): boolean {
 }
 
 /**
- * Returns the timeline for a standby, or undefined if the archive cannot tell. From the first timeline it goes on to each
- * successor, and at a fork it stays with the parent. `own` is the timeline of the standby's copy. `isFinal` says whether
- * the cluster of the earlier timeline has had the time to show that it is still running.
+ * Returns the timeline for a standby, or undefined if the archive cannot tell. From the first timeline it goes on to
+ * each successor, and at a fork it stays with the parent. `own` is the timeline of the standby's replica. `isFinal`
+ * says whether the cluster of the earlier timeline has had the time to show that it is still running.
  */
 export function seniorOf(
   summaries: readonly Summary[],
@@ -98,7 +98,7 @@ function rootOf(all: readonly Summary[], own: string | undefined): Summary | und
     all.find((earlier) => earlier !== later && (comesAfter(later, earlier.id) || replaces(later, earlier)));
   let root = all.find(({ id }) => id === own);
   if (root === undefined) {
-    // A copy whose timeline is gone may be the last one, so it gives way only to a descendant.
+    // A replica whose timeline is gone may be the last one, so it gives way only to a descendant.
     const roots = all.filter(
       (each) => predecessorOf(each) === undefined && (own === undefined || comesAfter(each, own)),
     );

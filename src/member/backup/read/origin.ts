@@ -1,4 +1,4 @@
-/** Decides which state the founders of a cluster restore with `--restore-from`. */
+/** Decides which state the initial members of a cluster restore with `--restore-from`. */
 import type { Archive } from '../archive.js';
 import { BackupError } from '../errors.js';
 import { REVISION_STEP } from '../limits.js';

@@ -1,4 +1,4 @@
-/** Rebuilds the state at a target from the best base and the log after it. */
+/** Rebuilds the state at a target from the best base snapshot and the log after it. */
 import { timeText } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
 import type { Archive } from '../archive.js';
@@ -37,7 +37,7 @@ function isAt(point: Point, stop: Stop): boolean {
   return stop.kind === 'revision' && point.revision === stop.revision;
 }
 
-/** Resolves with the state, which the caller removes. If a base is damaged, the replay starts from an earlier one. */
+/** Resolves with the state, which the caller removes. If a base snapshot is damaged, the replay starts from an earlier one. */
 export async function replayTo(parts: ReplayParts, summary: Summary, target: ExactTarget): Promise<Replica> {
   const { archive, workspace, onProgress, warn } = parts;
   const stop = await stopOf(parts, summary, target);
@@ -128,7 +128,7 @@ async function planFrom(
   const bound = summary.bases.find((each) => isAfter(each, stop))?.index;
   const run = (await runsOf(archive, summary, base, bound))[0]!;
   const [first] = run.chain;
-  // The replay compares a base with the segment that overlaps it, unless it ends at the base.
+  // The replay compares a base snapshot with the segment that overlaps it, unless the replay ends at that snapshot.
   const isUncompared = first !== undefined && first.firstIndex <= base.index && isAt(base, stop);
   if (run.isDisputed === true || (isUncompared && !(await passes(archive, [first], base)))) {
     warn(

@@ -1,4 +1,7 @@
-/** A copy of the cluster's state outside any cluster: a base, with archived entries applied by the real state machine. */
+/**
+ * A replica of the cluster's state outside any cluster: a base snapshot, with archived entries applied by the real
+ * state machine.
+ */
 
 import { assert, equalBytes, MalformedError } from '../../../base/stdx/index.js';
 import { EntryKind } from '../../../raft/index.js';
@@ -75,7 +78,7 @@ export class Replica {
     this.machine.restore(this.backend);
   }
 
-  /** Downloads a base. Rejects with an ArchiveDamageError. */
+  /** Downloads a base snapshot. Rejects with an ArchiveDamageError. */
   static async load(
     archive: Archive,
     workspace: Workspace,
@@ -112,7 +115,7 @@ export class Replica {
     return { index: this.machine.appliedIndex, revision: this.machine.store.revision, time: this.time };
   }
 
-  /** Returns the error if the segment belongs to another history than the current state. */
+  /** Returns the error if the segment belongs to another cluster incarnation than the current state. */
   conflictWith(segment: SegmentName, blocks: readonly Block[]): ArchiveDamageError | undefined {
     if (!contradicts(this.link, linkAt(blocks, this.machine.appliedIndex, segment.linkBefore)))
       return undefined;

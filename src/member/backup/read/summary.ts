@@ -22,11 +22,11 @@ export interface Span {
   readonly last: Point;
 }
 
-/** A base and the log after it, up to a gap or the end. */
+/** A base snapshot and the log after it, up to a gap or the end. */
 export interface Run {
   readonly base: BaseName;
   readonly chain: Chain;
-  /** True if the names show another history than the chain's after the base. */
+  /** True if the names show that the log after the base snapshot differs from the chain's. */
   readonly isDisputed?: boolean;
 }
 
@@ -73,7 +73,7 @@ export function extended(
   return { ...point, time: isSetBack ? head.time : Math.max(time, head.time) };
 }
 
-/** Leaves out the timelines that have no base yet. */
+/** Leaves out the timelines that have no base snapshot yet. */
 export async function summarize(archive: Archive, timelines: readonly Timeline[]): Promise<Summary[]> {
   const summaries: Summary[] = [];
   for (const timeline of timelines) summaries.push(...(await summariesOf(archive, timeline)));
@@ -129,7 +129,7 @@ async function summariesOf(archive: Archive, timeline: Timeline): Promise<Summar
   const [head, coldHead] = read instanceof ColdObjectError ? [undefined, read.object] : [read];
   const bases = await archive.bases(id);
   if (bases.length === 0) return [];
-  // The newest bases may be on one of two branches, which then shows only from a base before them.
+  // The newest base snapshots may be on one of two branches, which then shows only from an earlier one.
   const { ageMs, index: newestIndex } = bases.at(-1)!;
   const before = bases.findLastIndex(
     (each) => ageMs === undefined || (each.ageMs ?? Number.NEGATIVE_INFINITY) <= ageMs - BRANCH_MS_MAX,
@@ -188,7 +188,7 @@ async function partsOf(
   return parts;
 }
 
-/** Returns the runs from the base `from` on, at least up to the entry `index`. They are separated by gaps. */
+/** Returns the runs from the base snapshot `from` on, at least up to the entry `index`. They are separated by gaps. */
 export async function runsOf(
   archive: Archive,
   { timeline, bases, split }: Summary,
@@ -203,7 +203,7 @@ export async function runsOf(
   for (const base of bases) {
     const reached = runs.length === 0 ? from.index - 1 : endOf(runs.at(-1)!).index;
     if (base.index <= reached || base.index > index) continue;
-    // A branch that the summary does not know has ended before a later base.
+    // A branch that the summary does not know has ended before a later base snapshot.
     const start = runs.length === 0 ? from : base;
     const [chain, ...others] = await branchesFrom(archive, start, segments);
     const isForeign = segments.some(

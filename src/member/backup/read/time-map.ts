@@ -11,7 +11,7 @@ import {
   UNNOTED_PAUSE_MS_MIN,
 } from '../limits.js';
 
-/** A segment, or the base with which a run begins. */
+/** A segment, or the base snapshot with which a run begins. */
 export type Stamped = Pick<SegmentName, 'firstIndex' | 'index' | 'firstTime' | 'time' | 'link' | 'writer'>;
 
 /** The clock went from `from` to `to` while the log went from the entry `afterIndex` to `index`. */
@@ -84,7 +84,7 @@ export function periodsOf(log: readonly Stamped[], jumps: readonly ClockJump[], 
     for (const { from, to, isStep, writer } of joinPauses(between, after?.writer)) {
       const { to: reached } = periods.at(-1)!;
       const isBack = from > reached + UNNOTED_PAUSE_MS_MIN && Math.abs(to - reached) <= PAUSE_MS_MIN;
-      // The member has written a base before its note, so its clock is already in use.
+      // The member has written a base snapshot before its note, so its clock is already in use.
       if (isBack && !isStep && writer === lastWriter) continue;
       // A pause begins with the last time in the archive, whoever wrote that.
       advance(from, isStep ? writer : lastWriter);

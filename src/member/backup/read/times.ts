@@ -40,7 +40,7 @@ export async function locateTime(archive: Archive, summary: Summary, time: numbe
   const runs = await runsOf(archive, summary, from, isInOrder ? bases[at + 2]?.index : undefined);
   const log = runs.flatMap(({ base, chain }): Stamped[] => [
     { ...base, firstIndex: base.index, firstTime: base.time },
-    // The first segment can begin before the base.
+    // The first segment can begin before the base snapshot.
     ...chain.map((each, i) =>
       i === 0 && each.firstIndex <= base.index
         ? { ...each, firstTime: Math.max(base.time, each.firstTime) }

@@ -1,6 +1,6 @@
 /**
- * Proves that a timeline can be restored. It loads every base, replays the log up to the next one, and compares the
- * states with the hashes that the cluster recorded.
+ * Proves that a timeline can be restored. It loads every base snapshot, replays the log up to the next one, and
+ * compares the states with the hashes that the cluster recorded.
  */
 import { type Archive, orCold, unlessDamaged } from '../archive.js';
 import { ArchiveDamageError, ColdObjectError } from '../errors.js';
@@ -40,7 +40,7 @@ export interface Verified {
   readonly cold?: { readonly needed?: string | undefined } | undefined;
 }
 
-/** Reports the timelines that have lost all of their bases. A head is written only after the first base. */
+/** Reports the timelines that have lost all of their base snapshots. A head is written only after the first one. */
 export async function lostTimelines(archive: Archive, summaries: readonly Summary[]): Promise<Verified[]> {
   const lost: Verified[] = [];
   for (const timeline of await archive.timelineIds()) {
@@ -65,11 +65,11 @@ class Verifier {
   readonly #counts = { gaps: 0, bases: 0, entries: 0, hashes: 0 };
   #replica: Replica | undefined;
   #hasCold = false;
-  /** The first cold object of the current base and its log. */
+  /** The first cold object of the current base snapshot and its log. */
   #cold: ColdObjectError | undefined;
   /** The last state of the current replica that is known to be right. */
   #proven: Point | undefined;
-  /** The hashes that remain to be compared before the next base. */
+  /** The hashes that remain to be compared before the next base snapshot. */
   #hashes: { readonly name: string; readonly index: number }[] = [];
 
   constructor(parts: Omit<ReplayParts, 'warn'>, summary: Summary) {
@@ -162,7 +162,7 @@ class Verifier {
     }
   }
 
-  /** Checks a base and the log after it, up to the entry `end`. */
+  /** Checks a base snapshot and the log after it, up to the entry `end`. */
   async #checkSpan(base: BaseName, segments: Chain, end: number, gaps: readonly Gap[]): Promise<void> {
     const { archive, onProgress } = this.#parts;
     const { timeline, first, last } = this.#summary;
@@ -188,7 +188,10 @@ class Verifier {
     if (this.#replica !== undefined && this.#replica.point.index < end) await this.#endSpan();
   }
 
-  /** Without this base, a restore replays from the one before. That state waits on the disk, so only one is in memory. */
+  /**
+   * Without this base snapshot, a restore replays from the one before. That state waits on the disk, so only one is in
+   * memory.
+   */
   async #load(base: BaseName): Promise<void> {
     const { archive, workspace } = this.#parts;
     const { timeline } = this.#summary;

@@ -352,8 +352,8 @@ export class ArchiveMonitor {
   }
 
   /**
-   * Takes note of the new segments. Resolves with false if the member must not upload, because the archive is ahead of it
-   * or has another history.
+   * Takes note of the new segments. Resolves with false if the member must not upload, because the archive is ahead of
+   * it or belongs to another cluster incarnation.
    */
   async listLog(mayConfirm = true): Promise<boolean> {
     const { archive, source, log } = this.#parts;
@@ -398,21 +398,21 @@ export class ArchiveMonitor {
     return false;
   }
 
-  /** The first object of another history can be a base. */
+  /** The first object of another cluster incarnation can be a base snapshot. */
   async #readBases(tail: Tail): Promise<void> {
     await tail.readBases();
     const { index = 0, link = '' } = tail.base ?? {};
     if (contradicts(this.#parts.source.recorder.linkAt(index), link)) this.detach();
   }
 
-  /** A bucket's lifecycle rule can delete the newest base, which an idle cluster would never replace. */
+  /** A bucket's lifecycle rule can delete the newest base snapshot, which an idle cluster would never replace. */
   async checkBase(): Promise<void> {
     const { archive, log } = this.#parts;
     const { tail } = this.#uploading;
     const { base } = tail;
     if (base === undefined || (await archive.has(base.name))) return;
     await tail.readBases();
-    // Retention deletes a base only if there is a newer one.
+    // Retention deletes a base snapshot only if there is a newer one.
     if (tail.base !== undefined && tail.base.index >= base.index) return;
     tail.base = undefined;
     log.log('error', 'the newest base snapshot was deleted from the backup; taking a new one', {
@@ -441,7 +441,7 @@ export class ArchiveMonitor {
     state.reportedAt = this.#now();
     forks.note(report.isForked);
     source.collect();
-    // A copy of the leader can have its address.
+    // A clone of the leader can have its address.
     if (source.recorder.linkAt(report.last.index) !== report.last.link) return;
     tail.adopt(report);
     source.recorder.release(tail.listedIndex);

@@ -59,7 +59,7 @@ export async function attach(parts: TimelineParts, clues: Clues): Promise<Attach
     const verdict = await judge(parts, tail, timeline === own ? clues.pins : []);
     judged[isClosed(timeline, timelines) ? 'different' : verdict].push(tail);
   }
-  // A member that has caught up by a snapshot has no proof of its own, but its peers have the same history.
+  // A member that has caught up by a snapshot has no proof of its own, but its peers belong to the same cluster incarnation.
   const vouched = judged.unknown.length === 0 ? [] : await clues.askPeers();
   const ours = [...judged.same, ...judged.unknown.filter(({ timeline }) => vouched.includes(timeline.id))];
   // Two members can create a timeline at the same moment. Both then choose the one that is further, or older.
@@ -100,7 +100,7 @@ function candidatesOf(
   );
 }
 
-/** Without the note, two timelines of one history would look like a fork. */
+/** Without the note, two timelines of one cluster incarnation would look like a fork. */
 async function noteSuccession(
   { archive }: TimelineParts,
   own: Timeline,

@@ -1,4 +1,4 @@
-/** Uploads a view as the parts of a base, which together are an etcd snapshot file. It needs no local disk space. */
+/** Uploads a view as the parts of a base snapshot, which together are an etcd snapshot file. It needs no local disk space. */
 
 import { ByteWriter } from '../../../base/stdx/index.js';
 import { SnapshotFileWriter } from '../../../store/formats/index.js';
@@ -43,7 +43,7 @@ export async function writeParts(
   return { parts, bytes };
 }
 
-/** Failed attempts would use up the room that retention makes in a full archive. Retention deletes what remains. */
+/** Failed attempts would use up the space that retention frees in a full archive. Retention deletes what remains. */
 export async function removeParts({ store }: Archive, base: string, parts: number): Promise<void> {
   try {
     for (let part = 0; part < parts; part++) await store.delete(partName(base, part));

@@ -1,4 +1,4 @@
-/** Compares what an archive has with the member's own history. */
+/** Compares what an archive has with the member's own log. */
 import { type Archive, unlessDamaged } from '../archive.js';
 import { BackupError } from '../errors.js';
 import { cursorAt, fingerprintAt } from '../format/fingerprint.js';
@@ -12,11 +12,11 @@ export type Verdict = 'same' | 'different' | 'unknown';
 export interface JudgeParts {
   readonly archive: Archive;
   readonly source: Source;
-  /** Returns the identity of the member's history, once it has one. */
+  /** Returns the identity of the member's cluster incarnation, once it has one. */
   readonly history?: (() => string | undefined) | undefined;
 }
 
-/** Another history in the member's timeline. */
+/** The writes of another cluster incarnation in the member's timeline. */
 export interface Rival extends Position {
   readonly term: number;
 }
@@ -34,7 +34,7 @@ async function lastPosition(
   return undefined;
 }
 
-/** `pins` are positions in the member's history that may have left its buffer. */
+/** `pins` are positions in the member's log that may have left its buffer. */
 export async function judge(parts: JudgeParts, tail: Tail, pins: readonly Position[]): Promise<Verdict> {
   const { archive, source } = parts;
   const { recorder } = source;
@@ -48,7 +48,7 @@ export async function judge(parts: JudgeParts, tail: Tail, pins: readonly Positi
   }
   source.collect();
   if (recorder.index < lastIndex) return 'different';
-  // The timeline of an idle cluster has nothing that a copy of it lacks.
+  // The timeline of an idle cluster has nothing that a clone of that cluster lacks.
   if (rival !== undefined && recorder.linkAt(rival.index) === rival.link) return 'different';
   if (theirs !== undefined) {
     const link = ownLink(source, theirs.index, pins);

@@ -1,11 +1,11 @@
-/** What a member remembers about its backup, beside its data. Losing it costs at most a new timeline. */
+/** What a member remembers about its backup, in a file next to its data. Losing it costs at most a new timeline. */
 import type { Position } from '../format/names.js';
 import type { Parent } from '../format/records.js';
 import type { Jump } from './clock-watch.js';
 import type { Mark } from './recorder.js';
 
 export interface Lineage {
-  /** The timeline that the member has found to be its own history. */
+  /** The timeline that the member has found to belong to its own cluster incarnation. */
   readonly timeline?: string | undefined;
   /** The archive that has this timeline. Release 0.3 does not record it. */
   readonly url?: string | undefined;
@@ -15,11 +15,11 @@ export interface Lineage {
   readonly retentionMs?: number | undefined;
   /** Set by a restore. */
   readonly parent?: Parent | undefined;
-  /** Timelines with this cluster's ID that the member has found to be another history. */
+  /** Timelines with this cluster's ID that the member has found to belong to another incarnation. */
   readonly foreign?: readonly string[] | undefined;
 }
 
-/** A position in the member's own history. It has a revision if it was found at the end of the archive. */
+/** A position in the member's own log. It has a revision if it was found at the end of the archive. */
 export interface Pin extends Position {
   readonly revision?: number;
 }

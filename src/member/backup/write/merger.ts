@@ -83,7 +83,7 @@ export class Merger {
     if (state.missing > 0) return false;
     const start = { index: Math.max(state.index, listed[0]!.firstIndex - 1), link: '' };
     const branches = await branchesFrom(archive, start, listed);
-    // Readers must see both histories, so this part stays as it is.
+    // Readers must see both branches, so this part stays as it is.
     if (branches.length > 1) {
       state.index = listed.at(-1)!.index;
       return false;

@@ -94,7 +94,7 @@ async function predecessorsOf(
   if (cause === 'restored' && !isSecond && parent.revision === undefined) return follows;
   // The parent of an unproven timeline is a guess, but the member has certainly left its own.
   const left = [parent.timeline, cause === 'unproven' ? local.lineage.timeline : undefined];
-  // A timeline that ended before its first base has no summary, but has predecessors.
+  // A timeline that ended before its first base snapshot has no summary, but has predecessors.
   for (const each of timelines.filter(({ id }) => left.includes(id) && !all.some((other) => other.id === id)))
     Object.assign(follows, each.follows);
   const second = !isSecond ? [] : cause === 'restored' ? current : kin;

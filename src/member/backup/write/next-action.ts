@@ -6,8 +6,8 @@
  *   example because the leader is an etcd member.
  * - `uploading`: it is `watching` again once it loses the leadership or sees the uploads of a member that outranks it.
  *
- * It is `searching` again if timelines are added or deleted, or if its own has another history. Two uploaders at once waste
- * requests but do no harm, so the choice needs no lock.
+ * It is `searching` again if timelines are added or deleted, or if another cluster incarnation has written to its own.
+ * Two uploaders at once waste requests but do no harm, so the choice needs no lock.
  */
 import { UNLISTED_BYTES_MAX } from '../limits.js';
 import type { Timings } from './settings.js';
@@ -21,7 +21,7 @@ const HEARTBEATS_MISSED = 2;
 /** For this many heartbeats after the timelines have changed, every poll checks for a fork. */
 const EAGER_HEARTBEATS = 3;
 
-/** A copy of a member deletes nothing for this many polls, within which its original shows that the timeline is in use. */
+/** A clone of a member deletes nothing for this many polls, within which its original shows that the timeline is in use. */
 const RETENTION_POLLS = 2.5;
 
 interface InAnyState {

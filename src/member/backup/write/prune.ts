@@ -17,7 +17,7 @@ export async function pruneTimeline(archive: Archive, all: readonly Summary[], i
     for (const [, deletion] of prefetched(names, (name) => store.delete(name))) await deletion;
     names.length = 0;
   };
-  // Without its head, a timeline that still has a base would count as written again.
+  // Without its head, a timeline that still has a base snapshot would count as written again.
   for (const folder of ['bases/', '']) {
     if (folder === '') await store.delete(headName(id));
     const batch: string[] = [];

@@ -56,9 +56,9 @@ export async function readBack(
     );
     if (segment === undefined) return;
     const reading = archive.readSegment(segment);
-    // The newest state does not need a segment that the base includes, but the read still tests the permissions.
+    // The newest state does not need a segment that the base snapshot includes, but the read still tests the permissions.
     await (segment.index > base.index ? reading : unlessDamaged(reading));
-    // A timeline has at least a base, a part and a segment.
+    // A timeline has at least a base snapshot, a part and a segment.
     const names = await first(`${timeline}/`, `${timeline}/a`);
     const isSorted = names.every((name, i) => name > (names[i - 1] ?? ''));
     if (names.length < PAGES || !isSorted) {
@@ -76,8 +76,8 @@ export async function readBack(
 }
 
 /**
- * Reads the newest base and segment, whoever has written them, and what leads a restore to them. A `damaged` segment is
- * read instead of the newest until a base includes it.
+ * Reads the newest base snapshot and segment, whoever has written them, and what leads a restore to them. A `damaged`
+ * segment is read instead of the newest until a base snapshot includes it.
  */
 export async function readBackLatest(
   archive: Archive,

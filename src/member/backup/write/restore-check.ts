@@ -37,7 +37,7 @@ export class RestoreCheck {
   #notBefore = 0;
   #coldBaseNotBefore = 0;
   #passes = 0;
-  /** The newest base when damage was first found, and the last segment that was found damaged. */
+  /** The newest base snapshot when damage was first found, and the last segment that was found damaged. */
   #damage: { readonly base: string | undefined; readonly segment: SegmentName | undefined } | undefined;
 
   constructor(parts: CheckParts) {
@@ -74,7 +74,7 @@ export class RestoreCheck {
     this.#judge();
   }
 
-  /** True if only a newer base gets a restore past the damage. */
+  /** True if only a newer base snapshot gets a restore past the damage. */
   needsNewer({ name, index }: BaseName): boolean {
     const { base, segment } = this.#damage ?? {};
     const isSameTimeline = segment?.name.split('/')[0] === name.split('/')[0];

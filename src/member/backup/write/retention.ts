@@ -31,7 +31,7 @@ function elapsedMs(from: Moment, to: Moment, { baseIntervalMs }: Settings): numb
   const wallMs = Math.max(to.time - from.time, 0);
   if (from.ageMs !== undefined && to.ageMs !== undefined)
     return Math.max(Math.min(to.ageMs - from.ageMs, wallMs), 0);
-  // Release 0.3 records no age. An unusual distance between its bases may be a step or a gap.
+  // Release 0.3 records no age. An unusual distance between its base snapshots may be a step or a gap.
   return wallMs <= 2 * baseIntervalMs ? Math.min(wallMs, baseIntervalMs) : 0;
 }
 
@@ -52,7 +52,7 @@ export async function expire(
   };
   const bases = await archive.bases(id);
   let nextMs = retentionMs;
-  // Until a base is that old, nothing has expired, and another member may still be uploading an earlier one.
+  // Until a base snapshot is that old, nothing has expired, and another member may still be uploading an earlier one.
   let kept: BaseName | undefined;
   for (let i = bases.length - 1, ageMs = 0; i >= 0 && kept === undefined; i--) {
     ageMs += elapsedMs(bases[i]!, bases[i + 1] ?? now, settings);
@@ -60,13 +60,13 @@ export async function expire(
     else nextMs = retentionMs - ageMs;
   }
   const keptIndex = kept?.index ?? 0;
-  // An idle cluster takes further bases of one state if they are damaged or cold.
+  // An idle cluster takes further base snapshots of one state if they are damaged or cold.
   const isKeptReadable = archive.linkCipher === undefined || kept?.link !== '';
   const expired = bases
     .slice(0, kept === undefined ? 0 : bases.indexOf(kept))
     .filter(({ index, link }) => index < keptIndex || (isKeptReadable && !contradicts(link, kept!.link)))
     .map(({ name }) => name);
-  // Manifests go first, so that no reader finds a base whose parts or log are gone.
+  // Manifests go first, so that no reader finds a base snapshot whose parts or log are gone.
   for (const name of expired) await remove(name);
   for (const part of await collect(archive.store.list(`${id}/parts/`))) {
     const base = baseOfPart(part);

@@ -5,7 +5,7 @@ import type { Verification } from '../format/records.js';
 export interface BackupSettings {
   /** How often new entries are uploaded. */
   readonly intervalMs: number;
-  /** How often a base is taken, if there were changes. */
+  /** How often a base snapshot is taken, if there were changes. */
   readonly baseIntervalMs: number;
   /** 0 keeps everything. */
   readonly retentionMs: number;
@@ -53,7 +53,7 @@ export class BackupStatus {
   safeTime = 0;
   /** True while this member is the one that uploads. */
   isUploader = false;
-  /** The time of the newest base; 0 if none is known. */
+  /** The time of the newest base snapshot; 0 if none is known. */
   baseTime = 0;
   verification: Verification | undefined;
   /** Set if this member has skipped the last verification that was due. */

@@ -4,7 +4,7 @@ import type { BaseName, Point, Position, SegmentName } from '../format/names.js'
 import type { End, Head, Timeline } from '../format/records.js';
 import { branchesFrom, type Chain, chainsFrom, listLog } from '../read/chain.js';
 
-/** A segment of release 0.3 that has only no-ops identifies no history, so a few are kept. */
+/** A segment of release 0.3 that has only no-ops identifies no cluster incarnation, so a few are kept. */
 export const RECENT_SEGMENTS = 4;
 
 /** What the leader tells the other members about its uploads, which spares them the listings. */
@@ -20,7 +20,7 @@ export interface UploadReport {
 export class Tail {
   readonly timeline: Timeline;
   readonly #archive: Archive;
-  /** The newest base. */
+  /** The newest base snapshot. */
   base: BaseName | undefined;
   head: Head | undefined;
   /** The last state in the archive. */
@@ -29,7 +29,7 @@ export class Tail {
   index = 0;
   /** The segments have every entry after this one, up to {@link index}. */
   #runStart = 0;
-  /** The segments that end here or earlier have been listed, and belong to this member's history. */
+  /** The segments that end here or earlier have been listed, and belong to this member's log. */
   listedIndex = 0;
   listedSegments = 0;
   /** The last segment in a listing. */
@@ -38,7 +38,7 @@ export class Tail {
   ageMs = 0;
   /** The newest segments, oldest first. */
   readonly recent: SegmentName[] = [];
-  /** The histories after the newest base, as they were when the tail was read. */
+  /** The branches of the log after the newest base snapshot, as they were when the tail was read. */
   branches: readonly Chain[] = [];
 
   private constructor(archive: Archive, timeline: Timeline) {
@@ -54,7 +54,7 @@ export class Tail {
     const { base } = tail;
     tail.last = base;
     tail.skipTo(base?.index ?? 0);
-    // The segment that ends at the base is listed too, because it identifies the history.
+    // The segment that ends at the base snapshot is listed too, because it identifies the cluster incarnation.
     const segments = await listLog(archive, timeline.id, Math.max(tail.index - 1, 0));
     tail.addListed(segments);
     const start = base ?? { index: (segments[0]?.firstIndex ?? 1) - 1, link: '' };

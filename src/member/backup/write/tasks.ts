@@ -1,4 +1,4 @@
-/** The uploader's work beside the log. One task of each kind runs at a time. */
+/** The uploader's work other than uploading the log. One task of each kind runs at a time. */
 import { bytesText, durationText, type LogSink } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
 import type { Archive } from '../archive.js';
@@ -59,7 +59,7 @@ export class Tasks {
     this.#parts.check.interrupt();
   }
 
-  /** Starts the tasks that are due. `firstView` is the state for the first base of a timeline, and is closed here. */
+  /** Starts the tasks that are due. `firstView` is the state for the first base snapshot of a timeline, and is closed here. */
   start(tail: Tail, firstView?: StateView): void {
     const { archive, source, settings, status, check } = this.#parts;
     const isStarted = this.wantsBase(tail) && this.run('base', () => this.#takeBase(tail, firstView));
@@ -79,7 +79,7 @@ export class Tasks {
     }
   }
 
-  /** It needs no upload, so it can make room in a full archive. */
+  /** It needs no upload, so it can free space in a full archive. */
   startRetention(tail: Tail): void {
     if (this.#parts.settings.retentionMs > 0) this.run('retention', () => this.#expire(tail));
   }
@@ -111,7 +111,7 @@ export class Tasks {
     if (this.#parts.check.needsNewer(base)) return true;
     if (index <= base.index) return false;
     const { source, settings, writer } = this.#parts;
-    // A step of the clock in either direction costs one base.
+    // A step of the clock in either direction costs one base snapshot.
     const ageMs = Math.abs(source.clock.wallTime() - base.time);
     const isLogLong = writer.logBytes > 2 * this.#baseBytes + LOG_BYTES_PER_BASE;
     return ageMs >= settings.baseIntervalMs || (isLogLong && ageMs >= EARLY_BASE_PAUSE_MS);
@@ -142,13 +142,13 @@ export class Tasks {
       size: bytesText(manifest.bytes),
       took: durationText(tookMs),
     });
-    // A bucket that is slower than the writes causes gap after gap. Bases then take half of the time at most.
+    // A bucket that is slower than the writes causes gap after gap. Base snapshots then take half of the time at most.
     return tookMs;
   }
 
   /**
-   * Waits until the log has reached a base, because the next uploader would continue after the base and leave a hole.
-   * Resolves with undefined if the base is of no use, or the member has left the timeline.
+   * Waits until the log has reached a base snapshot, because the next uploader would continue after that snapshot and
+   * leave a hole. Resolves with undefined if the snapshot is of no use, or the member has left the timeline.
    */
   async #tailWith(timeline: string, index: number): Promise<Tail | undefined> {
     const { source, timings, currentTail } = this.#parts;

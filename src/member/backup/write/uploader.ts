@@ -228,7 +228,7 @@ export class Uploader {
     }
   }
 
-  /** A copy of a member often gets a shorter retention, and its original may be down or cut off for a while. */
+  /** A clone of a member often gets a shorter retention, and its original may be down or cut off for a while. */
   async #adoptRetention(): Promise<void> {
     const { source, local, settings, log } = this.#parts;
     const { retentionMs } = settings;
@@ -282,14 +282,17 @@ export class Uploader {
     this.status.gaps++;
   }
 
-  /** Returns the entry after which the log of a new timeline begins. That is `index`, unless the first base is older. */
+  /**
+   * Returns the entry after which the log of a new timeline begins. That is `index`, unless the first base snapshot is
+   * older.
+   */
   #beforeFirstSegment(index: number): number {
     const { recorder } = this.#parts.source;
     const base = this.#firstView?.point.index;
     if (base === undefined || base > index) return index;
-    // The first segment should include the entry of the base, by which other members recognize the timeline.
+    // The first segment should include the entry of the base snapshot, by which other members recognize the timeline.
     const start = [base - 1, base].find((each) => recorder.blocksAfter(each, 0).length > 0);
-    // Without the entries that follow it, the base would leave a hole that looks like damage.
+    // Without the entries that follow it, the base snapshot would leave a hole that looks like damage.
     if (start === undefined && base < index) this.#takeFirstView()?.records.close();
     return start ?? index;
   }

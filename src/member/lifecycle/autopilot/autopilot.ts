@@ -1,6 +1,7 @@
 /**
  * Brings the membership in line with the settings while the member runs. A member changes its own entry: it promotes
- * itself, updates its address, or leaves. It removes another member only if that one is gone and nobody wants it.
+ * itself, updates its address, or leaves. It removes another member only if that one is gone and no member's settings
+ * list it.
  */
 
 import type { LogSink } from '../../../base/platform/index.js';
@@ -266,7 +267,7 @@ export class Autopilot {
     return voter.id === memberId || responseOf(responses, clusterId, voter) !== undefined;
   }
 
-  /** Nobody is removed until every wanted member is a running voter, so a successor always comes first. */
+  /** Nobody is removed until every desired member is a running voter, so a successor always comes first. */
   #areAllPresent(wanted: MemberList, responses: PeerResponses): boolean {
     const live = this.#parts.member.machine.cluster
       .voters()
@@ -282,7 +283,7 @@ export class Autopilot {
     return this.#parts.member.machine.cluster.voters().every((voter) => {
       const response = responseAt(responses, voter.peerUrls);
       if (response?.cluster === undefined) return true;
-      // A member without an autopilot has no list. If it is not wanted either, the settings are incomplete.
+      // A member without an autopilot has no list. If it is not a desired member either, the settings are incomplete.
       return response.report?.wanted === undefined
         ? isWanted(wanted, voter)
         : areSameUrls(response.report.wanted, own);

@@ -1,6 +1,6 @@
 /**
- * The proof that a member needs before it gives up its ID and its data: the word of a member of its own history that has just
- * completed a linearizable read, and so speaks for a leader with a quorum.
+ * The proof that a member needs before it gives up its ID and its data: a confirmation from a member of its own cluster
+ * incarnation that has just completed a linearizable read, and so speaks for a leader with a quorum.
  */
 import type { Member as ClusterMember } from '../../../store/membership/index.js';
 import type { Identity } from '../../../store/state-machine/index.js';
@@ -36,7 +36,7 @@ export interface ConsentRequest {
   readonly token: string;
   /** True if the cluster must confirm that it has removed the member, and not merely that it works without it. */
   readonly needsRemoval: boolean;
-  /** Called if neither the member's own log nor a majority of the voters that it last knew confirms the leader's word. */
+  /** Called if neither the member's own log nor a majority of the voters that it last knew confirms what the leader says. */
   onUnconfirmed?(): void;
 }
 
@@ -67,7 +67,8 @@ export async function lackOfConsent(
   }
   const isOwn = history.id !== undefined && view.report?.history?.id === history.id;
   const majority = standing.isJoining ? 'original' : agreeingMajority(standing, wanted, responses, view);
-  // A successor has none of its predecessor's data, so it lets the member join, but proves nothing about the copy.
+  // A successor has none of its predecessor's data, so it lets the member join, but proves nothing about the data
+  // that is set aside.
   if (majority !== 'original' && members.some(({ id }) => id === identity?.memberId))
     request.onUnconfirmed?.();
   if (!isOwn && majority === 'none') {
@@ -79,7 +80,10 @@ export async function lackOfConsent(
   return `the cluster lacks the entry ${committed.index} of term ${committed.term}, which this member has committed`;
 }
 
-/** An older release does not begin a new history when it is forced, so a member of the own history may still have split off. */
+/**
+ * An older release does not begin a new incarnation on `--force-new-cluster`, so a member of this member's own
+ * incarnation may still have split off.
+ */
 function isKeptByMajority({ identity, members = [] }: Standing, responses: PeerResponses): boolean {
   if (identity === undefined) return false;
   const voters = members.filter(({ isLearner }) => !isLearner);

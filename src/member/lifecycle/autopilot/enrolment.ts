@@ -1,5 +1,5 @@
 /**
- * The first start under the autopilot. A member without data creates the cluster if every wanted member confirms that
+ * The first start under the autopilot. A member without data creates the cluster if every desired member confirms that
  * it is new. Otherwise it has its former id removed, and adds itself as a learner.
  *
  * It sends these changes to a voter's peer port, as the proposals that a follower would forward. They are the entries

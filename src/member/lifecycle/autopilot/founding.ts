@@ -66,7 +66,7 @@ export class Founding {
     if (!this.#settings.mayFound) {
       return `${start} --initial-cluster-state is "existing". Start a member that has the data, mount the volumes, or restore a snapshot`;
     }
-    // A restore is a stated intention, and leaves the copies alone.
+    // A restore is a stated intention, and leaves the preserved data directories alone.
     if (waiting.report.copies.count === 0 || this.#parts.findToken !== undefined) return undefined;
     const joining =
       this.#settings.candidates.size === 1

@@ -1,4 +1,7 @@
-/** The wanted members. A size counts only once it has held for a while, because files are written in steps and rolled back. */
+/**
+ * The desired members. A size counts only once it has held for a while, because files are written in steps and rolled
+ * back.
+ */
 import type { Clock } from '../../../base/platform/index.js';
 import { HOLD_ELECTIONS } from './limits.js';
 import type { AutopilotSettings, MemberList } from './settings.js';

@@ -24,7 +24,10 @@ export const HOLD_ELECTIONS = 10;
 /** The pause before a membership change that has had no effect doubles up to this many election timeouts. */
 export const CHANGE_PAUSE_ELECTIONS_MAX = 16;
 
-/** While a wanted member is missing, its address is asked after this many election timeouts whether another cluster runs there. */
+/**
+ * While a desired member is missing, its address is asked after this many election timeouts whether another cluster
+ * runs there.
+ */
 export const MISSING_ELECTIONS = 5;
 
 /** The result of asking the archive, or of asking peers to reach this process, counts for this long. */

@@ -12,7 +12,7 @@ export interface AutopilotSettings {
   readonly peerUrls: readonly string[];
   /** The possible members in order. */
   readonly candidates: MemberList;
-  /** How many of the candidates are wanted, which may change at any time. Without it, all of them are. */
+  /** How many of the candidates are desired members, which may change at any time. Without it, all of them are. */
   readonly size?: (() => number) | undefined;
   readonly token: string;
   /** False if the settings say that the cluster exists already. */

@@ -41,7 +41,7 @@ export function judgePeer(
   if (restore !== undefined) return isSameState(state, restore.state) ? 'same' : 'different';
   // Its empty store would pass for an older snapshot.
   if (outline?.applied === 0) return 'unknown';
-  // Only a founder's log begins before the restored state.
+  // Only the log of an initial member begins before the restored state.
   if (outline?.terms.some(({ index }) => index < state.index)) return 'different';
   // Before this member has started, its request would fail, and the election would go ahead unchecked.
   return own.isConnected || peer.cluster.members.some(hasPublished) ? 'compare-keys' : 'wait';
@@ -96,7 +96,8 @@ export function nextComparison(
   if (own !== undefined && hashesDiffer(own, theirs!)) return 'different';
   const compacted = [compactedRevision, theirs?.compactRevision ?? 0].map((each) => Math.max(0, each));
   const isUneven = theirs !== undefined && compacted[0] !== compacted[1];
-  // Members of one history soon apply the same compactions, so a difference that lasts comes from their snapshots.
+  // Members of one cluster incarnation soon apply the same compactions, so a difference that lasts comes from their
+  // snapshots.
   const hasMoved = last.compactions.some((pair) => pair !== `${compacted}`);
   const compactions = isUneven ? [...(hasMoved ? [] : last.compactions), `${compacted}`] : [];
   if (compactions.length === UNEVEN_COMPACTIONS_MAX) return 'different';
@@ -119,7 +120,8 @@ export function isHarmless(
   // This member may lag behind a publication, and the suspect may even lead.
   if (witnesses.some((each) => listsAsPublished(each, id))) return true;
   if (response === undefined) return false;
-  // A history speaks for itself, and a member without data has nothing with which to undo a restore.
+  // A peer that reports its incarnation is judged by that, and a member without data has nothing with which to undo a
+  // restore.
   if (response.report?.history !== undefined || response.report?.hasHistory === false) return true;
   return response.cluster.members.length > 0 && !listsAsPublished(response, id);
 }

@@ -14,9 +14,9 @@ export interface HistoryRecord {
   readonly clusterId: string;
   readonly memberId: string;
   readonly id?: string | undefined;
-  /** The members that forced starts have removed. */
+  /** The members that `--force-new-cluster` has removed. */
   readonly splitOff: readonly string[];
-  /** The history of a leader that has contradicted this member's log, or '' if that leader had none. */
+  /** The cluster incarnation of a leader that has contradicted this member's log, or '' if that leader had none. */
   readonly contradictedBy?: string | undefined;
   readonly restore?: Restore | undefined;
 }
@@ -28,7 +28,10 @@ export function writeHistory(disk: Disk, memberDir: string, record: HistoryRecor
   return writeSmallFile(disk, memberDir, HISTORY_NAME, `${line}\n${checksumOf(line)}\n`);
 }
 
-/** A damaged file counts as none, so that it cannot split the member from its cluster. The peers supply the history again. */
+/**
+ * A damaged file counts as none, so that it cannot split the member from its cluster. The peers supply the incarnation
+ * again.
+ */
 export async function readHistory(disk: Disk, memberDir: string): Promise<HistoryRecord | undefined> {
   const [line = '', checksum] = (await readSmallFile(disk, memberDir, HISTORY_NAME))?.split('\n') ?? [];
   return checksum === checksumOf(line) ? (JSON.parse(line) as HistoryRecord) : undefined;

@@ -1,6 +1,7 @@
 /**
- * Finds a history for a member that runs without one: it has joined, or comes from etcd or an older release. It takes that of a
- * peer with the same leader. If no member has one and all understand it, the leader begins one.
+ * Finds the cluster incarnation for a member that runs without one: it has joined, or comes from etcd or an older
+ * release. It takes that of a peer with the same leader. If no member has one and all understand it, the leader begins
+ * one.
  */
 import type { Member } from '../../server/index.js';
 import { HISTORY_PAUSE_MS_MAX, HISTORY_PAUSE_MS_MIN } from '../limits.js';
@@ -17,7 +18,7 @@ export interface HistorySeekerParts {
   readonly waits: CancellableWait;
 }
 
-/** Resolves once the member has a history. The member must be ready, which shows that its log matches the leader's. */
+/** Resolves once the member knows its incarnation. The member must be ready, which shows that its log matches the leader's. */
 export async function seekHistory(parts: HistorySeekerParts): Promise<void> {
   const { member, history, report, waits } = parts;
   for (let ms = HISTORY_PAUSE_MS_MIN; history.id === undefined; ms = Math.min(2 * ms, HISTORY_PAUSE_MS_MAX)) {
@@ -44,7 +45,7 @@ async function askPeers({ member, history, report, poller, waits }: HistorySeeke
   const known = reports.find((theirs) => sharesLog(theirs) && theirs?.history !== undefined)?.history;
   if (history.id !== undefined || history.differsFrom(known?.id)) return;
   if (known !== undefined) return history.adopt(known);
-  // A founder that is not serving yet may still reach the entry that gives it one.
+  // An initial member that is not serving yet may still reach the entry that gives it an incarnation.
   const hasNone = (theirs: MemberReport | undefined): boolean =>
     theirs?.condition?.phase === 'serving' && theirs.history === undefined && theirs.claimsHistory !== true;
   if (!report.claimsHistory || !reports.every(hasNone)) return;

@@ -1,6 +1,8 @@
 /**
- * The identity of a member's history. It is the fingerprint of a committed entry that has a random request ID: the first
- * publication after a founding or a restore, or the first entry of a forced start. Decision 14 explains the design.
+ * The identity of a member's cluster incarnation, which the code calls its history. It tells apart separate clusters
+ * that have the same cluster ID. It is the fingerprint of a committed entry that has a random request ID: the first
+ * publication of a member's attributes after a bootstrap or a restore, or the first entry of a start with
+ * `--force-new-cluster`. Decision 14 explains the design.
  */
 
 import type { Clock, Disk, LogSink, Timer } from '../../../base/platform/index.js';
@@ -39,7 +41,7 @@ export class History implements MemberHistory {
   #record: HistoryRecord | undefined;
   /** The entries up to this index were committed before this opening. */
   #replayedIndex = Number.POSITIVE_INFINITY;
-  /** The histories that this member, while it has none, knows not to be its own. */
+  /** The incarnations that this member, while it has none, knows not to be its own. */
   readonly #foreign = new Set<string>();
   #lastPublication: string | undefined;
   #writing: Promise<void> = Promise.resolve();
@@ -132,8 +134,9 @@ export class History implements MemberHistory {
   }
 
   /**
-   * A replayed entry founds nothing, because a forced start or an upgrade may have given the cluster another identity since. The
-   * revision tells a founder from a restored member, whose logs begin alike.
+   * A replayed entry begins no incarnation, because `--force-new-cluster` or an upgrade may have given the cluster
+   * another identity since. The revision tells a member of a newly bootstrapped cluster from a restored member, whose
+   * logs begin alike.
    */
   notePublication(entry: Entry, isFirst: boolean, revision: number): void {
     this.#lastPublication = this.#fingerprintOf(entry, revision);
@@ -152,7 +155,10 @@ export class History implements MemberHistory {
     this.#saveSoon({ id, splitOff, contradictedBy: undefined });
   }
 
-  /** `write` appends the entries of a forced start. A crash in between leaves the history unknown, and never a wrong one. */
+  /**
+   * `write` appends the entries of a start with `--force-new-cluster`. A crash in between leaves the incarnation
+   * unknown, but never wrong.
+   */
   async force(first: Entry, removed: readonly bigint[], write: () => Promise<void>): Promise<void> {
     const earlier = this.#record?.splitOff ?? [];
     await this.#save({ id: undefined, contradictedBy: undefined, restore: undefined });
@@ -201,7 +207,7 @@ export class History implements MemberHistory {
     return saving;
   }
 
-  /** A failed write is retried, because a repair cannot learn the history from the peers as a start does. */
+  /** A failed write is retried, because a repair cannot learn the incarnation from the peers as a start does. */
   #saveSoon(change: Partial<HistoryRecord>): void {
     const { clock, sink } = this.#ports;
     this.#save(change).catch((error: Error) => {

@@ -1,8 +1,9 @@
 /**
- * etcd and releases up to 0.3 show no history, so a member of the old cluster could undo a restore with its longer log at any
- * later time. It gives itself away: it has run in its own data, and never in the restored history. A restored member therefore
- * keeps out each member of the restore that has not published itself here, until it has asked that peer. The
- * old member at that address may have another ID, so IDs that no admitted member lists are not heard meanwhile either.
+ * etcd and releases up to 0.3 report no cluster incarnation, so a member of the old cluster could undo a restore with
+ * its longer log at any later time. It gives itself away: it has run in its own data, and never in the restored
+ * cluster. A restored member therefore keeps out each member of the restore that has not published itself here, until
+ * it has asked that peer. The old member at that address may have another ID, so IDs that no admitted member lists are
+ * not heard meanwhile either.
  */
 import type { Member } from '../../server/index.js';
 import { OLD_MEMBER_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.js';

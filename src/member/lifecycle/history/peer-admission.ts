@@ -105,7 +105,7 @@ export class PeerAdmission implements AdmittedPeers {
     for (const listener of this.#listeners) listener();
   }
 
-  /** The member serves, so its history tells it whom to refuse. */
+  /** The member serves, so its cluster incarnation tells it whom to refuse. */
   endVetting(): void {
     for (const peer of this.#peersThat(hasPassed)) this.note(peer, { kind: 'cleared' });
     this.#isVetting = false;

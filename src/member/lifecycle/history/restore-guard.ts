@@ -1,7 +1,8 @@
 /**
- * A restored member has no history until its cluster has committed a publication. Raft cannot tell its peers from the members of the
- * old cluster, from those of another snapshot, or from the founders of an empty cluster: all have the same IDs, and logs that begin
- * alike. Until it has served, also across restarts, a restored member therefore exchanges messages only with peers that it has vetted.
+ * A restored member has no cluster incarnation until its cluster has committed a publication. Raft cannot tell its
+ * peers from the members of the old cluster, from those of another snapshot, or from the initial members of an empty
+ * cluster: all have the same IDs, and logs that begin alike. Until it has served, also across restarts, a restored
+ * member therefore exchanges messages only with peers that it has vetted.
  */
 
 import { must } from '../../../base/stdx/index.js';
@@ -123,7 +124,7 @@ export class RestoreGuard {
   #refuse({ id, cluster, report }: Peer, finding: string): void {
     const { member, history } = this.#parts;
     history.peers.note(id, { kind: 'refused' });
-    // Later, a peer of this member's own history may be refused for lack of a witness.
+    // Later, a peer of this member's own incarnation may be refused for lack of a witness.
     if (report?.history !== undefined && isJustRestored(member)) history.noteForeign(report.history.id);
     history.noteConflict(
       'history',

@@ -36,7 +36,7 @@ export const hasPublished = (member: ClusterMember | undefined): boolean => memb
 /** True if no leader has added to the restored log. */
 export function isJustRestored(member: Member): boolean {
   const { applied, terms } = member.describe().outline;
-  // A founder that has compacted its first entries has the same log, but no keys.
+  // A member of a newly bootstrapped cluster that has compacted its first entries has the same log, but no keys.
   const hasKeys = member.machine.store.revision > 1;
   return (
     member.beginsRestored && hasKeys && terms[0]?.term === 1 && member.raftStatus().lastIndex === applied

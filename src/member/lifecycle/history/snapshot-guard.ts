@@ -1,6 +1,7 @@
 /**
- * A snapshot replaces a database without any comparison of logs. If the leader has a history and this member's data has none, the
- * data may be that of the real cluster, and the leader's that of one which formed while the volumes were not mounted.
+ * A snapshot replaces a database without any comparison of logs. If the leader has a cluster incarnation and this
+ * member's data has none, the data may be that of the real cluster, and the leader's that of one which formed while the
+ * volumes were not mounted.
  */
 import { ContradictionError, type Member } from '../../server/index.js';
 import type { Shared } from '../ports.js';

@@ -37,7 +37,7 @@ export function chooseDonors(
     status.kind === 'serving' ? [{ url, status }] : [],
   );
   const listing = running.filter(({ status }) => !status.removed.includes(self));
-  // One peer's word does not count against a leader that still has this member.
+  // One peer's report does not count against a leader that still has this member.
   if (listing.length < running.length && listing.every(({ status }) => status.leader === NOBODY)) {
     return { kind: 'impossible', reason: 'the member has been removed from the cluster' };
   }
@@ -75,8 +75,8 @@ export function chooseDonors(
 }
 
 /**
- * The database is derived from the log, so any committed state of the same history will do. A member that does not know its own
- * history avoids peers without a leader, because a restore may have left them out.
+ * The database is derived from the log, so any committed state of the same cluster incarnation will do. A member that
+ * does not know its own incarnation avoids peers without a leader, because a restore may have left them out.
  */
 function chooseDatabaseDonors(serving: readonly Donor[], knowsHistory: boolean): Choice {
   if (knowsHistory) return { kind: 'ask', donors: serving };

@@ -114,10 +114,10 @@ export class Repair {
     this.#pauses.stop();
   }
 
-  /** Returns the copy that takes the replaced files. */
+  /** Returns the preserved data directory that receives the replaced files. */
   async #copyFor(assessment: DamageReport, isKept = false): Promise<string> {
     const { copies } = this.#ports;
-    // It may have been deleted to make room for the snapshot.
+    // It may have been deleted to free disk space for the snapshot.
     if (!(await copies.list()).some(({ name }) => name === this.#copy)) this.#copy = undefined;
     this.#copy ??= await copies.create({ ...this.#ports.noteOf(assessment), ...(isKept && { isKept }) });
     return this.#copy;

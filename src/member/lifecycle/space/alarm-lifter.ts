@@ -1,6 +1,6 @@
 /**
- * Disarms NOSPACE when there is room again. Only a member knows its own quota, memory and disk, so each looks after the alarm in its
- * name. Without the autopilot it disarms only one that it has raised itself.
+ * Disarms NOSPACE when enough space is free again. Only a member knows its own quota, memory and disk, so each looks
+ * after the alarm in its name. Without the autopilot it disarms only one that it has raised itself.
  */
 import { bytesText } from '../../../base/platform/index.js';
 import { AlarmType } from '../../../rpc/wire/index.js';
@@ -23,7 +23,7 @@ export interface AlarmLifterParts {
 export class AlarmLifter {
   readonly #parts: AlarmLifterParts;
   readonly #backoff: Backoff;
-  /** Since when there has been room, and for which alarm. */
+  /** Since when enough space has been free, and for which alarm. */
   #room: { readonly claim: Claim | undefined; readonly sinceMs: number } | undefined;
 
   constructor(parts: AlarmLifterParts) {
@@ -43,7 +43,7 @@ export class AlarmLifter {
     const { claim } = own;
     const now = member.clock.now();
     if (this.#room === undefined || this.#room.claim !== claim) this.#room = { claim, sinceMs: now };
-    // The wait also lets a defragmentation return the room of a full disk to the log.
+    // The wait also lets a defragmentation free space for the log on a full disk.
     const waits = !hasAutopilot || claim?.shortage === 'disk';
     if (waits && now - this.#room.sinceMs < ROOM_WAIT_MS) return;
     // The client that has set the alarm, or whose request still does not fit, will probably try again.

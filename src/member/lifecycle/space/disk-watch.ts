@@ -58,7 +58,7 @@ export class DiskWatch {
     this.#mayAsk = true;
   }
 
-  /** How much the disk lacks to count as having room. */
+  /** How many more bytes must be free for the disk to count as having enough space. */
   get missingBytes(): number {
     this.#forget();
     return Math.max(0, this.#reserveBytes * DISK_ROOM_RESERVES - this.#roomBytes());
@@ -79,7 +79,7 @@ export class DiskWatch {
       this.#responses = NO_RESPONSES;
       return false;
     }
-    // A defragmentation gives its room back, at the latest when it fails for lack of it.
+    // A defragmentation releases the disk space that it takes, at the latest when it fails because the disk is full.
     if (member.isLearner || member.counters.defragmentsUnderWay > 0) return false;
     this.#ask();
     this.#forget();
@@ -131,7 +131,10 @@ export class DiskWatch {
     follow(poller.ask(connected.flatMap(({ peerUrls }) => peerUrls)).then(note));
   }
 
-  /** A peer counts as having room unless it says otherwise. It may be restarting, or be etcd or release 0.7, which do not say. */
+  /**
+   * A peer counts as having enough free disk space unless it says otherwise. It may be restarting, or be etcd or
+   * release 0.7, which do not say.
+   */
   #hasMajorityRoom(): boolean {
     const { machine, options } = this.#parts.member;
     const voters = machine.cluster.voters();

@@ -43,7 +43,7 @@ export class FreeSpace {
   /** The first of the latest samples that were all mostly free. */
   #mostlyFree: SpaceSample | undefined;
   #last: SpaceSample | undefined;
-  /** The pages per byte of records that a copy cannot be expected to lower. */
+  /** The pages per byte of records that a defragmentation cannot be expected to lower. */
   #looseness = 1;
 
   constructor(freeBytesMin: number) {
@@ -67,7 +67,10 @@ export class FreeSpace {
     this.#last = sample;
   }
 
-  /** Only a copy that has not helped shows that the records need such pages. A compaction beside it can leave loose ones too. */
+  /**
+   * Only a defragmentation that has not helped shows that the records need such pages. A compaction during it can leave
+   * loose ones too.
+   */
   noteCopied(before: SpaceSample, after: SpaceSample): void {
     this.note(after);
     const looseness = loosenessOf(after);
@@ -75,7 +78,7 @@ export class FreeSpace {
     this.#looseness = hasHelped ? Math.min(looseness, this.#looseness) : looseness;
   }
 
-  /** True if a copy is worthwhile for pages that are partly empty. Near the quota, less is worthwhile. */
+  /** True if a defragmentation is worthwhile for pages that are partly empty. Near the quota, less is worthwhile. */
   hasLoosePages(sample: SpaceSample, quotaBytes: number): boolean {
     const { inUseBytes, recordBytes } = sample;
     const looseness = loosenessOf(sample);
@@ -94,7 +97,7 @@ export class FreeSpace {
     );
   }
 
-  /** Says why a copy is worthwhile for the free pages now, if it is. */
+  /** Says why a defragmentation is worthwhile for the free pages now, if it is. */
   get reason(): string | undefined {
     const last = this.#last;
     if (last === undefined) return undefined;

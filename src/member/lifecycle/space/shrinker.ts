@@ -47,7 +47,10 @@ export class Shrinker {
     this.#space = new FreeSpace(parts.hasAutopilot ? AUTOPILOT_FREE_BYTES_MIN : FREE_BYTES_MIN);
   }
 
-  /** True if only partly empty pages keep a request of this cost out of the quota, and a copy is about to free them. */
+  /**
+   * True if only partly empty pages keep a request of this cost out of the quota, and a defragmentation is about to
+   * free them.
+   */
   expectsRoomFor(costBytes: number): boolean {
     const { clock, storageChecks } = this.#parts.member;
     const { bytes } = storageChecks.quota;
@@ -120,7 +123,7 @@ export class Shrinker {
     return this.#isAlarmed ? ALARM_REST_MS : DEFRAGMENT_REST_MS;
   }
 
-  /** The room that a copy leaves for the log. That grows little during NOSPACE. */
+  /** The free disk space that a defragmentation leaves for the log. The log grows little during NOSPACE. */
   #spareBytes({ allocatedBytes }: SpaceSample): number {
     const { bytes } = this.#parts.member.storageChecks.quota;
     return Math.min(

@@ -1,6 +1,6 @@
 /**
- * Looks after a member's space, so that a full store recovers without an operator: it defragments the database, keeps the disk from
- * filling, and disarms NOSPACE when there is room again. It never compacts.
+ * Looks after a member's space, so that a full store recovers without an operator: it defragments the database, keeps
+ * the disk from filling, and disarms NOSPACE when enough space is free again. It never compacts.
  */
 import type { Random } from '../../../base/platform/index.js';
 import type { Shortage, SpaceJudge } from '../../server/index.js';

@@ -368,7 +368,8 @@ async function createLog(options: BootstrapOptions, ports: BootstrapPorts): Prom
 
 /**
  * In a new cluster every member writes the same initial entries, one committed conf change per member, so that all logs
- * agree from index 1 on. etcd does the same. A joiner has no founders and writes nothing.
+ * agree from index 1 on. etcd does the same. For a member that joins an existing cluster, the list of initial members
+ * is empty and nothing is written.
  */
 async function writeFirstEntries(
   wal: Wal,

@@ -58,7 +58,7 @@ export interface FirstStartPorts {
   readonly http?: HttpClient | undefined;
   /**
    * Without it the peers are asked once and their silence is accepted. That is safe only where no disk is lost, as when
-   * a restore founds a new cluster.
+   * a restore bootstraps a new cluster.
    */
   readonly waiting?: Waiting | undefined;
   /** Undefined if URLs are compared as text only. */
@@ -75,7 +75,7 @@ export interface FirstStart {
   readonly remotes: readonly ClusterMember[];
   /** In a cluster that uses etcd's protocol, the lowest member version and the cluster version, if it is decided. */
   readonly versions?: MemberVersions;
-  /** The history that a joiner has learned of. */
+  /** The cluster incarnation that a joining member has learned of. */
   readonly history?: SharedHistory | undefined;
 }
 

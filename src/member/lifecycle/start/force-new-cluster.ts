@@ -1,8 +1,8 @@
 /**
  * Implements `--force-new-cluster`: a member that has lost its quorum for good becomes the only member of its cluster
  * and commits the entries in its log. The removal of all other members is then appended as committed entries, which are
- * replayed like any membership change (etcd's restart as a standalone node).
- * The ids do not change, but a new history begins. For a member that is already alone this does nothing.
+ * replayed like any membership change (etcd's restart as a standalone node). The ids do not change, but a new cluster
+ * incarnation begins. For a member that is already alone this does nothing.
  */
 
 import type { LogSink, Random } from '../../../base/platform/index.js';
@@ -82,7 +82,7 @@ export async function forceNewCluster(
   }
   // A new term ensures that no other member ever has different entries with the same index and term.
   const term = recovered.hardState.term + 1;
-  // The request ID makes the first entry differ from that of any other forced start.
+  // The request ID makes the first entry differ from that of any other start with `--force-new-cluster`.
   const requestId = 1 + Math.floor((random.float() * format.requestIds) / 2);
   const added = stepsTo(self, cluster.list()).map(
     ({ step, context }, i): Entry => ({

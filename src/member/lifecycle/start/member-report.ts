@@ -38,7 +38,7 @@ export interface MemberReport {
   readonly isRestored?: boolean;
   /** The restored state with which the member began. Release 0.4 does not report it. */
   readonly restore?: Restore | undefined;
-  /** True while this member asks whether it may give the cluster its first history. */
+  /** True while this member asks whether it may give the cluster its first incarnation. */
   readonly claimsHistory?: boolean;
   /** '0' if there is none. */
   readonly leader?: string;
@@ -82,7 +82,7 @@ export class OwnReport {
   copies: Condition['copies'] = { count: 0, bytes: 0 };
   /** What the running member's autopilot cannot do. */
   obstacle = '';
-  /** What a person can do about a member that has no leader because its peers have another history. */
+  /** What a person can do about a member that has no leader because its peers belong to another cluster incarnation. */
   choice = '';
   memoryNeededBytes: number | undefined;
   claimsDefragmentation = false;

@@ -60,8 +60,8 @@ function isFresh(response: PeerResponse | undefined, clusterId: bigint): boolean
 }
 
 /**
- * Returns the other founders that have not confirmed that the cluster is new. A process confirms this only once, because
- * an outdated DNS record may lead to it in place of the member that has the data.
+ * Returns the other initial members that have not confirmed that the cluster is new. A process confirms this only once,
+ * because an outdated DNS record may lead to it in place of the member that has the data.
  */
 export function unconfirmed(
   founders: readonly ClusterMember[],
@@ -144,7 +144,7 @@ export async function judgeId(
   return { waitsFor };
 }
 
-/** Judges the id of a founder. While the cluster has no history, a majority of the founders may begin. */
+/** Judges the id of an initial member. If the cluster has never run, a majority of the initial members may bootstrap it. */
 async function judgeFounder(
   poller: PeerPoller,
   responses: PeerResponses,

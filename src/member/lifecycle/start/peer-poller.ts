@@ -46,7 +46,7 @@ export function responseOf(
   return response.report === undefined || response.report.memberId === id.toString(16) ? response : undefined;
 }
 
-/** Leaves out the responses of other histories, whose members may have the same IDs. */
+/** Leaves out the responses of other cluster incarnations, whose members may have the same IDs. */
 export function withoutForeign(
   responses: PeerResponses,
   history: Pick<MemberHistory, 'differsFrom'>,
@@ -103,7 +103,7 @@ export class PeerPoller {
   /**
    * Returns a response that includes all committed changes, or undefined if none of these peers has a quorum. The
    * downgrade query is the one request on etcd's peer port that waits for a linearizable read. Releases without it
-   * can only be taken at their word.
+   * cannot be verified, and are trusted.
    */
   current(peers: readonly RunningResponse[]): Promise<RunningResponse | undefined> {
     const requests = peers.map(async ({ cluster: { peerUrl, clusterId } }) => {
@@ -119,8 +119,9 @@ export class PeerPoller {
   }
 
   /**
-   * Asks the peers to connect to this process at `urls`. Resolves with true if the leader, or without its word any peer, has reached
-   * `instance` at one of them, and with undefined if no peer can be asked, because they are etcd or an older release.
+   * Asks the peers to connect to this process at `urls`. Resolves with true if the leader, or any peer if the leader
+   * does not say, has reached `instance` at one of them, and with undefined if no peer can be asked, because they are
+   * etcd or an older release.
    */
   async isReached(
     peers: readonly RunningResponse[],

@@ -1,4 +1,7 @@
-/** When a member withdraws for lack of memory, and when it returns (docs/decisions/0016-memory-for-data.md). */
+/**
+ * Decides when a member stops serving for lack of memory, which the code calls a withdrawal, and when it serves again
+ * (docs/decisions/0016-memory-for-data.md).
+ */
 import type { Capacity } from '../../server/index.js';
 import { quorumOf } from '../start/never-ran.js';
 import { LARGE_FACTOR, RETURN_SHARE } from './limits.js';
@@ -15,8 +18,9 @@ export interface Voter {
 
 export interface Shortage {
   /**
-   * `returning`: the member had withdrawn, and does not serve yet. `starting`: any other member that does not serve yet.
-   * `unsure`: it serves, but a silent peer may be about to respond. `sure`: it has waited long enough.
+   * `returning`: the member had stopped serving for lack of memory, and does not serve yet. `starting`: any other
+   * member that does not serve yet. `unsure`: it serves, but a silent peer may be about to respond. `sure`: it has
+   * waited long enough.
    */
   readonly stage: 'returning' | 'starting' | 'unsure' | 'sure';
   readonly limitBytes: number;

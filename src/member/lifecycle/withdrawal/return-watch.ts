@@ -1,4 +1,7 @@
-/** What a member that has withdrawn learns from its peers, and what it tells its operator, until it can return. */
+/**
+ * What a member that has stopped serving for lack of memory learns from its peers, and what it tells its operator,
+ * until it can serve again.
+ */
 import {
   heapNeededFor,
   heapWantedFor,

@@ -1,4 +1,7 @@
-/** Runs beside a member: asks its peers for their limits when its memory runs short, and withdraws it if they can do without it. */
+/**
+ * Watches a member's memory. When it runs short, this asks the peers for their limits, and makes the member stop
+ * serving if they can do without it.
+ */
 import { bytesText } from '../../../base/platform/index.js';
 import { AlarmType } from '../../../rpc/wire/index.js';
 import type { Member as ClusterMember } from '../../../store/membership/index.js';
@@ -30,7 +33,7 @@ export interface ShortageWatchParts {
   readonly actions: AutomaticActions;
   /** The peer URLs of the other members according to the settings. A member that joins knows no others yet. */
   readonly listedUrls: readonly string[];
-  /** True if the member had withdrawn, and has not served since. */
+  /** True if the member had stopped serving for lack of memory, and has not served since. */
   readonly isReturning: boolean;
   /** Lets work run until the member is closed. */
   follow(work: Promise<void>): void;
@@ -96,7 +99,7 @@ export class ShortageWatch implements ShortageJudge {
     throw this.#leaving;
   }
 
-  /** A copy, because a withdrawal must not keep the member in memory. */
+  /** Returns a copy, because a `Withdrawal` must not keep the closed member in memory. */
   #size(): DataSize {
     const { dataBytes, leaseBytes } = this.#parts.member.storageChecks.memory;
     return { dataBytes, leaseBytes };
@@ -171,7 +174,7 @@ export class ShortageWatch implements ShortageJudge {
     return { id, limitBytes, isServing: isServing(report), hears: report?.hears };
   }
 
-  /** An alarm in this member's name would stop the others for good, because nobody else lifts it. */
+  /** An alarm in this member's name would stop the others for good, because nobody else disarms it. */
   #withdraw(size: DataSize): void {
     const { member, onWithdrawal } = this.#parts;
     if (member.machine.alarms.has(member.options.memberId, AlarmType.NOSPACE)) return this.#liftAlarm();

@@ -2,8 +2,8 @@
  * Admits peer requests: the headers that identify a member, and etcd's checks in etcd's order.
  *
  * An etcd member that gets status 410 for a stream or 403 for a message concludes that it was removed and shuts down
- * permanently. These two statuses are therefore sent only to members that this history has removed. Any other
- * mismatch gets 412.
+ * permanently. These two statuses are therefore sent only to members that this cluster incarnation has removed. Any
+ * other mismatch gets 412.
  */
 import { assert } from '../../../base/stdx/index.js';
 import { DEFAULT_LEADER_PRIORITY } from '../../server/index.js';
@@ -37,7 +37,7 @@ export interface Members {
   isMember(id: bigint): boolean;
   /** True if the member is connected from its registered URLs, and the sender announces others. */
   isTwin(id: bigint, peerUrls: readonly string[]): boolean;
-  /** Called when a sender announces its URLs and its history. */
+  /** Called when a sender announces its URLs and its cluster incarnation. */
   onHeardOf(id: bigint, peerUrls: readonly string[], history: string | undefined): void;
 }
 
@@ -111,7 +111,7 @@ export function clusterRefusal(env: EtcdPeerEnvironment, request: IncomingReques
   return refusal(env, 412, 'cluster ID mismatch');
 }
 
-/** Returns the error response if the sender has another history. */
+/** Returns the error response if the sender belongs to another cluster incarnation. */
 export function historyRefusal(env: Responder, request: IncomingRequest): PeerResponse | undefined {
   const theirs = historyIn((name) => request.header(name));
   if (env.history?.differsFrom(theirs) !== true) return undefined;

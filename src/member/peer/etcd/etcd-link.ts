@@ -32,7 +32,7 @@ export interface LinkOwner {
   onConnected(peer: bigint, header: (name: string) => string | undefined, isRequest: boolean): void;
   onUnreachable(peer: bigint): void;
   onRemoved(): void;
-  /** The peer has turned out to have another history. */
+  /** The peer has turned out to belong to another cluster incarnation. */
   onForeign(peer: bigint): void;
 }
 
@@ -42,7 +42,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   program: 'quoin' | 'etcd' | undefined;
   /** The leader priority that the peer had when it last opened a stream. */
   peerPriority: number | undefined;
-  /** The history that the peer last reported. */
+  /** The cluster incarnation that the peer last reported. */
   history: string | undefined;
   /** The URLs that the peer announced when it last opened a stream. */
   streamUrls: readonly string[] = [];
@@ -255,7 +255,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     });
   }
 
-  /** This member may have had no history yet when a stream was opened, in either direction. */
+  /** This member may have had no incarnation yet when a stream was opened, in either direction. */
   #endIfForeign(): boolean {
     const isForeign = this.#env.history?.differsFrom(this.history) === true;
     if (isForeign) this.#owner.onForeign(this.peer);

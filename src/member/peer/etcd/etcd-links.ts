@@ -38,7 +38,10 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     this.#reopenAfterVetting();
   }
 
-  /** Histories are compared when a stream opens, and a restored member opens its first streams before it has one. */
+  /**
+   * Cluster incarnations are compared when a stream opens, and a restored member opens its first streams before it has
+   * one.
+   */
   #reopenAfterVetting(): void {
     const peers = this.#env.history?.peers;
     if (peers?.isVetting !== true) return;

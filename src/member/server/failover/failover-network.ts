@@ -50,7 +50,10 @@ export interface LockAbandonedNotice extends NoticeEnvelope {
   readonly createRevision: number;
 }
 
-/** A message beside Raft's. It may be lost or late without harm to safety. A reader skips kinds that it does not know. */
+/**
+ * A message that is not part of Raft. It may be lost or late without harm to safety. A reader skips kinds that it does
+ * not know.
+ */
 export type PeerNotice =
   | LeaderLostNotice
   | CpuRequestNotice

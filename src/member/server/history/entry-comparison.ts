@@ -98,7 +98,7 @@ export class EntryComparison {
   #lastRequest(last: number): Entry | undefined {
     for (let step = 0; step < COMPARED_ENTRY_STEPS_MAX; step++) {
       const entry = this.#parts.node.entryAt(last - step);
-      // Each founder writes the entries of term 1 itself, with the names that its own list has.
+      // Each initial member writes the entries of term 1 itself, with the names that its own list has.
       if (entry === undefined || entry.term === 1) return undefined;
       if (entry.data.length > 0) return entry;
     }

@@ -75,7 +75,8 @@ export class LeaderCheck {
     );
     const theirs = network.historyOf?.(from);
     if (history?.id !== undefined || theirs === undefined || machine.store.revision === 1) throw damage;
-    // Data without a history is either an older copy from before an upgrade, or that of another cluster. Only its keys can tell.
+    // Data without a cluster incarnation is either an older copy from before an upgrade, or that of another cluster.
+    // Only its keys can tell.
     if (this.#isComparing) return false;
     this.#isComparing = true;
     const text = `${finding}, and its data is not known to belong to the leader's cluster (incarnation ${theirs})`;

@@ -32,8 +32,8 @@ export function outlineOf(node: Pick<RaftNode, 'appliedIndex' | 'firstIndex' | '
 }
 
 /**
- * Compares a committed entry with a log of the same history. Where that log is compacted, only the order of terms can be
- * checked, and the rest follows from Raft's leader completeness.
+ * Compares a committed entry with a log of the same cluster incarnation. Where that log is compacted, only the order of
+ * terms can be checked, and the rest follows from Raft's leader completeness.
  */
 export function compareWithOutline(
   { applied, terms }: LogOutline,

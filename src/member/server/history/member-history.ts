@@ -1,6 +1,7 @@
 /**
- * Cluster and member IDs follow from the settings, so they recur: after a restore, after `--force-new-cluster`, and when members
- * start without their volumes. A history's identity does not. This is what a running member needs to know of its own.
+ * Cluster and member IDs follow from the settings, so they recur: after a restore, after `--force-new-cluster`, and
+ * when members start without their volumes. The identity of a cluster incarnation, which the code calls a history, does
+ * not recur. This is what a running member needs to know about its own incarnation.
  */
 import type { Entry } from '../../../raft/index.js';
 
@@ -17,7 +18,10 @@ export interface AdmittedPeers {
   admits(peer: bigint): boolean;
   /** False during the vetting if another process was vetted under this ID. */
   admitsInstance(peer: bigint, instance: string): boolean;
-  /** True for an unknown ID while a member of a restore is kept out. Its messages are accepted only if it shows a history. */
+  /**
+   * True for an unknown ID while a member of a restore is kept out. Its messages are accepted only if it reports an
+   * incarnation.
+   */
   isUnlisted(peer: bigint): boolean;
 }
 
@@ -27,15 +31,24 @@ export interface MemberHistory {
   /** Tells this opening of the member from every other, and from a clone. */
   readonly instance: string;
   readonly peers: AdmittedPeers;
-  /** True only if the other history is known to be another one. An unknown history is not different. */
+  /**
+   * True only if the other incarnation is known to differ from this one. An unknown incarnation does not count as
+   * different.
+   */
   differsFrom(other: string | undefined): boolean;
-  /** True if a forced start has removed the member. It may still serve the earlier history, and is not told to stop. */
+  /**
+   * True if a start with `--force-new-cluster` has removed the member. It may still serve the earlier incarnation, and
+   * is not told to stop.
+   */
   hasSplitOff(member: bigint): boolean;
-  /** True if a leader of that history has contradicted this member's log, and the member has not caught up since. */
+  /** True if a leader of that incarnation has contradicted this member's log, and the member has not caught up since. */
   isContradictedBy(other: string | undefined): boolean;
-  /** A member's publication was applied. `isFirst` is true for the first one in a cluster that this member has founded. */
+  /**
+   * A member's publication was applied. `isFirst` is true for the first one in a cluster that this member has
+   * bootstrapped.
+   */
   notePublication(entry: Entry, isFirst: boolean, revision: number): void;
-  /** Reports a peer of another history, or a second process with a member's ID. */
+  /** Reports a peer of another incarnation, or a second process with a member's ID. */
   noteConflict(kind: 'history' | 'twin', text: string): void;
 }
 

@@ -202,8 +202,8 @@ export class LogWriter {
   }
 
   /**
-   * True if there was no room for a new segment and nothing was written. The log is intact, so the write can be
-   * retried.
+   * True if there was no free disk space for a new segment and nothing was written. The log is intact, so the write can
+   * be retried.
    */
   #isDiskFull(error: Error): boolean {
     return this.#parts.wal.failure === undefined && error instanceof DiskError && error.code === 'ENOSPC';

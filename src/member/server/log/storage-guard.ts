@@ -52,7 +52,7 @@ export class StorageGuard {
   readonly #raising = new Map<string, (() => void)[]>();
   /** The number of puts and grants at the last check of the memory, or undefined until the member serves. */
   #additions: number | undefined;
-  /** False while the member withdraws instead, or may be about to. */
+  /** False while the member stops serving for lack of memory instead, or may be about to. */
   #raisesForMemory = true;
   #isStopped = false;
 
@@ -62,7 +62,7 @@ export class StorageGuard {
     this.quota = new Quota(options.quotaBackendBytes, parts.backend, parts.machine, parts.sink);
     const { machine, clock, proposals, schedule } = parts;
     this.memory = parts.memory;
-    // With the alarm raised, a restart must not make room.
+    // `tolerate` can raise the memory limit. If the alarm is active, a restart must not have that effect.
     if (machine.alarms.list(AlarmType.NOSPACE).length === 0) this.memory.tolerate();
     this.comparison = new PeerComparison({
       ...parts,

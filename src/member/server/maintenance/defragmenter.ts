@@ -24,9 +24,9 @@ export interface DefragmenterParts {
 }
 
 interface Run {
-  /** The room that an automatic run leaves on the disk. Undefined once somebody has requested it. */
+  /** The free space that an automatic run leaves on the disk. Undefined once somebody has requested it. */
   spareBytes: number | undefined;
-  /** The last compaction that had finished when it began. The gaps of a later one may be in the copy. */
+  /** The last compaction that had finished when it began. The gaps of a later one may be in the new file. */
   readonly compactedRevision: number;
   copy?: RunningDefragmentation;
   hasGivenUp?: boolean;

@@ -1,7 +1,7 @@
 /**
- * Counts what a member holds, and keeps its plan for the memory up to date. The data is what stays until somebody removes it:
- * the index, with room for the tombstones of all keys, and the leases. Watchers, open calls and connections take what the data
- * leaves (docs/decisions/0016-memory-for-data.md).
+ * Counts what a member holds, and keeps its plan for the memory up to date. The data is what stays until somebody
+ * removes it: the index, with memory for the tombstones of all keys, and the leases. Watchers, open calls and
+ * connections take what the data leaves (docs/decisions/0016-memory-for-data.md).
  */
 
 import {
@@ -17,7 +17,7 @@ import { bytesText, type Clock, type LogSink } from '../../../base/platform/inde
 import type { Lessor } from '../../../store/lease/index.js';
 import type { Store } from '../../../store/mvcc/index.js';
 
-/** These follow the RSS of a member that has started with 100,000 leases, which includes the collector's room. */
+/** These follow the RSS of a member that has started with 100,000 leases, which includes the garbage collector's headroom. */
 export const LEASE_BYTES = 380;
 /** A lease with keys also has a set of them. */
 const KEY_SET_BYTES = 200;

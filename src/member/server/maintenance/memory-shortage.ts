@@ -24,7 +24,7 @@ export function capacityOf(plan: MemoryPlan, { dataBytes, leaseBytes }: DataSize
   };
 }
 
-/** Decides whether a member that is short of memory raises NOSPACE or withdraws. */
+/** Decides whether a member that is short of memory raises NOSPACE or stops serving. */
 export interface ShortageJudge {
   /** Is called whenever the data has been counted. Returns true if a lack of memory is to raise the alarm. */
   check(): boolean;
@@ -34,7 +34,7 @@ export interface ShortageJudge {
   checkSnapshot(built: DataSize, totalBytes: number): void;
 }
 
-/** What a member knew when it withdrew. */
+/** What a member knew when it stopped serving for lack of memory. */
 export interface Withdrawal {
   readonly clusterId: bigint;
   readonly memberId: bigint;

@@ -147,7 +147,10 @@ export class PeerComparison {
     this.#hashing?.cancel();
   }
 
-  /** A difference is most likely after a swap or a join, and after a request that etcd's releases apply differently. */
+  /**
+   * A difference is most likely after an in-place migration or a join, and after a request that etcd's releases apply
+   * differently.
+   */
   #noteRisks(): void {
     const { machine, sink } = this.#parts;
     const { etcdPeers, store } = machine;

@@ -1,6 +1,7 @@
 /**
- * Limits the size of the data. The quota counts the records' bytes, which etcd's file cannot be smaller than, whereas lmdb may need
- * more pages for them than bbolt. Free pages do not count, so a compaction makes room without a defragmentation.
+ * Limits the size of the data. The quota counts the records' bytes, which etcd's file cannot be smaller than, whereas
+ * lmdb may need more pages for them than bbolt. Free pages do not count, so a compaction frees quota without a
+ * defragmentation.
  */
 
 import { bytesText, type LogSink, PAGES_PER_QUOTA_MAX } from '../../../base/platform/index.js';
@@ -15,7 +16,10 @@ interface Records {
   readonly store: { readonly halfPageRecords: number };
 }
 
-/** The empty part of the pages that records share. Large records have pages of their own, which a copy cannot fill any better. */
+/**
+ * The empty part of the pages that records share. Large records have pages of their own, which a defragmentation cannot
+ * fill any better.
+ */
 export function looseBytesOf({ inUseBytes, leafBytes = 0 }: BackendSize, recordBytes: number): number {
   return leafBytes - Math.max(0, recordBytes - (inUseBytes - leafBytes));
 }
@@ -87,7 +91,7 @@ export class Quota {
   hasRoomFor(costBytes: number): boolean {
     if (costBytes === 0 || this.bytes < 0) return true;
     if (this.#usedBytes + costBytes < this.bytes) return true;
-    // A defragmentation or a snapshot can make room without a commit, so only a new measurement refuses a request.
+    // A defragmentation or a snapshot can free quota without a commit, so only a new measurement refuses a request.
     this.#usedBytes = this.measure();
     return this.#usedBytes + costBytes < this.bytes;
   }

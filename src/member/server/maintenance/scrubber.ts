@@ -1,7 +1,7 @@
 /**
- * Reads the database and the log in the background, so that damage is found while other copies are still intact. Damage
- * in the database stops the member. A damaged log segment is simply released early, because the running member has its
- * entries in the database or in memory.
+ * Reads the database and the log in the background, so that damage is found while other replicas are still intact.
+ * Damage in the database stops the member. A damaged log segment is simply released early, because the running member
+ * has its entries in the database or in memory.
  */
 
 import { type Clock, DiskError, type LogSink } from '../../../base/platform/index.js';

@@ -3,11 +3,11 @@
 export type Shortage = 'quota' | 'memory' | 'disk';
 
 export interface SpaceJudge {
-  /** True if a request that exceeds the quota may pass, because a defragmentation is about to make room for it. */
+  /** True if a request that exceeds the quota may pass, because a defragmentation is about to free enough space for it. */
   expectsRoomFor(costBytes: number): boolean;
   /** True if this member must raise NOSPACE instead of taking a request of this cost, or else its disk would fill. */
   lacksDiskFor(costBytes: number): boolean;
-  /** How much more room the disk needs before the member stops worrying about it, or 0. */
+  /** How many more bytes must be free before the disk no longer counts as nearly full, or 0. */
   readonly missingDiskBytes: number;
   noteAdmitted(costBytes: number): void;
   noteCommitted(): void;

@@ -101,7 +101,7 @@ export class StateMaintenance {
       flush,
       (marker) => {
         assert(marker.index <= machine.appliedIndex, 'the backend is never ahead of the state');
-        // Peers take a log that begins within term 1 for a restored one, and would not go on founding the cluster.
+        // Peers take a log that begins within term 1 for a restored one, and would not go on bootstrapping the cluster.
         if (marker.term > 1 || parts.history === undefined) this.#retention.noteDurable(marker);
         this.#dropLegacyEntries(parts, marker.index, owner);
         this.#compactor.noteCommitted();

@@ -13,7 +13,7 @@ export interface PublicationParts extends Pick<MemberParts, 'node' | 'log' | 'ma
   schedule(): void;
 }
 
-/** A restored log begins after its founders' entries, which are the only ones of term 1. */
+/** A restored log begins after the entries that add the initial members, which are the only ones of term 1. */
 export function beginsRestored(node: RaftNode): boolean {
   return node.termAt(node.firstIndex - 1) === 1;
 }

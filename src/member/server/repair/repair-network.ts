@@ -9,7 +9,7 @@ export type PeerStatus =
   | { readonly kind: 'repairing'; readonly id: bigint }
   /** The peer is etcd, or a release of Quoin that cannot help. */
   | { readonly kind: 'unable' }
-  /** The peer has the same cluster ID, but another history. */
+  /** The peer has the same cluster ID, but belongs to another cluster incarnation. */
   | { readonly kind: 'foreign' }
   | { readonly kind: 'silent' };
 

@@ -1,4 +1,4 @@
-/** Splits a snapshot into chunks for the network, one per event-loop iteration, paced to leave room for clients. */
+/** Splits a snapshot into chunks for the network, one per event-loop iteration, paced to leave capacity for clients. */
 import type { Clock } from '../../../base/platform/index.js';
 import { EMPTY_BYTES } from '../../../base/stdx/index.js';
 import { SNAPSHOT_CHUNK_BYTES } from '../limits.js';

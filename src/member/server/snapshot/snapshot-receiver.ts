@@ -51,7 +51,7 @@ export class SnapshotReceiver {
   #mayNotFit = false;
   #isAccepted = false;
   #stopped = false;
-  /** Resolves when the current intake has ended. */
+  /** Resolves when the reception of the current snapshot has ended. */
   #ending: Promise<void> = Promise.resolve();
   installedCount = 0;
   problem: string | undefined;

@@ -1,7 +1,7 @@
 /**
- * Stages a snapshot from another member: in a staged backend, and in a store that is built incrementally beside the
- * live one. The record that marks the snapshot as complete is written last, when everything else is verified and
- * durable. After a crash, a staged snapshot without that record is incomplete.
+ * Stages a snapshot from another member: in a staged backend, and in a store that is built incrementally while the live
+ * one stays in use. The record that marks the snapshot as complete is written last, when everything else is verified
+ * and durable. After a crash, a staged snapshot without that record is incomplete.
  */
 
 import type { Clock } from '../../../base/platform/index.js';

@@ -1,6 +1,6 @@
 /**
- * etcdserverpb.Auth: users, roles, permissions and logins. Changes are replicated with the caller's name and authorized
- * when they are applied. Reads are linearizable.
+ * etcdserverpb.Auth: users, roles, permissions and authentication. Changes are replicated with the caller's name and
+ * authorized when they are applied. Reads are linearizable.
  */
 
 import {
@@ -83,7 +83,10 @@ function passwordMethod<T extends { readonly password: string }>(
   return unaryMethod(context, type, check, { takesAnyBytes: true });
 }
 
-/** Wraps the handler of logins, which may wait for long and so keep only the part of the password that counts. */
+/**
+ * Wraps the handler of authentication requests, which may wait for long and so keep only the part of the password that
+ * counts.
+ */
 export function loginMethod(
   context: ReadContext,
   handle: (call: ServerCall, request: AuthenticateRequest) => void,

@@ -1,7 +1,7 @@
 /**
  * KV.RangeStream of etcd 3.7 streams a range in pieces that merge into a Range response. All pieces are read at one
- * revision, regardless of concurrent writes. A piece is read only when there is room for it, so a response of any size
- * needs the memory of one piece, and other requests run between pieces.
+ * revision, regardless of concurrent writes. A piece is read only when the stream can take it, so a response of any
+ * size needs the memory of one piece, and other requests run between pieces.
  *
  * As in etcd, the last key comes together with the header, `count` and `more`: Kubernetes stops reading when it has `limit` keys.
  * So the range is counted first, which holds no memory, unlike keeping a piece back.
@@ -98,7 +98,7 @@ class RangeStream {
     };
   }
 
-  /** Sends pieces until the end, or until there is no room. */
+  /** Sends pieces until the end, or until the stream's buffer is full. */
   readonly work = (): void => {
     const call = this.#call;
     if (call.finished) return;

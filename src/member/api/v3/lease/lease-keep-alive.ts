@@ -102,7 +102,7 @@ export class KeepAliveStream implements LeaderDependent {
     });
   }
 
-  /** Returns whether there is room for more. */
+  /** Returns whether the stream can take more. */
   #send(ids: readonly bigint[], revisions: readonly number[], ttls: readonly number[]): boolean {
     const { member, machine } = this.#context;
     let hasRoom = true;
