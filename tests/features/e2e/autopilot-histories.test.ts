@@ -120,7 +120,7 @@ for (const hasHistory of [true, false]) {
       rmSync(member.dataDir, { recursive: true });
       renameSync(`${member.dataDir}-volume`, member.dataDir);
       member.spawn();
-      if (member === followers[0]) await reasonOf(member, /incarnation.*copies set-aside/);
+      if (member === followers[0]) await reasonOf(member, /(incarnation|separate cluster).*copies set-aside/);
     }
     await members[ids.indexOf(leader)]!.kill9();
     for (const member of followers) await serves(member, 'real');
