@@ -72,7 +72,7 @@ class LocalCluster {
       endpoints,
     ];
     const handlers = { onLine: (line: string) => this.#onConsoleLine(line), onExit: () => {} };
-    // The tool refuses a flag whose variable is set.
+    // The tool refuses a flag whose environment variable is set.
     this.#console = new LocalMember('console', tool, handlers, {
       ETCDCTL_ENDPOINTS: '',
       QUOINCTL_ENDPOINTS: '',

@@ -1,3 +1,15 @@
+/**
+ * The Raft consensus algorithm, modelled on etcd-io/raft. It has no clock and does no I/O: the caller passes events to
+ * `RaftNode.step`, and `RaftNode.takeUpdate` returns what to store, send and apply. "Thesis" in the comments refers to
+ * Diego Ongaro's dissertation, "Consensus: Bridging Theory and Practice".
+ *
+ * - `handlers.ts` chooses the handler for each role and kind of message. The handlers are in `receive`.
+ * - `election.ts`, `roles`, `leader` and `reads` implement elections, replication and linearizable reads.
+ * - `log` holds the entries, and `progress` tracks how far each follower has replicated them.
+ * - `confchange` and `quorum` implement membership changes and joint consensus.
+ *
+ * Start with `node.ts`, and then read `update.ts`, which states the order in which the caller must do the work.
+ */
 export type { ConfChange, ConfChangeStep, ConfChangeTransition, ConfChangeType } from './conf-change.js';
 export { isLeaveJoint } from './conf-change.js';
 export { decodeConfChange, encodeConfChange } from './confchange/codec.js';

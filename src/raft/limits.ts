@@ -3,7 +3,7 @@
 /** Reads waiting for confirmation, own and forwarded; a server asks for one index per batch of reads, so this is generous. */
 export const WAITING_READS_MAX = 4096;
 
-/** An entry's cost beside its payload (index, term, kind, object), so that a million empty ones are not free. */
+/** An entry's cost in addition to its payload (index, term, kind, object), so that a million empty ones are not free. */
 export const ENTRY_OVERHEAD_BYTES = 16;
 
 /** Page in which the applied log is searched for conf changes before a campaign: bounds memory, not time. */

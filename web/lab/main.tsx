@@ -1,4 +1,15 @@
-/** The page: a cluster at work, or what the address asks for. `?embed` leaves stage, caption and its buttons. */
+/**
+ * The Raft Lab's page, which shows a simulated cluster in the browser. The simulation itself is in
+ * `src/simulation/lab`. The page shows a running cluster, or whatever its URL asks for. With `?embed` it shows only the
+ * stage, the caption and the caption's buttons.
+ *
+ * - `session` holds the current run and its branches, and `page` arranges the parts of the page.
+ * - `stage` draws the members and messages. `log`, `timeline` and `inspector` show the details.
+ * - `lessons` and `gallery` have the guided lessons and the scenarios, and `i18n` has the texts.
+ * - `release-0.5` is a frozen build that replays old links. Do not edit it.
+ *
+ * Start with `session/session.ts`.
+ */
 import { render } from 'solid-js/web';
 import {
   decodeFragment,

@@ -4,7 +4,7 @@
  */
 export const MIB = 2 ** 20;
 
-/** The least memory that a member should have, and what it needs there beside its data. */
+/** The least memory that a member should have, and how much of that it needs for purposes other than its data. */
 export const SMALL_MEMORY = 256;
 export const SMALL_OVERHEAD = 156;
 /** Buffers and garbage grow with the memory, up to a limit. */
@@ -15,7 +15,10 @@ const DATA_SHARE_MIN = 1 / 4;
 
 /** A member warns from this share of a limit on. */
 export const WARNING_SHARE = 0.75;
-/** In ordinary operation a part of the overhead is idle, and these shares of it are lent. See `MemoryPlan`. */
+/**
+ * In ordinary operation a part of the overhead is unused. These shares of it let the data and the clients' watchers,
+ * calls and connections exceed their limit. See `graceBytes` and `burstBytes` in `MemoryPlan`.
+ */
 export const GRACE_SHARE = 1 / 15;
 export const BURST_SHARE = 1 / 5;
 
@@ -23,7 +26,7 @@ export const BURST_SHARE = 1 / 5;
 export const PROGRAM_HEAP = 48;
 /** The share of the rest that is for lasting objects. Requests, growing tables and the collector need the remainder. */
 const LASTING_HEAP_SHARE = 3 / 4;
-/** At most this share of that room is kept from the leases, for the others. */
+/** At most this share of {@link lastingMax} is closed to leases, and reserved for watchers, open calls and connections. */
 export const HEAP_BURST_SHARE_MAX = 1 / 4;
 /** Node.js never chooses more. A larger heap would hold more leases than a `Map` can, and take seconds to collect. */
 const WANTED_HEAP_MAX = 4096;
@@ -35,7 +38,7 @@ export function dataMax(memory: number): number {
   return Math.max(memory - Math.min(overhead, OVERHEAD_MAX), memory * DATA_SHARE_MIN);
 }
 
-/** The room in a heap for leases, watchers, open calls and connections. */
+/** Returns how much of a heap is available for leases, watchers, open calls and connections. */
 export function lastingMax(heap: number): number {
   return Math.max(heap - PROGRAM_HEAP, heap / 8) * LASTING_HEAP_SHARE;
 }

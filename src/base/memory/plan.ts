@@ -55,11 +55,11 @@ interface Buffers {
   readonly programBytes: number;
   /** One half of V8's young generation, which takes up to three times this. */
   readonly youngHalfBytes: number;
-  /** What is held leaves this of the limit for the data. */
+  /** The part of `dataBytes` that is not in use. */
   readonly freeBytes: number;
   /** Large requests that are being received or handled. */
   readonly intakeBytes: number;
-  /** One queue of requests. Flow control keeps all queues together within the intake and `waitingBytes`. */
+  /** One queue of requests. Flow control keeps all queues together within `intakeBytes` and `waitingBytes`. */
   readonly queueBytes: number;
   /** Requests that were sent before their turn, now and at most. */
   readonly waitingBytes: number;
@@ -95,7 +95,7 @@ const PROGRAM = 68;
 /** A `Map` or `Set` whose entries come and go holds 2^23 of them. This is less than that many leases take. */
 const LEASES_MAX = 3040;
 
-/** The upper limits of the buffers are shares of the spare memory, which is what exceeds the base. */
+/** The upper limits of the buffers are shares of the spare memory, which is the memory above this amount. */
 const BASE = 192;
 const SPARE_MIN = 64;
 /** With too little memory the buffers shrink, down to this share of their least regular size. */
@@ -106,11 +106,14 @@ const YOUNG_HALF_MAX = 8;
 
 /** The least is enough for a few requests of the default maximum size. */
 const QUEUE = { share: 1 / 16, min: 8, max: 256, heapShare: 1 / 8 };
-/** A large request counts until it is answered, so the intake has room for those that arrive and for those that wait. */
+/**
+ * The size of the request memory budget, in queues. A large request counts until it is answered, so the budget must
+ * cover both the requests that are arriving and those that wait in a queue.
+ */
 const INTAKE_QUEUES = 1.5;
-/** Several hundred new connections may each send 64 KiB unasked, so the upper limit is at least `unasked`. */
+/** Several hundred new connections may each send 64 KiB without a grant, so the upper limit is at least `unasked`. */
 const WAITING = { own: 12, freeShare: 1 / 4, unasked: 36 };
-/** With its own part a response still moves. A larger member keeps a share of the spare memory as well. */
+/** `own` is enough for a response to make progress. A larger member also reserves a share of the spare memory. */
 const RESPONSES = { share: 1 / 2, own: 12, keptShare: 1 / 16, keptMax: 512, freeShare: 0.65 };
 const HANDSHAKES = { share: 1 / 8, min: 48 };
 
@@ -140,7 +143,7 @@ export function memoryPlan({ bytes, heapBytes, scale = 1 }: Memory, use = NOTHIN
   return sizes;
 }
 
-/** The plan of a member that is told no memory, as in most simulations. */
+/** The plan of a member without a memory limit, as in most simulations. */
 export const UNLIMITED_PLAN = Object.fromEntries(
   Object.keys(memoryPlan({ bytes: MIB, heapBytes: MIB, source: 'machine' })).map((name) => [
     name,

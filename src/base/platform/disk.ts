@@ -67,7 +67,7 @@ export interface DiskFile {
   /** Makes all that was written, and the file's size, durable. */
   sync(): Promise<void>;
   size(): Promise<number>;
-  /** Cuts or extends (with zeros, which may take no room yet) to `size` bytes. Durable after `sync`. */
+  /** Truncates or extends the file to `size` bytes. Added zeros may occupy no disk space yet. Durable after `sync`. */
   truncate(size: number): Promise<void>;
   close(): Promise<void>;
 }

@@ -31,7 +31,7 @@ export interface HttpCallHandlers {
   onHead(status: number, header: (name: string) => string | undefined): void;
   /** The chunk belongs to the receiver. */
   onData(chunk: Uint8Array): void;
-  /** After {@link HttpCall.write} returned false: there is room again. */
+  /** Called when the request can accept more data, after {@link HttpCall.write} has returned false. */
   onDrain?(): void;
   /** `problem` is undefined if the whole response has arrived. */
   onEnd(problem: string | undefined): void;

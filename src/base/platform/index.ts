@@ -1,3 +1,12 @@
+/**
+ * The interfaces ("ports") through which a member reaches the outside world: the clock, the disk, byte streams, HTTP,
+ * randomness, password hashing and the log. `src/host` implements them with Node.js, and the simulator implements them
+ * deterministically, so the same member code runs in both.
+ *
+ * A few helpers that servers and tools share are here too, such as the parsing of times and the reasons for refusing
+ * requests under overload. Start with `clock.ts`, `disk.ts` and `byte-stream.ts`, whose comments state what an
+ * implementation must guarantee.
+ */
 export type { ByteStream, ByteStreamHandlers } from './byte-stream.js';
 export { type Clock, setAlignedTimer, type Timer } from './clock.js';
 export type { Disk, DiskErrorCode, DiskFile, DiskFileMode, DiskOperation } from './disk.js';

@@ -7,7 +7,7 @@ const RESERVE_SHARE = 1 / 8;
 /** Two of the log's largest segments. */
 const RESERVE_BYTES_MAX = 128 * 1024 * 1024;
 
-/** The room that a member keeps on its disk for the writes under way, a compaction and the log. */
+/** Returns the disk space that a member reserves for writes in progress, a compaction and the log. */
 export function diskReserveFor(quotaBytes: number): number {
   return Math.min(quotaBytes * RESERVE_SHARE, RESERVE_BYTES_MAX);
 }

@@ -2,9 +2,9 @@
 export interface TokenSigner {
   /** False if there is only a key to verify with. */
   readonly canSign: boolean;
-  /** A token with the user that logged in, and the revision of users and roles. */
+  /** Creates a token that names the authenticated user and the revision of users and roles. */
   sign(user: string, authRevision: number): Promise<string>;
-  /** The login in a token; undefined if it is expired or not ours. */
+  /** Resolves with the credentials in a token, or with undefined if the token has expired or fails verification. */
   verify(token: string): Promise<SignedLogin | undefined>;
 }
 

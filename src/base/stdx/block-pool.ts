@@ -28,7 +28,10 @@ const freeBlocks: Uint8Array[] = [];
 /** So many of the oldest free blocks have not been used since {@link dropUnusedBlocks} was called. */
 let unusedCount = 0;
 
-/** Large blocks have a few sizes, up to that of a part of a backup. They have this share of the others' room. */
+/**
+ * Large blocks come in a few sizes, up to the size of one part of a backup. The pool's limit for free large blocks is
+ * `FREE_LARGE_SHARE` of its limit for ordinary ones.
+ */
 const LARGE_STEP_BYTES = 32 * BLOCK_BYTES;
 const LARGE_BLOCK_BYTES_MAX = 6 * LARGE_STEP_BYTES;
 const FREE_LARGE_SHARE = 1 / 2;

@@ -26,7 +26,7 @@ export class ByteWriter {
     if (this.buf.length > capacityMax) this.buf = new Uint8Array(capacityMax);
   }
 
-  /** Makes room for `count` more bytes. Does not advance. */
+  /** Ensures that the buffer has capacity for `count` more bytes. Does not advance the write position. */
   reserve(count: number): void {
     const need = this.len + count;
     if (need <= this.buf.length) return;

@@ -1,4 +1,4 @@
-/** Large buffers with free room before them, so that a header can be added without copying the content. */
+/** Large buffers with unused space in front of them, so that a header can be added without copying the content. */
 import { allocateBytes } from './activity.js';
 
 /** Enough for the header of a log entry, unless its user's name is very long. */
@@ -15,7 +15,10 @@ export function allocateWithHeadroom(length: number): Uint8Array {
   return bytes;
 }
 
-/** Returns `header` and `content` as one view, or undefined if there is no room for that. The room is used only once. */
+/**
+ * Returns `header` and `content` as one view, or undefined if the header does not fit in front of the content. That
+ * space can be used only once.
+ */
 export function prependInPlace(header: Uint8Array, content: Uint8Array): Uint8Array | undefined {
   if (header.length > HEADROOM_BYTES || !unused.delete(content)) return undefined;
   const whole = new Uint8Array(

@@ -1,3 +1,10 @@
+/**
+ * General-purpose utilities that depend neither on Node.js nor on the rest of Quoin: assertions, byte strings, protobuf
+ * primitives, checksums, text encodings, buffer pools and a seeded random generator.
+ *
+ * Start with `assert.ts`, `bytes.ts`, `byte-reader.ts` and `byte-writer.ts`, which most of the code uses. `piece.ts`
+ * explains how a large message is held as a list of pieces, in memory or in a temporary file.
+ */
 export { allocateBytes, listenToActivity, noteActivity } from './activity.js';
 export { areSameUrls, canonicalAddress, canonicalUrl, includesUrl } from './address.js';
 export { AssertionError, assert, must, unreachable } from './assert.js';

@@ -2,8 +2,8 @@
  * Writes a long message in pieces that are never copied together. A piece lies in a block, which is filled through
  * {@link out}, or elsewhere, in bytes that do not change any more.
  *
- * Before a record is written to `out`, {@link makeRoom} begins a new block if it does not fit; a block that grows
- * instead is right, too, but copies what it holds.
+ * Before a record is written to `out`, {@link makeRoom} begins a new block if it does not fit; letting the block grow
+ * instead is also correct, but copies its contents.
  */
 import { allocateBytes } from './activity.js';
 import { assert } from './assert.js';
@@ -46,7 +46,7 @@ export class PieceWriter {
     return this.bytes - this.#fileBytes;
   }
 
-  /** Moves what has been written to the file, as far as that has room. */
+  /** Moves what has been written to the file, as far as the file's capacity allows. */
   moveTo(file: PieceFile): void {
     const { out } = this;
     this.#cut(undefined);

@@ -22,7 +22,7 @@ export interface PieceFile {
   readonly sizeBytes: number;
   /** True if a response that has so many bytes in memory should move them here. */
   isNeededFor(heldBytes: number): boolean;
-  /** Returns false if there is no room. */
+  /** Returns false if the bytes do not fit. */
   append(bytes: Uint8Array): boolean;
   /** Fills `target`. Returns false if the bytes are lost, so that the response cannot be completed. */
   read(start: number, target: Uint8Array): boolean;
@@ -62,7 +62,7 @@ export function joinPieces(pieces: readonly Piece[]): Uint8Array {
   return message;
 }
 
-/** Moves pieces to the file for as long as it has room. The result replaces `pieces`. */
+/** Moves pieces to the file until it is full. The result replaces `pieces`. */
 export function movePieces(pieces: readonly Piece[], file: PieceFile): Piece[] {
   const moved: Piece[] = [];
   // No piece may pass one that stays, because it would free their common block.

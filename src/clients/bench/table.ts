@@ -1,5 +1,5 @@
 /**
- * The read rows of etcd's published performance page, run here and printed beside the published figures. Those were
+ * The read rows of etcd's published performance page, run here and printed next to the published figures. Those were
  * taken on other machines (three members with 8 virtual CPUs and 16 GB of memory each, and a client machine of its
  * own), so the comparison of interest is between two servers run on one machine; the published column says what is
  * usual.

@@ -1,3 +1,13 @@
+/**
+ * Quoin's client for the etcd v3 API, which applications and Quoin's own tools use. It does not depend on Node.js: the
+ * caller supplies the clock and the connections (`engine/ports.ts`), so it also runs in the simulator.
+ *
+ * - `engine` manages connections, authentication, deadlines and retries, and `rpc` offers the raw RPCs.
+ * - `keys`, `watch`, `lease` and `admin` implement the high-level API, and `checks` validates its arguments.
+ * - `recipes` builds locks, elections, queues, barriers and service registration on that API.
+ *
+ * Start with `client.ts` and `namespace.ts` for the API, and with `engine/engine.ts` to follow a request.
+ */
 export { onAbort } from './abort.js';
 export type { Alarm, Maintenance } from './admin/maintenance.js';
 export type { Members } from './admin/members.js';

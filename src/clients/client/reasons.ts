@@ -1,4 +1,7 @@
-/** Stable words for etcd's texts: its clients distinguish errors by text, and so does this one, in one place. */
+/**
+ * Maps etcd's error texts to stable identifiers. Clients of etcd must distinguish errors by their text, and this client
+ * does so only here.
+ */
 import { Status } from '../../base/stdx/index.js';
 import { Reason } from '../../rpc/wire/index.js';
 

@@ -1,4 +1,11 @@
-/** A client with the interface of the npm package `etcd3`. */
+/**
+ * A client with the interface of the npm package `etcd3`, built on Quoin's own client. `src/programs/exports/etcd3.ts`
+ * publishes it as `quoin/etcd3`.
+ *
+ * `builders` has the chained request builders, `coordination` has leases, locks, elections and watchers, and `stm` has
+ * software transactions. `rpc` and `messages` offer the raw RPCs and their types. Start with the class below, and then
+ * read `namespace.ts`, which has the operations on keys.
+ */
 import { type ClientPorts, Engine, Renewals, WatchHub } from '../client/index.js';
 import { KeyPrefix } from './key-prefix.js';
 import { Namespace } from './namespace.js';

@@ -19,7 +19,7 @@ export interface IOptions {
   auth?: {
     username: string;
     password: string;
-    /** Has no effect: the login has the same time limit as other calls. */
+    /** Has no effect: the authentication request has the same time limit as other calls. */
     callOptions?: CallOptionsFactory;
   };
   /** Default options for all calls, or a function that returns them for each call. */

@@ -24,7 +24,10 @@ export function propose(raft: RaftCore, entries: readonly ProposedEntry[], isBou
   return 'ok';
 }
 
-/** The proposer of a bound proposal may propose it again in a later term, so this copy must not get there. */
+/**
+ * The proposer of a bound proposal may propose it again in a later term, so this one must not be appended in a later
+ * term as well.
+ */
 export function receivePropose(raft: RaftCore, { entries, boundTerm }: ProposeMessage): StepResult {
   if (boundTerm !== undefined && !(raft.isLeader && raft.term === boundTerm)) return 'other-term';
   return propose(raft, entries);

@@ -1,3 +1,12 @@
+/**
+ * HTTP/2 and gRPC for servers and clients, implemented on a plain byte stream so that they also run in the simulator.
+ * Messages pass through as bytes, which `src/rpc/wire` encodes and decodes.
+ *
+ * `http2` implements frames, HPACK and flow control, `grpc` implements calls on top of them, and `http1` parses
+ * HTTP/1.1 responses and chunked bodies. `intake.ts` is the request memory budget that all connections of a server
+ * share. Start with `grpc/call.ts`, which is what a handler sees, and then read `grpc/server-connection.ts` and
+ * `http2/connection.ts`.
+ */
 export { Status } from '../../base/stdx/index.js';
 export type {
   CallSource,

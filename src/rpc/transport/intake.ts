@@ -1,7 +1,8 @@
 /**
- * The memory for requests on all connections of a server. A large message is granted its whole size before its sender may
- * go on, so a granted message can always finish. What senders deliver without a grant, within the windows that they have,
- * is counted too, and only an excess of that is refused (docs/decisions/0013-fair-shares.md).
+ * The request memory budget, which all connections of a server share. A large message is granted its whole size before
+ * its sender may continue, so a granted message can always be completed. Senders can also deliver bytes without a
+ * grant, within their flow-control windows. Those bytes count against a second allowance, the burst, and a call is
+ * refused if they exceed it (docs/decisions/0013-fair-shares.md).
  */
 import type { Clock } from '../../base/platform/index.js';
 import { assert } from '../../base/stdx/index.js';
@@ -11,7 +12,10 @@ import { WindowShares } from './window-shares.js';
 /** A message up to this size, which is one frame of HTTP/2, needs no grant. */
 export const UNGRANTED_MESSAGE_BYTES_MAX = 16_384;
 
-/** A sender that holds no more than this may use a reserve, so that a flood of large requests does not delay it. */
+/**
+ * A sender that holds no more than this may exceed the budget by `RESERVE_SHARE`, so that a flood of large requests
+ * does not delay it.
+ */
 const MODEST_BYTES_MAX = 128 * 1024;
 const RESERVE_SHARE = 1 / 2;
 /** One sender cannot take more than this share, except with a single message. */
@@ -21,9 +25,15 @@ const MOVED_BYTES_MIN = 8192;
 const CHECK_MS = 500;
 /** A message is slow if it is still arriving so long after its grant. */
 const SLOW_MS = 500;
-/** The room for slow messages, as a share of the burst. Their senders get further grants within this share of the limit. */
+/**
+ * Slow messages are moved out of the budget into a separate allowance, which is this share of the burst. Their senders
+ * get further grants only while no more than this share of `bytesMax` would be in use.
+ */
 const SLOW_SHARE = 1 / 2;
-/** After so many checks without a grant, requests that are being handled make way. A campaign may last for days. */
+/**
+ * After this many checks without a grant, the requests that are being handled count against the burst instead of the
+ * budget. Otherwise they could block it indefinitely: an election campaign may last for days.
+ */
 const BLOCKED_CHECKS_MAX = 10;
 
 interface Refusal {
@@ -66,14 +76,17 @@ interface Account {
   readonly waiting: Set<Claim>;
 }
 
-/** What one call has of the intake. Only the intake changes it. */
+/** One call's part of the request memory budget. Only {@link Intake} changes it. */
 export interface Claim {
   readonly account: Account;
   readonly claimant: Claimant;
   state: 'none' | 'waiting' | 'granted' | 'lapsed' | 'handled';
   /** When it began to wait, or was granted. */
   since: number;
-  /** What a slow message has of the room for those, instead of `reservedBytes`, until it is answered or lapses. */
+  /**
+   * The bytes that a slow message takes from the allowance for slow messages. They replace `reservedBytes` until the
+   * message is answered or its grant lapses.
+   */
   asideBytes: number;
   /** The size of the message, and how much of the call's input is in memory. */
   messageBytes: number;
@@ -144,7 +157,10 @@ export class Intake {
     };
   }
 
-  /** Asks for room for a message, unless the claim has asked before. Without a grant it is `waiting` afterwards. */
+  /**
+   * Requests memory for a message, unless the claim has already done so. If none is granted, its state becomes
+   * `waiting`.
+   */
   ask(claim: Claim, messageBytes: number): void {
     if (claim.state !== 'none' && claim.state !== 'lapsed') return;
     // The size may come from a client's header. Whole numbers keep the sums exact.
@@ -162,7 +178,7 @@ export class Intake {
     this.#grantWaiting();
   }
 
-  /** Notes how much of the call's input is in memory, and refuses the call if there is no room for that. */
+  /** Records how much of the call's input is in memory, and refuses the call if that exceeds the limits. */
   hold(claim: Claim, bytes: number, arrivedBytes: number): void {
     const { account } = claim;
     const looseBefore = claim.looseBytes;
@@ -331,7 +347,10 @@ export class Intake {
     });
   }
 
-  /** Without this, a backlog would fail one roomful at a time. */
+  /**
+   * During an outage, fails every request that has waited too long for memory. Otherwise requests would be admitted in
+   * batches, and each batch would wait for a full timeout.
+   */
   #expire(): void {
     const now = this.#options.clock.now();
     const waitMs = this.#options.outageWaitMs?.();
@@ -342,7 +361,10 @@ export class Intake {
       if (claim.state === 'waiting') this.#refuse(claim, true);
   }
 
-  /** Takes the room back from those who do not use it. What they hold counts towards the burst from then on. */
+  /**
+   * Revokes the grants of senders that have stalled. The bytes that they still hold count against the burst from then
+   * on.
+   */
   #unblock(): void {
     const { granted, handled } = this.#claims;
     for (const claim of granted) {
@@ -364,7 +386,8 @@ export class Intake {
   /** Keeps slow links from holding up fast ones. Their grants do not lapse, because then they might never finish. */
   #setSlowAside(): void {
     const grantedBy = this.#options.clock.now() - SLOW_MS;
-    // The two rooms are rarely full together, because none is set aside while the burst is in demand.
+    // The burst and the allowance for slow messages are rarely full at the same time, because the allowance shrinks as
+    // the burst fills.
     const asideMax = this.#burstBytesNow() * SLOW_SHARE - this.#looseBytes;
     for (const claim of this.#claims.granted) {
       if (claim.since > grantedBy) return;

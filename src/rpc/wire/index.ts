@@ -1,3 +1,11 @@
+/**
+ * The protobuf messages of the etcd v3 API and of Quoin's additions to it, and the format of replicated requests.
+ *
+ * Each `rpc-*.ts` file describes messages as tables of fields, which the codec in `message.ts` interprets. `hot` has
+ * faster, specialised codecs for the most frequent messages. `rpc-methods.ts` lists the RPCs, `refusal.ts` the errors
+ * that clients receive, and `replicated-request.ts` describes the data of a log entry. Start with `message.ts` and
+ * `rpc-kv.ts`.
+ */
 export { Permission, PermissionType, Role, User, UserAddOptions } from './auth.js';
 export { missesCancelReason, WATCHER_DENIED } from './denied-watchers.js';
 export type { Empty } from './empty.js';

@@ -1,10 +1,10 @@
 /**
- * Lengths that are known only after what they measure was written: room for a one-byte length is left, and the
- * content moves up in the rare case that it needs more. Cheaper than measuring first, since most messages are short.
+ * Writes a length prefix before the length is known. One byte is reserved for it, and the content is moved in the rare
+ * case that the length needs more. This is cheaper than measuring first, since most messages are short.
  */
 import { type ByteWriter, varintLength } from '../../base/stdx/index.js';
 
-/** Leaves room for a length; the result goes to {@link endLength}. */
+/** Reserves space for a length; the result goes to {@link endLength}. */
 export function beginLength(out: ByteWriter): number {
   out.reserve(1);
   return ++out.len;

@@ -94,7 +94,7 @@ export const StateHash: MessageType<StateHash> = new MessageType('quoin.StateHas
   hash: int64(3),
 });
 
-/** A login whose password was checked by the member that replicates it: every member learns the token. */
+/** A successful authentication. The proposing member has checked the password, and every member learns the token. */
 export interface TokenIssue {
   readonly name: string;
   readonly token: string;

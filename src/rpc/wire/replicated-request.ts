@@ -26,7 +26,7 @@ const CREDENTIALS_FLAG = 0x80;
 
 /** The user of a request, and the revision of users and roles at which the proposing member knew that user. */
 export interface Credentials {
-  /** UTF-8, made once per login. */
+  /** In UTF-8. It is encoded once per authentication. */
   readonly username: Uint8Array;
   readonly authRevision: number;
 }

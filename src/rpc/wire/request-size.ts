@@ -1,7 +1,7 @@
 /**
  * The size that etcd would have measured: `--max-request-bytes` limits the size of etcd's own replicated message, and
- * clients near the limit must meet the same boundary here. That message is the request as one field, beside a header
- * with the request's id and the caller's name.
+ * clients near the limit must meet the same boundary here. That message is the request as one field, together with a
+ * header with the request's id and the caller's name.
  */
 import { varintLength } from '../../base/stdx/index.js';
 import type { Credentials } from './replicated-request.js';

@@ -1,4 +1,4 @@
-/** etcdserverpb.Auth: management of users, roles and permissions, and login. */
+/** etcdserverpb.Auth: management of users, roles and permissions, and authentication. */
 
 import { Permission, UserAddOptions } from './auth.js';
 import type { Empty } from './empty.js';

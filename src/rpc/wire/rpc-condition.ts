@@ -1,36 +1,40 @@
-/** The messages of quoinpb.Inspection that tell a member's place in its cluster. */
+/** The messages of quoinpb.Inspection that describe a member's state and its membership of a cluster. */
 import { bool, int64, message, repeated, string } from './field.js';
 import { MessageType } from './message.js';
 
-/** Where a member's client port serves its condition as JSON, without a login, even while the member does not serve. */
+/**
+ * The path at which a member's client port serves its condition as JSON. It needs no credentials, and responds even
+ * while the member does not serve requests.
+ */
 export const CONDITION_PATH = '/quoin/condition';
 
-/** What a process knows of its place in the cluster. IDs are in hexadecimal, and empty if it has none. */
+/** What a process knows about its own state and membership. IDs are in hexadecimal, and empty if it has none. */
 export interface MemberCondition {
   readonly name: string;
   /** `starting`, `waiting`, `repairing` or `serving`. */
   readonly phase: string;
-  /** Why it waits or repairs, or what its autopilot cannot do, with the ways out. */
+  /** Why the member is waiting or repairing, or what its autopilot cannot do, and what the operator can do about it. */
   readonly reason: string;
   readonly clusterId: string;
   readonly memberId: string;
+  /** The ID of the cluster incarnation, which tells apart separate clusters that have the same cluster ID. */
   readonly history: string;
-  /** How many members its autopilot wants. 0 without the autopilot. */
+  /** The number of desired members. 0 without the autopilot. */
   readonly wantedCount: number;
-  /** Equal for equal lists of wanted members. */
+  /** A digest of the list of desired members. Equal lists have equal digests. */
   readonly wantedDigest: string;
-  /** The wanted members as `NAME=URL`. Empty unless the caller has the root role. */
+  /** The desired members as `NAME=URL`. Empty unless the caller has the root role. */
   readonly wanted: readonly string[];
   /** True if it was started with `--force-new-cluster`. */
   readonly forced: boolean;
   /** Those of the last minute. */
   readonly conflicts: readonly MemberConflict[];
-  /** The copies in its data directory. */
+  /** The number of preserved data directories in its `copies/` directory. */
   readonly copies: number;
   readonly copyBytes: number;
   /** How many repairs and new IDs it has needed in short succession. */
   readonly recoveries: number;
-  /** The memory that it needs to return. 0 unless it has withdrawn. */
+  /** The memory that the member needs to serve again. 0 unless it has stopped serving for lack of memory. */
   readonly memoryNeededBytes: number;
 }
 export const MemberCondition: MessageType<MemberCondition> = new MessageType('quoinpb.MemberCondition', {

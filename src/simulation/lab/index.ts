@@ -1,3 +1,15 @@
+/**
+ * The engine of the Raft Lab, whose page is in `web/lab`. It runs real members in the simulator, applies the user's
+ * actions to them, and describes the cluster after each event. Runs are deterministic, so a link that contains a script
+ * replays its run.
+ *
+ * - `script` defines the actions, and how a script is validated and encoded as a link.
+ * - `world` builds the simulated cluster, `act` performs the actions, and `client` sends the requests.
+ * - `view` describes members, logs and messages for the page, and `record` records what has happened.
+ * - `mutant` breaks parts of a member on purpose, to show why they are needed.
+ *
+ * Start with `script/script.ts` and `run/lab-run.ts`.
+ */
 export { QUOIN_VERSION } from '../../rpc/wire/index.js';
 export { Operator } from './act/operator.js';
 export {

@@ -30,7 +30,10 @@ export interface SharedParts {
   /** Carries etcd's peer protocol byte by byte. Without it, members exchange whole Raft messages over `network`. */
   readonly web?: SimWeb | undefined;
   readonly hostAt: (address: number) => Responder | undefined;
-  /** Without them, several histories may exist at once, and any member may meet bad settings or damaged files. */
+  /**
+   * Without them, several cluster incarnations may exist at once, and any member may meet bad settings or damaged
+   * files.
+   */
   readonly checks?: {
     readonly traffic: RaftTraffic;
     readonly applied: AppliedLog;

@@ -1,3 +1,14 @@
+/**
+ * The deterministic simulator. It runs whole members on simulated clocks, disks and networks, injects faults, and
+ * checks what the clients observed against a model. A seed determines the whole run, so a failure can be replayed.
+ *
+ * - `event-queue.ts` is the simulated time, and `sim-host.ts` is one machine with its member.
+ * - `network` and `web` connect the machines, and `workload` has the clients.
+ * - `nemesis` and `damage` inject faults, and `mistakes` simulates the mistakes of operators.
+ * - `check` verifies the results, and `broken` has faulty disks and backends that those checks must detect.
+ *
+ * Start with `simulation.ts`.
+ */
 export { backendWith, collect, splitCommit, writeChanges } from './broken/broken-backend.js';
 export { ackBeforeDurable, diskWith, fileWith, volatileCache } from './broken/broken-disk.js';
 export { AppliedLog } from './check/applied-log.js';

@@ -1,4 +1,7 @@
-/** The copies on a simulated volume. Each change is atomic, as on real files once the next start has completed it. */
+/**
+ * The preserved data directories (`copies/`) on a simulated volume. Each change is atomic, as on real files once the
+ * next start has completed it.
+ */
 
 import { DiskError } from '../../base/platform/index.js';
 import { must, type Prng } from '../../base/stdx/index.js';
@@ -31,7 +34,10 @@ function bytesOf({ files, backends }: StoredCopy): number {
 export class MemoryCopies implements CopyStore {
   /** Oldest first. The array is replaced and never changed, so that images of a volume can share it. */
   stored: readonly StoredCopy[] = [];
-  /** The size of the volume. It limits the copies, and what the member takes to be free. */
+  /**
+   * The size of the volume. It limits the preserved data directories, and determines the free space that the member
+   * sees.
+   */
   roomBytes = Number.POSITIVE_INFINITY;
   onRemoved: ((copy: StoredCopy) => void) | undefined;
   readonly #live: LiveData;

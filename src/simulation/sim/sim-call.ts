@@ -3,7 +3,7 @@ import { copyOf, joinPieces, type Piece } from '../../base/stdx/index.js';
 import { Status, type StreamCall } from '../../rpc/transport/index.js';
 
 export interface SimCallListener {
-  /** Receives a copy of a response message. Returns whether the caller has room for more. */
+  /** Receives a copy of a response message. Returns whether the caller can accept more. */
   message(bytes: Uint8Array): boolean;
   /** The call has ended with a status (0 is OK). */
   end(code: number, message: string): void;

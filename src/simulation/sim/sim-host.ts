@@ -389,7 +389,7 @@ export class SimHost implements ProgramHost {
   failStart(error: Error, flags: FirstStart): void {
     this.parts.counts.failedStarts++;
     this.startError = error;
-    // A joiner's information may be old, and a founder may have been removed before it had started.
+    // A joining member's information may be old, and an initial member may have been removed before it had started.
     const isOutdated =
       flags.initialClusterState === 'existing' || error.message.includes('permanently removed');
     const isMisled = isOutdated && error instanceof BootstrapError;

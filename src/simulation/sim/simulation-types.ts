@@ -21,11 +21,11 @@ export interface SimulationInput {
   /** Awaited between two events, with the label of the one that just ran. Default: `settle`. */
   readonly settle?: (label: string) => Promise<void>;
   readonly wrappers?: PortWrappers;
-  /** Clients that hold leases, beside the others; default: none. */
+  /** The number of additional clients that hold leases. Default: none. */
   readonly leaseClients?: number;
   /** Adds clients that give up and retry locks, elections and writes. Default: in every fourth seed. */
   readonly impatient?: boolean | undefined;
-  /** Users whose rights come and go, beside the others; default: none, and no auth. */
+  /** The number of additional users whose permissions are granted and revoked. Default: none, and authentication is off. */
   readonly guests?: number;
   /**
    * Requests on more keys than these are applied in slices, between which time passes: clients read, faults happen. Default: as

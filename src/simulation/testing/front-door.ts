@@ -1,4 +1,4 @@
-/** Where clients come in: each simulated machine serves its API as the server program does, over simulated connections. */
+/** The client port of each simulated machine. It serves the API as the server program does, over simulated connections. */
 
 import { ServerConnection, type ServiceTable } from '../../rpc/transport/index.js';
 import type { EventQueue, SimHost } from '../sim/index.js';

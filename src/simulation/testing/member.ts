@@ -1,4 +1,4 @@
-/** One member of a simulated cluster, and what can befall its machine. */
+/** One member of a simulated cluster, and the faults that a test can inject into its machine. */
 import type { LabAction } from '../lab/index.js';
 import type { SimHost } from '../sim/index.js';
 import type { FrontDoor } from './front-door.js';

@@ -1,3 +1,10 @@
+/**
+ * Users, roles, permissions and simple tokens, with the same behaviour as in etcd. The state machine applies committed
+ * changes to them and persists the users and roles.
+ *
+ * Start with `auth-store.ts`. `permission-set.ts` decides whether a user may access a range of keys, and
+ * `simple-tokens.ts` keeps the tokens of authenticated users in memory.
+ */
 export {
   type Access,
   type AuthRefusal,

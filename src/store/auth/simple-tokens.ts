@@ -1,7 +1,7 @@
 /**
- * etcd's simple tokens consist of sixteen random letters, a dot, and the log index of the login. They are created
- * through the log, so every member has them, but none survives a restart. Each use restarts the TTL, and a token
- * does not expire while a watch stream holds it.
+ * etcd's simple tokens consist of sixteen random letters, a dot, and the log index of the authentication request. They
+ * are created through the log, so every member has them, but none survives a restart. Each use restarts the TTL, and a
+ * token does not expire while a watch stream holds it.
  */
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 const RANDOM_LETTERS = 16;
@@ -14,7 +14,7 @@ interface Holder {
 
 /** The memory of one token. */
 export const SIMPLE_TOKEN_BYTES = 240;
-/** An eviction leaves this share of the limit, so that the next few logins do not need another. */
+/** An eviction leaves this share of the limit, so that the next few new tokens do not cause another. */
 const KEPT_SHARE = 0.9;
 
 const hasExpired = ({ expiresAt, holdCount }: Holder, now: number): boolean =>

@@ -1,6 +1,7 @@
 /**
- * The room that bbolt's own leaves take for records that are appended to a bucket. It is more than `TreeLayout` needs, and depends on
- * how many records a commit brings. The rules are those of `splitTwo` and `splitIndex` in bbolt's `node.go`, 1.3 to 1.5.
+ * Computes the space that bbolt's own leaves take for records that are appended to a bucket. It is more than
+ * `TreeLayout` needs, and depends on how many records a commit brings. The rules are those of `splitTwo` and
+ * `splitIndex` in bbolt's `node.go`, 1.3 to 1.5.
  */
 import { ELEMENT_BYTES, PAGE_HEADER_BYTES } from './format.js';
 

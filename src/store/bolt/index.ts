@@ -1,3 +1,11 @@
+/**
+ * Reads and writes bbolt files, the format of etcd's database and snapshots. Quoin needs them for snapshots and for
+ * migrating from and to etcd. Its own database has a different format.
+ *
+ * Start with `format.ts`, which describes the file. `bolt-file.ts` reads and validates a file, and `arriving-file.ts`
+ * reads one while it is still being received. Writing takes two passes: `bolt-layout.ts` computes the pages, and
+ * `bolt-writer.ts` writes them in order.
+ */
 export { ArrivingFile } from './arriving-file.js';
 export { BboltFill } from './bbolt-fill.js';
 export type { BoltCursor } from './bolt-cursor.js';

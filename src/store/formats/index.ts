@@ -1,3 +1,12 @@
+/**
+ * Converts between etcd's data formats and Quoin's.
+ *
+ * - `snapshot` reads and writes snapshot files. Start with `snapshot-import.ts` or `snapshot-writer.ts`.
+ * - `entry` translates Raft log entries, so that Quoin and etcd members can form one cluster. Start with
+ *   `etcd-entries.ts`.
+ * - `data-dir` reads an etcd data directory for an in-place migration, and writes etcd's log for migrating back. Start
+ *   with `take-over.ts`.
+ */
 export { refuseContestedTail } from './data-dir/contested-tail.js';
 export { EtcdDataError } from './data-dir/errors.js';
 export { countContents, type StoreCounts } from './data-dir/etcd-contents.js';

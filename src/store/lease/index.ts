@@ -1,3 +1,10 @@
+/**
+ * Leases: when a lease expires or is revoked, the keys that are attached to it are deleted.
+ *
+ * Start with `lessor.ts`, the replicated part, which records the leases and their keys on every member. `deadlines.ts`
+ * is the leader's part, which tracks when each lease expires. It is not replicated, so a renewal needs no log entry.
+ * `lease-clock.ts` stops the time while no lease can be renewed.
+ */
 export { type DueLeases, LeaseDeadlines, type RenewStatus } from './deadlines.js';
 export type { Lease, LeaseState } from './lease.js';
 export { LeaseClock } from './lease-clock.js';

@@ -123,7 +123,7 @@ export interface BackendSnapshot extends BackendReader {
   close(): void;
 }
 
-/** A second state that is built beside a backend's own and can replace it as a whole. Reads see its committed data. */
+/** A second state that is built next to a backend's own and can replace it as a whole. Reads see its committed data. */
 export interface StagedBackend extends BackendReader {
   /** As {@link Backend.commit}. Its transactions are as durable as the backend's own. */
   commit(fill: (tx: BackendTransaction) => void): Promise<void>;
@@ -154,10 +154,16 @@ export interface ReplaceableBackend extends Backend {
 /** Limits and paces a defragmentation. */
 export interface DefragmentationControl {
   readonly memoryBytes: number;
-  /** It does not begin without room for this much data, and fails instead of leaving less than `spareBytes` free on the disk. */
+  /**
+   * A defragmentation begins only if the disk has free space for this much data. It fails rather than leave less than
+   * `spareBytes` free.
+   */
   readonly roomBytes: number;
   readonly spareBytes: number;
-  /** True if it must not cost the room of the old file's free pages, which is lost for as long as a view keeps that file. */
+  /**
+   * If true, and a view keeps the old file open, there must also be free disk space to make up for that file's free
+   * pages. They cannot be used again until the view is closed.
+   */
   readonly keepsRoom?: boolean;
   onBegin(running: RunningDefragmentation): void;
   /** Is called after each slice of work, and resolves when the next may begin. */

@@ -1,3 +1,14 @@
+/**
+ * The multi-version key-value store, with etcd's model of revisions. Its index is in memory, and its records are stored
+ * through the `Backend` interface (`backend.ts`).
+ *
+ * - `key-index` finds keys, and `records` keeps their changes in revision order and caches the recent records.
+ * - `range` serves reads, `write-txn.ts` performs writes, and `watch` delivers changes to watchers.
+ * - `compaction.ts` discards old revisions.
+ * - `store-builder.ts` rebuilds the index at startup, and `index-image` saves the index to make that faster.
+ *
+ * Start with `store.ts`, which describes how these parts work together.
+ */
 export type {
   Backend,
   BackendDisk,

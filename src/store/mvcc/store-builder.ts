@@ -1,7 +1,7 @@
 /**
- * Builds a store's log and index from a backend's records, at startup or beside a live store. The records arrive in
- * revision order, which is the log's order. Keys are added to the hash as they appear, and are sorted and bulk-loaded
- * into the tree at the end, which is far cheaper than inserting them one by one.
+ * Builds a store's log and index from a backend's records, at startup or while another store is serving. The records
+ * arrive in revision order, which is the log's order. Keys are added to the hash as they appear, and are sorted and
+ * bulk-loaded into the tree at the end, which is far cheaper than inserting them one by one.
  */
 import { assert, ByteReader, copyOf, EMPTY_BYTES, MalformedError, toHex } from '../../base/stdx/index.js';
 import type { Backend, BackendReader } from './backend.js';
@@ -59,8 +59,8 @@ export class StoreBuilder {
   }
 
   /**
-   * Discards the index, because there is no memory for it beside the live one. Further records are only checked, and
-   * the store reads them from its backend once it has released its own index.
+   * Discards the index, because there is not enough memory for both it and the index in use. Further records are only
+   * checked, and the store reads them from its backend once it has released its own index.
    */
   postpone(): void {
     assert(

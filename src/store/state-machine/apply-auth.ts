@@ -24,9 +24,9 @@ import {
 import type { Access, AuthRefusal, AuthStore, Credentials } from '../auth/index.js';
 import { authReason } from './auth-reason.js';
 
-/** Keeps the login tokens, which are not part of the replicated state. */
+/** Keeps the authentication tokens, which are not part of the replicated state. */
 export interface LoginListener {
-  /** A login was committed. Every member accepts the token from now on. */
+  /** Called when an authentication request has been committed. Every member accepts the token from now on. */
   onLogin(token: string, user: string): void;
   /** The user was deleted or its password changed, which invalidates its tokens. */
   onUserChanged(user: string): void;
@@ -45,7 +45,7 @@ export interface AuthEntry {
   readonly buf: Uint8Array;
   readonly start: number;
   readonly end: number;
-  /** The log index that a login's token names. */
+  /** The log index that appears in the token, if the entry is an authentication request. */
   readonly index: number;
   readonly caller: Credentials | undefined;
   /** Called if the caller is not root. True if the change is to be made anyway. */
@@ -58,7 +58,7 @@ export function isAuthKind(kind: RequestKind): boolean {
   return kind >= RequestKind.AUTH_ENABLE && kind <= RequestKind.AUTH_ROLE_REVOKE_PERMISSION;
 }
 
-/** Returns the token for a login. Its random part was chosen when the login was proposed. */
+/** Returns the token for an authentication request. Its random part was chosen when the request was proposed. */
 export function loginToken(randomPart: string, index: number): string {
   return `${randomPart}.${index}`;
 }
@@ -69,7 +69,10 @@ export function applyAuth(auth: AuthStore, logins: LoginListener, entry: AuthEnt
   return refusal === undefined || entry.isCarriedOut?.() === true ? change(auth, logins, entry) : refusal;
 }
 
-/** A login succeeds only if the auth revision is unchanged since its password was checked. Otherwise it is retried. */
+/**
+ * Authentication succeeds only if the auth revision is unchanged since the password was checked. Otherwise it is
+ * retried.
+ */
 function applyLogin(auth: AuthStore, logins: LoginListener, entry: AuthEntry): Refusal | undefined {
   const { name, token, authRevision } = TokenIssue.decodeUnchecked(entry.buf, entry.start, entry.end);
   if (!auth.enabled) return Reason.AUTH_NOT_ENABLED;

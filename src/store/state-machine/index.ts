@@ -1,3 +1,11 @@
+/**
+ * The replicated state machine. It applies committed Raft entries to the keys, leases, users, members and alarms, and
+ * builds the responses. Applying is deterministic, so members with the same log have the same state.
+ *
+ * Start with `state-machine.ts`, which passes each entry to one of the `apply-*.ts` files. `check-request.ts` validates
+ * a request before it is proposed, `entry-permissions.ts` checks permissions when it is applied, and `persisted.ts`
+ * stores the applied index and the members together with the data.
+ */
 export { Alarms, alarmName } from './alarms.js';
 export type { LoginListener } from './apply-auth.js';
 export { type ConfChangeOutcome, changeMembers } from './apply-conf-change.js';

@@ -161,7 +161,7 @@ export class ResponseBuilder {
     this.out.raw(out.buf, from, out.len);
   }
 
-  /** Leaves room for the length of what follows, as `beginLength` does. */
+  /** Reserves space for the length of what follows, as `beginLength` does. */
   begin(): number {
     const start = beginLength(this.out);
     this.#openFields.push(start);

@@ -132,7 +132,7 @@ export class StateMachine {
     this.#context.body.bytesMax = bytesMax;
   }
 
-  /** Registers the single listener for committed logins. */
+  /** Registers the single listener for committed authentication requests. */
   listenToLogins(listener: LoginListener): void {
     assert(this.#logins === NO_LOGINS, 'there is only one login listener');
     this.#logins = listener;
@@ -382,7 +382,7 @@ export class StateMachine {
 
   #applyAuth(entry: Entry, request: ReplicatedRequestView, out: ByteWriter | undefined): Refusal | undefined {
     const { kind, buf, requestStart: start, requestEnd: end } = request;
-    // etcd's tokens carry the index of the entry before the login.
+    // etcd's tokens carry the index of the entry before the authentication request.
     const index = this.protocol.usesEtcdFormat ? entry.index - 1 : entry.index;
     const refusal = applyAuth(this.auth, this.#logins, {
       kind,

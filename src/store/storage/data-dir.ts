@@ -1,6 +1,6 @@
 /**
  * The data directory. `<data-dir>/member/wal/` holds the write-ahead log, and `<data-dir>/member/db` the backend, with
- * LMDB's `db-lock` beside it. `db.staged` is a received snapshot that will replace the backend, and `member/index` is
+ * LMDB's `db-lock` next to it. `db.staged` is a received snapshot that will replace the backend, and `member/index` is
  * the index image that speeds up the start of a large store. Everything is readable only by the owner. The names
  * `member` and `wal` are etcd's but the files are not, so a directory that etcd has written is rejected rather than
  * misread.
@@ -24,7 +24,10 @@ export interface DataDir {
   readonly hasWal: boolean;
 }
 
-/** If etcd's `member/snap` was a link or a mount point, the takeover leaves the backend on that disk, in this directory. */
+/**
+ * If etcd's `member/snap` was a link or a mount point, an in-place migration leaves the backend on that disk, in this
+ * directory.
+ */
 export const DATABASE_DIR_IN_SNAP = 'quoin';
 
 /** Names etcd leaves in a data directory that need no warning. */

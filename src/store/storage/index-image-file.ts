@@ -1,5 +1,5 @@
 /**
- * The `index` file beside the backend holds an image of the store's index (`mvcc/index-image`), so that a start need
+ * The `index` file next to the backend holds an image of the store's index (`mvcc/index-image`), so that a start need
  * not read the whole backend. Losing it loses no data. It is written under a temporary name and renamed once it is
  * durable.
  *

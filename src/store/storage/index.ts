@@ -1,3 +1,14 @@
+/**
+ * A member's durable storage. It works through the `Disk` and `Backend` interfaces, so the same code runs on real files
+ * and in the simulator.
+ *
+ * - `data-dir.ts` describes the data directory.
+ * - `wal` is the write-ahead log, which stores Raft's entries and state.
+ * - `backend` wraps the database: it groups records into packs and verifies their checksums.
+ * - `memory-disk.ts` and `backend/memory-backend.ts` are in-memory implementations for tests and the simulator.
+ *
+ * Start with `data-dir.ts`, and then read `wal/wal.ts` and `backend/verified-backend.ts`.
+ */
 export { FORMAT_VERSION } from './backend/integrity/manifest.js';
 export type { IntegrityOptions } from './backend/integrity/record-checksums.js';
 export { verifiedView } from './backend/integrity/verified-view.js';

@@ -45,7 +45,7 @@ type NameChange =
 export interface MemoryDiskOptions {
   /** Delivers a completion later; as a microtask by default. A simulator adds its latency here. */
   readonly schedule?: (operation: DiskOperation, bytes: number, complete: () => void) => void;
-  /** Room for all files together; unlimited by default. */
+  /** The capacity for all files together. It is unlimited by default. */
   readonly capacityBytes?: number;
   /** See the port. By default a part of a failed write stays, and the next sync stores it. */
   readonly cachesFailedWrites?: boolean;

@@ -1,6 +1,6 @@
 /**
- * The panel behind "more": why it happens, where that is written, what can be done beside the lesson; then the
- * inspector.
+ * The panel that "more" opens. It explains why something happens, names the source, and shows what the reader can do in
+ * addition to the lesson. The inspector follows.
  */
 import { type JSX, Match, Show, Switch } from 'solid-js';
 import { ScenarioCard } from '../gallery/ScenarioCard.js';

@@ -47,7 +47,10 @@ export const DIRECTED: Partial<LabOptions> = {
   diskMs: 5,
 };
 
-/** When a cluster with slow messages has started and serves clients: founders ask one another first. */
+/**
+ * The time by which a cluster with slow messages has started and serves clients. The initial members query one another
+ * before they bootstrap.
+ */
 export const DIRECTED_MS = 2600;
 const DIRECTED_CAMPAIGN_MS = 1500;
 

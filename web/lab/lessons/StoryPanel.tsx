@@ -1,4 +1,4 @@
-/** The story beside the open laboratory: the lesson that waits, or the scenario, and the list of steps. */
+/** The panel next to the open laboratory. It shows the pending lesson or the scenario, and the list of steps. */
 import { For, type JSX, Match, Switch } from 'solid-js';
 import { ScenarioCard } from '../gallery/ScenarioCard.js';
 import { t } from '../i18n/index.js';

@@ -1,4 +1,4 @@
-/** The keys and values of a member, the newest first. A button counts those that have no room, and opens the full list. */
+/** The keys and values of a member, the newest first. A button counts those that do not fit, and opens the full list. */
 import {
   createEffect,
   createMemo,

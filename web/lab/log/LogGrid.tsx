@@ -22,7 +22,7 @@ const FRAME_LETTERS = 2.4;
 /** How wide a letter is; logs.css says the same. */
 const LETTER_EM = 0.66;
 const PAGE = 6;
-/** A narrower column has room only for its index. */
+/** A narrower column shows only its index. */
 const NOTE_LETTERS_MIN = 8;
 
 const sameColumns = (a: readonly Column[], b: readonly Column[]): boolean =>

@@ -14,7 +14,10 @@ export interface Column {
   readonly letters: number;
 }
 
-/** Signs a box has room for: a write is read, what comes with the machinery is small. */
+/**
+ * The most characters that fit into a box. A client's write must be readable, whereas Raft's own entries get small
+ * boxes.
+ */
 const LETTERS_MAX = 16;
 const LETTERS_SMALL = 2;
 
@@ -78,7 +81,7 @@ export function columnsOf(members: readonly MemberView[]): readonly Column[] {
   return columns;
 }
 
-/** As many of the newest columns up to `end` as there is room for. */
+/** Returns as many of the newest columns up to `end` as fit. */
 export function fitting(
   columns: readonly Column[],
   end: number,

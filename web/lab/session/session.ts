@@ -21,7 +21,7 @@ import { neighbour, type Place, placeOf, viewAtPlace } from './places.js';
 import { type PauseWhen, Player } from './player.js';
 import type { Selection } from './selection.js';
 
-/** One line of history; acting in the past of one begins another. */
+/** One timeline of a run. An action at an earlier time of a branch begins a new branch. */
 export interface Branch {
   readonly number: number;
   readonly run: ViewableRun;

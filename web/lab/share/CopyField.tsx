@@ -1,4 +1,4 @@
-/** A text to take along, and the button that copies it. Where that is not allowed the reader copies it by hand. */
+/** A text field with a button that copies it. If the browser does not allow that, the reader can copy the text by hand. */
 import { createSignal, type JSX } from 'solid-js';
 import { t } from '../i18n/index.js';
 

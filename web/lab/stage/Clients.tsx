@@ -1,4 +1,4 @@
-/** Clients beside the member they asked: what each wants, and how that ended. */
+/** Draws each client next to the member that it has asked, with its request and the outcome. */
 import { type Accessor, createMemo, Index, type JSX, Show } from 'solid-js';
 import type { OperationView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';

@@ -99,7 +99,7 @@ function Body(props: { readonly member: MemberView; readonly textScale: number }
   );
 }
 
-/** Beside the button, not in it: its name for screen readers says more than these. */
+/** These texts are outside the button, because its accessible name says more than they do. */
 function Texts(props: {
   readonly member: MemberView;
   readonly at: Point;

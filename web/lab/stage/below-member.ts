@@ -1,4 +1,4 @@
-/** The text under a member, and the room that a member takes outside its ring. */
+/** The text under a member, and the space that a member takes outside its ring. */
 import type { MemberView } from '../../../src/simulation/lab/index.js';
 import { t } from '../i18n/index.js';
 import { entryText, isWrite, lettersOf } from '../log/columns.js';

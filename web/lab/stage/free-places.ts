@@ -21,8 +21,9 @@ const DETOUR = 30;
 const LABEL_GAP = 12;
 
 /**
- * The middle of a bubble of a member: beside it, away from the middle of the room; where there is no room, below it and then
- * on the other side. Failing those, it is a near place that covers least, preferably off the links.
+ * Returns the centre of a member's bubble. The first choice is next to the member, on the side away from the centre of
+ * the drawing, then below the member, then on its other side. If none of these is free, it is the nearby place that
+ * covers least, preferably off the links.
  */
 export function clientPoint(member: Point, bubble: Size, room: Room, around: Surroundings): Point {
   const outward = member.x >= room.x - 1 ? 1 : -1;
@@ -59,7 +60,7 @@ export function clientPoint(member: Point, bubble: Size, room: Room, around: Sur
   return best.place;
 }
 
-/** Under a message, or else above or beside it; undefined if there is no room for the label. */
+/** Places a label under its message, or else above it or next to it. Returns undefined if the label fits nowhere. */
 export function labelArea({ x, y }: Point, label: Size, room: Room, around: Surroundings): Area | undefined {
   const [asideX, asideY] = [LABEL_GAP + label.width / 2, LABEL_GAP + label.height / 2];
   const outward = x >= room.x ? 1 : -1;

@@ -33,17 +33,17 @@ const SCALE_MIN = 0.6;
 /** The smallest text of the drawing, in units, and the pixels that it needs to be read on a phone. */
 export const TEXT_SIZE = 13;
 const TEXT_PIXELS_MIN = 11;
-/** A member has no room for larger texts. */
+/** Larger texts do not fit into a member. */
 const TEXT_SCALE_MAX = TEXT_PIXELS_MIN / (TEXT_SIZE * SCALE_MIN);
 export { MEMBER_RADIUS };
 /** The election timer runs around the member at this distance. */
 export const TIMER_RADIUS = 43;
-/** Above a member is its crown, below it are its votes or a note, and in a high room a client. */
+/** A member has its crown above it. Below it are its votes or a note, and a client if the drawing is tall. */
 const MARGIN_TOP = TIMER_RADIUS + 28;
 const MARGIN_BOTTOM = TIMER_RADIUS + 54;
 const LOW_MARGIN_BOTTOM = TIMER_RADIUS + 32;
 const LOW_ROOM_HEIGHT = 400;
-/** Beside a member there may be a client. */
+/** A client may be drawn next to a member. */
 const MARGIN_SIDE = TIMER_RADIUS + 16;
 /** A ring is at most so much wider than high. */
 const STRETCH_MAX = 1.5;
@@ -70,7 +70,10 @@ function directionOf(place: number, size: number): number {
   return (place / size) * 2 * Math.PI - Math.PI / 2;
 }
 
-/** The places of so many members in a room, which they fill. Two stand one above the other, one in the middle. */
+/**
+ * Returns the positions of `size` members, spread over the drawing. Two members are placed one above the other, and a
+ * single member in the centre.
+ */
 export function ringIn(room: Room, size: number): readonly Point[] {
   const top = room.y - room.halfHeight + MARGIN_TOP;
   const isLow = 2 * room.halfHeight < LOW_ROOM_HEIGHT;

@@ -1,4 +1,4 @@
-/** Where the messages are just now, and where their labels have room. */
+/** Computes the current positions of the messages, and where their labels fit. */
 import type { LabView, MessageView } from '../../../src/simulation/lab/index.js';
 import { reducedMotion } from '../../kit/theme.js';
 import { sizeOfText } from './below-member.js';
@@ -10,7 +10,7 @@ import { flightOf, isAside, labelOf } from './message-look.js';
 const ASIDE = 5;
 /** A message appears when it has left its member. */
 const LEFT_AT = 0.04;
-/** Of what is beside the point. */
+/** The opacity of messages that are not relevant at the moment. */
 const ASIDE_OPACITY = 0.15;
 const HALF_WIDTH = 12;
 
@@ -50,7 +50,7 @@ export function placeOfMessage(
   };
 }
 
-/** The part of the way up to the cut, with room for the message itself. */
+/** The part of the way up to the cut, less the space for the message itself. */
 function partBefore([from, to]: readonly [Point, Point], border: number | undefined): number | undefined {
   if (border === undefined) return undefined;
   const stop = border - Math.sign(to.x - from.x) * HALF_WIDTH;

@@ -27,7 +27,7 @@ export function borderBetween(
 
 export const leftBorder = ({ x, halfWidth }: Room): number => x - halfWidth - GAP / 2;
 
-/** Places for groups of members in a drawing of some size: each has room by its size. */
+/** Positions groups of members in a drawing of the given size. Each group gets space according to its size. */
 export function standingOf(groups: readonly (readonly number[])[], { width, height }: Size): Standing {
   const ids = groups.flat();
   if (groups.length === 1) {

@@ -1,4 +1,4 @@
-/** Requests and streams to a cluster: connections, logins, deadlines and repetition behind two methods. */
+/** Sends requests and opens streams to a cluster. Two methods hide connections, authentication, deadlines and retries. */
 import { Status } from '../../../base/stdx/index.js';
 import { AuthenticateRequest, AuthenticateResponse } from '../../../rpc/wire/index.js';
 import { EtcdError, invalidArgument } from '../errors.js';

@@ -20,7 +20,10 @@ const LEADER: Metadata = Object.freeze([REQUIRE_LEADER]);
 
 export const AUTHENTICATE_PATH = '/etcdserverpb.Auth/Authenticate';
 
-/** Of a login. It shows no token: etcd 3.4 refuses the login of a caller whose token has expired. */
+/**
+ * Returns the metadata of an authentication request. It carries no token, because etcd 3.4 refuses to authenticate a
+ * caller that sends an expired one.
+ */
 export function loginMetadata(requireLeader: boolean, extra: CallOptions['metadata']): Metadata {
   return joined(requireLeader ? LEADER : NONE, extra);
 }
@@ -35,7 +38,7 @@ export type Authenticate = (user: User) => Promise<string>;
 export class Login {
   readonly #user: User | undefined;
   readonly #authenticate: Authenticate;
-  /** Undefined before the first login; '' if the cluster has no users. */
+  /** Undefined until the client has first authenticated; '' if the cluster has no users. */
   #token: string | undefined;
   #plain: Metadata = NONE;
   #withLeader: Metadata = LEADER;
@@ -67,7 +70,7 @@ export class Login {
     return this.#user !== undefined && this.#token === undefined;
   }
 
-  /** Names the login that a request was made with. */
+  /** The current token. A request remembers it, to identify the authentication with which it was sent. */
   get token(): string | undefined {
     return this.#token;
   }
@@ -76,7 +79,7 @@ export class Login {
     return joined(requireLeader ? this.#withLeader : this.#plain, extra);
   }
 
-  /** Logs in, unless that was done since the request that was made with `used`. */
+  /** Authenticates, unless the client has already done so since it sent the token `used`. */
   renew(used: string | undefined): Promise<void> {
     if (this.#token !== used && this.#token !== undefined) return Promise.resolve();
     this.#pending ??= this.#logIn().finally(() => {
@@ -85,7 +88,7 @@ export class Login {
     return this.#pending;
   }
 
-  /** Makes the next call log in first, unless that was done since the request that was made with `used`. */
+  /** Makes the next call authenticate first, unless the client has already done so since it sent the token `used`. */
   forget(used: string | undefined): void {
     if (this.#user !== undefined && this.#token === used) this.#token = undefined;
   }

@@ -172,7 +172,7 @@ export class StreamCall {
 
   #logIn(): void {
     this.#logins++;
-    // The login serves other calls, too, and has a deadline of its own.
+    // Other calls share the authentication request, and it has its own deadline.
     if (this.#deadlineAt !== Number.POSITIVE_INFINITY) {
       const { clock } = this.#host.ports;
       const leftMs = Math.max(0, this.#deadlineAt - clock.now());

@@ -16,7 +16,7 @@ import { backOffMs, pauseUnlessClosed } from './timers.js';
 /** Makes the response of its bytes, which it may keep. */
 export type Decode<A> = (message: Uint8Array, start: number, end: number) => A;
 
-/** A login that does not help once will not help the next time. */
+/** Limits how often one call authenticates. If a new token has not helped, another one will not help either. */
 const LOGINS_MAX = 2;
 
 const NO_OPTIONS: CallOptions = {};
@@ -36,7 +36,7 @@ export class UnaryCall<A> {
   #trace: CallTrace | undefined;
   #link: Link | undefined;
   #wire: ClientCall | undefined;
-  /** Of the login that the present attempt was made with. */
+  /** The token with which the current attempt was sent. */
   #token: string | undefined;
   #failures = 0;
   #logins = 0;
@@ -62,7 +62,7 @@ export class UnaryCall<A> {
     this.#resolve = resolve;
     this.#reject = reject;
     this.#timeoutMs = engine.timeoutOf(method, this.#options);
-    // Throws now if it is malformed, and not in the callback of a login.
+    // A malformed endpoint must throw here, and not later in the callback of an authentication request.
     if (this.#options.endpoint !== undefined) engine.linkOf(this.#options.endpoint);
   }
 
@@ -79,7 +79,7 @@ export class UnaryCall<A> {
     this.#attempt();
   }
 
-  /** A login must not wait for a login: that may be itself. */
+  /** An authentication request must not wait for authentication, because it might wait for itself. */
   get #isLogin(): boolean {
     return this.#method.path === AUTHENTICATE_PATH;
   }
@@ -177,7 +177,7 @@ export class UnaryCall<A> {
 
   #logIn(): void {
     this.#logins++;
-    // The login serves other calls, too, and has a deadline of its own.
+    // Other calls share the authentication request, and it has its own deadline.
     const leftMs = this.#leftMs();
     if (leftMs !== Number.POSITIVE_INFINITY) {
       this.#timer = this.#engine.ports.clock.setTimer(leftMs, () => this.#fail(deadlineExceeded()));

@@ -22,7 +22,7 @@ export const text: Codec<string> = {
 /** Values are bytes. */
 export const bytes: Codec<Uint8Array> = {
   encode: (value) => value,
-  // Without a copy, a small value would keep all that came with it.
+  // Without a copy, a small value would keep the whole response in memory.
   decode: (value) => copyOf(value),
 };
 

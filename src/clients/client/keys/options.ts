@@ -1,4 +1,4 @@
-/** Options of operations on keys, beside those of every request, and the rules that check them. */
+/** Options of operations on keys, in addition to those of every request, and the rules that check them. */
 import type { Compare } from '../../../rpc/wire/index.js';
 import { EXPIRES, GUARDS, NARROWS, OptionRules, SELECTS_KEYS, SELECTS_REVISION } from '../checks/options.js';
 import {

@@ -1,6 +1,7 @@
 /**
- * Keys as a local map that is always a state the cluster really had: all of one revision, then all of a later one. It goes
- * on over lost connections; where the history in between is compacted, it is read anew and compared.
+ * Mirrors keys in a local map. The map always shows a state that the cluster really had, and moves atomically from one
+ * revision to a later one. It survives lost connections. If the revisions that it has missed were compacted, it reads
+ * the keys again and compares them with its contents.
  */
 import { onAbort } from '../abort.js';
 import { OptionRules } from '../checks/options.js';
@@ -222,7 +223,7 @@ export class Follow<V> implements ReadonlyMap<string, V> {
     }
   }
 
-  /** Follows what happens until the map is closed. False if the history that comes next cannot be had any more. */
+  /** Applies changes until the map is closed. Returns false if the revisions that it needs next are no longer available. */
   async #watch(): Promise<boolean> {
     const watch = this.#source.watch(this.#revision + 1, this.#ending.signal, {
       onConnected: () => void (this.#isStale && this.#catchUp()),

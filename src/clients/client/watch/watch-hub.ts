@@ -287,7 +287,7 @@ export class WatchHub {
   }
 
   #reopen(): void {
-    // The last watch may have ended during a login, and a new one may have a stream already.
+    // The last watch may have ended while the client was authenticating, and a new one may have a stream already.
     if (this.#reopening === undefined) return;
     this.#reopening = undefined;
     for (const watcher of this.#watchers) if (!watcher.isResting) this.#create(watcher);

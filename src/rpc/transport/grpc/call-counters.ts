@@ -25,7 +25,7 @@ export class MethodCounters {
   /** Ended calls by status code. */
   readonly handled = new Float64Array(STATUS_CODES);
   readonly times: CallTimes;
-  /** Durations of calls; undefined if they are not wanted. */
+  /** The durations of calls, or undefined if they are not recorded. */
   readonly handlingSeconds: BucketHistogram | undefined;
 
   constructor(isTimed: boolean, path = '') {

@@ -51,7 +51,7 @@ export interface ServerCall extends PhaseRecorder {
   readonly certifiedName?: string | undefined;
   /** Where a call comes from that did not arrive by gRPC. Its certificate names no user. */
   readonly origin?: CallOrigin | undefined;
-  /** True if the intake counts the request until it is answered, and so holds its sender back. */
+  /** True if the request counts against the request memory budget until it is answered, which slows its sender down. */
   readonly isMetered?: boolean;
   /** True once the call was finished, cancelled, or its connection is gone; replies are then ignored. */
   readonly finished: boolean;
@@ -67,11 +67,9 @@ export interface ServerCall extends PhaseRecorder {
   replyPieces(pieces: readonly Piece[]): void;
   /** True if the caller joins the pieces, so that a file would save no memory. */
   readonly joinsPieces?: boolean;
-  /**
-   * True if the connection has room for a large response, that is, if little earlier data is still unsent.
-   */
+  /** True if the connection can accept a large response, that is, if little earlier data is still unsent. */
   readonly hasRoom: boolean;
-  /** Calls `next` once there is room; never if the call ends before. */
+  /** Calls `next` once `hasRoom` is true. It is not called if the call ends first. */
   whenRoom(next: () => void): void;
   /**
    * Sends one message of a response stream. Returns false when the caller reads too slowly: wait for
@@ -100,7 +98,7 @@ export interface StreamCall extends ServerCall {
   queueBytesHigh?: number;
   /** The number of bytes that could be sent immediately; undefined if unknown. */
   readonly roomBytes?: number | undefined;
-  /** After `send` returned false: there is room again. */
+  /** Called when the call can accept more responses, after `send` has returned false. */
   onDrain: (() => void) | undefined;
   /** Counts what the handler keeps of the caller's messages, or with a negative count has dropped, until the call ends. */
   noteKept?(bytes: number): void;

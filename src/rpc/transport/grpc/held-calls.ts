@@ -42,7 +42,7 @@ export class HeldCalls {
     return true;
   }
 
-  /** True if there is room for a large response. */
+  /** True if the connection can accept a large response. */
   get hasRoom(): boolean {
     return this.#connection.sender.longBytes <= UNSENT_BYTES_MAX;
   }
@@ -52,7 +52,7 @@ export class HeldCalls {
     else this.#waiting.push({ call, next });
   }
 
-  /** Called after responses were sent. Releases as many calls as there is room for. */
+  /** Called after responses were sent. Releases as many calls as the connection has capacity for. */
   release(): void {
     if (this.#isReleasing || (this.#parked.length === 0 && this.#waiting.length === 0)) return;
     this.#isReleasing = true;

@@ -1,7 +1,8 @@
 /**
- * Accounts for the request bytes that one connection holds, and holds its large messages back until the intake has room for
- * them. Clients interleave their streams, so the connection's window cannot do that: it would fill with the halves of
- * messages. Instead the window of all streams is narrowed, and opened for those whose message is granted.
+ * Accounts for the request bytes that one connection holds, and holds its large messages back until they fit into the
+ * request memory budget (`Intake`). Clients interleave their streams, so the connection's window cannot do that: it
+ * would fill with the halves of messages. Instead the window of all streams is narrowed, and opened for those whose
+ * message is granted.
  */
 import { copyOf } from '../../../base/stdx/index.js';
 import type { Http2Connection } from '../http2/connection.js';
@@ -100,7 +101,7 @@ export class HeldRequests {
     return undefined;
   }
 
-  /** The reader of a plain HTTP body asks the intake itself, and pauses the call while it waits. */
+  /** The reader of a plain HTTP body asks `Intake` for memory itself, and pauses the call while it waits. */
   noteBody(call: GrpcServerCall): void {
     if (!call.paused) this.#credit(call);
     else if (this.#intake !== undefined && this.#intake.waitingCount > 0) this.#narrow(this.#intake);

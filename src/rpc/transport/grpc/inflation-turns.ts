@@ -23,7 +23,7 @@ export class InflationTurns {
     this.#spentBytes += Math.max(bytes, INFLATED_BYTES_MIN);
   }
 
-  /** Calls `next` in a later iteration that has room. */
+  /** Calls `next` in a later iteration whose budget is not used up. */
   wait(next: () => void): void {
     this.#waiting.add(next);
     this.spend(0);
@@ -34,7 +34,8 @@ export class InflationTurns {
   }
 
   #renew(): void {
-    // A large message is paid for with the following iterations, because a request beside it needs several.
+    // A large message also uses up the budget of the following iterations, because a concurrent request needs several
+    // iterations to complete.
     this.#spentBytes = Math.max(0, this.#spentBytes - INFLATED_TURN_BYTES);
     if (this.#spentBytes > 0) this.#clock.defer(() => this.#renew());
     for (const next of this.#waiting) {

@@ -9,7 +9,7 @@ export const ASSEMBLY_BYTES_INITIAL = 65_536;
 /** The credit of a granted message while others wait. Several messages are granted at once, which fills a long link. */
 export const GRANTED_AHEAD_BYTES = 262_144;
 
-/** The memory of an open call without its headers, of a plain HTTP request, and of a header field beside its text. */
+/** The memory of an open call without its headers, of a plain HTTP request, and of a header field without its text. */
 export const CALL_BYTES = 1000;
 export const HTTP_CALL_BYTES = 4000;
 export const FIELD_BYTES = 80;

@@ -123,8 +123,8 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   }
 
   /**
-   * A plain HTTP request cannot wait for room, since its response may be endless. It is refused and may be
-   * retried.
+   * A plain HTTP request cannot wait until the connection has capacity, since its response may be endless. It is
+   * refused and may be retried.
    */
   #openHttp(id: number, head: RequestHead, endStream: boolean): void {
     if (this.#connection.sender.unsentBytes > UNSENT_BYTES_MAX) {

@@ -60,7 +60,7 @@ export class WaitingCalls {
     else next.previous = previous;
   }
 
-  /** Removes and returns the call whose turn it is, if there is room for it. */
+  /** Removes and returns the call whose turn it is, if the limits allow it to start. */
   take(streamCount: number, streamsMax: number): WaitingCall | undefined {
     const [stream, read, write] = this.#first;
     const link = stream ?? (this.#isTurnOfReads ? (read ?? write) : (write ?? read));

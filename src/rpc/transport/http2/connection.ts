@@ -226,7 +226,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   #drained(): void {
     if (this.closed) return;
     this.sender.out.drained();
-    // Serve held-back requests first, or large responses would take all the room again after every drain.
+    // Serve held-back requests first, or large responses would take all the capacity again after every drain.
     this.#host.onRoom();
     this.sender.pump();
     this.#host.onRoom();

@@ -11,7 +11,7 @@ export interface HeaderField {
   readonly valid: boolean;
 }
 
-/** Counted for an entry beside its characters (RFC 7541, section 4.1). */
+/** The size that an entry counts for in addition to its characters (RFC 7541, section 4.1). */
 export const ENTRY_OVERHEAD_BYTES = 32;
 
 export function fieldBytes(field: HeaderField): number {

@@ -67,7 +67,10 @@ export const HELD_BACK_RESET_COST = RESET_BURST / STREAMS_MAX;
 export const SETTINGS_BURST = 200;
 export const SETTINGS_PER_SECOND = 10;
 
-/** PING frames, beside the keepalive policy: honest peers also ping to estimate bandwidth, once a round trip. */
+/**
+ * The limit on PING frames, which applies in addition to the keepalive policy. Well-behaved peers also ping once per
+ * round trip to estimate the bandwidth.
+ */
 export const PING_BURST = 1000;
 export const PINGS_PER_SECOND = 200;
 

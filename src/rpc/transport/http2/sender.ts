@@ -20,7 +20,7 @@ import type { Http2Stream } from './stream.js';
 /** Compressed-flag and length in front of each gRPC message. */
 export const MESSAGE_PREFIX_BYTES = 5;
 
-/** Room for the frames' headers and for what precedes them, so that a write fits a block of {@link FLUSH_BYTES}. */
+/** Space for the frames' headers and for what precedes them, so that a write fits a block of {@link FLUSH_BYTES}. */
 const FRAMING_BYTES = 1024;
 
 export class Sender implements PieceHolder {
@@ -278,9 +278,7 @@ export class Sender implements PieceHolder {
     this.streamOpened(stream);
   }
 
-  /**
-   * Returns how many of `wanted` bytes both windows allow, and reserves room for as many as fit one write.
-   */
+  /** Returns how many of `wanted` bytes both windows allow, and reserves buffer space for as many as fit one write. */
   #sendableBytes(stream: Http2Stream, wanted: number): number {
     const count = Math.min(wanted, stream.sendWindow, this.window);
     if (count > 0) {

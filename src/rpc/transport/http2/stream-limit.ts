@@ -4,7 +4,7 @@
  * connection, the call that unlocks them could never begin (docs/decisions/0013-fair-shares.md).
  */
 
-/** The limit is raised before open-ended calls have taken more than this share of the room for the others. */
+/** The limit is raised before open-ended calls have taken more than this share of the streams meant for other calls. */
 const TAKEN_SHARE_MAX = 1 / 4;
 /** Each raise adds this share of the open-ended calls, so that thousands of them need few SETTINGS frames. */
 const HEADROOM_SHARE = 1 / 8;

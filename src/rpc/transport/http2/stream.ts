@@ -54,6 +54,6 @@ export abstract class Http2Stream {
   /** The rest of a message is lost. Only a server sends messages from files, so only its calls need this. */
   abort(): void {}
 
-  /** There is room in the queue again. */
+  /** Called when the send queue can accept data again. */
   abstract drained(): void;
 }

@@ -84,7 +84,7 @@ function readTxn(reader: ByteReader, depth: number): TxnRequest {
   return { compare: compare ?? [], success: success ?? [], failure: failure ?? [] };
 }
 
-/** Most lists have one item, and the first push to an empty array makes room for seventeen. */
+/** Most lists have one item, and the first push to an empty array allocates space for seventeen. */
 function appended<T>(list: T[] | undefined, item: T): T[] {
   if (--itemsLeft < 0) throw TOO_MANY_ITEMS;
   if (list === undefined) return [item];

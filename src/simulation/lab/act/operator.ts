@@ -1,4 +1,4 @@
-/** The cluster's operator: founds it, and adds, promotes and removes machines through the API of a member. */
+/** The cluster's operator: bootstraps it, and adds, promotes and removes machines through the API of a member. */
 
 import { encodeUtf8 } from '../../../base/stdx/index.js';
 import type { ConfChange } from '../../../raft/index.js';

@@ -84,7 +84,7 @@ export class Orchestrator {
     this.#bringBack();
   }
 
-  /** True if the wanted machines are the voters, and there are no other members. */
+  /** True if the desired members are the voters, and there are no other members. */
   get isSettled(): boolean {
     const wanted = this.#hosts.slice(0, this.#size);
     const isScrubbed = this.#parts.client.queue.now > this.#disturbedAt + 2 * SCRUB_MS;

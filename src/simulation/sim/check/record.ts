@@ -43,7 +43,7 @@ export interface WatchRecord {
   readonly wantsPuts: boolean;
   readonly wantsDeletes: boolean;
   readonly prevKv: boolean;
-  /** The first revision that is wanted; 0 until the member has sent it. */
+  /** The first revision that the watch should deliver; 0 until the member has sent it. */
   start: number;
   /** Responses without events are progress: nothing older than their revision is to come. */
   readonly deliveries: WatchDelivery[];

@@ -33,7 +33,10 @@ const SNAPSHOTS_MAX = 5;
 /** Mean times between the administrator's actions. */
 const ALARM_MS = 1000;
 const ACTION_MS = 3000;
-/** A member that has withdrawn stays small for long enough to be restarted, or to be needed for a quorum. */
+/**
+ * A member that has stopped serving for lack of memory keeps its small memory for long enough to be restarted, or to be
+ * needed for a quorum.
+ */
 const ENLARGING_CHANCE = 0.1;
 
 export interface MaintenanceOptions {
@@ -149,7 +152,10 @@ export class Maintenance {
     });
   }
 
-  /** Gives more memory to the members that have raised the alarm or have withdrawn, and disarms the alarm. */
+  /**
+   * Gives more memory to the members that have raised the alarm or have stopped serving for lack of memory, and disarms
+   * the alarm.
+   */
   #disarm(): void {
     const { queue, prng, hosts } = this.#parts;
     queue.after(2 * ALARM_MS * prng.float(), 'administrator', () => {

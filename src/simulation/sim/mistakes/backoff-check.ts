@@ -1,4 +1,7 @@
-/** Checks that a process does not repeat its repairs and new IDs without a growing pause, and fetches no snapshot without room. */
+/**
+ * Checks that a process waits for a growing time before it repeats a repair or takes another new ID, and that it
+ * fetches no snapshot without enough free disk space.
+ */
 import type { EventQueue } from '../event-queue.js';
 import { REPAIR_TRANSFER } from '../program/program-host.js';
 import { demand } from '../violation.js';
@@ -6,7 +9,7 @@ import type { Machine } from './site.js';
 
 /** The pause before the second recovery is at least this long, and each further one doubles. */
 const FIRST_PAUSE_MS = 1000;
-/** A snapshot that was asked for while there was room begins to arrive within this time. */
+/** A snapshot that was requested while there was enough free disk space begins to arrive within this time. */
 const TRANSFER_BEGINS_MS_MAX = 3000;
 
 export class BackoffCheck {

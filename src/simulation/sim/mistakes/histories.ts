@@ -1,4 +1,7 @@
-/** Follows the histories that exist at a site, and checks every change of their members. */
+/**
+ * Tracks the cluster incarnations that exist at a site, and checks every change of their members. Each bootstrap,
+ * restore or start with `--force-new-cluster` begins a new incarnation, which the code calls a `History`.
+ */
 
 import { equalBytes } from '../../../base/stdx/index.js';
 import type { Member } from '../../../member/server/index.js';
@@ -9,7 +12,7 @@ import { type Machine, type Site, urlOf } from './site.js';
 
 /** A size or a list counts after ten election timeouts. The rest allows for the interval of the looks. */
 const STATED_MS_MIN = 9000;
-/** A member forgets its leader within two election timeouts, even if another history's leader has that ID. */
+/** A member forgets its leader within two election timeouts, even if the leader of another incarnation has that ID. */
 const STRAYING_MS_MAX = 3000;
 
 export interface History {
@@ -43,12 +46,12 @@ export class Histories {
   /** The names that a second machine has used. It may take the place of the first only if that one was silent. */
   readonly doubled = new Set<string>();
   readonly silenced = new Set<string>();
-  /** How often a cluster was founded, restored or forced. */
+  /** How often a cluster was bootstrapped, restored or started with `--force-new-cluster`. */
   beginnings = 0;
   /** How often the number of members has changed. */
   changes = 0;
   readonly #site: Site;
-  /** Since when a machine's settings have not wanted a name. */
+  /** For each machine, the time since which a name has been missing from its list of desired members. */
   readonly #unwantedSince = new Map<Machine, Map<string, number>>();
   readonly #straying = new Map<Machine, { readonly since: number; readonly seenAt: number }>();
   readonly #clusterIds = new Set<bigint>();
@@ -131,8 +134,9 @@ export class Histories {
   }
 
   /**
-   * An empty cluster has no history until its first publication. If a member returns with its data before that, the founders
-   * cannot tell it from one of themselves, and vote for it under IDs that have promised more.
+   * An empty cluster has no incarnation until a member first publishes its attributes. If an old member returns with
+   * its data before that, the initial members cannot tell it from one of themselves. They then vote for it under IDs
+   * whose earlier votes and acknowledgements they have forgotten.
    */
   #noteImpostor({ host, data }: Machine): void {
     const member = host.process?.member;

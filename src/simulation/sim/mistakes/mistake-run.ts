@@ -1,7 +1,7 @@
 /**
- * One simulation of operators' mistakes. Several histories may then exist at once, so the checks of `Simulation` do not apply.
- * This run checks instead that no acknowledged write loses its last copy, that members change only for a cause, and that every
- * history with a majority of intact copies serves again.
+ * One simulation of operators' mistakes. Several cluster incarnations may then exist at once, so the checks of
+ * `Simulation` do not apply. This run checks instead that no acknowledged write loses its last copy, that members
+ * change only for a cause, and that every incarnation with a majority of intact replicas serves again.
  */
 import { Prng } from '../../../base/stdx/index.js';
 import { EventHash } from '../event-hash.js';
@@ -147,7 +147,7 @@ export class MistakeRun {
     this.#tell('all settings are right again');
     await this.#awaitService();
     this.#recoveryMs = this.#queue.now - rightAt;
-    // Histories that have met get time to harm each other before the operator chooses one.
+    // Incarnations that are in contact get time to harm each other before the operator chooses one.
     if (this.#histories.all.size > 1) await site.sleep(LINGER_MS);
     await this.#awaitHealing();
     this.#held.check('at the end');
@@ -179,7 +179,7 @@ export class MistakeRun {
     this.#story.push(`${this.#queue.now.toFixed(1)} operator ${text}`);
   }
 
-  /** The histories that must serve. */
+  /** The incarnations that must serve. */
   #viable(): History[] {
     const histories = this.#histories;
     return [...histories.all.values()].filter((each) => histories.majorityOf(each).length > 0);
@@ -200,8 +200,10 @@ export class MistakeRun {
     );
   }
 
-  /** The operator chooses the largest history, and sets aside the data that belongs to another or contradicts it.
-   * Then all machines must become its voters. */
+  /**
+   * The operator chooses the largest incarnation, and sets aside the data that belongs to another or contradicts it.
+   * Then all machines must become its voters.
+   */
   async #awaitHealing(): Promise<void> {
     const site = this.#site;
     const histories = this.#histories;
@@ -221,7 +223,8 @@ export class MistakeRun {
           ? histories.beginnings > 0 && isOfAHistory(each)
           : chosen.forgetful.size > 0 && each.data?.isContradicted === true,
       );
-      // A member that was killed while founding with wrong settings refuses to start until its empty log is removed.
+      // A member that was killed during a bootstrap with wrong settings refuses to start until its empty log is
+      // removed.
       const refused = site.members.filter(({ host }) => host.startError?.message.endsWith('remove the log'));
       await Promise.all([...new Set([...undecided, ...refused])].map((each) => this.#setAside(each)));
       return (
@@ -279,7 +282,7 @@ export class MistakeRun {
   }
 }
 
-/** A member that is joining has no history yet, and needs no decision. */
+/** A member that is joining belongs to no incarnation yet, and needs no decision. */
 function isOfAHistory({ data }: Machine): boolean {
   return data !== undefined && (data.history !== undefined || data.origin !== 'joined');
 }

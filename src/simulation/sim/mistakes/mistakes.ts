@@ -122,7 +122,7 @@ function unmountVolumes({ site, histories }: Scene): Promise<unknown> {
   return Promise.all(machines.map(unmount));
 }
 
-/** Sometimes the member then needs a repair, for which it has no room. */
+/** Sometimes the member then needs a repair, for which it has no free disk space. */
 async function fillVolume(scene: Scene): Promise<void> {
   const { site, counts } = scene;
   const machine = site.prng.pick(site.members);
@@ -226,7 +226,7 @@ async function restoreMajority({ site, held, histories, sha1 }: Scene): Promise<
   const donor = members.find(({ host, data }) => host.state === 'up' && data?.isDamaged !== true);
   if (donor === undefined) return;
   const snapshot = donor.host.backend.crashClone(prng);
-  // Without keys, restored members are the same as founders.
+  // Without keys, restored members are the same as the initial members of a new cluster.
   if (!storedRecords(snapshot).some(([table]) => table === 'key')) return;
   const restored = site.someMembers((members.length + 1) / 2, members.length - 1);
   await site.sleep(500, 3000);
@@ -279,7 +279,7 @@ function rollBackList({ site }: Scene): Promise<unknown> {
   }));
 }
 
-/** An empty variable leaves the default, which lists only the member itself. */
+/** An empty environment variable leaves the default, which lists only the member itself. */
 function emptyList({ site }: Scene): Promise<unknown> {
   return rollOutWrong(site, ({ name, peerUrls }) => ({ initialCluster: new Map([[name, peerUrls]]) }));
 }

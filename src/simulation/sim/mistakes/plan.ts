@@ -4,7 +4,7 @@ import type { NetworkOptions } from '../network/options.js';
 import { type MemberTuning, TINY_SEGMENTS } from '../options.js';
 import { MISTAKES, type Mistake } from './mistakes.js';
 
-/** Less than a member wants to keep free, so that it deletes every copy as soon as it may. */
+/** This is less than a member tries to keep free, so it deletes every preserved data directory as soon as it may. */
 const SMALL_VOLUME_BYTES = 16 * 1024 * 1024;
 const WEIGHTED = MISTAKES.flatMap((mistake) => Array.from({ length: mistake.weight }, () => mistake));
 

@@ -53,8 +53,8 @@ export class Writer {
   }
 
   /**
-   * Resolves with whether a linearizable read succeeded. It must show the earlier writes of its history. If that history has
-   * forgotten some, it must still show those of the present leader.
+   * Resolves with whether a linearizable read succeeded. It must show the earlier writes of its cluster incarnation. If
+   * that incarnation has lost some, it must still show those of the present leader.
    */
   async read(machine: Machine): Promise<boolean> {
     const earlier = [...this.#writes];

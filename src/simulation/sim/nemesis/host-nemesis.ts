@@ -1,4 +1,4 @@
-/** Injects faults into one machine at random times, each kind at the rate that the seed drew, and lifts them again. */
+/** Injects faults into one machine at random times, each kind at the rate that the seed drew, and ends them again. */
 import type { DiskOperation } from '../../../base/platform/index.js';
 import { DiskError } from '../../../base/platform/index.js';
 import type { Prng } from '../../../base/stdx/index.js';

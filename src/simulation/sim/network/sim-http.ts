@@ -46,7 +46,7 @@ function responseOf(
   const headers: Readonly<Record<string, string>> = {
     ...reportHeaders,
     'x-etcd-cluster-id': options.clusterId.toString(16),
-    // A joiner takes a member without this header for a real etcd, and refuses release 3.5.0 of that.
+    // A joining member assumes that a member without this header is a real etcd, and would refuse etcd 3.5.0.
     ...(usesEtcdFormat && path === '/raft/probing' && { 'x-server-version': '3.5.0' }),
   };
   return {

@@ -10,7 +10,7 @@ import type { Machine } from '../network/machine.js';
 import type { SimClock } from '../sim-clock.js';
 import type { OpeningPorts } from './opening-ports.js';
 
-/** Reported beside the member's own actions when a snapshot for a repair begins to arrive. */
+/** Reported in addition to the member's own actions when a snapshot for a repair begins to arrive. */
 export const REPAIR_TRANSFER = 'receive-repair';
 
 /** Compares the damage that a member finds with the damage that was injected. */

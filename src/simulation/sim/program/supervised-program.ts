@@ -250,7 +250,10 @@ export class SupervisedProgram {
     );
   }
 
-  /** In a run with one history, the supervisor must not quietly recover from something that no fault has caused. */
+  /**
+   * In a run with one cluster incarnation, the supervisor must not quietly recover from something that no fault has
+   * caused.
+   */
   #noteFinding(error: Error): void {
     const { parts, damage, mayFail } = this.#host;
     if (parts.checks === undefined || this.#isDead) return;

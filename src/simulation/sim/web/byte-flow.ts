@@ -27,7 +27,7 @@ export interface FlowOwner {
 }
 
 export class ByteFlow {
-  /** Called when there is room again after {@link hasRoom} was false. */
+  /** Called when the flow can accept data again, after {@link hasRoom} was false. */
   onDrain: (() => void) | undefined;
   readonly #owner: FlowOwner;
   readonly #from: ConnectionEnd;

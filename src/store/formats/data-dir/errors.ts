@@ -1,4 +1,4 @@
-/** An etcd data directory cannot be taken over as it is. `message` is for the operator. */
+/** An etcd data directory cannot be migrated in place as it is. `message` is for the operator. */
 export class EtcdDataError extends Error {
   override readonly name = 'EtcdDataError';
 

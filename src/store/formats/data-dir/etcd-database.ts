@@ -29,7 +29,7 @@ export interface EtcdDatabase {
 }
 
 export const MINOR_MIN = 5;
-/** The newest minor version that the takeover has been tested with. */
+/** The newest minor version that the in-place migration has been tested with. */
 const MINOR_MAX = 7;
 
 /** Throws {@link EtcdDataError}, CorruptBoltError or MalformedError. */

@@ -1,7 +1,7 @@
 /**
  * Converts a stopped etcd member's database, and the log entries after it, into the state of a Quoin member. Ids,
- * terms, indexes and the vote are kept, so members that are taken over one by one, each from its own directory, still
- * form the same cluster. As after any restart, the next election decides which uncommitted entries survive.
+ * terms, indexes and the vote are kept, so members that are migrated in place one by one, each from its own directory,
+ * still form the same cluster. As after any restart, the next election decides which uncommitted entries survive.
  */
 
 import { MalformedError } from '../../../base/stdx/index.js';

@@ -25,7 +25,7 @@ import {
   SEPARATORS,
 } from './page-pool.js';
 
-/** Bulk-loaded leaves keep some room, or the first inserts would split every page. */
+/** Bulk-loaded leaves keep some slots free, or the first inserts would split every page. */
 const LEAF_BULK_ENTRIES = LEAF_MAX - 12;
 /** The leaves filled between two pauses of a bulk load. They take a fraction of a millisecond. */
 const LEAVES_PER_SLICE = 16;

@@ -3,9 +3,9 @@
  * fields are omitted. It is stored as it is sent.
  *
  * In a slab each KeyValue is preceded by tag 0x12 and its length, so it can be copied in one piece as field 2 of a
- * RangeResponse, Event or PutResponse. The message is written first, after room for the longest such frame, and the
- * frame is then written backwards from its start. Lengths therefore need not be known in advance, and the frame's start
- * follows from the message's length.
+ * RangeResponse, Event or PutResponse. The message is written first, after enough space for the longest such frame, and
+ * the frame is then written backwards from its start. Lengths therefore need not be known in advance, and the frame's
+ * start follows from the message's length.
  */
 import { type ByteReader, type ByteWriter, copyBytes, varintLength } from '../../../base/stdx/index.js';
 

@@ -121,7 +121,7 @@ export class LogChunk {
     this.dropped++;
   }
 
-  /** Takes the dropped entries out, and leaves room for `more` entries. */
+  /** Removes the dropped entries, and leaves capacity for `more` entries. */
   purge(more: number): void {
     const shift = this.isNarrow ? NARROW_WORDS_LOG2 : WIDE_WORDS_LOG2;
     const room = this.count - this.dropped + more;

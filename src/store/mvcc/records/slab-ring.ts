@@ -62,7 +62,7 @@ export class SlabRing {
     return this.#bytes <= this.#size() && this.bytesMax >= SLAB_BYTES;
   }
 
-  /** True if misses have made room that is not filled yet. */
+  /** True if cache misses have raised the ring's size, and the added capacity is not filled yet. */
   get isGrowing(): boolean {
     return this.#wantedBytes > RING_BYTES_MIN && this.#bytes + SLAB_BYTES <= this.#size();
   }

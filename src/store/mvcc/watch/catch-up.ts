@@ -84,7 +84,7 @@ export class CatchUp {
   #segment: EventSegment;
   #scratch = new EventSegment();
   #scratchEnd = this.#scratch;
-  /** READING: the next revision to read, and the last one wanted. SERVING: the last one the batch covers. */
+  /** READING: the next revision to read, and the last one to read. SERVING: the last one the batch covers. */
   #cursor = 0;
   /** The read position within that revision, if it is very large. */
   readonly #place: ScanPlace;

@@ -1,3 +1,9 @@
+/**
+ * Delivers the store's changes to watchers, in revision order and with bounded memory.
+ *
+ * Start with `watchable-store.ts`. `event-log.ts` holds the newest events for all watchers, `watcher-index.ts` finds
+ * the watchers of a key, and `catch-up.ts` serves watchers that have fallen behind.
+ */
 export type { EventPieces } from './event-pieces.js';
 export { EVENT_DELETE, EVENT_PUT } from './event-segment.js';
 export type { WatchHistory } from './history.js';

@@ -3,7 +3,7 @@
 /** A segment of the event log is closed at this size: small enough that dropping the oldest frees in fine steps. */
 export const SEGMENT_BYTES = 256 * 1024;
 
-/** Room left in a segment when it is closed, so that a last revision of usual size does not make it grow. */
+/** A segment is closed while it still has this much space, so that a last revision of usual size does not make it grow. */
 export const SEGMENT_SLACK_BYTES = 16 * 1024;
 
 /**
@@ -31,7 +31,7 @@ export const RESPONSE_REVISIONS_MAX = 1000;
  */
 export const RESPONSE_BYTES_TARGET = 64 * 1024;
 
-/** The minimum response size, even for a reader with less room. The excess is buffered. */
+/** The minimum response size, even for a reader that can accept less. The excess is buffered. */
 export const RESPONSE_BYTES_MIN = 4 * 1024;
 
 /** An upper bound on the size of a response without its events. */

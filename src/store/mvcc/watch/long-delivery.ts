@@ -122,7 +122,7 @@ export class LongDelivery {
     this.#file?.close();
   }
 
-  /** Finds room for the current response. Returns false if there is none. */
+  /** Reserves capacity for the current response. Returns false if there is none. */
   #admit(): boolean {
     const { sink } = this.watcher;
     this.#file ??= sink.newFile?.();

@@ -199,7 +199,7 @@ export class WatchableStore implements CommitListener {
     }
   }
 
-  /** Resumes the parked watchers of a reader that has room again. */
+  /** Resumes the parked watchers of a reader that can accept responses again. */
   resume(reader: WatchReader): void {
     const parked = this.#parked.get(reader);
     if (parked === undefined) return;

@@ -13,7 +13,7 @@ export class WatcherList {
   add(watcher: Watcher): void {
     assert(watcher.slot === -1, 'a watcher is in one list at a time');
     watcher.slot = this.watchers.length;
-    // Most lists have one watcher, and a first push would reserve room for 17.
+    // Most lists have one watcher, and a first push would allocate space for 17.
     if (this.empty) this.watchers = [watcher];
     else this.watchers.push(watcher);
   }

@@ -72,7 +72,7 @@ export interface WatchSpec {
   readonly key: Uint8Array;
   /** Empty for a single key, one zero byte for all keys from `key` on, or else an exclusive end greater than `key`. */
   readonly rangeEnd: Uint8Array;
-  /** The first revision wanted, or 0 for the next one. */
+  /** The first revision to deliver, or 0 for the next one. */
   readonly startRevision: number;
   /** `EVENT_PUT | EVENT_DELETE`, less what is filtered out. */
   readonly eventMask: number;

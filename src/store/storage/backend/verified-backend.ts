@@ -114,7 +114,8 @@ export class VerifiedBackend implements ReplaceableBackend {
   }
 
   async stage(): Promise<StagedBackend> {
-    // A snapshot must not close the way back to an older release before the conversion does.
+    // Until the conversion begins, a downgrade to an older release is possible. Installing a snapshot must not change
+    // that.
     return this.#stagedAs(await this.#inner.stage(), this.conversion === 'not-begun');
   }
 

@@ -185,8 +185,8 @@ export class Wal {
    * Makes a hard state and entries durable in one write, then calls `done`. Only one append may be in progress. Entries
    * may overwrite earlier ones. Their indexes are consecutive, and their bytes must not change until `done`.
    *
-   * `done` gets a DiskError with code ENOSPC if there is no room for the next segment. Nothing was written then, and
-   * the append may be retried. Any other error is final (see {@link failure}).
+   * `done` gets a DiskError with code ENOSPC if there is not enough disk space for the next segment. Nothing was
+   * written then, and the append may be retried. Any other error is final (see {@link failure}).
    *
    * `replacedBy` is the marker of a snapshot that replaces all earlier entries. It is written together with the hard
    * state, which must record the snapshot's last entry as committed and have a term that is not below the snapshot's.

@@ -48,7 +48,7 @@ export class WatchMessage {
   readonly body: Uint8Array;
   sharedBody: SharedPiece | undefined;
   #ownHeader: Uint8Array | undefined;
-  /** Room for a `watch_id`, and all other fields. */
+  /** Space for a `watch_id`, followed by all other fields. */
   readonly #bytes: Uint8Array;
 
   /** Copies the bytes. @throws MalformedError */

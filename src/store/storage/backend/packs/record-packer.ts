@@ -14,7 +14,7 @@ import { UnpackedRevisions } from './unpacked-revisions.js';
 
 /** A revision may have a million changes. */
 const GATHERED_MAX = 1024;
-/** A writer makes room for the longest varint, whatever the number. */
+/** A writer reserves space for the longest varint, whatever the number. */
 const VARINT_BYTES_MAX = 10;
 const ROOM_BYTES = PACK_KEY_BYTES + PACK_BYTES_MAX + VARINT_BYTES_MAX;
 
