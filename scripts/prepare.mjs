@@ -53,7 +53,9 @@ export function ensureInstalled() {
   }
   // npm would follow the link and empty a directory that belongs to another tree.
   if (lstatSync(join(root, 'node_modules'), { throwIfNoEntry: false })?.isSymbolicLink()) {
-    console.error('node_modules is a symbolic link and not up to date: install there, or remove the link.');
+    console.error(
+      'node_modules is a symbolic link, and its packages are out of date. Run npm ci in the checkout that it points to, or remove the link.',
+    );
     process.exit(1);
   }
   console.error('Installing packages (npm ci)...');
@@ -147,7 +149,10 @@ export function buildStalePages(names = Object.keys(PAGES)) {
 
 /** The server works without the pages, so a failure is not fatal. */
 export function ensurePages() {
-  if (!buildStalePages()) console.error('The server starts without the pages that were not built.');
+  if (!buildStalePages())
+    console.error(
+      'Some web pages (the Raft Lab or the console) could not be built. The server starts without them.',
+    );
 }
 
 /** Builds everything that is published, unless it is current. */

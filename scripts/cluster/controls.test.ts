@@ -67,7 +67,7 @@ test('the leader is found while it runs, and a digit above the member count sele
   assert.deepEqual(states(), ['running', 'running', 'stopped']);
   press('l9s');
   assert.deepEqual(said.slice(-2), [
-    'no member says that it leads',
+    'no running member reports that it is the leader',
     '  m1 follower    m2 follower  ▶ m3 stopped',
   ]);
 });

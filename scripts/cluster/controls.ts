@@ -72,7 +72,7 @@ export class Controls {
   }
 
   #choose(index: number): void {
-    if (index < 0) return this.#environment.say('no member says that it leads');
+    if (index < 0) return this.#environment.say('no running member reports that it is the leader');
     if (index >= this.#members.length) return;
     this.#chosen = index;
     this.#environment.say(this.status());

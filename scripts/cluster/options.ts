@@ -19,7 +19,11 @@ export class OptionsError extends Error {
 
 export const USAGE = `npm run cluster -- [--size 3] [--data-dir quoin-cluster.data] [--base-port 2379] [flags of every member]
 
-Starts members m1, m2, ... as processes on 127.0.0.1, on durable data: stopped and started again, the cluster goes on.`;
+Starts a cluster on 127.0.0.1, with one process for each member (m1, m2, ...). The data is kept in --data-dir, so
+the cluster continues where it stopped when you run the command again.
+
+m1 listens for clients on --base-port and for peers on the next port. Each further member's ports are 10 higher.
+All other flags are passed to every member.`;
 
 const SIZE_MAX = 9;
 const PORT_STEP = 10;
@@ -56,7 +60,7 @@ function parse(argv: readonly string[]): Given {
       throw new OptionsError(`unknown flag: ${name}${suggestion}`);
     } else given.flags.push(word);
   }
-  if (given.dataDir === '') throw new OptionsError('--data-dir needs a folder');
+  if (given.dataDir === '') throw new OptionsError('--data-dir needs the path of a directory');
   return given;
 }
 
@@ -72,7 +76,7 @@ export function readOptions(argv: readonly string[]): ClusterOptions {
     const { size, basePort } = JSON.parse(readFileSync(path, 'utf8')) as { size: number; basePort: number };
     if ((given.size ?? size) !== size || (given.basePort ?? basePort) !== basePort) {
       throw new OptionsError(
-        `${dataDir} holds a cluster of ${size} on ports from ${basePort}: remove it, or name another folder by --data-dir`,
+        `${dataDir} holds a cluster of ${size} on ports from ${basePort}, and its size and ports cannot be changed. To start it, omit --size and --base-port. For a new cluster, choose another --data-dir, or delete this directory and its data.`,
       );
     }
     return { size, basePort, dataDir, flags: given.flags };

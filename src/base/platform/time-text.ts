@@ -46,7 +46,8 @@ export function parseTime(given: string, now: number | undefined): number {
   if (/^@\d{1,11}(\.\d+)?$/.test(text)) return Math.round(Number(text.slice(1)) * 1000);
   const age = / ago$/i.test(text) ? ageOf(text.slice(0, -4).toLowerCase()) : undefined;
   if (age !== undefined) {
-    if (now === undefined) return fail('would differ from member to member: give a date and a time');
+    if (now === undefined)
+      return fail('is relative, so it would differ from member to member: give a date and a time');
     return age <= now ? Math.round(now - age) : fail('is before 1970');
   }
   const match = DATE_AND_TIME.exec(text) ?? fail(`cannot be read: ${EXAMPLES}`);

@@ -84,7 +84,9 @@ function parseEndpoints(list: string): readonly Endpoint[] {
   return list.split(',').map((text) => {
     const endpoint = parseEndpoint(text);
     if (endpoint === undefined) {
-      throw new Error(`endpoint "${text}": want HOST:PORT, http://HOST:PORT or https://HOST:PORT`);
+      throw new Error(
+        `endpoint "${text}" must have the form HOST:PORT, http://HOST:PORT or https://HOST:PORT`,
+      );
     }
     return endpoint;
   });

@@ -1,4 +1,4 @@
-/** A cluster of whole members in this process, on simulated machines, with its network and its clock in the test's hands. */
+/** A cluster of whole members on simulated machines in this process. The test controls its network and its clock. */
 
 import { assert, Prng } from '../../base/stdx/index.js';
 import {
@@ -205,7 +205,8 @@ export class SimulatedCluster implements AsyncDisposable {
 
   #hostOf(client: SimulatedClient): ClientHost {
     const host = this.#clients.get(client);
-    if (host === undefined) throw new TypeError('the argument must be a client that this cluster has made');
+    if (host === undefined)
+      throw new TypeError('the argument must be a client that was created by this cluster');
     return host;
   }
 

@@ -23,7 +23,7 @@ const UNASKED_MS_MAX = 600_000;
 const CHECK_MS = 10_000;
 
 const ADVICE =
-  'Let time pass with cluster.until(promise) or cluster.advance(ms), or cause what it waits for.';
+  'Let time pass with cluster.until(promise) or cluster.advance(ms), or trigger the event that the test waits for.';
 /** The simulation cannot see a promise that the test has made itself. */
 const ADVICE_IF_UNKNOWN =
   'If the test waits for an event, a signal or a timer, let time pass with cluster.until(promise) or cluster.advance(ms).';

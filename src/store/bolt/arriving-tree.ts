@@ -111,7 +111,7 @@ export class ArrivingTree {
       page.readElement(i, element);
       if (element.flags !== 0) page.fail('it contains an unexpected nested bucket');
       const key = page.buf.subarray(element.keyStart, element.keyEnd);
-      if (this.#compare(page, this.#lastKey) <= 0) page.fail('a key does not ascend');
+      if (this.#compare(page, this.#lastKey) <= 0) page.fail('a key is not in ascending order');
       if (i === 0) this.#subtrees.push({ id, firstKey: copyOf(key) });
       this.#lastKey = key;
       this.#visit(key, page.buf.subarray(element.keyEnd, element.valueEnd));

@@ -112,7 +112,7 @@ export class BoltCursor {
       element.keyEnd,
     );
     if (order >= 0)
-      page.fail(`key ${toHex(copyOf(page.buf, element.keyStart, element.keyEnd))} does not ascend`);
+      page.fail(`key ${toHex(copyOf(page.buf, element.keyStart, element.keyEnd))} is not in ascending order`);
   }
 
   /** A branch's key is never above the first one of its child. */

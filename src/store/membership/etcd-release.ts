@@ -53,7 +53,7 @@ export function releaseProblem(version: string): ReleaseProblem | undefined {
   if (release === undefined || release.minor > MINOR_MAX) {
     return {
       code: 'release-too-new',
-      text: `runs etcd ${version}, and Quoin knows releases up to 3.${MINOR_MAX}`,
+      text: `runs etcd ${version}, but Quoin supports only releases up to 3.${MINOR_MAX}`,
     };
   }
   const { minor, patch } = release;

@@ -78,6 +78,6 @@ export class Deadline {
       return isTransient(error);
     };
     const work = retry(this.#engine.ports, this.signal, () => request(this.options), mayRetry);
-    return this.#engine.busy('a response of the cluster', work);
+    return this.#engine.busy('a response from the cluster', work);
   }
 }

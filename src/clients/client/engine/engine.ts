@@ -144,7 +144,7 @@ export class Engine implements CallHost {
 
 function parseEndpoints(endpoints: readonly string[]): Endpoint[] {
   if (!Array.isArray(endpoints) || endpoints.length === 0) {
-    throw invalidArgument('there must be an endpoint: endpoints must be an array that is not empty');
+    throw invalidArgument('endpoints must be an array with at least one endpoint');
   }
   return endpoints.map(parseEndpoint);
 }

@@ -159,7 +159,7 @@ export class Keyspace<Out, In = Out> {
     throw new ConflictError(
       ifRevision === 0
         ? `the key ${shown} exists`
-        : `the key ${shown} is not at revision ${ifRevision} any more`,
+        : `the key ${shown} is no longer at revision ${ifRevision}`,
     );
   }
 
@@ -232,7 +232,7 @@ export class Keyspace<Out, In = Out> {
       if (succeeded) return kv && this.#reader.read(kv);
       if (engine.ports.clock.now() > deadlineAt) {
         throw new ConflictError(
-          `other clients kept changing the key ${quoted(requestRange.key)} until the time was up`,
+          `other clients kept changing the key ${quoted(requestRange.key)} until the operation timed out`,
         );
       }
     }

@@ -28,7 +28,7 @@ export class Barrier {
     const held = await hold(this.#place, 'the barrier', options, false, (tenure, deadline) =>
       takeKey(tenure, name, deadline, false),
     );
-    if (held === undefined) throw new ConflictError(`the barrier ${quoted(name)} is held already`);
+    if (held === undefined) throw new ConflictError(`the barrier ${quoted(name)} is already held`);
     return held;
   }
 

@@ -53,7 +53,7 @@ export async function standInLine(
   const claim = tenure.claim(line.key);
   const value = limit === undefined ? (line.value ?? EMPTY_BYTES) : encodeKey(String(limit));
   if ((await claim.take(value, deadline, line.isUnique)) !== undefined) {
-    throw new ConflictError(`the key ${quoted(line.key)} exists with another lease`);
+    throw new ConflictError(`the key ${quoted(line.key)} already exists and is not attached to this lease`);
   }
   const rivals = rangeOfPrefix(line.rivals);
   for (;;) {
@@ -99,7 +99,9 @@ function checkLimit(ahead: readonly KeyValue[], limit: number): void {
   for (const { key, value } of ahead) {
     const theirs = decodeUtf8(value) || '1';
     if (theirs === String(limit)) continue;
-    throw new ConflictError(`the semaphore's limit is ${limit} here, but ${theirs} for ${quoted(key)}`);
+    throw new ConflictError(
+      `the semaphore's limit is ${limit} in this call, but ${theirs} for ${quoted(key)}: all its users must pass the same limit`,
+    );
   }
 }
 

@@ -55,7 +55,7 @@ export function membershipOf(database: EtcdDatabase, log: EtcdLog, path: string)
   if (saved !== undefined) return saved;
   throw new EtcdDataError(
     path,
-    'the voters in the database differ from those in the log: start etcd once, and stop it',
+    'the voters in the database differ from those in the log: start etcd once on this data directory, stop it, and try again',
   );
 }
 

@@ -73,7 +73,7 @@ export function matchParts(
     if (!mayBeRemoved && membership.cluster.isRemoved(log.memberId)) {
       throw new EtcdDataError(
         path,
-        'the member has been removed from its cluster; with --autopilot, Quoin takes it over and joins as a new member',
+        'the member has been removed from its cluster; with --autopilot, Quoin migrates the data directory and joins the cluster as a new member',
       );
     }
     checkMembers(database, log, membership, path);

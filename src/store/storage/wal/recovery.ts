@@ -166,7 +166,7 @@ class LogReader {
   async #isFirstFrame(reader: SegmentReader, segment: Segment, header: FrameHeader): Promise<boolean> {
     if (header.tag !== FIRST_FRAME_TAG || header.segment !== segment.number) return false;
     if (header.checksumId !== this.#checksum.id) {
-      const reason = `written with checksum ${header.checksumId}, this build uses ${this.#checksum.id}`;
+      const reason = `the segment was written with checksum algorithm ${header.checksumId}, but this build uses ${this.#checksum.id}`;
       throw new CorruptWalError(segment.path, 24, reason);
     }
     return this.#isIntact(reader, 0, header);

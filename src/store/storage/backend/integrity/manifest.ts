@@ -72,7 +72,9 @@ export class Manifest {
     const reader = new ByteReader(bytes);
     const version = reader.uvarint();
     if (version !== FORMAT_VERSION) {
-      throw new DataDirError(`${path} has format version ${version}, which a later release of Quoin wrote`);
+      throw new DataDirError(
+        `${path} has format version ${version}, which a later release of Quoin wrote: use that release or a newer one`,
+      );
     }
     const manifest = new Manifest(new Coverage(reader.uvarint(), copyOf(reader.bytes())));
     for (const table of CONVERTED_TABLES) {

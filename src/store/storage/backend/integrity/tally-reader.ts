@@ -112,7 +112,7 @@ export class TallyReader implements BackendReader {
     const { coverage, tallies } = this.#manifest();
     const { count, sum } = tallies[table];
     if (!coverage.hasAllOf(table) || (found.count === count && found.sum === sum)) return undefined;
-    if (found.count === count) return `the ${table} table has other records than were written`;
+    if (found.count === count) return `the records of the ${table} table differ from those that were written`;
     return `the ${table} table has ${found.count} records, but ${count} were written`;
   }
 }
