@@ -150,7 +150,7 @@ if (part === 'copies') {
 } else if (part === 'alarms') {
   await alarms(Number(flags.rounds ?? 20));
 } else if (part === 'disk') {
-  // These sizes fill their pages worst (docs/reference/limits.md).
+  // These sizes fill their pages worst (docs/design/disk-space.md).
   for (const valueBytes of [4200, 1980]) await disk(valueBytes, Number(flags.megabytes) * 1e6);
 } else {
   throw new Error('Name a part: copies, alarms or disk.');

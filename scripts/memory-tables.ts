@@ -6,11 +6,11 @@ import { Traffic } from '../src/member/api/index.js';
 import { snapshotStreamsFor } from '../src/member/api/v3/maintenance/snapshot.js';
 import { LEASE_BYTES } from '../src/member/server/maintenance/memory-budget.js';
 
-export const MANUAL = 'docs/reference/limits.md';
+export const PAGES = ['docs/reference/memory.md', 'docs/design/memory.md'];
 
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;
-/** An estimate for a key of 35 bytes, with the room to delete it. */
+/** An estimate for a key of 35 bytes, with the memory to delete it. */
 const KEY_BYTES = 178;
 
 const size = (bytes: number): string =>
@@ -32,14 +32,14 @@ const leasesOf = ({ dataBytes, leaseBytes }: MemoryPlan): string =>
 
 /** By the first words of each row. */
 const ROWS: Readonly<Record<string, (column: Column) => string>> = {
-  'Limit for keys, revisions and leases': ({ plan }) => size(plan.dataBytes),
+  'The data limit': ({ plan }) => size(plan.dataBytes),
   'Keys of 35 bytes': ({ plan }) => about(plan.dataBytes / KEY_BYTES),
   'Leases without keys': ({ plan }) => leasesOf(plan),
-  'Leases with the heap that Node.js chooses': ({ unsized }) => leasesOf(unsized),
-  'Further room for watchers': ({ plan }) => size(plan.burstBytes),
-  'Idle connections that fit into it without TLS': ({ plan }) => about(plan.burstBytes / PLAIN_BYTES),
-  'Idle connections that fit into it with TLS': ({ plan }) => about(plan.burstBytes / SECURE_BYTES),
-  'Heap that the member wants': ({ plan }) => size(plan.heapBytes),
+  'Leases that fit with the default heap': ({ unsized }) => leasesOf(unsized),
+  'Memory that only watchers': ({ plan }) => size(plan.burstBytes),
+  'Idle connections without TLS': ({ plan }) => about(plan.burstBytes / PLAIN_BYTES),
+  'Idle connections with TLS': ({ plan }) => about(plan.burstBytes / SECURE_BYTES),
+  'The heap that the member asks for': ({ plan }) => size(plan.heapBytes),
   'All responses in memory, when': ({ full }) => size(full.responseBytes),
   'All responses in memory': ({ plan }) => size(plan.responseBytes),
   'All responses in files': ({ plan }) => size(plan.responseFileBytes),
@@ -73,9 +73,9 @@ function columnOf(heading: string): Column | undefined {
 }
 
 /** Throws if the manual has lost a row, or has one that the plan does not give. */
-export function withMemoryTables(manual: string): string {
+export function withMemoryTables(pages: readonly string[]): string[] {
   const unused = new Set(Object.keys(ROWS));
-  const filled = manual.replace(/^\|.*\| 256 MiB \| 512 MiB \|.*\n\| ---.*\n(?:\|.*\n)+/gm, (table) => {
+  const fillTable = (table: string): string => {
     const [heading, rule, ...rows] = table
       .trimEnd()
       .split('\n')
@@ -88,7 +88,10 @@ export function withMemoryTables(manual: string): string {
       return cells.map((cell, i) => (columns[i] === undefined ? cell : ROWS[name]!(columns[i])));
     };
     return [heading!, rule!, ...rows.map(fill)].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
-  });
-  if (unused.size > 0) throw new Error(`${MANUAL} has no row for ${[...unused].join('; ')}`);
+  };
+  const filled = pages.map((page) =>
+    page.replace(/^\|.*\| 256 MiB \| 512 MiB \|.*\n\| ---.*\n(?:\|.*\n)+/gm, fillTable),
+  );
+  if (unused.size > 0) throw new Error(`the manual has no row for ${[...unused].join('; ')}`);
   return filled;
 }

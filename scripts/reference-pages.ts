@@ -19,7 +19,7 @@ import type { Condition } from '../src/member/lifecycle/index.js';
 import { FLAG_GROUPS } from '../src/programs/cmd/server-help.js';
 import { RPC_METHODS } from '../src/rpc/wire/index.js';
 
-const GENERATED = 'This page is generated from the source by `npm run reference`.';
+export const GENERATED = 'This page is generated from the source by `npm run reference`.';
 const OWN_MARK = ' Quoin only.';
 
 const code = (text: string): string => (text === '' ? '' : `\`${text}\``);
@@ -52,12 +52,11 @@ export function flagsPage(): string {
   return `${[
     '# Server flags',
     GENERATED,
-    'Each flag is also a variable and a key of the configuration file: `--data-dir` is `ETCD_DATA_DIR` or `QUOIN_DATA_DIR`, and\n' +
-      '`data-dir` in a file like [this sample](../../deploy/quoin.yml). [Server flags](compatibility.md#server-flags) has the\n' +
-      'rules, and the flags of older etcd releases. In a file, a duration is a number of nanoseconds, as in etcd. Only those of\n' +
-      '`backup-*` may also have a unit. For the proxies and the tools, use `--help`.',
+    'Each flag can also be an environment variable or a key of the configuration file. For example, `--data-dir` is `ETCD_DATA_DIR`,\n' +
+      '`QUOIN_DATA_DIR` or `data-dir`. [Configure a member](../guides/configure.md) has the rules, and [Start a cluster](../guides/cluster.md)\n' +
+      'explains the flags that you need first. For the flags of the proxies, use `--help`.',
     "## Quoin's own flags",
-    'etcd does not know these, so remove them before you go back to it.',
+    'etcd does not know these, so remove them before you migrate back to it.',
     ...sections(true),
     "## etcd's flags",
     ...sections(false),
@@ -134,8 +133,9 @@ export function metricsPage(): string {
   return `${[
     '# Metrics',
     GENERATED,
-    'A member serves these at `/metrics`. One with labels appears when it first has a value. A member that waits or repairs\n' +
-      'reports only its release, condition, disks and certificates. [OPERATING.md](../OPERATING.md#monitoring) describes the alerts.',
+    'A member serves these at `/metrics`. [Monitor a cluster](../guides/monitor.md) says which to watch first.\n' +
+      'A metric with labels appears when it first has a value. A member that waits or repairs reports only its release, its condition,\n' +
+      'its disks and its certificates.',
     "## Quoin's own metrics",
     section(/^quoin_(?!backup_|standby_)/),
     '### Backup and standby',

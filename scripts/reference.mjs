@@ -1,5 +1,5 @@
-// npm run reference: writes docs/reference from the docstrings of what the package exports, and from the server's flags and metrics.
-// It also fills the manual's tables of memory limits.
+// npm run reference: writes docs/reference from the docstrings of what the package exports, the server's flags and metrics, and the
+// help of the tools. It also fills the manual's tables of memory limits.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -164,7 +164,11 @@ rmSync(types, { recursive: true });
 const { flagsPage, metricsPage } = await import('../dist/scripts/reference-pages.js');
 writeFileSync(join(folder, 'flags.md'), flagsPage());
 writeFileSync(join(folder, 'metrics.md'), metricsPage());
+const { quoinctlPage, quoinutlPage } = await import('../dist/scripts/command-pages.js');
+writeFileSync(join(folder, 'quoinctl.md'), await quoinctlPage());
+writeFileSync(join(folder, 'quoinutl.md'), await quoinutlPage());
 if (process.argv[2] === undefined) {
-  const { MANUAL, withMemoryTables } = await import('../dist/scripts/memory-tables.js');
-  writeFileSync(join(root, MANUAL), withMemoryTables(readFileSync(join(root, MANUAL), 'utf8')));
+  const { PAGES, withMemoryTables } = await import('../dist/scripts/memory-tables.js');
+  const filled = withMemoryTables(PAGES.map((page) => readFileSync(join(root, page), 'utf8')));
+  for (const [i, page] of PAGES.entries()) writeFileSync(join(root, page), filled[i]);
 }

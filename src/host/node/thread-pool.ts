@@ -1,6 +1,7 @@
 /**
  * Shares libuv's thread pool, so that the write-ahead log and the backend always find a thread. All other work that can take
  * long goes through here. A thread cannot be taken back, so a call keeps its slot until it ends, even if nobody waits for it.
+ * docs/design/thread-pool.md says what happens to each kind of work when it is slow.
  */
 
 /** libuv's size if `UV_THREADPOOL_SIZE` is not set. */

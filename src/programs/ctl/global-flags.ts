@@ -26,7 +26,7 @@ export const GLOBAL_FLAGS: readonly ToolFlag[] = [
     'keepalive-time',
     'duration',
     2000,
-    'Idle time before pinging a server, at least 10s; 0 disables pings',
+    'Idle time before pinging a server; less than 10s counts as 10s, and 0 disables pings',
   ),
   flag('keepalive-timeout', 'duration', 6000, 'Time to wait for the response to a ping'),
   flag('cacert', 'string', '', 'CA bundle (PEM) used to verify the servers'),

@@ -1,4 +1,4 @@
-/** The memory that `preflight` says a store will need. The sizes are those of docs/reference/limits.md. */
+/** The memory that `preflight` says a store will need. The sizes are those of docs/reference/memory.md. */
 import { memoryNeededFor } from '../../base/memory/index.js';
 import type { Remark } from './preflight-report.js';
 

@@ -1,6 +1,6 @@
 /** Which releases of etcd can share a cluster with Quoin, and where they apply a log entry differently from the newest. */
 
-/** The first patch release of 3.5, 3.6 and 3.7 with each fix. docs/reference/compatibility.md has the table. */
+/** The first patch release of 3.5, 3.6 and 3.7 with each fix. docs/contributing/etcd-releases.md has the table. */
 const FIXED_IN = {
   /** Permissions are not checked inside a nested transaction. */
   'nested-txn-unchecked': [28, 9, 0],

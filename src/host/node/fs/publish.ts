@@ -1,7 +1,7 @@
 /**
  * How a file or a directory gets its lasting name: it is built as a draft on the same file system, synced and renamed,
  * and then its parent is synced. After a crash the name has the old content or all of the new. Pure code does the same
- * with `storage/publish.ts`, and docs/reference/crash-safety.md lists every file.
+ * with `storage/publish.ts`, and docs/design/durable-files.md lists every file.
  */
 import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
