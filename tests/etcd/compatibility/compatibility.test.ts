@@ -1,5 +1,5 @@
 /**
- * docs/reference/compatibility.md against the code: every RPC and every flag has a row, what the page says to work is served, and
+ * docs/contributing/etcd-coverage.md against the code: every RPC and every flag has a row, what the page says to work is served, and
  * the tests it names exist. A page that promises more, or less, than the program does is worse than none.
  */
 import assert from 'node:assert/strict';
@@ -10,7 +10,7 @@ import { SERVER_FLAGS } from '../../../src/host/config/flags/server-flags.js';
 import { RPC_METHODS } from '../../../src/rpc/wire/index.js';
 import { REPOSITORY_ROOT } from '../../support/harness/index.js';
 
-const page = readFileSync(join(REPOSITORY_ROOT, 'docs/reference/compatibility.md'), 'utf8');
+const page = readFileSync(join(REPOSITORY_ROOT, 'docs/contributing/etcd-coverage.md'), 'utf8');
 
 /** The rows of the table under a heading, as trimmed cells. */
 function rowsUnder(heading: string): string[][] {

@@ -20,11 +20,18 @@ import {
 } from '../../support/harness/index.js';
 
 const DOCS = join(REPOSITORY_ROOT, 'docs');
-const PAGES = ['OPERATING.md', ...readdirSync(join(DOCS, 'guides')).map((name) => `guides/${name}`)];
+/** These set up a shell of their own, in which tests/features/manual runs them. */
+const OWN_SHELL = /(cluster|curl|tls|authentication|members|lost-quorum)\.md$/;
+const PAGES = [
+  'OPERATING.md',
+  'faq.md',
+  ...readdirSync(join(DOCS, 'guides')).map((name) => `guides/${name}`),
+].filter((page) => !OWN_SHELL.test(page));
 const read = (page: string): string => readFileSync(join(DOCS, page), 'utf8');
 
 /** A sentence may name these commands without their operands. */
-const NAMES_ONLY = /^quoinctl (history|undo|lock|member add( --learner)?|lease timetolive|snapshot save)$/;
+const NAMES_ONLY =
+  /^quoinctl (history|undo|import|lock|member add( --learner)?|lease timetolive|snapshot save)$/;
 
 /** In a container, a command has the container's variables. */
 const IN_CONTAINER = /^(docker|kubectl) exec /;

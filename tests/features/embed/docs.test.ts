@@ -1,4 +1,4 @@
-/** The examples of docs/guides/embed.md: each runs as it stands, in an empty folder. */
+/** The examples of docs/guides/embed.md and simulate.md: each runs as it stands, in an empty folder. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,9 @@ const FACES: Readonly<Record<string, string>> = {
   'quoin/testing': 'testing',
 };
 
-const page = readFileSync(join(REPOSITORY_ROOT, 'docs/guides/embed.md'), 'utf8');
+const page = ['embed', 'simulate']
+  .map((name) => readFileSync(join(REPOSITORY_ROOT, `docs/guides/${name}.md`), 'utf8'))
+  .join('');
 const examples = [...page.matchAll(/```js\n([\s\S]*?)```/g)].map((match) => match[1]!);
 
 /** The package's own resolution, and ports that are free on this machine. */

@@ -13,7 +13,10 @@ const PROGRAM = `
 
 test('importing quoin/etcd3 loads no other package', async () => {
   const args = ['--input-type=module', '--eval', PROGRAM];
-  const { code, stdout, stderr } = await runCommand(process.execPath, args, { cwd: REPOSITORY_ROOT });
+  const { code, stdout, stderr } = await runCommand(process.execPath, args, {
+    cwd: REPOSITORY_ROOT,
+    env: { NODE_OPTIONS: '' },
+  });
   assert.equal(code, 0, stderr);
   assert.deepEqual(JSON.parse(stdout), []);
 });

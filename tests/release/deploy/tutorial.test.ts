@@ -118,7 +118,7 @@ async function failDrill({ run }: Machines): Promise<void> {
 async function followManual({ run }: Machines): Promise<void> {
   const blockWith = (path: string, text: string): string =>
     readFileSync(join(REPOSITORY_ROOT, 'docs', path), 'utf8')
-      .split(/^```\w*$/m)
+      .split(/^ *```\w*$/m)
       .find((part, i) => i % 2 === 1 && part.includes(text))!;
   assert.match(await run(CONTINUE + blockWith('guides/upgrade.md', 'snapshot save')), /Snapshot saved/);
   const unneeded = `${CONTINUE}; quoinctl put /no/longer/needed/a 1`;

@@ -1,4 +1,4 @@
-/** Moves the store of Kubernetes itself from etcd to Quoin and back, by the edits that docs/guides/deploy.md describes. */
+/** Moves the store of Kubernetes itself from etcd to Quoin and back, by the edits that docs/guides/kubeadm.md describes. */
 import assert from 'node:assert/strict';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { parse, stringify } from 'yaml';
@@ -28,7 +28,7 @@ export function moveStoreToQuoin(): Promise<void> {
 }
 
 export function moveStoreBack(): Promise<void> {
-  const manual = readFileSync(`${REPOSITORY_ROOT}/docs/guides/deploy.md`, 'utf8');
+  const manual = readFileSync(`${REPOSITORY_ROOT}/docs/guides/kubeadm.md`, 'utf8');
   const { initContainers } = parse(/```yaml\n( *initContainers:[^`]*)```/.exec(manual)![1]);
   const pod = parse(readFileSync(MANIFEST, 'utf8').replace(STAND_IN_IMAGE, REAL_ETCD_IMAGE));
   return switchTo('etcd', stringify({ ...pod, spec: { ...pod.spec, initContainers } }));

@@ -47,9 +47,31 @@ test('every link in the documents resolves', () => {
   assert.deepEqual(broken, []);
 });
 
-test("the manual's index links every page of its four parts", () => {
+test('the pages that the source and the deployed files name exist', () => {
+  const named = ['src', 'web', 'deploy', 'proto', 'scripts', 'bench'].flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+      .filter((path) => /\.(ts|mjs|ya?ml|proto|txt|tpl)$/.test(path) && !path.includes('node_modules'))
+      .flatMap((path) => readFileSync(join(root, folder, path), 'utf8').match(/docs\/[\w/-]+\.md/g) ?? []),
+  );
+  // Installed files of earlier releases name these.
+  const released = [
+    'OPERATING',
+    'TUTORIAL',
+    'tutorials/three-hosts',
+    'guides/upgrade',
+    'guides/audit',
+    'guides/sizing',
+  ];
+  assert.deepEqual(
+    [...named, ...released.map((page) => `docs/${page}.md`)].filter((path) => !existsSync(join(root, path))),
+    [],
+  );
+  assert.ok(anchorsOf('docs/OPERATING.md').includes('replace-a-member'));
+});
+
+test("the manual's index links every page of its parts", () => {
   const index = proseOf('docs/README.md');
-  const pages = ['tutorials', 'guides', 'concepts', 'reference'].flatMap((part) =>
+  const pages = ['tutorials', 'guides', 'concepts', 'reference', 'design', 'contributing'].flatMap((part) =>
     readdirSync(join(root, 'docs', part)).map((name) => `${part}/${name}`),
   );
   assert.deepEqual(

@@ -214,7 +214,10 @@ test('the diagram in ARCHITECTURE.md has the groups of layers.json, each above t
 });
 
 test('the paths that the guides for contributors name exist', () => {
-  const text = ['docs/ARCHITECTURE.md', 'CONTRIBUTING.md', 'tests/README.md'].map(read).join('\n');
+  const pages = ['docs/contributing', 'docs/design'].flatMap((folder) =>
+    readdirSync(join(root, folder)).map((name) => `${folder}/${name}`),
+  );
+  const text = ['docs/ARCHITECTURE.md', 'CONTRIBUTING.md', 'tests/README.md', ...pages].map(read).join('\n');
   const paths = Array.from(text.matchAll(/`((?:src|tests|web|scripts)\/[\w./-]+)`/g), ([, path]) => path!);
   assert.deepEqual(
     paths.filter((path) => !existsSync(join(root, path))),

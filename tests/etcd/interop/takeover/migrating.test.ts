@@ -1,4 +1,4 @@
-/** The commands of docs/guides/migrate.md, run as they stand there: only folders and ports are others. */
+/** The commands of docs/guides/migrate.md and back-to-etcd.md, run as they stand there: only folders and ports are others. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync } from 'node:fs';
@@ -28,11 +28,13 @@ interface Block {
   readonly lines: readonly string[];
 }
 
-/** The commands below a heading. */
+/** The commands below a heading, on the way to Quoin and then on the way back. */
 function blocksOf(heading: string): Block[] {
-  const text = readFileSync(join(REPOSITORY_ROOT, 'docs/guides/migrate.md'), 'utf8');
-  const section = text.split(/^## /m).find((part) => part.startsWith(`${heading}\n`));
-  assert.ok(section !== undefined, heading);
+  const section = ['migrate', 'back-to-etcd']
+    .flatMap((page) => readFileSync(join(REPOSITORY_ROOT, `docs/guides/${page}.md`), 'utf8').split(/^#+ /m))
+    .filter((part) => part.startsWith(`${heading}\n`))
+    .join('');
+  assert.notEqual(section, '', heading);
   return [...section.matchAll(/^```sh ?(.*)\n([^`]*)```/gm)].map(([, note, body]) => ({
     note: note!,
     lines: body!.trimEnd().split('\n'),
@@ -73,12 +75,7 @@ class Host {
     const path = [join(REPOSITORY_ROOT, 'bin'), dirname(PROGRAMS['etcd']!), process.env['PATH']].join(
       delimiter,
     );
-    // etcdctl takes them from one place only.
-    const isTold = own.includes('--endpoints');
-    const env = {
-      PATH: path,
-      ...(!isTold && { ETCDCTL_ENDPOINTS: `http://127.0.0.1:${this.clientPort}` }),
-    };
+    const env = { PATH: path, ETCDCTL_ENDPOINTS: `http://127.0.0.1:${this.clientPort}` };
     const { code, stdout, stderr } = await runCommand('bash', ['-c', own], {
       cwd: this.folder,
       env,
@@ -165,7 +162,7 @@ describe('docs/guides/migrate.md', { skip }, () => {
     await client.put(writes.at(-1)!, 'kept');
   }
 
-  for (const heading of ['Swap the program of one member', 'Move by a snapshot']) {
+  for (const heading of ['One member', 'Move by a snapshot']) {
     test(heading, async () => {
       const [host] = (await makeHosts('etcd', 'a')) as [Host];
       const writes: string[] = [];
@@ -180,11 +177,11 @@ describe('docs/guides/migrate.md', { skip }, () => {
     });
   }
 
-  test('Swap the program of three members', async () => {
+  test('Three members', async () => {
     const cluster = await makeHosts('etcd', 'a', 'b', 'c');
     const writes: string[] = [];
     await useAll(cluster, writes);
-    for (const { note, lines } of blocksOf('Swap the program of three members')) {
+    for (const { note, lines } of blocksOf('Three members')) {
       assert.equal(note, 'one at a time');
       for (const host of cluster) {
         for (const line of lines) await host.run(line);
@@ -211,11 +208,11 @@ describe('docs/guides/migrate.md', { skip }, () => {
     assert.equal(writes.length, 2);
   });
 
-  test('Convert a whole Quoin cluster to etcd', async () => {
+  test('Convert a whole cluster at once', async () => {
     const cluster = await makeHosts('quoin', 'a', 'b', 'c');
     const writes: string[] = [];
     await useAll(cluster, writes);
-    for (const { note, lines } of blocksOf('Convert a whole Quoin cluster to etcd')) {
+    for (const { note, lines } of blocksOf('Convert a whole cluster at once')) {
       if (note === 'on the newest') {
         const newest = cluster.toSorted((a, b) => compareLogs(b.output, a.output))[0]!;
         for (const line of lines) await newest.run(line);
