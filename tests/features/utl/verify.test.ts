@@ -146,6 +146,12 @@ describe('verify', { skip: skipWithoutServer('quoin') }, () => {
     await mended.stop();
   });
 
+  test('a log that is elsewhere is not given up before --wal-dir has been checked', async () => {
+    const { dir, walDir } = copy();
+    renameSync(walDir, `${dir}/elsewhere`);
+    assert.match((await utl('verify', '--data-dir', dir)).stdout, /to repair it, first check .* --wal-dir/);
+  });
+
   test('of a damaged log the database is left, which can be exported and restored', async () => {
     const { dir, walDir } = copy();
     const frames = await framesOf(walDir);

@@ -7,6 +7,7 @@ export interface Situation {
   readonly isDatabaseSound: boolean;
   /** The log can be read and goes back to the beginning. */
   readonly isLogComplete: boolean;
+  readonly hasLogDirectory: boolean;
   /** The flags that name the member's directories. */
   readonly folderFlags: string;
   readonly backendPath: string;
@@ -15,7 +16,13 @@ export interface Situation {
 const FROM_PEERS =
   'start the member: it gets the data from its peers, or logs what to do if they cannot help';
 
-export function remedyFor({ part }: Damage, situation: Situation): string {
+export function remedyFor(damage: Damage, situation: Situation): string {
+  const remedy = remedyOfDamage(damage, situation);
+  if (damage.part !== 'log' || situation.hasLogDirectory) return remedy;
+  return `first check that this command has the member's --wal-dir, and that its disk is mounted; if the log is really lost, ${remedy}`;
+}
+
+function remedyOfDamage({ part }: Damage, situation: Situation): string {
   const { memberCount, isDatabaseSound, isLogComplete, folderFlags, backendPath } = situation;
   if (part !== 'log' && isLogComplete) {
     return `move ${backendPath} away: the next start rebuilds it from the log`;
