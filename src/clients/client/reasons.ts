@@ -10,7 +10,7 @@ const FURTHER_TEXTS = {
   LEADER_CHANGED: 'etcdserver: leader changed',
   NOT_CAPABLE: 'etcdserver: not capable',
   TIMEOUT_APPLIED_INDEX: 'etcdserver: request timed out, waiting for the applied index took too long',
-  NO_DOWNGRADE: 'etcdserver: no inflight downgrade',
+  NO_DOWNGRADE: 'etcdserver: no inflight downgrade job',
   NOBODY_ELECTED: 'election: no leader',
 } as const;
 

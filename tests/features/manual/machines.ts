@@ -43,8 +43,21 @@ export function stepsOf(page: string): Step[] {
   );
 }
 
+/** The page can show only examples of these commands' numbers, and of the order of their lines. */
+const VARYING = / (du|compact|member list|endpoint health|snapshot status|verify)\b/;
+
+function normalized(output: string, command: string): string {
+  const text = output.trim().replace(/ *(?<![\w"])[0-9a-f]{13,16}\b/g, 'ID');
+  if (!VARYING.test(command)) return text;
+  const lines = text.replace(/took = \S+|(?<![\w:.])(?:\d[\d.]*|[0-9a-f]{5,8})(?![\w:.])/g, 'N').split('\n');
+  return lines
+    .map((line) => line.trim().replace(/ +/g, ' '))
+    .sort()
+    .join('\n');
+}
+
 function patternOf(output: string): RegExp {
-  const escaped = output.trim().replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+  const escaped = output.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
   return new RegExp(`^${escaped.replaceAll('…', '.*')}$`, 's');
 }
 
@@ -79,10 +92,10 @@ export class Machines {
       assert.ok(code === 0 && text !== '', `${command}\n${text}`);
       return void (this.#env[assigned] = text);
     }
-    const pattern = patternOf(this.#localized(output.replace(INTERRUPT, ''), host));
+    const pattern = patternOf(normalized(this.#localized(output.replace(INTERRUPT, ''), host), line));
     const mustFail = output.startsWith('Error');
     let result = { text: '', code: 0 };
-    const isRight = () => pattern.test(result.text.trim()) && (result.code !== 0) === mustFail;
+    const isRight = () => pattern.test(normalized(result.text, line)) && (result.code !== 0) === mustFail;
     const details = () => `${command}\nprinted: ${result.text}\n${this.#logs.slice(-2000)}`;
     await eventually(
       async () => {
@@ -108,8 +121,7 @@ export class Machines {
       .replaceAll('/var/lib/', join(this.#directory, `${host}-`))
       .replaceAll(ADDRESS, (_, name: string, port: string) => {
         return `127.0.0.1:${this.#portOf(HOSTS.includes(name) ? name : host, OFFSETS.get(port))}`;
-      })
-      .replaceAll(/…:23\d\d/g, '…');
+      });
   }
 
   /** `npm start` and `npm run cluster` stand for the programs that they run after their build. */
