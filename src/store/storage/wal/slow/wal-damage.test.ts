@@ -298,7 +298,7 @@ test('a frame that was written to the wrong place is found', async () => {
 test('a log written with another checksum is refused with a reason', async () => {
   const disk = await diskOf(sealed);
   const other = { id: 1, update: () => 0 };
-  await assert.rejects(Wal.open(disk, DIR, { ...OPTIONS, checksum: other }), /checksum 2/);
+  await assert.rejects(Wal.open(disk, DIR, { ...OPTIONS, checksum: other }), /checksum algorithm 2/);
 });
 
 test('a value that looks like a frame does not turn an unfinished write into damage', async () => {
