@@ -31,11 +31,13 @@ const { values: flags } = parseArgs({
 const LARGE_VALUE = randomBytes(1_000_000);
 const EVENT_VALUE = randomBytes(2000);
 const [PUTS, GETS, EVENTS, WATCHERS] = [40, 150, 30, 500];
+/** What Go's client reaches with large responses. */
+const WINDOW_BYTES = 16 * 2 ** 20;
 /** Commits and collections that a load has caused may come after its last response. */
 const SETTLE_MS = 300;
 
 const clientOf = ({ leaderEndpoint, caFile }: Contender): RawClient =>
-  new RawClient(leaderEndpoint, { tls: { ca: caFile! } });
+  new RawClient(leaderEndpoint, { tls: { ca: caFile! }, windowBytes: WINDOW_BYTES });
 
 /** Runs the steps with some of them in flight at once, and returns the server's CPU time for each, in microseconds. */
 async function costOf(

@@ -29,12 +29,15 @@ export interface RawStream {
 export interface RawClientOptions {
   /** Compress requests with gzip. */
   readonly gzip?: boolean;
+  /** The flow-control window. grpc-js stays at 64 KiB by default, whereas Go's client grows it up to 16 MiB. */
+  readonly windowBytes?: number;
   /** Plain text if absent. */
   readonly tls?: TlsAccess | undefined;
 }
 
 const identity = (bytes: Buffer): Buffer => bytes;
 const GZIP = 2;
+const WINDOW_BYTES_DEFAULT = 65_535;
 const TIMEOUT_MS_DEFAULT = 30_000;
 
 export class RawClient {
@@ -51,6 +54,7 @@ export class RawClient {
       'grpc.use_local_subchannel_pool': 1,
       'grpc.max_reconnect_backoff_ms': 200,
       'grpc.initial_reconnect_backoff_ms': 20,
+      'grpc-node.flow_control_window': options.windowBytes ?? WINDOW_BYTES_DEFAULT,
       ...(options.gzip === true ? { 'grpc.default_compression_algorithm': GZIP } : {}),
     });
   }
