@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
+import { Pair } from '../../../../tests/support/fixtures/transport/connection-pair.js';
 import { grpcMessage } from '../../../../tests/support/fixtures/transport/raw-peer.js';
 import { ServerFixture } from '../../../../tests/support/fixtures/transport/server-fixture.js';
 import { Intake } from '../intake.js';
@@ -35,6 +36,25 @@ test('compressed messages wait for memory and for their turn, and count with the
     assert.ok(keptCount >= 1 && keptCount <= 6 && intake.heldBytes >= keptCount * MB);
   }
   assert.equal(intake.heldBytes, 0);
+});
+
+test('a stream of small messages needs few round trips, even on a connection with the smallest window', () => {
+  const refuse = () => ({ code: 2, message: 'full' });
+  const intake = new Intake({ clock: new ManualClock(), bytesMax: 8 * MB, burstBytes: 36 * MB, refuse });
+  for (let i = 0; i < 2500; i++) intake.windows.open();
+  const p = new Pair({ intake });
+  p.settle();
+  const stream = p.client.stream('/test.Echo/Bidi');
+  let [echoes, roundTrips] = [0, 0];
+  stream.onMessage = () => void echoes++;
+  for (let i = 0; i < 3000; i++) stream.send(new Uint8Array(60), 0, 60);
+  for (; echoes < 3000 && roundTrips < 1000; roundTrips++) {
+    for (const end of p.ends) {
+      while (p.clock.runDeferred());
+      end.deliver();
+    }
+  }
+  assert.ok(roundTrips <= 15, `${roundTrips} round trips`);
 });
 
 test('a connection counts the headers of its open calls', () => {

@@ -14,6 +14,9 @@ import type { RequestHead } from './request-head.js';
 import type { GrpcServerCall } from './server-call.js';
 import { assemblyBytesMaxOf, type ServerOptions } from './server-options.js';
 
+/** The credit that a call gets without a grant, however small the window of its connection's streams is. */
+const INVITED_BYTES_MAX = 2 * UNGRANTED_MESSAGE_BYTES_MAX;
+
 function heldBytesOf({ assembler, compressed }: GrpcServerCall): number {
   return assembler!.heldBytes + (compressed?.bytes.length ?? 0);
 }
@@ -157,8 +160,10 @@ export class HeldRequests {
     if (call.head.isHttp) {
       const aheadBytes = call.hasLargeBody ? GRANTED_AHEAD_BYTES : UNGRANTED_MESSAGE_BYTES_MAX;
       windows.invite(call, aheadBytes, aheadBytes);
-    } else if (assembler !== undefined && assembler.missingBytes > 0) {
-      windows.invite(call, assembler.missingBytes, 2 * UNGRANTED_MESSAGE_BYTES_MAX);
+    } else if (assembler !== undefined) {
+      // A stream of watch requests or renewals would otherwise send only one small window in each round trip.
+      const wantedBytes = call.head.handler?.kind === 'stream' ? INVITED_BYTES_MAX : assembler.missingBytes;
+      if (wantedBytes > 0) windows.invite(call, wantedBytes, INVITED_BYTES_MAX);
     }
   }
 
