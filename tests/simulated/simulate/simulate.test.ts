@@ -96,6 +96,18 @@ test('a paused member delays its clients, and resumes where it was', async () =>
   assert.equal((await client.get('a'))?.value, '2');
 });
 
+test('a client avoids a member that has not answered its ping, before it gives that connection up', async () => {
+  await using cluster = await simulate(3, { seed: 4 });
+  const client = cluster.client({ pingTimeoutMs: 60_000 });
+  for (let i = 0; i < 6; i++) await client.put('a', '1');
+  cluster.followers[0]!.pause();
+  const waiting = Promise.allSettled([1, 2, 3].map(() => client.put('a', '2', { timeoutMs: 11_000 })));
+  await cluster.until(waiting);
+  const began = cluster.now;
+  for (let i = 0; i < 6; i++) await client.put('a', '3');
+  assert.ok(cluster.now - began < 1000);
+});
+
 test('a member that clients lose is still there for the others', async () => {
   await using cluster = await simulate(3, { seed: 5 });
   const hidden = cluster.leader!;

@@ -85,7 +85,8 @@ export class Links {
     if (guest === undefined) this.#guests.set(endpoint.name, (guest = this.#newLink(endpoint)));
     return guest;
   }
-  /** A link that takes calls now; not `avoided` if there is another. */
+
+  /** Returns a link that takes calls now. It is not `avoided`, and has no unanswered ping, if there is another. */
   pick(avoided?: Link): Link | undefined {
     const links = this.#links;
     const count = links.length;
@@ -94,8 +95,10 @@ export class Links {
       const at = this.#next < count ? this.#next : 0;
       this.#next = at + 1;
       const link = links[at]!;
-      if (link.connection === undefined) continue;
-      if (link !== avoided && (link.restsUntil === 0 || this.#hasRested(link))) return link;
+      const { connection } = link;
+      if (connection === undefined) continue;
+      if (link !== avoided && !connection.isSilent && (link.restsUntil === 0 || this.#hasRested(link)))
+        return link;
       if (resting === undefined || link.restsUntil < resting.restsUntil) resting = link;
     }
     return resting;

@@ -15,11 +15,11 @@ const KEEPALIVE_PING = 0x6b656570;
 export class ClientConnection {
   readonly #connection: Http2Connection<GrpcClientCall, ResponseHead>;
   readonly #host: ClientHost;
+  #keepalive: Keepalive | undefined;
 
   constructor(stream: ByteStream, options: ClientOptions) {
-    let keepalive: Keepalive | undefined;
     this.#host = new ClientHost(options, (reason) => {
-      keepalive?.stop();
+      this.#keepalive?.stop();
       options.onClose?.(reason);
     });
     this.#connection = new Http2Connection(stream, this.#host, {
@@ -51,7 +51,7 @@ export class ClientConnection {
         },
         onSilence: () => this.#connection.destroy('keepalive ping was not acknowledged'),
       });
-      keepalive = alive;
+      this.#keepalive = alive;
       this.#connection.onHeard = () => {
         alive.heard = true;
       };
@@ -91,6 +91,11 @@ export class ClientConnection {
   /** False once the connection is closed or the server has said it will close it. */
   get usable(): boolean {
     return this.#host.usable;
+  }
+
+  /** True if the server has been silent for the keepalive interval, and has not yet responded to the ping. */
+  get isSilent(): boolean {
+    return this.#keepalive?.isWaiting === true;
   }
 
   get closed(): boolean {

@@ -28,12 +28,18 @@ export class Keepalive {
   readonly #options: KeepaliveOptions;
   readonly #target: KeepaliveTarget;
   #timer: Timer | undefined;
+  #hasPinged = false;
 
   constructor(clock: Clock, options: KeepaliveOptions, target: KeepaliveTarget) {
     this.#clock = clock;
     this.#options = options;
     this.#target = target;
     this.#wait();
+  }
+
+  /** True if the peer has sent nothing since the last ping. */
+  get isWaiting(): boolean {
+    return this.#hasPinged && !this.heard;
   }
 
   stop(): void {
@@ -43,6 +49,7 @@ export class Keepalive {
 
   #wait(): void {
     this.heard = false;
+    this.#hasPinged = false;
     this.#timer = this.#clock.setTimer(this.#options.intervalMs, () => {
       const rests = this.#options.restsWhenIdle === true && this.#target.isIdle;
       if (this.heard || rests) this.#wait();
@@ -55,6 +62,7 @@ export class Keepalive {
       if (this.heard || this.#options.toleratesSilence === true) this.#wait();
       else this.#target.onSilence();
     });
+    this.#hasPinged = true;
     this.#target.sendPing();
   }
 }
