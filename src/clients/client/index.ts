@@ -120,4 +120,4 @@ export type { Follow, FollowEvents } from './watch/follow.js';
 export { historyErrorOf } from './watch/history-check.js';
 export type { Difference, Step } from './watch/steps.js';
 export type { Change, DeleteChange, PutChange, Revision, Watch } from './watch/watch.js';
-export { type Watcher, WatchHub, type WatchSink } from './watch/watch-hub.js';
+export { needsLogin, type Watcher, WatchHub, type WatchSink } from './watch/watch-hub.js';

@@ -4,7 +4,12 @@ import type { Call } from './command.js';
 import { rangeView } from './print/kv-views.js';
 
 /** Prints a key that the client library names, as `get` does. For an observer the count is 0. */
-export async function showKey(call: Call, client: RpcClient, key: string, isObserved = false): Promise<void> {
+export async function showKey(
+  call: Call,
+  client: Pick<RpcClient, 'rpc'>,
+  key: string,
+  isObserved = false,
+): Promise<void> {
   const response = await client.rpc.kv.range({ key: encodeKey(key) });
   call.print(rangeView(isObserved ? { ...response, count: 0 } : response));
 }

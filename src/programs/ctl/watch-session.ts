@@ -6,6 +6,7 @@ import {
   type EtcdError,
   historyErrorOf,
   type MessageStream,
+  needsLogin,
 } from '../../clients/client/index.js';
 import type { RpcClient } from '../../host/node/client/rpc-client.js';
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../../rpc/wire/index.js';
@@ -42,6 +43,8 @@ export class WatchSession {
       const stream = this.#open();
       try {
         for await (const response of stream) {
+          // A member forgets its simple tokens when it restarts.
+          if (response.canceled && needsLogin(response) && this.#client.forgetToken()) break;
           if (response.created && !response.canceled && !(await this.#mayResume(response))) break;
           this.#follow(response);
           if (response.created && !response.canceled) continue;

@@ -182,6 +182,27 @@ test('a restore without a bump warns, and a watch and a mirror notice it', async
   assert.match(resumed.output, /only copy.*\n.*earlier revision than before/);
 });
 
+test('a watch and a mirror with a password go on after the member has forgotten their tokens', async (t) => {
+  const [source, target] = await Promise.all([launch(t, 'quoin', ['--bcrypt-cost=4']), launch(t)]);
+  const { member, ctl } = source;
+  const root = '--user=root:secret';
+  for (const line of ['user add root:secret', 'auth enable']) await ctl(line.split(' '));
+  const watch = new Running(member, root, 'watch', 'key', '--rev=1');
+  t.after(() => watch.stop());
+  const mirroring = mirror(t, source, target, root);
+  for (const value of ['before', 'after']) {
+    const { revision } = (await target.kv.range(ALL)).header!;
+    assert.equal((await ctl([root, 'put', 'key', value])).code, 0);
+    await watch.says(value);
+    await eventually(async () => (await target.kv.range(ALL)).header!.revision > revision, {
+      details: () => mirroring.output,
+    });
+    if (value === 'after') break;
+    await member.kill9();
+    await member.start();
+  }
+});
+
 test('a range deletion warns unless it is confirmed', async (t) => {
   const { ctl } = await launch(t);
   const outcomes = await Promise.all(

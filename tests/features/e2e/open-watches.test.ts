@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { type TestContext, test } from 'node:test';
+import { connectRpc } from '../../../src/host/node/client/rpc-client.js';
 import { WatchSession } from '../../../src/programs/ctl/watch-session.js';
 import { type Client, connect } from '../../../src/programs/exports/client.js';
 import { startServer } from '../../../src/programs/exports/server.js';
@@ -60,7 +61,9 @@ test(
     const ways = [url, proxy.endpoint, proxy.endpoint];
     const users = await Promise.all(ways.map((way) => watched(open(way, { user: ANN }))));
     const strangers = await Promise.all(ways.map((way) => watched(open(way))));
-    const session = new WatchSession(open(url, { user: ANN }), () => {}, {
+    const tool = connectRpc({ endpoints: url, user: ANN });
+    t.after(() => tool.close());
+    const session = new WatchSession(tool, () => {}, {
       key: Buffer.from('k'),
       startRevision: 1,
     });

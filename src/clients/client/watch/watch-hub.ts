@@ -25,6 +25,13 @@ import { historyErrorOf } from './history-check.js';
 /** A client that connected before auth was enabled has no token, and gets `USER_EMPTY`. */
 const NEEDS_LOGIN: readonly ErrorReason[] = ['INVALID_AUTH_TOKEN', 'AUTH_OLD_REVISION', 'USER_EMPTY'];
 
+const textOf = (cancelReason: string): string => cancelReason.replace(/^rpc error: code = \w+ desc = /, '');
+
+/** True if the server has cancelled a watch because of its stream's token, so that a stream with a new token may succeed. */
+export function needsLogin({ cancelReason }: WatchResponse): boolean {
+  return NEEDS_LOGIN.includes(reasonOf(Status.UNKNOWN, textOf(cancelReason)));
+}
+
 export type WatchSpec = Pick<WatchCreateRequest, 'key' | 'rangeEnd'> &
   Partial<Pick<WatchCreateRequest, 'prevKv' | 'filters'>>;
 
@@ -226,7 +233,7 @@ export class WatchHub {
       this.#fail(watcher, new CompactedError(response.compactRevision, endpoint));
       return;
     }
-    const text = response.cancelReason.replace(/^rpc error: code = \w+ desc = /, '');
+    const text = textOf(response.cancelReason);
     const reason = reasonOf(Status.UNKNOWN, text);
     const { login } = this.#engine;
     if (

@@ -4,11 +4,21 @@ import { type ClientOptions, settled } from './client-options.js';
 
 export interface RpcClient {
   readonly rpc: Rpcs;
+  /** Makes the next call authenticate again. Returns false if the client has no user. */
+  forgetToken(): boolean;
   close(): void;
 }
 
 /** Returns at once; the first request connects. */
 export function connectRpc(options: ClientOptions): RpcClient {
   const engine = new Engine(...settled(options));
-  return { rpc: new Rpcs(engine), close: () => engine.close() };
+  const { login } = engine;
+  return {
+    rpc: new Rpcs(engine),
+    forgetToken: () => {
+      login.forget(login.token);
+      return login.hasUser;
+    },
+    close: () => engine.close(),
+  };
 }
