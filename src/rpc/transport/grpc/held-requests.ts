@@ -155,15 +155,17 @@ export class HeldRequests {
       // A sender that stalls and loses its grant keeps its credit, so it gets little at a time while memory is short.
       return windows.invite(call, missingBytes, windows.isNarrow ? GRANTED_AHEAD_BYTES : 2 * missingBytes);
     }
+    // Many watch requests or renewals would take a round trip for each small window. An idle stream needs no such credit.
+    const isBusyStream = call.head.handler?.kind === 'stream' && 2 * call.recvConsumed >= windows.streamBytes;
     windows.consume(call, 0);
     if (!windows.isReduced || call.isHeld) return;
     if (call.head.isHttp) {
       const aheadBytes = call.hasLargeBody ? GRANTED_AHEAD_BYTES : UNGRANTED_MESSAGE_BYTES_MAX;
       windows.invite(call, aheadBytes, aheadBytes);
-    } else if (assembler !== undefined) {
-      // A stream of watch requests or renewals would otherwise send only one small window in each round trip.
-      const wantedBytes = call.head.handler?.kind === 'stream' ? INVITED_BYTES_MAX : assembler.missingBytes;
-      if (wantedBytes > 0) windows.invite(call, wantedBytes, INVITED_BYTES_MAX);
+    } else if (isBusyStream) {
+      windows.invite(call, INVITED_BYTES_MAX, INVITED_BYTES_MAX);
+    } else if (assembler !== undefined && assembler.missingBytes > 0) {
+      windows.invite(call, assembler.missingBytes, INVITED_BYTES_MAX);
     }
   }
 
