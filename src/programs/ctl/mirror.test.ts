@@ -40,3 +40,24 @@ test('a mirror retries overload with the same request', async () => {
   await assert.rejects(new Mirror(client, client, options).run(0), /permission denied/);
   assert.deepEqual(sent, [2, 2]);
 });
+
+test('a mirror ends if the source refuses one new token after another', async () => {
+  let logins = 0;
+  const watch = () => ({
+    send() {},
+    cancel() {},
+    async *[Symbol.asyncIterator]() {
+      assert.ok(logins < 10);
+      yield {
+        events: [],
+        canceled: true,
+        compactRevision: 0,
+        cancelReason: 'etcdserver: invalid auth token',
+      };
+    },
+  });
+  const client = { rpc: { watch }, forgetToken: () => ++logins > 0 } as unknown as RpcClient;
+  const options = { prefix: 'k', targetPrefix: 'k', operationsMax: 128, note() {}, report() {} };
+  await assert.rejects(new Mirror(client, client, options).run(5), /invalid auth token/);
+  assert.equal(logins, 3);
+});

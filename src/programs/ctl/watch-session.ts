@@ -13,6 +13,8 @@ import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../../rpc/
 import { isEtcdError, isPassing } from './failures.js';
 
 const REOPEN_PAUSE_MS = 100;
+/** A member forgets its simple tokens when it restarts. If it refuses this many new ones in a row, another will not help. */
+const LOGINS_MAX = 3;
 
 export class WatchSession {
   readonly #client: RpcClient;
@@ -39,12 +41,13 @@ export class WatchSession {
 
   /** Yields responses with events, progress, or the cancellation of the watch, which is the last. Throws if the cluster has gone back. */
   async *answers(): AsyncGenerator<WatchResponse, void> {
+    let logins = 0;
     for (;;) {
       const stream = this.#open();
       try {
         for await (const response of stream) {
-          // A member forgets its simple tokens when it restarts.
-          if (response.canceled && needsLogin(response) && this.#client.forgetToken()) break;
+          if (!response.canceled) logins = 0;
+          else if (needsLogin(response) && logins++ < LOGINS_MAX && this.#client.forgetToken()) break;
           if (response.created && !response.canceled && !(await this.#mayResume(response))) break;
           this.#follow(response);
           if (response.created && !response.canceled) continue;
