@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { test } from 'node:test';
 import { eventually } from '../../../../tests/support/harness/index.js';
@@ -84,4 +85,25 @@ test('a shutdown does not wait for a client that has disconnected, or if there a
   client.destroy();
   await settled;
   listener.close();
+});
+
+test('the pipelined requests of a closed connection are forgotten', async (t) => {
+  const http = createHttpServer(() => {});
+  const responses = new OpenResponses();
+  responses.follow(http);
+  let arrived = 0;
+  http.on('request', () => arrived++);
+  const listener = createServer((socket) => http.emit('connection', socket)).listen(0, '127.0.0.1');
+  t.after(() => listener.close());
+  await once(listener, 'listening');
+  const client = connect((listener.address() as AddressInfo).port, '127.0.0.1');
+  const [socket] = (await once(listener, 'connection')) as [Socket];
+  client.write(get('/first') + get('/second') + get('/third'));
+  await eventually(() => arrived === 3);
+  let isSettled = false;
+  void responses.settled([socket]).then(() => {
+    isSettled = true;
+  });
+  client.destroy();
+  await eventually(() => isSettled, { timeoutMs: 5000 });
 });

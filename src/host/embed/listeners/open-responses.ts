@@ -11,8 +11,8 @@ function isOwed(response: ServerResponse): boolean {
 }
 
 export class OpenResponses {
-  /** The socket of each response. A pipelined response does not reference its socket yet. */
-  readonly #sockets = new Map<ServerResponse, Socket>();
+  /** The open responses of each connection that has had a request. */
+  readonly #responses = new Map<Socket, Set<ServerResponse>>();
   /** The connections that serve a request without `node:http`. */
   readonly #busy = new Set<Socket>();
   #onSettled: (() => void) | undefined;
@@ -21,12 +21,25 @@ export class OpenResponses {
   follow(server: Server): void {
     server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
       if (response.destroyed || response.writableFinished) return;
-      this.#sockets.set(response, socket);
+      const open = this.#responses.get(socket) ?? this.#track(socket);
+      open.add(response);
       response.once('close', () => {
-        this.#sockets.delete(response);
+        open.delete(response);
         if (this.#onSettled !== undefined) this.#settle([socket]);
       });
     });
+  }
+
+  /** In Node.js 20, a pipelined response that still waits for its turn has no close event. So all are forgotten with their socket. */
+  #track(socket: Socket): Set<ServerResponse> {
+    const open = new Set<ServerResponse>();
+    if (socket.destroyed) return open;
+    this.#responses.set(socket, open);
+    socket.once('close', () => {
+      this.#responses.delete(socket);
+      if (open.size > 0 && this.#onSettled !== undefined) this.#settle([]);
+    });
+    return open;
   }
 
   noteBusy(socket: Socket, isBusy: boolean): void {
@@ -50,7 +63,8 @@ export class OpenResponses {
 
   #settle(sockets: Iterable<Socket>): void {
     const owed = new Set(this.#busy);
-    for (const [response, socket] of this.#sockets) if (isOwed(response)) owed.add(socket);
+    for (const [socket, open] of this.#responses)
+      for (const response of open) if (isOwed(response)) owed.add(socket);
     for (const socket of sockets) if (!owed.has(socket)) socket.destroySoon();
     if (owed.size === 0) this.#onSettled?.();
   }
