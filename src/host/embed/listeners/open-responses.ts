@@ -30,7 +30,7 @@ export class OpenResponses {
     });
   }
 
-  /** In Node.js 20, a pipelined response that still waits for its turn has no close event. So all are forgotten with their socket. */
+  /** In Node.js 20 and 22, a pipelined response that waits for its turn has no close event. So all are forgotten with their socket. */
   #track(socket: Socket): Set<ServerResponse> {
     const open = new Set<ServerResponse>();
     if (socket.destroyed) return open;
