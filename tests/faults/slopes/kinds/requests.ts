@@ -146,8 +146,8 @@ export const REQUEST_KINDS: readonly Kind[] = [
   { name: 'json-calls', setup, events: 300, parallel: 8, prepare: jsonCalls },
   { name: 'snapshots', setup, events: 20, prepare: snapshots },
   { name: 'aborted-calls', setup, events: 40, parallel: 2, prepare: abortedCalls },
-  // lmdb loses a few kilobytes with each file that it closes. About half of that are the cursors that it caches.
-  { name: 'defragmentations', setup, events: 5, leaves: { malloc: 6000 }, prepare: defragmentations },
+  // lmdb loses about 5 kB each time that it closes a file, and a defragmentation closes two: the draft and the old database.
+  { name: 'defragmentations', setup, events: 5, leaves: { malloc: 10_000 }, prepare: defragmentations },
   {
     name: 'commits',
     setup: { size: 1, flags: () => ['--backend-batch-limit=1', '--backend-batch-interval=1ms'] },
