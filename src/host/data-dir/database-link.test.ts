@@ -101,3 +101,30 @@ test('a repair touches neither another file at that path nor the spare one', asy
   const contents = [folders.link, `${folders.link}.unused`].map((path) => fs.readFileSync(path, 'utf8'));
   assert.deepEqual(contents, ['other', 'spare']);
 });
+
+test('after a crash during a repair, the link no longer names the preserved database', async () => {
+  const folders = await member();
+  const [copies, note] = [new FileCopies(folders), { reason: 'a test', wallTime: 0 }];
+  await copies.keepDatabase(await copies.create(note));
+  fs.writeFileSync(`${folders.backendPath}.tmp`, "the leader's snapshot");
+  fs.renameSync(`${folders.backendPath}.tmp`, folders.backendPath);
+  await copies.finish();
+  assertLinked(folders);
+
+  const name = await copies.create(note);
+  fs.renameSync(folders.backendPath, copies.placeOf(name).backendPath);
+  await copies.finish();
+  assert.ok(!isPresent(folders.link));
+});
+
+test("a start does not take an operator's hard link for the remains of a repair", async () => {
+  const folders = await member();
+  const copies = new FileCopies(folders);
+  await copies.keepDatabase(await copies.create({ reason: 'a test', wallTime: 0 }));
+  const backup = join(folders.dataDir, 'backup');
+  fs.writeFileSync(backup, 'other');
+  fs.rmSync(folders.link);
+  fs.linkSync(backup, folders.link);
+  await copies.finish();
+  assert.equal(fs.statSync(folders.link).ino, fs.statSync(backup).ino);
+});

@@ -24,11 +24,14 @@ function isLinkTo(folders: Folders, file: fs.BigIntStats | undefined): boolean {
   return link !== undefined && link.ino === file?.ino && link.dev === file.dev;
 }
 
+/** True if `member/snap/db` is a name of that file. */
+export const isLinkedTo = (folders: Folders, path: string): boolean => isLinkTo(folders, statsOf(path));
+
 /** True if `member/snap/db` is another file than the member's database, and is not etcd's. It may be empty. */
 export function hasOtherFile(folders: Folders): boolean {
   const path = linkOf(folders);
   try {
-    return fs.existsSync(path) && !isLinkTo(folders, statsOf(folders.backendPath)) && isDatabaseLink(path);
+    return fs.existsSync(path) && !isLinkedTo(folders, folders.backendPath) && isDatabaseLink(path);
   } catch {
     // The in-place migration has already warned of a file that cannot be read.
     return false;
@@ -52,13 +55,14 @@ export function updateDatabaseLink(folders: Folders, log?: LogSink, replaced?: f
   const path = linkOf(folders);
   warningOfFailure(path, log, () => {
     if (!isPresent(noteOf(folders)) || (isPresent(path) && !isDatabaseLink(path))) return;
-    if (isLinkTo(folders, statsOf(folders.backendPath))) return;
+    if (isLinkedTo(folders, folders.backendPath)) return;
     // `quoinutl defrag` need not know where the log is.
     if (isLinkTo(folders, replaced)) return link(path, folders.backendPath, log);
     if (hasSecondDatabase(folders) && isLastName(path)) return;
     const hasLog = namesIn(folders.walDir).some(isQuoinLogFile);
-    if (hasLog && isPresent(folders.backendPath)) link(path, folders.backendPath, log);
-    else fs.rmSync(path, { force: true });
+    if (hasLog && isPresent(folders.backendPath)) return link(path, folders.backendPath, log);
+    fs.rmSync(path, { force: true });
+    syncFolder(dirname(path));
   });
 }
 

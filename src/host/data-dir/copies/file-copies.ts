@@ -14,7 +14,7 @@ import type { Copy, CopyNote, CopyStore } from '../../../member/lifecycle/index.
 import { DataDirError } from '../../../store/storage/index.js';
 import { publishAsync, syncFolder } from '../../node/fs/publish.js';
 import { LOCK_SUFFIX } from '../../node/lmdb/files.js';
-import { updateDatabaseLink } from '../database-link.js';
+import { isLinkedTo, updateDatabaseLink } from '../database-link.js';
 import { isPresent, namesIn } from '../takeover/layout.js';
 import {
   adopt,
@@ -173,6 +173,9 @@ export class FileCopies implements CopyStore {
         else if (this.#isAbandoned(name)) await this.remove(name);
       }
       await this.#settleUndecidedRestore();
+      // The link may still name the database that a repair has replaced. The start would take that for an operator's backup.
+      const preserved = this.#names().flatMap((name) => this.#filesOf(name));
+      if (preserved.some((file) => isLinkedTo(this.#folders, file))) updateDatabaseLink(this.#folders);
     });
   }
 
