@@ -90,7 +90,7 @@ test('the link becomes the database of an unpacked backup, but does not bring ba
   assertLinked(folders);
 });
 
-test('a repair touches neither another file at that path nor the spare one', async () => {
+test('moving and replacing the database touches neither another file at that path nor the spare one', async () => {
   const folders = await member();
   fs.rmSync(folders.link);
   fs.writeFileSync(folders.link, 'other');
@@ -102,29 +102,20 @@ test('a repair touches neither another file at that path nor the spare one', asy
   assert.deepEqual(contents, ['other', 'spare']);
 });
 
-test('after a crash during a repair, the link no longer names the preserved database', async () => {
-  const folders = await member();
-  const [copies, note] = [new FileCopies(folders), { reason: 'a test', wallTime: 0 }];
-  await copies.keepDatabase(await copies.create(note));
-  fs.writeFileSync(`${folders.backendPath}.tmp`, "the leader's snapshot");
-  fs.renameSync(`${folders.backendPath}.tmp`, folders.backendPath);
-  await copies.finish();
-  assertLinked(folders);
-
-  const name = await copies.create(note);
-  fs.renameSync(folders.backendPath, copies.placeOf(name).backendPath);
-  await copies.finish();
-  assert.ok(!isPresent(folders.link));
-});
-
-test("a start does not take an operator's hard link for the remains of a repair", async () => {
+test('a repair removes the link before it replaces the database, so that a crash leaves no stale one', async () => {
   const folders = await member();
   const copies = new FileCopies(folders);
   await copies.keepDatabase(await copies.create({ reason: 'a test', wallTime: 0 }));
-  const backup = join(folders.dataDir, 'backup');
-  fs.writeFileSync(backup, 'other');
-  fs.rmSync(folders.link);
-  fs.linkSync(backup, folders.link);
-  await copies.finish();
-  assert.equal(fs.statSync(folders.link).ino, fs.statSync(backup).ino);
+  copies.releaseLink();
+  assert.deepEqual(fs.readdirSync(folders.snapDir), ['README.quoin']);
+  await receiveSnapshot(folders);
+  assertLinked(folders);
+});
+
+test('a repair keeps the database if member/db is a symbolic link to it', async () => {
+  const folders = await member();
+  fs.rmSync(folders.backendPath);
+  fs.symlinkSync(folders.link, folders.backendPath);
+  new FileCopies(folders).releaseLink();
+  assert.ok(fs.existsSync(folders.backendPath));
 });

@@ -8,7 +8,7 @@ import { dirname, join, relative } from 'node:path';
 import type { LogSink } from '../../base/platform/index.js';
 import { syncFolder } from '../node/fs/publish.js';
 import { isUnbegun } from '../node/lmdb/files.js';
-import { type Folders, makeFolder, unusedPath, writeSmallFile } from './copies/files.js';
+import { type Folders, makeFolder, moveFile, unusedPath, writeSmallFile } from './copies/files.js';
 import { isDatabaseLink, isPresent, isQuoinLogFile, LINK_NOTE_NAME, namesIn } from './takeover/layout.js';
 
 const NOTE =
@@ -17,6 +17,8 @@ const NOTE =
 
 export const linkOf = ({ memberDir }: Folders): string => join(memberDir, 'snap', 'db');
 const noteOf = ({ memberDir }: Folders): string => join(memberDir, 'snap', LINK_NOTE_NAME);
+const spareOf = (folders: Folders, copy?: string): string =>
+  `${linkOf(folders)}.unused${copy === undefined ? '' : `.${copy}`}`;
 const statsOf = (path: string) => fs.statSync(path, { bigint: true, throwIfNoEntry: false });
 
 function isLinkTo(folders: Folders, file: fs.BigIntStats | undefined): boolean {
@@ -24,14 +26,11 @@ function isLinkTo(folders: Folders, file: fs.BigIntStats | undefined): boolean {
   return link !== undefined && link.ino === file?.ino && link.dev === file.dev;
 }
 
-/** True if `member/snap/db` is a name of that file. */
-export const isLinkedTo = (folders: Folders, path: string): boolean => isLinkTo(folders, statsOf(path));
-
 /** True if `member/snap/db` is another file than the member's database, and is not etcd's. It may be empty. */
 export function hasOtherFile(folders: Folders): boolean {
   const path = linkOf(folders);
   try {
-    return fs.existsSync(path) && !isLinkedTo(folders, folders.backendPath) && isDatabaseLink(path);
+    return fs.existsSync(path) && !isLinkTo(folders, statsOf(folders.backendPath)) && isDatabaseLink(path);
   } catch {
     // The in-place migration has already warned of a file that cannot be read.
     return false;
@@ -55,14 +54,13 @@ export function updateDatabaseLink(folders: Folders, log?: LogSink, replaced?: f
   const path = linkOf(folders);
   warningOfFailure(path, log, () => {
     if (!isPresent(noteOf(folders)) || (isPresent(path) && !isDatabaseLink(path))) return;
-    if (isLinkedTo(folders, folders.backendPath)) return;
+    if (isLinkTo(folders, statsOf(folders.backendPath))) return;
     // `quoinutl defrag` need not know where the log is.
     if (isLinkTo(folders, replaced)) return link(path, folders.backendPath, log);
     if (hasSecondDatabase(folders) && isLastName(path)) return;
     const hasLog = namesIn(folders.walDir).some(isQuoinLogFile);
-    if (hasLog && isPresent(folders.backendPath)) return link(path, folders.backendPath, log);
-    fs.rmSync(path, { force: true });
-    syncFolder(dirname(path));
+    if (hasLog && isPresent(folders.backendPath)) link(path, folders.backendPath, log);
+    else fs.rmSync(path, { force: true });
   });
 }
 
@@ -76,15 +74,39 @@ export function linkFittingDatabase(folders: Folders, log: LogSink | undefined, 
     if (isPresent(path) ? !isDatabaseLink(path) : !mayCreate && !isPresent(note)) return;
     makeFolder(dirname(path));
     if (!isPresent(note)) writeSmallFile(note, NOTE);
-    if (hasSecondDatabase(folders) && isLastName(path)) {
-      const spare = unusedPath(`${path}.unused`);
-      fs.renameSync(path, spare);
-      log?.log('warn', 'set aside a file that is no longer the database', {
-        path: spare,
-        remedy: 'keep it until you are sure that the store has all your data',
-      });
-    }
+    setSecondAside(folders, log);
     updateDatabaseLink(folders, log);
+  });
+}
+
+/**
+ * Frees the path before Quoin itself puts another database in use. A file that stayed there would describe the previous database,
+ * and the next start would take it for an operator's backup. `copy` names the preserved directory to which that file belongs.
+ */
+export function releaseDatabaseLink(folders: Folders, log: LogSink | undefined, copy?: string): void {
+  const path = linkOf(folders);
+  warningOfFailure(path, log, () => {
+    setSecondAside(folders, log, copy);
+    if (!isPresent(path) || !isDatabaseLink(path) || isLastName(path)) return;
+    fs.rmSync(path);
+    syncFolder(dirname(path));
+  });
+}
+
+/** Brings back the second file of a preserved directory, so that the next start still has to choose between the two. */
+export function restoreSecondDatabase(folders: Folders, copy: string): void {
+  const [from, to] = [spareOf(folders, copy), linkOf(folders)];
+  if (isPresent(from) && !isPresent(to)) moveFile({ from, to });
+}
+
+function setSecondAside(folders: Folders, log: LogSink | undefined, copy?: string): void {
+  const from = linkOf(folders);
+  if (!hasSecondDatabase(folders) || !isLastName(from)) return;
+  const to = unusedPath(spareOf(folders, copy));
+  moveFile({ from, to });
+  log?.log('warn', 'set aside a file that is no longer the database', {
+    path: to,
+    remedy: 'keep it until you are sure that the store has all your data',
   });
 }
 

@@ -110,7 +110,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   });
   closing.add(() => log.log('info', 'closed etcd server', closingFields(config, found)));
   closing.add(() => lock.release());
-  const copies = new FileCopies(found);
+  const copies = new FileCopies(found, log);
   await copies.finish();
   const folders = { ...found, hasWal: await Wal.exists(disk, found.walDir) };
   const image = new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32);

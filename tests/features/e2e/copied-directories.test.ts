@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import {
+  ClusterProcess,
   call,
   findInPath,
   get,
@@ -269,4 +270,44 @@ test('quoinutl explains the empty files of a copy, and leaves them alone', async
   ];
   await fails(/is empty.*kubectl cp/, 'quoinutl', restore);
   assert.equal(statSync(`${root}/to/member/db`).size, 0);
+});
+
+/** Sets the data of `from` aside, and returns the name of the preserved directory. */
+function setAside(root: string): string {
+  sh(`${REPOSITORY_ROOT}/bin/quoinutl copies set-aside --data-dir=from`, root);
+  return readdirSync(`${root}/from/member/copies`)[0]!;
+}
+
+test('a preserved directory can be restored in a copy of the data directory', async () => {
+  const root = await rootWithOriginal();
+  const name = setAside(root);
+  await fill(`${root}/from`, 'bad');
+  sh(`cp -r from/member to && ${REPOSITORY_ROOT}/bin/quoinutl copies restore ${name} --data-dir=to`, root);
+  await assertServes(`${root}/to`, 'good');
+});
+
+test('two databases that disagree still do after they were set aside and restored', async () => {
+  const root = tempDir('copied');
+  await fill(`${root}/from`, 'good', KEYS, 1000);
+  await fill(`${root}/to`, 'bad', 10, 1000);
+  sh('rm from/member/snap/db && cp to/member/db from/member/snap/db', root);
+  sh(`${REPOSITORY_ROOT}/bin/quoinutl copies restore ${setAside(root)} --data-dir=from`, root);
+  assert.match(await refusalIn(`${root}/from`), /may not belong to the log/);
+});
+
+test('a member repairs its log in a copy of its data directory', async (t) => {
+  const cluster = await ClusterProcess.launch('quoin');
+  t.after(() => cluster.stop('SIGKILL'));
+  const member = (await cluster.followers())[0]!;
+  const client = new RawClient(member.endpoint);
+  t.after(() => client.close());
+  await put(client, 'key', 'good');
+  await member.stop();
+  // The cluster is idle, so the snapshot of the repair has the same index as the second file.
+  sh('rm snap/db wal/*.wal && cp db snap/db', `${member.dataDir}/member`);
+  await member.start();
+  const reader = new RawClient(member.endpoint);
+  t.after(() => reader.close());
+  assert.equal(await get(reader, 'key'), 'good');
+  assert.deepEqual(readdirSync(`${member.dataDir}/member/snap`), ['README.quoin', 'db', 'db.unused']);
 });

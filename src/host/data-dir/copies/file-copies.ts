@@ -9,12 +9,13 @@ import { randomBytes } from 'node:crypto';
 import { linkSync, readFileSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { copyFile, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import type { LogSink } from '../../../base/platform/index.js';
 import { DiskError } from '../../../base/platform/index.js';
 import type { Copy, CopyNote, CopyStore } from '../../../member/lifecycle/index.js';
 import { DataDirError } from '../../../store/storage/index.js';
 import { publishAsync, syncFolder } from '../../node/fs/publish.js';
 import { LOCK_SUFFIX } from '../../node/lmdb/files.js';
-import { isLinkedTo, updateDatabaseLink } from '../database-link.js';
+import { releaseDatabaseLink, restoreSecondDatabase, updateDatabaseLink } from '../database-link.js';
 import { isPresent, namesIn } from '../takeover/layout.js';
 import {
   adopt,
@@ -59,9 +60,11 @@ export interface CopyPlace extends Folders {
 
 export class FileCopies implements CopyStore {
   readonly #folders: Folders;
+  readonly #log: LogSink | undefined;
 
-  constructor(folders: Folders) {
+  constructor(folders: Folders, log?: LogSink) {
     this.#folders = folders;
+    this.#log = log;
   }
 
   async list(): Promise<readonly Copy[]> {
@@ -109,6 +112,10 @@ export class FileCopies implements CopyStore {
       }
       syncFolder(dirname(to));
     });
+  }
+
+  releaseLink(): void {
+    releaseDatabaseLink(this.#folders, this.#log);
   }
 
   moveLog(name: string): Promise<void> {
@@ -173,9 +180,6 @@ export class FileCopies implements CopyStore {
         else if (this.#isAbandoned(name)) await this.remove(name);
       }
       await this.#settleUndecidedRestore();
-      // The link may still name the database that a repair has replaced. The start would take that for an operator's backup.
-      const preserved = this.#names().flatMap((name) => this.#filesOf(name));
-      if (preserved.some((file) => isLinkedTo(this.#folders, file))) updateDatabaseLink(this.#folders);
     });
   }
 
@@ -201,6 +205,7 @@ export class FileCopies implements CopyStore {
       for (const from of files) moveFile({ from, to: join(from, up, basename(from)) });
       if (!this.#hasMore(name)) await this.remove(name);
     }
+    restoreSecondDatabase(this.#folders, name);
     updateDatabaseLink(this.#folders);
     await removeAll([mark]);
   }
@@ -288,6 +293,7 @@ export class FileCopies implements CopyStore {
       // What an earlier attempt has moved is still in the preserved directory, so only completing it is safe then.
       if (this.#filesOf(name).length === 0) this.#change(name, 'filling', 'draft');
     });
+    releaseDatabaseLink(this.#folders, this.#log, name);
     updateDatabaseLink(this.#folders);
     this.#change(name, 'filling', 'complete');
   }
