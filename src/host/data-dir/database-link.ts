@@ -17,8 +17,6 @@ const NOTE =
 
 export const linkOf = ({ memberDir }: Folders): string => join(memberDir, 'snap', 'db');
 const noteOf = ({ memberDir }: Folders): string => join(memberDir, 'snap', LINK_NOTE_NAME);
-const spareOf = (folders: Folders, copy?: string): string =>
-  `${linkOf(folders)}.unused${copy === undefined ? '' : `.${copy}`}`;
 const statsOf = (path: string) => fs.statSync(path, { bigint: true, throwIfNoEntry: false });
 
 function isLinkTo(folders: Folders, file: fs.BigIntStats | undefined): boolean {
@@ -60,7 +58,7 @@ export function updateDatabaseLink(folders: Folders, log?: LogSink, replaced?: f
     if (hasSecondDatabase(folders) && isLastName(path)) return;
     const hasLog = namesIn(folders.walDir).some(isQuoinLogFile);
     if (hasLog && isPresent(folders.backendPath)) link(path, folders.backendPath, log);
-    else fs.rmSync(path, { force: true });
+    else unlink(path);
   });
 }
 
@@ -81,28 +79,20 @@ export function linkFittingDatabase(folders: Folders, log: LogSink | undefined, 
 
 /**
  * Frees the path before Quoin itself puts another database in use. A file that stayed there would describe the previous database,
- * and the next start would take it for an operator's backup. `copy` names the preserved directory to which that file belongs.
+ * and the next start would take it for an operator's backup.
  */
-export function releaseDatabaseLink(folders: Folders, log: LogSink | undefined, copy?: string): void {
+export function releaseDatabaseLink(folders: Folders, log: LogSink | undefined): void {
   const path = linkOf(folders);
   warningOfFailure(path, log, () => {
-    setSecondAside(folders, log, copy);
-    if (!isPresent(path) || !isDatabaseLink(path) || isLastName(path)) return;
-    fs.rmSync(path);
-    syncFolder(dirname(path));
+    setSecondAside(folders, log);
+    if (isPresent(path) && isDatabaseLink(path) && !isLastName(path)) unlink(path);
   });
 }
 
-/** Brings back the second file of a preserved directory, so that the next start still has to choose between the two. */
-export function restoreSecondDatabase(folders: Folders, copy: string): void {
-  const [from, to] = [spareOf(folders, copy), linkOf(folders)];
-  if (isPresent(from) && !isPresent(to)) moveFile({ from, to });
-}
-
-function setSecondAside(folders: Folders, log: LogSink | undefined, copy?: string): void {
+function setSecondAside(folders: Folders, log: LogSink | undefined): void {
   const from = linkOf(folders);
   if (!hasSecondDatabase(folders) || !isLastName(from)) return;
-  const to = unusedPath(spareOf(folders, copy));
+  const to = unusedPath(`${from}.unused`);
   moveFile({ from, to });
   log?.log('warn', 'set aside a file that is no longer the database', {
     path: to,
@@ -118,6 +108,11 @@ function warningOfFailure(path: string, log: LogSink | undefined, work: () => vo
     const fields = { path, error: (error as Error).message };
     log?.log('warn', 'cannot link to the database, so scripts may find an old file or none', fields);
   }
+}
+
+function unlink(path: string): void {
+  fs.rmSync(path, { force: true });
+  syncFolder(dirname(path));
 }
 
 function link(path: string, backendPath: string, log: LogSink | undefined): void {

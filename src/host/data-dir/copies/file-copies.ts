@@ -9,13 +9,12 @@ import { randomBytes } from 'node:crypto';
 import { linkSync, readFileSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { copyFile, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import type { LogSink } from '../../../base/platform/index.js';
-import { DiskError } from '../../../base/platform/index.js';
+import { DiskError, type LogSink } from '../../../base/platform/index.js';
 import type { Copy, CopyNote, CopyStore } from '../../../member/lifecycle/index.js';
 import { DataDirError } from '../../../store/storage/index.js';
 import { publishAsync, syncFolder } from '../../node/fs/publish.js';
 import { LOCK_SUFFIX } from '../../node/lmdb/files.js';
-import { releaseDatabaseLink, restoreSecondDatabase, updateDatabaseLink } from '../database-link.js';
+import { releaseDatabaseLink, updateDatabaseLink } from '../database-link.js';
 import { isPresent, namesIn } from '../takeover/layout.js';
 import {
   adopt,
@@ -164,6 +163,8 @@ export class FileCopies implements CopyStore {
       const mark = join(this.#folders.memberDir, RESTORE_MARK);
       writeSmallFile(`${mark}.tmp`, name);
       const kept = dataFilesOf(this.#folders).length > 0 ? await this.setAside(note) : undefined;
+      // If no data was in use, a second file may belong to the restored directory, so the next start must choose.
+      if (kept !== undefined) this.releaseLink();
       moveFile({ from: `${mark}.tmp`, to: mark });
       await this.#finishRestore();
       return kept;
@@ -205,7 +206,6 @@ export class FileCopies implements CopyStore {
       for (const from of files) moveFile({ from, to: join(from, up, basename(from)) });
       if (!this.#hasMore(name)) await this.remove(name);
     }
-    restoreSecondDatabase(this.#folders, name);
     updateDatabaseLink(this.#folders);
     await removeAll([mark]);
   }
@@ -293,7 +293,6 @@ export class FileCopies implements CopyStore {
       // What an earlier attempt has moved is still in the preserved directory, so only completing it is safe then.
       if (this.#filesOf(name).length === 0) this.#change(name, 'filling', 'draft');
     });
-    releaseDatabaseLink(this.#folders, this.#log, name);
     updateDatabaseLink(this.#folders);
     this.#change(name, 'filling', 'complete');
   }

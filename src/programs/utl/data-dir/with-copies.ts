@@ -22,7 +22,7 @@ export async function withCopies(
       if (call.text('wal-dir') !== '') throw new CommandError(`${folders.walDir} does not exist`);
       makeFolder(folders.walDir);
     }
-    const copies = new FileCopies(folders);
+    const copies = new FileCopies(folders, call.log);
     await copies.finish();
     await change(copies, folders);
   } catch (error) {
