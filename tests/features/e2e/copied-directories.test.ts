@@ -282,8 +282,13 @@ test('a preserved directory can be restored in a copy of the data directory', as
   const root = await rootWithOriginal();
   const name = setAside(root);
   await fill(`${root}/from`, 'bad');
-  sh(`cp -r from/member to && ${REPOSITORY_ROOT}/bin/quoinutl copies restore ${name} --data-dir=to`, root);
-  await assertServes(`${root}/to`, 'good');
+  for (const commands of [[`restore ${name}`], ['set-aside', `restore ${name}`]]) {
+    sh('rm -rf to/member && cp -r from/member to', root);
+    for (const command of commands)
+      sh(`${REPOSITORY_ROOT}/bin/quoinutl copies ${command} --data-dir=to`, root);
+    assert.deepEqual(readdirSync(`${root}/to/member/snap`), ['README.quoin', 'db', 'db.unused']);
+    await assertServes(`${root}/to`, 'good');
+  }
 });
 
 test('two databases that disagree still do after they were set aside and restored', async () => {

@@ -163,8 +163,6 @@ export class FileCopies implements CopyStore {
       const mark = join(this.#folders.memberDir, RESTORE_MARK);
       writeSmallFile(`${mark}.tmp`, name);
       const kept = dataFilesOf(this.#folders).length > 0 ? await this.setAside(note) : undefined;
-      // If no data was in use, a second file may belong to the restored directory, so the next start must choose.
-      if (kept !== undefined) this.releaseLink();
       moveFile({ from: `${mark}.tmp`, to: mark });
       await this.#finishRestore();
       return kept;
@@ -197,6 +195,8 @@ export class FileCopies implements CopyStore {
     const mark = join(this.#folders.memberDir, RESTORE_MARK);
     if (!isPresent(mark)) return;
     const name = readFileSync(mark, 'utf8');
+    // A second database belongs to the data that was set aside last. If that data returns, the next start must choose.
+    if (numberOf(this.#names().at(-1)) > numberOf(name)) this.releaseLink();
     if (name === OLD_DAMAGED) {
       for (const from of oldDamagedFiles(this.#folders))
         moveFile({ from, to: from.slice(0, -OLD_SUFFIX.length) });
@@ -220,7 +220,7 @@ export class FileCopies implements CopyStore {
     const names = foldersOf(this.#folders).flatMap((folder) => namesIn(join(folder, COPIES)));
     return [...new Set(names)]
       .filter((name) => COPY_NAME.test(name))
-      .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
+      .sort((a, b) => numberOf(a) - numberOf(b));
   }
 
   #partsOf(name: string): string[] {
@@ -270,7 +270,7 @@ export class FileCopies implements CopyStore {
    * note, since any may be lost.
    */
   #begin(note: CopyNote, state: CopyState): string {
-    const number = Number.parseInt(this.#names().at(-1) ?? '0', 10) + 1;
+    const number = numberOf(this.#names().at(-1)) + 1;
     const name = `${number}-${randomBytes(4).toString('hex')}`;
     const parts = this.#partsOf(name);
     try {
@@ -327,6 +327,9 @@ export class FileCopies implements CopyStore {
     }
   }
 }
+
+/** Preserved directories are numbered from 1. Those of release 0.3 have no number, and count as the oldest. */
+const numberOf = (name = ''): number => Number.parseInt(name, 10) || 0;
 
 async function removeAll(paths: readonly string[]): Promise<void> {
   for (const path of paths.filter(isPresent)) {
