@@ -7,8 +7,10 @@ import { test } from 'node:test';
 import {
   ClusterProcess,
   call,
+  eventually,
   findInPath,
   get,
+  httpGet,
   MemberProcess,
   put,
   RawClient,
@@ -38,6 +40,10 @@ async function serve<T>(member: MemberProcess, work: (client: RawClient) => Prom
   await member.start();
   const client = new RawClient(member.endpoint);
   try {
+    // The entry with the cluster version follows a moment later. Some tests need equal work to end at equal indexes.
+    await eventually(
+      async () => !/not_decided|"3\.0\.0"/.test((await httpGet(`${member.peerUrl}/version`, 3000)).body),
+    );
     return await work(client);
   } finally {
     client.close();
