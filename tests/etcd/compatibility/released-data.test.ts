@@ -147,6 +147,21 @@ const RELEASES: readonly Release[] = [
     values: { '/tail/24': 't24', marker: 'before the mistake' },
     archive: { keys: 1081, time: '2027-01-03T04:01:13Z', atTime: /^Restored revision 2417 .*: 2056 keys/ },
   },
+  {
+    title: 'three members of release 0.8',
+    commit: '931bfd4',
+    members: [
+      ['a', 24182],
+      ['b', 24184],
+      ['c', 24186],
+    ],
+    isCurrent: true,
+    revision: 2443,
+    hash: 3774682055,
+    lease: 1001n,
+    values: { '/tail/24': 't24', marker: 'before the mistake' },
+    archive: { keys: 1081, time: '2027-01-04T12:14:20Z', atTime: /^Restored revision 2417 .*: 2056 keys/ },
+  },
 ];
 
 async function check(client: RawClient, release: Release): Promise<void> {
@@ -270,13 +285,18 @@ test('the copy that a member of release 0.4 kept is listed', async () => {
   assert.match(listed, /1-1c85f8c1.*2416/s);
 });
 
-test('the snapshot that release 0.7 saved is restored with its keys, lease and users', async (t) => {
-  const snapshot = join(unpackReleased('b81f5fd', 'backup'), 'snapshot.db');
-  const member = await MemberProcess.prepare('quoin', { dataDir: join(tempDir('restored'), 'data') });
-  const place = member.flags().filter((flag) => /^--(name|data-dir|initial-)/.test(flag));
-  await succeeds('quoinutl', ['snapshot', 'restore', snapshot, ...place]);
-  t.after(() => member.kill9());
-  await member.start();
-  const client = new RawClient(member.endpoint);
-  await check(client, RELEASES.find(({ commit }) => commit === 'b81f5fd')!).finally(() => client.close());
-});
+for (const [name, commit] of [
+  ['0.7', 'b81f5fd'],
+  ['0.8', '931bfd4'],
+] as const) {
+  test(`the snapshot that release ${name} saved is restored with its keys, lease and users`, async (t) => {
+    const snapshot = join(unpackReleased(commit, 'backup'), 'snapshot.db');
+    const member = await MemberProcess.prepare('quoin', { dataDir: join(tempDir('restored'), 'data') });
+    const place = member.flags().filter((flag) => /^--(name|data-dir|initial-)/.test(flag));
+    await succeeds('quoinutl', ['snapshot', 'restore', snapshot, ...place]);
+    t.after(() => member.kill9());
+    await member.start();
+    const client = new RawClient(member.endpoint);
+    await check(client, RELEASES.find((release) => release.commit === commit)!).finally(() => client.close());
+  });
+}

@@ -14,6 +14,7 @@ export const RELEASES: ReadonlyMap<string, string> = new Map([
   ['0.5', 'ebe3b32'],
   ['0.6', 'de1eded'],
   ['0.7', 'b81f5fd'],
+  ['0.8', '931bfd4'],
 ]);
 
 /** Leaves out the release's tests and pages, which take most of the time of its own build. */

@@ -112,9 +112,10 @@ function linksOf(release: string): [name: string, fragment: string, checksum: st
     .map((line) => line.split(' ') as [string, string, string]);
 }
 
-test('the links of release 0.7 open and run all their actions', async () => {
-  assert.equal(linksOf('0.7').length, 8);
-  for (const [name, fragment] of linksOf('0.7')) {
+test('the links of releases 0.7 and 0.8 open and run all their actions', async () => {
+  const links = ['0.7', '0.8'].flatMap(linksOf);
+  assert.equal(links.length, 16);
+  for (const [name, fragment] of links) {
     const link = current.decodeFragment(fragment);
     assert.ok(link.kind === 'script' && link.end !== undefined, name);
     const session = await Session.create(link.script);
@@ -127,9 +128,9 @@ test('the links of release 0.7 open and run all their actions', async () => {
   }
 });
 
-test('the links of releases 0.6 and 0.7 keep their names, actions and default options', () => {
+test('the links of releases 0.6 to 0.8 keep their names, actions and default options', () => {
   assert.equal(linksOf('0.6').length, 38);
-  for (const [name, fragment, checksum] of [...linksOf('0.6'), ...linksOf('0.7')]) {
+  for (const [name, fragment, checksum] of ['0.6', '0.7', '0.8'].flatMap(linksOf)) {
     const link = current.decodeFragment(fragment);
     assert.ok(NAMES.includes(name) && !isOldLink(`#${fragment}`) && link.kind === 'script', name);
     assert.equal(crc32c(Buffer.from(JSON.stringify(link.script.actions))).toString(16), checksum, name);
