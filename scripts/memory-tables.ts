@@ -53,6 +53,7 @@ const ROWS: Readonly<Record<string, (column: Column) => string>> = {
   'Snapshots that are being downloaded': ({ plan }) =>
     exact(Math.ceil(snapshotStreamsFor(plan.responseBytes))),
   'A defragmentation': ({ plan }) => size(plan.defragmentationBytes),
+  'Writes that other members have forwarded': ({ plan }) => size(plan.forwardedBytes),
   'The log that a leader keeps': ({ plan }) => size(plan.followerLogBytes),
 };
 

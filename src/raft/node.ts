@@ -131,6 +131,11 @@ export class RaftNode {
     return log.entriesFrom(log.applied + 1, Number.POSITIVE_INFINITY) ?? [];
   }
 
+  /** The payload that this leader has appended but not applied yet. */
+  get unappliedBytes(): number {
+    return this.#raft.uncommittedBytes;
+  }
+
   /** True once this leader has committed an entry of its term, and so knows all that is committed. */
   get committedInTerm(): boolean {
     return this.#raft.committedInTerm;

@@ -30,7 +30,7 @@ export interface MemoryUse {
   readonly heldBytes: number;
   /** The part of that which is in the heap. */
   readonly heapBytes: number;
-  /** The applied entries that the log holds in memory. */
+  /** The entries that the log holds in memory, with the forwarded proposals that wait for it. */
   readonly logBytes: number;
   readonly isDefragmenting?: boolean;
 }
@@ -85,6 +85,8 @@ interface Buffers {
   /** The log in memory, as a rule and while a follower catches up. */
   readonly logBytes: number;
   readonly followerLogBytes: number;
+  /** The proposals of other members that wait in a leader. They count as part of its log. */
+  readonly forwardedBytes: number;
   /** TLS handshakes at one address. Those of clients also count as connections. */
   readonly handshakeBytes: number;
 }
@@ -129,6 +131,8 @@ const LOG = { units: 1, max: 16 };
 const BACKLOG = { units: 1, max: 64 };
 const DEFRAGMENTATION = { units: 1, max: 16 };
 const FOLLOWER_LOG_UNITS = 4;
+/** Two queues hold what four followers of the same size have in progress. The rest of the free memory is left for garbage. */
+const FORWARDED = { queues: 2, freeShare: 3 / 4, max: 512 };
 
 const NOTHING: MemoryUse = { heldBytes: 0, heapBytes: 0, logBytes: 0 };
 
@@ -193,6 +197,7 @@ function buffersOf(memory: number, heap: number, held: number, heldInHeap: numbe
   const waiting = Math.min(waitingMax, ownWaiting + lendable * WAITING.freeShare);
   const unlent = lendable - (responses - ownResponses) - (waiting - ownWaiting);
   const unit = Math.min(spare * UNIT_SHARE, ownUnit + unlent / CACHE_UNITS);
+  const forwarded = Math.min(free, spareHeap - heldInHeap) * FORWARDED.freeShare;
   const cache = ({ units, max }: { units: number; max: number }): number => Math.min(max, unit * units);
 
   return {
@@ -216,6 +221,7 @@ function buffersOf(memory: number, heap: number, held: number, heldInHeap: numbe
     blockPoolBytes: cache(BLOCK_POOL),
     logBytes: cache(LOG),
     followerLogBytes: Math.min(spare * UNIT_SHARE * FOLLOWER_LOG_UNITS, ownLog + free),
+    forwardedBytes: within(queue * FORWARDED.queues, forwarded, FORWARDED.max),
     handshakeBytes: Math.max(HANDSHAKES.min, memory * HANDSHAKES.share),
   };
 }

@@ -173,7 +173,7 @@ function newMember(
     machine.limitResponses(traffic.appliedBytesMax, () => traffic.fileForWrite());
   const memory: MemoryBudget = new MemoryBudget({
     ...{ store, lessor, watchers: watchable, calls: openEnded, connections, clock, sink },
-    logBytes: () => member?.maintenance.keptLogBytes ?? 0,
+    logBytes: () => member?.logBytes ?? 0,
     readMemory: limits.readMemory,
     onResize: limitResponses,
   });

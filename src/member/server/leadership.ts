@@ -9,6 +9,7 @@ import { NOBODY, type NodeId, type RaftNode } from '../../raft/index.js';
 import { Reason, type Refusal } from '../../rpc/wire/index.js';
 import type { Handovers } from './handover/handovers.js';
 import type { HandoverReason } from './handover/policy.js';
+import { StalledLeader, type Stalls } from './handover/stalled-leader.js';
 import type { MemberCounters } from './member-counters.js';
 import type { PeerNetwork } from './peer-network.js';
 
@@ -41,14 +42,13 @@ export class Leadership {
   readonly #counters: MemberCounters;
   readonly #sink: LogSink;
   readonly #handovers: Handovers;
+  readonly #stalled: StalledLeader;
   #leader: NodeId = NOBODY;
   /** When this member learned of the current leader, or −Infinity before the first one. */
   #electedAt = Number.NEGATIVE_INFINITY;
   /** When this member last lost its leader. */
   #lostAt = Number.NEGATIVE_INFINITY;
   #transfers: Transfer[] = [];
-  /** When this member last tried to give up leadership because its disk had stalled. */
-  #gaveWayAt = Number.NEGATIVE_INFINITY;
   /** When this member last ticked as the leader. */
   #ledAt = Number.POSITIVE_INFINITY;
 
@@ -58,6 +58,7 @@ export class Leadership {
     handovers: Handovers,
   ) {
     this.#handovers = handovers;
+    this.#stalled = new StalledLeader(options.electionMs, { node, network, sink, handovers });
     this.#node = node;
     this.#network = network;
     this.#options = options;
@@ -172,13 +173,10 @@ export class Leadership {
     this.#network.send({ kind: 'timeout-now', from: id, to, term });
   }
 
-  /**
-   * Called at each tick. Fails the transfers that were requested more than `ageMs` before `now`. `stalledMs` is how
-   * long the current log write has been in progress.
-   */
-  tick(now: number, ageMs: number, stalledMs: number): void {
+  /** Called at each tick. Fails the transfers that were requested more than `ageMs` before `now`. */
+  tick(now: number, ageMs: number, stalls: Stalls): void {
     this.#countLateHeartbeats(now);
-    this.#giveWay(now, stalledMs);
+    this.#stalled.tick(now, stalls);
     this.#handovers.chooseAgain();
     if (this.#transfers.length === 0) return;
     const late = this.#transfers.filter(({ since }) => since <= now - ageMs);
@@ -195,26 +193,6 @@ export class Leadership {
     const transfers = this.#transfers;
     this.#transfers = [];
     for (const { done } of transfers) done(refusal);
-  }
-
-  /**
-   * A leader whose log write hangs, or whose disk has no free space for a segment, keeps sending heartbeats while its
-   * clients wait. In etcd such a leader falls silent and another member takes over. Here it must transfer leadership
-   * explicitly.
-   */
-  #giveWay(now: number, stalledMs: number): void {
-    const { electionMs } = this.#options;
-    if (stalledMs < electionMs || this.#node.role !== 'leader' || now - this.#gaveWayAt < electionMs) return;
-    const to = this.#handovers.successor('stalled-log');
-    if (to === NOBODY) return;
-    this.#gaveWayAt = now;
-    this.#sink.log('warn', 'the log of this leader does not get on; handing over', {
-      detail: 'a write to the write-ahead log is stalled, so this member transfers the leadership',
-      remedy: 'check whether the disk is slow, failing or full',
-      'stalled-for': `${Math.round(stalledMs)}ms`,
-      to,
-    });
-    this.#handovers.begin('stalled-log', to);
   }
 
   /** A late tick on the leader means late heartbeats. Like etcd, this tolerates twice the heartbeat interval. */

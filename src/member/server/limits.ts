@@ -16,9 +16,18 @@ export const READ_RETRY_MS = 500;
 /** New requests are rejected once this many bytes wait for the log, so that a slow disk cannot exhaust the heap. */
 export const PROPOSAL_BYTES_MAX = 256 * 1024 * 1024;
 
-/** The most entries in one log write, which bounds the latency of a batch. */
+/** The most entries in one batch of proposals, which bounds the time that it takes to apply. */
 export const BATCH_ENTRIES_MAX = 8192;
-export const BATCH_BYTES_MAX = 8 * 1024 * 1024;
+
+/**
+ * A leader holds proposals back while it has not applied this many bytes of its entries, because a new write waits for all of
+ * them. It is twice what may be in flight to a follower.
+ */
+export const UNAPPLIED_BYTES_MAX = 16 * 1024 * 1024;
+/** Each member may add this share of that at a time. */
+export const TURN_SHARE = 1 / 4;
+/** The memory of an entry besides its data. */
+export const ENTRY_OVERHEAD_BYTES = 256;
 
 /**
  * After this many responses a batch pauses until they are sent, so that their clients work while the rest is applied.

@@ -5,61 +5,38 @@ import { EntryKind, type Message } from '../../raft/index.js';
 import { Cluster } from '../../store/membership/index.js';
 import { PeerIntake, type PeerIntakeParts } from './peer-intake.js';
 
-/** Returns the steps that the intake takes synchronously for a forwarded proposal. */
-function stepsOfProposal(role: 'leader' | 'follower', history?: object): string[] {
+const ENTRIES = [{ kind: EntryKind.NORMAL, data: new Uint8Array([1]) }];
+
+/** Returns what the intake does with a message. */
+function stepsOf(message: object, more: object): string[] {
   const steps: string[] = [];
   const parts = {
-    node: { role, step: () => (steps.push('step') ? 'ok' : undefined) },
-    reconfiguration: { judgeForwarded: (message: Message) => message },
+    node: { step: () => steps.push('step') },
+    forwarded: { add: () => steps.push('queue') },
     isStopped: () => false,
     failOnThrow: (work: () => void) => work(),
     schedule: () => steps.push('schedule'),
-    machine: {},
-    defragmenter: {},
-    network: {},
-    history,
-    process: () => steps.push('process'),
+    ...{ clock: { now: () => 0 }, machine: { cluster: new Cluster() }, defragmenter: {}, network: {} },
+    ...more,
   };
-  const entries = [{ kind: EntryKind.NORMAL, data: new Uint8Array([1]) }];
-  const message = { kind: 'propose', from: 2n, to: 1n, term: 0, entries } as Message;
-  new PeerIntake({ electionMs: 1000 }, parts as unknown as PeerIntakeParts).receive(message);
+  const whole = { from: 2n, to: 1n, term: 3, entries: ENTRIES, ...message } as unknown as Message;
+  new PeerIntake(parts as unknown as PeerIntakeParts).receive(whole);
   return steps;
 }
 
-test('a follower forwards a proposal before an entry can change the protocol, and a leader batches them', () => {
-  assert.deepEqual(stepsOfProposal('follower'), ['step', 'process', 'schedule']);
-  assert.deepEqual(stepsOfProposal('leader'), ['step', 'schedule']);
-});
-
 test('a restored leader takes a proposal from an unlisted ID, as a member without data sends it', () => {
   const peers = { admits: () => true, isUnlisted: () => true };
-  assert.deepEqual(stepsOfProposal('leader', { peers }), ['step', 'schedule']);
-  assert.deepEqual(stepsOfProposal('leader', { peers: { ...peers, admits: () => false } }), []);
+  assert.deepEqual(stepsOf({ kind: 'propose' }, { history: { peers } }), ['queue', 'schedule']);
+  assert.deepEqual(
+    stepsOf({ kind: 'propose' }, { history: { peers: { ...peers, admits: () => false } } }),
+    [],
+  );
 });
 
-test('while a defragmentation is outpaced, a leader queues forwarded writes and a follower ignores entries', () => {
-  const entries = [{ kind: EntryKind.NORMAL, data: new Uint8Array([1]) }];
-  const outcomeOf = (role: string, message: object): string[] => {
-    const steps: string[] = [];
-    const parts = {
-      node: { role, term: 4, step: () => (steps.push('step') ? 'ok' : undefined) },
-      proposals: { adopt: () => steps.push('adopt'), hold: () => steps.push('hold') },
-      reconfiguration: { judgeForwarded: (each: Message) => each },
-      ...{
-        defragmenter: { holdsWrites: true },
-        clock: { now: () => 0 },
-        machine: { cluster: new Cluster() },
-      },
-      ...{ network: {}, isStopped: () => false, failOnThrow: (work: () => void) => work(), schedule() {} },
-    };
-    const intake = new PeerIntake({ electionMs: 1000 }, parts as unknown as PeerIntakeParts);
-    intake.receive({ from: 2n, to: 1n, term: 3, entries, ...message } as unknown as Message);
-    return steps;
-  };
-  assert.deepEqual(outcomeOf('leader', { kind: 'propose' }), ['adopt']);
-  assert.deepEqual(outcomeOf('leader', { kind: 'propose', boundTerm: 4 }), ['hold']);
-  assert.deepEqual(outcomeOf('follower', { kind: 'append' }), []);
-  assert.deepEqual(outcomeOf('follower', { kind: 'append', entries: [] }), ['step']);
+test('while a defragmentation is outpaced, a follower ignores entries', () => {
+  const outpaced = { defragmenter: { holdsWrites: true } };
+  assert.deepEqual(stepsOf({ kind: 'append' }, outpaced), ['schedule']);
+  assert.deepEqual(stepsOf({ kind: 'append', entries: [] }, outpaced), ['step', 'schedule']);
 });
 
 /** Member 1 in term 3. It has only the parts that the checks of a peer's process and of its own log read. */
@@ -73,7 +50,7 @@ function intakeOf(node: object, admitsInstance = (_peer: bigint, _instance: stri
     isStopped: () => false,
     failOnThrow: (work: () => void) => work(),
   };
-  return new PeerIntake({ electionMs: 1000 }, parts as unknown as PeerIntakeParts);
+  return new PeerIntake(parts as unknown as PeerIntakeParts);
 }
 
 const heartbeatOf = (term: number) => ({ ...heartbeat(2n, 1n, 0), term }) as Message;
@@ -102,7 +79,7 @@ test('a restored member believes no report of its removal while it vets its peer
       roster: { noteRemoved },
       history: { peers: { isVetting } },
     };
-    new PeerIntake({ electionMs: 1000 }, parts as unknown as PeerIntakeParts).removed();
+    new PeerIntake(parts as unknown as PeerIntakeParts).removed();
     assert.equal(noteRemoved.mock.callCount(), isVetting ? 0 : 1);
   }
 });

@@ -1,21 +1,20 @@
 /** Receives messages from peers and reports from the peer network. */
 import type { Clock } from '../../base/platform/index.js';
-import type { Message, ProposeMessage, RaftNode, SnapshotMessage } from '../../raft/index.js';
+import type { Message, RaftNode, SnapshotMessage } from '../../raft/index.js';
 import type { EtcdPeers, StateMachine } from '../../store/state-machine/index.js';
 import { describeMember, type MemberDescription } from './description.js';
 import type { Failover } from './failover/failover.js';
+import type { ForwardedProposals } from './forwarded-proposals.js';
 import { EntryComparison } from './history/entry-comparison.js';
 import { LeaderCheck } from './history/leader-check.js';
 import type { LeaseResponder } from './lease/lease-forwarder.js';
-import { REQUEST_TIMEOUT_BASE_MS } from './limits.js';
 import type { Defragmenter } from './maintenance/defragmenter.js';
 import type { PeerComparison } from './maintenance/peer-comparison.js';
-import type { MemberOptions, MemberParts } from './member-parts.js';
+import type { MemberParts } from './member-parts.js';
 import { PeerResponder } from './membership/peer-responder.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Roster } from './membership/roster.js';
 import type { MemberResponder, PeerNetwork, PeerReceiver, SnapshotWriter } from './peer-network.js';
-import type { Proposals } from './proposals.js';
 import type { ReadContinuation } from './read-barrier.js';
 import { RepairDonor } from './repair/repair-donor.js';
 import type { RepairResponder } from './repair/repair-responder.js';
@@ -27,7 +26,7 @@ export interface PeerIntakeParts extends Pick<MemberParts, 'backend' | 'events' 
   readonly node: RaftNode;
   readonly clock: Clock;
   readonly machine: StateMachine;
-  readonly proposals: Proposals;
+  readonly forwarded: ForwardedProposals;
   readonly reconfiguration: Reconfiguration;
   readonly snapshots: SnapshotExchange;
   readonly defragmenter: Pick<Defragmenter, 'holdsWrites'>;
@@ -44,8 +43,6 @@ export interface PeerIntakeParts extends Pick<MemberParts, 'backend' | 'events' 
   schedule(): void;
   /** Processes the resulting updates now, unless that is scheduled already. */
   flushIfIdle(): void;
-  /** Processes the resulting updates now. */
-  process(): void;
 }
 
 export class PeerIntake implements PeerReceiver {
@@ -60,10 +57,8 @@ export class PeerIntake implements PeerReceiver {
   readonly #entries: EntryComparison | undefined;
   readonly #parts: PeerIntakeParts;
   readonly #check: LeaderCheck;
-  /** How long a forwarded proposal is kept for relaying, which is about as long as a leader change takes. */
-  readonly #adoptedMs: number;
 
-  constructor(options: Pick<MemberOptions, 'electionMs'>, parts: PeerIntakeParts) {
+  constructor(parts: PeerIntakeParts) {
     this.leases = parts.leases;
     this.answers = new PeerResponder(parts);
     this.repairs = new RepairDonor({
@@ -77,7 +72,6 @@ export class PeerIntake implements PeerReceiver {
     this.#parts = parts;
     this.#check = new LeaderCheck(parts);
     this.#entries = parts.history && new EntryComparison({ ...parts, receive: (held) => this.receive(held) });
-    this.#adoptedMs = 2 * options.electionMs;
   }
 
   describe(): MemberDescription {
@@ -86,7 +80,8 @@ export class PeerIntake implements PeerReceiver {
 
   /** Steps all messages of an event-loop iteration first, and then processes their updates once. */
   receive(message: Message, usesEtcdFormat = false): void {
-    const { isStopped, failOnThrow, reconfiguration, node, schedule, flushIfIdle, process } = this.#parts;
+    const { isStopped, failOnThrow, forwarded, defragmenter, clock, node, schedule, flushIfIdle } =
+      this.#parts;
     if (isStopped() || this.#isUnvetted(message)) return;
     this.#noteSender(message);
     failOnThrow(() => {
@@ -96,16 +91,11 @@ export class PeerIntake implements PeerReceiver {
       else if (message.kind === 'heartbeat' && !this.#check.heartbeat(message)) return;
       const isOfLeader = message.kind === 'append' || message.kind === 'heartbeat';
       if (isOfLeader && this.#entries?.holds(message) === true) return;
-      if (this.#parts.defragmenter.holdsWrites && this.#holdBack(message, usesEtcdFormat)) return;
-      if (message.kind === 'propose' && message.boundTerm !== undefined)
-        return this.#receiveBound(message, message.boundTerm);
-      const taken = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
-      const result = node.step({ kind: 'receive', message: taken });
+      if (message.kind === 'propose') return forwarded.add(message, usesEtcdFormat, clock.now());
+      // A follower whose defragmentation is outpaced ignores entries, and its leader sends them again.
+      if (message.kind === 'append' && message.entries.length > 0 && defragmenter.holdsWrites) return;
+      node.step({ kind: 'receive', message });
       this.#tellTicker(message);
-      if (message.kind !== 'propose') return;
-      if (result !== 'ok') this.#adopt(message, usesEtcdFormat);
-      // A relayed proposal is encoded in the current entry format, which the next applied entry may change.
-      else if (node.role !== 'leader') process();
     });
     // Heartbeats are all that an idle member handles, so they do without the deferred call.
     if (message.kind === 'heartbeat') flushIfIdle();
@@ -143,37 +133,6 @@ export class PeerIntake implements PeerReceiver {
     if (kind !== 'append' && kind !== 'append-response' && kind !== 'vote' && kind !== 'vote-response')
       return;
     if (!this.#heardFrom.has(from) && this.#parts.machine.cluster.knows(from)) this.#heardFrom.add(from);
-  }
-
-  /**
-   * Slows down the writes that come from other members, and returns false for any other message. A leader queues them behind its own.
-   * A follower ignores them, and its leader sends them again.
-   */
-  #holdBack(message: Message, usesEtcdFormat: boolean): boolean {
-    const { node, proposals, clock } = this.#parts;
-    if (message.kind === 'append') return message.entries.length > 0;
-    if (message.kind !== 'propose' || node.role !== 'leader') return false;
-    const expiresAt = clock.now() + REQUEST_TIMEOUT_BASE_MS;
-    if (message.boundTerm === undefined) proposals.adopt(message.entries, expiresAt, usesEtcdFormat);
-    else proposals.hold(message.entries, expiresAt, message.boundTerm);
-    return true;
-  }
-
-  /** A transfer of the leadership may fail. No new term would then tell the sender to propose again, so the leader holds on. */
-  #receiveBound(message: ProposeMessage, term: number): void {
-    const { node, proposals, clock } = this.#parts;
-    const result = proposals.isHolding ? 'transferring' : node.step({ kind: 'receive', message });
-    if (result !== 'ok' && result !== 'other-term')
-      proposals.hold(message.entries, clock.now() + this.#adoptedMs, term);
-  }
-
-  /**
-   * Peers keep forwarding proposals to a member that is transferring leadership or has lost it. They never resend unbound
-   * ones, so this member relays them to the next leader. Otherwise their callers would time out.
-   */
-  #adopt({ entries }: ProposeMessage, usesEtcdFormat: boolean): void {
-    const { proposals, clock } = this.#parts;
-    proposals.adopt(entries, clock.now() + this.#adoptedMs, usesEtcdFormat);
   }
 
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined {

@@ -93,7 +93,7 @@ test('a batch ends once it is large, but always takes one', () => {
   const proposals = new Proposals(0, etcdEntries());
   const body = putOf('k', 5 * 1024 * 1024);
   for (let i = 0; i < 3; i++) proposals.add(RequestKind.PUT, body, 0, body.length, undefined);
-  assert.deepEqual([proposals.takeBatch().length, proposals.takeBatch().length], [2, 1]);
+  assert.deepEqual([proposals.takeBatch(0, 8 << 20).length, proposals.takeBatch(0, 1).length], [2, 1]);
 });
 
 test('requests beyond the bound are refused, and taken again once a batch has left', () => {
@@ -159,31 +159,6 @@ test('a request without a waiter is not proposed, and frees its space', () => {
   const taken = new RecordingWaiter();
   add(proposals, 'x', taken);
   assert.deepEqual(taken.outcomes, []);
-});
-
-test('a forwarded proposal keeps its position, or is dropped when it has expired', () => {
-  const proposals = new Proposals(0, etcdEntries());
-  add(proposals, 'own', undefined);
-  const data = encodeUtf8('of another member');
-  proposals.adopt([{ kind: EntryKind.NORMAL, data }], 300);
-  assert.deepEqual([proposals.queuedCount, proposals.waitingCount], [2, 0]);
-  proposals.expire(200, 1000, () => Reason.TIMEOUT);
-  const batch = proposals.takeBatch();
-  assert.equal(batch[1]!.data, data);
-  proposals.putBack(batch);
-  proposals.expire(300, 1000, () => Reason.TIMEOUT);
-  assert.deepEqual(
-    proposals.takeBatch().map((entry) => decoded(entry.data).body),
-    ['own'],
-  );
-});
-
-test('the number of forwarded proposals is limited', () => {
-  const proposals = new Proposals(0, etcdEntries());
-  const data = new Uint8Array(90 * 1024 * 1024);
-  const entries = Array.from({ length: 5 }, () => ({ kind: EntryKind.NORMAL, data }));
-  proposals.adopt(entries, 1000);
-  assert.equal(proposals.queuedCount, 3);
 });
 
 test('a waiter that retries when it expires does not expire again in the same pass', () => {

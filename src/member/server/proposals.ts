@@ -1,5 +1,5 @@
 /**
- * Tracks proposals. They are batched for Raft and then remembered by request id until they are applied locally, fail or
+ * Tracks this member's own proposals. They are batched for Raft and then remembered by request id until they are applied locally, fail or
  * time out.
  */
 
@@ -8,7 +8,7 @@ import { EntryKind, type ProposedEntry } from '../../raft/index.js';
 import type { Credentials, RequestKind } from '../../rpc/wire/index.js';
 import { Reason, type Refusal } from '../../rpc/wire/index.js';
 import type { AbandonedRequests } from './abandoned-requests.js';
-import { BATCH_BYTES_MAX, BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.js';
+import { BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.js';
 import { MemberCounters } from './member-counters.js';
 import { overloaded } from './overload.js';
 import type { EntryFormat } from './protocol.js';
@@ -16,12 +16,7 @@ import type { Waiter } from './waiter.js';
 
 /** A request that has not been passed to Raft yet. */
 export interface QueuedProposal extends ProposedEntry {
-  /** The id of a local request. An adopted proposal has `expiresAt` instead. */
   readonly requestId: number;
-  /** When an adopted proposal is dropped. */
-  readonly expiresAt?: number;
-  /** True if an adopted proposal arrived over etcd's protocol and must not be re-encoded. */
-  readonly usesEtcdFormat?: boolean;
   /** Set if only the leader of this term may propose the entry. */
   readonly term?: number;
 }
@@ -48,9 +43,7 @@ export class Proposals {
   #marks: AgeMark[] = [];
   /** True if the queue may hold a proposal that is restricted to one term. */
   #hasTerms = false;
-  /** True if it may hold a bound proposal of another member. It lasts until the queue is empty. */
-  #hasHeld = false;
-  /** True if it may hold a proposal that is relayed, or can become stale. */
+  /** True if it may hold a proposal that can become stale. */
   #hasImpatient = false;
   /** True if it may hold an entry of a lease. */
   #hasLeaseEntries = false;
@@ -141,41 +134,6 @@ export class Proposals {
     this.#waiting.add(requestId, waiter);
   }
 
-  /**
-   * Queues forwarded entries that Raft did not accept, so that they can be relayed. No caller waits for them here, and
-   * no other member will propose them again. They are dropped at `expiresAt`, or at once if the queue is full.
-   */
-  adopt(entries: readonly ProposedEntry[], expiresAt: number, usesEtcdFormat = false): void {
-    for (const { kind, data } of entries) {
-      if (this.#dropsForwarded()) continue;
-      this.#queuedBytes += data.length;
-      this.#queue.push({ kind, data, requestId: ++this.#lastId, expiresAt, usesEtcdFormat });
-      this.#hasImpatient = true;
-    }
-  }
-
-  /** Keeps a follower's bound proposals, which this leader cannot append yet, for as long as its `term` lasts. */
-  hold(entries: readonly ProposedEntry[], expiresAt: number, term: number): void {
-    for (const { kind, data } of entries) {
-      if (this.#dropsForwarded()) continue;
-      this.#queuedBytes += data.length;
-      this.#queue.push({ kind, data, requestId: ++this.#lastId, expiresAt, term });
-      this.#hasTerms = this.#hasHeld = true;
-    }
-  }
-
-  /** The member that has forwarded the entry does not learn of this, so its client gets a timeout. */
-  #dropsForwarded(): boolean {
-    if (this.#queuedBytes <= this.#bytesMax()) return false;
-    this.#counters.refusals.note('proposal-queue', 'dropped a write that another member has forwarded');
-    return true;
-  }
-
-  /** True if later bound proposals must be held too, so that they do not overtake earlier ones. */
-  get isHolding(): boolean {
-    return this.#hasHeld && this.queuedCount > 0;
-  }
-
   /** Returns proposals that were lost for good to the front of the queue. */
   repeat(batch: readonly QueuedProposal[]): void {
     this.#counters.repeatedProposals += batch.length;
@@ -183,9 +141,9 @@ export class Proposals {
   }
 
   /** Returns the next batch in order, which may be empty. `leadingTerm` is 0 while this member does not lead. */
-  takeBatch(leadingTerm = 0): QueuedProposal[] {
-    const batch = this.#takeAny();
-    if (this.queuedCount === 0) this.#hasHeld = this.#hasImpatient = false;
+  takeBatch(leadingTerm = 0, bytesMax = Number.POSITIVE_INFINITY): QueuedProposal[] {
+    const batch = this.#takeAny(bytesMax);
+    if (this.queuedCount === 0) this.#hasImpatient = false;
     if (!this.#hasTerms) return batch;
     this.#hasTerms = this.queuedCount > 0;
     return batch.filter(({ term }) => term === undefined || term === leadingTerm);
@@ -204,25 +162,11 @@ export class Proposals {
     if (kept < batch.length) batch.length = kept;
   }
 
-  /**
-   * Called while this member's own writes must wait. Returns the proposals that it only relays, which have no place in their
-   * order.
-   */
-  takeRelayed(): QueuedProposal[] {
-    if (!this.#hasImpatient) return [];
-    let bytes = 0;
-    return this.#takeOut(({ data, expiresAt, term }) => {
-      if (expiresAt === undefined || term !== undefined || bytes >= BATCH_BYTES_MAX) return false;
-      bytes += data.length;
-      return true;
-    });
-  }
-
   /** Called while the writes of clients must wait. Returns the entries of leases that this leader has queued in `leadingTerm`. */
   takeAhead(leadingTerm: number): QueuedProposal[] {
     if (!this.#hasLeaseEntries) return [];
     this.#hasLeaseEntries = false;
-    const taken = this.#takeOut(({ term, expiresAt }) => term === leadingTerm && expiresAt === undefined);
+    const taken = this.#takeOut(({ term }) => term === leadingTerm);
     for (const { requestId } of taken) this.#aheadIds.add(requestId);
     return taken;
   }
@@ -245,11 +189,11 @@ export class Proposals {
     return taken;
   }
 
-  #takeAny(): QueuedProposal[] {
+  #takeAny(bytesMax: number): QueuedProposal[] {
     const queue = this.#queue;
     let cut = this.#queueHead;
     let bytes = 0;
-    while (cut < queue.length && cut - this.#queueHead < BATCH_ENTRIES_MAX && bytes < BATCH_BYTES_MAX) {
+    while (cut < queue.length && cut - this.#queueHead < BATCH_ENTRIES_MAX && bytes < bytesMax) {
       bytes += queue[cut]!.data.length;
       cut++;
     }
@@ -272,9 +216,7 @@ export class Proposals {
     this.#hasImpatient = true;
     for (const entry of batch) {
       this.#queuedBytes += entry.data.length;
-      if (entry.term === undefined) continue;
-      this.#hasTerms = this.#hasLeaseEntries = true;
-      this.#hasHeld ||= entry.expiresAt !== undefined;
+      if (entry.term !== undefined) this.#hasTerms = this.#hasLeaseEntries = true;
     }
     this.#queue = [...batch, ...this.#queue.slice(this.#queueHead)];
     this.#queueHead = 0;
@@ -361,8 +303,7 @@ export class Proposals {
           entry.requestId,
           waiter?.finished === true ? Reason.DEADLINE_EXCEEDED : reasonFor(arrivedAt),
         );
-      const isExpired = entry.expiresAt !== undefined && entry.expiresAt <= now;
-      if (hasGone || isExpired || entry.requestId <= old) this.#queuedBytes -= entry.data.length;
+      if (hasGone || entry.requestId <= old) this.#queuedBytes -= entry.data.length;
       else kept.push(entry);
     }
     this.#queue = kept;

@@ -1,12 +1,18 @@
 /**
  * Hands requests to Raft once per event-loop iteration: all proposals as one batch, and all linearizable reads as one read index
  * request. A thousand clients therefore cost Raft and the disk little more than one.
+ *
+ * This is the only place where a leader holds proposals back. It holds its own and the forwarded ones alike, and afterwards
+ * each member gets an equal turn.
  */
+import type { MemoryPlan } from '../../base/memory/index.js';
 import type { Clock } from '../../base/platform/index.js';
-import { NOBODY, type RaftNode } from '../../raft/index.js';
+import { NOBODY, type RaftNode, type StepResult } from '../../raft/index.js';
 import type { AbandonedRequests } from './abandoned-requests.js';
 import type { BatchTimes, Periods } from './batch-times.js';
 import type { ProposalRetries } from './failover/proposal-retries.js';
+import type { Forwarded, ForwardedProposals } from './forwarded-proposals.js';
+import { ENTRY_OVERHEAD_BYTES, TURN_SHARE, UNAPPLIED_BYTES_MAX } from './limits.js';
 import type { LogWriter } from './log/log-writer.js';
 import type { StateMaintenance } from './maintenance/state-maintenance.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
@@ -17,12 +23,14 @@ export interface RequestBatcherParts {
   readonly node: RaftNode;
   readonly clock: Clock;
   readonly proposals: Proposals;
+  readonly forwarded: ForwardedProposals;
   readonly abandoned: AbandonedRequests;
   readonly retries: ProposalRetries | undefined;
   readonly reads: ReadBarrier;
   readonly reconfiguration: Reconfiguration;
-  readonly writer: LogWriter;
-  readonly maintenance: StateMaintenance;
+  readonly writer: Pick<LogWriter, 'busy'>;
+  readonly maintenance: Pick<StateMaintenance, 'holdsProposals'>;
+  readonly memory: { readonly plan: Pick<MemoryPlan, 'queueBytes'> };
   readonly times: BatchTimes;
   /** Runs the work unless the member has stopped, and fails the member if it throws. */
   failOnThrow(work: () => void): void;
@@ -30,16 +38,32 @@ export interface RequestBatcherParts {
   process(): void;
 }
 
+/** A leader holds proposals back while too many of its entries are not applied yet, or while the backend is behind. */
+type Hold = 'unapplied' | 'backend';
+
 export class RequestBatcher {
   readonly #parts: RequestBatcherParts;
   #isScheduled = false;
-  #isUrgent = false;
-  #waitsForMaintenance = false;
-  /** Why the leader holds proposals back, unless it is for its log. */
-  #hold: Periods | undefined;
+  #hold: Hold | undefined;
+  /** Raft's reason if it has refused proposals in this flush. */
+  #refusal: StepResult | undefined;
+  /** Records why proposals wait, unless it is for the log. */
+  #waits: Periods | undefined;
 
   constructor(parts: RequestBatcherParts) {
     this.#parts = parts;
+  }
+
+  /** True if proposals wait for the backend. */
+  get waitsForBackend(): boolean {
+    return this.#hold === 'backend';
+  }
+
+  /** The memory of the entries that a leader has not applied yet. */
+  get unappliedBytes(): number {
+    const { node } = this.#parts;
+    if (node.role !== 'leader') return 0;
+    return node.unappliedBytes + (node.lastIndex - node.appliedIndex) * ENTRY_OVERHEAD_BYTES;
   }
 
   /** Flushes after the input of the current event-loop iteration has been read. */
@@ -49,14 +73,9 @@ export class RequestBatcher {
     this.#parts.clock.defer(this.#run);
   }
 
-  /** Like {@link schedule}, for the entries of leases. Renewals may wait for those, so no maintenance holds them back. */
-  hurry(): void {
-    this.#isUrgent = true;
-    this.schedule();
-  }
-
+  /** Called after entries were applied, and after a slice of a compaction or a defragmentation. */
   noteProgress(): void {
-    if (this.#waitsForMaintenance) this.schedule();
+    if (this.#hold !== undefined && this.#currentHold() === undefined) this.schedule();
   }
 
   /** Flushes now, unless a flush is scheduled already. */
@@ -75,74 +94,92 @@ export class RequestBatcher {
 
   /** Hands the queued reads and proposals to Raft now. */
   flush(): void {
+    const { node, proposals, forwarded } = this.#parts;
     this.#askForReads();
-    if (this.#mayPropose()) this.#propose();
-    else this.#noteHold(this.#waitsForBackend() ? this.#parts.times.backendWaits : undefined);
-    if (this.#waitsForMaintenance) this.#proposeAhead();
-    if (this.#parts.node.hasUpdate()) this.#parts.process();
+    this.#hold = this.#refusal = undefined;
+    if ((proposals.queuedCount > 0 || !forwarded.isEmpty) && node.leader !== NOBODY) {
+      this.#hold = this.#currentHold();
+      if (this.#hold === undefined) this.#giveTurns();
+      else this.#proposeAhead();
+    }
+    this.#recordWaits();
+    if (node.hasUpdate()) this.#parts.process();
   }
 
-  #propose(): void {
-    const { node, clock, proposals, abandoned, retries, reconfiguration, times } = this.#parts;
+  get #unappliedBytesMax(): number {
+    return Math.min(UNAPPLIED_BYTES_MAX, this.#parts.memory.plan.queueBytes);
+  }
+
+  #currentHold(): Hold | undefined {
+    const { node, maintenance } = this.#parts;
+    if (node.role !== 'leader') return undefined;
+    if (maintenance.holdsProposals()) return 'backend';
+    return this.unappliedBytes >= this.#unappliedBytesMax ? 'unapplied' : undefined;
+  }
+
+  /** Forwarded proposals go first. Their clients may have left unseen and written again here, and that write should win. */
+  #giveTurns(): void {
+    const { proposals, forwarded } = this.#parts;
+    const bytesEach = this.#unappliedBytesMax * TURN_SHARE;
+    if (!forwarded.isEmpty) forwarded.offer(bytesEach, this.#passOn);
+    if (this.#refusal !== undefined) return;
+    if (!forwarded.isEmpty) this.schedule();
+    if (proposals.queuedCount > 0) this.#propose(bytesEach);
+  }
+
+  /**
+   * A leader appends the proposal. A former leader relays it to its successor, because the sender never repeats an unbound
+   * one. It drops a bound one, which the sender does repeat.
+   */
+  readonly #passOn = ({ message, usesEtcdFormat }: Forwarded): boolean => {
+    const { node, reconfiguration } = this.#parts;
+    const judged = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
+    const result = node.step({ kind: 'receive', message: judged });
+    if (result !== 'ok' && result !== 'other-term') this.#refusal = result;
+    return this.#refusal === undefined;
+  };
+
+  #propose(bytesMax: number): void {
+    const { node, clock, proposals, abandoned, retries, reconfiguration } = this.#parts;
     const route = retries?.route() ?? 'unbound';
-    if (route === 'wait') return this.#relay();
     const now = clock.now();
+    if (route === 'wait') return proposals.dropStale(now);
     if (!abandoned.isCaughtUp(now, this.#retry)) return;
     const isBound = route === 'bound';
-    const batch = proposals.takeBatch(node.role === 'leader' ? node.term : 0);
+    const batch = proposals.takeBatch(node.role === 'leader' ? node.term : 0, bytesMax);
     proposals.dropAbandoned(batch, abandoned, now);
-    // No log write or response follows an empty batch, so nothing else would flush the rest.
-    if (batch.length === 0 && proposals.queuedCount > 0) this.schedule();
-    const entries = reconfiguration.judge(batch);
-    // A rejected batch had no effect, so it waits here for a leader or until Raft accepts proposals again.
-    const result = node.step({ kind: 'propose', entries, isBound });
-    if (result === 'ok') retries?.noteSent(batch, isBound);
-    else proposals.putBack(batch);
-    if (result === 'ok') this.#isUrgent = false;
-    if (result === 'transferring') this.#noteHold(times.transfers);
-    else this.#noteHold(result === 'ok' ? undefined : times.quorumWaits);
+    const result = node.step({ kind: 'propose', entries: reconfiguration.judge(batch), isBound });
+    if (result === 'ok') {
+      retries?.noteSent(batch, isBound);
+      if (proposals.queuedCount > 0) this.schedule();
+    } else {
+      // A rejected batch had no effect, so it waits here for a leader or until Raft accepts proposals again.
+      proposals.putBack(batch);
+      this.#refusal = result;
+    }
   }
 
+  /** Renewals may wait for the entries of leases, so nothing holds those back. */
   #proposeAhead(): void {
     const { node, proposals } = this.#parts;
     const entries = proposals.takeAhead(node.term);
     if (entries.length > 0 && node.step({ kind: 'propose', entries }) !== 'ok') proposals.putBack(entries);
   }
 
-  #noteHold(hold: Periods | undefined): void {
-    if (hold === this.#hold) return;
-    this.#hold?.set(false, this.#parts.clock);
-    this.#hold = hold;
-    hold?.set(true, this.#parts.clock);
+  #recordWaits(): void {
+    const waits = this.#currentWaits();
+    if (waits === this.#waits) return;
+    this.#waits?.set(false, this.#parts.clock);
+    this.#waits = waits;
+    waits?.set(true, this.#parts.clock);
   }
 
-  #waitsForBackend(): boolean {
-    const { node, proposals, writer, maintenance } = this.#parts;
-    return (
-      proposals.queuedCount > 0 &&
-      node.role === 'leader' &&
-      !writer.busy &&
-      (maintenance.isBehind || this.#waitsForMaintenance)
-    );
-  }
-
-  #relay(): void {
-    const { node, clock, proposals, reconfiguration } = this.#parts;
-    proposals.dropStale(clock.now());
-    const batch = proposals.takeRelayed();
-    if (batch.length > 0 && node.step({ kind: 'propose', entries: reconfiguration.judge(batch) }) !== 'ok')
-      proposals.putBack(batch);
-  }
-
-  /** A leader collects the proposals that arrive during a log write for the next write. A follower need not wait. */
-  #mayPropose(): boolean {
-    const { node, proposals, writer, maintenance } = this.#parts;
-    this.#waitsForMaintenance = false;
-    if (proposals.queuedCount === 0 || node.leader === NOBODY) return false;
-    if (node.role !== 'leader') return true;
-    if (writer.busy || maintenance.isBehind) return false;
-    this.#waitsForMaintenance = maintenance.holdsProposals(this.#isUrgent);
-    return !this.#waitsForMaintenance;
+  #currentWaits(): Periods | undefined {
+    const { times, writer } = this.#parts;
+    if (this.#hold === 'backend') return times.backendWaits;
+    if (this.#hold === 'unapplied') return writer.busy ? undefined : times.quorumWaits;
+    if (this.#refusal === undefined) return undefined;
+    return this.#refusal === 'transferring' ? times.transfers : times.quorumWaits;
   }
 
   #askForReads(): void {

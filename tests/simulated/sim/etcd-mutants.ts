@@ -69,7 +69,7 @@ export const ETCD_MUTANTS: readonly ClusterMutant[] = [
         replace: 'return found >= 0 ?',
       },
       {
-        file: 'member/server/member',
+        file: 'member/server/member-wiring',
         find: 'new Proposals(random(), ',
         replace: 'new Proposals(random() % 1, ',
       },

@@ -132,14 +132,6 @@ test('a follower that has reached the format change re-encodes its waiting propo
   assert.deepEqual([view.kind, view.requestId], [RequestKind.PUT, 77]);
 });
 
-test('a proposal from an etcd member is kept, although its header comes last', () => {
-  const { words, protocol } = leader();
-  Object.assign(protocol, { changedAt: 5, usesEtcdFormat: true });
-  const data = Uint8Array.of(0x22, PUT.length, ...PUT, 0xa2, 0x06, 2, 0x08, 1);
-  const adopted = { kind: EntryKind.NORMAL, data, usesEtcdFormat: true };
-  assert.deepEqual(words.fit([adopted], LEADER), [adopted]);
-});
-
 test('with auth on, a compaction without a user is dropped: it would be done as root', () => {
   const { words, protocol, auth } = leader();
   Object.assign(protocol, { changedAt: 5, usesEtcdFormat: true });

@@ -73,12 +73,7 @@ export class LegacyTranscoder {
     return [...before, entries[at]!, ...behind];
   }
 
-  #toEtcdFormat(
-    entry: ProposedEntry & { readonly usesEtcdFormat?: boolean },
-    proposer: bigint,
-  ): ProposedEntry {
-    // An adopted entry may come from an etcd member, whose entries do not begin with the header.
-    if (entry.usesEtcdFormat === true) return entry;
+  #toEtcdFormat(entry: ProposedEntry, proposer: bigint): ProposedEntry {
     const etcd = this.#parts.etcdOf(proposer);
     if (entry.data.length === 0 || etcd.recognizes(entry)) return entry;
     if (entry.kind !== EntryKind.NORMAL) return NOTHING;

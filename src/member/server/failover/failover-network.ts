@@ -24,7 +24,7 @@ export interface CpuResponseNotice extends NoticeEnvelope {
   readonly percent: number;
 }
 
-/** While priorities differ, a follower tells its leader whether it could lead. */
+/** A follower tells its leader whether it could lead, while priorities differ or its backend is stalled. */
 export interface HealthNotice extends NoticeEnvelope {
   readonly kind: 'health';
   readonly health: Health;

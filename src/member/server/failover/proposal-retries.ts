@@ -106,9 +106,7 @@ export class ProposalRetries {
       orphanedAt: undefined,
     };
     this.#sent.push(batch);
-    if (isBound) return;
-    const own = proposals.findLast(({ expiresAt }) => expiresAt === undefined);
-    this.#unboundId = Math.max(this.#unboundId, own?.requestId ?? 0);
+    if (!isBound) this.#unboundId = Math.max(this.#unboundId, proposals[proposals.length - 1]!.requestId);
   }
 
   /** Called after entries were applied. Settles the batches that have had their turn. */

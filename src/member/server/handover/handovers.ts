@@ -1,6 +1,6 @@
 /**
- * Gathers what `policy.ts` needs, and starts the handovers that it decides. While all known priorities are equal, no
- * notice is sent, and the successor is simply the voter with the longest log.
+ * Gathers what `policy.ts` needs, and starts the handovers that it decides. While all known priorities are equal, only a
+ * stalled backend is reported, and the successor is simply the voter with the longest log.
  */
 import type { Clock, LogSink } from '../../../base/platform/index.js';
 import {
@@ -21,6 +21,7 @@ import {
   ATTEMPTS_MAX,
   DEFAULT_LEADER_PRIORITY,
   REVIEW_MS,
+  STALL_ELECTIONS,
   STOPPING_MS,
 } from './limits.js';
 import {
@@ -53,6 +54,7 @@ export interface HandoverParts {
 export interface OwnState {
   readonly isReady: boolean;
   readonly logStalledMs: number;
+  readonly backendStalledMs: number;
 }
 
 export class Handovers {
@@ -73,6 +75,8 @@ export class Handovers {
   #stoppingAt = Number.NEGATIVE_INFINITY;
   /** The commit index at the last report. A follower that has not applied it by the next one is behind. */
   #dueIndex = 0;
+  /** When each voter last reported that it is behind. */
+  readonly #behindAt = new Map<NodeId, number>();
 
   constructor(options: HandoverOptions, parts: HandoverParts, own: OwnState) {
     this.priority = options.leaderPriority ?? DEFAULT_LEADER_PRIORITY;
@@ -170,7 +174,17 @@ export class Handovers {
   }
 
   noteHealth(notice: HealthNotice): void {
-    if (notice.term === this.#followers?.term) this.#followers.noteReport(notice, this.#parts.clock.now());
+    const { clock, machine } = this.#parts;
+    if (notice.term === this.#followers?.term) this.#followers.noteReport(notice, clock.now());
+    if (notice.health !== 'behind') return;
+    this.#behindAt.set(notice.from, clock.now());
+    for (const id of this.#behindAt.keys())
+      if (!machine.confState.voters.includes(id)) this.#behindAt.delete(id);
+  }
+
+  /** Returns when the voter last reported that it is behind, as it does at each tick while its backend is stalled. */
+  lastBehindAt(voter: NodeId): number {
+    return this.#behindAt.get(voter) ?? Number.NEGATIVE_INFINITY;
   }
 
   noteMessage(message: Message): void {
@@ -182,6 +196,7 @@ export class Handovers {
   }
 
   tick(now: number, isStarved: boolean): void {
+    if (this.#isBackendStalled && this.#parts.node.role === 'follower') return this.#report(now, isStarved);
     if (now - this.#reviewedAt < REVIEW_MS) return;
     this.#reviewedAt = now;
     const differ = differIn(this.priorities);
@@ -219,9 +234,13 @@ export class Handovers {
     const { machine, memory } = this.#parts;
     if (now - this.#stoppingAt < STOPPING_MS) return 'stopping';
     if (!this.#own.isReady) return 'starting';
-    if (machine.appliedIndex < this.#dueIndex) return 'behind';
+    if (machine.appliedIndex < this.#dueIndex || this.#isBackendStalled) return 'behind';
     if (isStarved) return 'starved';
     return memory.isFull ? 'low-memory' : 'healthy';
+  }
+
+  get #isBackendStalled(): boolean {
+    return this.#own.backendStalledMs >= this.#options.electionMs * STALL_ELECTIONS;
   }
 
   get #figures(): OwnFigures {

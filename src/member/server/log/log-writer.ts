@@ -148,10 +148,10 @@ export class LogWriter {
     this.#parts.times?.logWrites.begin(this.#since);
     this.#wrote = true;
     let hardState: HardState | undefined;
-    let entries: readonly Entry[] = [];
+    const entries: Entry[] = [];
     for (const order of this.#writing) {
       if (order.hardState !== null) hardState = order.hardState;
-      if (order.entries.length > 0) entries = joinEntries(entries, order.entries);
+      if (order.entries.length > 0) appendTo(entries, order.entries);
     }
     const { snapshot } = this.#writing[0]!;
     const marker: SnapshotMarker | undefined = snapshot ?? undefined;
@@ -241,11 +241,10 @@ export class LogWriter {
   }
 }
 
-/** Returns the combined effect of two appends. Later entries overwrite earlier ones from their first index on. */
-function joinEntries(before: readonly Entry[], after: readonly Entry[]): readonly Entry[] {
-  if (before.length === 0) return after;
-  const first = after[0]!.index;
-  assert(first <= before[before.length - 1]!.index + 1, 'appends leave no gap in the log');
-  const kept = before.filter((entry) => entry.index < first);
-  return kept.length === 0 ? after : [...kept, ...after];
+/** Later entries overwrite earlier ones from their first index on. */
+function appendTo(entries: Entry[], later: readonly Entry[]): void {
+  const keptCount = entries.length === 0 ? 0 : later[0]!.index - entries[0]!.index;
+  assert(keptCount <= entries.length, 'appends leave no gap in the log');
+  if (keptCount < entries.length) entries.length = Math.max(0, keptCount);
+  for (const entry of later) entries.push(entry);
 }

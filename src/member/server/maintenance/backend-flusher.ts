@@ -46,6 +46,8 @@ export class BackendFlusher {
   #isWanted = false;
   #outstanding = 0;
   #outstandingBytes = 0;
+  /** When the oldest commit in progress began, or the one before it ended. */
+  #busySince = 0;
   /** The applied index in the latest transaction. */
   #handedIndex: number;
   #stopped = false;
@@ -84,6 +86,11 @@ export class BackendFlusher {
 
   get backlogBytes(): number {
     return this.#outstandingBytes + this.#machine.store.pendingBytes;
+  }
+
+  /** Returns how long commits have been in progress without one ending, or 0 if there is none. */
+  stalledMs(now: number): number {
+    return this.#outstanding > 0 ? now - this.#busySince : 0;
   }
 
   get isTrickle(): boolean {
@@ -202,11 +209,12 @@ export class BackendFlusher {
     const epoch = this.#epoch;
     const began = this.#clock.now();
     this.#handedIndex = appliedIndex;
-    this.#outstanding++;
+    if (this.#outstanding++ === 0) this.#busySince = began;
     this.#outstandingBytes += bytes;
     try {
       await store.flush((tx) => this.#machine.persist(tx));
-      this.#counters.commitSeconds.observe((this.#clock.now() - began) / 1000);
+      this.#busySince = this.#clock.now();
+      this.#counters.commitSeconds.observe((this.#busySince - began) / 1000);
       this.#outstanding--;
       this.#outstandingBytes -= bytes;
       assert(this.#outstanding >= 0 && this.#outstandingBytes >= 0, 'a commit completes once');

@@ -100,7 +100,7 @@ test('a renewal does not wait for a compaction that is behind, although the firs
     const held = fixture.put('k', 'v');
     const began = fixture.clock.now();
     assert.deepEqual(await renew(), [600]);
-    assert.deepEqual([fixture.clock.now() - began, held.isPending], [0, !isFirst]);
+    assert.deepEqual([fixture.clock.now() - began, held.isPending], [0, true]);
     await fixture.close();
   }
 });

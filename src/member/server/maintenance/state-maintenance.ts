@@ -162,17 +162,14 @@ export class StateMaintenance {
       log.compact(changedAt);
   }
 
-  /** True if the backend lags so far that proposals should wait. */
-  get isBehind(): boolean {
-    return this.#flusher.isBehind;
+  /** Returns whether proposals should wait, because the writes have outrun the backend, a defragmentation or a compaction. */
+  holdsProposals(): boolean {
+    return this.#flusher.isBehind || this.defragmenter.holdsWrites || this.#compactor.holdsProposals();
   }
 
-  /**
-   * Returns whether proposals should wait, because the writes have outrun a compaction or a defragmentation. An urgent entry takes all
-   * earlier ones past a compaction. A defragmentation would then never end, so there it goes alone.
-   */
-  holdsProposals(isUrgent: boolean): boolean {
-    return this.defragmenter.holdsWrites || (!isUrgent && this.#compactor.holdsProposals());
+  /** Returns how long the backend has been committing without finishing a commit, or 0 if it is idle. */
+  stalledMs(now: number): number {
+    return this.#flusher.stalledMs(now);
   }
 
   /** The bytes of applied changes that are not durable in the backend yet. */

@@ -61,9 +61,9 @@ export class ProposalCheck {
 
   #noteEvent(event: RaftEvent, result: StepResult): void {
     if (event.kind !== 'propose' || result !== 'ok') return;
-    // Entries with an expiry are those of other members, and those without an ID are no client's.
+    // Entries without an ID are no client's.
     for (const entry of event.entries)
-      if ('requestId' in entry && !('expiresAt' in entry)) this.#noteProposed(entry, event.isBound === true);
+      if ('requestId' in entry) this.#noteProposed(entry, event.isBound === true);
   }
 
   #noteProposed(entry: ProposedEntry, isBound: boolean): void {

@@ -1,0 +1,151 @@
+/** Creates the components of a member, and connects them. `member.ts` drives them. */
+
+import type { NodeId } from '../../raft/index.js';
+import { AbandonedLocks } from './abandoned-locks.js';
+import { AbandonedRequests } from './abandoned-requests.js';
+import { Applier } from './applier.js';
+import { BatchTimes } from './batch-times.js';
+import { Failover } from './failover/failover.js';
+import { ForwardedProposals } from './forwarded-proposals.js';
+import { Handovers, type OwnState } from './handover/handovers.js';
+import { Leadership } from './leadership.js';
+import { LeaseKeeper } from './lease/lease-keeper.js';
+import { requestTimeoutFor } from './limits.js';
+import { LogWriter, type WriteOrder } from './log/log-writer.js';
+import { StorageGuard } from './log/storage-guard.js';
+import { StateMaintenance } from './maintenance/state-maintenance.js';
+import type { MemberOptions, MemberParts } from './member-parts.js';
+import { Publication } from './membership/publication.js';
+import { Reconfiguration } from './membership/reconfiguration.js';
+import { Roster } from './membership/roster.js';
+import { PeerIntake } from './peer-intake.js';
+import { NO_NETWORK, type PeerNetwork } from './peer-network.js';
+import { Proposals } from './proposals.js';
+import { ReadBarrier, type ReadContinuation } from './read-barrier.js';
+import { RequestBatcher } from './request-batcher.js';
+import { SnapshotExchange } from './snapshot/snapshot-exchange.js';
+import { Ticker } from './ticker.js';
+import { UpdateHandler } from './update-handler.js';
+
+/** What the components call in their member. */
+export interface MemberCallbacks {
+  readonly own: OwnState;
+  isStopped(): boolean;
+  readBarrier(read: ReadContinuation): void;
+  fail(error: Error): void;
+  /** Runs the work, and fails the member if it throws. */
+  failOnThrow(work: () => void): void;
+  /** Runs the work and then processes Raft's updates, unless the member has stopped. */
+  advance(work: () => void): void;
+  /** Carries out Raft's updates. */
+  process(): void;
+  tick(count: number, lateMs: number): void;
+  onDurable(orders: readonly WriteOrder[], now: number): void;
+  onLeader(leader: NodeId): void;
+}
+
+export class MemberWiring {
+  readonly network: PeerNetwork;
+  readonly times: BatchTimes;
+  readonly proposals: Proposals;
+  readonly forwarded: ForwardedProposals;
+  readonly reads: ReadBarrier;
+  readonly handovers: Handovers;
+  readonly leadership: Leadership;
+  readonly reconfiguration: Reconfiguration;
+  readonly roster: Roster;
+  readonly applier: Applier;
+  readonly publication: Publication;
+  readonly leases: LeaseKeeper;
+  readonly storageChecks: StorageGuard;
+  readonly writer: LogWriter;
+  readonly maintenance: StateMaintenance;
+  readonly snapshots: SnapshotExchange;
+  readonly locks: AbandonedLocks;
+  readonly failover: Failover | undefined;
+  readonly abandoned: AbandonedRequests;
+  readonly ticker: Ticker;
+  readonly intake: PeerIntake;
+  readonly updates: UpdateHandler;
+  readonly batcher: RequestBatcher;
+
+  constructor(options: MemberOptions, given: MemberParts, member: MemberCallbacks) {
+    const { clock, counters, memory, sink, protocol, events } = given;
+    const { advance, fail, readBarrier } = member;
+    const schedule = (): void => this.batcher.schedule();
+    const random = (): number => Math.floor((given.random.float() * protocol.entries.requestIds) / 2);
+    this.network = given.network ?? NO_NETWORK;
+    this.times = new BatchTimes(clock, protocol.entries);
+    this.proposals = new Proposals(random(), protocol.entries, counters, () => memory.plan.queueBytes);
+    this.forwarded = new ForwardedProposals(counters.refusals, () => memory.plan.forwardedBytes);
+    this.reads = new ReadBarrier(BigInt(random()) << 12n, counters, sink);
+    const { network, times, proposals } = this;
+    const base = { ...given, ...protocol, network, times, proposals, readBarrier, schedule, advance, fail };
+    this.handovers = new Handovers(options, base, member.own);
+    const parts = { ...base, handovers: this.handovers };
+    this.leadership = new Leadership(options, parts, this.handovers);
+    this.reconfiguration = new Reconfiguration(options, parts);
+    this.roster = new Roster(options, clock, network, () => events.onRemoved());
+    this.applier = new Applier(parts, proposals, this.reconfiguration, options, () =>
+      advance(() => this.updates.noteApplied(this.applier.resume())),
+    );
+    this.publication = new Publication(options, parts);
+    this.leases = new LeaseKeeper(options, parts);
+    this.storageChecks = new StorageGuard(options, parts);
+    this.writer = new LogWriter({ ...parts, onDurable: member.onDurable, onFailure: fail });
+    this.maintenance = this.#newMaintenance(options, given, member);
+    this.snapshots = new SnapshotExchange(options, { ...parts, maintenance: this.maintenance }, (event) =>
+      advance(() => void given.node.step(event)),
+    );
+    this.locks = new AbandonedLocks(parts);
+    if (options.waitsForTimeouts !== true)
+      this.failover = new Failover(options, { ...parts, writer: this.writer, locks: this.locks });
+    this.abandoned = new AbandonedRequests(clock, requestTimeoutFor(options.electionMs));
+    this.ticker = this.#newTicker(options, given, member);
+    const all = { ...parts, ...this, ...member, retries: this.failover?.retries };
+    this.intake = new PeerIntake({
+      ...all,
+      comparison: this.storageChecks.comparison,
+      defragmenter: this.maintenance.defragmenter,
+      flushIfIdle: () => this.batcher.flushIfIdle(),
+    });
+    this.updates = new UpdateHandler(options, all);
+    this.batcher = new RequestBatcher({
+      ...all,
+      failOnThrow: (work) => {
+        if (!member.isStopped()) member.failOnThrow(work);
+      },
+    });
+  }
+
+  #newMaintenance(options: MemberOptions, parts: MemberParts, member: MemberCallbacks): StateMaintenance {
+    return new StateMaintenance(options, parts, {
+      onProgress: () => this.batcher.noteProgress(),
+      isReceivingSnapshot: () => this.snapshots.isReceiving,
+      followers: () => this.snapshots.followers(),
+      onDurable: (index) => {
+        this.snapshots.noteDurable(index);
+        this.storageChecks.noteCommitted();
+        this.batcher.schedule();
+      },
+      onFailure: member.fail,
+    });
+  }
+
+  #newTicker(options: MemberOptions, { clock, node, machine }: MemberParts, member: MemberCallbacks): Ticker {
+    const { writer, reads, proposals, maintenance } = this;
+    return new Ticker(options, {
+      clock,
+      stalls: this.times.stalls,
+      abandoned: this.abandoned,
+      isQuietAndAlone: () => maintenance.isTrickle && machine.cluster.list().length === 1,
+      isQuietFollower: () =>
+        node.role === 'follower' &&
+        writer.isIdle &&
+        reads.isIdle &&
+        proposals.isIdle &&
+        member.own.backendStalledMs === 0,
+      tick: (count, lateMs) => member.failOnThrow(() => member.tick(count, lateMs)),
+    });
+  }
+}
