@@ -120,7 +120,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
       this.#open(call, path, metadata, timeoutMs, message);
     } else {
       this.#waiting.add(call, path, metadata);
-      if (call.kind === CallKind.STREAM) this.#openWaitingSoon();
+      if (call.kind !== CallKind.WRITE) this.#openWaitingSoon();
     }
     return true;
   }

@@ -37,6 +37,8 @@ export const WAITING_CALLS_MAX = 100_000;
 /** The server's streams that only a watch or a renewal may take. A lower limit than a member's least is an operator's, and has none to spare. */
 export const STREAMS_KEPT_FREE = 8;
 export const RESERVING_LIMIT_MIN = 512;
+/** The server's streams that a write may not take. They include those above, and the rest are for reads. */
+export const STREAMS_KEPT_FROM_WRITES = 24;
 
 /** Maximum number of distinct client version strings that are counted separately. */
 export const CLIENT_VERSIONS_MAX = 64;

@@ -41,18 +41,20 @@ test('a client that has not seen the announced limit is not refused', () => {
   assert.deepEqual([p.log.later.length, p.results], [500, []]);
 });
 
-test('a stream does not wait for calls that are stuck', () => {
+test('a stream or a read does not wait for writes that are stuck', () => {
   const p = limitedPair(512);
   for (let i = 0; i < 1000; i++) p.call('Later', HELLO);
   p.settle();
   for (let i = 0; i < 2; i++) p.client.stream('/test.Echo/Bidi');
   p.settle();
-  assert.deepEqual([p.log.later.length, p.log.events], [504, ['open', 'open']]);
+  p.client.unary('/test.Echo/Unary', HELLO, undefined, () => p.results.push('read'), undefined, true);
+  p.settle();
+  assert.deepEqual([p.log.later.length, p.log.events, p.results], [488, ['open', 'open'], ['read']]);
 });
 
 test('a client at the announced limit cannot reset calls without end', () => {
   const p = limitedPair(512);
-  for (let i = 0; i < 500; i++) p.call('Later', HELLO);
+  for (let i = 0; i < 480; i++) p.call('Later', HELLO);
   let resets = 0;
   for (; resets < 2 * STREAMS_MAX && !p.server.closed; resets++) {
     p.call('Later', HELLO).cancel();

@@ -3,7 +3,7 @@
  * renewals never wait for a backlog of puts. Reads and writes take turns, and the calls of each kind stay in order.
  */
 import { CallKind, type GrpcClientCall } from './client-call.js';
-import { RESERVING_LIMIT_MIN, STREAMS_KEPT_FREE } from './limits.js';
+import { RESERVING_LIMIT_MIN, STREAMS_KEPT_FREE, STREAMS_KEPT_FROM_WRITES } from './limits.js';
 import type { Metadata } from './metadata.js';
 
 export interface WaitingCall {
@@ -17,10 +17,10 @@ interface Link extends WaitingCall {
   next: Link | undefined;
 }
 
-/** Unary calls can be stuck for seconds, so they leave the last streams to watches and renewals. */
+/** Unary calls can be stuck for seconds, so they leave the last streams to watches and renewals. Writes leave some to reads too. */
 export function hasRoomFor(kind: CallKind, streamCount: number, streamsMax: number): boolean {
-  const keptFree = kind === CallKind.STREAM || streamsMax < RESERVING_LIMIT_MIN ? 0 : STREAMS_KEPT_FREE;
-  return streamCount < streamsMax - keptFree;
+  if (kind === CallKind.STREAM || streamsMax < RESERVING_LIMIT_MIN) return streamCount < streamsMax;
+  return streamCount < streamsMax - (kind === CallKind.READ ? STREAMS_KEPT_FREE : STREAMS_KEPT_FROM_WRITES);
 }
 
 export class WaitingCalls {
@@ -63,7 +63,8 @@ export class WaitingCalls {
   /** Removes and returns the call whose turn it is, if the limits allow it to start. */
   take(streamCount: number, streamsMax: number): WaitingCall | undefined {
     const [stream, read, write] = this.#first;
-    const link = stream ?? (this.#isTurnOfReads ? (read ?? write) : (write ?? read));
+    const prefersRead = this.#isTurnOfReads || !hasRoomFor(CallKind.WRITE, streamCount, streamsMax);
+    const link = stream ?? (prefersRead ? (read ?? write) : (write ?? read));
     if (link === undefined || !hasRoomFor(link.call.kind, streamCount, streamsMax)) return undefined;
     if (link !== stream) this.#isTurnOfReads = link === write;
     this.remove(link.call);
