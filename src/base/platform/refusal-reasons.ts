@@ -62,6 +62,12 @@ export const REFUSAL_REASONS = {
   },
   'write-queue': { cause: 'writes arrive faster than the cluster can commit them', remedy: WRITE_LESS },
   'proposal-queue': { cause: 'too much data is waiting for the leader to accept it', remedy: WRITE_LESS },
+  'stalled-writes': {
+    cause:
+      'writes make little progress, and a connection has so many waiting that they would block its other calls',
+    remedy:
+      'Check the latency of the disks, and that the cluster has a leader. Make the client send fewer writes at once.',
+  },
   'no-leader': {
     cause: 'requests have waited too long in a queue while the member had no leader',
     remedy: 'Start the missing members, and check the network between the members.',

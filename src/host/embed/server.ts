@@ -10,7 +10,13 @@
 
 import type { MemoryPlan } from '../../base/memory/index.js';
 import type { LogSink } from '../../base/platform/index.js';
-import { type ApiContext, HttpRouter, judgeAdmin, knownUser } from '../../member/api/index.js';
+import {
+  type ApiContext,
+  HttpRouter,
+  judgeAdmin,
+  knownUser,
+  writeProgressOf,
+} from '../../member/api/index.js';
 import {
   AbandonedError,
   type Closing,
@@ -149,6 +155,7 @@ function serveClients(
     options: {
       ...shared,
       counters: monitoring.calls,
+      writes: writeProgressOf(context.member, monitoring.calls),
       gunzip,
     },
     http: http.server,

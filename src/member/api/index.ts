@@ -9,6 +9,7 @@
  */
 
 export { overloaded } from '../server/index.js';
+export { writeProgressOf } from './fairness/member-write-progress.js';
 export type { RateLimits } from './fairness/rate-limits.js';
 export { Traffic } from './fairness/traffic.js';
 export { type GatewayOptions, gatewayEndpoints } from './gateway/gateway.js';

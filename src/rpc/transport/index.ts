@@ -25,12 +25,13 @@ export type { ClientCall, ClientStream, UnaryDone } from './grpc/client-call.js'
 export { ClientConnection } from './grpc/client-connection.js';
 export type { ClientOptions } from './grpc/client-options.js';
 export type { HttpCall, HttpCallHandler } from './grpc/http-call.js';
-export { OPEN_ENDED_CALL_BYTES, RECV_MESSAGE_BYTES_DEFAULT } from './grpc/limits.js';
+export { OPEN_ENDED_CALL_BYTES, RECV_MESSAGE_BYTES_DEFAULT, SMALL_REQUEST_BYTES_MAX } from './grpc/limits.js';
 export type { Metadata } from './grpc/metadata.js';
 export { ServerConnection } from './grpc/server-connection.js';
 export type { ServerKeepaliveOptions, ServerOptions } from './grpc/server-options.js';
 export { type SlowCallObserver, SlowCalls, type TimedCall } from './grpc/slow-calls.js';
 export { TIMEOUT_UNIT_MS } from './grpc/timeout.js';
+export { WriteProgress } from './grpc/write-progress.js';
 export { type ResponseHandlers, ResponseReader } from './http1/response-reader.js';
 export { refusalFrames } from './http2/control-frames.js';
 export { type Flushable, FlushQueue } from './http2/flush-queue.js';

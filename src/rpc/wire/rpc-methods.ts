@@ -331,3 +331,12 @@ export const RPC_METHODS: readonly RpcMethod[] = [
   ...LOCK_METHODS,
   ...HEALTH_METHODS,
 ];
+
+/** The methods that write, and that a client may call by the thousand. */
+export const WRITE_PATHS: readonly string[] = [
+  '/etcdserverpb.KV/Put',
+  '/etcdserverpb.KV/DeleteRange',
+  '/etcdserverpb.KV/Txn',
+  '/etcdserverpb.Lease/LeaseGrant',
+  '/etcdserverpb.Lease/LeaseRevoke',
+];

@@ -36,6 +36,10 @@ export const REFUSAL_TEXTS: Readonly<Record<RefusalReason, readonly [cause: stri
   'compacted-read': ['一次很大的读取反复被压缩打断', '请降低压缩频率，或让客户端分页读取。'],
   'write-queue': ['写请求到达的速度超过了集群的提交能力', WRITE_LESS],
   'proposal-queue': ['等待领导者接收的数据过多', WRITE_LESS],
+  'stalled-writes': [
+    '写入几乎没有进展，且一条连接上等待的写请求多到会阻塞该连接的其他调用',
+    '请检查磁盘延迟，并确认集群有领导者。请让客户端减少同时发送的写请求。',
+  ],
   'no-leader': ['请求排队期间成员没有领导者', '请启动缺失的成员，并检查成员之间的网络。'],
   logins: ['等待校验密码的登录过多', '请让客户端复用令牌，或降低 --bcrypt-cost 后重新设置密码。'],
   'membership-changes': ['待处理的成员变更过多', '请一次只做一项变更。'],

@@ -1,7 +1,7 @@
 /** The services of a proxy: every RPC of the API, passed on to the members behind it. */
 import { ByteReader, Status } from '../../../base/stdx/index.js';
 import type { MethodHandler, ServerCall, ServiceTable, StreamCall } from '../../../rpc/transport/index.js';
-import { RPC_METHODS } from '../../../rpc/wire/index.js';
+import { type Refusal, RPC_METHODS, WRITE_PATHS } from '../../../rpc/wire/index.js';
 import { CallerMetadata } from './caller-metadata.js';
 import { JoinedRanges } from './calls/joined-ranges.js';
 import { LatestRevision, linearizable } from './calls/latest-revision.js';
@@ -26,6 +26,8 @@ export interface GrpcProxyOptions {
   readonly ordersReads: boolean;
   /** The bytes of shared events that may wait for a slow caller, if that is more than the default. */
   readonly backlogBytesMax?: () => number;
+  /** Counts a write that is refused because it would block its connection's other calls, and returns its error. */
+  readonly refuseWrite: () => Refusal;
 }
 
 const KV = '/etcdserverpb.KV/';
@@ -97,6 +99,7 @@ export class GrpcProxy {
   #unary(path: string): MethodHandler {
     const rewriters = this.#rewriters.get(path);
     const traits = traitsOf(path);
+    const isWrite = WRITE_PATHS.includes(path);
     return {
       kind: 'unary',
       handle: (call, message, start, end) => {
@@ -104,6 +107,11 @@ export class GrpcProxy {
         if (end - start > sendBytesMax) {
           const text = `trying to send message larger than max (${end - start} vs. ${sendBytesMax})`;
           call.finish(Status.RESOURCE_EXHAUSTED, text);
+          return;
+        }
+        if (isWrite && call.source?.refusesWrites === true) {
+          const refusal = this.#options.refuseWrite();
+          call.finish(refusal.code, refusal.message);
           return;
         }
         try {

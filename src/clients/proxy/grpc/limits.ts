@@ -6,6 +6,9 @@
  */
 export const WAIT_MS = 5000;
 
+/** Writes that make little progress have stalled after this long, which is longer than an election with the default timeout. */
+export const STALL_MS = 3000;
+
 /** Pause before a call is tried again: doubled each time. */
 export const RETRY_MS_MIN = 10;
 export const RETRY_MS_MAX = 500;

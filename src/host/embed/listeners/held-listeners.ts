@@ -317,6 +317,7 @@ export class HeldListeners {
       flushQueue: this.#flushQueue,
       log: this.#options.log,
       maxConcurrentStreams: this.#options.maxConcurrentStreams,
+      spareBytes: this.#options.connections?.spareBytes,
       ...(input && { isOpenEnded, ordinaryCallsMax: () => callsMaxFor(this.#options.connections!.plan()) }),
       keepalive: (servesHttp ? this.#options.keepaliveBesideHttp : undefined) ?? this.#options.keepalive,
       ...(this.#options.side === 'peer'

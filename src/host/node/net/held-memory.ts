@@ -19,6 +19,12 @@ const RECOUNT_MS = 100;
  * out probes and authentication requests.
  */
 const ANONYMOUS_SHARE = 1 / 2;
+/**
+ * Connections get extra streams until all of them together hold the first share of what they may, and lose them above the
+ * second. The rest is left for connections that become busy later, so that none has to be closed.
+ */
+const EXTRA_SHARE = 0.6;
+const EXTRA_SHARE_MAX = 0.8;
 
 /**
  * A connection may have one call open for so many bytes of the connections' own budget. A dozen busy connections then
@@ -58,6 +64,14 @@ export class HeldMemory {
   /** What exceeds the connections' own budget, and so counts like the connections themselves. */
   get borrowedBytes(): number {
     return this.#bytes === 0 ? 0 : Math.max(0, this.#bytes - this.#ownBytes);
+  }
+
+  /** The memory that is left for extra streams. It is negative if some must be taken back. */
+  get spareBytes(): number {
+    const { queueBytes, dataBytes, freeBytes } = this.#parts.plan();
+    const bytesMax = queueBytes + Math.min(dataBytes * BORROWED_SHARE, freeBytes + this.borrowedBytes);
+    const leftBytes = bytesMax * EXTRA_SHARE - this.#bytes;
+    return leftBytes > 0 ? leftBytes : Math.min(0, bytesMax * EXTRA_SHARE_MAX - this.#bytes);
   }
 
   get #ownBytes(): number {

@@ -90,6 +90,9 @@ export class OpenConnections {
     return this.#idleBytes + this.#held.borrowedBytes;
   }
 
+  /** See {@link HeldMemory.spareBytes}. */
+  readonly spareBytes = (): number => this.#held.spareBytes;
+
   /** The part of {@link bytes} that is in the heap. */
   get heapBytes(): number {
     return this.#counted.size * PLAIN_BYTES + this.#held.borrowedBytes;

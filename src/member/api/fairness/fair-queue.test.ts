@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type FakeClient, TrafficFixture } from '../../../../tests/support/fixtures/api/traffic-fixture.js';
 import { FairQueue } from './fair-queue.js';
-import { QUANTUM_COST, READ_WAIT_MS_MAX } from './limits.js';
+import { QUANTUM_COST, READ_WAIT_MS_MAX, WAITING_CALL_BYTES } from './limits.js';
 
 const TOO_MANY = '2 etcdserver: too many requests';
 
@@ -57,17 +57,26 @@ test('two users get equal service although one has many connections', () => {
 test('waiting bytes are withheld from the sender, and a cancelled request does not run', () => {
   const { fixture, queue, ran, add, serve } = setUp();
   const client = fixture.client();
-  add(client, 'gone', 700).finish(1, '');
-  add(client, 'kept', 300);
-  assert.equal(client.connection.withheldBytes, 1000);
+  add(client, 'gone', 7000).finish(1, '');
+  add(client, 'kept', 3000);
+  assert.equal(client.connection.withheldBytes, 10_000);
   serve(5);
   assert.deepEqual([ran, client.connection.withheldBytes, queue.count], [['kept'], 0, 0]);
+});
+
+test('small requests leave the window open for other calls until the queue is half full', () => {
+  const { fixture, add, serve } = setUp({ bytesMax: 100 * (1000 + WAITING_CALL_BYTES) });
+  const client = fixture.client();
+  for (let n = 0; n < 53; n++) add(client, '', 1000);
+  assert.equal(client.connection.withheldBytes, 3000);
+  serve(53);
+  assert.equal(client.connection.withheldBytes, 0);
 });
 
 test('a request gives back what it was counted for, even if the intake counts it by then', () => {
   const { fixture, add, serve } = setUp();
   const client = fixture.client();
-  Object.assign(add(client, 'first', 700), { isMetered: true });
+  Object.assign(add(client, 'first', 7000), { isMetered: true });
   serve(1);
   assert.equal(client.connection.withheldBytes, 0);
 });

@@ -4,13 +4,14 @@
  */
 import type { Clock, RefusalReason, Refusals } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
-import type { ServerCall } from '../../../rpc/transport/index.js';
+import { type ServerCall, SMALL_REQUEST_BYTES_MAX } from '../../../rpc/transport/index.js';
 import { overloaded } from '../../server/index.js';
 import {
   EXPIRY_CHECK_MS,
   QUANTUM_COST,
   READ_WAIT_MS_MAX,
   UNSWEPT_SHARE,
+  UNWITHHELD_SHARE,
   WAITING_CALL_BYTES,
 } from './limits.js';
 import { leadOf, type Share, type Shares } from './shares.js';
@@ -45,6 +46,7 @@ interface Entry<T> {
   readonly arrivedAt: number;
   /** What it was counted for when it arrived. */
   readonly bytes: number;
+  readonly withheldBytes: number;
 }
 
 /** The requests of one client. */
@@ -88,14 +90,18 @@ export class FairQueue<T extends Waiting = Waiting> {
     if (item.call.isMetered === true) this.#sweep(item.requestBytes ?? 0);
     const line = this.#lines.get(share) ?? this.#open(share);
     item.call.enter?.('queue');
-    const entry = { item, arrivedAt: this.#checks, bytes: bytesOf(item) };
+    const bytesMax = this.#options.bytesMax();
+    const bytesNow = this.#options.bytesNow?.() ?? bytesMax;
+    const bytes = bytesOf(item);
+    const isSmall = bytes <= WAITING_CALL_BYTES + SMALL_REQUEST_BYTES_MAX;
+    const isExempt = isSmall && this.#bytes < Math.min(bytesMax, bytesNow) * UNWITHHELD_SHARE;
+    const withheldBytes = isExempt ? 0 : Math.max(0, bytes - WAITING_CALL_BYTES);
+    const entry = { item, arrivedAt: this.#checks, bytes, withheldBytes };
     line.entries.push(entry);
     this.#account(line, entry, 1);
     this.#options.shares.noteDelayed(share);
-    const { bytesNow } = this.#options;
-    const bytesMax = this.#options.bytesMax();
     // If the limit has shrunk, those that wait already may stay.
-    const limit = Math.min(bytesMax, Math.max(bytesNow?.() ?? bytesMax, this.#bytes - entry.bytes));
+    const limit = Math.min(bytesMax, Math.max(bytesNow, this.#bytes - entry.bytes));
     while (this.#bytes > limit) this.#shed(line);
     if (!this.#isChecking) this.#armCheck();
   }
@@ -135,14 +141,14 @@ export class FairQueue<T extends Waiting = Waiting> {
     return line;
   }
 
-  #account(line: Line<T>, { item, bytes }: Entry<T>, sign: 1 | -1): void {
+  #account(line: Line<T>, { item, bytes, withheldBytes }: Entry<T>, sign: 1 | -1): void {
     this.#count += sign;
     this.#bytes += sign * bytes;
     line.bytes += sign * bytes;
     if (line.head === line.entries.length) this.#lines.delete(line.share);
     assert(line.bytes >= 0 && line.bytes <= this.#bytes, "a line's bytes are part of the queue's");
     assert(this.#count > 0 || (this.#bytes === 0 && this.#lines.size === 0), 'an empty queue holds nothing');
-    if (item.requestBytes !== undefined) item.call.source?.withhold?.(sign * (bytes - WAITING_CALL_BYTES));
+    if (withheldBytes > 0) item.call.source?.withhold?.(sign * withheldBytes);
   }
 
   #shift(line: Line<T>): void {

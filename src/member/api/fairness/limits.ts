@@ -55,6 +55,16 @@ export const QUANTUM_COST = 250;
 export const WAITING_CALL_BYTES = 512;
 /** A queue drops its cancelled requests whenever large ones of this share of its size have been added. */
 export const UNSWEPT_SHARE = 1 / 4;
+/**
+ * Small requests are withheld from flow control only once this share of their queue is full. A closed window stops a
+ * connection's renewals and reads too, and the stream limit already bounds such requests.
+ */
+export const UNWITHHELD_SHARE = 1 / 2;
+/** Writes that make little progress have stalled after so many election timeouts. An election takes up to two. */
+export const STALL_ELECTION_TIMEOUTS = 3;
+/** They have stalled sooner if most recent writes of the log took the first time, or the current one takes the second. */
+export const SLOW_LOG_MS = 250;
+export const STUCK_LOG_MS = 800;
 /** A waiting read is refused if its client has not been served for this long. */
 export const READ_WAIT_MS_MAX = 10_000;
 export const EXPIRY_CHECK_MS = 250;

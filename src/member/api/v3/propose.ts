@@ -12,7 +12,7 @@ import {
 import type { Share } from '../fairness/shares.js';
 import { TXN_COPIES } from '../fairness/traffic.js';
 import { identify } from './auth/credentials.js';
-import { type ApiContext, refuse } from './context.js';
+import { type ApiContext, refuse, refuseOverloaded } from './context.js';
 import { whenReadable } from './when-readable.js';
 
 /** etcd's log checks no permission for compactions and lease grants, so their proposer must. */
@@ -92,6 +92,10 @@ function proposeInTurn(context: ApiContext, write: Write, caller: Credentials | 
   const { member, traffic } = context;
   if (terms.waiter !== undefined) return member.propose(kind, buf, start, end, terms.waiter, caller);
   const share = traffic.shares.of(call, caller?.user);
+  if (call.source?.refusesWrites === true) {
+    traffic.shares.noteRefused(share);
+    return refuseOverloaded(context, call, 'stalled-writes');
+  }
   const claim =
     terms.responseBytes > SMALL_RESPONSE_BYTES
       ? Math.min(terms.responseBytes * TXN_COPIES, traffic.rangeBytesMax)

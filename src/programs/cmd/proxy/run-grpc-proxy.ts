@@ -8,6 +8,7 @@ import {
   ListedProxies,
   ProxyCounters,
   Registration,
+  STALL_MS,
   Upstream,
 } from '../../../clients/proxy/index.js';
 import type { Serving } from '../../../host/embed/listeners/held-listeners.js';
@@ -17,7 +18,8 @@ import { gunzip } from '../../../host/node/gunzip.js';
 import { createHttpServer } from '../../../host/node/http/http-server.js';
 import { followPlan } from '../../../host/node/runtime/memory-limit.js';
 import { HttpRouter, OpenEndedCalls, overloaded } from '../../../member/api/index.js';
-import { CallCounters, Intake, type ServiceTable } from '../../../rpc/transport/index.js';
+import { CallCounters, Intake, type ServiceTable, WriteProgress } from '../../../rpc/transport/index.js';
+import { WRITE_PATHS } from '../../../rpc/wire/index.js';
 import { CommandLineError, type Settings } from './command-line.js';
 import { parseHostPort } from './host-port.js';
 import { loggedServices } from './logged-calls.js';
@@ -93,6 +95,12 @@ function servingOf(
     options: {
       services,
       counters: calls,
+      writes: new WriteProgress({
+        clock: systemClock,
+        counters: calls,
+        paths: WRITE_PATHS,
+        stallMs: STALL_MS,
+      }),
       maxRecvMessageBytes: Math.max(RECEIVE_BYTES, sendBytesMax + RECEIVE_OVERHEAD_BYTES),
       intake: new Intake({
         clock: systemClock,
@@ -132,6 +140,7 @@ export async function runGrpcProxy(settings: Settings, log: LogSink): Promise<()
   const plan = followPlan();
   const options = {
     backlogBytesMax: () => plan().queueBytes,
+    refuseWrite: () => overloaded(refusals, 'stalled-writes'),
     namespace: encodeUtf8(settings.text('namespace')),
     sendBytesMax: settings.number('max-send-bytes'),
     ordersReads: settings.isOn('experimental-serializable-ordering'),

@@ -7,6 +7,8 @@ export interface CallSource {
   readonly unsentBytes?: number;
   /** Lets the peer send that much less, or with a negative count that much more again. */
   withhold?(bytes: number): void;
+  /** True if a write that arrives now must be refused, because stalled writes would block the connection's other calls. */
+  readonly refusesWrites?: boolean;
 }
 
 export interface CallOrigin {

@@ -9,6 +9,7 @@ import type { CallSource } from './call.js';
 import type { RequestHead } from './request-head.js';
 import type { GrpcServerCall } from './server-call.js';
 import type { ServerOptions } from './server-options.js';
+import { WriteBacklog } from './write-backlog.js';
 
 /** Shorter responses that need not wait are not reported. The connection's own buffer limits them. */
 const REPORTED_BYTES_MIN = 16_384;
@@ -18,6 +19,7 @@ export class ConnectionSource implements CallSource, Outlet {
   readonly #limit: StreamLimit;
   readonly #options: ServerOptions;
   readonly #unsent: UnsentBytes | undefined;
+  readonly #backlog: WriteBacklog | undefined;
 
   constructor(
     connection: Http2Connection<GrpcServerCall, RequestHead>,
@@ -28,6 +30,8 @@ export class ConnectionSource implements CallSource, Outlet {
     this.#limit = limit;
     this.#options = options;
     this.#unsent = options.unsent;
+    this.#backlog =
+      options.writes && new WriteBacklog(connection, limit, options, options.writes, () => this.#announce());
     connection.sender.onLoaded = (bytes) => options.unsent?.add(this, bytes);
     connection.sender.onShared = options.onHeld;
   }
@@ -37,13 +41,26 @@ export class ConnectionSource implements CallSource, Outlet {
     call.heldSince = this.#options.heldSince?.();
     this.#connection.addStream(call);
     if (call.head.isOpenEnded) this.markOpenEnded(call);
+    this.#backlog?.noteOpened();
   }
 
   /** The call no longer counts towards the stream limit. */
   markOpenEnded(call: GrpcServerCall): void {
     const connection = this.#connection;
     if (!call.isOpenEnded && !call.gone && this.#limit.raiseFor(connection.markOpenEnded(call)))
-      writeRaw(connection.sender.out, streamLimitFrame(this.#limit.announced));
+      this.#announce();
+  }
+
+  #announce(): void {
+    writeRaw(this.#connection.sender.out, streamLimitFrame(this.#limit.announced));
+  }
+
+  get refusesWrites(): boolean {
+    return this.#backlog?.refusesWrites === true;
+  }
+
+  get promisedBytes(): number {
+    return this.#backlog?.promisedBytes ?? 0;
   }
 
   /** The short responses that the client has not read, unless the budget for responses counts them. */
@@ -82,5 +99,6 @@ export class ConnectionSource implements CallSource, Outlet {
 
   close(): void {
     this.#unsent?.forget(this);
+    this.#backlog?.stop();
   }
 }

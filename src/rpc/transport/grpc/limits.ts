@@ -40,6 +40,21 @@ export const RESERVING_LIMIT_MIN = 512;
 /** The server's streams that a write may not take. They include those above, and the rest are for reads. */
 export const STREAMS_KEPT_FROM_WRITES = 24;
 
+/** A larger request is held back by flow control, and so gets no extra streams. A value of 1 KiB with its key is small. */
+export const SMALL_REQUEST_BYTES_MAX = 2048;
+/** How often a connection near its stream limit is checked, and how often extra streams that it does not use are taken back. */
+export const BACKLOG_CHECK_MS = 100;
+export const BACKLOG_REVIEW_MS = 1000;
+/** A connection that begins this many calls between two checks gets through 10,000 in a second, and needs no extra streams. */
+export const BRISK_CALLS_PER_CHECK = 1000;
+/** The extra streams of one connection hold 10,000 writes. They change in steps, because each change takes a SETTINGS frame. */
+export const EXTRA_STREAMS_MAX = 10_240;
+export const EXTRA_STREAMS_STEP = 256;
+/** The extra streams of a server. A write's deadline runs once it has arrived, so a healthy server must get through them in a few seconds. */
+export const SERVER_EXTRA_STREAMS_MAX = 2 * EXTRA_STREAMS_MAX;
+/** Fewer writes than this in three seconds are a stall. With syncs of 10 ms, even a busy member completes several times as many. */
+export const PROGRESS_WRITES_MIN = 2000;
+
 /** Maximum number of distinct client version strings that are counted separately. */
 export const CLIENT_VERSIONS_MAX = 64;
 /** A longer one counts as unknown, because every scrape repeats it. */

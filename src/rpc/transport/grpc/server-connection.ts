@@ -80,7 +80,8 @@ export class ServerConnection {
 
   /** The memory that the client has made the connection hold, without what the other budgets count. */
   get heldBytes(): number {
-    return this.#connection.heldBytes + this.#host.lastHeadBytes + this.#host.source.uncoveredBytes;
+    const { lastHeadBytes, source } = this.#host;
+    return this.#connection.heldBytes + lastHeadBytes + source.uncoveredBytes + source.promisedBytes;
   }
 
   /** True if such a call is open. */

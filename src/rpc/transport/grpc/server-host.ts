@@ -191,13 +191,13 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   #dispatch(call: GrpcServerCall, handle: UnaryHandler, buf: Uint8Array, start: number, end: number): void {
     if (call.finished) return;
     call.dispatched = true;
+    call.requestBytes = end - start;
     countStart(call, this.#options.clock);
     const { counters } = call.head;
     counters.received++;
     counters.receivedBytes += end - start;
     if (this.slowCalls !== undefined) {
       call.dispatchedAt = this.slowCalls.begin();
-      call.requestBytes = end - start;
       if (call.mark !== undefined) this.slowCalls.noteReceived(call);
     }
     if (this.#held.park(call, buf, start, end)) call.enter('send');

@@ -9,6 +9,7 @@ import type { ServiceTable } from './call.js';
 import type { CallCounters } from './call-counters.js';
 import type { HttpCallHandler } from './http-call.js';
 import type { SlowCalls } from './slow-calls.js';
+import type { WriteProgress } from './write-progress.js';
 
 export interface ServerKeepaliveOptions extends Pick<KeepaliveOptions, 'toleratesSilence'> {
   /** A client that pings more often is disconnected. */
@@ -37,6 +38,10 @@ export interface ServerOptions {
    * `OPEN_ENDED_CALL_BYTES` for it, because the connection does not.
    */
   readonly isOpenEnded?: ((path: string) => boolean) | undefined;
+  /** One for all connections of a server; without it a backlog of writes gets no extra streams. */
+  readonly writes?: WriteProgress | undefined;
+  /** The memory that is left for extra streams. It is negative if some must be taken back. */
+  readonly spareBytes?: (() => number) | undefined;
   readonly keepalive: ServerKeepaliveOptions;
   /** True if other members connect here. They may have more data in flight. */
   readonly servesMembers?: boolean;

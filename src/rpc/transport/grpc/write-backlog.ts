@@ -1,0 +1,148 @@
+/**
+ * Keeps a connection's waiting writes from blocking its other calls (docs/design/overload.md). A client queues its calls in
+ * order, so a renewal can only get past writes that the server has taken. If small writes fill the stream limit and make little
+ * progress, the connection therefore gets extra streams, as far as the memory allows. If those are used up too and the server's
+ * writes have stalled, the services refuse further writes, which empties the client's queue.
+ */
+import type { Timer } from '../../../base/platform/index.js';
+import type { Http2Connection } from '../http2/connection.js';
+import type { StreamLimit } from '../http2/stream-limit.js';
+import {
+  BACKLOG_CHECK_MS,
+  BACKLOG_REVIEW_MS,
+  BRISK_CALLS_PER_CHECK,
+  EXTRA_STREAMS_MAX,
+  EXTRA_STREAMS_STEP,
+  SERVER_EXTRA_STREAMS_MAX,
+  SMALL_REQUEST_BYTES_MAX,
+} from './limits.js';
+import type { RequestHead } from './request-head.js';
+import type { GrpcServerCall } from './server-call.js';
+import type { ServerOptions } from './server-options.js';
+import type { WriteProgress } from './write-progress.js';
+
+/** Writes are a backlog if they take this share of the usual limit. */
+const BACKLOG_SHARE_MIN = 1 / 4;
+/** The extra streams for each waiting write: when the limit is raised, and after a review. */
+const RAISED_FACTOR = 4;
+const KEPT_FACTOR = 2;
+
+export class WriteBacklog {
+  readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
+  readonly #limit: StreamLimit;
+  readonly #options: ServerOptions;
+  readonly #progress: WriteProgress;
+  readonly #announce: () => void;
+  #timer: Timer | undefined;
+  #checks = 0;
+  #checkedId = 0;
+  #extraCount = 0;
+  /** The most writes that have waited since the last review. */
+  #peakCount = 0;
+  /** The average memory of a waiting write's call. */
+  #callBytes = 0;
+  #isRefusing = false;
+
+  constructor(
+    connection: Http2Connection<GrpcServerCall, RequestHead>,
+    limit: StreamLimit,
+    options: ServerOptions,
+    progress: WriteProgress,
+    announce: () => void,
+  ) {
+    this.#connection = connection;
+    this.#limit = limit;
+    this.#options = options;
+    this.#progress = progress;
+    this.#announce = announce;
+  }
+
+  /** True if the write that has just arrived has taken one of the streams that are kept for other calls. */
+  get refusesWrites(): boolean {
+    return this.#isRefusing && this.#connection.streamCount > this.#limit.base + this.#extraCount;
+  }
+
+  /** The memory of the extra streams that the client has not opened yet. It must not be promised to anybody else. */
+  get promisedBytes(): number {
+    if (this.#extraCount === 0) return 0;
+    const usedCount = Math.max(0, this.#connection.streamCount - this.#limit.base);
+    return Math.max(0, this.#extraCount - usedCount) * this.#callBytes;
+  }
+
+  noteOpened(): void {
+    if (this.#timer === undefined && this.#limit.isNearlyReachedAt(this.#connection.streamCount)) this.#arm();
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#setExtraCount(0);
+  }
+
+  #arm(): void {
+    this.#checkedId = this.#connection.lastStreamId;
+    this.#timer = this.#options.clock.setTimer(BACKLOG_CHECK_MS, () => this.#check());
+  }
+
+  #check(): void {
+    this.#timer = undefined;
+    const limit = this.#limit;
+    const { streamCount, lastStreamId } = this.#connection;
+    // At its limit, a client opens as many streams as have ended. Their IDs are two apart.
+    const isBlocked =
+      limit.isNearlyReachedAt(streamCount) && (lastStreamId - this.#checkedId) / 2 < BRISK_CALLS_PER_CHECK;
+    if (isBlocked || limit.isRaised) this.#adjust(isBlocked);
+    // Announcing a limit may have ended the connection.
+    if (this.#connection.closed) return;
+    if (limit.isRaised || limit.isNearlyReachedAt(streamCount)) this.#arm();
+    if (this.#extraCount > 0) this.#options.onHeld?.();
+  }
+
+  #adjust(isBlocked: boolean): void {
+    const { usual } = this.#limit;
+    const count = this.#countBacklog();
+    const before = this.#extraCount;
+    let wanted = before;
+    this.#peakCount = Math.max(this.#peakCount, count);
+    if (++this.#checks % (BACKLOG_REVIEW_MS / BACKLOG_CHECK_MS) === 0) {
+      wanted = Math.min(wanted, this.#peakCount * KEPT_FACTOR);
+      this.#peakCount = count;
+    }
+    if (isBlocked) wanted = Math.max(wanted, count * RAISED_FACTOR);
+    const extra = wanted === 0 ? 0 : this.#grant(wanted);
+    const isStalled = count > 0 && this.#progress.isStalled();
+    this.#isRefusing = isStalled && (this.#isRefusing || (isBlocked && extra <= before));
+    this.#setExtraCount(extra);
+    // Refused writes and the other calls need streams beyond those of the writes that have been taken.
+    if (this.#limit.setExtra(this.#isRefusing ? Math.max(extra + usual, count) : extra)) this.#announce();
+  }
+
+  /** Returns how many of the wanted extra streams the connection may have, with those that it has. */
+  #grant(wanted: number): number {
+    const spareCount = Math.min(
+      (this.#options.spareBytes?.() ?? 0) / this.#callBytes,
+      SERVER_EXTRA_STREAMS_MAX - this.#progress.extraStreamCount,
+    );
+    const count = Math.max(0, Math.min(wanted, this.#extraCount + spareCount, EXTRA_STREAMS_MAX));
+    return Math.floor(count / EXTRA_STREAMS_STEP) * EXTRA_STREAMS_STEP;
+  }
+
+  #setExtraCount(count: number): void {
+    this.#progress.extraStreamCount += count - this.#extraCount;
+    this.#extraCount = count;
+  }
+
+  /** Returns the number of small writes that wait for their results, or 0 if they are too few to block anything. */
+  #countBacklog(): number {
+    let count = 0;
+    let bytes = 0;
+    for (const call of this.#connection.streams()) {
+      if (!call.dispatched || call.finished || call.requestBytes > SMALL_REQUEST_BYTES_MAX) continue;
+      if (!this.#progress.isWrite(call.path)) continue;
+      count++;
+      bytes += call.ownBytes;
+    }
+    if (count < this.#limit.usual * BACKLOG_SHARE_MIN) return 0;
+    this.#callBytes = Math.ceil(bytes / count);
+    return count;
+  }
+}

@@ -1,0 +1,68 @@
+/**
+ * Tells whether the writes of a whole server have stalled. It counts completed writes and ignores how long each has waited,
+ * because writes also wait for seconds in a healthy server that many connections keep busy.
+ */
+import type { Clock } from '../../../base/platform/index.js';
+import { Status } from '../../../base/stdx/index.js';
+import type { CallCounters } from './call-counters.js';
+import { BACKLOG_REVIEW_MS, PROGRESS_WRITES_MIN } from './limits.js';
+
+/** With these codes a write was refused or given up. Any other code is its result. */
+const UNDONE: readonly number[] = [
+  Status.CANCELLED,
+  Status.UNKNOWN,
+  Status.DEADLINE_EXCEEDED,
+  Status.RESOURCE_EXHAUSTED,
+  Status.UNAVAILABLE,
+];
+
+export interface WriteProgressParts {
+  readonly clock: Pick<Clock, 'now'>;
+  readonly counters: CallCounters;
+  /** The paths of the methods that write. */
+  readonly paths: readonly string[];
+  /** Writes have stalled after so long with little progress. It must be longer than an election. */
+  readonly stallMs: number;
+  /** True if the server knows that more than an election is wrong, so that there is no need to wait so long. */
+  readonly isImpaired?: () => boolean;
+}
+
+export class WriteProgress {
+  /** The extra streams of all connections. Each one keeps its own part up to date. */
+  extraStreamCount = 0;
+  readonly #parts: WriteProgressParts;
+  #askedAt = Number.NEGATIVE_INFINITY;
+  /** When the writes last made enough progress, and how many were done then. */
+  #markedAt = 0;
+  #markedCount = 0;
+
+  constructor(parts: WriteProgressParts) {
+    this.#parts = parts;
+  }
+
+  isWrite(path: string): boolean {
+    return this.#parts.paths.includes(path);
+  }
+
+  /** Connections ask this regularly while many of their writes wait. A time in which none asks does not count as a stall. */
+  isStalled(): boolean {
+    const { clock, stallMs, isImpaired } = this.#parts;
+    const now = clock.now();
+    const doneCount = this.#doneCount();
+    if (now - this.#askedAt > BACKLOG_REVIEW_MS || doneCount - this.#markedCount >= PROGRESS_WRITES_MIN) {
+      this.#markedAt = now;
+      this.#markedCount = doneCount;
+    }
+    this.#askedAt = now;
+    return now - this.#markedAt >= stallMs || isImpaired?.() === true;
+  }
+
+  #doneCount(): number {
+    let sum = 0;
+    for (const [path, { handled }] of this.#parts.counters.methods()) {
+      if (!this.isWrite(path)) continue;
+      for (const [code, count] of handled.entries()) if (!UNDONE.includes(code)) sum += count;
+    }
+    return sum;
+  }
+}
