@@ -34,6 +34,9 @@ export const LIGHT_WRITE_LOAD_MAX = 500;
 export const LIGHT_LOAD_FACTOR = 1.75;
 /** The load is halved whenever a write takes longer than this, so that a slow disk causes no timeouts. */
 export const WRITE_LATENCY_MS_MAX = 500;
+/** If a write takes long even without load, less load cannot help. It may then take this many times as long, up to the limit. */
+export const UNLOADED_LATENCY_FACTOR = 2.5;
+export const SLOW_WRITE_LATENCY_MS_MAX = 2500;
 
 /** The cost of the reads in one event-loop iteration: as a rule, while light clients are active, and with theirs. */
 export const TURN_COST_MAX = 1000;

@@ -66,7 +66,25 @@ test('hundreds of light clients cannot pass without limit', () => {
 test('a slow disk narrows the gate for everybody', () => {
   const { fixture, write, respondAfter } = setUp();
   write(fixture.client(), 2 * WIDE);
-  assert.deepEqual([respondAfter(1000), respondAfter(1000)], [WIDE / 2, WIDE / 4]);
+  assert.deepEqual([respondAfter(3000), respondAfter(3000)], [WIDE / 2, WIDE / 4]);
+});
+
+test('the gate narrows if the load makes writes slow, and not if they are slow without it', () => {
+  for (const [firstMs, expected] of [
+    [100, WIDE / 2],
+    [800, WIDE],
+  ] as const) {
+    const { fixture, proposed, write } = setUp();
+    const respond = (count: number, ms: number): void => {
+      fixture.clock.advance(ms);
+      for (const waiter of proposed.splice(0, count)) waiter.reply(new Uint8Array(0), 0, 0);
+      fixture.clock.runDeferred();
+    };
+    write(fixture.client(), 3 * WIDE);
+    respond(WIDE / 2, firstMs);
+    respond(WIDE, 1000);
+    assert.equal(proposed.length, expected);
+  }
 });
 
 test('a write that waits too long is never proposed, and times out if there is no leader', () => {

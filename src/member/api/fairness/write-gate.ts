@@ -13,6 +13,8 @@ import {
   LIGHT_WRITE_LOAD_MAX,
   PROTECTED_LATENCY_SHARE,
   PROTECTED_WRITE_LOAD_MIN,
+  SLOW_WRITE_LATENCY_MS_MAX,
+  UNLOADED_LATENCY_FACTOR,
   WRITE_LATENCY_MS_MAX,
   WRITE_LOAD_MAX,
   WRITTEN_BYTES_PER_COST,
@@ -91,6 +93,9 @@ export class WriteGate {
   /** The one write whose latency is being measured, and when it passed. */
   #timed: Passed | undefined;
   #timedAt = 0;
+  /** True if that write had little load before it, and the latency of the last one that had. */
+  #isTimedUnloaded = false;
+  #unloadedMs = 0;
   #isScheduled = false;
   #waitsForLeader = false;
 
@@ -141,6 +146,7 @@ export class WriteGate {
     if (this.#timed === undefined && this.#load >= PROTECTED_WRITE_LOAD_MIN) {
       this.#timed = passed;
       this.#timedAt = this.#parts.clock.now();
+      this.#isTimedUnloaded = this.#load - cost < PROTECTED_WRITE_LOAD_MIN;
     }
     return passed;
   }
@@ -179,7 +185,9 @@ export class WriteGate {
 
   #noteLatency(ms: number): void {
     this.#timed = undefined;
-    const wide = ms > WRITE_LATENCY_MS_MAX ? this.#wide / 2 : this.#wide * 1.25;
+    if (this.#isTimedUnloaded) this.#unloadedMs = ms;
+    const slowMs = Math.min(SLOW_WRITE_LATENCY_MS_MAX, this.#unloadedMs * UNLOADED_LATENCY_FACTOR);
+    const wide = ms > Math.max(WRITE_LATENCY_MS_MAX, slowMs) ? this.#wide / 2 : this.#wide * 1.25;
     this.#wide = Math.min(this.#loadMax, Math.max(PROTECTED_WRITE_LOAD_MIN, wide));
     const narrow = Math.min(ms * 1000 * PROTECTED_LATENCY_SHARE, 2 * this.#narrow, this.#wide);
     this.#narrow = Math.max(PROTECTED_WRITE_LOAD_MIN, narrow);
