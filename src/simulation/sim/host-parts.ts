@@ -52,6 +52,8 @@ export interface SharedParts {
   readonly raft?: Omit<RaftChoices, 'trace'>;
   /** Returns the duration of a write, up to `msMax`. Default: a random one. */
   readonly writeMs?: (msMax: number) => number;
+  /** Returns the duration of a commit of the backend. Default: a random one, of up to three writes. */
+  readonly commitMs?: () => number;
   /** Receives errors from callbacks whose exceptions the member would otherwise treat as its own. */
   readonly fail: (error: Error) => void;
 }

@@ -111,8 +111,10 @@ export class SimHost implements ProgramHost {
     },
   };
   readonly #backendOptions: MemoryBackendOptions = {
-    schedule: (complete) =>
-      this.later(0.1 + this.parts.prng.float() * 3 * this.writeMsMax, 'commit', complete),
+    schedule: (complete) => {
+      const ms = this.parts.commitMs?.() ?? 0.1 + this.parts.prng.float() * 3 * this.writeMsMax;
+      this.later(ms, 'commit', complete);
+    },
   };
 
   constructor(parts: HostParts, settings: HostSettings) {
