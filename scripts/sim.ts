@@ -1,7 +1,7 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
- * N] [--users N] [--slice-keys N] [--autopilot] [--mistakes] [--backup] [--failover] [--light] [--twice] [--legacy]
- * [--impatient] [--limits] [--priorities] [--protocol-change] [--regressions]`.
+ * N] [--users N] [--slice-keys N] [--autopilot] [--mistakes] [--backup] [--failover] [--latency] [--light] [--twice]
+ * [--legacy] [--impatient] [--limits] [--priorities] [--protocol-change] [--regressions]`.
  *
  * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of
  * release 0.1, and with `--protocol-change` they migrate from it during the run. With `--slice-keys`, a
@@ -19,7 +19,8 @@ import { recordedRuns } from '../tests/simulated/sim/all-mutants.js';
 import { simulateBackup } from '../tests/simulated/sim/backup/backup-run.js';
 import { environment } from '../tests/simulated/sim/environment.js';
 import { simulateFailover } from '../tests/simulated/sim/failover/failover-run.js';
-import { parseSimOptions } from './simulator/options.js';
+import { simulateLatency } from '../tests/simulated/sim/latency/latency-run.js';
+import { parseSimOptions, type SimOptions } from './simulator/options.js';
 import { count, noTotals, reportTotals } from './simulator/totals.js';
 import { runWorkers } from './simulator/workers.js';
 
@@ -34,6 +35,7 @@ interface Job {
   readonly mistakes?: boolean;
   readonly backup?: boolean;
   readonly failover?: boolean;
+  readonly latency?: boolean;
   readonly impatient?: boolean | undefined;
   readonly limits?: boolean | undefined;
   readonly priorities?: boolean | undefined;
@@ -53,6 +55,7 @@ function sourceVersion(): string {
 function printReplay(job: Job, hash?: string): void {
   if (job.backup) return console.log(`replay: npm run sim -- --seed ${job.seed} --backup`);
   if (job.failover) return console.log(`replay: npm run sim -- --seed ${job.seed} --failover`);
+  if (job.latency) return console.log(`replay: npm run sim -- --seed ${job.seed} --latency`);
   if (job.mistakes) return console.log(`replay: npm run sim -- --seed ${job.seed} --mistakes`);
   if (job.impatient === false) return console.log('replay: npm run sim -- --regressions');
   const { seed, minutes, leaseClients = 0, guests = 0, sliceKeys = 0, protocol = 'etcd' } = job;
@@ -75,6 +78,7 @@ function printReplay(job: Job, hash?: string): void {
 
 function run(job: Job): Promise<SimulationResult> {
   if (job.failover) return simulateFailover(job.seed);
+  if (job.latency) return simulateLatency(job.seed);
   return job.backup ? simulateBackup(job.seed) : simulate({ ...job, ...environment });
 }
 
@@ -85,14 +89,20 @@ function printFailure(job: Job, result: SimulationResult): void {
   printReplay(job, result.hash);
 }
 
+/** Describes the seeds in the summary. */
+function kindOf(options: SimOptions): string {
+  if (options.failover) return 'of one incident each';
+  if (options.latency) return 'on slow disks and links';
+  if (options.backup) return 'with a backup';
+  if (options.mistakes) return 'with mistakes';
+  return `of ${options.regressions ? 'their' : options.minutes} simulated minutes`;
+}
+
 async function main(): Promise<number> {
   const started = Date.now();
   const options = parseSimOptions(process.argv, started);
   const { first, seeds, minutes, leaseClients, guests, sliceKeys, protocol } = options;
-  const special = options.backup ? 'with a backup' : options.mistakes ? 'with mistakes' : undefined;
-  const kind = options.failover
-    ? 'of one incident each'
-    : (special ?? `of ${options.regressions ? 'their' : minutes} simulated minutes`);
+  const kind = kindOf(options);
   if (options.workers > 1) {
     const totals = await runWorkers(fileURLToPath(import.meta.url), options);
     if (totals === undefined) return 1;
@@ -111,6 +121,7 @@ async function main(): Promise<number> {
         mistakes: options.mistakes,
         backup: options.backup,
         failover: options.failover,
+        latency: options.latency,
         impatient: options.impatient || undefined,
         limits: options.limits || undefined,
         priorities: options.priorities || undefined,

@@ -13,6 +13,7 @@ export interface SimOptions {
   readonly mistakes: boolean;
   readonly backup: boolean;
   readonly failover: boolean;
+  readonly latency: boolean;
   readonly impatient: boolean;
   readonly limits: boolean;
   readonly priorities: boolean;
@@ -35,7 +36,9 @@ function numberOf(argv: readonly string[], name: string, otherwise: number): num
 
 export function parseSimOptions(argv: readonly string[], now: number): SimOptions {
   const seeds = Math.floor(numberOf(argv, 'seeds', 1));
-  const mode = ['--autopilot', '--mistakes', '--backup', '--failover'].find((flag) => argv.includes(flag));
+  const mode = ['--autopilot', '--mistakes', '--backup', '--failover', '--latency'].find((flag) =>
+    argv.includes(flag),
+  );
   if (mode !== undefined && (argv.includes('--legacy') || argv.includes('--protocol-change'))) {
     throw new Error(`${mode} needs etcd's protocol`);
   }
@@ -50,6 +53,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     mistakes: argv.includes('--mistakes'),
     backup: argv.includes('--backup'),
     failover: argv.includes('--failover'),
+    latency: argv.includes('--latency'),
     impatient: argv.includes('--impatient'),
     limits: argv.includes('--limits'),
     priorities: argv.includes('--priorities'),
@@ -76,6 +80,7 @@ export function partOf(options: SimOptions, first: number, seeds: number): strin
   if (options.mistakes) words.push('--mistakes');
   if (options.backup) words.push('--backup');
   if (options.failover) words.push('--failover');
+  if (options.latency) words.push('--latency');
   if (options.impatient) words.push('--impatient');
   if (options.limits) words.push('--limits');
   if (options.priorities) words.push('--priorities');

@@ -43,6 +43,14 @@ export class Client {
     return this.#call('KV/Put', wire.PutRequest, wire.PutResponse, fields);
   }
 
+  /** Puts empty values in one transaction. */
+  putAll(keys: readonly string[]) {
+    const success = keys.map((key) =>
+      wire.RequestOp.create({ requestPut: wire.PutRequest.create({ key: encodeUtf8(key) }) }),
+    );
+    return this.#call('KV/Txn', wire.TxnRequest, wire.TxnResponse, { success });
+  }
+
   async get(key: string, revision = 0): Promise<string | undefined> {
     const { kvs } = await this.#call('KV/Range', wire.RangeRequest, wire.RangeResponse, {
       key: encodeUtf8(key),

@@ -12,6 +12,7 @@ export interface ClusterMutant {
     readonly mistakes?: boolean;
     readonly backup?: boolean;
     readonly failover?: boolean;
+    readonly latency?: boolean;
     readonly impatient?: boolean;
     readonly limits?: boolean;
     readonly light?: boolean;

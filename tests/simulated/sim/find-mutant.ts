@@ -5,6 +5,7 @@ import { drawPlan } from '../../../src/simulation/sim/mistakes/plan.js';
 import type { ClusterMutant } from './cluster-mutants.js';
 import { environment } from './environment.js';
 import { INCIDENT_NAMES } from './failover/failover-run.js';
+import { SITUATIONS } from './latency/plan.js';
 import type { Mutant } from './mutants.js';
 import { type PatchedSimulator, patchedSimulator, withPatches } from './patched-simulator.js';
 
@@ -25,6 +26,7 @@ export interface Search {
   readonly mistakes?: boolean;
   readonly backup?: boolean;
   readonly failover?: boolean;
+  readonly latency?: boolean;
   readonly impatient?: boolean;
   readonly limits?: boolean;
   readonly light?: boolean;
@@ -48,11 +50,12 @@ function isAlike(seed: number, recorded: number): boolean {
   );
 }
 
-function* seedsOf({ first, recorded, mistakes, failover }: Search): Generator<number> {
+function* seedsOf({ first, recorded, mistakes, failover, latency }: Search): Generator<number> {
   if (typeof recorded === 'number') yield recorded;
   for (let seed = first; ; seed++) {
     if (mistakes && !isAlike(seed, first)) continue;
     if (failover && (seed - first) % INCIDENT_NAMES.length !== 0) continue;
+    if (latency && (seed - first) % SITUATIONS.length !== 0) continue;
     yield seed;
   }
 }

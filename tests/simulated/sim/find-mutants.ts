@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util';
 import { MUTANT_MINUTES, PATCHING_MUTANTS, RECORD, readRecordedSeeds } from './all-mutants.js';
 import { INCIDENT_NAMES } from './failover/failover-run.js';
 import { type Finding, findClusterMutant, findMutant, type Search } from './find-mutant.js';
+import { SITUATIONS } from './latency/plan.js';
 import { MUTANTS } from './mutants.js';
 
 const { values } = parseArgs({
@@ -23,8 +24,8 @@ const { values } = parseArgs({
   },
 });
 
-/** A multiple of the number of incidents, so that each round of a failover mutant plays the same one. */
-const ROUND_SEEDS = 40 * INCIDENT_NAMES.length;
+/** A multiple of the number of incidents and of situations, so that each round of a mutant plays the same one. */
+const ROUND_SEEDS = 5 * SITUATIONS.length * INCIDENT_NAMES.length;
 
 const recordedSeeds = readRecordedSeeds();
 

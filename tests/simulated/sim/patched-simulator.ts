@@ -10,6 +10,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { simulate } from '../../../src/simulation/sim/index.js';
 import type { simulateBackup } from './backup/backup-run.js';
 import type { simulateFailover } from './failover/failover-run.js';
+import type { simulateLatency } from './latency/latency-run.js';
 
 export interface Patch {
   /** Below `src`, without its extension. */
@@ -102,7 +103,7 @@ function loadPatched<T>(patches: readonly Patch[], entry: string): Promise<T> {
 /** Loads the simulator for this kind of run over the patched product. */
 export async function patchedSimulator(
   patches: readonly Patch[],
-  { backup, failover }: { readonly backup?: boolean; readonly failover?: boolean },
+  { backup, failover, latency }: Partial<Record<'backup' | 'failover' | 'latency', boolean>>,
 ): Promise<PatchedSimulator> {
   if (backup) {
     const run = await loadPatched<{ simulateBackup: typeof simulateBackup }>(
@@ -117,6 +118,13 @@ export async function patchedSimulator(
       'tests/simulated/sim/failover/failover-run.js',
     );
     return { simulate: async ({ seed }) => run.simulateFailover(seed) };
+  }
+  if (latency) {
+    const run = await loadPatched<{ simulateLatency: typeof simulateLatency }>(
+      patches,
+      'tests/simulated/sim/latency/latency-run.js',
+    );
+    return { simulate: async ({ seed }) => run.simulateLatency(seed) };
   }
   return loadPatched(patches, 'src/simulation/sim/index.js');
 }
