@@ -25,7 +25,8 @@
  * and a round of heartbeats, 4 R in all. The entries up to that index are on their way, so its member has stored them 3 F later.
  *
  * A renewal waits briefly for its batch, may have to open a connection to the leader (R), and is forwarded (R). The leader confirms it like
- * a read of its own (2 R + 3 L). It logs the first renewal of a lease, which adds a write.
+ * a read of its own (2 R + 3 L). It logs the first renewal of a lease, which adds a write. A follower gives up on a forwarded
+ * renewal that a stall has held up, and repeats it at its next tick.
  *
  * The leader notices an expired lease at its next tick, and revokes it with a write.
  */
@@ -57,7 +58,8 @@ export function boundsOf(plan: Plan, member: number): Bounds {
   return {
     write,
     read: 4 * roundTripMs + 3 * neededMs + SLACK_MS,
-    renewal: BATCH_PAUSE_MS + 4 * roundTripMs + 3 * leaderMs + write,
+    renewal:
+      BATCH_PAUSE_MS + 4 * roundTripMs + 3 * leaderMs + write + (stall === undefined ? 0 : HEARTBEAT_MS),
     expiry: HEARTBEAT_MS + write,
   };
 }

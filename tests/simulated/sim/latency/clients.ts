@@ -4,10 +4,11 @@ import { demand, Violation } from '../../../../src/simulation/sim/violation.js';
 import { Client } from '../../scenarios/client.js';
 import { type Bounds, boundsOf } from './bounds.js';
 import type { LatencyCluster } from './cluster.js';
+import { HEARTBEAT_MS } from './plan.js';
 
 /** The shortest that a member grants. */
 export const SHORT_TTL_SECONDS = 2;
-/** Outlasts every stall. */
+/** Outlasts a handover. */
 const LONG_TTL_SECONDS = 10;
 const KEYS = 20;
 
@@ -51,9 +52,10 @@ export class Clients {
     this.#isVictim = member === 0 && cluster.plan.stall?.ofAll === false;
   }
 
-  /** Grants the lease that {@link renew} keeps alive. */
+  /** Grants the lease that {@link renew} keeps alive. It must also survive a stall of all disks that is longer than its TTL. */
   async holdLease(): Promise<void> {
-    await this.#grant(this.#heldLease, LONG_TTL_SECONDS);
+    const isShort = this.#cluster.plan.stall?.ofAll === true;
+    await this.#grant(this.#heldLease, isShort ? SHORT_TTL_SECONDS : LONG_TTL_SECONDS);
   }
 
   async put(valueBytes: number): Promise<void> {
@@ -92,7 +94,10 @@ export class Clients {
     const exists = (): boolean => this.#host.process!.member.machine.lessor.has(id);
     await this.#cluster.sleepUntil(askedAt + ttlMs - 1);
     demand(exists(), () => `a lease ended on ${this.#host.name} before its TTL`);
-    await this.#cluster.sleepUntil(this.#deadline(endsAt, this.#bounds.expiry));
+    // The time in which nobody could have renewed the lease need not count towards its TTL.
+    const { from, to } = this.#outage;
+    const stalledMs = askedAt < to && endsAt > from ? to - from + HEARTBEAT_MS : 0;
+    await this.#cluster.sleepUntil(this.#deadline(endsAt + stalledMs, this.#bounds.expiry));
     demand(
       !exists(),
       () => `a lease still existed on ${this.#host.name} ${(queue.now - endsAt).toFixed(0)} ms after its TTL`,

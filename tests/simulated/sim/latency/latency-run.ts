@@ -113,7 +113,9 @@ class LatencyRun {
     this.#repeat(loadFrom, end, putIntervalMs, () => clients.put(valueBytes));
     this.#repeat(loadFrom, end, 5 * putIntervalMs, () => clients.read());
     this.#repeat(loadFrom, end, loadMs / 20, () => clients.renew());
-    // A new leader extends all leases. The others are granted early enough to end under load.
+    // The holder renews from the start, and never pauses for more than a third of the shortest TTL.
+    this.#repeat(this.#cluster.queue.now, end, (SHORT_TTL_SECONDS * 1000) / 6, () => clients.renew());
+    // A new leader extends all leases. Otherwise they are granted early enough to end under load.
     if (this.#plan.stall?.ofAll === false) return;
     const from = loadFrom - SHORT_TTL_SECONDS * 1000;
     this.#repeat(from, from + loadMs, loadMs / 4, () => clients.abandonLease());
