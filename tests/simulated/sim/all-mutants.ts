@@ -6,6 +6,7 @@ import { CLUSTER_MUTANTS, type ClusterMutant, LEGACY_MUTANTS } from './cluster-m
 import { DAMAGE_MUTANTS } from './damage-mutants.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { FAILOVER_MUTANTS } from './failover-mutants.js';
+import { LATENCY_MUTANTS } from './latency-mutants.js';
 import { LIMIT_MUTANTS } from './limit-mutants.js';
 import { LOCK_MUTANTS } from './lock-mutants.js';
 import { MISTAKE_MUTANTS } from './mistake-mutants.js';
@@ -33,6 +34,7 @@ export const PATCHING_MUTANTS: Readonly<Record<'etcd' | 'legacy', readonly Clust
     ...MISTAKE_MUTANTS,
     ...BACKUP_MUTANTS,
     ...FAILOVER_MUTANTS,
+    ...LATENCY_MUTANTS,
     ...PRIORITY_MUTANTS,
     ...RENEWAL_MUTANTS,
   ],

@@ -1,0 +1,46 @@
+/** Leaders that are unfair, or that hand over at the wrong time. Each names the situation that reveals it. */
+import type { ClusterMutant } from './cluster-mutants.js';
+import { SITUATIONS, type Situation } from './latency/plan.js';
+import type { Patch } from './patched-simulator.js';
+
+const STALLED = 'member/server/handover/stalled-leader';
+
+function mutant(name: string, situation: Situation, ...patches: Patch[]): ClusterMutant {
+  const seed = SITUATIONS.length + SITUATIONS.indexOf(situation);
+  return { name: `latency: ${name}`, patches, clients: { latency: true }, seed };
+}
+
+export const LATENCY_MUTANTS: readonly ClusterMutant[] = [
+  // As in release 0.8, the leader's own proposals wait for an idle log, and forwarded ones keep it busy.
+  mutant(
+    'forwarded writes starve the leader’s own',
+    'the disks are equal',
+    {
+      file: 'member/server/request-batcher',
+      find: '#propose(bytesMax) {',
+      replace:
+        "#propose(bytesMax) { if (this.#parts.node.role === 'leader' && this.#parts.writer.busy) return;",
+    },
+    {
+      file: 'member/server/member',
+      find: 'this.#parts.publication.noteDurable();',
+      replace: 'this.#parts.publication.noteDurable(); this.#parts.batcher.schedule();',
+    },
+  ),
+  // As in release 0.8, any voter counts as a successor.
+  mutant('the leader hands over when all disks stall', 'all disks stall', {
+    file: STALLED,
+    find: 'logMs, this.#withBetterLog(now)',
+    replace: 'logMs, this.#otherVoters()',
+  }),
+  mutant('a leader whose log alone stalls stays', 'the disk of the leader stalls', {
+    file: STALLED,
+    find: 'logMs >= electionMs &&',
+    replace: 'false &&',
+  }),
+  mutant('a leader whose backend alone stalls stays', 'the backend of the leader stalls', {
+    file: STALLED,
+    find: 'if (backendMs < electionMs)',
+    replace: 'if (true)',
+  }),
+];
