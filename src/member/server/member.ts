@@ -354,7 +354,7 @@ export class Member {
     reads.reask(now - READ_RETRY_MS);
     const backendMs = batcher.waitsForBackend ? this.maintenance.stalledMs(now) : 0;
     leadership.tick(now, this.requestTimeoutMs, { logMs: writer.stalledMs(now), backendMs });
-    this.leases.tick();
+    this.leases.tick(this.commitIndex);
     if (this.isReady) this.storageChecks.tick();
     writer.sealWhenIdle();
     if (this.#node.hasUpdate()) this.#process();

@@ -43,4 +43,12 @@ export const LATENCY_MUTANTS: readonly ClusterMutant[] = [
     find: 'if (backendMs < electionMs)',
     replace: 'if (true)',
   }),
+  {
+    ...mutant('leases run out while the leader cannot renew them', 'all disks stall', {
+      file: 'member/server/lease/lease-keeper',
+      find: '|| isStuck',
+      replace: '',
+    }),
+    seed: 45,
+  },
 ];

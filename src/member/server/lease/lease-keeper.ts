@@ -67,6 +67,9 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
   #primaryTerm = 0;
   #leader = NOBODY;
   #changesSeen = 0;
+  /** The applied and the commit index at the last tick. */
+  #appliedIndex = 0;
+  #commitIndex = 0;
   #isFlushScheduled = false;
   #isStopped = false;
   /** All unsettled requests. */
@@ -152,10 +155,15 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
   }
 
   /** Called at each tick of the member. */
-  tick(): void {
+  tick(commitIndex = 0): void {
     const now = this.#parts.clock.now();
-    // The lease clock ignores long gaps between readings, so it must be read even when nothing needs the time.
-    this.#leaseClock.read(now);
+    const { appliedIndex } = this.machine;
+    // Renewals wait until the committed entries are applied, so no lease may run out while that makes no progress.
+    const isStuck = appliedIndex === this.#appliedIndex && appliedIndex < this.#commitIndex;
+    this.#appliedIndex = appliedIndex;
+    this.#commitIndex = commitIndex;
+    // This also reads the clock, which ignores long gaps between readings.
+    this.#leaseClock.hold(this.#leader === NOBODY || isStuck, now);
     this.#checkForEtcdMembers();
     this.#notices.scan();
     for (const query of this.#forwarded) if (query.isSettled) this.#forwarded.delete(query);
