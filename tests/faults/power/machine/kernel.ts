@@ -14,7 +14,8 @@ const mountCall = libc.func('int mount(str, str, str, unsigned long, str)');
 const umountCall = libc.func('int umount(str)');
 const ioctl = libc.func('int ioctl(int, unsigned long, void *)');
 
-function check(result: number, what: string): number {
+/** Throws if a system call has failed. */
+export function check(result: number, what: string): number {
   if (result < 0) throw new Error(`${what}: ${getSystemErrorName(-koffi.errno())}`);
   return result;
 }

@@ -1,12 +1,12 @@
 /** Real file systems on recorded disks. It needs a mount namespace of its own, whose end removes all that it sets up. */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { eventually } from '../../../support/harness/wait.js';
 import type { Cut, DiskCommand, Disks } from './disks.js';
 import type { FileSystem } from './file-systems.js';
+import { startFuseServer } from './fuse.js';
 import { attachLoop, type LoopDevice, mount, unmount } from './kernel.js';
 
 /** One for each of three members, and one for a log. */
@@ -28,17 +28,9 @@ export class Machine {
   #system: FileSystem | undefined;
 
   static async open(folder: string): Promise<Machine> {
-    const fuse = fs.openSync('/dev/fuse', 'r+');
-    // The server must not share the mounts. If it were the last process to end, it would unmount them and wait for itself forever.
-    const program = [process.execPath, join(import.meta.dirname, 'serve-disks.js')];
-    const server = spawn('unshare', ['--mount', ...program], { stdio: ['pipe', 'pipe', 'inherit', fuse] });
-    server.on('exit', () => process.exit(1));
-    await once(server.stdout!, 'data');
+    const mountDisks = await startFuseServer(join(import.meta.dirname, 'serve-disks.js'));
     mount('power', folder, 'tmpfs');
-    fs.mkdirSync(join(folder, 'fuse'));
-    mount('power', join(folder, 'fuse'), 'fuse', `fd=${fuse},rootmode=40000,user_id=0,group_id=0`);
-    fs.closeSync(fuse);
-    await once(server.stdin!.end(), 'finish');
+    await mountDisks(join(folder, 'fuse'));
     return new Machine(folder);
   }
 

@@ -5,7 +5,7 @@ import { findInPath } from '../../../support/harness/programs.js';
 /** Arguments of `setpriv` for a command whose mounts, ports and processes end with it or with its parent, even after SIGKILL. */
 export const ISOLATED = '--pdeathsig KILL unshare --mount --net --pid --kill-child --mount-proc'.split(' ');
 
-/** Why this machine cannot run power cuts, if it cannot. */
+/** Why this machine cannot have disks over FUSE in namespaces, if it cannot. */
 export function machineObstacle(): string | undefined {
   if (process.platform !== 'linux') return 'they need Linux';
   if (process.getuid?.() !== 0) return 'they need root';
