@@ -3,21 +3,28 @@
  *
  * usage: npm run bench:steady -- [--loads NAME,...] [--contenders etcd,quoin,NAME=CHECKOUT] [--rounds 3] [--together]
  *                                [--seconds N] [--period N] [--keys N] [--etcd PATH] [--out FOLDER]
- *        npm run bench:steady -- --report FOLDER
+ *        npm run bench:steady -- --cloud [--loads NAME,...] [--disks volume,equal-syncs] [--flush-ms 4,10] [--round-trip-ms 2]
+ *                                [--contenders ...] [--rounds 3] [--seconds N] [--megabytes 30] [--etcd PATH] [--out FOLDER]
+ *        npm run bench:steady -- [--cloud] --report FOLDER
+ *
+ * `--cloud` selects other loads, which run on slow disks and links with clients on all members.
  */
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { benchCloud } from './cloud/command.js';
 import { hasFailed, steadyFigures } from './steady/figures.js';
 import { DEFAULT_LOADS, LOADS, type Load, SEED } from './steady/loads.js';
 import { measureSteady } from './steady/measure.js';
 import { plotSteady } from './steady/plots.js';
-import { findProgram } from './steady/programs.js';
+import { findContenders } from './steady/programs.js';
 import { formatReport, formatRun } from './steady/report.js';
 import { readRuns } from './steady/runs.js';
 
+const isCloud = process.argv.includes('--cloud');
 const { values: flags } = parseArgs({
+  args: isCloud ? [] : process.argv.slice(2),
   options: {
     loads: { type: 'string', default: DEFAULT_LOADS.map(({ name }) => name).join() },
     contenders: { type: 'string', default: 'etcd,quoin' },
@@ -56,9 +63,7 @@ function loadOf(name: string): Load {
 /** Returns the folder of the runs. */
 async function measure(): Promise<string> {
   const [loads, rounds] = [flags.loads.split(',').map(loadOf), countOf('rounds', 3)];
-  const programs = flags.contenders.split(',').map((each) => findProgram(each, flags.etcd));
-  if (new Set(programs.map(({ name }) => name)).size < programs.length)
-    throw new Error('--contenders has a name twice');
+  const programs = findContenders(flags.contenders, flags.etcd);
   const folder = flags.out ?? mkdtempSync(join(tmpdir(), 'steady-runs-'));
   for (const { name, build } of programs) console.error(`${name}: ${build}`);
   console.error(`Seed ${SEED}. The runs, the report and the plots go to ${folder}.`);
@@ -88,9 +93,10 @@ function report(folder: string): void {
 }
 
 // The harness kills the members and removes their data on an exit, but not on a signal.
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1));
 try {
-  report(flags.report ?? (await measure()));
+  if (isCloud) await benchCloud();
+  else report(flags.report ?? (await measure()));
 } catch (error) {
   console.error(`bench:steady: ${error instanceof Error ? error.message : String(error)}`);
   process.exit(1);

@@ -9,6 +9,7 @@ export async function fill(
   count: number,
   perTransaction: number,
   putOf: (i: number) => Pick<PutRequest, 'key' | 'value'>,
+  clients = CLIENTS,
 ): Promise<void> {
   let next = 0;
   const client = async (): Promise<void> => {
@@ -19,5 +20,5 @@ export async function fill(
       await call(connection, TXN, { success });
     }
   };
-  await Promise.all(Array.from({ length: CLIENTS }, client));
+  await Promise.all(Array.from({ length: clients }, client));
 }

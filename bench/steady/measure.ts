@@ -1,9 +1,8 @@
 /** Runs the loads round by round, and saves each run as soon as it ends. */
 import { mkdirSync } from 'node:fs';
-import { setFlagsFromString } from 'node:v8';
-import { boundYoungGeneration } from '../../src/host/node/runtime/young-generation.js';
 import { sleep } from '../../tests/support/harness/index.js';
 import { describeMachine } from '../process-usage.js';
+import { quietCollections } from './collections.js';
 import type { Load } from './loads.js';
 import type { Program } from './programs.js';
 import { type Run, saveRun } from './runs.js';
@@ -37,12 +36,6 @@ async function runAtOnce(plan: Plan, load: Load, programs: readonly Program[], r
   } finally {
     await Promise.all(trials.map((trial) => trial.close()));
   }
-}
-
-/** By default V8 marks this process's heap every few seconds, and the pauses would count as the members' latency. */
-function quietCollections(): void {
-  boundYoungGeneration(() => 8 * 1024 * 1024);
-  setFlagsFromString('--heap-growing-percent=1000');
 }
 
 export async function measureSteady(plan: Plan): Promise<void> {

@@ -59,3 +59,11 @@ export function findProgram(contender: string, etcd: string | undefined): Progra
   const path = programAt(given, 'bin/quoin');
   return { name, path, build: describeQuoin(path) };
 }
+
+/** `list` is the value of `--contenders`. */
+export function findContenders(list: string, etcd: string | undefined): Program[] {
+  const programs = list.split(',').map((each) => findProgram(each, etcd));
+  if (new Set(programs.map(({ name }) => name)).size < programs.length)
+    throw new Error('--contenders has a name twice');
+  return programs;
+}

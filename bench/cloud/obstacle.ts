@@ -1,0 +1,17 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { fileSystemObstacle, machineObstacle } from '../../tests/faults/power/machine/obstacle.js';
+import type { Setting } from './runs.js';
+
+function seccompObstacle(): string | undefined {
+  if (process.arch !== 'x64' && process.arch !== 'arm64') return 'they need x64 or arm64';
+  const probe = [join(import.meta.dirname, 'delay-syncs.js'), '0', 'syncs', 'sleep', '0.1'];
+  return spawnSync(process.execPath, probe, { stdio: 'ignore' }).status === 0
+    ? undefined
+    : "they need seccomp's notifications, as in Linux 5.19";
+}
+
+/** Why this machine cannot run the loads on such disks, if it cannot. */
+export function cloudObstacle(disks: Setting['disks']): string | undefined {
+  return machineObstacle() ?? (disks === 'volume' ? fileSystemObstacle('ext4') : seccompObstacle());
+}
