@@ -31,7 +31,7 @@ export interface Layout {
 /** Without the second flag, a change of members waits until all have been connected for five seconds. */
 const FLAGS = ['--log-level=error', '--strict-reconfig-check=false'];
 
-export function connectTo({ clientPort }: MemberProcess): Promise<LoadConnection> {
+function connectTo({ clientPort }: MemberProcess): Promise<LoadConnection> {
   return connectForLoad({ host: '127.0.0.1', port: clientPort });
 }
 

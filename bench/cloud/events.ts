@@ -1,13 +1,12 @@
 /** What happens to a cluster while the open loop runs. Each event returns its own figures. */
-import { call, PUT, TXN } from '../../src/clients/bench/index.js';
+import { PUT, TXN } from '../../src/clients/bench/index.js';
 import { LEASE_METHODS, LOCK_METHODS } from '../../src/clients/client/index.js';
 import { type Client, connect } from '../../src/programs/exports/client.js';
 import { Compare, CompareTarget, PutRequest, RequestOp } from '../../src/rpc/wire/index.js';
-import { eventually, type MemberProcess, sleep } from '../../tests/support/harness/index.js';
-import { Services } from '../leases/services.js';
+import { eventually, type MemberProcess } from '../../tests/support/harness/index.js';
 import type { Figures } from '../paired-loads.js';
 import { fill } from '../recovery/fill.js';
-import { type Cluster, connectTo } from './cluster.js';
+import type { Cluster } from './cluster.js';
 import type { Setting } from './runs.js';
 import { type Traffic, VALUE } from './traffic.js';
 
@@ -19,16 +18,10 @@ export interface Scene {
 
 /** A joiner needs a snapshot once the log has more entries than this. */
 export const SNAPSHOT_COUNT = 10_000;
-const LEASES = 10_000;
-const LEASE_TTL_SECONDS = 10;
-const LEASE_CONNECTIONS_PER_MEMBER = 7;
-const EXPIRY_POLL_MS = 250;
 const LOCKERS_PER_MEMBER = 2;
 const LOCK_TIMEOUT_MS = 20_000;
 const UPDATERS_PER_MEMBER = 10;
 const EVENT_TIMEOUT_MS = 60_000;
-
-const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 
 async function durationOf(work: () => Promise<unknown>): Promise<Figures> {
   const beganMs = performance.now();
@@ -90,10 +83,9 @@ export async function backUp({ cluster }: Scene): Promise<Figures> {
 }
 
 export async function killLeader({ cluster, traffic }: Scene): Promise<Figures> {
-  const killedAtMs = performance.now();
   const stopped = cluster.stop(cluster.leader, 'SIGKILL');
-  const sentAtMs = performance.now();
-  await eventually(() => traffic.lastPutDueMs > sentAtMs, EVENT_TIMEOUT_MS);
+  const killedAtMs = performance.now();
+  await eventually(() => traffic.lastPutDueMs > killedAtMs, EVENT_TIMEOUT_MS);
   const figures = { 'until a new put succeeds, ms': performance.now() - killedAtMs };
   await stopped;
   return figures;
@@ -106,43 +98,6 @@ export function restartAll({ cluster }: Scene): Promise<Figures> {
       await cluster.start(member);
     }
   });
-}
-
-/** The clients of each member grant their share of the leases, renew them for the run's seconds, and then let them expire. */
-export async function holdLeases({ cluster, traffic, setting }: Scene): Promise<Figures> {
-  const { members, leader } = cluster;
-  const countLeases = async (): Promise<number> =>
-    (await call(cluster.connectionOf(leader), LEASE_METHODS.leases, {})).leases.length;
-  const holders = members.map(
-    (_, i) => new Services(Math.floor((LEASES + i) / members.length), LEASE_TTL_SECONDS),
-  );
-  const stopRenewing = (): void => {
-    for (const holder of holders) holder.stop();
-  };
-  const beganMs = performance.now();
-  await Promise.all(
-    members.map(async (member, i) => {
-      const connections = Array.from({ length: LEASE_CONNECTIONS_PER_MEMBER }, () => connectTo(member));
-      holders[i]!.latency = traffic.timesOf('renewal', member);
-      await holders[i]!.start(await connectTo(member), await Promise.all(connections));
-    }),
-  ).catch((error) => {
-    stopRenewing();
-    throw error;
-  });
-  const grantSeconds = (performance.now() - beganMs) / 1000;
-  await sleep(setting.seconds * 1000);
-  stopRenewing();
-  const lastExpiryMs = performance.now() + LEASE_TTL_SECONDS * 1000;
-  const held = await countLeases();
-  await sleep(lastExpiryMs - performance.now());
-  while ((await countLeases()) > 0) await sleep(EXPIRY_POLL_MS);
-  return {
-    'grants per second': LEASES / grantSeconds,
-    'broken renewal streams': sum(holders.map(({ endedStreams }) => endedStreams)),
-    'leases lost while renewed': LEASES - held,
-    'lateness of the last expiry, ms': performance.now() - lastExpiryMs,
-  };
 }
 
 /** Runs closed loops on every member for the run's seconds, and returns their rate. `prepare` returns one client's request. */
@@ -159,7 +114,7 @@ async function rateOf(
   const counts = await Promise.all(
     homes.map((member, i) => traffic.repeat(kind, member, requests[i]!, untilMs)),
   );
-  return { [`${kind}s per second`]: (1000 * sum(counts)) / (performance.now() - beganMs) };
+  return { [`${kind}s per second`]: (1000 * counts.reduce((a, b) => a + b)) / (performance.now() - beganMs) };
 }
 
 /** All clients want the same lock, and release it at once. */

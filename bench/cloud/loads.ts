@@ -2,6 +2,7 @@
 import type { Figures } from '../paired-loads.js';
 import type { Layout } from './cluster.js';
 import * as events from './events.js';
+import { holdLeases } from './leases.js';
 
 export interface Load extends Layout {
   readonly name: string;
@@ -46,7 +47,7 @@ export const LOADS: readonly Load[] = [
   { ...EVENT, name: 'backup', prepare: events.fillStore, play: events.backUp },
   { ...EVENT, name: 'killed-leader', losesRequests: true, play: events.killLeader },
   { ...EVENT, name: 'rolling-restart', play: events.restartAll },
-  { ...EVENT, name: 'leases', play: events.holdLeases },
+  { ...EVENT, name: 'leases', play: holdLeases },
   { ...EVENT, name: 'locks', play: events.contendForLock },
   { ...EVENT, name: 'transactions', play: events.transact },
   { ...EVENT, name: 'five-members', members: [...THREE, 'contender', 'contender'] },

@@ -3,10 +3,8 @@ import { median } from '../samples.js';
 import { hasFailed, type Latency, type Run, type Setting } from './runs.js';
 
 const PERCENTILES = ['p50', 'p99', 'max'] as const;
-const [KINDS, CLIENTS] = [
-  ['put', 'get'],
-  ['leader', 'followers', 'all'],
-];
+const KINDS = ['put', 'get', 'grant'];
+const CLIENTS = ['leader', 'followers', 'all'];
 const REASON_CHARACTERS_MAX = 400;
 
 const unique = <T>(values: readonly T[]): T[] => [...new Set(values)];

@@ -12,7 +12,7 @@ import type { Latency } from './runs.js';
 export const VALUE = randomBytes(1000);
 const KEYS = Array.from({ length: 5000 }, (_, i) => Buffer.from(`load/${i}`));
 const [PUTS_PER_SECOND, GETS_PER_SECOND] = [600, 200];
-const TIMEOUT_MS = 5000;
+export const TIMEOUT_MS = 5000;
 /** Keeps a closed loop from spinning while its requests fail at once. */
 const PAUSE_AFTER_FAILURE_MS = 100;
 
@@ -56,7 +56,7 @@ export class Traffic {
   ): Promise<number> {
     let count = 0;
     while (!this.#isStopped && performance.now() < untilMs) {
-      if (await this.#time(kind, member, performance.now(), send)) count++;
+      if (await this.time(kind, member, send)) count++;
       else await sleep(PAUSE_AFTER_FAILURE_MS);
     }
     return count;
@@ -93,11 +93,6 @@ export class Traffic {
     return row === undefined ? 0 : row.times.count - row.failed;
   }
 
-  /** The latencies of one kind of request, for the clients of the member's role. */
-  timesOf(kind: string, member: MemberProcess): Histogram {
-    return this.#rowOf(kind, member).times;
-  }
-
   latencies(): Record<string, Latency> {
     return Object.fromEntries(
       [...this.#rows].map(([name, { times, failed }]) => [
@@ -131,17 +126,17 @@ export class Traffic {
     const { members } = this.#cluster;
     for (let turn = 0, dueMs = performance.now(); !this.#isStopped; await sleepUntil(dueMs)) {
       const member = members[turn++ % members.length]!;
-      void this.#time(kind, member, dueMs, () => send(member));
+      void this.time(kind, member, () => send(member), dueMs);
       dueMs -= (Math.log(1 - this.#random.float()) * 1000) / perSecond;
     }
   }
 
-  /** Returns whether the request succeeded. */
-  async #time(
+  /** Sends and records one request, and returns whether it succeeded. */
+  async time(
     kind: string,
     member: MemberProcess,
-    dueMs: number,
     send: () => Promise<unknown>,
+    dueMs = performance.now(),
   ): Promise<boolean> {
     this.#pending++;
     const failure = await send().then(() => undefined, String);
