@@ -82,8 +82,10 @@ async function measure(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true });
   for (const part of parts) {
     const isSaved = existsSync(fileOf(folder, part));
-    console.error(`== ${part.name}: ${isSaved ? 'already saved' : 'measuring'}`);
-    if (isSaved) continue;
+    const obstacle = isSaved ? undefined : part.obstacle?.();
+    const skipped = isSaved ? 'already saved' : obstacle && `its rows are skipped, because ${obstacle}`;
+    console.error(`== ${part.name}: ${skipped ?? 'measuring'}`);
+    if (skipped !== undefined) continue;
     const beganMs = performance.now();
     try {
       await measurePart(part, folder, etcd);
@@ -97,12 +99,17 @@ async function measure(folder: string): Promise<void> {
 
 function report(folder: string): void {
   const saved = new Map<string, Saved>();
+  const obstacles = new Map<string, string>();
   for (const part of PARTS) {
     const file = fileOf(folder, part);
     if (existsSync(file)) saved.set(part.name, JSON.parse(readFileSync(file, 'utf8')));
+    else {
+      const obstacle = part.obstacle?.();
+      if (obstacle !== undefined) obstacles.set(part.name, obstacle);
+    }
   }
   if (saved.size === 0) throw new Error(`${folder} has no saved parts`);
-  console.log(formatSummary(PARTS, saved));
+  console.log(formatSummary(PARTS, saved, obstacles));
 }
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1));

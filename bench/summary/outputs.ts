@@ -1,6 +1,8 @@
 /** Reads the outputs of the benchmarks into one form. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { describeDisks, describeFailure } from '../cloud/report.js';
+import * as cloud from '../cloud/runs.js';
 import type { Result } from '../failover/report.js';
 import type { LoadResult } from '../loads.js';
 import type { Figures } from '../paired-loads.js';
@@ -49,6 +51,32 @@ export const STEADY: Output = {
       samples: byFigure((side) => runs.filter((run) => run.contender === side).map(figuresOf)),
       notes,
     };
+  },
+};
+
+/** Its keys are like `open-loop at 4 ms: put, leader p50`. */
+export const CLOUD: Output = {
+  flag: '--out',
+  read(folder) {
+    if (!existsSync(join(folder, cloud.REPORT_FILE))) throw new Error('it has not finished its rounds');
+    const samples: Record<string, [number[], number[]]> = {};
+    const notes: string[] = [];
+    for (const run of cloud.readRuns(folder)) {
+      const { setting, contender, latencies, figures } = run;
+      if (cloud.hasFailed(run)) {
+        const note = `${contender} in ${setting.load} (${describeDisks(setting)}): ${describeFailure(run)}`;
+        if (run.fatal !== undefined) throw new Error(note);
+        notes.push(note);
+      }
+      const all: Record<string, number> = { ...figures };
+      for (const [name, { p50, p99 }] of Object.entries(latencies))
+        Object.assign(all, { [`${name} p50`]: p50, [`${name} p99`]: p99 });
+      for (const [name, value] of Object.entries(all)) {
+        const sides = (samples[`${setting.load} at ${setting.flushMs} ms: ${name}`] ??= [[], []]);
+        sides[contender === 'etcd' ? 0 : 1].push(value);
+      }
+    }
+    return { samples, notes };
   },
 };
 

@@ -1,5 +1,7 @@
 /** The benchmarks that make up the summary, and the rows that each contributes. */
-import { FAILOVER, GROWTH, type Output, PAIRED, STEADY, VERSUS } from './outputs.js';
+import { cloudObstacle } from '../cloud/obstacle.js';
+import type { Setting } from '../cloud/runs.js';
+import { CLOUD, FAILOVER, GROWTH, type Output, PAIRED, STEADY, VERSUS } from './outputs.js';
 
 export interface Part {
   readonly name: string;
@@ -8,6 +10,8 @@ export interface Part {
   readonly flags: readonly string[];
   readonly output: Output;
   readonly rows: readonly (readonly [load: string, figure: string, key: string])[];
+  /** Why this machine cannot measure its rows, if it cannot. */
+  obstacle?(): string | undefined;
 }
 
 const ROUNDS = '--rounds=3';
@@ -28,6 +32,21 @@ function steady(
 
 function versus(name: string, flags: string[], ...rows: Part['rows']): Part {
   return { name, program: 'versus', flags: [ROUNDS, '--seconds=2', ...flags], output: VERSUS, rows };
+}
+
+function cloud(name: string, disks: Setting['disks'], flags: string[], ...rows: Part['rows']): Part {
+  const all = [ROUNDS, '--cloud', `--disks=${disks}`, ...flags];
+  return { name, program: 'steady', flags: all, output: CLOUD, rows, obstacle: () => cloudObstacle(disks) };
+}
+
+function openLoopRows(disks: string, flushMs: number): Part['rows'] {
+  const [load, key] = [`${disks} of ${flushMs} ms, three members`, `open-loop at ${flushMs} ms`];
+  return [
+    [load, 'Put p50 through the leader, ms', `${key}: put, leader p50`],
+    [load, 'Put p50 through a follower, ms', `${key}: put, followers p50`],
+    [load, 'Put p99, ms', `${key}: put, all p99`],
+    [load, 'CPU time per put, µs', `${key}: CPU time per put, µs`],
+  ];
 }
 
 export const PARTS: readonly Part[] = [
@@ -55,6 +74,26 @@ export const PARTS: readonly Part[] = [
     'three-members',
     ['--members=3', '--only=^h2load put$'],
     ['Saturation, three members', 'Puts per second', 'h2load put: perSecond'],
+  ),
+  cloud(
+    'volumes',
+    'volume',
+    ['--loads=open-loop'],
+    ...openLoopRows('Volumes', 4),
+    ...openLoopRows('Volumes', 10),
+  ),
+  cloud(
+    'busy-volumes',
+    'volume',
+    ['--loads=60-clients,600-clients', '--flush-ms=4'],
+    ['Volumes of 4 ms, 60 clients', 'Puts per second', '60-clients at 4 ms: puts per second'],
+    ['Volumes of 4 ms, 600 clients', 'Puts per second', '600-clients at 4 ms: puts per second'],
+  ),
+  cloud(
+    'equal-syncs',
+    'equal-syncs',
+    ['--loads=open-loop', '--flush-ms=4'],
+    ...openLoopRows('Equal syncs', 4),
   ),
   versus('large-puts', ['--only=MB'], ['Values of 1 MB', 'Puts per second', 'h2load put of 1 MB: perSecond']),
   {

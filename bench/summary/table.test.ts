@@ -21,6 +21,17 @@ test('the summary has medians and paired ratios, and names mixed builds, notes a
     assert.ok(text.includes(expected), `${expected} is not in\n${text}`);
 });
 
+test('a part that this machine cannot measure is named with the reason', () => {
+  const failover = saved('new', 'slowest request ms', [7001], [59]);
+  const text = formatSummary(
+    PARTS,
+    new Map([['failover', failover]]),
+    new Map([['volumes', 'they need root']]),
+  );
+  assert.match(text, /\*\*volumes:\*\* its rows are skipped, because they need root\./);
+  assert.match(text, /three-members, busy-volumes/);
+});
+
 test('a figure that lacks a value is an error', () => {
   assert.throws(() => samplesOf({}, 'a'), /incomplete/);
   assert.throws(() => samplesOf({ a: [[1, 2], [1]] }, 'a'), /incomplete/);

@@ -29,11 +29,16 @@ function cellsOf([etcd, quoin]: Samples[string]): string[] {
   return [format(median(etcd), 3), format(median(quoin), 3), `${ratio(ofMedians)}x (${range})`];
 }
 
-export function formatSummary(parts: readonly Part[], saved: ReadonlyMap<string, Saved>): string {
+/** `obstacles` says why parts that are not saved cannot be measured here. */
+export function formatSummary(
+  parts: readonly Part[],
+  saved: ReadonlyMap<string, Saved>,
+  obstacles: ReadonlyMap<string, string> = new Map(),
+): string {
   const done = parts
     .filter(({ name }) => saved.has(name))
     .map((part) => ({ ...part, ...saved.get(part.name)! }));
-  const missing = parts.filter(({ name }) => !saved.has(name));
+  const missing = parts.filter(({ name }) => !saved.has(name) && !obstacles.has(name));
   const names = (some: readonly Part[]): string => some.map(({ name }) => name).join(', ');
   const lines = done.flatMap(({ rows, samples }) =>
     rows.map(([load, figure, key], i) => [
@@ -55,6 +60,7 @@ export function formatSummary(parts: readonly Part[], saved: ReadonlyMap<string,
     ),
     `- Stolen CPU time: ${done.map(({ name, stolenPercent }) => `${name} ${stolenPercent.toFixed(1)}%`).join(', ')}.`,
     ...done.flatMap(({ name, notes }) => notes.map((note) => `- **${name}:** ${note}.`)),
+    ...[...obstacles].map(([name, obstacle]) => `- **${name}:** its rows are skipped, because ${obstacle}.`),
     ...(missing.length > 0 ? [`- **Not measured:** ${names(missing)}.`] : []),
   ].join('\n');
 }
