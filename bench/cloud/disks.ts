@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { startFuseServer } from '../../tests/faults/power/machine/fuse.js';
 import { attachLoop, mount } from '../../tests/faults/power/machine/kernel.js';
 import type { Program } from '../../tests/support/harness/index.js';
+import { DELAY_SYNCS } from './obstacle.js';
 import type { Setting } from './runs.js';
 
 /** Nothing is left for the kernel to initialize during the run. The journal is zeros already. */
@@ -39,5 +40,5 @@ export function launcherOf(program: Program, { disks, flushMs }: Setting): strin
   if (disks === 'volume') return [];
   // etcd opens no file with O_DSYNC, so it is spared the inspection of each write.
   const calls = program === 'etcd' ? 'syncs' : 'syncs-and-writes';
-  return [process.execPath, join(import.meta.dirname, 'delay-syncs.js'), `${flushMs}`, calls];
+  return [process.execPath, DELAY_SYNCS, `${flushMs}`, calls];
 }

@@ -1,11 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { fileSystemObstacle, machineObstacle } from '../../tests/faults/power/machine/obstacle.js';
 import type { Setting } from './runs.js';
 
-function seccompObstacle(): string | undefined {
+export const DELAY_SYNCS = fileURLToPath(import.meta.resolve('./delay-syncs.js'));
+
+export function seccompObstacle(): string | undefined {
   if (process.arch !== 'x64' && process.arch !== 'arm64') return 'they need x64 or arm64';
-  const probe = [join(import.meta.dirname, 'delay-syncs.js'), '0', 'syncs', 'sleep', '0.1'];
+  const probe = [DELAY_SYNCS, '0', 'syncs', 'sleep', '0.1'];
   return spawnSync(process.execPath, probe, { stdio: 'ignore' }).status === 0
     ? undefined
     : "they need seccomp's notifications, as in Linux 5.19";

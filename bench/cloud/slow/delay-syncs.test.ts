@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import { tempDir } from '../../tests/support/harness/index.js';
-import { cloudObstacle } from './obstacle.js';
+import { tempDir } from '../../../tests/support/harness/index.js';
+import { DELAY_SYNCS, seccompObstacle } from '../obstacle.js';
 
 const DELAY_MS = 200;
 const PLAIN_WRITES = 20;
@@ -24,9 +23,9 @@ const SCRIPT = `
 
 test(
   'syncs and O_DSYNC writes are delayed, and other writes to the same file are not',
-  { skip: cloudObstacle('equal-syncs') ?? false },
+  { skip: seccompObstacle() ?? false },
   () => {
-    const launcher = [join(import.meta.dirname, 'delay-syncs.js'), `${DELAY_MS}`, 'syncs-and-writes'];
+    const launcher = [DELAY_SYNCS, `${DELAY_MS}`, 'syncs-and-writes'];
     const output = execFileSync(process.execPath, [...launcher, process.execPath, '-p', SCRIPT], {
       cwd: tempDir('delay-syncs'),
       encoding: 'utf8',
