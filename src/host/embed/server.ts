@@ -155,7 +155,7 @@ function serveClients(
     options: {
       ...shared,
       counters: monitoring.calls,
-      writes: writeProgressOf(context.member, monitoring.calls),
+      writes: writeProgressOf(context.member, context.traffic.writes, monitoring.calls),
       gunzip,
     },
     http: http.server,

@@ -213,6 +213,7 @@ export class Applier {
   }
 
   #noteBatch(entries: readonly Entry[], tookMs: number): void {
+    this.#counters.applyingMs += tookMs;
     this.#counters.applies.endBatch(tookMs / 1000);
     if (tookMs <= this.#warningMs) return;
     this.#counters.slowApplies++;

@@ -24,6 +24,8 @@ export class MemberCounters {
   });
   /** Proposals that timed out, were dropped, or were applied after their callers had left. */
   failedProposals = 0;
+  /** The time that has gone into applying entries. */
+  applyingMs = 0;
   /** Proposals that were lost with a leader, and proposed again. */
   repeatedProposals = 0;
   /** Read index requests that were retried or timed out. */

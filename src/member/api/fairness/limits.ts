@@ -63,7 +63,10 @@ export const UNSWEPT_SHARE = 1 / 4;
  * connection's renewals and reads too, and the stream limit already bounds such requests.
  */
 export const UNWITHHELD_SHARE = 1 / 2;
-/** Writes that make little progress have stalled after so many election timeouts. An election takes up to two. */
+/** A member is busy if applying entries has taken this share of the time, which it measures over up to a second. */
+export const BUSY_SHARE = 0.4;
+export const BUSY_WINDOW_MS = { min: 50, max: 1000 } as const;
+/** Writes that make no progress have stalled after so many election timeouts. An election takes up to two. */
 export const STALL_ELECTION_TIMEOUTS = 3;
 /** They have stalled sooner if most recent writes of the log took the first time, or the current one takes the second. */
 export const SLOW_LOG_MS = 250;

@@ -1,10 +1,15 @@
 import { type CallCounters, WriteProgress } from '../../../rpc/transport/index.js';
 import { WRITE_PATHS } from '../../../rpc/wire/index.js';
 import type { Member } from '../../server/index.js';
-import { SLOW_LOG_MS, STALL_ELECTION_TIMEOUTS, STUCK_LOG_MS } from './limits.js';
+import { BUSY_SHARE, BUSY_WINDOW_MS, SLOW_LOG_MS, STALL_ELECTION_TIMEOUTS, STUCK_LOG_MS } from './limits.js';
+import type { WriteGate } from './write-gate.js';
 
 /** Tells the connections of a member whether its writes have stalled. `counters` are those of its gRPC calls. */
-export function writeProgressOf(member: Member, counters: CallCounters): WriteProgress {
+export function writeProgressOf(
+  member: Member,
+  gate: Pick<WriteGate, 'count'>,
+  counters: CallCounters,
+): WriteProgress {
   const { clock } = member;
   const stallMs = STALL_ELECTION_TIMEOUTS * member.options.electionMs;
   const isLogSlow = (): boolean =>
@@ -15,5 +20,30 @@ export function writeProgressOf(member: Member, counters: CallCounters): WritePr
     return period?.to === now && now - period.from >= stallMs;
   };
   const isImpaired = (): boolean => isLogSlow() || hasLongLackedLeader();
-  return new WriteProgress({ clock, counters, paths: WRITE_PATHS, stallMs, isImpaired });
+  const isApplying = applyingMeterOf(member);
+  // A transaction that visits many keys is tried out before it reaches the gate.
+  const isBusy = (waitingCount: number): boolean => isApplying() || gate.count < waitingCount / 2;
+  return new WriteProgress({
+    clock,
+    counters,
+    paths: WRITE_PATHS,
+    stallMs,
+    isImpaired,
+    isBusy,
+  });
+}
+
+/** Tells whether applying entries keeps the member busy. It measures only while it is asked, so its first answer after a pause is yes. */
+function applyingMeterOf({ clock, counters }: Member): () => boolean {
+  let since = { at: Number.NEGATIVE_INFINITY, applyingMs: 0 };
+  let isBusy = true;
+  return () => {
+    const now = clock.now();
+    const passedMs = now - since.at;
+    if (passedMs > 2 * BUSY_WINDOW_MS.max) isBusy = true;
+    else if (passedMs >= BUSY_WINDOW_MS.min)
+      isBusy = counters.applyingMs - since.applyingMs > passedMs * BUSY_SHARE;
+    if (passedMs >= BUSY_WINDOW_MS.max) since = { at: now, applyingMs: counters.applyingMs };
+    return isBusy;
+  };
 }

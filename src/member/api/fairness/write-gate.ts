@@ -90,6 +90,7 @@ export class WriteGate {
   /** The load counts the writes that have passed since the leader of this term is known. */
   #term: number | undefined;
   #load = 0;
+  #passedCount = 0;
   /** The one write whose latency is being measured, and when it passed. */
   #timed: Passed | undefined;
   #timedAt = 0;
@@ -127,6 +128,11 @@ export class WriteGate {
     return this.#queue.count;
   }
 
+  /** The writes that wait here or for the cluster. */
+  get count(): number {
+    return this.#queue.count + this.#passedCount;
+  }
+
   /** Counts a write, and returns whether it may {@link pass} now. Otherwise it must {@link wait}. */
   admits(share: Share, cost: number): boolean {
     this.#noteTerm();
@@ -141,6 +147,7 @@ export class WriteGate {
     assert(Number.isInteger(cost), 'a cost is a whole number, so that the load returns to zero');
     const passed = new Passed(this, call, share, cost, this.#term);
     this.#load += cost;
+    this.#passedCount++;
     share.writeLoad += cost;
     this.#parts.shares.charge(share, cost);
     if (this.#timed === undefined && this.#load >= PROTECTED_WRITE_LOAD_MIN) {
@@ -160,6 +167,7 @@ export class WriteGate {
   leave(passed: Passed, responseBytes: number): boolean {
     const { call, share, cost } = passed;
     if (passed.term === this.#term) this.#load -= cost;
+    this.#passedCount--;
     share.writeLoad -= cost;
     assert(this.#load >= 0 && share.writeLoad >= 0, 'a write leaves the gate once');
     if (passed === this.#timed) this.#noteLatency(this.#parts.clock.now() - this.#timedAt);

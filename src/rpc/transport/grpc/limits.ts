@@ -52,8 +52,6 @@ export const EXTRA_STREAMS_MAX = 10_240;
 export const EXTRA_STREAMS_STEP = 256;
 /** The extra streams of a server. A write's deadline runs once it has arrived, so a healthy server must get through them in a few seconds. */
 export const SERVER_EXTRA_STREAMS_MAX = 2 * EXTRA_STREAMS_MAX;
-/** Fewer writes than this in three seconds are a stall. With syncs of 10 ms, even a busy member completes several times as many. */
-export const PROGRESS_WRITES_MIN = 2000;
 
 /** Maximum number of distinct client version strings that are counted separately. */
 export const CLIENT_VERSIONS_MAX = 64;

@@ -17,6 +17,7 @@ const SMALL = new Uint8Array(100);
 class Scene {
   memoryBytes = Number.POSITIVE_INFINITY;
   isImpaired = false;
+  isBusy = false;
   refusedCount = 0;
   isProbed = false;
   readonly waiting: ServerCall[] = [];
@@ -41,6 +42,7 @@ class Scene {
       paths: ['/test.Echo/Write'],
       stallMs: STALL_MS,
       isImpaired: () => this.isImpaired,
+      isBusy: () => this.isBusy,
     });
     this.pair = new Pair({
       services: new Map(handlers.map(([name, handle]) => [`/test.Echo/${name}`, { kind: 'unary', handle }])),
@@ -135,4 +137,10 @@ test('a long burst loses no write to an election or to a busy server', () => {
     .pass(2 * STALL_MS, 150);
   assert.equal(scene.refusedCount, 0);
   assert.ok(scene.pass(500, 25_000).isProbed);
+});
+
+test('writes that keep the server busy wait in the client, however few of them it completes', () => {
+  const scene = Object.assign(new Scene(), { isBusy: true, isImpaired: true });
+  scene.send(5000).pass(2 * STALL_MS, 1);
+  assert.deepEqual([scene.waiting.length, scene.refusedCount], [USUAL, 0]);
 });

@@ -107,9 +107,10 @@ export class WriteBacklog {
       wanted = Math.min(wanted, this.#peakCount * KEPT_FACTOR);
       this.#peakCount = count;
     }
-    if (isBlocked) wanted = Math.max(wanted, count * RAISED_FACTOR);
+    const isBusy = this.#progress.isBusyWith(count);
+    if (isBlocked && !isBusy) wanted = Math.max(wanted, count * RAISED_FACTOR);
     const extra = wanted === 0 ? 0 : this.#grant(wanted);
-    const isStalled = count > 0 && this.#progress.isStalled();
+    const isStalled = count > 0 && this.#progress.isStalled() && !isBusy;
     this.#isRefusing = isStalled && (this.#isRefusing || (isBlocked && extra <= before));
     this.#setExtraCount(extra);
     // Refused writes and the other calls need streams beyond those of the writes that have been taken.

@@ -5,7 +5,7 @@
 import type { Clock } from '../../../base/platform/index.js';
 import { Status } from '../../../base/stdx/index.js';
 import type { CallCounters } from './call-counters.js';
-import { BACKLOG_REVIEW_MS, PROGRESS_WRITES_MIN } from './limits.js';
+import { BACKLOG_REVIEW_MS } from './limits.js';
 
 /** With these codes a write was refused or given up. Any other code is its result. */
 const UNDONE: readonly number[] = [
@@ -21,10 +21,12 @@ export interface WriteProgressParts {
   readonly counters: CallCounters;
   /** The paths of the methods that write. */
   readonly paths: readonly string[];
-  /** Writes have stalled after so long with little progress. It must be longer than an election. */
+  /** Writes have stalled after so long without progress. It must be longer than an election. */
   readonly stallMs: number;
   /** True if the server knows that more than an election is wrong, so that there is no need to wait so long. */
   readonly isImpaired?: () => boolean;
+  /** True if so many writes are slow because the server's time goes into them. More of them at once would only reach their deadlines. */
+  readonly isBusy?: (waitingCount: number) => boolean;
 }
 
 export class WriteProgress {
@@ -32,7 +34,7 @@ export class WriteProgress {
   extraStreamCount = 0;
   readonly #parts: WriteProgressParts;
   #askedAt = Number.NEGATIVE_INFINITY;
-  /** When the writes last made enough progress, and how many were done then. */
+  /** When a write was last completed, and how many were done then. */
   #markedAt = 0;
   #markedCount = 0;
 
@@ -44,12 +46,16 @@ export class WriteProgress {
     return this.#parts.paths.includes(path);
   }
 
+  isBusyWith(waitingCount: number): boolean {
+    return this.#parts.isBusy?.(waitingCount) === true;
+  }
+
   /** Connections ask this regularly while many of their writes wait. A time in which none asks does not count as a stall. */
   isStalled(): boolean {
     const { clock, stallMs, isImpaired } = this.#parts;
     const now = clock.now();
     const doneCount = this.#doneCount();
-    if (now - this.#askedAt > BACKLOG_REVIEW_MS || doneCount - this.#markedCount >= PROGRESS_WRITES_MIN) {
+    if (now - this.#askedAt > BACKLOG_REVIEW_MS || doneCount > this.#markedCount) {
       this.#markedAt = now;
       this.#markedCount = doneCount;
     }
