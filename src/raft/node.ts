@@ -136,6 +136,11 @@ export class RaftNode {
     return this.#raft.uncommittedBytes;
   }
 
+  /** True if this leader has as many appends in flight to the follower as it may. */
+  isWindowFull(follower: NodeId): boolean {
+    return this.#raft.tracker.get(follower)?.inflights.full === true;
+  }
+
   /** True once this leader has committed an entry of its term, and so knows all that is committed. */
   get committedInTerm(): boolean {
     return this.#raft.committedInTerm;

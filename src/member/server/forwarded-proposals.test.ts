@@ -18,11 +18,14 @@ function setUp(bytesMax = Number.POSITIVE_INFINITY) {
   };
   const take = (bytesEach = Number.POSITIVE_INFINITY, countMax = Number.POSITIVE_INFINITY): string => {
     const names: string[] = [];
-    queue.offer(bytesEach, ({ message }) => {
-      if (names.length === countMax) return false;
-      names.push(`${message.from.toString(16)}${message.entries[0]!.data[0]}`);
-      return true;
-    });
+    queue.offer(
+      (member) => (member === 0xdn ? 0 : bytesEach),
+      ({ message }) => {
+        if (names.length === countMax) return false;
+        names.push(`${message.from.toString(16)}${message.entries[0]!.data[0]}`);
+        return true;
+      },
+    );
     return names.join(' ');
   };
   return { queue, add, take, dropped: () => refusals.totals.get('proposal-queue')?.count ?? 0 };
@@ -33,6 +36,12 @@ test('each member gets an equal turn, and proposals keep the order of their arri
   add('a1 a2 b1 a3 a4 a5 c1 b2 b3');
   assert.deepEqual([take(2 * MB), take(2 * MB), take(2 * MB)], ['a1 a2 b1 c1 b2', 'a3 a4 b3', 'a5']);
   assert.deepEqual([queue.isEmpty, queue.bytes], [true, 0]);
+});
+
+test('a member without a turn does not hold up the others', () => {
+  const { queue, add, take } = setUp();
+  add('d1 a1');
+  assert.deepEqual([take(), queue.isEmpty], ['a1', false]);
 });
 
 test('no proposal passes one that was refused', () => {

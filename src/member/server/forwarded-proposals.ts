@@ -52,26 +52,29 @@ export class ForwardedProposals {
   }
 
   /**
-   * Offers about `bytesEach` of each member's proposals to `accept`, in the order of their arrival. It stops at the first one
-   * that is not accepted, which stays in the queue.
+   * Offers about `bytesFor` of each member's proposals to `accept`, in the order of their arrival. It stops at the first one
+   * that is not accepted, which stays in the queue. Returns true if any was accepted.
    */
-  offer(bytesEach: number, accept: (forwarded: Forwarded) => boolean): void {
-    const offered = this.#bytes > bytesEach ? new Map<NodeId, number>() : undefined;
+  offer(bytesFor: (member: NodeId) => number, accept: (forwarded: Forwarded) => boolean): boolean {
+    const left = new Map<NodeId, number>();
+    for (const member of this.#bytesOf.keys()) left.set(member, bytesFor(member));
     const kept: Forwarded[] = [];
     let isRefused = false;
     for (const forwarded of this.#queue) {
       const { from } = forwarded.message;
-      const before = offered?.get(from) ?? 0;
-      const hasTurn = before < bytesEach;
+      const leftBytes = left.get(from)!;
+      const hasTurn = leftBytes > 0;
       isRefused ||= hasTurn && !accept(forwarded);
       if (isRefused || !hasTurn) {
         kept.push(forwarded);
         continue;
       }
-      offered?.set(from, before + forwarded.bytes);
+      left.set(from, leftBytes - forwarded.bytes);
       this.#count(from, -forwarded.bytes);
     }
+    const hasTaken = kept.length < this.#queue.length;
     this.#queue = kept;
+    return hasTaken;
   }
 
   /** Drops the proposals that arrived at `time` or earlier. */

@@ -7,7 +7,7 @@
  */
 import type { MemoryPlan } from '../../base/memory/index.js';
 import type { Clock } from '../../base/platform/index.js';
-import { NOBODY, type RaftNode, type StepResult } from '../../raft/index.js';
+import { NOBODY, type NodeId, type RaftNode, type StepResult } from '../../raft/index.js';
 import type { AbandonedRequests } from './abandoned-requests.js';
 import type { BatchTimes, Periods } from './batch-times.js';
 import type { ProposalRetries } from './failover/proposal-retries.js';
@@ -120,12 +120,15 @@ export class RequestBatcher {
   /** Forwarded proposals go first. Their clients may have left unseen and written again here, and that write should win. */
   #giveTurns(): void {
     const { proposals, forwarded } = this.#parts;
-    const bytesEach = this.#unappliedBytesMax * TURN_SHARE;
-    if (!forwarded.isEmpty) forwarded.offer(bytesEach, this.#passOn);
+    const hasPassed = !forwarded.isEmpty && forwarded.offer(this.#turnOf, this.#passOn);
     if (this.#refusal !== undefined) return;
-    if (!forwarded.isEmpty) this.schedule();
-    if (proposals.queuedCount > 0) this.#propose(bytesEach);
+    if (hasPassed && !forwarded.isEmpty) this.schedule();
+    if (proposals.queuedCount > 0) this.#propose(this.#unappliedBytesMax * TURN_SHARE);
   }
+
+  /** A flood must not outrun the follower that sends it, which would then need a snapshot and lose its responses. */
+  readonly #turnOf = (member: NodeId): number =>
+    this.#parts.node.isWindowFull(member) ? 0 : this.#unappliedBytesMax * TURN_SHARE;
 
   /**
    * A leader appends the proposal. A former leader relays it to its successor, because the sender never repeats an unbound

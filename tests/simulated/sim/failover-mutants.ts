@@ -36,8 +36,8 @@ const ROWS: readonly Row[] = [
     'relayed proposals wait for the member’s own',
     'the disk of a leader with followers of release 0.3 hangs',
     'member/server/request-batcher',
-    'if (!forwarded.isEmpty)\n            forwarded.offer(',
-    "if (!forwarded.isEmpty && this.#parts.retries?.route() !== 'wait') forwarded.offer(",
+    '!forwarded.isEmpty && forwarded.offer(',
+    "!forwarded.isEmpty && this.#parts.retries?.route() !== 'wait' && forwarded.offer(",
   ],
   [
     'a bound proposal is taken in any term',
