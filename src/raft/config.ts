@@ -21,6 +21,8 @@ export interface RaftConfig {
   readonly bytesPerMessageMax: number;
   /** Maximum number of appends in flight to one follower. */
   readonly inflightMessagesMax: number;
+  /** Returns a higher limit for a follower that can take more. It is asked only when the first is reached. */
+  readonly inflightMessagesMaxOf?: ((follower: NodeId) => number) | undefined;
   /** Maximum payload in flight to one follower; Infinity for no limit. */
   readonly inflightBytesMax: number;
   /** Maximum payload that the leader has appended but not committed; Infinity for no limit. */
@@ -29,6 +31,11 @@ export interface RaftConfig {
   readonly applyingBytesMax: number;
   /** Which of the two contracts of {@link Update} holds. */
   readonly asyncStorageWrites: boolean;
+  /**
+   * With asynchronous writes, hands out committed entries before they are durable here. The owner must not store their
+   * effects before {@link RaftNode.stableIndex} has reached them, or apply a conf change before that.
+   */
+  readonly appliesUnstable?: boolean;
   /** Followers drop proposals instead of forwarding them. */
   readonly disableProposalForwarding: boolean;
   /**

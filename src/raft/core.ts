@@ -62,7 +62,12 @@ export class RaftCore {
     this.vote = hardState.vote;
     this.log = new RaftLog(storage, config.applyingBytesMax);
     this.#loadPointers(hardState, config.applied);
-    this.tracker = new Tracker(confState, config.inflightMessagesMax, config.inflightBytesMax);
+    this.tracker = new Tracker(
+      confState,
+      config.inflightMessagesMax,
+      config.inflightBytesMax,
+      config.inflightMessagesMaxOf,
+    );
     const configuration = restoreConfiguration(confState);
     this.tracker.switchTo(configuration.confState, configuration.nodes, this.log.lastIndex());
   }

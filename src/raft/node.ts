@@ -110,6 +110,12 @@ export class RaftNode {
     return this.#raft.log.lastIndex();
   }
 
+  /** Storage durably has the log up to here, and no pending write replaces any of it. It is 0 while a snapshot is pending. */
+  get stableIndex(): number {
+    const { snapshot, offset } = this.#raft.log.unstable;
+    return snapshot === null ? offset - 1 : 0;
+  }
+
   /** The first index that the log still has. */
   get firstIndex(): number {
     return this.#raft.log.firstIndex();

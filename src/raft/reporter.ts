@@ -45,8 +45,9 @@ export class Reporter {
   }
 
   get #applyUnstable(): boolean {
-    // Asynchronously, applying may overtake writing: then only what is known to be written may be applied.
-    return !this.#raft.config.asyncStorageWrites;
+    // Asynchronously, applying may overtake writing, so the owner has to ask for that.
+    const { asyncStorageWrites, appliesUnstable } = this.#raft.config;
+    return !asyncStorageWrites || appliesUnstable === true;
   }
 
   hasUpdate(): boolean {

@@ -87,6 +87,8 @@ interface Buffers {
   readonly followerLogBytes: number;
   /** The proposals of other members that wait in a leader. They count as part of its log. */
   readonly forwardedBytes: number;
+  /** What a follower may hold that a stalled disk has not stored. It takes twice that, as entries and as records. */
+  readonly stallBytes: number;
   /** TLS handshakes at one address. Those of clients also count as connections. */
   readonly handshakeBytes: number;
 }
@@ -133,6 +135,8 @@ const DEFRAGMENTATION = { units: 1, max: 16 };
 const FOLLOWER_LOG_UNITS = 4;
 /** Two queues hold what four followers of the same size have in progress. The rest of the free memory is left for garbage. */
 const FORWARDED = { queues: 2, freeShare: 3 / 4, max: 512 };
+/** When the disk resumes, the commit copies the records twice more. A follower takes at least twice what a leader holds back. */
+const STALL = { backlogs: 2, freeShare: 3 / 16, max: 128 };
 
 const NOTHING: MemoryUse = { heldBytes: 0, heapBytes: 0, logBytes: 0 };
 
@@ -222,6 +226,7 @@ function buffersOf(memory: number, heap: number, held: number, heldInHeap: numbe
     logBytes: cache(LOG),
     followerLogBytes: Math.min(spare * UNIT_SHARE * FOLLOWER_LOG_UNITS, ownLog + free),
     forwardedBytes: within(queue * FORWARDED.queues, forwarded, FORWARDED.max),
+    stallBytes: within(cache(BACKLOG) * STALL.backlogs, free * STALL.freeShare, STALL.max),
     handshakeBytes: Math.max(HANDSHAKES.min, memory * HANDSHAKES.share),
   };
 }

@@ -68,6 +68,10 @@ export const REFUSAL_REASONS = {
     remedy:
       'Check the latency of the disks, and that the cluster has a leader. Make the client send fewer writes at once.',
   },
+  'stalled-disk': {
+    cause: 'the disk of the member is stalled, so it sends its clients to other members',
+    remedy: 'Check whether the disk is slow, failing or full. Give the clients the endpoints of all members.',
+  },
   'no-leader': {
     cause: 'requests have waited too long in a queue while the member had no leader',
     remedy: 'Start the missing members, and check the network between the members.',

@@ -8,7 +8,7 @@ import { NOBODY } from '../../raft/index.js';
 import type { ServiceTable } from '../../rpc/transport/index.js';
 import { API_VERSION } from '../../rpc/wire/index.js';
 import { type ReplaceableBackend, WatchableStore } from '../../store/mvcc/index.js';
-import { type ApiContext, OpenEndedCalls, Traffic, WatchTimes } from '../api/index.js';
+import { type ApiContext, OpenEndedCalls, Traffic, turningAway, WatchTimes } from '../api/index.js';
 import { type Bootstrapped, bootstrapMember } from '../lifecycle/index.js';
 import {
   BackgroundWork,
@@ -125,9 +125,16 @@ function withServices<B extends ReplaceableBackend, N extends PeerNetwork>(
 ): AssembledMember<B, N> {
   const { member, watchable } = parts;
   const { closing, sink, random, newSha256 } = ports;
+  member.turningAway.onBegin = () => {
+    watchable.announceProgress();
+    openEnded.endWaiting(() => member.turningAway.refusal());
+  };
   return {
     ...parts,
-    services: openEnded.follow(servicesOf(settings, { ...parts, random, newSha256 })),
+    services: turningAway(
+      parts.context,
+      openEnded.follow(servicesOf(settings, { ...parts, random, newSha256 })),
+    ),
     start: () => startPatiently(member, sink, closing, settings.comparesAtStart === true),
     serve(closeClientPort) {
       startTasks(settings, parts, ports);

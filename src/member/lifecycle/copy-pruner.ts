@@ -73,7 +73,7 @@ export class CopyPruner {
       const neededBytes = (holdings().databaseBytes ?? 0) + LOG_ROOM_BYTES;
       if (round % ROOM_CHECKS_PER_LIST === 0) await this.list();
       if ((await this.#parts.copies.freeBytes()) >= neededBytes) continue;
-      const isCurrent = await waits.succeeds(member.options.electionMs, (done) => member.readBarrier(done));
+      const isCurrent = await waits.succeeds(member.options.electionMs, (done) => member.storedBarrier(done));
       if (isCurrent) await this.#free(neededBytes, holdings());
     }
   }

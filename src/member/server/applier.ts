@@ -1,6 +1,7 @@
 /**
  * Applies committed entries in order and responds to the local callers that wait for them. A long entry is applied in
- * slices, with a yield to the event loop after each. Later entries wait until it is done.
+ * slices, with a yield to the event loop after each. Later entries wait until it is done. So they do behind an entry that
+ * may be applied only once this member's log has it (docs/decisions/0023-a-stalled-disk.md).
  */
 import { type Clock, durationText, type LogSink, SlowRequestLines } from '../../base/platform/index.js';
 import {
@@ -46,6 +47,8 @@ export interface ApplierParts {
   readonly history?: MemberHistory | undefined;
   readonly network?: Pick<PeerNetwork, 'historyOf'>;
   readonly times?: BatchTimes;
+  /** Returns true while requests may be applied before this member's log has them. */
+  readonly mayRunAhead?: () => boolean;
 }
 
 export interface ApplierOptions {
@@ -81,7 +84,9 @@ export class Applier {
   readonly #request = new ReplicatedRequestView();
   readonly #response = new ByteWriter(64 * 1024);
   /** Queued entries. The first may be partly applied. */
-  #rest: readonly Entry[] = NO_ENTRIES;
+  #rest: Entry[] = [];
+  #waitsForLog = false;
+  readonly #mayRunAhead: () => boolean;
   /** True if a caller waits for the partly applied entry. */
   #isAwaited = false;
   /** When the first slice of the current batch began. */
@@ -110,12 +115,18 @@ export class Applier {
     this.#history = parts.history;
     this.#network = parts.network;
     this.#times = parts.times;
+    this.#mayRunAhead = parts.mayRunAhead ?? (() => false);
     this.#appliedLog = new AppliedLog(parts.machine, parts.sink);
     this.#warningMs = options.warningApplyMs ?? WARNING_APPLY_MS_DEFAULT;
     this.#pauseMs = options.applyPauseMs ?? 0;
     this.#next = next;
     this.#proposals = proposals;
     this.#reconfiguration = reconfiguration;
+  }
+
+  /** True while the next entry must be durable first. {@link resume} tries again. */
+  get waitsForLog(): boolean {
+    return this.#waitsForLog;
   }
 
   /**
@@ -126,7 +137,7 @@ export class Applier {
     if (this.#hasFinished) return NO_ENTRIES;
     if (this.#rest.length === 0) return this.#work(entries);
     assert(entries[0]!.index === this.#rest.at(-1)!.index + 1, 'committed entries arrive without a gap');
-    this.#rest = this.#rest.concat(entries);
+    for (const entry of entries) this.#rest.push(entry);
     return NO_ENTRIES;
   }
 
@@ -139,8 +150,8 @@ export class Applier {
   /** Completes the partly applied entry before a stop. All later entries are left for the next start. */
   finish(): readonly Entry[] {
     const [entry] = this.#rest;
-    this.#hasFinished = entry !== undefined;
-    this.#rest = NO_ENTRIES;
+    this.#hasFinished = true;
+    this.abandon();
     if (entry === undefined || !this.#machine.isBusy) return NO_ENTRIES;
     while (!this.#applyMore(entry));
     return [entry];
@@ -148,7 +159,8 @@ export class Applier {
 
   /** Drops the queued entries, because an incoming snapshot supersedes them. */
   abandon(): void {
-    this.#rest = NO_ENTRIES;
+    this.#rest = [];
+    this.#waitsForLog = false;
   }
 
   /** Returns whether the membership may have changed since the last call. */
@@ -160,6 +172,12 @@ export class Applier {
 
   #work(entries: readonly Entry[]): readonly Entry[] {
     const { store } = this.#machine;
+    const stableIndex = this.#node.stableIndex;
+    this.#waitsForLog = this.#mustWait(entries[0]!, stableIndex) && !this.#machine.isBusy;
+    if (this.#waitsForLog) {
+      if (entries !== this.#rest) this.#rest = [...entries];
+      return NO_ENTRIES;
+    }
     const sliceBegan = this.#clock.now();
     this.#began ??= sliceBegan;
     store.slice.begin();
@@ -167,6 +185,7 @@ export class Applier {
     let count = 0;
     while (count < entries.length) {
       const entry = entries[count]!;
+      if (count > 0 && this.#mustWait(entry, stableIndex)) break;
       const isNew = this.#machine.ahead === undefined;
       const isApplied = count === 0 && this.#machine.isBusy ? this.#applyMore(entry) : this.#apply(entry);
       if (!isApplied) break;
@@ -177,13 +196,17 @@ export class Applier {
     }
     assert(count < entries.length || !this.#machine.isBusy, 'an entry with slices left stays in the queue');
     const isAll = count === entries.length;
-    this.#rest = isAll ? NO_ENTRIES : entries.slice(count);
+    if (!isAll || this.#rest.length > 0) this.#rest = entries.slice(count);
     if (!isAll) this.#schedule();
     if (count === 0) return NO_ENTRIES;
     const applied = isAll ? entries : entries.slice(0, count);
     this.#noteBatch(applied, this.#clock.now() - this.#began);
     this.#began = undefined;
     return applied;
+  }
+
+  #mustWait({ index, kind }: Entry, stableIndex: number): boolean {
+    return index > stableIndex && (kind !== EntryKind.NORMAL || !this.#mayRunAhead());
   }
 
   /** Yields to the event loop before the next slice. */

@@ -143,11 +143,11 @@ export class BatchTimes {
     }
   }
 
-  noteDurable(entries: readonly Entry[], now: number): void {
+  noteDurable(stableIndex: number, now: number): void {
     for (let at = this.#appends.length - 1; at >= 0; at--) {
       const append = this.#appends[at]!;
       if (append.durableAt !== NEVER) return;
-      if (append.entries === entries) append.durableAt = now;
+      if (append.lastIndex <= stableIndex) append.durableAt = now;
     }
   }
 
@@ -166,7 +166,10 @@ export class BatchTimes {
     const appends = this.#appends;
     for (let at = 0; at < appends.length; at++) {
       const append = appends[at]!;
-      if (index <= append.lastIndex) return index >= append.firstIndex ? append : undefined;
+      if (index > append.lastIndex) continue;
+      // The request has not waited for this member's log.
+      if (append.durableAt === NEVER) append.durableAt = append.appendedAt;
+      return index >= append.firstIndex ? append : undefined;
     }
     return undefined;
   }

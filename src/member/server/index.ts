@@ -102,4 +102,5 @@ export { PacedChunks } from './snapshot/paced-chunks.js';
 export { recoverStaged } from './snapshot/snapshot-receiver.js';
 export { MemorySpool, type OpenSpool, type Spool } from './snapshot/spool.js';
 export { type SnapshotIntakeParts, type StagedState, StateStaging } from './snapshot/state-staging.js';
+export { HIDING_INFLIGHT_MESSAGES_MAX } from './stall/limits.js';
 export type { Waiter } from './waiter.js';

@@ -6,8 +6,6 @@ import { Leadership } from './leadership.js';
 import { MemberCounters } from './member-counters.js';
 import { NO_NETWORK, type PeerNetwork } from './peer-network.js';
 
-const NO_STALLS = { logMs: 0, backendMs: 0 };
-
 class FakeNode {
   readonly id = 1n;
   readonly term = 2;
@@ -24,7 +22,11 @@ function setUp(network: PeerNetwork = NO_NETWORK, node = new FakeNode()) {
     ...{ node, network, counters, sink: { log() {} }, clock: { now: () => 0 } },
     machine: { cluster: { list: () => [] } },
   } as unknown as HandoverParts;
-  const handovers = new Handovers(options, parts, { isReady: true, logStalledMs: 0, backendStalledMs: 0 });
+  const handovers = new Handovers(options, parts, {
+    isReady: true,
+    logStalledMs: 0,
+    isBackendStalled: false,
+  });
   return { node, counters, handovers, leadership: new Leadership(options, parts, handovers) };
 }
 
@@ -36,13 +38,13 @@ test('a new leader is counted, the loss of one is not', () => {
 
 test('a leader that ticks late has sent as many heartbeats late as it has followers', () => {
   const { node, counters, leadership } = setUp();
-  leadership.tick(0, 1000, NO_STALLS);
-  leadership.tick(900, 1000, NO_STALLS);
+  leadership.tick(0, 1000);
+  leadership.tick(900, 1000);
   assert.equal(counters.lateHeartbeats, 0, 'a follower sends none');
   node.role = 'leader';
-  for (const now of [1500, 1600, 1800]) leadership.tick(now, 1000, NO_STALLS);
+  for (const now of [1500, 1600, 1800]) leadership.tick(now, 1000);
   assert.equal(counters.lateHeartbeats, 0, 'twice the interval is in time, and so is the first one');
-  leadership.tick(2001, 1000, NO_STALLS);
+  leadership.tick(2001, 1000);
   assert.equal(counters.lateHeartbeats, 2);
 });
 

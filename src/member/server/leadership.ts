@@ -9,7 +9,6 @@ import { NOBODY, type NodeId, type RaftNode } from '../../raft/index.js';
 import { Reason, type Refusal } from '../../rpc/wire/index.js';
 import type { Handovers } from './handover/handovers.js';
 import type { HandoverReason } from './handover/policy.js';
-import { StalledLeader, type Stalls } from './handover/stalled-leader.js';
 import type { MemberCounters } from './member-counters.js';
 import type { PeerNetwork } from './peer-network.js';
 
@@ -42,7 +41,6 @@ export class Leadership {
   readonly #counters: MemberCounters;
   readonly #sink: LogSink;
   readonly #handovers: Handovers;
-  readonly #stalled: StalledLeader;
   #leader: NodeId = NOBODY;
   /** When this member learned of the current leader, or −Infinity before the first one. */
   #electedAt = Number.NEGATIVE_INFINITY;
@@ -58,7 +56,6 @@ export class Leadership {
     handovers: Handovers,
   ) {
     this.#handovers = handovers;
-    this.#stalled = new StalledLeader(options.electionMs, { node, network, sink, handovers });
     this.#node = node;
     this.#network = network;
     this.#options = options;
@@ -174,9 +171,8 @@ export class Leadership {
   }
 
   /** Called at each tick. Fails the transfers that were requested more than `ageMs` before `now`. */
-  tick(now: number, ageMs: number, stalls: Stalls): void {
+  tick(now: number, ageMs: number): void {
     this.#countLateHeartbeats(now);
-    this.#stalled.tick(now, stalls);
     this.#handovers.chooseAgain();
     if (this.#transfers.length === 0) return;
     const late = this.#transfers.filter(({ since }) => since <= now - ageMs);

@@ -29,6 +29,9 @@ export const TURN_SHARE = 1 / 4;
 /** The memory of an entry besides its data. */
 export const ENTRY_OVERHEAD_BYTES = 256;
 
+/** A write to the log takes further batches up to this size. It copies them, which after a stall would take long. */
+export const LOG_WRITE_BYTES_MAX = 16 * 1024 * 1024;
+
 /**
  * After this many responses a batch pauses until they are sent, so that their clients work while the rest is applied.
  */
@@ -184,6 +187,10 @@ export const TOKEN_SWEEP_MS = 1000;
 export const HAND_OVER_MS_MAX = 2000;
 /** The interval for polling whether that transfer has completed. */
 export const HAND_OVER_POLL_MS = 5;
+
+/** Before a promotion, the learner has this long to store a new entry. That allows for two slow syncs and a long link. */
+export const PROMOTION_WAIT_MS = 2000;
+export const PROMOTION_POLL_MS = 5;
 
 /** The default interval of the leader's hash comparison, which runs only if there were changes. */
 export const COMPARISON_INTERVAL_MS = 5 * 60 * 1000;

@@ -49,9 +49,10 @@ export interface LoginOptions {
   readonly tokenBytesMax?: () => number;
 }
 
-type LoginMember = Pick<Member, 'machine' | 'clock' | 'propose' | 'readBarrier'> & {
-  readonly counters: Pick<Member['counters'], 'refusals'>;
-};
+type LoginMember = Pick<Member, 'machine' | 'clock' | 'propose' | 'readBarrier'> &
+  Partial<Pick<Member, 'turningAway'>> & {
+    readonly counters: Pick<Member['counters'], 'refusals'>;
+  };
 
 export type IdentifyContinuation = (caller: Credentials | undefined) => void;
 
@@ -144,6 +145,7 @@ export class Logins implements LoginListener {
     if (this.#options.signer !== undefined) return void this.#verify(this.#options.signer, token, done);
     const index = tokenIndex(token);
     if (index === undefined || index < this.#member.machine.appliedIndex) return done(undefined);
+    if (this.#member.turningAway?.isOn === true) return done(undefined);
     // Another member may have issued the token in an entry that is not applied here yet, so catch up first.
     this.#member.readBarrier((refusal) => done(refusal === undefined ? this.known(token) : undefined));
   }

@@ -24,6 +24,9 @@ import { Proposals } from './proposals.js';
 import { ReadBarrier, type ReadContinuation } from './read-barrier.js';
 import { RequestBatcher } from './request-batcher.js';
 import { SnapshotExchange } from './snapshot/snapshot-exchange.js';
+import { DiskStalls } from './stall/disk-stalls.js';
+import { StalledLeader } from './stall/stalled-leader.js';
+import { TurningAway } from './stall/turning-away.js';
 import { Ticker } from './ticker.js';
 import { UpdateHandler } from './update-handler.js';
 
@@ -64,13 +67,16 @@ export class MemberWiring {
   readonly locks: AbandonedLocks;
   readonly failover: Failover | undefined;
   readonly abandoned: AbandonedRequests;
+  readonly stalls: DiskStalls;
+  readonly turningAway: TurningAway;
+  readonly stalledLeader: StalledLeader;
   readonly ticker: Ticker;
   readonly intake: PeerIntake;
   readonly updates: UpdateHandler;
   readonly batcher: RequestBatcher;
 
   constructor(options: MemberOptions, given: MemberParts, member: MemberCallbacks) {
-    const { clock, counters, memory, sink, protocol, events } = given;
+    const { clock, counters, machine, memory, sink, protocol, events } = given;
     const { advance, fail, readBarrier } = member;
     const schedule = (): void => this.batcher.schedule();
     const random = (): number => Math.floor((given.random.float() * protocol.entries.requestIds) / 2);
@@ -86,13 +92,20 @@ export class MemberWiring {
     this.leadership = new Leadership(options, parts, this.handovers);
     this.reconfiguration = new Reconfiguration(options, parts);
     this.roster = new Roster(options, clock, network, () => events.onRemoved());
-    this.applier = new Applier(parts, proposals, this.reconfiguration, options, () =>
+    const mayRunAhead = (): boolean =>
+      this.publication.isDone && machine.protocol.usesEtcdFormat && options.waitsForTimeouts !== true;
+    this.applier = new Applier({ ...parts, mayRunAhead }, proposals, this.reconfiguration, options, () =>
       advance(() => this.updates.noteApplied(this.applier.resume())),
     );
     this.publication = new Publication(options, parts);
     this.leases = new LeaseKeeper(options, parts);
     this.storageChecks = new StorageGuard(options, parts);
-    this.writer = new LogWriter({ ...parts, onDurable: member.onDurable, onFailure: fail });
+    this.writer = new LogWriter({
+      ...parts,
+      onDurable: member.onDurable,
+      onFailure: fail,
+      onDiskFull: () => this.maintenance.noteLogDiskFull(),
+    });
     this.maintenance = this.#newMaintenance(options, given, member);
     this.snapshots = new SnapshotExchange(options, { ...parts, maintenance: this.maintenance }, (event) =>
       advance(() => void given.node.step(event)),
@@ -101,6 +114,9 @@ export class MemberWiring {
     if (options.waitsForTimeouts !== true)
       this.failover = new Failover(options, { ...parts, writer: this.writer, locks: this.locks });
     this.abandoned = new AbandonedRequests(clock, requestTimeoutFor(options.electionMs));
+    this.stalls = new DiskStalls(options.electionMs, { ...given, ...this });
+    this.turningAway = this.#newTurningAway(options, given);
+    this.stalledLeader = this.#newStalledLeader(options, given);
     this.ticker = this.#newTicker(options, given, member);
     const all = { ...parts, ...this, ...member, retries: this.failover?.retries };
     this.intake = new PeerIntake({
@@ -122,6 +138,7 @@ export class MemberWiring {
     return new StateMaintenance(options, parts, {
       onProgress: () => this.batcher.noteProgress(),
       isReceivingSnapshot: () => this.snapshots.isReceiving,
+      isDiskStalled: () => this.stalls.isStalled,
       followers: () => this.snapshots.followers(),
       onDurable: (index) => {
         this.snapshots.noteDurable(index);
@@ -130,6 +147,18 @@ export class MemberWiring {
       },
       onFailure: member.fail,
     });
+  }
+
+  #newTurningAway({ electionMs }: MemberOptions, parts: MemberParts): TurningAway {
+    const isMaintained = (): boolean =>
+      this.snapshots.isReceiving || this.maintenance.defragmenter.holdsWrites;
+    return new TurningAway(electionMs, { ...parts, ...this, isMaintained });
+  }
+
+  #newStalledLeader({ electionMs }: MemberOptions, parts: MemberParts): StalledLeader {
+    const isBlocked = (): boolean =>
+      this.applier.waitsForLog || this.writer.isDiskFull || this.snapshots.isWaiting;
+    return new StalledLeader(electionMs, { ...parts, ...this, isBlocked });
   }
 
   #newTicker(options: MemberOptions, { clock, node, machine }: MemberParts, member: MemberCallbacks): Ticker {
@@ -144,7 +173,7 @@ export class MemberWiring {
         writer.isIdle &&
         reads.isIdle &&
         proposals.isIdle &&
-        member.own.backendStalledMs === 0,
+        this.stalls.backendMs === 0,
       tick: (count, lateMs) => member.failOnThrow(() => member.tick(count, lateMs)),
     });
   }

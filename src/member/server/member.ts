@@ -39,6 +39,8 @@ import type { ReadContinuation } from './read-barrier.js';
 import { isTooLarge } from './request-limit.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 import { holdsNewestState, isSoleVoter } from './sole-voter.js';
+import type { DiskStalls } from './stall/disk-stalls.js';
+import type { TurningAway } from './stall/turning-away.js';
 import type { Waiter } from './waiter.js';
 
 export type { MemberOptions, MemberParts } from './member-parts.js';
@@ -58,6 +60,8 @@ export class Member {
   readonly handovers: Handovers;
   readonly abandoned: AbandonedRequests;
   readonly snapshots: SnapshotExchange;
+  readonly stalls: DiskStalls;
+  readonly turningAway: TurningAway;
   readonly #node: RaftNode;
   readonly #log: MemoryStorage;
   readonly #sink: LogSink;
@@ -100,6 +104,8 @@ export class Member {
     this.handovers = parts.handovers;
     this.abandoned = parts.abandoned;
     this.snapshots = parts.snapshots;
+    this.stalls = parts.stalls;
+    this.turningAway = parts.turningAway;
   }
 
   get requestTimeoutMs(): number {
@@ -147,17 +153,26 @@ export class Member {
 
   /** How long the current write to the log has taken so far, or 0 if there is none. */
   get logStalledMs(): number {
-    return this.#parts.writer.stalledMs(this.clock.now());
+    return this.stalls.logMs;
   }
 
-  /** How long the backend has been committing without finishing a commit, or 0 if it is idle. */
-  get backendStalledMs(): number {
-    return this.maintenance.stalledMs(this.clock.now());
+  get isBackendStalled(): boolean {
+    return this.stalls.isBackendStalled;
   }
 
-  /** The memory of the entries that the log keeps, and of those that a leader has not applied or not appended yet. */
+  /**
+   * The memory of the entries that the log keeps, of those that a leader has not applied or not appended yet, and of the records
+   * that a stalled disk has left beyond their own budget.
+   */
   get logBytes(): number {
-    return this.maintenance.keptLogBytes + this.#parts.batcher.unappliedBytes + this.#parts.forwarded.bytes;
+    const { maintenance, batcher, forwarded, storageChecks } = this.#parts;
+    const recordBytes = Math.max(0, maintenance.backlogBytes - storageChecks.memory.plan.backlogBytes);
+    return (
+      maintenance.keptLogBytes +
+      batcher.unappliedBytes +
+      forwarded.bytes +
+      (this.stalls.isStalled ? recordBytes : 0)
+    );
   }
 
   /** True after a fatal error. The state may be inconsistent then, and nothing may be read from it. */
@@ -187,6 +202,10 @@ export class Member {
     assert(this.#parts.applier.observer === undefined, 'there is only one observer');
     this.#parts.applier.observer = observer;
     const [first, last] = [this.#log.firstIndex(), this.machine.appliedIndex];
+    assert(
+      last <= this.#node.stableIndex,
+      'the observer is registered before the state runs ahead of the log',
+    );
     return first > last ? [] : this.#log.entries(first, last + 1, Number.POSITIVE_INFINITY);
   }
 
@@ -244,6 +263,18 @@ export class Member {
     this.#parts.batcher.schedule();
   }
 
+  /**
+   * Like {@link readBarrier}, but also waits until this member's log has all that the read has seen. With `provesDisk`, the log
+   * is written even if it has all that already, and a stalled backend is an error.
+   */
+  storedBarrier(done: ReadContinuation, provesDisk = false): void {
+    const written = (): void => done(provesDisk && this.stalls.isStalled ? Reason.TIMEOUT : undefined);
+    this.readBarrier((refusal) => {
+      if (refusal !== undefined) done(refusal);
+      else this.#parts.writer.whenWritten(written, provesDisk);
+    });
+  }
+
   /** Returns when the peer connected, on the member's clock, or undefined while it is disconnected. */
   connectedSince(peer: bigint): number | undefined {
     return this.#parts.network.connectedSince(peer);
@@ -280,7 +311,7 @@ export class Member {
   async #finishAll(): Promise<void> {
     if (!this.#failed) this.#failOnThrow(() => this.#parts.updates.noteApplied(this.#parts.applier.finish()));
     this.#quiesce();
-    await this.#parts.writer.stop();
+    await this.#parts.writer.stop(!this.#failed);
     this.#parts.network.stop();
     this.#giveUp(Reason.STOPPED);
     await this.snapshots.stop();
@@ -352,8 +383,10 @@ export class Member {
     forwarded.expire(now - (this.isLeader ? this.requestTimeoutMs : 2 * this.options.electionMs));
     reads.expire(now, this.requestTimeoutMs);
     reads.reask(now - READ_RETRY_MS);
-    const backendMs = batcher.waitsForBackend ? this.maintenance.stalledMs(now) : 0;
-    leadership.tick(now, this.requestTimeoutMs, { logMs: writer.stalledMs(now), backendMs });
+    this.stalls.tick(now);
+    this.#parts.stalledLeader.tick(now);
+    this.turningAway.tick(now);
+    leadership.tick(now, this.requestTimeoutMs);
     this.leases.tick(this.commitIndex);
     if (this.isReady) this.storageChecks.tick();
     writer.sealWhenIdle();

@@ -1,6 +1,6 @@
 /** Receives messages from peers and reports from the peer network. */
 import type { Clock } from '../../base/platform/index.js';
-import type { Message, RaftNode, SnapshotMessage } from '../../raft/index.js';
+import type { AppendMessage, Message, RaftNode, SnapshotMessage } from '../../raft/index.js';
 import type { EtcdPeers, StateMachine } from '../../store/state-machine/index.js';
 import { describeMember, type MemberDescription } from './description.js';
 import type { Failover } from './failover/failover.js';
@@ -19,6 +19,8 @@ import type { ReadContinuation } from './read-barrier.js';
 import { RepairDonor } from './repair/repair-donor.js';
 import type { RepairResponder } from './repair/repair-responder.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
+import type { DiskStalls } from './stall/disk-stalls.js';
+import type { TurningAway } from './stall/turning-away.js';
 import type { Ticker } from './ticker.js';
 
 export interface PeerIntakeParts extends Pick<MemberParts, 'backend' | 'events' | 'history' | 'memory'> {
@@ -30,6 +32,8 @@ export interface PeerIntakeParts extends Pick<MemberParts, 'backend' | 'events' 
   readonly reconfiguration: Reconfiguration;
   readonly snapshots: SnapshotExchange;
   readonly defragmenter: Pick<Defragmenter, 'holdsWrites'>;
+  readonly stalls: Pick<DiskStalls, 'isStalled' | 'isBudgetUsed'>;
+  readonly turningAway: Pick<TurningAway, 'noteLeaderCommit'>;
   readonly roster: Roster;
   readonly ticker: Ticker;
   readonly failover: Failover | undefined;
@@ -64,6 +68,7 @@ export class PeerIntake implements PeerReceiver {
     this.repairs = new RepairDonor({
       ...parts,
       describe: () => this.describe(),
+      isDiskStalled: () => parts.stalls.isStalled,
       isInDoubt: () => parts.comparison.isInDoubt,
       send: (message) => parts.failOnThrow(() => parts.snapshots.send(message)),
     });
@@ -80,8 +85,7 @@ export class PeerIntake implements PeerReceiver {
 
   /** Steps all messages of an event-loop iteration first, and then processes their updates once. */
   receive(message: Message, usesEtcdFormat = false): void {
-    const { isStopped, failOnThrow, forwarded, defragmenter, clock, node, schedule, flushIfIdle } =
-      this.#parts;
+    const { isStopped, failOnThrow, forwarded, clock, node, schedule, flushIfIdle } = this.#parts;
     if (isStopped() || this.#isUnvetted(message)) return;
     this.#noteSender(message);
     failOnThrow(() => {
@@ -92,14 +96,20 @@ export class PeerIntake implements PeerReceiver {
       const isOfLeader = message.kind === 'append' || message.kind === 'heartbeat';
       if (isOfLeader && this.#entries?.holds(message) === true) return;
       if (message.kind === 'propose') return forwarded.add(message, usesEtcdFormat, clock.now());
-      // A follower whose defragmentation is outpaced ignores entries, and its leader sends them again.
-      if (message.kind === 'append' && message.entries.length > 0 && defragmenter.holdsWrites) return;
+      if (message.kind === 'append' && this.#ignores(message)) return;
       node.step({ kind: 'receive', message });
       this.#tellTicker(message);
     });
     // Heartbeats are all that an idle member handles, so they do without the deferred call.
     if (message.kind === 'heartbeat') flushIfIdle();
     else if (message.kind !== 'heartbeat-response' || node.hasUpdate()) schedule();
+  }
+
+  /** A follower ignores entries while a defragmentation or a stalled disk cannot take them. Its leader sends them again. */
+  #ignores({ entries, commit }: AppendMessage): boolean {
+    const { defragmenter, stalls, turningAway } = this.#parts;
+    turningAway.noteLeaderCommit(commit);
+    return entries.length > 0 && (defragmenter.holdsWrites || stalls.isBudgetUsed);
   }
 
   admitsInstance(message: Message, instance: string): boolean {
@@ -139,6 +149,8 @@ export class PeerIntake implements PeerReceiver {
     const { isStopped, failOnThrow, snapshots } = this.#parts;
     if (this.#isUnvetted(message)) return undefined;
     if (!isStopped()) failOnThrow(() => this.#check.snapshot(message));
+    // Creating its files would block the member.
+    if (this.#parts.stalls.isStalled) return undefined;
     const { events, network, node } = this.#parts;
     const replaces = !isStopped() && message.term >= node.term && message.snapshot.index > node.commitIndex;
     if (replaces && events.admitsSnapshot?.(message.from, network.historyOf?.(message.from)) === false)

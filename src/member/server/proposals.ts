@@ -180,6 +180,14 @@ export class Proposals {
     for (const { requestId } of stale) this.fail(requestId, Reason.TIMEOUT_LEADER_FAILED);
   }
 
+  /** Fails the queued requests of clients. Changes of the membership stay, because an earlier attempt may have been proposed. */
+  refuseQueued(refusal: () => Refusal): void {
+    const refused = this.#takeOut(
+      ({ kind, requestId }) => kind === EntryKind.NORMAL && this.#waiting.get(requestId)?.call !== undefined,
+    );
+    for (const { requestId } of refused) this.fail(requestId, refusal());
+  }
+
   #takeOut(isTaken: (entry: QueuedProposal) => boolean): QueuedProposal[] {
     const [taken, kept]: [QueuedProposal[], QueuedProposal[]] = [[], []];
     for (const entry of this.#queue.slice(this.#queueHead)) (isTaken(entry) ? taken : kept).push(entry);

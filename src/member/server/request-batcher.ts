@@ -54,11 +54,6 @@ export class RequestBatcher {
     this.#parts = parts;
   }
 
-  /** True if proposals wait for the backend. */
-  get waitsForBackend(): boolean {
-    return this.#hold === 'backend';
-  }
-
   /** The memory of the entries that a leader has not applied yet. */
   get unappliedBytes(): number {
     const { node } = this.#parts;

@@ -1,6 +1,7 @@
 /**
  * Carries out Raft's updates in the one order that is safe. A leader's appends may leave before its own write is durable. An
  * acknowledgement leaves only after the write that it covers. A snapshot replaces the state only after its marker is durable.
+ * Committed entries may be applied before they are durable here, but the backend stores them only afterwards.
  */
 
 import { assert } from '../../base/stdx/index.js';
@@ -17,6 +18,7 @@ import {
 import type { Applier } from './applier.js';
 import type { BatchTimes } from './batch-times.js';
 import type { ProposalRetries } from './failover/proposal-retries.js';
+import { combineAcknowledgements } from './log/acknowledgements.js';
 import type { LogWriter, WriteOrder } from './log/log-writer.js';
 import type { StateMaintenance } from './maintenance/state-maintenance.js';
 import type { MemberOptions, MemberParts } from './member-parts.js';
@@ -62,12 +64,19 @@ export class UpdateHandler {
     // A leader whose majority needs a snapshot from it could not commit these entries, and so would never send one.
     const { ahead } = machine;
     if (ahead !== undefined) node.step({ kind: 'committed', index: ahead.index, term: ahead.term });
+    this.#resumeAfterWrite();
     while (this.#held === undefined && node.hasUpdate()) {
       const update = node.takeUpdate();
       if (this.#removesLastPeer(update)) this.#hold(update);
       else this.#carryOut(update);
     }
     assert(machine.appliedIndex <= node.commitIndex, 'only committed entries are applied');
+  }
+
+  #resumeAfterWrite(): void {
+    const { applier, maintenance } = this.#parts;
+    maintenance.noteLogged();
+    if (applier.waitsForLog) this.noteApplied(applier.resume());
   }
 
   /**
@@ -156,13 +165,19 @@ export class UpdateHandler {
 
   /** The log writer has made these writes durable. */
   noteDurable(orders: readonly WriteOrder[], now: number): void {
+    const { node, log, times } = this.#parts;
+    const works: AppendWork[] = [];
     for (const { hardState, entries, snapshot, append } of orders) {
       if (snapshot !== null) this.#install(snapshot);
-      this.#parts.log.append(entries);
-      this.#parts.times.noteDurable(entries, now);
-      if (hardState !== null) this.#parts.log.setHardState(hardState);
-      if (append !== null) this.#acknowledge(append);
+      log.append(entries);
+      if (hardState !== null) log.setHardState(hardState);
+      // No later ack repeats that of a snapshot.
+      if (append !== null && snapshot !== null) this.#acknowledge(append);
+      else if (append !== null) works.push(append);
     }
+    if (works.length > 0) this.#acknowledge(combineAcknowledgements(works));
+    times.noteDurable(node.stableIndex, now);
+    for (const { onWritten } of orders) onWritten?.();
     const held = this.#held;
     if (held === undefined || !orders.includes(held.order)) return;
     this.#held = undefined;

@@ -10,13 +10,15 @@ const FREED_MIN = 64;
 export class Inflights {
   readonly #messagesMax: number;
   readonly #bytesMax: number;
+  readonly #raisedMessagesMax: () => number;
   #indexes: number[] = [];
   #sizes: number[] = [];
   /** Elements before it are acknowledged. */
   #start = 0;
   #bytes = 0;
 
-  constructor(messagesMax: number, bytesMax: number) {
+  constructor(messagesMax: number, bytesMax: number, raisedMessagesMax = (): number => 0) {
+    this.#raisedMessagesMax = raisedMessagesMax;
     this.#messagesMax = messagesMax;
     this.#bytesMax = bytesMax;
   }
@@ -31,7 +33,10 @@ export class Inflights {
 
   /** The byte bound may be overshot by the last message, so that one larger than the bound can be sent at all. */
   get full(): boolean {
-    return this.count >= this.#messagesMax || this.#bytes >= this.#bytesMax;
+    const { count } = this;
+    return (
+      this.#bytes >= this.#bytesMax || (count >= this.#messagesMax && count >= this.#raisedMessagesMax())
+    );
   }
 
   add(lastIndex: number, bytes: number): void {

@@ -20,6 +20,7 @@ export type TrackedNodes = ReadonlyMap<NodeId, Progress | null>;
 export class Tracker {
   readonly #inflightMessagesMax: number;
   readonly #inflightBytesMax: number;
+  readonly #inflightMessagesMaxOf: ((id: NodeId) => number) | undefined;
   confState: ConfState;
   /** All members by ascending id: the order in which they are sent to. */
   members: readonly Progress[] = [];
@@ -30,7 +31,13 @@ export class Tracker {
   readonly #scratchIncoming: number[] = [];
   readonly #scratchOutgoing: number[] = [];
 
-  constructor(confState: ConfState, inflightMessagesMax: number, inflightBytesMax: number) {
+  constructor(
+    confState: ConfState,
+    inflightMessagesMax: number,
+    inflightBytesMax: number,
+    inflightMessagesMaxOf?: (id: NodeId) => number,
+  ) {
+    this.#inflightMessagesMaxOf = inflightMessagesMaxOf;
     this.#inflightMessagesMax = inflightMessagesMax;
     this.#inflightBytesMax = inflightBytesMax;
     this.confState = confState;
@@ -54,7 +61,7 @@ export class Tracker {
     for (const id of [...nodes.keys()].sort(compareIds)) {
       let progress = nodes.get(id) ?? null;
       if (progress === null) {
-        progress = new Progress(id, Math.max(lastIndex, 1), this.#newInflights());
+        progress = new Progress(id, Math.max(lastIndex, 1), this.#newInflights(id));
         progress.recentActive = true;
       }
       next.set(id, progress);
@@ -71,15 +78,16 @@ export class Tracker {
   resetProgress(self: NodeId, lastIndex: number): void {
     const nodes = new Map<NodeId, Progress>();
     for (const { id } of this.members) {
-      const progress = new Progress(id, lastIndex + 1, this.#newInflights());
+      const progress = new Progress(id, lastIndex + 1, this.#newInflights(id));
       if (id === self) progress.match = lastIndex;
       nodes.set(id, progress);
     }
     this.switchTo(this.confState, nodes, lastIndex);
   }
 
-  #newInflights(): Inflights {
-    return new Inflights(this.#inflightMessagesMax, this.#inflightBytesMax);
+  #newInflights(id: NodeId): Inflights {
+    const raisedMax = (): number => this.#inflightMessagesMaxOf?.(id) ?? 0;
+    return new Inflights(this.#inflightMessagesMax, this.#inflightBytesMax, raisedMax);
   }
 
   #half(ids: readonly NodeId[]): readonly Progress[] {

@@ -217,6 +217,7 @@ export class Compaction {
     const dropped = log.droppedInChunk(first);
     const end = Math.min(log.chunkEnd(first), log.end);
     if (dropped > 0) {
+      if (end > state.capturedSeq) return 0;
       const allowed = this.#deletesPerFlush() + PENDING_DELETES_PER_PUT * state.pendingRecords;
       this.#isBlocked = this.#deleteCount + dropped > Math.min(allowed, PENDING_DELETES_MAX);
       if (this.#isBlocked) return 0;

@@ -11,85 +11,91 @@ import { keyFieldBytes, putKeyField } from './records/key-value.js';
 import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
 import type { StoreState } from './state.js';
 
+/** Writes a captured flush, and resolves when it is committed. `onPart` is called for each part of a long one. */
+export type CapturedFlush = (onPart?: () => void) => Promise<void>;
+
+/** What a flush writes besides its records. An undefined value stands for a deletion. */
+type Change = readonly [
+  table: Table,
+  key: Uint8Array,
+  value: Uint8Array | undefined,
+  valueBytesMin?: number | undefined,
+];
+
+interface Capture {
+  readonly from: number;
+  readonly end: number;
+  readonly records: number;
+  readonly changes: readonly Change[];
+}
+
 /**
- * Writes everything that the backend lacks in one transaction. Values are references into the ring, which keeps their
- * slabs until the transaction has committed.
+ * Captures everything that the backend lacks, to be written as one transaction. The metadata is taken now, because the next
+ * entry changes it. Values are references into the ring, which keeps their slabs until the transaction has committed.
  */
-export async function flushPending(
+export function captureFlush(
   state: StoreState,
   compaction: Compaction,
   extra: (tx: BackendTransaction) => void,
-): Promise<void> {
+): CapturedFlush {
   assert(!state.isTxnOpen, 'a flush takes whole revisions');
   assert(!state.isFlushingInParts, 'a flush in parts has the backend to itself');
-  const end = state.log.end;
-  const isLong =
-    (state.pendingRecords > state.slice.keys * FLUSHED_AT_ONCE_PER_SLICE_KEY ||
-      state.pendingBytes > state.ring.bytes + FLUSHED_PART_BYTES_MAX) &&
-    state.backend.commitInParts !== undefined;
-  const { committing, onCommitted } = isLong
-    ? commitInParts(state, compaction, extra)
-    : commitAtOnce(state, compaction, extra);
-  state.isFlushingInParts = isLong;
-  state.flushedSeq = end;
-  state.pendingRecords = 0;
-  state.pendingBytes = 0;
-  await committing;
-  // Only the long flush clears the flag, because an earlier short one may finish during it.
-  if (isLong) state.isFlushingInParts = false;
-  // Transactions commit in call order, but their promises may settle in any order.
-  if (end > state.committedSeq) state.committedSeq = end;
-  onCommitted();
-  state.releaseSlabs();
-}
-
-interface Commit {
-  readonly committing: Promise<void>;
-  readonly onCommitted: () => void;
-}
-
-function commitAtOnce(
-  state: StoreState,
-  compaction: Compaction,
-  extra: (tx: BackendTransaction) => void,
-): Commit {
-  let onCommitted: () => void = () => {};
-  const committing = state.backend.commit((tx) => {
-    putRecords(state, tx, state.flushedSeq, state.log.end, state.pendingRecords, Number.POSITIVE_INFINITY);
-    onCommitted = compaction.flush(tx);
-    extra(tx);
-  });
-  return { committing, onCommitted };
-}
-
-/**
- * Writes the records first. The metadata is captured now, because the next entry changes it, and is written with the
- * last part.
- */
-function commitInParts(
-  state: StoreState,
-  compaction: Compaction,
-  extra: (tx: BackendTransaction) => void,
-): Commit {
-  const rest: [Table, Uint8Array, Uint8Array | undefined][] = [];
+  assert(state.capturedSeq === Number.POSITIVE_INFINITY, 'a captured flush is written before the next');
+  const changes: Change[] = [];
   const noter: BackendTransaction = {
-    put: (table, key, value) => void rest.push([table, key, value]),
-    delete: (table, key) => void rest.push([table, key, undefined]),
+    put: (table, key, value) => void changes.push([table, key, value]),
+    delete: (table, key, valueBytesMin) => void changes.push([table, key, undefined, valueBytesMin]),
   };
   const onCommitted = compaction.flush(noter);
   extra(noter);
-  const end = state.log.end;
-  let from = state.flushedSeq;
-  const committing = state.backend.commitInParts!((tx) => {
+  const isLong =
+    state.pendingRecords > state.slice.keys * FLUSHED_AT_ONCE_PER_SLICE_KEY ||
+    state.pendingBytes > state.ring.bytes + FLUSHED_PART_BYTES_MAX;
+  const capture = { from: state.flushedSeq, end: state.log.end, records: state.pendingRecords, changes };
+  state.capturedSeq = capture.from;
+  state.flushedSeq = capture.end;
+  state.pendingRecords = 0;
+  state.pendingBytes = 0;
+  return async (onPart) => {
+    const isInParts = isLong && state.backend.commitInParts !== undefined;
+    state.capturedSeq = Number.POSITIVE_INFINITY;
+    const committing = isInParts ? commitInParts(state, capture, onPart) : commitAtOnce(state, capture);
+    state.isFlushingInParts = isInParts;
+    await committing;
+    // Only the long flush clears the flag, because an earlier short one may finish during it.
+    if (isInParts) state.isFlushingInParts = false;
+    // Transactions commit in call order, but their promises may settle in any order.
+    if (capture.end > state.committedSeq) state.committedSeq = capture.end;
+    onCommitted();
+    state.releaseSlabs();
+  };
+}
+
+function commitAtOnce(state: StoreState, { from, end, records, changes }: Capture): Promise<void> {
+  return state.backend.commit((tx) => {
+    putRecords(state, tx, from, end, records, Number.POSITIVE_INFINITY);
+    putChanges(tx, changes);
+  });
+}
+
+/** Writes the records first, and the metadata with the last part. */
+function commitInParts(state: StoreState, capture: Capture, onPart: (() => void) | undefined): Promise<void> {
+  const { end, changes } = capture;
+  let { from } = capture;
+  return state.backend.commitInParts!((tx) => {
+    onPart?.();
     from = putRecords(state, tx, from, end, state.slice.keys * FLUSHED_PER_SLICE_KEY, FLUSHED_PART_BYTES_MAX);
     if (from < end) return true;
-    for (const [table, key, value] of rest) {
-      if (value === undefined) tx.delete(table, key);
-      else tx.put(table, key, value);
-    }
+    putChanges(tx, changes);
     return false;
   });
-  return { committing, onCommitted };
+}
+
+function putChanges(tx: BackendTransaction, changes: readonly Change[]): void {
+  for (const [table, key, value, valueBytesMin] of changes) {
+    if (value === undefined) tx.delete(table, key, valueBytesMin);
+    else tx.put(table, key, value);
+  }
 }
 
 /**

@@ -28,6 +28,7 @@ export { OUTLINED_BYTES_MAX, TABLES } from './backend.js';
 export type { CommitListener, CommittedRevision, RevisionRecord } from './commit-listener.js';
 export type { CompactionHash } from './compaction-hashes.js';
 export { CorruptStoreError, describeRecord } from './corrupt-store.js';
+export type { CapturedFlush } from './flush.js';
 export { HashKvRun } from './hash-kv.js';
 export type { IndexCursor } from './index-cursor.js';
 export type { ImageWriter } from './index-image/image-writer.js';

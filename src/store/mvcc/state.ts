@@ -56,6 +56,8 @@ export class StoreState {
   /** Entries below this were passed to the backend. Those below `committedSeq` are durable there. */
   flushedSeq = 0;
   committedSeq = 0;
+  /** Entries from here to `flushedSeq` are in a captured flush that has not been written yet. None may be purged. */
+  capturedSeq = Number.POSITIVE_INFINITY;
   /** True while entries below `flushedSeq` are being flushed over several event-loop iterations. None may be purged. */
   isFlushingInParts = false;
   /** Entries from `flushedSeq` on. */

@@ -19,7 +19,7 @@ import type { Backend, BackendSnapshot, BackendTransaction } from './backend.js'
 import type { CommitListener } from './commit-listener.js';
 import { Compaction } from './compaction.js';
 import { type CompactionHash, CompactionHashes } from './compaction-hashes.js';
-import { flushPending } from './flush.js';
+import { type CapturedFlush, captureFlush } from './flush.js';
 import { HashKvRun } from './hash-kv.js';
 import { IndexImages } from './index-image/index-images.js';
 import type { LeaseChangeListener } from './lease-listener.js';
@@ -286,8 +286,16 @@ export class Store extends ReadableStore {
    * flushes may be outstanding, except while {@link isFlushingInParts}. It must not be called within a write
    * transaction. A rejection is fatal to the member.
    */
-  flush(extra: (tx: BackendTransaction) => void): Promise<void> {
-    return flushPending(this.#state, this.#compaction, extra);
+  async flush(extra: (tx: BackendTransaction) => void): Promise<void> {
+    await this.captureFlush(extra)();
+  }
+
+  /**
+   * Like {@link flush}, but writes nothing until the result is called. The store may change meanwhile. No other flush may begin
+   * before that call, and it must not be made after the content has been replaced.
+   */
+  captureFlush(extra: (tx: BackendTransaction) => void): CapturedFlush {
+    return captureFlush(this.#state, this.#compaction, extra);
   }
 
   /** True while a very large flush spans several event-loop iterations. Further flushes and compactions wait for it. */

@@ -38,7 +38,6 @@ function member(id: number, terms: readonly number[], more: Partial<MemberView> 
     revision: 1,
     compactedRevision: 0,
     kv: [],
-    writing: 0,
     diskMs: 0,
     diskSlow: false,
     clockRate: 1,

@@ -9,6 +9,7 @@ const UNBEGUN: ReadonlySet<ErrorReason> = new Set<ErrorReason>([
   'NO_LEADER',
   'NOT_FOR_LEARNER',
   'TOO_MANY_REQUESTS',
+  'DISK_STALLED',
 ]);
 
 const NEEDS_LOGIN: ReadonlySet<ErrorReason> = new Set<ErrorReason>([
@@ -66,5 +67,10 @@ export function mayHaveBeenDone({ code, reason, untouched }: Failure): boolean {
 
 /** The member will refuse others, too: leave it alone for a while. */
 export function isMemberUnfit(reason: ErrorReason): boolean {
-  return reason === 'NO_LEADER' || reason === 'NOT_FOR_LEARNER' || reason === 'STOPPED';
+  return (
+    reason === 'NO_LEADER' ||
+    reason === 'NOT_FOR_LEARNER' ||
+    reason === 'STOPPED' ||
+    reason === 'DISK_STALLED'
+  );
 }

@@ -19,7 +19,8 @@ export function writeProgressOf(
     const period = member.times.leaderless.within(now - 2 * stallMs, now).at(-1);
     return period?.to === now && now - period.from >= stallMs;
   };
-  const isImpaired = (): boolean => isLogSlow() || hasLongLackedLeader();
+  // Writes do not wait for a log that the other members have overtaken.
+  const isImpaired = (): boolean => (isLogSlow() && member.stalls.logLagMs === 0) || hasLongLackedLeader();
   const isApplying = applyingMeterOf(member);
   // A transaction that visits many keys is tried out before it reaches the gate.
   const isBusy = (waitingCount: number): boolean => isApplying() || gate.count < waitingCount / 2;

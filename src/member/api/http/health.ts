@@ -9,6 +9,8 @@ import { HealthCounters } from './health-counters.js';
 /** etcd sets no content type, and Go infers this one from the body. */
 const HEALTH_HEADERS = { 'Content-Type': 'text/plain; charset=utf-8' };
 
+const DISK_STALLED = 'the disk of this member is stalled, and lacks committed entries';
+
 function healthResponse(reason: string): HttpResponse {
   if (reason === '') return { status: 200, headers: HEALTH_HEADERS, body: '{"health":"true","reason":""}' };
   const body = `${JSON.stringify({ health: 'false', reason })}\n`;
@@ -20,6 +22,15 @@ function alarmReason({ machine }: ApiContext, excluded: ReadonlySet<string>): st
   const names = machine.alarms.list().map(({ alarm }) => alarmName(alarm));
   const name = names.find((each) => !excluded.has(each));
   return name === undefined ? undefined : `ALARM ${name}`;
+}
+
+/**
+ * Calls back when a linearizable read has succeeded, or with the reason why not. A member that hides a stall can read, but the
+ * cluster has one replica less, and must not lose another.
+ */
+function checkRead({ member }: ApiContext, done: (failure: string | undefined) => void): void {
+  if (member.turningAway.isOn || member.stalls.logLagMs >= member.requestTimeoutMs) return done(DISK_STALLED);
+  member.readBarrier((refusal) => done(refusal?.message));
 }
 
 /** `/health`: no alarm is raised (but those of `exclude`), a leader is known and a read succeeds; with `serializable=true` a local read is enough. */
@@ -42,9 +53,7 @@ function serveHealth(
   }
   if (request.query.get('serializable') === 'true') return report('');
   if (!context.member.hasLeader) return report('RAFT NO LEADER');
-  context.member.readBarrier((refusal) => {
-    report(refusal === undefined ? '' : `RANGE ERROR:${refusal.message}`);
-  });
+  checkRead(context, (failure) => report(failure === undefined ? '' : `RANGE ERROR:${failure}`));
 }
 
 /** Calls back with undefined when healthy, else with what is wrong. */
@@ -54,7 +63,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
   data_corruption: ({ machine }, done) =>
     done(machine.alarms.list(AlarmType.CORRUPT).length > 0 ? 'alarm activated: CORRUPT' : undefined),
   serializable_read: (_context, done) => done(undefined),
-  linearizable_read: (context, done) => context.member.readBarrier((refusal) => done(refusal?.message)),
+  linearizable_read: checkRead,
   non_learner: ({ member, machine }, done) =>
     done(machine.cluster.get(member.options.memberId)?.isLearner ? 'not supported for learner' : undefined),
 };

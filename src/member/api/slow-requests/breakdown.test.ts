@@ -68,7 +68,7 @@ test("a follower's write is divided at the arrival, the sync and the commit of i
   world.enter('queue');
   world.pass(5).enter('propose', 7);
   const entries = world.pass(10).append(1, 6, 7);
-  world.pass(20).times.noteDurable(entries, world.clock.now());
+  world.pass(20).times.noteDurable(entries.at(-1)!.index, world.clock.now());
   world.pass(40).commit(2);
   world.pass(1).enter('apply', world.times.timesOf(2));
   world.pass(2).times.noteApplied(2);
@@ -81,7 +81,7 @@ test('a commit that is known before the local sync has ended adds no time to the
   world.enter('propose', 7);
   const entries = world.pass(10).append(1, 7);
   world.pass(1).commit(1);
-  world.pass(99).times.noteDurable(entries, world.clock.now());
+  world.pass(99).times.noteDurable(entries.at(-1)!.index, world.clock.now());
   world.enter('apply', world.times.timesOf(1));
   assert.deepEqual(world.steps, { 'log-sync': 110 });
 });
@@ -93,7 +93,7 @@ test('a write that was never applied is found where it is stuck', () => {
   assert.deepEqual(world.pass(10).steps, { forward: 10 });
   const entries = world.append(1, 6, 7);
   assert.deepEqual(world.pass(20).steps, { forward: 10, 'log-sync': 20 });
-  world.times.noteDurable(entries, world.clock.now());
+  world.times.noteDurable(entries.at(-1)!.index, world.clock.now());
   world.commit(1);
   assert.deepEqual(world.pass(40).steps, { forward: 10, 'log-sync': 20, quorum: 40 });
   world.append(2, 9);

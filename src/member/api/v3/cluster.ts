@@ -22,6 +22,7 @@ import {
 import type { Member as ClusterMember } from '../../../store/membership/index.js';
 import { withTokenForLeader } from './auth/credentials.js';
 import { type ApiContext, refuse } from './context.js';
+import { isTurnedAway } from './turning-away.js';
 import { replyWith, unaryMethod } from './unary.js';
 
 const ROOT_ONLY = { needs: 'root' } as const;
@@ -59,8 +60,8 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
     MemberListRequest,
     (call, request) => {
       const respond = respondWithMembers(context, call, MemberListResponse);
-      if (request.linearizable) member.readBarrier(respond, call);
-      else respond(undefined);
+      if (!request.linearizable) respond(undefined);
+      else if (!isTurnedAway(context, call)) member.readBarrier(respond, call);
     },
     { needs: 'user' },
   );

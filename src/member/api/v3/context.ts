@@ -26,7 +26,7 @@ export interface ReadContext {
     | 'header'
     | 'clock'
   > &
-    Partial<Pick<Member, 'maintenance' | 'isStopped'>>;
+    Partial<Pick<Member, 'maintenance' | 'isStopped' | 'turningAway'>>;
   readonly machine: StateMachine;
   readonly logins: Logins;
   readonly options: ApiOptions;

@@ -18,14 +18,16 @@ import { overloaded } from '../../server/index.js';
 import { refuse } from './context.js';
 
 const KEEP_ALIVE = '/etcdserverpb.Lease/LeaseKeepAlive';
+const WATCH = '/etcdserverpb.Watch/Watch';
+const HEALTH_WATCH = '/grpc.health.v1.Health/Watch';
 
 export const OPEN_ENDED_METHODS: readonly string[] = [
-  '/etcdserverpb.Watch/Watch',
+  WATCH,
   KEEP_ALIVE,
   '/v3lockpb.Lock/Lock',
   '/v3electionpb.Election/Campaign',
   '/v3electionpb.Election/Observe',
-  '/grpc.health.v1.Health/Watch',
+  HEALTH_WATCH,
 ];
 
 /** The ends of the gateway's paths, which may begin with `/v3` or `/v3beta`. */
@@ -47,13 +49,14 @@ const RECOUNTED_MAX = 2000;
 const RECOUNT_EACH = 16;
 
 export class OpenEndedCalls {
-  readonly #calls = new Set<ServerCall>();
+  /** The calls, with the paths of their methods. */
+  readonly #calls = new Map<ServerCall, string>();
   /** The keep-alive call that each connection may have whatever the memory. */
   readonly #assured = new WeakMap<object, ServerCall>();
   #forgetAt = FORGET_AT_MIN;
   #isOver = false;
   #begunCount = 0;
-  #recounted = this.#calls.values();
+  #recounted = this.#calls.keys();
   readonly #hasRoom: (bytes: number) => boolean;
   readonly #overloaded: () => Refusal;
 
@@ -84,7 +87,18 @@ export class OpenEndedCalls {
   /** Ends all open calls, and every call that begins afterwards. */
   end(): void {
     this.#isOver = true;
-    this.#end([...this.#calls], () => Reason.STOPPED);
+    this.#end([...this.#calls.keys()], () => Reason.STOPPED);
+  }
+
+  /**
+   * Ends the calls that wait for new entries. A watch gets the given error. The others have proposed something, so they time
+   * out.
+   */
+  endWaiting(watchRefusal: () => Refusal): void {
+    for (const [call, path] of [...this.#calls]) {
+      if (path !== KEEP_ALIVE && path !== HEALTH_WATCH)
+        this.#end([call], path === WATCH ? watchRefusal : () => Reason.TIMEOUT);
+    }
   }
 
   /** Forgets some of the calls that have finished. */
@@ -92,7 +106,7 @@ export class OpenEndedCalls {
     for (let i = 0; i < RECOUNTED_MAX; i++) {
       const next = this.#recounted.next();
       if (next.done === true) {
-        this.#recounted = this.#calls.values();
+        this.#recounted = this.#calls.keys();
         return;
       }
       if (next.value.finished) this.#calls.delete(next.value);
@@ -103,7 +117,7 @@ export class OpenEndedCalls {
   shed(bytes: number): void {
     const keptCount = Math.max(0, this.#calls.size - Math.ceil(bytes / OPEN_ENDED_CALL_BYTES));
     this.#forgetEnded();
-    const others = [...this.#calls].filter((call) => !this.#isAssured(call));
+    const others = [...this.#calls.keys()].filter((call) => !this.#isAssured(call));
     const assuredCount = this.#calls.size - others.length;
     this.#end(others.slice(Math.max(0, keptCount - assuredCount)), this.#overloaded);
   }
@@ -146,14 +160,14 @@ export class OpenEndedCalls {
       refuse(call, this.#isOver ? Reason.STOPPED : this.#overloaded());
       return false;
     }
-    this.#calls.add(call);
+    this.#calls.set(call, path);
     return true;
   }
 
   #forgetEnded(): void {
-    for (const call of this.#calls) if (call.finished) this.#calls.delete(call);
-    // An iterator that is not advanced keeps the set's former tables alive.
-    this.#recounted = this.#calls.values();
+    for (const call of this.#calls.keys()) if (call.finished) this.#calls.delete(call);
+    // An iterator that is not advanced keeps the map's former tables alive.
+    this.#recounted = this.#calls.keys();
     this.#forgetAt = Math.max(FORGET_AT_MIN, 2 * this.#calls.size);
   }
 }

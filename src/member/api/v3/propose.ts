@@ -13,6 +13,7 @@ import type { Share } from '../fairness/shares.js';
 import { TXN_COPIES } from '../fairness/traffic.js';
 import { identify } from './auth/credentials.js';
 import { type ApiContext, refuse, refuseOverloaded } from './context.js';
+import { isTurnedAway } from './turning-away.js';
 import { whenReadable } from './when-readable.js';
 
 /** etcd's log checks no permission for compactions and lease grants, so their proposer must. */
@@ -90,6 +91,7 @@ function proposeIfAllowedNow(context: ApiContext, write: Write): void {
 function proposeInTurn(context: ApiContext, write: Write, caller: Credentials | undefined): void {
   const { call, kind, buf, start, end, terms } = write;
   const { member, traffic } = context;
+  if (isTurnedAway(context, call)) return;
   if (terms.waiter !== undefined) return member.propose(kind, buf, start, end, terms.waiter, caller);
   const share = traffic.shares.of(call, caller?.user);
   if (call.source?.refusesWrites === true) {
@@ -139,6 +141,9 @@ function waitForTurn(
     if (member.hasLeader && member.abandoned.refusalOf(call, member.clock.now()) === Reason.TIMEOUT) {
       const { code, message } = overloaded(refusals, 'write-queue');
       shares.noteRefused(share);
+      waiter.finish(code, message);
+    } else if (member.turningAway.isOn) {
+      const { code, message } = member.turningAway.refusal();
       waiter.finish(code, message);
     } else member.propose(kind, buf, start, end, waiter, caller);
   };

@@ -4,6 +4,7 @@ import type { ServerCall } from '../../../rpc/transport/index.js';
 import type { Credentials } from '../../../store/auth/index.js';
 import { identify } from './auth/credentials.js';
 import { type ReadContext, refuse } from './context.js';
+import { isTurnedAway } from './turning-away.js';
 
 /** Continues when the local state may be read and the caller is identified. */
 export function whenReadable(
@@ -13,6 +14,7 @@ export function whenReadable(
   next: (caller: Credentials | undefined) => void,
 ): void {
   if (serializable) return identify(context, call, next);
+  if (isTurnedAway(context, call)) return;
   context.member.readBarrier((refusal) => {
     if (call.finished) return;
     if (refusal !== undefined) refuse(call, refusal);

@@ -154,7 +154,7 @@ export class Autopilot {
   async #promote(self: ClusterMember): Promise<Obstacle> {
     const { member } = this.#parts;
     // A voter must be reachable at its own address, too.
-    if (member.connectedSince(member.leader) === undefined || !(await this.#isCurrent())) return;
+    if (member.connectedSince(member.leader) === undefined || !(await this.#isCurrent(true))) return;
     const { memory } = member.storageChecks;
     // As a voter it would raise NOSPACE. That costs nothing if the alarm is raised, and this member is about as full as the others.
     const isAlarmed = member.machine.alarms.list(AlarmType.NOSPACE).length > 0;
@@ -299,9 +299,12 @@ export class Autopilot {
     await this.#attempt('leave-cluster', self, (done) => member.reconfiguration.remove(self.id, done));
   }
 
-  #isCurrent(): Promise<boolean> {
+  /** With `provesDisk`, the member's log must also take a write now. That may be slow. */
+  #isCurrent(provesDisk = false): Promise<boolean> {
     const { member, waits } = this.#parts;
-    return waits.succeeds(this.#settings.electionMs, (done) => member.readBarrier(done));
+    return waits.succeeds(provesDisk ? member.requestTimeoutMs : this.#settings.electionMs, (done) =>
+      member.storedBarrier(done, provesDisk),
+    );
   }
 
   async #change(action: string, subject: ClusterMember, text: string, begin: Request): Promise<void> {

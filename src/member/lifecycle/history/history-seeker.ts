@@ -49,7 +49,7 @@ async function askPeers({ member, history, report, poller, waits }: HistorySeeke
   const hasNone = (theirs: MemberReport | undefined): boolean =>
     theirs?.condition?.phase === 'serving' && theirs.history === undefined && theirs.claimsHistory !== true;
   if (!report.claimsHistory || !reports.every(hasNone)) return;
-  const isCurrent = await waits.succeeds(member.options.electionMs, (done) => member.readBarrier(done));
+  const isCurrent = await waits.succeeds(member.options.electionMs, (done) => member.storedBarrier(done));
   const isComplete = cluster
     .list()
     .every(({ id }) => id === memberId || others.some((other) => other.id === id));

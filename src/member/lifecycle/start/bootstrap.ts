@@ -34,22 +34,21 @@ import {
   type WalMetadata,
   type WalOptions,
 } from '../../../store/storage/index.js';
-import type {
-  ClusterProtocol,
-  EntryFormat,
-  LegacyProtocol,
-  MemberEvents,
-  MemberObserver,
-  MemberVersions,
-  OpenSpool,
-  Peer,
-  PeerNetwork,
-} from '../../server/index.js';
 import {
+  type ClusterProtocol,
+  type EntryFormat,
   EtcdSnapshots,
   etcdVersionOf,
+  HIDING_INFLIGHT_MESSAGES_MAX,
+  type LegacyProtocol,
   leaseTtlMin,
+  type MemberEvents,
+  type MemberObserver,
   type MemberOptions,
+  type MemberVersions,
+  type OpenSpool,
+  type Peer,
+  type PeerNetwork,
   type RestoredParts,
   recoverStaged,
 } from '../../server/index.js';
@@ -172,7 +171,7 @@ export async function bootstrapMember(
     recovered = await forceNewCluster(wal, recovered, machine, formatOf, ports);
   }
   const log = rebuildLog(recovered, machine, options.walDir);
-  const node = nodeOf(options, ports, memberId, machine, log);
+  const node = nodeOf(options, ports, memberId, machine, log, () => parts.network);
   ports.sink.log('info', isRestart ? 'restarting local member' : 'starting local member', {
     'cluster-id': clusterId,
     'local-member-id': memberId,
@@ -180,7 +179,7 @@ export async function bootstrapMember(
     'applied-index': machine.appliedIndex,
   });
   const etcdVersion = (): string => etcdVersionOf(machine, options.peerVersion, versions?.cluster);
-  const parts = {
+  const parts: Bootstrapped['parts'] = {
     node,
     log,
     wal,
@@ -223,6 +222,7 @@ function nodeOf(
   id: bigint,
   machine: StateMachine,
   log: LogStorage,
+  network: () => PeerNetwork | undefined,
 ): RaftNode {
   const config = {
     ...DEFAULT_RAFT_CONFIG,
@@ -233,6 +233,9 @@ function nodeOf(
     preVote: options.preVote,
     applied: machine.appliedIndex,
     random: () => ports.random.float(),
+    appliesUnstable: true,
+    inflightMessagesMaxOf: (follower: bigint) =>
+      network()?.failover?.hidesStalls(follower) === true ? HIDING_INFLIGHT_MESSAGES_MAX : 0,
   };
   const node = ports.makeNode?.(config, log) ?? new RaftNode(config, log);
   if (options.initialElectionTickAdvance === true) advanceElection(node, options);

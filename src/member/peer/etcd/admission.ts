@@ -24,6 +24,8 @@ export const PRIORITY_FEATURE = 'priority';
 export const LOCKS_FEATURE = 'locks';
 /** The reader takes snapshots in which several records share a leaf with overflow pages. */
 export const SHARED_LEAVES_FEATURE = 'shared-leaves';
+/** The reader applies entries while its log is stalled, and takes thousands of appends without acknowledging them. */
+export const STALLS_FEATURE = 'stalls';
 /** The leader priority of a stream's reader. It is left out if it is the default. */
 export const PRIORITY_HEADER = 'x-quoin-leader-priority';
 export const HISTORY_MISMATCH = 'history mismatch';

@@ -11,6 +11,7 @@ import {
   LOCKS_FEATURE,
   PRIORITY_FEATURE,
   SHARED_LEAVES_FEATURE,
+  STALLS_FEATURE,
 } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { REOPEN_MS } from './limits.js';
@@ -49,6 +50,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   /** True if the peer announced batches of renewals when it last accepted a stream. */
   takesBatches = false;
   rewritesLocks = false;
+  hidesStalls = false;
   readonly #env: EtcdPeerEnvironment;
   readonly #owner: LinkOwner;
   readonly #posts: PostLane;
@@ -138,6 +140,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     replaced?.close();
     this.#senders[sender.kind] = sender;
     this.#knowsSharedLeaves = this.program === 'etcd' || features.includes(SHARED_LEAVES_FEATURE);
+    this.hidesStalls = features.includes(STALLS_FEATURE);
     if (sender.kind === 'message') {
       this.#knowsFailover = features.includes(FAILOVER_FEATURE);
       this.#knowsPriorities = features.includes(PRIORITY_FEATURE);

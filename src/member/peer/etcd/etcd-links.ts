@@ -85,6 +85,10 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     return this.#links.get(peer)?.rewritesLocks === true;
   }
 
+  hidesStalls(peer: bigint): boolean {
+    return this.#links.get(peer)?.hidesStalls === true;
+  }
+
   notify(notice: PeerNotice): void {
     this.#links.get(notice.to)?.notify(notice);
   }

@@ -22,6 +22,7 @@ import {
   PRIORITY_HEADER,
   requestHeaders,
   SHARED_LEAVES_FEATURE,
+  STALLS_FEATURE,
 } from './admission.js';
 import { AppendStreamReader } from './append-stream.js';
 import type { EtcdPeerEnvironment } from './environment.js';
@@ -124,7 +125,7 @@ export class StreamListener {
           'X-Raft-To': this.#peer.toString(16),
           'X-Server-Program': 'quoin',
           ...(this.#owner.wantsFailover && {
-            [FEATURES_HEADER]: `${FAILOVER_FEATURE},${PRIORITY_FEATURE},${LOCKS_FEATURE},${SHARED_LEAVES_FEATURE}`,
+            [FEATURES_HEADER]: `${FAILOVER_FEATURE},${PRIORITY_FEATURE},${LOCKS_FEATURE},${SHARED_LEAVES_FEATURE},${STALLS_FEATURE}`,
           }),
           ...(priority !== DEFAULT_LEADER_PRIORITY && { [PRIORITY_HEADER]: `${priority}` }),
         },

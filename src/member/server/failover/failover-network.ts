@@ -76,6 +76,8 @@ export interface FailoverNetwork {
   priorityOf(peer: bigint): number | undefined;
   /** True if the peer, when it last connected, announced that a lock call which finds its key writes it again. */
   rewritesLocks?(peer: bigint): boolean;
+  /** True if the peer has announced that it applies entries while its log is stalled. */
+  hidesStalls(peer: bigint): boolean;
 }
 
 export interface FailoverReceiver {

@@ -21,7 +21,6 @@ import {
   ATTEMPTS_MAX,
   DEFAULT_LEADER_PRIORITY,
   REVIEW_MS,
-  STALL_ELECTIONS,
   STOPPING_MS,
 } from './limits.js';
 import {
@@ -54,7 +53,7 @@ export interface HandoverParts {
 export interface OwnState {
   readonly isReady: boolean;
   readonly logStalledMs: number;
-  readonly backendStalledMs: number;
+  readonly isBackendStalled: boolean;
 }
 
 export class Handovers {
@@ -75,7 +74,7 @@ export class Handovers {
   #stoppingAt = Number.NEGATIVE_INFINITY;
   /** The commit index at the last report. A follower that has not applied it by the next one is behind. */
   #dueIndex = 0;
-  /** When each voter last reported that it is behind. */
+  /** When each member last reported that it is behind. */
   readonly #behindAt = new Map<NodeId, number>();
 
   constructor(options: HandoverOptions, parts: HandoverParts, own: OwnState) {
@@ -179,12 +178,12 @@ export class Handovers {
     if (notice.health !== 'behind') return;
     this.#behindAt.set(notice.from, clock.now());
     for (const id of this.#behindAt.keys())
-      if (!machine.confState.voters.includes(id)) this.#behindAt.delete(id);
+      if (machine.cluster.get(id) === undefined) this.#behindAt.delete(id);
   }
 
-  /** Returns when the voter last reported that it is behind, as it does at each tick while its backend is stalled. */
-  lastBehindAt(voter: NodeId): number {
-    return this.#behindAt.get(voter) ?? Number.NEGATIVE_INFINITY;
+  /** Returns when the follower last reported that it is behind, as it does at each tick while its backend is stalled. */
+  lastBehindAt(follower: NodeId): number {
+    return this.#behindAt.get(follower) ?? Number.NEGATIVE_INFINITY;
   }
 
   noteMessage(message: Message): void {
@@ -196,7 +195,8 @@ export class Handovers {
   }
 
   tick(now: number, isStarved: boolean): void {
-    if (this.#isBackendStalled && this.#parts.node.role === 'follower') return this.#report(now, isStarved);
+    if (this.#own.isBackendStalled && this.#parts.node.role === 'follower')
+      return this.#report(now, isStarved);
     if (now - this.#reviewedAt < REVIEW_MS) return;
     this.#reviewedAt = now;
     const differ = differIn(this.priorities);
@@ -234,13 +234,9 @@ export class Handovers {
     const { machine, memory } = this.#parts;
     if (now - this.#stoppingAt < STOPPING_MS) return 'stopping';
     if (!this.#own.isReady) return 'starting';
-    if (machine.appliedIndex < this.#dueIndex || this.#isBackendStalled) return 'behind';
+    if (machine.appliedIndex < this.#dueIndex || this.#own.isBackendStalled) return 'behind';
     if (isStarved) return 'starved';
     return memory.isFull ? 'low-memory' : 'healthy';
-  }
-
-  get #isBackendStalled(): boolean {
-    return this.#own.backendStalledMs >= this.#options.electionMs * STALL_ELECTIONS;
   }
 
   get #figures(): OwnFigures {

@@ -15,11 +15,6 @@ export const SLOW_WRITE_FACTOR = 2;
 /** A member that was about to stop is no successor for this long. A stop takes less time. */
 export const STOPPING_MS = 60_000;
 
-/** A write counts as stalled after this many election timeouts. Shared storage stalls all members within that time. */
-export const STALL_ELECTIONS = 1 / 2;
-/** A stalled leader waits for this many election timeouts after the other disks have worked, in case its own resumes too. */
-export const STALL_GRACE_ELECTIONS = 1 / 4;
-
 /** A successor for priority must have been healthy for this long, which outlasts a start that fails soon. */
 export const PROBATION_MS = 10_000;
 /** A leader with priority 0 waits only until the successor has reported a few times. */

@@ -85,14 +85,15 @@ export class LogRetention {
     return this.#totalBytes - this.#milestones[0]!.totalBytes;
   }
 
-  noteApplied(entries: readonly Entry[]): void {
+  /** The log in memory has only the entries up to `stableIndex`. Returns the bytes of the entries. */
+  noteApplied(entries: readonly Entry[], stableIndex = Number.POSITIVE_INFINITY): number {
     let bytes = 0;
     for (const entry of entries) bytes += entry.data.length;
     this.#bytes += bytes;
     this.#totalBytes += bytes;
     const milestone = { index: entries[entries.length - 1]!.index, totalBytes: this.#totalBytes };
     assert(milestone.index > this.#milestones.at(-1)!.index, 'the applied index rises');
-    this.#log.settle(milestone.index);
+    this.#log.settle(Math.min(milestone.index, stableIndex));
     if (this.#isCopying) this.#log.copySettled();
     if (this.#milestones.length > 1 && this.#totalBytes - this.#lastMileBytes < MILE_BYTES) {
       this.#milestones[this.#milestones.length - 1] = milestone;
@@ -100,6 +101,7 @@ export class LogRetention {
       this.#milestones.push(milestone);
       this.#lastMileBytes = this.#totalBytes;
     }
+    return bytes;
   }
 
   /** The backend is durable up to this index. */
@@ -176,6 +178,11 @@ export class LogRetention {
     if (marker.index <= this.#markedIndex) return this.#parts.wal.releaseTo(this.#markedIndex);
     this.#isMarkerLost = true;
     this.noteDurable(marker);
+  }
+
+  /** The log's disk is full, and the backend may commit nothing more until the log has room. */
+  releaseCommitted(): void {
+    if (this.#durable !== undefined) this.releaseNow(this.#durable);
   }
 
   /** A snapshot is about to replace the log, which makes older markers obsolete. */

@@ -14,7 +14,7 @@ import { assert } from '../../../base/stdx/index.js';
 import type { AppendWork, Entry, HardState, Snapshot } from '../../../raft/index.js';
 import type { SnapshotMarker, Wal } from '../../../store/storage/index.js';
 import type { BatchTimes } from '../batch-times.js';
-import { DISK_FULL_RETRY_MS, SLOW_WRITE_MS } from '../limits.js';
+import { DISK_FULL_RETRY_MS, ENTRY_OVERHEAD_BYTES, LOG_WRITE_BYTES_MAX, SLOW_WRITE_MS } from '../limits.js';
 import type { MemberCounters } from '../member-counters.js';
 
 /** One update's share of a write. */
@@ -24,7 +24,11 @@ export interface WriteOrder {
   /** A snapshot replaces the log before it. An order with a snapshot has no entries. */
   readonly snapshot: Snapshot | null;
   readonly append: AppendWork | null;
+  /** Called when this order and all before it are durable. */
+  readonly onWritten?: () => void;
 }
+
+const NOTHING: WriteOrder = { hardState: null, entries: [], snapshot: null, append: null };
 
 /** The part of the log that the writer needs. */
 export type DurableLog = Pick<Wal, 'append' | 'seal' | 'failure'>;
@@ -38,6 +42,8 @@ export interface LogWriterParts {
   readonly onDurable: (orders: readonly WriteOrder[], now: number) => void;
   /** Called when the log is broken. Nothing may be acknowledged afterwards. */
   readonly onFailure: (error: Error) => void;
+  /** Called before each pause of a write that found no disk space. */
+  readonly onDiskFull?: () => void;
 }
 
 export class LogWriter {
@@ -45,16 +51,22 @@ export class LogWriter {
   #waiting: WriteOrder[] = [];
   #writing: WriteOrder[] = [];
   #busy = false;
+  /** The memory of all orders that are not durable yet, and of those that are being written. */
+  #pendingBytes = 0;
+  #writingBytes = 0;
   /** When the first attempt of the current write began. */
   #since = 0;
   /** A commit index alone does not justify a write, so it is saved with the next one. */
   #lazyHardState: HardState | undefined;
   #stopped = false;
+  /** The last order that a stop still writes. */
+  #lastOrder: WriteOrder | undefined;
   #idle: Promise<void> | undefined;
   #onIdle: (() => void) | undefined;
 
-  /** Set while the disk is full. */
+  /** Set during the pauses of a write that has found no disk space. */
   #retry: Timer | undefined;
+  #isDiskFull = false;
   /** True if the last essential write is followed by one that may be lost. */
   #isProtected = false;
   /** True if anything was written since the last call of {@link sealWhenIdle}. */
@@ -67,6 +79,15 @@ export class LogWriter {
   /** True if an order is not durable yet. */
   get busy(): boolean {
     return this.#busy || this.#waiting.length > 0;
+  }
+
+  get pendingBytes(): number {
+    return this.#pendingBytes;
+  }
+
+  /** True if the current write has found no disk space. */
+  get isDiskFull(): boolean {
+    return this.#isDiskFull;
   }
 
   /** True if nothing was written since the last tick. */
@@ -96,14 +117,25 @@ export class LogWriter {
     // campaign with an outdated set of voters.
     const isCarrier = order.hardState === null && lazy !== undefined;
     this.#waiting.push(isCarrier ? { ...order, hardState: lazy } : order);
+    this.#pendingBytes += bytesOf(order);
     if (!this.#busy) this.#start();
   }
 
   /** Attaches an acknowledgement that needs no write of its own to the most recently ordered write. */
   follow(append: AppendWork): void {
     assert(this.busy, 'an acknowledgement follows a write that is not durable yet');
-    const last = this.#waiting.length > 0 ? this.#waiting : this.#writing;
-    last.push({ hardState: null, entries: [], snapshot: null, append });
+    this.#attach({ ...NOTHING, append });
+  }
+
+  /** Calls back when all that was ordered is durable. With `mustWrite`, an idle log first shows that its disk still works. */
+  whenWritten(onWritten: () => void, mustWrite: boolean): void {
+    if (this.busy) this.#attach({ ...NOTHING, onWritten });
+    else if (mustWrite) this.write({ ...NOTHING, onWritten });
+    else onWritten();
+  }
+
+  #attach(order: WriteOrder): void {
+    (this.#waiting.length > 0 ? this.#waiting : this.#writing).push(order);
   }
 
   /**
@@ -116,7 +148,7 @@ export class LogWriter {
     if (isIdle && lazy !== undefined) {
       // `quoinutl export` has only the entries that this log records as committed. The write also protects the
       // previous one and needs no protection itself.
-      this.write({ hardState: lazy, entries: [], snapshot: null, append: null });
+      this.write({ ...NOTHING, hardState: lazy });
       this.#isProtected = true;
     } else if (isIdle && !this.#isProtected) {
       this.#parts.wal.seal();
@@ -124,12 +156,14 @@ export class LogWriter {
     this.#wrote = false;
   }
 
-  /** Resolves when no write is in progress. No further write starts. */
-  stop(): Promise<void> {
+  /** Resolves when no write is in progress. No further write starts, except with `drains` those that are ordered already. */
+  stop(drains = false): Promise<void> {
+    this.#lastOrder = drains && !this.#stopped ? this.#waiting.at(-1) : undefined;
     this.#stopped = true;
     if (this.#retry !== undefined) {
       this.#retry.cancel();
       this.#busy = false;
+      this.#lastOrder = undefined;
     }
     if (!this.#busy) return Promise.resolve();
     this.#idle ??= new Promise((resolve) => {
@@ -139,7 +173,8 @@ export class LogWriter {
   }
 
   #start(): void {
-    if (this.#waiting.length === 0 || this.#stopped) return;
+    if (this.#waiting.length === 0) return;
+    if (this.#stopped && (this.#lastOrder === undefined || !this.#waiting.includes(this.#lastOrder))) return;
     assert(!this.#busy && this.#writing.length === 0, 'one write is in progress at a time');
     this.#takeTogether();
     this.#busy = true;
@@ -161,10 +196,14 @@ export class LogWriter {
   /** Takes the orders for one write. A snapshot is written alone, because the entries around it are not contiguous. */
   #takeTogether(): void {
     const waiting = this.#waiting;
-    const at = waiting.findIndex(({ snapshot }) => snapshot !== null);
+    let count = 1;
+    let bytes = bytesOf(waiting[0]!);
+    const joins = (order: WriteOrder | undefined): boolean =>
+      order?.snapshot === null && waiting[0]!.snapshot === null && bytes < LOG_WRITE_BYTES_MAX;
+    while (joins(waiting[count])) bytes += bytesOf(waiting[count++]!);
+    this.#waiting = waiting.splice(count);
     this.#writing = waiting;
-    this.#waiting = [];
-    if (at >= 0) this.#waiting = this.#writing.splice(Math.max(at, 1));
+    this.#writingBytes = bytes;
   }
 
   #warnOfSlowWrite(tookMs: number): void {
@@ -184,7 +223,7 @@ export class LogWriter {
       counters.logWriteSeconds.observe(tookMs / 1000);
       if (tookMs > SLOW_WRITE_MS) this.#warnOfSlowWrite(tookMs);
       if (error === undefined) this.#finish(began + tookMs);
-      else if (this.#isDiskFull(error)) this.#tryAgain(hardState, entries, marker, error);
+      else if (this.#lacksSpace(error)) this.#tryAgain(hardState, entries, marker, error);
       else this.#fail(error);
     };
     wal.append(hardState, entries, done, marker);
@@ -195,7 +234,8 @@ export class LogWriter {
     this.#parts.times?.logWrites.end(now);
     const orders = this.#writing;
     this.#writing = [];
-    this.#busy = false;
+    this.#pendingBytes -= this.#writingBytes;
+    this.#busy = this.#isDiskFull = false;
     this.#parts.onDurable(orders, now);
     if (!this.#busy) this.#start();
     if (!this.#busy) this.#onIdle?.();
@@ -205,7 +245,7 @@ export class LogWriter {
    * True if there was no free disk space for a new segment and nothing was written. The log is intact, so the write can
    * be retried.
    */
-  #isDiskFull(error: Error): boolean {
+  #lacksSpace(error: Error): boolean {
     return this.#parts.wal.failure === undefined && error instanceof DiskError && error.code === 'ENOSPC';
   }
 
@@ -218,6 +258,7 @@ export class LogWriter {
   ): void {
     if (this.#stopped) {
       this.#busy = false;
+      this.#lastOrder = undefined;
       this.#onIdle?.();
       return;
     }
@@ -226,6 +267,8 @@ export class LogWriter {
       remedy:
         'free disk space or enlarge the volume; the member keeps retrying the write to its write-ahead log',
     });
+    this.#isDiskFull = true;
+    this.#parts.onDiskFull?.();
     this.#retry = this.#parts.clock.setTimer(DISK_FULL_RETRY_MS, () => {
       this.#retry = undefined;
       this.#append(hardState, entries, marker);
@@ -236,9 +279,16 @@ export class LogWriter {
     this.#writing = [];
     this.#busy = false;
     this.#stopped = true;
+    this.#lastOrder = undefined;
     this.#onIdle?.();
     this.#parts.onFailure(error);
   }
+}
+
+function bytesOf({ entries }: WriteOrder): number {
+  let bytes = 0;
+  for (const { data } of entries) bytes += data.length + ENTRY_OVERHEAD_BYTES;
+  return bytes;
 }
 
 /** Later entries overwrite earlier ones from their first index on. */

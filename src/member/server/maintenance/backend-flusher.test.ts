@@ -17,12 +17,11 @@ class FakeMachine {
     pendingBytes: 0,
     sizeBytes: 2 ** 30,
     needsFlush: false,
-    flush: (): Promise<void> => {
+    captureFlush: (): (() => Promise<void>) => {
+      const index = this.appliedIndex;
       this.store.pendingCount = 0;
       this.store.pendingBytes = 0;
-      return new Promise((done, fail) => {
-        this.commits.push({ index: this.appliedIndex, done, fail });
-      });
+      return () => new Promise((done, fail) => void this.commits.push({ index, done, fail }));
     },
   };
 
@@ -41,7 +40,7 @@ function setUp(options: Partial<FlushOptions> = {}) {
   const flusher = new BackendFlusher(
     machine as unknown as StateMachine,
     clock,
-    { batchLimit: 10, batchMs: 100, ...options },
+    { batchLimit: 10, batchMs: 100, loggedIndex: () => Infinity, ...options },
     ({ index }) => void durable.push(index),
     (error) => void failures.push(error.message),
   );
@@ -148,7 +147,7 @@ test('an exception in a commit listener is a failure, not an unhandled rejection
   const flusher = new BackendFlusher(
     machine as unknown as StateMachine,
     new ManualClock(),
-    { batchLimit: 1, batchMs: 100 },
+    { batchLimit: 1, batchMs: 100, loggedIndex: () => Infinity },
     () => {
       throw new Error('listener');
     },
@@ -297,4 +296,45 @@ test('a commit that is requested during a long entry begins when that is applied
   Object.assign(machine, { isBusy: false });
   apply(1);
   assert.equal(machine.commits.length, 1);
+});
+
+test('a commit waits for the log to reach its index, and not for the entries applied since', async () => {
+  let logged = 0;
+  const { machine, flusher, apply } = setUp({ loggedIndex: () => logged });
+  for (let round = 1; round <= 3; round++) {
+    apply(10);
+    assert.equal(machine.commits.length, round - 1);
+    apply(5);
+    logged = machine.appliedIndex - 5;
+    flusher.noteLogged();
+    assert.equal(machine.commits.length, round);
+    assert.ok(machine.commits.at(-1)!.index <= logged);
+    machine.commits.at(-1)!.done();
+    await turn();
+  }
+});
+
+test('a stop leaves the backend uncommitted if the log lacks an applied entry', async () => {
+  const { machine, flusher, apply } = setUp({ loggedIndex: () => 2 });
+  apply(3);
+  await flusher.stop();
+  assert.deepEqual(machine.commits, []);
+});
+
+test('a snapshot discards the commit that waits for the log', () => {
+  let logged = 0;
+  const { machine, flusher, apply } = setUp({ loggedIndex: () => logged });
+  apply(10);
+  machine.appliedIndex = 50;
+  flusher.noteReplaced();
+  logged = 50;
+  flusher.noteLogged();
+  assert.deepEqual([machine.commits, flusher.undurableBytes], [[], 0]);
+});
+
+test('entries count towards the backlog even if they change nothing', () => {
+  const { machine, flusher } = setUp({ backlogBytesMax: 10_000, loggedIndex: () => 0 });
+  machine.appliedIndex++;
+  flusher.noteChanges(20_000);
+  assert.deepEqual([flusher.isBehind, flusher.backlogBytes], [true, 0]);
 });

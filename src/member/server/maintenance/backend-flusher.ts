@@ -3,16 +3,21 @@
  * the first change. The write-ahead log makes requests durable. A backend commit only limits how much of the log a
  * restart replays, and releases segments. It costs as much CPU time as two requests, so a lasting trickle of changes is
  * committed less often (decision 12).
+ *
+ * The state may be ahead of the log, and the backend must never be. So a commit is captured, and written once the log has its
+ * last entry (decision 23).
  */
 
 import type { Clock, Timer } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
+import type { CapturedFlush } from '../../../store/mvcc/index.js';
 import type { StateMachine } from '../../../store/state-machine/index.js';
 import type { SnapshotMarker } from '../../../store/storage/index.js';
 import {
   BACKEND_BACKLOG_BYTES_MAX,
   BACKEND_COMMITS_MAX,
   BACKEND_PENDING_BYTES,
+  ENTRY_OVERHEAD_BYTES,
   POSTPONED_BACKLOG_SHARE,
   POSTPONED_BYTES_MIN,
   POSTPONED_STORE_SHARE,
@@ -29,6 +34,16 @@ export interface FlushOptions {
   readonly trickleMs?: number | undefined;
   /** Lowers {@link BACKEND_BACKLOG_BYTES_MAX}. */
   readonly backlogBytesMax?: number | undefined;
+  /** Returns the index up to which the log is durable. */
+  readonly loggedIndex: () => number;
+}
+
+interface Commit {
+  readonly marker: SnapshotMarker;
+  readonly write: CapturedFlush;
+  /** The bytes of its records, and of the entries that made them. */
+  readonly bytes: number;
+  readonly entryBytes: number;
 }
 
 export class BackendFlusher {
@@ -44,9 +59,16 @@ export class BackendFlusher {
   #paidUntil = Number.NEGATIVE_INFINITY;
   /** True if a commit was due, but could not begin. It is not postponed. */
   #isWanted = false;
+  /** The commit that waits for the log. */
+  #captured: Commit | undefined;
+  /** The commits that the backend is writing. */
   #outstanding = 0;
+  /** The bytes of all these commits. */
   #outstandingBytes = 0;
-  /** When the oldest commit in progress began, or the one before it ended. */
+  #outstandingEntryBytes = 0;
+  /** The bytes of the entries that were applied since the last capture. The log keeps them in memory until their commit. */
+  #entryBytes = 0;
+  /** When the oldest commit in progress began, or when the backend last finished a commit or a part of one. */
   #busySince = 0;
   /** The applied index in the latest transaction. */
   #handedIndex: number;
@@ -81,9 +103,17 @@ export class BackendFlusher {
 
   /** The changes that are not durable in the backend, as a share of their limit. */
   get backlogShare(): number {
-    return this.backlogBytes / this.#backlogBytesMax;
+    return this.undurableBytes / this.#backlogBytesMax;
   }
 
+  /** The size of what is applied but not durable in the backend, as records or as entries, whichever is larger. */
+  get undurableBytes(): number {
+    const unloggedCount = Math.max(0, this.#machine.appliedIndex - this.#options.loggedIndex());
+    const entryBytes = this.#outstandingEntryBytes + this.#entryBytes + unloggedCount * ENTRY_OVERHEAD_BYTES;
+    return Math.max(this.backlogBytes, entryBytes);
+  }
+
+  /** The records that the backend still has to store. */
   get backlogBytes(): number {
     return this.#outstandingBytes + this.#machine.store.pendingBytes;
   }
@@ -97,11 +127,12 @@ export class BackendFlusher {
     return this.#isTrickle;
   }
 
-  /** Called after entries were applied or a compaction slice has run. */
-  noteChanges(): void {
+  /** Called after entries of this size were applied, or a compaction slice has run. */
+  noteChanges(entryBytes = 0): void {
+    this.#entryBytes += entryBytes;
     const store = this.#machine.store;
     const bytesMax = Math.min(BACKEND_PENDING_BYTES, this.#backlogBytesMax);
-    const isFull = store.pendingCount >= this.#options.batchLimit || store.pendingBytes >= bytesMax;
+    const isFull = store.pendingCount >= this.#options.batchLimit || this.#pendingBytes >= bytesMax;
     // Behind another commit, that of a compaction would only wait, and make the next one wait twice as long.
     const isNeeded = store.needsFlush && this.#outstanding === 0;
     if (isFull || isNeeded || (this.#isTrickle && this.#isWanted)) return this.flush();
@@ -115,13 +146,17 @@ export class BackendFlusher {
   }
 
   #isSmall(): boolean {
-    const { pendingCount, pendingBytes, sizeBytes } = this.#machine.store;
+    const { pendingCount, sizeBytes } = this.#machine.store;
     const bytesMax = Math.min(
       SMALL_COMMIT_BYTES,
       this.#backlogBytesMax * POSTPONED_BACKLOG_SHARE,
       Math.max(POSTPONED_BYTES_MIN, sizeBytes * POSTPONED_STORE_SHARE),
     );
-    return !this.#isWanted && pendingCount < SMALL_COMMIT_CHANGES && pendingBytes < bytesMax;
+    return !this.#isWanted && pendingCount < SMALL_COMMIT_CHANGES && this.#pendingBytes < bytesMax;
+  }
+
+  get #pendingBytes(): number {
+    return Math.max(this.#machine.store.pendingBytes, this.#entryBytes);
   }
 
   get #backlogBytesMax(): number {
@@ -148,17 +183,31 @@ export class BackendFlusher {
    */
   noteReplaced(): void {
     this.#epoch++;
+    if (this.#captured !== undefined) this.#release(this.#captured);
+    this.#captured = undefined;
+    this.#entryBytes = 0;
     this.#handedIndex = this.#machine.appliedIndex;
     this.noteChanges();
   }
 
-  /** Commits the remaining changes and waits for all commits. Nothing is committed or reported afterwards. */
+  /** Writes the captured commit if the log now has its last entry. */
+  noteLogged(): void {
+    const commit = this.#captured;
+    if (commit === undefined || this.#failed || commit.marker.index > this.#options.loggedIndex()) return;
+    this.#captured = undefined;
+    void this.#write(commit);
+  }
+
+  /**
+   * Commits the remaining changes if the log has them, and waits for all commits. Nothing is committed or reported
+   * afterwards.
+   */
   async stop(): Promise<void> {
     this.#halt();
     if (this.#machine.store.isFlushingInParts) await this.#settled();
     if (this.#failed) return;
     // An entry that was abandoned for a snapshot stays partly applied. It is still in the log.
-    if (this.#isDirty() && !this.#machine.isBusy) void this.#commit();
+    if (this.#captured === undefined && this.#isDirty() && !this.#machine.isBusy) this.#capture();
     await this.#settled();
   }
 
@@ -192,49 +241,76 @@ export class BackendFlusher {
     this.#isWanted = this.#isDirty();
     // A partly applied entry must not be committed. The flusher is called again when the entry completes.
     if (this.#stopped || this.#machine.isBusy || this.#machine.store.isFlushingInParts) return;
-    if (this.#outstanding >= BACKEND_COMMITS_MAX || !this.#isWanted) return;
+    if (this.#captured !== undefined || this.#outstanding >= BACKEND_COMMITS_MAX || !this.#isWanted) return;
     this.#isWanted = false;
     this.#timer?.cancel();
     this.#timer = undefined;
     this.#isTrickle = false;
-    void this.#commit();
+    this.#capture();
   }
 
-  async #commit(): Promise<void> {
-    const { appliedIndex, appliedTerm, confState, store } = this.#machine;
+  #capture(): void {
+    const { appliedIndex: index, appliedTerm: term, confState, store } = this.#machine;
     assert(!this.#machine.isBusy, 'the backend commits whole entries');
     assert(!this.#failed, 'nothing is committed after a failure');
-    assert(appliedIndex >= this.#handedIndex, 'the applied index in the backend never moves back');
-    const bytes = store.pendingBytes;
+    assert(index >= this.#handedIndex, 'the applied index in the backend never moves back');
+    const sizes = { bytes: store.pendingBytes, entryBytes: this.#entryBytes };
+    this.#handedIndex = index;
+    this.#outstandingBytes += sizes.bytes;
+    this.#outstandingEntryBytes += sizes.entryBytes;
+    this.#entryBytes = 0;
+    try {
+      const write = store.captureFlush((tx) => this.#machine.persist(tx));
+      this.#captured = { marker: { index, term, confState }, write, ...sizes };
+    } catch (error) {
+      return this.#fail(error as Error);
+    }
+    this.noteLogged();
+  }
+
+  async #write(commit: Commit): Promise<void> {
     const epoch = this.#epoch;
     const began = this.#clock.now();
-    this.#handedIndex = appliedIndex;
     if (this.#outstanding++ === 0) this.#busySince = began;
-    this.#outstandingBytes += bytes;
+    let failure: Error | undefined;
     try {
-      await store.flush((tx) => this.#machine.persist(tx));
-      this.#busySince = this.#clock.now();
-      this.#counters.commitSeconds.observe((this.#busySince - began) / 1000);
-      this.#outstanding--;
-      this.#outstandingBytes -= bytes;
-      assert(this.#outstanding >= 0 && this.#outstandingBytes >= 0, 'a commit completes once');
-      if (this.#failed) return;
-      this.#onDurable({ index: appliedIndex, term: appliedTerm, confState });
+      await commit.write(this.#noteProgress);
     } catch (error) {
-      if (this.#failed) return;
-      // The failed transaction was for a content that has been replaced.
-      if (epoch !== this.#epoch) return this.#noteSettled(bytes);
-      this.abandon();
-      this.#onFailure(error as Error);
-      return;
+      failure = error as Error;
     }
-    this.noteChanges();
+    this.#outstanding--;
+    this.#release(commit);
+    this.#noteProgress();
+    if (this.#failed) return;
+    // A transaction for a content that has been replaced may fail without harm.
+    if (failure !== undefined && epoch === this.#epoch) return this.#fail(failure);
+    if (failure === undefined) this.#report(commit, began);
     if (this.#stopped && this.#outstanding === 0) this.#onSettled?.();
   }
 
-  #noteSettled(bytes: number): void {
-    this.#outstanding--;
+  #report({ marker }: Commit, began: number): void {
+    this.#counters.commitSeconds.observe((this.#busySince - began) / 1000);
+    try {
+      this.#onDurable(marker);
+    } catch (error) {
+      return this.#fail(error as Error);
+    }
+    this.noteChanges();
+  }
+
+  readonly #noteProgress = (): void => {
+    this.#busySince = this.#clock.now();
+  };
+
+  #release({ bytes, entryBytes }: Commit): void {
     this.#outstandingBytes -= bytes;
-    if (this.#stopped && this.#outstanding === 0) this.#onSettled?.();
+    this.#outstandingEntryBytes -= entryBytes;
+    assert(this.#outstanding >= 0 && this.#outstandingBytes >= 0, 'a commit completes once');
+  }
+
+  #fail(error: Error): void {
+    if (this.#failed) return;
+    this.abandon();
+    this.#onFailure(error);
   }
 }

@@ -5,7 +5,7 @@
 
 import type { Clock } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
-import type { Entry, MemoryStorage } from '../../../raft/index.js';
+import type { Entry, MemoryStorage, RaftNode } from '../../../raft/index.js';
 import type { StateMachine } from '../../../store/state-machine/index.js';
 import type { SnapshotMarker, Wal } from '../../../store/storage/index.js';
 import type { MemberHistory } from '../history/member-history.js';
@@ -29,6 +29,7 @@ export interface StateMaintenanceOptions extends RetentionOptions, CompactorOpti
 
 export interface MaintenanceParts extends MaintenanceLogParts {
   readonly machine: StateMachine;
+  readonly node: Pick<RaftNode, 'stableIndex'>;
   readonly log: MemoryStorage;
   readonly wal: MarkedLog & Pick<Wal, 'changeProtocol'>;
   readonly counters: MemberCounters;
@@ -44,6 +45,7 @@ export interface MaintenanceOwner {
   /** The backend is durable up to this index. */
   onDurable(index: number): void;
   isReceivingSnapshot(): boolean;
+  isDiskStalled(): boolean;
   /** A compaction or a defragmentation has made progress, so proposals that it held back may be free. */
   onProgress(): void;
   /** The backend is broken. */
@@ -72,9 +74,13 @@ export class StateMaintenance {
   readonly #flusher: BackendFlusher;
   readonly #retention: LogRetention;
   readonly #compactor: Compactor;
+  readonly #node: MaintenanceParts['node'];
+  readonly #owner: MaintenanceOwner;
 
   constructor(options: StateMaintenanceOptions, parts: MaintenanceParts, owner: MaintenanceOwner) {
     const { machine, clock, log, wal, counters } = parts;
+    this.#node = parts.node;
+    this.#owner = owner;
     this.pacing = parts.pacing;
     this.samples = new RevisionSamples(clock);
     const maintenanceLog = new MaintenanceLog(parts);
@@ -91,6 +97,7 @@ export class StateMaintenance {
       batchLimit: options.backendBatchLimit,
       batchMs: options.backendBatchMs,
       trickleMs: options.backendTrickleMs,
+      loggedIndex: () => parts.node.stableIndex,
       get backlogBytesMax(): number {
         return parts.memory.plan.backlogBytes;
       },
@@ -164,7 +171,19 @@ export class StateMaintenance {
 
   /** Returns whether proposals should wait, because the writes have outrun the backend, a defragmentation or a compaction. */
   holdsProposals(): boolean {
-    return this.#flusher.isBehind || this.defragmenter.holdsWrites || this.#compactor.holdsProposals();
+    if (this.#flusher.isBehind || this.defragmenter.holdsWrites) return true;
+    // A pause cannot help a compaction that waits for a stalled disk.
+    return this.#compactor.isBehind && !this.#owner.isDiskStalled() && this.#compactor.holdsProposals();
+  }
+
+  /** See {@link BackendFlusher.undurableBytes}. */
+  get undurableBytes(): number {
+    return this.#flusher.undurableBytes;
+  }
+
+  /** That size as a share of the one at which a leader holds proposals back. */
+  get backlogShare(): number {
+    return this.#flusher.backlogShare;
   }
 
   /** Returns how long the backend has been committing without finishing a commit, or 0 if it is idle. */
@@ -188,10 +207,19 @@ export class StateMaintenance {
   }
 
   noteApplied(entries: readonly Entry[]): void {
-    this.#retention.noteApplied(entries);
-    this.#flusher.noteChanges();
+    this.#flusher.noteChanges(this.#retention.noteApplied(entries, this.#node.stableIndex));
     this.#compactor.noteChanges();
     this.defragmenter.noteChanges();
+  }
+
+  /** More of the log is durable. */
+  noteLogged(): void {
+    this.#flusher.noteLogged();
+  }
+
+  /** See {@link LogRetention.releaseCommitted}. */
+  noteLogDiskFull(): void {
+    this.#retention.releaseCommitted();
   }
 
   /** A snapshot at this index is about to replace the log. Its marker is being written. */

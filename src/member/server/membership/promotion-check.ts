@@ -3,9 +3,13 @@
  * progress.
  */
 
-import type { RaftNode } from '../../../raft/index.js';
+import type { Clock } from '../../../base/platform/index.js';
+import { EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { EntryKind, type RaftNode } from '../../../raft/index.js';
 import { Reason, type Refusal } from '../../../rpc/wire/index.js';
 import { type Cluster, mayPromote } from '../../../store/membership/index.js';
+import type { Handovers } from '../handover/handovers.js';
+import { PROMOTION_POLL_MS, PROMOTION_WAIT_MS } from '../limits.js';
 
 /** A learner may be promoted once it has this share of the leader's log (etcd's readyPercent). */
 const LEARNER_READY_SHARE = 0.9;
@@ -23,4 +27,40 @@ export function promotionRefusal(
   if (learner === undefined || leader === undefined) return undefined;
   if (learner.match < leader.match * LEARNER_READY_SHARE) return Reason.LEARNER_NOT_READY;
   return isStrict && mayPromote(cluster) !== undefined ? Reason.NOT_ENOUGH_STARTED : undefined;
+}
+
+export interface LearnerProbeParts {
+  readonly node: RaftNode;
+  readonly clock: Clock;
+  readonly handovers: Pick<Handovers, 'lastBehindAt'>;
+  /** Carries out Raft's updates soon. */
+  schedule(): void;
+}
+
+/**
+ * A learner whose disk has hung for a minute may still have nine tenths of the log. So the leader appends an empty entry, and
+ * calls back without an error only once the learner has stored that.
+ */
+export function probeLearner(
+  parts: LearnerProbeParts,
+  id: bigint,
+  done: (refusal: Refusal | undefined) => void,
+): void {
+  const { node, clock, handovers } = parts;
+  const learnerOf = () => node.status().progress.find((one) => one.id === id && one.learner);
+  if (learnerOf() === undefined) return done(undefined);
+  node.step({ kind: 'propose', entries: [{ kind: EntryKind.NORMAL, data: EMPTY_BYTES }] });
+  parts.schedule();
+  const [index, began] = [node.lastIndex, clock.now()];
+  const look = (): void => {
+    const now = clock.now();
+    const learner = learnerOf();
+    // If it has been promoted or removed meanwhile, the entry's result says so.
+    if (learner === undefined) return done(node.role === 'leader' ? undefined : Reason.LEARNER_NOT_READY);
+    if (learner.match >= index && now - handovers.lastBehindAt(id) > PROMOTION_WAIT_MS / 2)
+      return done(undefined);
+    if (now - began >= PROMOTION_WAIT_MS) return done(Reason.LEARNER_NOT_READY);
+    clock.setTimer(PROMOTION_POLL_MS, look);
+  };
+  look();
 }

@@ -45,7 +45,7 @@ import type { Proposals } from '../proposals.js';
 import type { EntryFormat, ProposalTranscoder } from '../protocol.js';
 import type { ReadContinuation } from '../read-barrier.js';
 import type { Requester } from '../waiter.js';
-import { promotionRefusal } from './promotion-check.js';
+import { probeLearner, promotionRefusal } from './promotion-check.js';
 
 export interface ReconfigurationOptions {
   readonly clusterId: bigint;
@@ -71,7 +71,7 @@ export interface ReconfigurationParts {
   readBarrier(read: ReadContinuation): void;
   /** Schedules the queued proposals. */
   schedule(): void;
-  readonly handovers: Pick<Handovers, 'successor' | 'announce'>;
+  readonly handovers: Pick<Handovers, 'successor' | 'announce' | 'lastBehindAt'>;
 }
 
 /** Called when the change is applied on this member, or refused. */
@@ -177,10 +177,13 @@ export class Reconfiguration {
   #promoteAsLeader(id: bigint, done: ReconfigurationContinuation, token?: string, call?: Requester): void {
     const { node, machine, network, readBarrier } = this.#parts;
     if (node.role === 'leader') {
+      const decide = (refusal: Refusal | undefined): void => {
+        if (refusal === undefined) return this.#promote(id, done, call);
+        this.#countPromotion(refusal);
+        done(refusal);
+      };
       const refusal = promotionRefusal(node, machine.cluster, id, this.#options.strictReconfigCheck);
-      if (refusal === undefined) return this.#promote(id, done, call);
-      this.#countPromotion(refusal);
-      return done(refusal);
+      return refusal === undefined ? probeLearner(this.#parts, id, decide) : decide(refusal);
     }
     if (node.leader === NOBODY || network.queries === undefined) return done(Reason.NO_LEADER);
     network.queries.promote(node.leader, id, token, (outcome) => {

@@ -14,6 +14,7 @@ export interface RepairDonorParts {
   describe(): MemberDescription;
   /** True while this member has reason to doubt its own keys. */
   isInDoubt(): boolean;
+  isDiskStalled(): boolean;
   readBarrier(read: ReadContinuation): void;
   /** Sends a view of the backend once the backend has reached the message's index. */
   send(message: RepairSnapshotMessage): void;
@@ -39,6 +40,7 @@ export class RepairDonor implements RepairResponder {
     if (this.#parts.isInDoubt()) return done('it is comparing its keys with those of its peers');
     if (machine.ahead !== undefined) return done('its log has not caught up with its database');
     if (request.leaderTerm !== undefined) return this.#helpAsLeader(request, done);
+    if (this.#parts.isDiskStalled()) return done('its disk is stalled');
     if (machine.appliedIndex < Math.max(1, request.indexMin)) return done('it is behind this member');
     this.#send(request, machine.appliedIndex);
     done(undefined);

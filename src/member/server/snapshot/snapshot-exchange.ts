@@ -56,6 +56,11 @@ export class SnapshotExchange {
     return this.#receiver.isBusy;
   }
 
+  /** True if an outgoing snapshot waits for a commit of the backend. */
+  get isWaiting(): boolean {
+    return this.#sender.isWaiting;
+  }
+
   get isBusy(): boolean {
     return this.isReceiving || this.#sender.sendingCount > 0;
   }

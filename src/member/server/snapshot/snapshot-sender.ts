@@ -71,6 +71,11 @@ export class SnapshotSender {
     return this.#sending.size + this.#waiting.length;
   }
 
+  /** True if a snapshot waits for a commit of the backend. */
+  get isWaiting(): boolean {
+    return this.#waiting.length > 0;
+  }
+
   send(message: SnapshotMessage): void {
     const { to } = message;
     const isKnown = this.#sending.has(to) || this.#waiting.some((waiting) => waiting.to === to);

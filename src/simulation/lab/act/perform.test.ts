@@ -78,8 +78,8 @@ describe('machines', () => {
     assert.ok(member(run, 2).diskSlow);
     await put(run, 1, 'x', '1');
     await until(run, ({ members }) => members[1]!.lastIndex === members[0]!.lastIndex, 'it has the entry');
-    const { lastIndex, durableIndex, applied, writing } = member(run, 2);
-    assert.ok(durableIndex < lastIndex && applied < lastIndex && writing > 0);
+    const { lastIndex, durableIndex } = member(run, 2);
+    assert.ok(durableIndex < lastIndex);
     await run.act({ kind: 'normal-disk', member: 2 });
     assert.ok(!member(run, 2).diskSlow);
     await until(run, ({ members }) => members[1]!.durableIndex === lastIndex, 'it is durable at last');

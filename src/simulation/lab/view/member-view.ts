@@ -90,8 +90,6 @@ export interface MemberView {
   readonly compactedRevision: number;
   /** By key; at most `KEYS_SHOWN`. */
   readonly kv: readonly KeyView[];
-  /** The number of log writes that were requested and are not yet durable. */
-  readonly writing: number;
   /** How long a write takes about now. */
   readonly diskMs: number;
   readonly diskSlow: boolean;

@@ -32,8 +32,6 @@ export class NodeProbe {
   /** Hexadecimal. */
   readonly raftId: string;
   lastTickMs: number;
-  /** Writes that were ordered and are not durable. */
-  writing = 0;
   readonly #listener: ProbeListener;
   readonly #now: () => number;
 
@@ -58,9 +56,6 @@ export class NodeProbe {
       case 'tick':
         this.lastTickMs = this.#now();
         return;
-      case 'persisted':
-        this.writing--;
-        return;
       case 'propose':
         if (result === 'ok')
           this.#listener.proposed(this, event.entries, lastIndex + 1, event.isBound === true);
@@ -83,8 +78,7 @@ export class NodeProbe {
     }
   }
 
-  #updated({ append, readStates, readsDropped, committedEntries }: Update): void {
-    if (append !== null) this.writing++;
+  #updated({ readStates, readsDropped, committedEntries }: Update): void {
     if (committedEntries.length > 0) this.#listener.committed(this, committedEntries);
     for (const { context, index } of readStates) this.#listener.readConfirmed(this, context, index);
     for (const context of readsDropped) this.#listener.readDropped(this, context);

@@ -42,6 +42,10 @@ export class SimFailover implements FailoverNetwork {
     return address === undefined ? undefined : this.#parts.network.lastListenerAt(address)?.priority;
   }
 
+  hidesStalls(peer: bigint): boolean {
+    return this.routeTo(peer) !== 'unbound';
+  }
+
   notify(notice: PeerNotice): void {
     const { network, machine, clusterId, addressOf, receiver } = this.#parts;
     if (receiver() === undefined || this.routeTo(notice.to) !== 'bound') return;

@@ -9,6 +9,7 @@ import { Reason, type Refusal } from '../../../../rpc/wire/index.js';
 import type { AuthRefusal, AuthStore, Credentials } from '../../../../store/auth/index.js';
 import { authReason } from '../../../../store/state-machine/index.js';
 import { type ApiContext, type ReadContext, refuse } from '../context.js';
+import { isTurnedAway } from '../turning-away.js';
 
 const BEARER = 'Bearer ';
 
@@ -78,8 +79,9 @@ export function identify(
   context.logins.identify(token, (caller) => {
     call.enter?.('handle');
     if (call.finished) return;
-    if (caller === undefined) refuse(call, Reason.INVALID_AUTH_TOKEN);
-    else next(caller);
+    if (caller !== undefined) next(caller);
+    // A member that is behind does not know the tokens that others have issued since.
+    else if (!isTurnedAway(context, call)) refuse(call, Reason.INVALID_AUTH_TOKEN);
   });
 }
 

@@ -1,0 +1,146 @@
+/**
+ * Decides when a leader with a stalled disk hands over (docs/decisions/0023-a-stalled-disk.md). It keeps leading while it can hide the
+ * stall, because afterwards its own clients have to move. It hands over only for a member whose disk is better. If shared storage
+ * stalls all members, a change of leader helps nobody.
+ */
+import type { LogSink } from '../../../base/platform/index.js';
+import { NOBODY, type NodeId, type ProgressStatus, type RaftNode } from '../../../raft/index.js';
+import type { Handovers } from '../handover/handovers.js';
+import { requestTimeoutFor } from '../limits.js';
+import { isWithinReach, type PeerNetwork } from '../peer-network.js';
+import type { DiskStalls } from './disk-stalls.js';
+import {
+  HANDOVER_BACKLOG_SHARE,
+  LAG_MS_MIN,
+  LAG_RECOVERY_SHARE,
+  LAGGING_MS_MAX,
+  STALL_GRACE_ELECTIONS,
+} from './limits.js';
+import type { TurningAway } from './turning-away.js';
+
+export interface StalledLeaderParts {
+  readonly node: RaftNode;
+  readonly network: PeerNetwork;
+  readonly sink: LogSink;
+  readonly handovers: Pick<Handovers, 'successor' | 'begin' | 'lastBehindAt'>;
+  readonly stalls: Pick<DiskStalls, 'logMs' | 'backendMs' | 'logLagMs' | 'isLogStalled' | 'isBackendStalled'>;
+  readonly turningAway: Pick<TurningAway, 'noteHandover'>;
+  readonly maintenance: { readonly backlogShare: number };
+  /** True if something waits for the disk that cannot be hidden: an entry, a snapshot, or a write that has found no space. */
+  isBlocked(): boolean;
+}
+
+const WARNINGS = {
+  log: {
+    message: 'the log of this leader does not get on; handing over',
+    detail: 'a write to the write-ahead log is stalled, so this member transfers the leadership',
+  },
+  backend: {
+    message: 'the database of this leader is stalled; handing over',
+    detail: 'a commit of the database is stalled, so this member transfers the leadership',
+  },
+} as const;
+
+export class StalledLeader {
+  readonly #electionMs: number;
+  readonly #parts: StalledLeaderParts;
+  /** The end of the log when this leader wanted to hand over, and when the others had committed that. */
+  #mark: { readonly index: number; committedAt: number | undefined } | undefined;
+  #handedOverAt = Number.NEGATIVE_INFINITY;
+  /** How long the disk has lagged during this leadership, less a share of the time in which it has not. */
+  #laggingMs = 0;
+  #tickedAt = 0;
+
+  constructor(electionMs: number, parts: StalledLeaderParts) {
+    this.#electionMs = electionMs;
+    this.#parts = parts;
+  }
+
+  tick(now: number): void {
+    const { node, stalls, maintenance, turningAway, isBlocked } = this.#parts;
+    const electionMs = this.#electionMs;
+    const leads = node.role === 'leader';
+    const isLong = this.#countLag(now, leads) >= LAGGING_MS_MAX;
+    const isFull = leads && maintenance.backlogShare > HANDOVER_BACKLOG_SHARE;
+    const isUrgent = isFull || (leads && isBlocked());
+    if (isLong || (isUrgent && stalls.isLogStalled)) this.#followOthers(now);
+    else this.#mark = undefined;
+    if (!(isLong || isUrgent) || now - this.#handedOverAt < electionMs) return;
+    const { logMs, backendMs } = stalls;
+    // After a stall of all disks, the others may merely have resumed first.
+    const graceMs = isLong ? 0 : electionMs * STALL_GRACE_ELECTIONS;
+    const isLogDue = isLong || isFull || logMs >= electionMs;
+    const hasHandedOver =
+      (isLogDue && this.#handOver('log', logMs, this.#withBetterLog(now - graceMs), now)) ||
+      (backendMs >= electionMs &&
+        this.#handOver('backend', backendMs, this.#withBetterBackend(now - backendMs / 2), now));
+    // A disk that is merely slow will soon save the new term.
+    const isHung = isUrgent ? stalls.isLogStalled : logMs >= requestTimeoutFor(electionMs);
+    if (hasHandedOver && isHung) turningAway.noteHandover(now);
+  }
+
+  #countLag(now: number, leads: boolean): number {
+    const { stalls } = this.#parts;
+    const passedMs = Math.min(now - this.#tickedAt, this.#electionMs);
+    this.#tickedAt = now;
+    if (!leads) this.#laggingMs = 0;
+    else if (stalls.logLagMs >= LAG_MS_MIN || stalls.isBackendStalled) this.#laggingMs += passedMs;
+    else
+      this.#laggingMs = Math.max(
+        0,
+        Math.min(this.#laggingMs, LAGGING_MS_MAX) - passedMs * LAG_RECOVERY_SHARE,
+      );
+    return this.#laggingMs;
+  }
+
+  /** An entry that is committed although this log lacks it shows that a majority of the other logs work. */
+  #followOthers(now: number): void {
+    const { id, progress, lastIndex, commit } = this.#parts.node.status();
+    const durable = progress.find((each) => each.id === id)?.match ?? lastIndex;
+    if (this.#mark === undefined || this.#mark.index <= durable)
+      this.#mark = lastIndex > durable ? { index: lastIndex, committedAt: undefined } : undefined;
+    if (this.#mark !== undefined && commit >= this.#mark.index) this.#mark.committedAt ??= now;
+  }
+
+  #withBetterLog(committedBy: number): readonly ProgressStatus[] {
+    const mark = this.#mark;
+    if (mark?.committedAt === undefined || mark.committedAt > committedBy) return [];
+    return this.#otherVoters().filter(({ match }) => match >= mark.index);
+  }
+
+  /** Followers report a stalled backend. One that cannot, such as etcd, counts as better. */
+  #withBetterBackend(since: number): readonly ProgressStatus[] {
+    const { node, handovers, stalls } = this.#parts;
+    const better = this.#otherVoters().filter(({ id }) => handovers.lastBehindAt(id) < since);
+    // This member cannot save a vote then, so the successor has to win without it.
+    const isElectable = !stalls.isLogStalled || better.length > node.status().confState.voters.length / 2;
+    return isElectable ? better : [];
+  }
+
+  #otherVoters(): ProgressStatus[] {
+    const { node, network } = this.#parts;
+    const { progress } = node.status();
+    return progress.filter((each) => each.id !== node.id && !each.learner && isWithinReach(network, each));
+  }
+
+  #handOver(
+    what: keyof typeof WARNINGS,
+    stalledMs: number,
+    better: readonly ProgressStatus[],
+    now: number,
+  ): boolean {
+    const { handovers, sink } = this.#parts;
+    const to: NodeId = handovers.successor('stalled-log', ({ id }) => better.some((each) => each.id === id));
+    if (to === NOBODY) return false;
+    this.#handedOverAt = now;
+    this.#mark = undefined;
+    sink.log('warn', WARNINGS[what].message, {
+      detail: WARNINGS[what].detail,
+      remedy: 'check whether the disk is slow, failing or full',
+      'stalled-for': `${Math.round(stalledMs)}ms`,
+      to,
+    });
+    handovers.begin('stalled-log', to);
+    return true;
+  }
+}
