@@ -9,7 +9,7 @@
  * run while asynchronous writes are outstanding: the library would commit the first half of a batch to let it
  * in.
  */
-import { chmodSync, closeSync, existsSync, openSync } from 'node:fs';
+import { chmodSync, closeSync, constants, existsSync } from 'node:fs';
 import type { Database, DatabaseOptions, RootDatabase, RootDatabaseOptionsWithPath } from 'lmdb';
 import { assert, copyOf, EMPTY_BYTES, encodeUtf8 } from '../../../base/stdx/index.js';
 import {
@@ -20,6 +20,7 @@ import {
   TABLES,
   type Table,
 } from '../../../store/mvcc/index.js';
+import { openUntimed } from '../fs/open-untimed.js';
 import { syncDirOf } from '../fs/publish.js';
 import { loadPackage } from '../runtime/load-package.js';
 import { CorruptBackendError, checkLmdbFile } from './check.js';
@@ -28,6 +29,7 @@ import { prepareLmdbFiles, rewriteMetaPages } from './files.js';
 import { withRoomForAnyKey } from './key-buffer.js';
 import { LastKeys } from './last-keys.js';
 import { TREE_BYTES } from './layout.js';
+import { withLockInMemory } from './lock-in-memory.js';
 import { commitParts, FinishedReader, removeUnfinished } from './parts.js';
 import { KEY_BYTES_MAX, Recorder } from './recorder.js';
 import { RootPages } from './root-pages.js';
@@ -174,11 +176,12 @@ export class LmdbEnvironment {
     const stores: Partial<Record<Table, Store>> = {};
     try {
       if (metaPages !== undefined) rewriteMetaPages(path, metaPages);
-      root = withRoomForAnyKey(() =>
-        open<Uint8Array, Uint8Array>({ path, ...ROOT_OPTIONS, noSync: mode === 'draft' }),
+      const options = { ...ROOT_OPTIONS, noSync: mode === 'draft' };
+      root = withLockInMemory(path, (name) =>
+        withRoomForAnyKey(() => open<Uint8Array, Uint8Array>({ path: name, ...options })),
       );
       for (const table of TABLES) stores[table] = openTable(root, table);
-      fd = openSync(path, 'r');
+      fd = openUntimed(path, constants.O_RDONLY);
     } catch (error) {
       await root?.close();
       throw toBackendError(error, path);

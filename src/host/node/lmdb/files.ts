@@ -3,7 +3,17 @@
  * full disk the first reader to touch a hole crashes with SIGBUS. We therefore write every block first. A
  * database file whose creation was cut short by a full disk is treated as missing.
  */
-import { close, closeSync, fdatasyncSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
+import {
+  close,
+  closeSync,
+  fdatasyncSync,
+  openSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { DiskError } from '../../../base/platform/index.js';
 import type { MetaPages } from './check.js';
 
@@ -23,6 +33,12 @@ export function removeLmdbFiles(path: string): void {
   rmSync(path, { force: true });
   rmSync(path + LOCK_SUFFIX, { force: true });
   release();
+}
+
+/** As {@link removeLmdbFiles}, without blocking the event loop. */
+export async function removeLmdbFilesAsync(path: string): Promise<void> {
+  await rm(path, { force: true });
+  await rm(path + LOCK_SUFFIX, { force: true });
 }
 
 /**
@@ -48,6 +64,10 @@ export function isUnbegun(path: string): boolean {
   return size !== undefined && size < FIRST_PAGES_BYTES && size % STAT_BLOCK_BYTES === 0;
 }
 
+export function writeLockFile(lockPath: string): void {
+  writeFileSync(lockPath, new Uint8Array(LOCK_FILE_BYTES), { mode: 0o600 });
+}
+
 /** Prepares the files before the environment is opened. Throws {@link DiskError} if the disk is full. */
 export function prepareLmdbFiles(path: string): void {
   if (isUnbegun(path)) rmSync(path);
@@ -56,13 +76,7 @@ export function prepareLmdbFiles(path: string): void {
   const isWhole = lock !== undefined && lock.size >= LOCK_FILE_BYTES;
   if (isWhole && lock.blocks * STAT_BLOCK_BYTES >= lock.size) return;
   try {
-    const fd = openSync(lockPath, 'w', 0o600);
-    try {
-      const zeros = new Uint8Array(LOCK_FILE_BYTES);
-      for (let at = 0; at < zeros.length; ) at += writeSync(fd, zeros, at, zeros.length - at, at);
-    } finally {
-      closeSync(fd);
-    }
+    writeLockFile(lockPath);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code !== 'ENOSPC' && code !== 'EDQUOT') throw error;
