@@ -2,8 +2,7 @@
  * A temporary file that is written sequentially and then read. It disappears on close or when the process
  * exits.
  */
-import { unlinkSync } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, unlink } from 'node:fs/promises';
 import type { BoltSource } from '../../../store/bolt/index.js';
 import { ReadAhead } from './read-ahead.js';
 
@@ -25,7 +24,7 @@ export class FileSpool implements BoltSource {
   static async open(path: string): Promise<FileSpool> {
     const handle = await open(path, 'w+', 0o600);
     // An unlinked file also disappears after a crash.
-    unlinkSync(path);
+    await unlink(path);
     return new FileSpool(path, handle);
   }
 

@@ -21,7 +21,7 @@ import { CorruptBackendError } from './check.js';
 import { changesOf, LmdbCopy, writeChanges } from './copy.js';
 import { LmdbDisk } from './disk.js';
 import { LmdbEnvironment } from './environment.js';
-import { holdLargeFile, isUnbegun, LOCK_SUFFIX, removeLmdbFiles } from './files.js';
+import { holdLargeFile, isUnbegun, LOCK_SUFFIX, removeLmdbFiles, removeLmdbFilesAsync } from './files.js';
 
 const STAGED_SUFFIX = '.staged';
 const COPY_SUFFIX = '.copy';
@@ -168,7 +168,7 @@ export class LmdbBackend implements ReplaceableBackend {
       await copy.run((target) => this.#takeOver(target, path));
       return true;
     } catch (error) {
-      if (this.#failure === undefined) removeLmdbFiles(path);
+      if (this.#failure === undefined) await removeLmdbFilesAsync(path);
       throw error;
     } finally {
       this.#copy = undefined;

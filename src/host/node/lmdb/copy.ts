@@ -4,7 +4,7 @@
  * records are copied (decision 22).
  */
 import { statfsSync } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { bytesText, DiskError } from '../../../base/platform/index.js';
 import type {
@@ -15,7 +15,7 @@ import type {
 import { type Change, CopyReader } from './copy-reader.js';
 import { LmdbEnvironment } from './environment.js';
 import { toDiskError } from './errors.js';
-import { removeLmdbFiles } from './files.js';
+import { removeLmdbFilesAsync } from './files.js';
 
 /** Unsynced pages count towards a container's memory, and a long sync delays those of the log. etcd syncs about every 12 MB. */
 const SYNC_BYTES = 16 * 1024 * 1024;
@@ -112,9 +112,11 @@ export class LmdbCopy implements RunningDefragmentation {
   }
 
   async #write(): Promise<void> {
-    removeLmdbFiles(this.#path);
-    this.#check();
+    await removeLmdbFilesAsync(this.#path);
     this.#checkRoom(this.#control.roomBytes);
+    // lmdb creates its files on the main thread, so the disk must first show that it works. An empty file counts as missing.
+    await writeFile(this.#path, '', { mode: 0o600, flush: true });
+    this.#check();
     this.#from.observer = this.#reader;
     const draft = await LmdbEnvironment.open(this.#path, 'draft');
     let file: FileHandle | undefined;
