@@ -13,7 +13,7 @@ const SLOW_CALL_MS = 1000;
 
 /**
  * The part of the threads that each use may take. Files outside the data directory can hang for good, so they get less.
- * `compute` is compression, encryption and signatures.
+ * `compute` is compression, encryption and signatures. `close` frees temporary files.
  */
 const SHARES = {
   lookup: 1 / 4,
@@ -25,6 +25,7 @@ const SHARES = {
   certificates: 1 / 4,
   log: 1 / 4,
   audit: 1 / 4,
+  close: 1 / 16,
 } as const;
 
 export type PoolUse = keyof typeof SHARES;

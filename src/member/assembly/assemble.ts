@@ -192,6 +192,9 @@ function newMember(
     get term(): number {
       return node.term;
     },
+    get isDiskStalled(): boolean {
+      return Math.max(member?.logStalledMs ?? 0, member?.backendStalledMs ?? 0) >= options.electionMs / 2;
+    },
     requestTimeoutMs: requestTimeoutFor(options.electionMs),
   };
   const traffic = new Traffic(leader, () => memory.plan, temporaryFiles, refusals);

@@ -1,7 +1,11 @@
 /** Temporary files in one of the member's directories, since the system's temporary directory may be held in memory. */
-import { close, fdatasync, openSync, readSync, statfsSync, unlinkSync, writeSync } from 'node:fs';
+import { close, constants, fdatasync, readSync, statfsSync, unlinkSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { LogSink, TemporaryFile, TemporaryFiles } from '../../../base/platform/index.js';
+import { threadPool } from '../thread-pool.js';
+import { openUntimed } from './open-untimed.js';
+
+const { O_RDWR, O_CREAT, O_TRUNC } = constants;
 
 /** Linux's tmpfs and ramfs, whose files count towards the memory limit. */
 const MEMORY_FILE_SYSTEMS = [0x01021994, 0x858458f6];
@@ -37,8 +41,9 @@ class NodeTemporaryFile implements TemporaryFile {
 
   close(): void {
     this.#isClosed = true;
-    // Freeing a large file takes milliseconds, so another thread does it.
-    if (!this.#isFlushing) close(this.#fd, () => {});
+    if (this.#isFlushing) return;
+    // Freeing a file needs the disk, so another thread does it. Many files may end during one stall.
+    void threadPool.run('close', () => new Promise((resolve) => close(this.#fd, resolve)));
   }
 
   #transfer(bytes: Uint8Array, transfer: (at: number) => number): boolean {
@@ -70,7 +75,7 @@ export class NodeTemporaryFiles implements TemporaryFiles {
   open(): TemporaryFile | undefined {
     let file: TemporaryFile | undefined;
     try {
-      file = new NodeTemporaryFile(openSync(this.#path, 'w+', 0o600), this.#report);
+      file = new NodeTemporaryFile(openUntimed(this.#path, O_RDWR | O_CREAT | O_TRUNC, 0o600), this.#report);
       unlinkSync(this.#path);
       return file;
     } catch (error) {

@@ -83,3 +83,20 @@ test('a file is closed if its flush fails, or its call ends before the response 
   clock.advance(FILE_POLL_MS);
   assert.equal(disk.openCount, 0);
 });
+
+test('while the disk stalls, no read creates or extends a file, and those that need one wait', () => {
+  const { sent, fixture, files, client, clock, disk } = setUp();
+  const begun = sent(MB);
+  fixture.isDiskStalled = true;
+  const refused = sent(MB);
+  assert.deepEqual([refused.isWritten, refused.isCrowdedOut, disk.openCount], [false, true, 1]);
+  assert.deepEqual([begun.append(new Uint8Array(1)), files.hasRoomFor(1)], [false, false]);
+  begun.close();
+  let runs = 0;
+  files.wait(client.share, { call: client.call(), requestBytes: 0, bytes: MB, run: () => runs++ });
+  clock.advance(10 * FILE_POLL_MS);
+  assert.equal(runs, 0);
+  fixture.isDiskStalled = false;
+  clock.advance(FILE_POLL_MS);
+  assert.deepEqual([runs, sent(MB).isWritten], [1, true]);
+});

@@ -23,6 +23,8 @@ export interface ResponseFilesParts {
   readonly shares: Shares;
   readonly refusals: Refusals;
   readonly disk: TemporaryFiles;
+  /** True while the member's disk stalls. Creating or extending a file would then block the main thread. */
+  readonly isStalled: () => boolean;
   /** The limit of all files together. */
   readonly bytesMax: () => number;
   readonly requestBytesMax: () => number;
@@ -43,7 +45,7 @@ export class ResponseFile implements PieceFile {
   unflushedBytes = 0;
   usedAt = 0;
   isClosed = false;
-  /** True if the last bytes were refused while other files took up disk space. */
+  /** True if the last bytes were refused while other files took up disk space, or the disk stalled. */
   isCrowdedOut = false;
   /** The file is closed if this call ends. */
   call: ServerCall | undefined;
@@ -69,7 +71,7 @@ export class ResponseFile implements PieceFile {
     if (this.isClosed || this.#hasFailed || this.sizeBytes + bytes.length > this.#terms.bytesMax)
       return false;
     if (!files.mayGrow(this, bytes.length, this.#terms.call === undefined)) {
-      this.isCrowdedOut = files.usedBytes > this.sizeBytes;
+      this.isCrowdedOut = files.usedBytes > this.sizeBytes || files.isStalled;
       return false;
     }
     this.handle ??= files.open(this);
@@ -134,6 +136,10 @@ export class ResponseFiles {
     return this.#parts.bytesMax();
   }
 
+  get isStalled(): boolean {
+    return this.#parts.isStalled();
+  }
+
   get waitingCount(): number {
     return this.#queue.count;
   }
@@ -154,13 +160,14 @@ export class ResponseFiles {
 
   /** True if a new file could have so many bytes now. */
   hasRoomFor(bytes: number): boolean {
+    if (this.isStalled) return false;
     this.#measure();
     return this.#open.size < FILES_MAX && this.#fits(bytes, 1);
   }
 
   /**
-   * Runs a call once there is disk space for its bytes, or no other file is left. Meanwhile stalled clients lose their
-   * files.
+   * Runs a call once there is disk space for its bytes, or no other file is left, but not while the disk stalls.
+   * Meanwhile stalled clients lose their files.
    */
   wait(share: Share, waiting: WaitingForRoom): void {
     this.#queue.add(share, waiting);
@@ -182,6 +189,7 @@ export class ResponseFiles {
    * have taken since.
    */
   mayGrow(file: ResponseFile, bytes: number, isApplied: boolean): boolean {
+    if (!isApplied && this.isStalled) return false;
     const factor = isApplied ? 2 : 1;
     const isNew = file.handle === undefined;
     if (isNew || this.#unmeasuredBytes >= FILE_FLUSH_BYTES) this.#measure();
@@ -263,6 +271,11 @@ export class ResponseFiles {
     const now = this.now();
     for (const file of this.#open)
       if (file.call?.finished === true || now - file.usedAt >= FILE_IDLE_MS_MAX) file.close();
+    if (!this.isStalled) this.#serveWaiting(now);
+    if (this.#open.size > 0 || this.#queue.count > 0) this.#schedule();
+  };
+
+  #serveWaiting(now: number): void {
     let startedBytes = 0;
     this.#queue.serve(({ bytes }) => {
       const isFirst = startedBytes === 0 && this.#open.size === 0;
@@ -271,8 +284,7 @@ export class ResponseFiles {
       return mayRun;
     });
     if (this.#queue.count > 0 && startedBytes === 0) this.#closeStalled(now);
-    if (this.#open.size > 0 || this.#queue.count > 0) this.#schedule();
-  };
+  }
 
   #closeStalled(now: number): void {
     const stalled = [...this.#open].filter(

@@ -35,7 +35,7 @@ export class Traffic {
 
   /** `plan` is asked for each request, so it must be cheap. Responses go to `disk` when memory is short. */
   constructor(
-    member: LeaderView & { readonly clock: Clock },
+    member: LeaderView & { readonly clock: Clock; readonly isDiskStalled?: boolean },
     plan = (): MemoryPlan => UNLIMITED_PLAN,
     disk?: TemporaryFiles,
     refusals = new Refusals(member.clock),
@@ -54,7 +54,9 @@ export class Traffic {
       unsent: this.unsent,
       bytesMax: () => plan().responseBytes,
     });
-    this.files = disk && new ResponseFiles({ ...parts, disk, bytesMax: () => plan().responseFileBytes });
+    const isStalled = (): boolean => member.isDiskStalled === true;
+    this.files =
+      disk && new ResponseFiles({ ...parts, disk, isStalled, bytesMax: () => plan().responseFileBytes });
     this.intake = new Intake({
       clock: member.clock,
       get bytesMax(): number {

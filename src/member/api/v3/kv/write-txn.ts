@@ -42,7 +42,7 @@ export function proposeEstimated(
       if (files === undefined || responseBytes <= txnBytesMax) return go(responseBytes, readCost);
       if (responseBytes > fileBytesMax) return refuse(call, tooLongFor(Math.max(txnBytesMax, fileBytesMax)));
       if (files.hasRoomFor(responseBytes)) return go(responseBytes, readCost);
-      if (files.usedBytes === 0) return refuse(call, tooLongFor(txnBytesMax));
+      if (files.usedBytes === 0 && !files.isStalled) return refuse(call, tooLongFor(txnBytesMax));
       const run = (): void => done(responseBytes, readCost);
       files.wait(shares.of(call, caller?.user), {
         call,
