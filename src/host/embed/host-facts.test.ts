@@ -1,16 +1,21 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, copyFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, copyFileSync, mkdirSync, promises, readFileSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import { eventually, TestAuthority, tempDir } from '../../../tests/support/harness/index.js';
 import type { CopyStore } from '../../member/lifecycle/index.js';
 import { readServerConfig } from '../config/server-config.js';
-import { readHostFacts, refreshHostFacts } from './host-facts.js';
+import { HostFactsReader } from './host-facts.js';
 import { openTls } from './listeners/tls-files.js';
 
 const path = tempDir('host');
 const folders = { path, memberDir: path, walDir: path };
 const inDays = (days: number): Date => new Date((Math.floor(Date.now() / 1000) + days * 86_400) * 1000);
+
+const readHostFacts = (...args: ConstructorParameters<typeof HostFactsReader>) =>
+  new HostFactsReader(...args).read();
 
 function tlsOf(...flags: string[]): ReturnType<typeof openTls> {
   const command = readServerConfig(flags, {});
@@ -57,12 +62,12 @@ test('a file expires with its earliest certificate, and a renewal counts without
   assert.deepEqual([expiries()['cert-file'], expiries()['peer-trusted-ca-file']], [+later, +soon]);
   const next = await authority.issue({ notAfter: renewed });
   copyFileSync(next.cert, served.cert);
-  await refreshHostFacts(tls);
+  await new HostFactsReader({ folders }, tls).refresh();
   assert.equal(expiries()['cert-file'], +later, 'the old pair stays in use until the key fits');
   copyFileSync(next.key, served.key);
   // A refresh waits for the files only briefly.
   await eventually(async () => {
-    await refreshHostFacts(tls);
+    await new HostFactsReader({ folders }, tls).refresh();
     assert.equal(expiries()['cert-file'], +renewed);
   });
 });
@@ -87,3 +92,25 @@ test('clients could join if the peers trust their CA or its issuer, and allow an
   for (const flag of ['--peer-cert-allowed-cn=member', '--peer-cert-allowed-hostname=member'])
     assert.ok(!(await admits(root.ca, root.ca, flag)), flag);
 });
+
+test(
+  'while a listing hangs, the facts have the previous size, and no further listing begins',
+  { timeout: 10_000 },
+  async (t) => {
+    const memberDir = tempDir('unused');
+    mkdirSync(join(memberDir, 'replaced'));
+    writeFileSync(join(memberDir, 'replaced', 'db'), 'seven b');
+    const files = { folders: { ...folders, memberDir }, copies: {} as CopyStore };
+    const facts = new HostFactsReader(files, await tlsOf());
+    while (facts.read().unusedDatabaseBytes !== 7) await setTimeout(5);
+    const listing = t.mock.method(promises, 'readdir', () => new Promise(() => {}));
+    syncBuiltinESMExports();
+    t.after(() => {
+      listing.mock.restore();
+      syncBuiltinESMExports();
+    });
+    while (listing.mock.callCount() === 0) await setTimeout(5, facts.refresh());
+    for (let i = 0; i < 5; i++) await facts.refresh();
+    assert.deepEqual([facts.read().unusedDatabaseBytes, listing.mock.callCount()], [7, 1]);
+  },
+);

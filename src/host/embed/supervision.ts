@@ -24,7 +24,7 @@ import { followPlan } from '../node/runtime/memory-limit.js';
 import { fileDescriptorLimit } from '../node/runtime/runtime-metrics.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import { asksForCertificate } from '../node/tls/settings.js';
-import { readHostFacts, refreshHostFacts } from './host-facts.js';
+import { HostFactsReader } from './host-facts.js';
 import { ClientListeners } from './listeners/client-listeners.js';
 import { MetricsListeners } from './listeners/metrics-listeners.js';
 import { PeerListeners } from './listeners/peer-listener.js';
@@ -98,7 +98,7 @@ export async function bindListeners({
   const condition = () => report.condition();
   const clients = new ClientListeners(config, tls.clients, log, connections, condition);
   const peers = new PeerListeners(config, tls.peers, log, connections, () => report.headers());
-  const host = () => readHostFacts(files, tls, log);
+  const { read: host, refresh: refreshHost } = new HostFactsReader(files, tls, log);
   const metrics = new MetricsListeners(config, tls.clients, log, connections, condition, host);
   const all = [clients, peers, metrics];
   const close = async (): Promise<void> => void (await Promise.all(all.map((each) => each.close(0))));
@@ -113,7 +113,7 @@ export async function bindListeners({
     peerTls: tls.peers,
     peerClient,
     host,
-    refreshHost: () => refreshHostFacts(tls),
+    refreshHost,
   };
 }
 

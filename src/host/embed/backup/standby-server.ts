@@ -29,7 +29,7 @@ import { systemRandom } from '../../node/random.js';
 import { followPlan } from '../../node/runtime/memory-limit.js';
 import { fileDescriptorLimit, RuntimeMetrics } from '../../node/runtime/runtime-metrics.js';
 import type { Audit } from '../audit.js';
-import { readHostFacts } from '../host-facts.js';
+import { HostFactsReader } from '../host-facts.js';
 import { ClientListeners } from '../listeners/client-listeners.js';
 import type { HeldListeners } from '../listeners/held-listeners.js';
 import { answerHttp2 } from '../listeners/http2-exchange.js';
@@ -89,7 +89,7 @@ export class StandbyServer {
     this.#listeners = [clients, metrics];
     await clients.bind();
     await metrics.bind();
-    const endpoints = this.#endpoints(() => readHostFacts(files, tls, log));
+    const endpoints = this.#endpoints(new HostFactsReader(files, tls, log).read);
     const [forClients, forProbes] = [new HttpRouter(config, endpoints), new HttpRouter(undefined, endpoints)];
     const handle = (request: HttpRequest, respond: Respond): void => forClients.handle(request, respond);
     metrics.serveHttp(createHttpServer((request, respond) => forProbes.handle(request, respond)));
