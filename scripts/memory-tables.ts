@@ -54,6 +54,7 @@ const ROWS: Readonly<Record<string, (column: Column) => string>> = {
     exact(Math.ceil(snapshotStreamsFor(plan.responseBytes))),
   'A defragmentation': ({ plan }) => size(plan.defragmentationBytes),
   'Writes that other members have forwarded': ({ plan }) => size(plan.forwardedBytes),
+  'Writes that a follower holds': ({ plan }) => size(plan.stallBytes),
   'The log that a leader keeps': ({ plan }) => size(plan.followerLogBytes),
 };
 

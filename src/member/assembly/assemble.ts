@@ -193,7 +193,7 @@ function newMember(
       return node.term;
     },
     get isDiskStalled(): boolean {
-      return Math.max(member?.logStalledMs ?? 0, member?.backendStalledMs ?? 0) >= options.electionMs / 2;
+      return member?.stalls.isStalled === true;
     },
     requestTimeoutMs: requestTimeoutFor(options.electionMs),
   };

@@ -70,6 +70,8 @@ export class CopyPruner {
   async keepFree(member: Member, holdings: () => Holdings, waits: CancellableWait): Promise<void> {
     for (let round = 1; this.#parts.report.copies.count > 0; round++) {
       await waits.within(ROOM_CHECK_MS);
+      // Listing the directories would block the member.
+      if (member.stalls.isStalled) continue;
       const neededBytes = (holdings().databaseBytes ?? 0) + LOG_ROOM_BYTES;
       if (round % ROOM_CHECKS_PER_LIST === 0) await this.list();
       if ((await this.#parts.copies.freeBytes()) >= neededBytes) continue;

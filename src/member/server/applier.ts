@@ -150,7 +150,7 @@ export class Applier {
   /** Completes the partly applied entry before a stop. All later entries are left for the next start. */
   finish(): readonly Entry[] {
     const [entry] = this.#rest;
-    this.#hasFinished = true;
+    this.#hasFinished = entry !== undefined;
     this.abandon();
     if (entry === undefined || !this.#machine.isBusy) return NO_ENTRIES;
     while (!this.#applyMore(entry));

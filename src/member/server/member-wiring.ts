@@ -93,7 +93,10 @@ export class MemberWiring {
     this.reconfiguration = new Reconfiguration(options, parts);
     this.roster = new Roster(options, clock, network, () => events.onRemoved());
     const mayRunAhead = (): boolean =>
-      this.publication.isDone && machine.protocol.usesEtcdFormat && options.waitsForTimeouts !== true;
+      this.publication.isDone &&
+      !member.isStopped() &&
+      machine.protocol.usesEtcdFormat &&
+      options.waitsForTimeouts !== true;
     this.applier = new Applier({ ...parts, mayRunAhead }, proposals, this.reconfiguration, options, () =>
       advance(() => this.updates.noteApplied(this.applier.resume())),
     );

@@ -13,6 +13,7 @@ function stepsOf(message: object, more: object): string[] {
   const parts = {
     node: { step: () => steps.push('step') },
     forwarded: { add: () => steps.push('queue') },
+    ...{ stalls: {}, turningAway: { noteLeaderCommit() {} } },
     isStopped: () => false,
     failOnThrow: (work: () => void) => work(),
     schedule: () => steps.push('schedule'),
@@ -33,10 +34,11 @@ test('a restored leader takes a proposal from an unlisted ID, as a member withou
   );
 });
 
-test('while a defragmentation is outpaced, a follower ignores entries', () => {
-  const outpaced = { defragmenter: { holdsWrites: true } };
-  assert.deepEqual(stepsOf({ kind: 'append' }, outpaced), ['schedule']);
-  assert.deepEqual(stepsOf({ kind: 'append', entries: [] }, outpaced), ['step', 'schedule']);
+test('a follower ignores entries while a defragmentation is outpaced, or a stalled disk has used its budget', () => {
+  for (const cause of [{ defragmenter: { holdsWrites: true } }, { stalls: { isBudgetUsed: true } }]) {
+    assert.deepEqual(stepsOf({ kind: 'append' }, cause), ['schedule']);
+    assert.deepEqual(stepsOf({ kind: 'append', entries: [] }, cause), ['step', 'schedule']);
+  }
 });
 
 /** Member 1 in term 3. It has only the parts that the checks of a peer's process and of its own log read. */

@@ -18,6 +18,9 @@ class FakeMember {
   isLearner = false;
   alarms: readonly { alarm: number }[] = [];
   readonly reads: ReadContinuation[] = [];
+  readonly turningAway = { isOn: false };
+  readonly stalls = { logLagMs: 0 };
+  readonly requestTimeoutMs = 7000;
   readonly options = { memberId: 1n };
 
   readBarrier(read: ReadContinuation): void {
@@ -114,6 +117,18 @@ describe('/health', () => {
       503,
       '{"health":"false","reason":"RAFT NO LEADER"}\n',
     ]);
+  });
+
+  test('fails, like /readyz, once the log has lacked committed entries for the request timeout', () => {
+    const member = new FakeMember();
+    const statuses = (): number[] =>
+      ['/health', '/readyz', '/health?serializable=true', '/livez'].map(
+        (path) => answered(ask(path, { member }))[0]!,
+      );
+    member.stalls.logLagMs = 6900;
+    assert.deepEqual(statuses(), [200, 200, 200, 200]);
+    member.stalls.logLagMs = 7000;
+    assert.deepEqual(statuses(), [503, 503, 200, 200]);
   });
 
   test('needs neither when serializable', () => {

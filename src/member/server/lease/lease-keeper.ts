@@ -76,8 +76,8 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
   readonly #requests = new Set<LeaseQuery>();
   /** The unsettled requests that wait for a leader. */
   #parked: LeaseQuery[] = [];
-  /** The requests that wait for the response of the current leader. */
-  readonly #forwarded = new Set<LeaseQuery>();
+  /** The requests that wait for the response of the current leader, which may be this member. */
+  readonly #withLeader = new Set<LeaseQuery>();
   /** The unsettled requests that wait for an entry to be applied. */
   #waiting: LeaseQuery[] = [];
 
@@ -146,8 +146,8 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
       this.#leader = leader;
       this.#leaseClock.hold(leader === NOBODY, this.#parts.clock.now());
       // A frozen leader would keep them until their timeout, and it is harmless to repeat them.
-      for (const query of this.#forwarded) this.#parked.push(query);
-      this.#forwarded.clear();
+      for (const query of this.#withLeader) this.#parked.push(query);
+      this.#withLeader.clear();
       this.#routeParked();
     }
     if (primaryTerm !== this.#primaryTerm) this.#changeRole(primaryTerm);
@@ -166,7 +166,7 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     this.#leaseClock.hold(this.#leader === NOBODY || isStuck, now);
     this.#checkForEtcdMembers();
     this.#notices.scan();
-    for (const query of this.#forwarded) if (query.isSettled) this.#forwarded.delete(query);
+    for (const query of this.#withLeader) if (query.isSettled) this.#withLeader.delete(query);
     if (this.#requests.size === 0) return;
     const oldest = now - this.#timeoutMs;
     for (const query of this.#requests) {
@@ -260,7 +260,10 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     if (query.isSettled) return;
     const forwarder = this.#parts.network.leases;
     if (this.#leader === this.#options.memberId) {
+      // If it loses the leadership with a hung disk, it never applies what the barrier waits for.
+      this.#withLeader.add(query);
       this.#parts.readBarrier((refusal) => {
+        if (!this.#withLeader.delete(query)) return;
         if (refusal === undefined) this.#respond(query);
         // The timeout may mean that leadership could not be confirmed.
         else this.#give(query, refusal === Reason.TIMEOUT ? this.#timeoutReason() : refusal);
@@ -270,9 +273,9 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     } else if (this.#leader === NOBODY || forwarder === undefined) {
       this.#parked.push(query);
     } else {
-      if (this.#options.waitsForTimeouts !== true) this.#forwarded.add(query);
+      if (this.#options.waitsForTimeouts !== true) this.#withLeader.add(query);
       query.forward(forwarder, this.#leader, () => {
-        this.#forwarded.delete(query);
+        this.#withLeader.delete(query);
         if (!query.isSettled) this.#parked.push(query);
       });
     }

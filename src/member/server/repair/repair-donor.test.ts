@@ -15,6 +15,7 @@ function setUp(isInDoubt = false) {
     node,
     machine: { appliedIndex: 10, appliedTerm: 5, cluster },
     isInDoubt: () => isInDoubt,
+    isDiskStalled: () => false,
     readBarrier: (read: typeof barrier) => {
       barrier = read;
     },
