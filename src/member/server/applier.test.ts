@@ -6,7 +6,7 @@ import type { LogSink } from '../../base/platform/index.js';
 import { EntryKind, type RaftNode } from '../../raft/index.js';
 import { PutRequest, RequestKind } from '../../rpc/wire/index.js';
 import type { StateMachine } from '../../store/state-machine/index.js';
-import { Applier } from './applier.js';
+import { Applier, type ApplierParts } from './applier.js';
 import { MemberCounters } from './member-counters.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import { Proposals } from './proposals.js';
@@ -129,4 +129,37 @@ test('a response whose temporary file is lost fails its request, and the applier
   assert.equal(applier.resume().length, 1);
   const text = 'etcdserver: the request was applied, but the temporary file of a response is gone';
   assert.deepEqual(errors, [[13, text]]);
+});
+
+/** An applier whose log is durable up to index 1. Entries of the given kinds are committed from that index on. */
+function applyAhead(kinds: readonly EntryKind[], mayRunAhead: boolean) {
+  const node = { stableIndex: 1 };
+  const clock = new ManualClock();
+  const machine = {
+    applyEmpty: () => {},
+    alarms: { list: () => [] },
+    store: { slice: { begin: () => {}, isOver: false } },
+  };
+  const parts = {
+    ...{ node, machine, clock, sink: { log() {} }, counters: new MemberCounters(), entries: etcdEntries() },
+    mayRunAhead: () => mayRunAhead,
+  } as unknown as ApplierParts;
+  const applier = new Applier(parts, new Proposals(0, etcdEntries()), {} as Reconfiguration);
+  const entries = kinds.map((kind, at) => ({ index: at + 1, term: 1, kind, data: new Uint8Array(0) }));
+  return { node, applier, appliedCount: applier.apply(entries).length };
+}
+
+test('requests are applied before the log has them, but not a change of the membership or anything after it', () => {
+  const { NORMAL, CONF_CHANGE } = EntryKind;
+  const { applier, appliedCount } = applyAhead([NORMAL, NORMAL, CONF_CHANGE, NORMAL], true);
+  assert.equal(appliedCount, 2);
+  assert.deepEqual([applier.resume(), applier.waitsForLog], [[], true]);
+});
+
+test('a member that may not run ahead applies each entry once its log has it', () => {
+  const { node, applier, appliedCount } = applyAhead(Array(3).fill(EntryKind.NORMAL), false);
+  assert.equal(appliedCount, 1);
+  assert.deepEqual([applier.resume(), applier.waitsForLog], [[], true]);
+  node.stableIndex = 3;
+  assert.deepEqual([applier.resume().length, applier.waitsForLog], [2, false]);
 });

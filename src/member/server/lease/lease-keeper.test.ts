@@ -268,18 +268,25 @@ test('a leader that does not respond causes a timeout', () => {
 });
 
 test('a leader that cannot confirm its leadership reports whether there is a leader', () => {
-  for (const [leader, message] of [
-    [0n, 'etcdserver: no leader'],
-    [OTHER, 'etcdserver: request timed out'],
-  ] as const) {
+  for (const message of ['etcdserver: no leader', 'etcdserver: request timed out']) {
     const f = new KeeperFixture();
     f.grant(1n, 10);
     f.lead();
     const asked = [f.renew(1n), f.timeToLive(1n)];
-    f.keeper.update(0, leader);
+    if (message.endsWith('no leader')) f.keeper.update(0, 0n);
+    f.pass(7100);
     f.confirmReads(Reason.TIMEOUT);
     assert.deepEqual(asked, [[message], [message]]);
   }
+});
+
+test('a former leader whose disk hangs forwards a renewal without waiting for its own read', () => {
+  const f = new KeeperFixture();
+  f.grant(1n, 10);
+  f.lead();
+  f.renew(1n);
+  f.keeper.update(0, OTHER);
+  assert.equal(f.forwarded.length, 1);
 });
 
 test('a former leader forwards the pending requests of its own clients', () => {

@@ -10,7 +10,7 @@ import {
   EntryKind,
   type HardState,
 } from '../../../raft/index.js';
-import { DISK_FULL_RETRY_MS } from '../limits.js';
+import { DISK_FULL_RETRY_MS, LOG_WRITE_BYTES_MAX } from '../limits.js';
 import { MemberCounters } from '../member-counters.js';
 import { type DurableLog, LogWriter, type WriteOrder } from './log-writer.js';
 
@@ -286,4 +286,28 @@ test('the last write is sealed once a whole interval was idle', () => {
   assert.equal(log.seals, 1, 'not during a write');
   writer.sealWhenIdle();
   assert.equal(log.seals, 2);
+});
+
+test('a stop that drains writes what was ordered before it, and nothing later', async () => {
+  const { log, writer } = setUp();
+  writer.write(order([1]));
+  writer.write(order([2]));
+  const stopped = writer.stop(true);
+  log.last[2]();
+  assert.deepEqual(log.appends.map(indexesOf), [[1], [2]]);
+  assert.equal(await isSettled(stopped), false);
+  writer.write(order([3]));
+  log.last[2]();
+  assert.equal(await isSettled(stopped), true);
+  assert.equal(log.appends.length, 2);
+});
+
+test('what has gathered during a stall is written in parts of a bounded size', () => {
+  const { log, writer } = setUp();
+  const data = new Uint8Array(LOG_WRITE_BYTES_MAX / 2);
+  for (let index = 1; index <= 5; index++)
+    writer.write({ ...order([]), entries: [{ index, term: 1, kind: EntryKind.NORMAL, data }] });
+  while (writer.busy) log.last[2]();
+  assert.deepEqual(log.appends.map(indexesOf), [[1], [2, 3], [4, 5]]);
+  assert.equal(writer.pendingBytes, 0);
 });

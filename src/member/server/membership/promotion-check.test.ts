@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
+import { Reason } from '../../../rpc/wire/index.js';
+import { PROMOTION_WAIT_MS } from '../limits.js';
+import { type LearnerProbeParts, probeLearner } from './promotion-check.js';
+
+/** Probes a learner that has all 100 entries of its leader's log. */
+function probe(isBackendStalled = false) {
+  const clock = new ManualClock();
+  const learner = { id: 2n, learner: true, match: 100 };
+  const node = {
+    ...{ role: 'leader', lastIndex: 100, status: () => ({ progress: [learner] }) },
+    step: (): number => node.lastIndex++,
+  };
+  const handovers = { lastBehindAt: () => (isBackendStalled ? clock.now() : Number.NEGATIVE_INFINITY) };
+  const results: unknown[] = [];
+  const parts = { node, clock, handovers, schedule() {} } as unknown as LearnerProbeParts;
+  probeLearner(parts, 2n, (refusal) => results.push(refusal));
+  return { clock, learner, results };
+}
+
+test('a learner may be promoted as soon as it has stored a new entry', () => {
+  const { clock, learner, results } = probe();
+  clock.advance(500);
+  assert.deepEqual(results, []);
+  learner.match = 101;
+  clock.advance(10);
+  assert.deepEqual(results, [undefined]);
+});
+
+test('a learner whose log or backend hangs is refused, although it had the whole log', () => {
+  for (const isBackendStalled of [false, true]) {
+    const { clock, learner, results } = probe(isBackendStalled);
+    if (isBackendStalled) learner.match = 101;
+    clock.advance(2 * PROMOTION_WAIT_MS);
+    assert.deepEqual(results, [Reason.LEARNER_NOT_READY]);
+  }
+});

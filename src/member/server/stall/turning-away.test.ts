@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { requestTimeoutFor } from '../limits.js';
+import { TurningAway, type TurningAwayParts } from './turning-away.js';
+
+const TIMEOUT_MS = requestTimeoutFor(1000);
+
+/** A follower that has applied index 10, and whose log has hung since time 0. */
+function setUp() {
+  const node = { role: 'follower', leader: 1n, appliedIndex: 10 };
+  const stalls = { logMs: 0, backendMs: 0, isLogStalled: true, isBudgetUsed: false };
+  const state = { now: 0, isMaintained: false, refusedQueues: 0 };
+  const turning = new TurningAway(1000, {
+    ...{ node, stalls, sink: { log() {} }, reads: { failAll() {} } },
+    proposals: { refuseQueued: () => state.refusedQueues++ },
+    isMaintained: () => state.isMaintained,
+  } as unknown as TurningAwayParts);
+  /** Ticks for that long, and returns whether the member then turns clients away. */
+  const after = (ms: number): boolean => {
+    for (const end = state.now + ms; state.now < end; ) {
+      state.now += 100;
+      stalls.logMs = stalls.isLogStalled ? state.now : 0;
+      turning.tick(state.now);
+    }
+    return turning.isOn;
+  };
+  return { node, stalls, state, turning, after };
+}
+
+test('a stalled follower turns clients away once it has not applied a committed entry for the request timeout', () => {
+  const { state, turning, after } = setUp();
+  turning.noteLeaderCommit(11);
+  assert.equal(after(TIMEOUT_MS), false);
+  assert.equal(after(200), true);
+  after(5000);
+  assert.equal(state.refusedQueues, 1);
+});
+
+test('nobody is turned away while the leader commits nothing, as when all disks stall', () => {
+  const { turning, after } = setUp();
+  turning.noteLeaderCommit(10);
+  assert.equal(after(60_000), false);
+});
+
+test('nobody is turned away by a member that is behind for another reason than its disk', () => {
+  for (const reason of ['network', 'defragmentation']) {
+    const { stalls, state, turning, after } = setUp();
+    if (reason === 'network') stalls.isLogStalled = false;
+    else state.isMaintained = true;
+    turning.noteLeaderCommit(11);
+    assert.equal(after(60_000), false, reason);
+  }
+});
+
+test('a member serves again only after its disk has resumed and it has kept up for two election timeouts', () => {
+  const { node, stalls, turning, after } = setUp();
+  turning.noteLeaderCommit(11);
+  assert.equal(after(10_000), true);
+  stalls.isLogStalled = false;
+  assert.equal(after(10_000), true, 'it has not caught up');
+  node.appliedIndex = 11;
+  assert.equal(after(1900), true);
+  assert.equal(after(200), false);
+});
+
+test('a former leader turns clients away while its log hangs, and one whose handover has failed serves again', () => {
+  for (const role of ['follower', 'leader']) {
+    const { node, turning, after } = setUp();
+    node.role = role;
+    turning.noteHandover(0);
+    assert.equal(after(100), true);
+    assert.equal(after(10_000), role === 'follower');
+  }
+});
