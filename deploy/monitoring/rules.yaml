@@ -72,6 +72,18 @@ groups:
           summary: The disk of {{ $labels.instance }} is slow.
           description: Move the write-ahead log to a faster or dedicated disk with --wal-dir.
           runbook: See "A member is slow" in Quoin's operating manual.
+      # QuoinSlowDisk counts only the writes that have ended, and the clients of a stalled member may notice nothing.
+      - alert: QuoinDiskStalled
+        expr: |-
+          quoin_disk_wal_fsync_pending_seconds > 10
+          or quoin_disk_wal_lag_seconds > 10
+          or quoin_disk_backend_commit_pending_seconds > 10
+        labels:
+          severity: critical
+        annotations:
+          summary: The disk of {{ $labels.instance }} has been stalled for {{ $value | humanizeDuration }}.
+          description: The cluster has one replica less, so do not stop another member. Check the volume, and look for I/O errors in the kernel log.
+          runbook: See "A disk is stalled" in Quoin's operating manual.
       - alert: QuoinSlowApply
         expr: rate(etcd_server_slow_apply_total[5m]) > 0.1
         for: 10m

@@ -105,6 +105,9 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
       'The disk of a is slow.',
     ),
   ],
+  QuoinDiskStalled: ['wal_fsync_pending', 'wal_lag', 'backend_commit_pending'].map((sign) =>
+    one({ [`quoin_disk_${sign}_seconds`]: steady(3, 20) }, A, 'The disk of a has been stalled for 20s.'),
+  ),
   QuoinSlowApply: [
     one({ etcd_server_slow_apply_total: ['0+1x40', '0+60x40'] }, A, 'Many requests are slow to apply on a.'),
   ],

@@ -218,7 +218,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '磁盘的剩余空间不足以完成修复',
     '修复需要两倍于已用数据的空间。请扩容磁盘或删除其他文件。quoinutl copies list 会列出成员保留的旧数据。',
   ],
-  'disk-stalled': ['磁盘没有响应', '请检查磁盘是否已满，以及内核日志中是否有 I/O 错误。'],
+  'disk-stalled': [
+    '磁盘没有响应，集群少了一个副本',
+    '在此期间请勿停止其他成员。请检查磁盘是否已满，以及内核日志中是否有 I/O 错误。',
+  ],
   'leader-changes': [
     '领导者频繁更换',
     '请检查磁盘、CPU 和网络。如果成员相距较远，请调大 --heartbeat-interval 和 --election-timeout。',

@@ -49,22 +49,33 @@ const COMMITS: Operation = {
   remedy: 'Move the data directory to a faster disk, or send smaller transactions.',
 };
 
+const LOG_PENDING = 'quoin_disk_wal_fsync_pending_seconds';
+/** The signs of a stall. The log comes first, because the database waits for it. */
+const STALLS = [
+  { metric: LOG_PENDING, what: 'a write to the log has been waiting for the disk' },
+  { metric: 'quoin_disk_wal_lag_seconds', what: 'committed writes have been missing from the log' },
+  {
+    metric: 'quoin_disk_backend_commit_pending_seconds',
+    what: 'a commit to the database has been waiting for the disk',
+  },
+];
+
 export function checkDisks({ members }: Facts): Finding[] {
   return members
     .flatMap((member) => {
       const full = nearlyFull(member);
+      const stall = stalled(member);
       return [
-        stalled(member) ?? slow(member, LOG_WRITES),
-        slow(member, COMMITS),
+        ...(stall === undefined ? [slow(member, LOG_WRITES), slow(member, COMMITS)] : [stall]),
         ...(full.length > 0 ? full : [repairShortage(member)]),
       ];
     })
     .filter((finding) => finding !== undefined);
 }
 
-/** How long the latest writes to the log took; undefined if there were too few to tell. */
+/** How long the latest writes to the log took, or the one that hangs; undefined if there were too few to tell. */
 export function recentSyncSeconds(member: MemberFacts): number | undefined {
-  return recentSeconds(member, LOG_WRITES);
+  return stalledSeconds(member, LOG_PENDING) ?? recentSeconds(member, LOG_WRITES);
 }
 
 /** Quoin reports the figure. For etcd it is the mean between two readings of the counters. */
@@ -119,16 +130,25 @@ export function repairShortage(member: MemberFacts): Finding | undefined {
   };
 }
 
+function stalledSeconds({ metrics }: MemberFacts, metric: string): number | undefined {
+  const seconds = metrics?.sum(metric) ?? 0;
+  return seconds >= STALLED_SECONDS_MIN ? seconds : undefined;
+}
+
 function stalled(member: MemberFacts): Finding | undefined {
-  const seconds = member.metrics?.sum('quoin_disk_wal_fsync_pending_seconds') ?? 0;
-  if (seconds < STALLED_SECONDS_MIN) return undefined;
+  const stall = STALLS.find(({ metric }) => stalledSeconds(member, metric) !== undefined);
+  if (stall === undefined) return undefined;
+  const ms = Math.round(1000 * stalledSeconds(member, stall.metric)!);
+  const isRefusing = member.metrics?.sum('quoin_disk_stall_refusing_clients') === 1;
   return {
     severity: 'error',
     code: 'disk-stalled',
     subjects: [nameOf(member)],
-    problem: `a write to the log has been waiting for the disk for ${Math.round(seconds * 1000)} ms`,
-    reason: 'The member cannot acknowledge writes until the disk responds.',
-    remedy: 'Check whether the disk is full, and look for I/O errors in the kernel log.',
+    problem: `${stall.what} for ${ms} ms${isRefusing ? ', and the member sends its clients elsewhere' : ''}`,
+    reason:
+      'The cluster has one replica less until the disk responds, even if the member still serves its clients.',
+    remedy:
+      'Do not stop another member meanwhile. Check whether the disk is full, and look for I/O errors in the kernel log.',
     commands: [],
   };
 }

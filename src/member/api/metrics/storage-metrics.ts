@@ -20,26 +20,45 @@ export interface MeasuredStorage {
 export function writeStorageMetrics(out: Exposition, member: Member, storage: MeasuredStorage): void {
   writeDiskMetrics(out, member.counters, storage);
   writeRecentDiskMetrics(out, member);
+  writeStallMetrics(out, member);
   writeStoreMetrics(out, member, member.machine.store.counters);
   writeCompactionMetrics(out, member);
   writeLeaseMetrics(out, member);
 }
 
-function writeRecentDiskMetrics(out: Exposition, { counters, logStalledMs }: Member): void {
+function writeRecentDiskMetrics(out: Exposition, { counters }: Member): void {
   out.gauge(
     'quoin_disk_wal_fsync_recent_seconds',
     'Median duration of the last five writes to the log.',
     counters.logWriteSeconds.recentSeconds,
   );
   out.gauge(
-    'quoin_disk_wal_fsync_pending_seconds',
-    'How long the current write to the log has taken so far; 0 if there is none.',
-    logStalledMs / 1000,
-  );
-  out.gauge(
     'quoin_disk_backend_commit_recent_seconds',
     'Median duration of the last five transactions of the backend.',
     counters.commitSeconds.recentSeconds,
+  );
+}
+
+function writeStallMetrics(out: Exposition, { stalls, turningAway }: Member): void {
+  out.gauge(
+    'quoin_disk_wal_fsync_pending_seconds',
+    'How long the current write to the log has taken so far; 0 if there is none.',
+    stalls.logMs / 1000,
+  );
+  out.gauge(
+    'quoin_disk_backend_commit_pending_seconds',
+    'How long the current transaction of the backend has made no progress; 0 if there is none.',
+    stalls.backendMs / 1000,
+  );
+  out.gauge(
+    'quoin_disk_wal_lag_seconds',
+    'How long a committed entry has been missing from the log of this member; 0 if none is.',
+    stalls.logLagMs / 1000,
+  );
+  out.gauge(
+    'quoin_disk_stall_refusing_clients',
+    'Whether a stalled disk makes this member send its clients to other members.',
+    turningAway.isOn ? 1 : 0,
   );
 }
 

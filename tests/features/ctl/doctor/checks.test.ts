@@ -330,6 +330,8 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
     'client-can-join',
   ],
   ['a disk that hangs', withCounters({ quoin_disk_wal_fsync_pending_seconds: 9 }), 'disk-stalled'],
+  ['a database that hangs', withCounters({ quoin_disk_backend_commit_pending_seconds: 9 }), 'disk-stalled'],
+  ['a log that is far behind', withCounters({ quoin_disk_wal_lag_seconds: 9 }), 'disk-stalled'],
   [
     'an etcd member whose disk has become slow',
     withC({ earlierMetrics: syncs(10_000, 20), metrics: syncs(10_003, 21.8) }),
