@@ -49,6 +49,8 @@ export class RequestBatcher {
   #refusal: StepResult | undefined;
   /** Records why proposals wait, unless it is for the log. */
   #waits: Periods | undefined;
+  /** The bytes that each follower has added since its window of entries in flight became full. */
+  readonly #addedBehind = new Map<NodeId, number>();
 
   constructor(parts: RequestBatcherParts) {
     this.#parts = parts;
@@ -121,19 +123,26 @@ export class RequestBatcher {
     if (proposals.queuedCount > 0) this.#propose(this.#unappliedBytesMax * TURN_SHARE);
   }
 
-  /** A flood must not outrun the follower that sends it, which would then need a snapshot and lose its responses. */
-  readonly #turnOf = (member: NodeId): number =>
-    this.#parts.node.isWindowFull(member) ? 0 : this.#unappliedBytesMax * TURN_SHARE;
+  /**
+   * A flood must not outrun the follower that sends it, which would then need a snapshot and lose its responses. So one that is
+   * behind gets only one more turn. That is enough for ordinary writes, which later ones should not overtake.
+   */
+  readonly #turnOf = (member: NodeId): number => {
+    if (!this.#parts.node.isWindowFull(member)) this.#addedBehind.delete(member);
+    return this.#unappliedBytesMax * TURN_SHARE - (this.#addedBehind.get(member) ?? 0);
+  };
 
   /**
    * A leader appends the proposal. A former leader relays it to its successor, because the sender never repeats an unbound
    * one. It drops a bound one, which the sender does repeat.
    */
-  readonly #passOn = ({ message, usesEtcdFormat }: Forwarded): boolean => {
+  readonly #passOn = ({ message, usesEtcdFormat, bytes }: Forwarded): boolean => {
     const { node, reconfiguration } = this.#parts;
     const judged = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
     const result = node.step({ kind: 'receive', message: judged });
     if (result !== 'ok' && result !== 'other-term') this.#refusal = result;
+    else if (node.isWindowFull(message.from))
+      this.#addedBehind.set(message.from, (this.#addedBehind.get(message.from) ?? 0) + bytes);
     return this.#refusal === undefined;
   };
 

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ManualClock } from '../../../tests/support/fixtures/manual-clock.js';
+import type { Refusals } from '../../base/platform/index.js';
+import type { ProposeMessage } from '../../raft/index.js';
+import { ForwardedProposals } from './forwarded-proposals.js';
+import { TURN_SHARE } from './limits.js';
+import { RequestBatcher, type RequestBatcherParts } from './request-batcher.js';
+
+test('a follower that is behind gets one more turn, and the next when it has caught up', () => {
+  const turnBytes = 100_000;
+  const state = { isWindowFull: true, appended: 0 };
+  const node = {
+    ...{
+      role: 'leader',
+      leader: 1n,
+      unappliedBytes: 0,
+      lastIndex: 0,
+      appliedIndex: 0,
+      hasUpdate: () => false,
+    },
+    isWindowFull: () => state.isWindowFull,
+    step(): string {
+      state.appended++;
+      return 'ok';
+    },
+  };
+  const forwarded = new ForwardedProposals({} as Refusals, () => Number.POSITIVE_INFINITY);
+  const batcher = new RequestBatcher({
+    ...{ node, forwarded, clock: new ManualClock(), proposals: { queuedCount: 0 }, reads: { isIdle: true } },
+    maintenance: { holdsProposals: () => false },
+    memory: { plan: { queueBytes: turnBytes / TURN_SHARE } },
+  } as unknown as RequestBatcherParts);
+  const message = {
+    from: 2n,
+    entries: [{ data: new Uint8Array(turnBytes / 2) }],
+  } as unknown as ProposeMessage;
+  const appendedAfterOneMore = (): number => {
+    forwarded.add(message, true, 0);
+    batcher.flush();
+    return state.appended;
+  };
+  assert.deepEqual([1, 2, 3, 4].map(appendedAfterOneMore), [1, 2, 2, 2]);
+  state.isWindowFull = false;
+  assert.equal(appendedAfterOneMore(), 4);
+});
