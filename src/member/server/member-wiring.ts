@@ -160,7 +160,10 @@ export class MemberWiring {
 
   #newStalledLeader({ electionMs }: MemberOptions, parts: MemberParts): StalledLeader {
     const isBlocked = (): boolean =>
-      this.applier.waitsForLog || this.writer.isDiskFull || this.snapshots.isWaiting;
+      this.applier.waitsForLog ||
+      this.writer.isDiskFull ||
+      this.snapshots.isWaiting ||
+      this.maintenance.defragmenter.holdsWrites;
     return new StalledLeader(electionMs, { ...parts, ...this, isBlocked });
   }
 

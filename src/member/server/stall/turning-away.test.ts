@@ -45,11 +45,18 @@ test('nobody is turned away while the leader commits nothing, as when all disks 
 test('nobody is turned away by a member that is behind for another reason than its disk', () => {
   for (const reason of ['network', 'defragmentation']) {
     const { stalls, state, turning, after } = setUp();
-    if (reason === 'network') stalls.isLogStalled = false;
-    else state.isMaintained = true;
+    stalls.isLogStalled = false;
+    stalls.isBudgetUsed = state.isMaintained = reason === 'defragmentation';
     turning.noteLeaderCommit(11);
     assert.equal(after(60_000), false, reason);
   }
+});
+
+test('a defragmentation does not excuse a log that hangs', () => {
+  const { state, turning, after } = setUp();
+  state.isMaintained = true;
+  turning.noteLeaderCommit(11);
+  assert.equal(after(10_000), true);
 });
 
 test('a member serves again only after its disk has resumed and it has kept up for two election timeouts', () => {

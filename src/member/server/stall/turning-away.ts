@@ -19,7 +19,7 @@ export interface TurningAwayParts {
   readonly reads: Pick<ReadBarrier, 'failAll'>;
   readonly counters: Pick<MemberCounters, 'refusals'>;
   readonly sink: LogSink;
-  /** True while a snapshot or a defragmentation keeps the member from applying. */
+  /** True while a snapshot or a defragmentation keeps the backend from committing. */
   isMaintained(): boolean;
 }
 
@@ -68,7 +68,7 @@ export class TurningAway {
       this.#due = this.#leaderCommit > node.appliedIndex ? { index: this.#leaderCommit, at: now } : undefined;
     if (this.#since !== undefined) return this.#review(now, this.#since);
     if (this.#due === undefined) return;
-    const isBlocked = (stalls.isLogStalled || stalls.isBudgetUsed) && !this.#parts.isMaintained();
+    const isBlocked = stalls.isLogStalled || (stalls.isBudgetUsed && !this.#parts.isMaintained());
     if (!isBlocked || node.role === 'leader') this.#unblockedAt = now;
     if (now - Math.max(this.#due.at, this.#unblockedAt) < requestTimeoutFor(this.#electionMs)) return;
     this.#begin(now);
