@@ -6,12 +6,15 @@ import { PROMOTION_WAIT_MS } from '../limits.js';
 import { type LearnerProbeParts, probeLearner } from './promotion-check.js';
 
 /** Probes a learner that has all 100 entries of its leader's log. */
-function probe(isBackendStalled = false) {
+function probe(isBackendStalled = false, result = 'ok') {
   const clock = new ManualClock();
   const learner = { id: 2n, learner: true, match: 100 };
   const node = {
     ...{ role: 'leader', lastIndex: 100, status: () => ({ progress: [learner] }) },
-    step: (): number => node.lastIndex++,
+    step(): string {
+      if (result === 'ok') node.lastIndex++;
+      return result;
+    },
   };
   const handovers = { lastBehindAt: () => (isBackendStalled ? clock.now() : Number.NEGATIVE_INFINITY) };
   const results: unknown[] = [];
@@ -27,6 +30,10 @@ test('a learner may be promoted as soon as it has stored a new entry', () => {
   learner.match = 101;
   clock.advance(10);
   assert.deepEqual(results, [undefined]);
+});
+
+test('a learner is refused if the leader cannot append an entry for it', () => {
+  assert.deepEqual(probe(false, 'transferring').results, [Reason.LEARNER_NOT_READY]);
 });
 
 test('a learner whose log or backend hangs is refused, although it had the whole log', () => {

@@ -49,7 +49,8 @@ export function probeLearner(
   const { node, clock, handovers } = parts;
   const learnerOf = () => node.status().progress.find((one) => one.id === id && one.learner);
   if (learnerOf() === undefined) return done(undefined);
-  node.step({ kind: 'propose', entries: [{ kind: EntryKind.NORMAL, data: EMPTY_BYTES }] });
+  const entries = [{ kind: EntryKind.NORMAL, data: EMPTY_BYTES }];
+  if (node.step({ kind: 'propose', entries }) !== 'ok') return done(Reason.LEARNER_NOT_READY);
   parts.schedule();
   const [index, began] = [node.lastIndex, clock.now()];
   const look = (): void => {
