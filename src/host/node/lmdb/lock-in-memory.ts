@@ -5,7 +5,7 @@
  *
  * The table is then private to this process. The lock of the data directory keeps other processes away.
  */
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { LOCK_SUFFIX, writeLockFile } from './files.js';
 
@@ -24,9 +24,10 @@ export function withLockInMemory<T>(path: string, open: (path: string) => T, mem
     const link = join(folder, 'db');
     writeLockFile(link + LOCK_SUFFIX);
     symlinkSync(resolve(path), link);
+    statSync(link, { throwIfNoEntry: false });
     name = link;
   } catch {
-    // Shared memory is missing, read-only or full. The lock file next to the database works too.
+    // Shared memory is missing, read-only or full, or does not follow links. The lock file next to the database works too.
   }
   try {
     return open(name);
