@@ -12,6 +12,8 @@ export interface TemporaryFile {
 }
 
 export interface TemporaryFiles {
+  /** True if the write-ahead log is on another file system, so that a stall of it does not affect these files. */
+  readonly isApartFromLog?: boolean;
   /** Returns undefined if that failed. */
   open(): TemporaryFile | undefined;
   /** The free space of the volume, or 0 if it is unknown or is memory. */

@@ -132,7 +132,11 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     image,
     copies,
     volume,
-    temporaryFiles: new NodeTemporaryFiles(join(dirname(folders.backendPath), RESPONSE_NAME), log),
+    temporaryFiles: new NodeTemporaryFiles(
+      join(dirname(folders.backendPath), RESPONSE_NAME),
+      log,
+      folders.walDir,
+    ),
     async openBackend(hooks) {
       const database = await openDatabase(folders.backendPath, {
         ...hooks,

@@ -193,7 +193,8 @@ function newMember(
       return node.term;
     },
     get isDiskStalled(): boolean {
-      return member?.stalls.isStalled === true;
+      const stalls = member?.stalls;
+      return (temporaryFiles?.isApartFromLog ? stalls?.isBackendStalled : stalls?.isStalled) === true;
     },
     requestTimeoutMs: requestTimeoutFor(options.electionMs),
   };

@@ -21,3 +21,9 @@ test('a temporary file has no name, may be closed during a flush, and reports fa
   rmSync(folder, { recursive: true });
   assert.deepEqual([files.open(), files.freeBytes()], [undefined, 0]);
 });
+
+test('the files know whether the log is on another file system', () => {
+  const isApartFrom = (walDir: string): boolean =>
+    new NodeTemporaryFiles(join(tmpdir(), 'response'), { log() {} }, walDir).isApartFromLog;
+  assert.deepEqual([isApartFrom(tmpdir()), isApartFrom('/dev')], [false, true]);
+});

@@ -1,5 +1,5 @@
 /** Temporary files in one of the member's directories, since the system's temporary directory may be held in memory. */
-import { close, constants, fdatasync, readSync, statfsSync, unlinkSync, writeSync } from 'node:fs';
+import { close, constants, fdatasync, readSync, statfsSync, statSync, unlinkSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { LogSink, TemporaryFile, TemporaryFiles } from '../../../base/platform/index.js';
 import { threadPool } from '../thread-pool.js';
@@ -61,13 +61,17 @@ class NodeTemporaryFile implements TemporaryFile {
   }
 }
 
+const deviceOf = (dir: string): number | undefined => statSync(dir, { throwIfNoEntry: false })?.dev;
+
 export class NodeTemporaryFiles implements TemporaryFiles {
+  readonly isApartFromLog: boolean;
   readonly #path: string;
   readonly #log: LogSink;
   #lastError = '';
 
   /** Each file has the name `path` for a moment. */
-  constructor(path: string, log: LogSink) {
+  constructor(path: string, log: LogSink, walDir = dirname(path)) {
+    this.isApartFromLog = deviceOf(walDir) !== deviceOf(dirname(path));
     this.#path = path;
     this.#log = log;
   }
