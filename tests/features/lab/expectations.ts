@@ -193,7 +193,7 @@ const PARTITION: Record<string, Expectation> = {
 
 const READS: Record<string, Expectation> = {
   'serializable.store': (seen) => assertEqualLogs(seen, 3),
-  'serializable.slow': (seen) => assertOperations(seen, 'answered'),
+  'serializable.lag': (seen) => assertOperations(seen, 'answered'),
   'serializable.stale': async ({ page }) => {
     const read = (await page.operations()).at(-1);
     assert.deepEqual([read?.kind, read?.result, read?.stale], ['serializable-read', 'old', true]);

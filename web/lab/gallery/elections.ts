@@ -71,7 +71,7 @@ export const PRE_VOTE: Scenario = {
 
 export const DISRUPTIVE: Scenario = {
   id: 'disruptive',
-  script: awayAndBack(1, PLAIN),
+  script: awayAndBack(5, PLAIN),
   startMs: STARTED_MS,
   endMs: 7100,
   speed: 1,

@@ -47,27 +47,32 @@ export const STALE_LEADER_READ: Scenario = {
   },
 };
 
-const THROUGH_SLOW = script(13, 3, {}, [
+const TO_LAGGING = { from: 1, to: 3, oneWay: true };
+
+/** The link heals during the leader's round of heartbeats, so the read index reaches member 3 before the missing entry. */
+const THROUGH_LAGGING = script(13, 3, {}, [
   FIRST_CAMPAIGN,
   [1200, { kind: 'put', via: 1, key: 'x', value: '1' }],
-  [1700, { kind: 'slow-disk', member: 3, writeMs: 1500 }],
+  [1700, { kind: 'cut-link', ...TO_LAGGING }],
   [1800, { kind: 'put', via: 1, key: 'x', value: '2' }],
   [2000, { kind: 'read', via: 3, key: 'x', serializable: false }],
+  [2040, { kind: 'heal-link', ...TO_LAGGING }],
 ]);
 
 export const READ_INDEX: Scenario = {
   id: 'readIndex',
-  script: THROUGH_SLOW,
+  script: THROUGH_LAGGING,
   startMs: 1650,
-  endMs: 3300,
-  speed: 0.1,
+  endMs: 2400,
+  speed: 0.05,
   look: 3,
   missing: (outcome) => {
     const read = operation(outcome, 3);
     const done = read?.steps.filter(({ ms }) => ms !== undefined).map(({ step }) => step) ?? [];
+    const msOf = (name: string): number => read?.steps.find(({ step }) => step === name)?.ms ?? Number.NaN;
     return missing(
       [read?.result === '2' && !read.stale, 'the read sees the newest value'],
-      [(read?.respondedMs ?? 0) > 3000, 'it waits for the slow member'],
+      [msOf('applied') > msOf('read-index'), 'it waits until member 3 has caught up'],
       [
         done.includes('asked-leader') && done.includes('heartbeat-round'),
         'the leader was asked and confirmed itself',
@@ -76,8 +81,8 @@ export const READ_INDEX: Scenario = {
     );
   },
   broken: {
-    script: withMutants(THROUGH_SLOW, 'read-before-apply'),
-    endMs: 3800,
+    script: withMutants(THROUGH_LAGGING, 'read-before-apply'),
+    endMs: 2900,
     invariants: ['linearizability'],
   },
 };

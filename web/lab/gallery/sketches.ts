@@ -87,8 +87,8 @@ export const SKETCHES: Readonly<Record<string, Sketch & { readonly atMs: number 
   },
   readIndex: {
     atMs: 2010,
-    members: ['1 leader 2 2 2 2', '2 follower 2 2 2 2', '3 follower 2 2 2 2'],
-    cuts: '',
+    members: ['1 leader 2 2 2 2', '2 follower 2 2 2 2', '3 follower 2 2 2'],
+    cuts: '13',
     messages: '31',
     client: '3 open',
   },

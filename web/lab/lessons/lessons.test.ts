@@ -29,8 +29,10 @@ function assertTold(lesson: string, card: string, part: string, notes: Notes): v
   }
 }
 
-/** A text that says who leads which term says so of the present leader. */
+/** A text that says who leads which term says so of the present leader, and a member that is said to lag does. */
 function assertTrue(lesson: string, card: string, notes: Notes, view: LabView): void {
+  if (card === 'stale' && lesson === 'serializable') assert.equal(notes['value'], 'old');
+  if (card === 'index' && lesson === 'linearizable') assert.ok(notes['applied']! < notes['readIndex']!);
   const text = english[`lesson.${lesson}.${card}.why` as keyof typeof english];
   const leader = leaderOf(view);
   if (text.includes('{leader}'))

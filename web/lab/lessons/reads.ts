@@ -4,10 +4,14 @@ import { card, type Lesson, type Notes, numberIn, TIMER_SPEED } from './card.js'
 import { followersOf, hasResponse, leaderOf, memberOf, operationOf, valueIn } from './observe.js';
 
 const SECTIONS = { paper: '8', thesis: '6.4' };
-/** Long enough for the linearizable read to come, and to be seen waiting; twice that, if a write is under way, is no time-out. */
-const SLOW_WRITE_MS = 2500;
 
-const slowIn = (notes: Notes): number => numberIn(notes, 'slow');
+const laggingIn = (notes: Notes): number => numberIn(notes, 'lagging');
+/** Only this direction is cut, so the member can still ask the leader. */
+const linkToLagging = (notes: Notes) => ({
+  from: numberIn(notes, 'leader'),
+  to: laggingIn(notes),
+  oneWay: true,
+});
 const nextOperation = (view: LabView): number => view.operations.length + 1;
 
 function isDone(view: LabView, notes: Notes, name: OperationStepName): boolean {
@@ -43,42 +47,40 @@ export const SERIALIZABLE: Lesson = {
       look: (notes) => numberIn(notes, 'leader'),
     }),
     card({
-      id: 'slow',
+      id: 'lag',
       ...SECTIONS,
       speed: 0.1,
       enter: (view, notes) => {
         const followers = followersOf(view, numberIn(notes, 'leader'));
-        return { slow: followers[followers.length - 1]?.id ?? 0, operation: nextOperation(view) };
+        return { lagging: followers[followers.length - 1]?.id ?? 0, operation: nextOperation(view) };
       },
       actions: (_, notes) => [
-        { kind: 'slow-disk', member: slowIn(notes), writeMs: SLOW_WRITE_MS },
+        { kind: 'cut-link', ...linkToLagging(notes) },
         { kind: 'put', via: numberIn(notes, 'leader'), key: 'hello', value: 'world' },
       ],
       reached: (view, notes) => {
         const put = operationOf(view, numberIn(notes, 'operation'));
-        const slow = memberOf(view, slowIn(notes));
-        if (put?.status !== 'answered' || slow === undefined) return null;
-        return slow.lastIndex >= put.index ? { index: put.index } : null;
+        return put?.status === 'answered' ? { index: put.index } : null;
       },
-      look: slowIn,
+      look: laggingIn,
     }),
     card({
       id: 'stale',
       ...SECTIONS,
       enter: (view) => ({ operation: nextOperation(view) }),
-      actions: (_, notes) => [{ kind: 'read', via: slowIn(notes), key: 'hello', serializable: true }],
+      actions: (_, notes) => [{ kind: 'read', via: laggingIn(notes), key: 'hello', serializable: true }],
       reached: (view, notes) => {
         const operation = numberIn(notes, 'operation');
         return hasResponse(view, operation) ? { value: operationOf(view, operation)?.result ?? '' } : null;
       },
-      look: slowIn,
+      look: laggingIn,
     }),
   ],
 };
 
-/** The slow member's applied state meanwhile. */
+/** The lagging member's applied state meanwhile. */
 function appliedNow(view: LabView, notes: Notes): Notes {
-  return { applied: memberOf(view, slowIn(notes))?.applied ?? 0 };
+  return { applied: memberOf(view, laggingIn(notes))?.applied ?? 0 };
 }
 
 export const LINEARIZABLE: Lesson = {
@@ -88,11 +90,11 @@ export const LINEARIZABLE: Lesson = {
       id: 'ask',
       ...SECTIONS,
       enter: (view) => ({ operation: nextOperation(view) }),
-      actions: (_, notes) => [{ kind: 'read', via: slowIn(notes), key: 'hello', serializable: false }],
+      actions: (_, notes) => [{ kind: 'read', via: laggingIn(notes), key: 'hello', serializable: false }],
       reached: (view, notes) => {
         const leader = memberOf(view, numberIn(notes, 'leader'));
         const isOnTheWay = view.messages.some(
-          ({ kind, from }) => kind === 'read-index' && from === slowIn(notes),
+          ({ kind, from }) => kind === 'read-index' && from === laggingIn(notes),
         );
         if (leader === undefined || isOnTheWay || !isDone(view, notes, 'asked-leader')) return null;
         return { readIndex: leader.commit };
@@ -102,10 +104,12 @@ export const LINEARIZABLE: Lesson = {
     card({
       id: 'round',
       ...SECTIONS,
+      // The read index then reaches the member before the missing entry.
+      actions: (_, notes) => [{ kind: 'heal-link', ...linkToLagging(notes) }],
       // The leader answers the member as soon as a majority has confirmed it.
       reached: (view, notes) => {
         const isConfirmed = view.messages.some(
-          ({ kind, to }) => kind === 'read-index-response' && to === slowIn(notes),
+          ({ kind, to }) => kind === 'read-index-response' && to === laggingIn(notes),
         );
         return isConfirmed || isDone(view, notes, 'read-index') ? {} : null;
       },
@@ -115,15 +119,13 @@ export const LINEARIZABLE: Lesson = {
       id: 'index',
       ...SECTIONS,
       reached: (view, notes) => (isDone(view, notes, 'read-index') ? appliedNow(view, notes) : null),
-      look: slowIn,
+      look: laggingIn,
     }),
     card({
       id: 'wait',
       ...SECTIONS,
-      speed: 1,
-      limitMs: 15_000,
       reached: (view, notes) => (isDone(view, notes, 'applied') ? appliedNow(view, notes) : null),
-      look: slowIn,
+      look: laggingIn,
     }),
     card({
       id: 'answer',
@@ -132,7 +134,7 @@ export const LINEARIZABLE: Lesson = {
         const operation = numberIn(notes, 'operation');
         return hasResponse(view, operation) ? { value: operationOf(view, operation)?.result ?? '' } : null;
       },
-      look: slowIn,
+      look: laggingIn,
     }),
   ],
 };

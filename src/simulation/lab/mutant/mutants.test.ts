@@ -147,8 +147,10 @@ const SCENARIOS: readonly Scenario[] = [
     mutants: ['read-before-apply'],
     actions: [
       ...at(600, campaign(1)),
-      ...at(3000, slowDisk(2, 3000), put(1, 'x', '1')),
-      ...at(4000, read(2, 'x')),
+      ...at(3000, { kind: 'cut-link', from: 1, to: 2, oneWay: true }, put(1, 'x', '1')),
+      ...at(3300, read(2, 'x')),
+      // The read index reaches member 2 before the entry that it has missed.
+      ...at(3340, HEAL),
     ],
     ms: 5000,
     invariant: 'linearizability',

@@ -58,8 +58,8 @@ export const galleryTexts = {
   'gallery.staleLeaderRead.rule': 'a leader confirms its leadership for each read',
   'gallery.readIndex.title': 'ReadIndex through a follower',
   'gallery.readIndex.text':
-    'Member 3, whose disk is slow, gets a linearizable read. It asks the leader for a read index, the leader confirms itself by a round of heartbeats, and member 3 answers from its own store once it has applied so far.',
-  'gallery.readIndex.watch': 'Slow member 3 asks how far to be, catches up, then answers.',
+    'Member 3, which has missed a write because of a cut link, gets a linearizable read. It asks the leader for a read index, the leader confirms itself by a round of heartbeats, and member 3 answers from its own store once it has applied so far.',
+  'gallery.readIndex.watch': 'Member 3 lags. It asks how far to be, catches up, then answers.',
   'gallery.readIndex.rule': 'a read waits until its member has applied the read index',
   'gallery.learner.title': 'A learner joins',
   'gallery.learner.text':

@@ -144,10 +144,9 @@ export const lessonTexts = {
   'lesson.serializable.elect.why': 'Member {leader} leads, as in step 1.',
   'lesson.serializable.store.caption': 'A client stores *hello=old*. All three members have it.',
   'lesson.serializable.store.why': 'All three stores hold hello=old at revision {revision}.',
-  'lesson.serializable.slow.caption':
-    'One disk turns slow, then hello=world is written. That member *lags behind*.',
-  'lesson.serializable.slow.why':
-    'Two of three hold the entry, so it is committed and answered. Member {slow} has not written it yet, so it has not applied it.',
+  'lesson.serializable.lag.caption': 'A link is cut, then hello=world is written. One member *lags behind*.',
+  'lesson.serializable.lag.why':
+    'Two of three hold the entry, so it is committed and answered. Member {lagging} gets nothing from the leader, so it has not applied it.',
   'lesson.serializable.stale.caption': 'A serializable read there asks nobody: fast, and *stale*.',
   'lesson.serializable.stale.why':
     'The answer is “{value}”, although the newer write had been acknowledged before the read began.',
@@ -157,19 +156,21 @@ export const lessonTexts = {
   'lesson.linearizable.panel':
     'A linearizable read sees every write acknowledged before it began, whichever member is asked: the cluster looks like one machine. It costs a round trip to a majority, and perhaps a wait. etcd reads like this unless told otherwise. The log is not written.',
   'lesson.linearizable.ask.caption':
-    'The slow member asks the leader, whose commit index becomes the *read index*.',
+    'The lagging member asks the leader, whose commit index becomes the *read index*.',
   'lesson.linearizable.ask.why':
     'Leader {leader} notes its commit index {readIndex}: everything acknowledged up to now lies at or before it.',
-  'lesson.linearizable.round.caption': 'Does it still lead? A round of *heartbeats* makes sure.',
+  'lesson.linearizable.round.caption':
+    'The link heals. A round of *heartbeats* shows whether the leader still leads.',
   'lesson.linearizable.round.why':
     'A majority answered in its term, so when the read came nobody else could have committed anything newer.',
-  'lesson.linearizable.index.caption': 'The slow member gets the read index. It has *not applied* that far.',
+  'lesson.linearizable.index.caption':
+    'The lagging member gets the read index. It has *not applied* that far.',
   'lesson.linearizable.index.why':
-    'Member {slow} must have applied entry {readIndex}. It has applied only {applied}, so the read waits.',
-  'lesson.linearizable.wait.caption': 'The slow disk finishes, and the member *applies* the entry.',
+    'Member {lagging} must have applied entry {readIndex}. It has applied only {applied}, so the read waits.',
+  'lesson.linearizable.wait.caption': 'The leader sends the entry again, and the member *applies* it.',
   'lesson.linearizable.wait.why':
     'The applied index {applied} has reached the read index. From here the local store is new enough.',
   'lesson.linearizable.answer.caption': 'Now it answers from its own store: late, and *right*.',
   'lesson.linearizable.answer.why':
-    'The answer is “{value}”. The data came from the slow member itself; the leader only said how long to wait.',
+    'The answer is “{value}”. The data came from the lagging member itself; the leader only said how long to wait.',
 } as const;

@@ -59,8 +59,8 @@ export const galleryTexts: Record<keyof typeof english, string> = {
   'gallery.staleLeaderRead.rule': '领导者为每次读确认自己的身份',
   'gallery.readIndex.title': '经过跟随者的 ReadIndex',
   'gallery.readIndex.text':
-    '向磁盘很慢的成员 3 发起线性一致读。它向领导者要读索引，领导者用一轮心跳确认身份，成员 3 应用到该索引之后从自己的存储响应。',
-  'gallery.readIndex.watch': '慢成员 3 先问要追到哪里，追上之后才响应。',
+    '成员 3 因链路断开错过了一次写入，随后收到线性一致读。它向领导者要读索引，领导者用一轮心跳确认身份，成员 3 应用到该索引之后从自己的存储响应。',
+  'gallery.readIndex.watch': '落后的成员 3 先问要追到哪里，追上之后才响应。',
   'gallery.readIndex.rule': '读请求要等到本成员应用到读索引',
   'gallery.learner.title': '学习者加入',
   'gallery.learner.text':

@@ -133,9 +133,9 @@ export const lessonTexts: Record<keyof typeof english, string> = {
   'lesson.serializable.elect.why': '成员 {leader} 是领导者，过程与第 1 步相同。',
   'lesson.serializable.store.caption': '客户端写入 *hello=old*，三个成员都有了。',
   'lesson.serializable.store.why': '三个成员的存储里都是 hello=old，修订版本为 {revision}。',
-  'lesson.serializable.slow.caption': '一块磁盘变慢，随后写入 hello=world，这个成员*落后*了。',
-  'lesson.serializable.slow.why':
-    '三个中的两个持有该条目，于是提交并响应。成员 {slow} 还没写完磁盘，所以尚未应用。',
+  'lesson.serializable.lag.caption': '一条链路断开，随后写入 hello=world，一个成员*落后*了。',
+  'lesson.serializable.lag.why':
+    '三个中的两个持有该条目，于是提交并响应。成员 {lagging} 收不到领导者的消息，所以尚未应用。',
   'lesson.serializable.stale.caption': '在它上面串行化读，不询问任何成员：很快，但是*旧数据*。',
   'lesson.serializable.stale.why': '读到“{value}”，而在这次读开始之前，新的写入就已经确认了。',
 
@@ -143,16 +143,16 @@ export const lessonTexts: Record<keyof typeof english, string> = {
   'lesson.linearizable.intro': '同一个成员，这次严格地读。',
   'lesson.linearizable.panel':
     '线性一致读（linearizable）能看到在它开始之前已确认的全部写入，无论问哪个成员，集群就像一台机器。代价是与多数派往返一次，可能还要等待应用。etcd 默认就是线性一致读。它不写日志。',
-  'lesson.linearizable.ask.caption': '慢成员先问领导者，领导者把提交索引记为*读索引*。',
+  'lesson.linearizable.ask.caption': '落后的成员先问领导者，领导者把提交索引记为*读索引*。',
   'lesson.linearizable.ask.why':
     '领导者 {leader} 记下自己的提交索引 {readIndex}：到此刻为止确认过的写入都不超过它。',
-  'lesson.linearizable.round.caption': '它还是领导者吗？用一轮*心跳*确认。',
+  'lesson.linearizable.round.caption': '链路恢复。领导者用一轮*心跳*确认自己仍是领导者。',
   'lesson.linearizable.round.why': '多数派在它的任期内响应，说明读请求到来时不可能有别人提交过更新的内容。',
-  'lesson.linearizable.index.caption': '慢成员得到读索引，但*还没应用到*那里。',
+  'lesson.linearizable.index.caption': '落后的成员得到读索引，但*还没应用到*那里。',
   'lesson.linearizable.index.why':
-    '成员 {slow} 要应用到条目 {readIndex}，而自己只应用到 {applied}，所以读请求等待。',
-  'lesson.linearizable.wait.caption': '慢磁盘终于写完，成员*应用*了该条目。',
+    '成员 {lagging} 要应用到条目 {readIndex}，而自己只应用到 {applied}，所以读请求等待。',
+  'lesson.linearizable.wait.caption': '领导者重发该条目，成员*应用*了它。',
   'lesson.linearizable.wait.why': '应用索引 {applied} 已经赶上读索引。从这一刻起，本地存储足够新。',
   'lesson.linearizable.answer.caption': '现在它读自己的存储来响应：晚一点，但是*正确*。',
-  'lesson.linearizable.answer.why': '读到“{value}”。数据来自慢成员自己，领导者只告诉它要等到哪里。',
+  'lesson.linearizable.answer.why': '读到“{value}”。数据来自落后的成员自己，领导者只告诉它要等到哪里。',
 };
