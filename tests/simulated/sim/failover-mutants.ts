@@ -206,8 +206,8 @@ const ROWS: readonly Row[] = [
     'renewals wait for a frozen leader',
     'the leader freezes',
     'member/server/lease/lease-keeper',
-    'this.#forwarded.add(query);',
-    ';',
+    'this.#withLeader.add(query);\n            query.forward(',
+    '; query.forward(',
   ],
   [
     'a leader hands over to a follower with the same limit',

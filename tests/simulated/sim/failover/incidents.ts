@@ -1,6 +1,8 @@
 /** The incidents of a failover run, each with what the clients of the unaffected members may notice. */
 import type { RaftEvent } from '../../../../src/raft/index.js';
+import { urlOf } from '../../../../src/simulation/sim/mistakes/site.js';
 import { demand } from '../../../../src/simulation/sim/violation.js';
+import { Client } from '../../scenarios/client.js';
 import type { ClusterOptions, FailoverCluster } from './cluster.js';
 import {
   abandonPutsAt,
@@ -120,12 +122,14 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     startsWithFirst: true,
     async play({ cluster, leader }) {
       leader.writeMsMax = HANGING_MS;
-      putAt(leader, () => {});
+      // The leader cannot apply a change of the membership before its log has it, so it hands over.
+      new Client(leader).update(leader.memberId!, [urlOf(leader.name)]).catch(() => {});
       // The transfer takes long enough for proposals to arrive during it.
       const hear = cluster.hosts.map((host) => deafen(host, 'timeout-now'));
       await cluster.sleep(1500);
       for (const each of hear) each();
       await cluster.sleep(2000);
+      demand(!leader.isLeader, () => 'a leader that cannot apply has not handed over');
     },
     slowestMs: 3000,
   },
