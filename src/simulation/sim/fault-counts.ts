@@ -18,6 +18,10 @@ export interface FaultCounts {
   diskFullPeriods: number;
   diskFullRetries: number;
   slowDiskPeriods: number;
+  stalls: number;
+  /** Crashes and stops during a stall, and those of members that had applied more than their log held. */
+  stallCrashes: number;
+  crashesAheadOfLog: number;
   pauses: number;
   clockChanges: number;
   membersAdded: number;
@@ -85,6 +89,9 @@ export function noFaults(): FaultCounts {
     diskFullPeriods: 0,
     diskFullRetries: 0,
     slowDiskPeriods: 0,
+    stalls: 0,
+    stallCrashes: 0,
+    crashesAheadOfLog: 0,
     pauses: 0,
     clockChanges: 0,
     membersAdded: 0,

@@ -4,11 +4,13 @@ import type { Prng } from '../../base/stdx/index.js';
 import type { AssemblyPorts, MemberLimits, MemberSettings } from '../../member/assembly/index.js';
 import type { RaftChoices } from '../../member/lifecycle/index.js';
 import type { Sha1 } from '../../store/membership/index.js';
+import type { BackendReader } from '../../store/mvcc/index.js';
 import type { AppliedChanges } from './check/applied-changes.js';
 import type { AppliedLog } from './check/applied-log.js';
 import type { RaftTraffic } from './check/raft-traffic.js';
 import type { EventQueue } from './event-queue.js';
 import type { FaultCounts } from './fault-counts.js';
+import type { DurableLog } from './member-process.js';
 import type { Responder } from './network/sim-http.js';
 import type { SimNetwork } from './network/sim-network.js';
 import type { SimulationOptions } from './options.js';
@@ -39,6 +41,8 @@ export interface SharedParts {
     readonly applied: AppliedLog;
     readonly changes?: AppliedChanges | undefined;
   };
+  /** Called after each commit of a backend, and when a member opens or crashes. */
+  readonly checkBackend?: (name: string, stored: BackendReader, log: DurableLog) => void;
   readonly prng: Prng;
   readonly options: Pick<SimulationOptions, 'member' | 'writeMsMax'>;
   readonly counts: FaultCounts;

@@ -20,6 +20,7 @@ import {
 } from '../../member/assembly/index.js';
 import type { RaftChoices } from '../../member/lifecycle/index.js';
 import { type MemberObserver, MemorySpool, type PeerNetwork } from '../../member/server/index.js';
+import type { MemoryStorage } from '../../raft/index.js';
 import type { Sha1 } from '../../store/membership/index.js';
 import type { ReplaceableBackend, Store } from '../../store/mvcc/index.js';
 import { CRC32C, IndexImageFile, VerifiedBackend } from '../../store/storage/index.js';
@@ -79,8 +80,12 @@ export interface ProcessSettings extends FirstStart {
 export type Overrides = Pick<ProcessSettings, 'waitsForTimeouts' | 'leaderPriority'> &
   Pick<ProcessPorts, 'processor'>;
 
+/** The entries that the start has read from the log's files, or whose write has completed since. */
+export type DurableLog = Pick<MemoryStorage, 'firstIndex' | 'lastIndex' | 'term'>;
+
 export interface MemberProcess extends AssembledMember<ReplaceableBackend, PeerNetwork> {
   readonly node: WrappedNode;
+  readonly log: DurableLog;
   /** How much of the log the member keeps. Changes take effect at the next log compaction. */
   readonly retention: { snapshotCount: number; snapshotCatchupEntries: number };
   readonly store: Store;
@@ -139,6 +144,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
   };
   const hasImage = limits.unimagedRecordsMax !== undefined;
   let node!: WrappedNode;
+  let log!: DurableLog;
   const assembled = await assembleMember({ ...settingsOf(settings, protocol), retention }, limits, {
     ...ports,
     ...ports.start,
@@ -151,10 +157,11 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     legacyProtocol: legacyProtocolOf(protocol),
     openBackend: async (hooks) => backendOf(settings, ports, hooks),
     openSpool: async () => new MemorySpool(),
-    makeNode: (config, log) => {
-      node = new WrappedNode(config, log);
+    makeNode: (config, storage) => {
+      log = storage;
+      node = new WrappedNode(config, storage);
       return node;
     },
   });
-  return { ...assembled, node, retention, store: assembled.member.machine.store };
+  return { ...assembled, node, log, retention, store: assembled.member.machine.store };
 }

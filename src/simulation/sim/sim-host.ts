@@ -25,6 +25,7 @@ import type { DamageCheck, ProgramHost } from './program/program-host.js';
 import { isExpectedFailure, SupervisedProgram } from './program/supervised-program.js';
 import { SimCall, type SimCallListener } from './sim-call.js';
 import { SimClock } from './sim-clock.js';
+import { StallingDevice } from './stalling-device.js';
 import { SimEtcdNetwork } from './web/sim-etcd-network.js';
 
 export interface HostParts extends SharedParts {
@@ -88,6 +89,7 @@ export class SimHost implements ProgramHost {
   onSetAside: (() => void) | undefined;
   /** Knows which damage was injected. Without it, a member that finds any has failed. */
   damage: DamageCheck | undefined;
+  readonly devices = { log: new StallingDevice(), backend: new StallingDevice() };
   readonly copies: MemoryCopies;
   readonly parts: HostParts;
   readonly random: Random;
@@ -106,14 +108,17 @@ export class SimHost implements ProgramHost {
   readonly #check: MemberCheck | undefined;
   readonly #diskOptions: MemoryDiskOptions = {
     schedule: (operation, bytes, complete) => {
-      const ms = operation === 'read' ? 0.01 : this.#writeMs() + bytes / 500_000;
-      this.later(ms, operation, complete);
+      if (operation === 'read') this.later(0.01, operation, complete);
+      else this.#operate(this.devices.log, this.#writeMs() + bytes / 500_000, operation, complete);
     },
   };
   readonly #backendOptions: MemoryBackendOptions = {
     schedule: (complete) => {
       const ms = this.parts.commitMs?.() ?? 0.1 + this.parts.prng.float() * 3 * this.writeMsMax;
-      this.later(ms, 'commit', complete);
+      this.#operate(this.devices.backend, ms, 'commit', () => {
+        complete();
+        this.#checkBackend(this.#process);
+      });
     },
   };
 
@@ -163,6 +168,27 @@ export class SimHost implements ProgramHost {
   #writeMs(): number {
     const { writeMs, prng } = this.parts;
     return writeMs === undefined ? prng.float() * this.writeMsMax : writeMs(this.writeMsMax);
+  }
+
+  #operate(device: StallingDevice, ms: number, label: string, complete: () => void): void {
+    this.later(ms, label, () => {
+      if (device.isStalled) device.hold(() => this.#operate(device, 0, label, complete));
+      else complete();
+    });
+  }
+
+  #checkBackend(opened: MemberProcess | undefined): void {
+    if (opened !== undefined)
+      this.#checked(() => this.parts.checkBackend?.(this.name, this.backend, opened.log));
+  }
+
+  /** A violation is not the member's own error. */
+  #checked(check: () => void): void {
+    try {
+      check();
+    } catch (error) {
+      this.parts.fail(error as Error);
+    }
   }
 
   get life(): number {
@@ -283,6 +309,7 @@ export class SimHost implements ProgramHost {
       observer: checks && { applied: (entry, revision) => this.#noteApplied(entry, revision) },
     });
     if (life !== this.#life) return undefined;
+    this.#checkBackend(opened);
     this.damage?.beforeJoining(opened.member.raftStatus());
     checks?.traffic.restarted(opened.member.raftStatus());
     this.#process = { ...opened, services: wrappers.services?.(opened.services) ?? opened.services };
@@ -324,15 +351,12 @@ export class SimHost implements ProgramHost {
     for (const call of calls) call.cut();
   }
 
-  /** A violation is not the member's own error. */
   #noteApplied(entry: Entry, revision: number): void {
-    const { checks, fail } = this.parts;
-    try {
+    const { checks } = this.parts;
+    this.#checked(() => {
       checks?.applied.note(this.name, entry, revision);
       if (this.#process !== undefined) checks?.changes?.note(this.#process.store);
-    } catch (error) {
-      fail(error as Error);
-    }
+    });
   }
 
   #openNetwork(self: NetworkIdentity, peerUrls: readonly string[], { others }: OpeningPorts): NetworkEnd {
@@ -360,12 +384,8 @@ export class SimHost implements ProgramHost {
   }
 
   #overhear(message: Message): void {
-    const { checks, fail } = this.parts;
-    try {
-      checks?.traffic.note(message, () => this.#process!.member.raftStatus().confState.voters);
-    } catch (error) {
-      fail(error as Error);
-    }
+    const voters = () => this.#process!.member.raftStatus().confState.voters;
+    this.#checked(() => this.parts.checks?.traffic.note(message, voters));
   }
 
   readonly sink: LogSink = {
@@ -425,6 +445,7 @@ export class SimHost implements ProgramHost {
   die(death: Death): void {
     if (this.state === 'down') return;
     const { prng, wrappers } = this.parts;
+    const dying = this.#process;
     this.#life++;
     this.state = 'down';
     this.#leaveNetwork(death === 'kill');
@@ -435,9 +456,12 @@ export class SimHost implements ProgramHost {
     this.#asleep = [];
     this.fatal = undefined;
     this.mayFail = false;
+    this.devices.log.forget();
+    this.devices.backend.forget();
     this.disk.halt();
     this.disk = death === 'kill' ? this.disk.killClone() : this.disk.crashClone(prng);
     this.backend = this.backend.crashClone(prng);
+    this.#checkBackend(dying);
     wrappers.beforeRestart?.(this.disk, prng);
     this.#cutCalls();
     this.onDown?.();

@@ -8,6 +8,7 @@ import { ProtocolChange, RequestKind } from '../../rpc/wire/index.js';
 import { type Orchestrator, PILOTED_HOSTS } from './autopilot/orchestrator.js';
 import { AppliedChanges } from './check/applied-changes.js';
 import { AppliedLog } from './check/applied-log.js';
+import { checkBackend } from './check/check-backend.js';
 import { checkHash } from './check/check-hash.js';
 import { checkLeases } from './check/check-leases.js';
 import { checkLocks } from './check/check-locks.js';
@@ -26,6 +27,7 @@ import { drawMaintenance, Maintenance, type MaintenanceOptions } from './mainten
 import { ClusterNemesis } from './nemesis/cluster-nemesis.js';
 import { FailoverNemesis } from './nemesis/failover-nemesis.js';
 import { HostNemesis } from './nemesis/host-nemesis.js';
+import { StallNemesis } from './nemesis/stall-nemesis.js';
 import { SimNetwork } from './network/sim-network.js';
 import {
   drawOptions,
@@ -94,6 +96,7 @@ export class Simulation {
   readonly #nemeses: readonly HostNemesis[];
   readonly #clusterNemesis: ClusterNemesis;
   readonly #failoverNemesis: FailoverNemesis | undefined;
+  readonly #stallNemesis: StallNemesis;
   readonly #operator: Operator | Orchestrator;
   readonly #clients: Client[] = [];
   readonly #watches: WatchClient[] = [];
@@ -140,6 +143,7 @@ export class Simulation {
     const { members, membershipMs: changeMs } = this.#options;
     this.#nemeses = this.#hosts.map((host) => new HostNemesis(nemesis, host, members));
     this.#clusterNemesis = new ClusterNemesis(nemesis, network, this.#hosts);
+    this.#stallNemesis = new StallNemesis({ seed, queue, counts, hosts: this.#hosts });
     const web = this.#web;
     this.#failoverNemesis =
       web && new FailoverNemesis({ seed, queue, counts, web, hosts: this.#hosts, fail, priorities });
@@ -182,6 +186,7 @@ export class Simulation {
       for (const client of this.#leaseClients) client.start();
       for (const guest of this.#guests) guest.start();
       this.#clusterNemesis.start();
+      this.#stallNemesis.start();
       this.#failoverNemesis?.start();
       this.#maintenance?.start();
       if (this.#protocol === 'migrating') this.#changeProtocol();
@@ -211,6 +216,7 @@ export class Simulation {
       web: this.#web,
       hostAt: (address) => this.#hosts[address],
       checks: { traffic: this.#traffic, applied: this.#applied, changes: this.#changes },
+      checkBackend,
       touched: this.#touched,
       prng: this.#prng,
       options: this.#options,
@@ -373,6 +379,7 @@ export class Simulation {
    */
   async #recover(): Promise<boolean> {
     this.#clusterNemesis.stop();
+    this.#stallNemesis.stop();
     this.#failoverNemesis?.stop();
     this.#maintenance?.stop();
     for (const nemesis of this.#nemeses) nemesis.stop();

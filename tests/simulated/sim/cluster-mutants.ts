@@ -204,6 +204,17 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
     find: 'if (isAcknowledging && this.#parts.writer.busy)',
     replace: 'if (false)',
   }),
+  mutant('stall: the backend commits without waiting for the log', {
+    file: 'member/server/maintenance/backend-flusher',
+    find: ' || commit.marker.index > this.#options.loggedIndex()',
+    replace: '',
+  }),
+  mutant('stall: a member acknowledges entries while its log is stalled', {
+    file: 'member/server/update-handler',
+    find: 'if (mustWrite) {',
+    replace: `if (mustWrite) {
+      if (append !== null && this.#parts.writer.stalledMs(this.#parts.clock.now()) > 3000) this.#sendOthers(append.responses);`,
+  }),
 ];
 
 /** In etcd's format an id names its member, so this is a bug only in the legacy format. */

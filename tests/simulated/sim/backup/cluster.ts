@@ -3,6 +3,7 @@ import type { BackupSettings } from '../../../../src/member/backup/index.js';
 import { firstStart } from '../../../../src/member/lifecycle/index.js';
 import { EMPTY_CONF_STATE, NOBODY } from '../../../../src/raft/index.js';
 import { CompactionRequest } from '../../../../src/rpc/wire/index.js';
+import { checkBackend } from '../../../../src/simulation/sim/check/check-backend.js';
 import {
   type FirstStart,
   type HostParts,
@@ -89,6 +90,7 @@ export class BackupCluster {
       ...{ queue, network, prng, counts, sha1, fail },
       hostAt: (address) => this.machines[address]!.host,
       options: { member: { ...TUNING, snapshotCount: plan.snapshotCount }, writeMsMax: 2 },
+      checkBackend,
       protocol: 'etcd',
       wrappers: {},
       observer: { opened: (host, { member }) => this.machines[host.address]!.open(member) },

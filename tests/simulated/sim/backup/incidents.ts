@@ -1,4 +1,5 @@
 /** What happens to the clusters and their bucket. Each incident resolves when it is over. */
+import { stallDisks } from '../../../../src/simulation/sim/nemesis/stall-nemesis.js';
 import { demand } from '../../../../src/simulation/sim/violation.js';
 import type { Auditor } from './audit.js';
 import { BackupCluster, lacksLineage } from './cluster.js';
@@ -44,6 +45,7 @@ export class Incidents {
       outage: () => this.#outage(),
       'full bucket': () => this.#fullBucket(),
       restart: () => this.#restart(cluster),
+      'disk stall': () => this.#stallDisk(cluster),
       'leader change': () => this.#changeLeader(cluster),
       'clock step': () => this.#stepClock(cluster),
       'quiet period': () => this.#quietly(cluster, () => world.wait(10, 80)),
@@ -98,6 +100,21 @@ export class Incidents {
     await Promise.all(
       chosen.map((each) => each.restart(prng.pick(ENDS), () => world.wait(0, downIntervals))),
     );
+  }
+
+  /** The member may go down during the stall, after it has archived more than its own log has. */
+  async #stallDisk({ machines, leader }: BackupCluster): Promise<void> {
+    const world = this.#world;
+    const { prng, faults } = world;
+    const victim = (prng.chance(0.6) && leader) || prng.pick(machines);
+    const end = stallDisks([victim.host], prng);
+    faults.stalls++;
+    await world.sleep(1000, 10_000);
+    const restarted = prng.chance(0.6) ? victim.restart(prng.pick(ENDS)) : undefined;
+    if (restarted !== undefined) faults.stallCrashes++;
+    await world.sleep(0, 1000);
+    end();
+    await restarted;
   }
 
   /** The leader is cut off from its peers, but still reaches the bucket. */

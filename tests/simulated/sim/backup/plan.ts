@@ -8,6 +8,7 @@ export type Incident =
   | 'outage'
   | 'full bucket'
   | 'restart'
+  | 'disk stall'
   | 'leader change'
   | 'clock step'
   | 'quiet period'
@@ -67,7 +68,7 @@ export function drawPlan(prng: Prng): Plan {
   const some = (from: readonly Incident[], counts: number[]): Incident[] =>
     Array.from({ length: fillsUp ? 0 : prng.pick(counts) }, () => prng.pick(from));
   const scale = isLong ? 20 : 1;
-  return {
+  const plan: Plan = {
     size,
     settings: {
       intervalMs,
@@ -93,4 +94,7 @@ export function drawPlan(prng: Prng): Plan {
     asksLeader: prng.chance(0.8),
     snapshotCount: prng.pick([8, 10_000]),
   };
+  // Only a member with peers can apply more than its log has.
+  const stalls = size > 1 ? some(['disk stall'], [0, 1, 1, 2]) : [];
+  return { ...plan, incidents: [...plan.incidents, ...stalls] };
 }
