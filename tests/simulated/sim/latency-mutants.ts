@@ -3,7 +3,8 @@ import type { ClusterMutant } from './cluster-mutants.js';
 import { SITUATIONS, type Situation } from './latency/plan.js';
 import type { Patch } from './patched-simulator.js';
 
-const STALLED = 'member/server/handover/stalled-leader';
+const STALLED = 'member/server/stall/stalled-leader';
+const ALWAYS_URGENT: Patch = { file: STALLED, find: '(leads && isBlocked())', replace: 'leads' };
 
 function mutant(name: string, situation: Situation, ...patches: Patch[]): ClusterMutant {
   const seed = SITUATIONS.length + SITUATIONS.indexOf(situation);
@@ -28,20 +29,30 @@ export const LATENCY_MUTANTS: readonly ClusterMutant[] = [
     },
   ),
   // As in release 0.8, any voter counts as a successor.
-  mutant('the leader hands over when all disks stall', 'all disks stall', {
+  mutant(
+    'the leader hands over when all disks stall',
+    'all disks stall',
+    {
+      file: STALLED,
+      find: 'logMs, this.#withBetterLog(now - graceMs)',
+      replace: 'logMs, this.#otherVoters()',
+    },
+    ALWAYS_URGENT,
+  ),
+  mutant(
+    'a leader hands over although it can hide its stall',
+    'the disk of the leader stalls',
+    ALWAYS_URGENT,
+  ),
+  mutant('a leader whose log alone stalls stays', 'the disk of the leader stalls until its budget is used', {
     file: STALLED,
-    find: 'logMs, this.#withBetterLog(now)',
-    replace: 'logMs, this.#otherVoters()',
-  }),
-  mutant('a leader whose log alone stalls stays', 'the disk of the leader stalls', {
-    file: STALLED,
-    find: 'logMs >= electionMs &&',
-    replace: 'false &&',
+    find: 'const isLogDue = isLong || isFull || logMs >= electionMs;',
+    replace: 'const isLogDue = false;',
   }),
   mutant('a leader whose backend alone stalls stays', 'the backend of the leader stalls', {
     file: STALLED,
-    find: 'if (backendMs < electionMs)',
-    replace: 'if (true)',
+    find: 'backendMs >= electionMs &&',
+    replace: 'false &&',
   }),
   {
     ...mutant('leases run out while the leader cannot renew them', 'all disks stall', {
@@ -49,6 +60,6 @@ export const LATENCY_MUTANTS: readonly ClusterMutant[] = [
       find: '|| isStuck',
       replace: '',
     }),
-    seed: 45,
+    seed: 55,
   },
 ];

@@ -3,7 +3,7 @@
  * the bounds do not depend on the load.
  *
  * R is the longest round trip, and L the longest sync of the leader. F is that of the slowest log that the request needs: the leader's,
- * those of the quickest followers that complete a majority, and that of the client's member, which applies only what it has stored.
+ * and those of the quickest followers that complete a majority. The client's member does not wait for its own log, even if that hangs.
  * A batch that a log has accepted is durable after two syncs, because the log may first be writing a snapshot marker or an empty frame.
  *
  * | Step of a write                                                          | At most |
@@ -22,7 +22,7 @@
  * - A hold for a compaction has a fixed limit.
  *
  * A linearizable read waits for its member's read index request in progress, and then makes its own. Each is a round trip to the leader
- * and a round of heartbeats, 4 R in all. The entries up to that index are on their way, so its member has stored them 3 F later.
+ * and a round of heartbeats, 4 R in all. The entries up to that index are on their way, so its member has applied them 3 F later.
  *
  * A renewal waits briefly for its batch, may have to open a connection to the leader (R), and is forwarded (R). The leader confirms it like
  * a read of its own (2 R + 3 L). It logs the first renewal of a lease, which adds a write. A follower gives up on a forwarded
@@ -45,13 +45,13 @@ export interface Bounds {
 /** A call takes up to 0.2 ms to reach its member, a timer takes at least 1 ms, and a disk needs some time for the bytes. */
 const SLACK_MS = 2;
 
-export function boundsOf(plan: Plan, member: number): Bounds {
+export function boundsOf(plan: Plan): Bounds {
   const { syncsMs, roundTripMs, commitMs, stall } = plan;
   const followersMs = syncsMs.slice(1).sort((a, b) => a - b);
-  // After a handover any member may lead, and any may be needed for a majority.
-  const slowestMs = stall?.ofAll === false ? Math.max(...syncsMs) : 0;
-  const leaderMs = Math.max(slowestMs, syncsMs[0]!);
-  const neededMs = Math.max(leaderMs, followersMs[followersMs.length / 2 - 1]!, syncsMs[member]!);
+  // Beside a stalled member any other may be needed for a majority, and after a handover any may lead.
+  const slowestMs = typeof stall?.of === 'number' ? Math.max(...syncsMs) : 0;
+  const leaderMs = stall?.handsOver === true ? slowestMs : syncsMs[0]!;
+  const neededMs = Math.max(leaderMs, slowestMs, followersMs[followersMs.length / 2 - 1]!);
   const unheldMs = 2 * leaderMs + 3 * neededMs + 2 * roundTripMs + SLACK_MS;
   const backlogMs = plan.hasBacklog ? unheldMs + 2 * commitMs : 0;
   const write = unheldMs + backlogMs + (plan.compacts ? COMPACTION_HOLD_MS_MAX : 0);
@@ -65,8 +65,8 @@ export function boundsOf(plan: Plan, member: number): Bounds {
 }
 
 /**
- * From the moment at which a leader's stall holds up a write until its successor serves. The leader waits for an election timeout, and acts
- * at its next tick. The successor is told to campaign, collects votes and commits its first entry. Each of those three steps takes at most
+ * From the moment at which a stalled leader has used its budget until its successor serves. The leader waits for at most an election
+ * timeout, and acts at its next tick. The successor is told to campaign, collects votes and commits its first entry. Each of those three steps takes at most
  * three syncs and two round trips.
  */
 export function handoverMs({ syncsMs, roundTripMs }: Plan): number {

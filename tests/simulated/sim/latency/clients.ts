@@ -36,7 +36,7 @@ export class Clients {
   readonly #outage: Outage;
   readonly #tally: Tally;
   readonly #heldLease: bigint;
-  /** True if this member alone stalls, so that its clients are promised nothing from then on. */
+  /** True if this member's stall outlasts its budget, so that its clients are promised nothing from then on. */
   readonly #isVictim: boolean;
   #lastLease: bigint;
 
@@ -44,17 +44,17 @@ export class Clients {
     this.#cluster = cluster;
     this.#host = cluster.hosts[member]!;
     this.#client = new Client(this.#host);
-    this.#bounds = boundsOf(cluster.plan, member);
+    this.#bounds = boundsOf(cluster.plan);
     this.#outage = outage;
     this.#tally = tally;
     this.#heldLease = BigInt(member + 1) << 32n;
     this.#lastLease = this.#heldLease;
-    this.#isVictim = member === 0 && cluster.plan.stall?.ofAll === false;
+    this.#isVictim = member === 0 && cluster.plan.stall?.handsOver === true;
   }
 
   /** Grants the lease that {@link renew} keeps alive. It must also survive a stall of all disks that is longer than its TTL. */
   async holdLease(): Promise<void> {
-    const isShort = this.#cluster.plan.stall?.ofAll === true;
+    const isShort = this.#cluster.plan.stall?.of === 'all';
     await this.#grant(this.#heldLease, isShort ? SHORT_TTL_SECONDS : LONG_TTL_SECONDS);
   }
 
@@ -90,7 +90,7 @@ export class Clients {
       await this.renew(id);
     }
     // The leader counts from when it applies the grant, which a quick follower may do earlier.
-    const endsAt = queue.now + boundsOf(this.#cluster.plan, 0).read + ttlMs;
+    const endsAt = queue.now + this.#bounds.read + ttlMs;
     const exists = (): boolean => this.#host.process!.member.machine.lessor.has(id);
     await this.#cluster.sleepUntil(askedAt + ttlMs - 1);
     demand(exists(), () => `a lease ended on ${this.#host.name} before its TTL`);

@@ -1,5 +1,6 @@
 /** A cluster whose disks and links are slow but healthy, apart from one stall. */
 import type { Prng } from '../../../../src/base/stdx/index.js';
+import { checkBackend } from '../../../../src/simulation/sim/check/check-backend.js';
 import {
   AppliedLog,
   EventHash,
@@ -64,13 +65,14 @@ export class LatencyCluster {
       hostAt: (address) => this.hosts[address],
       checks: { traffic: this.traffic, applied: new AppliedLog() },
       options: { member: TUNING, writeMsMax: 0 },
+      checkBackend,
       protocol: 'etcd',
       wrappers: {},
     };
     const names = plan.syncsMs.map((_, i) => `m${i + 1}`);
     const initialCluster = new Map(names.map((name) => [name, [urlOf(name)]]));
     this.hosts = names.map((name, i) => {
-      const stalls = i === 0 || plan.stall?.ofAll === true;
+      const stalls = plan.stall?.of === i || plan.stall?.of === 'all';
       const writeMs = () => this.#diskMs(plan.syncsMs[i]!, stalls && plan.stall?.ofLog === true);
       const commitMs = () => this.#diskMs(plan.commitMs, stalls);
       const host = new SimHost({ ...shared, writeMs, commitMs }, { name, address: network.addAddress() });

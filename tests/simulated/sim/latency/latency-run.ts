@@ -1,6 +1,7 @@
 /** One simulation on slow disks and links, with clients on every member. It checks how long each request takes, and who leads. */
 import { memoryPlan } from '../../../../src/base/memory/index.js';
 import { Prng } from '../../../../src/base/stdx/index.js';
+import { HANDOVER_BACKLOG_SHARE } from '../../../../src/member/server/stall/limits.js';
 import type { SimulationResult } from '../../../../src/simulation/sim/index.js';
 import { lastLogOf } from '../../../../src/simulation/sim/last-log.js';
 import { demand } from '../../../../src/simulation/sim/violation.js';
@@ -22,6 +23,8 @@ const HISTORY_RECORDS = 6 * PENDING_DELETES_MIN;
 const TXN_PUTS = 128;
 const TXNS_AT_ONCE = 8;
 const BACKLOG_BYTES = memoryPlan(SMALL_MEMORY).backlogBytes;
+/** The load goes on for this long beside a hidden stall, which is longer than the request timeout. */
+const HIDDEN_MS = 8000;
 const START_MS_MAX = 60_000;
 
 /** The times of a run. */
@@ -61,7 +64,7 @@ class LatencyRun {
     if (this.#plan.stall !== undefined) this.#spawn(this.#stall(schedule));
     while (this.tally.open > 0) await cluster.sleep(100);
     const elections = hosts[1]!.process!.member.term - term;
-    const expected = this.#plan.stall?.ofAll === false ? 1 : 0;
+    const expected = this.#plan.stall?.handsOver === true ? 1 : 0;
     demand(elections === expected, () => `there were ${elections} new terms instead of ${expected}`);
   }
 
@@ -92,9 +95,16 @@ class LatencyRun {
   #schedule(): Schedule {
     const plan = this.#plan;
     const { syncsMs, stall, commitMs } = plan;
-    const boundMs = Math.max(...syncsMs.map((_, i) => boundsOf(plan, i).write));
-    const stallMs = stall === undefined ? 0 : stall.ofAll ? stall.ms : 2 * handoverMs(plan);
-    const loadMs = Math.max(LOAD_BOUNDS * boundMs, 2 * boundsOf(plan, 0).expiry) + stallMs;
+    const boundMs = boundsOf(plan).write;
+    const stallMs =
+      stall === undefined
+        ? 0
+        : stall.of === 'all'
+          ? stall.ms
+          : stall.handsOver
+            ? 2 * handoverMs(plan)
+            : HIDDEN_MS;
+    const loadMs = Math.max(LOAD_BOUNDS * boundMs, 2 * boundsOf(plan).expiry) + stallMs;
     const putIntervalMs = Math.max(syncsMs[0]! / plan.putsPerSync, (loadMs * syncsMs.length) / PUTS_MAX);
     // This load fills the backlog before a commit has emptied it, or soon after the backend stalls.
     const fillMs = stall === undefined ? 0.8 * (BACKEND_BATCH_MS + commitMs) : ELECTION_MS / 2;
@@ -116,7 +126,7 @@ class LatencyRun {
     // The holder renews from the start, and never pauses for more than a third of the shortest TTL.
     this.#repeat(this.#cluster.queue.now, end, (SHORT_TTL_SECONDS * 1000) / 6, () => clients.renew());
     // A new leader extends all leases. Otherwise they are granted early enough to end under load.
-    if (this.#plan.stall?.ofAll === false) return;
+    if (this.#plan.stall?.handsOver === true) return;
     const from = loadFrom - SHORT_TTL_SECONDS * 1000;
     this.#repeat(from, from + loadMs, loadMs / 4, () => clients.abandonLease());
   }
@@ -156,23 +166,24 @@ class LatencyRun {
     }
   }
 
-  async #stall({ loadFrom, putIntervalMs }: Schedule): Promise<void> {
+  async #stall({ loadFrom }: Schedule): Promise<void> {
     const cluster = this.#cluster;
     const plan = this.#plan;
     const stall = plan.stall!;
-    const from = loadFrom + boundsOf(plan, 0).write * (1 + cluster.prng.float());
+    const from = loadFrom + boundsOf(plan).write * (1 + cluster.prng.float());
     cluster.stallsAt = from;
-    cluster.counts.slowDiskPeriods++;
+    cluster.counts.stalls++;
+    // The stall of one member causes no outage while it is hidden.
+    if (stall.of !== 'all' && !stall.handsOver) return;
     this.#outage.from = from;
-    if (stall.ofAll) {
+    if (stall.of === 'all') {
       this.#outage.to = from + stall.ms;
       return;
     }
-    // A stall holds up nothing until a write meets it, or until the writes have filled the backlog.
+    // A stall holds up nothing until the writes have nearly filled the backlog.
     const { member } = cluster.hosts[0]!.process!;
     await cluster.sleepUntil(from);
-    if (stall.ofLog) await cluster.sleep(2 * putIntervalMs);
-    else while (member.maintenance.backlogBytes <= BACKLOG_BYTES) await this.#awaitBacklog(from);
+    while (member.maintenance.backlogShare <= HANDOVER_BACKLOG_SHARE) await this.#awaitBacklog(from);
     this.#outage.to = cluster.queue.now + handoverMs(plan);
     await cluster.sleepUntil(this.#outage.to);
     demand(

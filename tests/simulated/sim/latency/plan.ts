@@ -15,12 +15,17 @@ export const SITUATIONS = [
   'all disks stall',
   'the disk of the leader stalls',
   'the backend of the leader stalls',
+  'the disk of a follower stalls',
+  'the disk of the leader stalls until its budget is used',
 ] as const;
 export type Situation = (typeof SITUATIONS)[number];
 
 export interface Stall {
   readonly ms: number;
-  readonly ofAll: boolean;
+  /** The index of the member whose disk stalls. */
+  readonly of: number | 'all';
+  /** True if the leader uses up its budget, and must hand over. Otherwise it must stay. */
+  readonly handsOver: boolean;
   /** False if only the backend stalls. */
   readonly ofLog: boolean;
 }
@@ -69,10 +74,16 @@ function drawSyncs(prng: Prng, situation: Situation): number[] {
 }
 
 function drawStall(prng: Prng, situation: Situation): Stall | undefined {
-  if (situation === 'all disks stall') return { ms: drawMs(prng, STALL_MS), ofAll: true, ofLog: true };
-  if (situation === 'the disk of the leader stalls') return { ms: HANGING_MS, ofAll: false, ofLog: true };
-  if (situation === 'the backend of the leader stalls') return { ms: HANGING_MS, ofAll: false, ofLog: false };
-  return undefined;
+  const hang = { ms: HANGING_MS, of: 0, ofLog: true, handsOver: false };
+  const stalls: Partial<Record<Situation, Stall>> = {
+    'the disk of the leader stalls': hang,
+    'the backend of the leader stalls': { ...hang, ofLog: false, handsOver: true },
+    'the disk of a follower stalls': { ...hang, of: 1 },
+    'the disk of the leader stalls until its budget is used': { ...hang, handsOver: true },
+  };
+  return situation === 'all disks stall'
+    ? { ...hang, ms: drawMs(prng, STALL_MS), of: 'all' }
+    : stalls[situation];
 }
 
 export function drawPlan(seed: number, prng: Prng): Plan {
@@ -82,13 +93,13 @@ export function drawPlan(seed: number, prng: Prng): Plan {
   const isBehind = situation === 'the backend has a backlog';
   const compacts = situation === 'compactions fall behind' || (isBehind && prng.chance(0.3));
   // With few writes, a stall may begin when no entry is on its way.
-  const isQuiet = stall?.ofLog === true && prng.chance(0.3);
+  const isQuiet = stall?.handsOver === false && prng.chance(0.3);
   return {
     ...{ situation, syncsMs, stall, compacts },
     commitMs: isBehind || compacts ? drawMs(prng, SLOW_COMMIT_MS) : 2 * Math.max(...syncsMs),
     roundTripMs: drawMs(prng, ROUND_TRIP_MS),
     putsPerSync: isQuiet ? syncsMs[0]! / 300 : 2 + 3 * prng.float(),
-    hasBacklog: isBehind || stall?.ofLog === false,
+    hasBacklog: isBehind || stall?.handsOver === true,
   };
 }
 
