@@ -1,4 +1,4 @@
-/** One member fails or slows down, while a client of a follower keeps sending requests. */
+/** One member fails or slows down, while a client keeps sending requests. */
 
 import { whyNoNetwork } from '../../tests/faults/netns/network.js';
 import { eventually, type MemberProcess, sleep } from '../../tests/support/harness/index.js';
@@ -15,6 +15,8 @@ import {
 import type { Testbed } from './testbed.js';
 
 interface Incident {
+  /** The member that the client uses. Default: a follower. */
+  readonly client?: 'leader';
   /** Default: the leader. */
   readonly victim?: 'own member';
   strike(testbed: Testbed, victim: MemberProcess): unknown;
@@ -22,6 +24,8 @@ interface Incident {
   readonly limitMs: number;
   /** Otherwise it goes on for this time. */
   readonly tailMs?: number;
+  /** Reports the new terms that the client sees, because there should be none. */
+  readonly keepsLeader?: boolean;
   /** Beside the failures and the slowest request. */
   more?(requests: readonly Request[], from: number, to: number): Figures;
 }
@@ -32,11 +36,15 @@ const WARM_UP_MS = 1000;
 const TAIL_MS = 500;
 const SLOW_SYNC_MS = 400;
 const HANGING_SYNC_MS = 60_000;
+/** Longer than the request timeout, after which a member that cannot hide a stall turns its clients away. */
+const STALL_MS = 8000;
+const NEW_TERMS = 'new terms';
 const FAST_PUT_MS = 50;
 
 async function play(testbed: Testbed, incident: Incident): Promise<Round> {
   const { leader, followers, term } = await testbed.roles();
-  const own = followers[Math.floor(Math.random() * followers.length)]!;
+  const own =
+    incident.client === 'leader' ? leader : followers[Math.floor(Math.random() * followers.length)]!;
   const client = new SteadyClient(await testbed.connect(own));
   let from: number;
   try {
@@ -66,6 +74,7 @@ async function play(testbed: Testbed, incident: Incident): Promise<Round> {
     return {
       'failed requests': countFailed(requests),
       'slowest request ms': slowestMs(requests),
+      ...(incident.keepsLeader && { [NEW_TERMS]: client.term - term }),
       // Shows how busy the machine was.
       'median put before ms': medianPutMs(all.filter(({ ended }) => ended < from)),
       ...incident.more?.(requests, from, to),
@@ -92,12 +101,19 @@ function outage(strike: Incident['strike']): Incident {
   return { strike, limitMs: 10_000 };
 }
 
-function slowDisk(delayMs: number): Incident {
-  return {
-    strike: (testbed, victim) => delaySyncs(testbed, victim, delayMs),
-    limitMs: 3000,
+function slowDisk(name: string, delayMs: number, roles: Pick<Incident, 'client' | 'victim'> = {}): Row {
+  const incident: Incident = {
+    ...roles,
+    async strike(testbed, victim) {
+      await delaySyncs(testbed, victim, delayMs);
+      // A Quoin leader adds up the time that it has lagged, and would hand over in a later round.
+      if (roles.victim === undefined) testbed.onRepair(() => victim.kill9());
+    },
+    limitMs: STALL_MS,
+    keepsLeader: true,
     more: (requests) => ({ 'median put ms': medianPutMs(requests) }),
   };
+  return row(name, { ...NOT_NOTICED, [NEW_TERMS]: 0 }, incident, { whyNot: whyNoSlowDisk });
 }
 
 function starvation(strike: Incident['strike']): Incident {
@@ -112,8 +128,6 @@ function starvation(strike: Incident['strike']): Incident {
 function isolate(testbed: Testbed, victim: MemberProcess): void {
   for (const other of testbed.members) if (other !== victim) testbed.cut(victim, other);
 }
-
-const NEEDS_STRACE = { whyNot: whyNoSlowDisk };
 
 export const INCIDENT_ROWS: readonly Row[] = [
   row(
@@ -135,9 +149,12 @@ export const INCIDENT_ROWS: readonly Row[] = [
     NOT_NOTICED,
     outage((_, leader) => leader.stop('SIGTERM')),
   ),
-  row('disk/leader-slow', NOT_NOTICED, slowDisk(SLOW_SYNC_MS), NEEDS_STRACE),
-  row('disk/leader-hangs', NOT_NOTICED, slowDisk(HANGING_SYNC_MS), NEEDS_STRACE),
-  row('disk/own-slow', {}, { ...slowDisk(SLOW_SYNC_MS), victim: 'own member', limitMs: 2000 }, NEEDS_STRACE),
+  slowDisk('disk/leader-slow', SLOW_SYNC_MS),
+  slowDisk('disk/leader-hangs', HANGING_SYNC_MS),
+  slowDisk('disk/own-slow', SLOW_SYNC_MS, { victim: 'own member' }),
+  slowDisk('disk/own-hangs', HANGING_SYNC_MS, { victim: 'own member' }),
+  slowDisk('disk/own-leader-slow', SLOW_SYNC_MS, { client: 'leader' }),
+  slowDisk('disk/own-leader-hangs', HANGING_SYNC_MS, { client: 'leader' }),
   row('cpu/leader-paused', { [FAST_AGAIN]: FAST_AGAIN_MS }, starvation(starveBySignals)),
   row('cpu/leader-quota', { [FAST_AGAIN]: FAST_AGAIN_MS }, starvation(starveByQuota), { whyNot: whyNoQuota }),
 ];
