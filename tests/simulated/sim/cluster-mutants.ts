@@ -213,7 +213,7 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
     file: 'member/server/update-handler',
     find: 'if (mustWrite) {',
     replace: `if (mustWrite) {
-      if (append !== null && this.#parts.writer.stalledMs(this.#parts.clock.now()) > 3000) this.#sendOthers(append.responses);`,
+      if (append !== null && this.#parts.writer.stalledMs(this.#parts.clock.now()) > 500) this.#sendOthers(append.responses);`,
   }),
 ];
 
