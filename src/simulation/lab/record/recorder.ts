@@ -82,6 +82,8 @@ export class Recorder implements HostObserver {
   readonly #touched = new Set<SimHost>();
   #traces: TracedEvent[] = [];
   #moments: LabView[] = [];
+  /** The member that has won an election in this event, until it proposes; otherwise 0. */
+  #winner = 0;
   #streams = 0;
   #script = NO_SCRIPT;
 
@@ -147,7 +149,16 @@ export class Recorder implements HostObserver {
     if (event.kind !== 'votes-counted' || event.preVote) return;
     // The vote that decides makes a leader at once, which has no votes any more.
     const voters = this.#probes.get(member)?.core.tracker.voterIds().length ?? 0;
-    if (event.granted > voters / 2) this.#rememberMoment(member);
+    if (event.granted <= voters / 2) return;
+    this.#rememberMoment(member);
+    this.#winner = member;
+  }
+
+  /** A new leader is shown with only its empty entry, even if it proposes in the same event. */
+  #beforeProposal(member: number): void {
+    if (this.#winner !== member) return;
+    this.#winner = 0;
+    this.#rememberMoment(member);
   }
 
   opened(host: SimHost, opened: MemberProcess): void {
@@ -159,6 +170,12 @@ export class Recorder implements HostObserver {
     const probe = new NodeProbe(member, opened.node, now, this.operations);
     const notes = new FailoverNotes(probe.core, (event) => this.#traces.push({ member, event }));
     opened.node.wrap(notes);
+    opened.node.wrap({
+      before: (event) => {
+        if (event.kind === 'propose') this.#beforeProposal(member);
+        return event;
+      },
+    });
     this.#probes.set(member, probe);
     this.#notes.set(member, notes);
   }
@@ -241,6 +258,7 @@ export class Recorder implements HostObserver {
         ? NO_MOMENTS
         : this.#moments.map((each) => ({ ...each, event: number, hash }));
     this.#moments = [];
+    this.#winner = 0;
     const cause = action !== '' ? 'action' : message > 0 ? 'message' : (CAUSES[label] ?? 'member');
     const before = this.#history.last.members;
     const moved = view.members.find((member) => member !== before[member.id - 1]);
