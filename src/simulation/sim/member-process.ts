@@ -20,10 +20,10 @@ import {
 } from '../../member/assembly/index.js';
 import type { RaftChoices } from '../../member/lifecycle/index.js';
 import { type MemberObserver, MemorySpool, type PeerNetwork } from '../../member/server/index.js';
-import type { MemoryStorage } from '../../raft/index.js';
 import type { Sha1 } from '../../store/membership/index.js';
 import type { ReplaceableBackend, Store } from '../../store/mvcc/index.js';
 import { CRC32C, IndexImageFile, VerifiedBackend } from '../../store/storage/index.js';
+import type { DurableLog } from './check/check-backend.js';
 import type { Extras, FirstStart } from './host-parts.js';
 import { KnownCallers } from './known-callers.js';
 import type { MemberTuning } from './options.js';
@@ -79,9 +79,6 @@ export interface ProcessSettings extends FirstStart {
 
 export type Overrides = Pick<ProcessSettings, 'waitsForTimeouts' | 'leaderPriority'> &
   Pick<ProcessPorts, 'processor'>;
-
-/** The entries that the start has read from the log's files, or whose write has completed since. */
-export type DurableLog = Pick<MemoryStorage, 'firstIndex' | 'lastIndex' | 'term'>;
 
 export interface MemberProcess extends AssembledMember<ReplaceableBackend, PeerNetwork> {
   readonly node: WrappedNode;

@@ -4,7 +4,7 @@
  * timers, disk completions and calls.
  */
 
-import type { LogLevel, LogSink, Random } from '../../base/platform/index.js';
+import type { LogSink, Random } from '../../base/platform/index.js';
 import { AssertionError, assert, untilDamage } from '../../base/stdx/index.js';
 import { BootstrapError, type NetworkIdentity, type OwnReport } from '../../member/lifecycle/index.js';
 import type { PeerNetwork } from '../../member/server/index.js';
@@ -17,6 +17,7 @@ import {
 } from '../../store/storage/index.js';
 import { MemberCheck } from './check/member-check.js';
 import type { Death, Extras, FirstStart, HostSettings, SharedParts } from './host-parts.js';
+import { hostSink } from './host-sink.js';
 import { type MemberProcess, type Overrides, openProcess } from './member-process.js';
 import { MemoryCopies, type Volume } from './memory-copies.js';
 import { SimPeerNetwork } from './network/peer-network.js';
@@ -49,7 +50,6 @@ interface NetworkEnd extends PeerNetwork {
 
 /** A server's default. */
 const SCRUB_MS = 300_000;
-const LOG_LINES_KEPT = 40;
 /** A graceful stop that takes longer is ended by a kill, as init systems do. */
 const STOP_MS_MAX = 30_000;
 
@@ -89,10 +89,11 @@ export class SimHost implements ProgramHost {
   onSetAside: (() => void) | undefined;
   /** Knows which damage was injected. Without it, a member that finds any has failed. */
   damage: DamageCheck | undefined;
-  readonly devices = { log: new StallingDevice(), backend: new StallingDevice() };
+  readonly devices = { log: new StallingDevice(this), backend: new StallingDevice(this) };
   readonly copies: MemoryCopies;
   readonly parts: HostParts;
   readonly random: Random;
+  readonly sink: LogSink;
   #program: SupervisedProgram | undefined;
   readonly #calls = new Set<SimCall>();
   #process: MemberProcess | undefined;
@@ -109,13 +110,13 @@ export class SimHost implements ProgramHost {
   readonly #diskOptions: MemoryDiskOptions = {
     schedule: (operation, bytes, complete) => {
       if (operation === 'read') this.later(0.01, operation, complete);
-      else this.#operate(this.devices.log, this.#writeMs() + bytes / 500_000, operation, complete);
+      else this.devices.log.operate(this.#writeMs() + bytes / 500_000, operation, complete);
     },
   };
   readonly #backendOptions: MemoryBackendOptions = {
     schedule: (complete) => {
       const ms = this.parts.commitMs?.() ?? 0.1 + this.parts.prng.float() * 3 * this.writeMsMax;
-      this.#operate(this.devices.backend, ms, 'commit', () => {
+      this.devices.backend.operate(ms, 'commit', () => {
         complete();
         this.#checkBackend(this.#process);
       });
@@ -126,6 +127,7 @@ export class SimHost implements ProgramHost {
     this.parts = parts;
     this.random = { float: () => parts.prng.float(), bytes: (length) => parts.prng.bytes(length) };
     this.name = settings.name;
+    this.sink = hostSink(settings.name, this.log, parts);
     this.address = settings.address;
     this.#check = parts.checks && new MemberCheck(settings.name, parts.checks.traffic, parts.checks.applied);
     this.copies = new MemoryCopies(this, parts.prng);
@@ -168,13 +170,6 @@ export class SimHost implements ProgramHost {
   #writeMs(): number {
     const { writeMs, prng } = this.parts;
     return writeMs === undefined ? prng.float() * this.writeMsMax : writeMs(this.writeMsMax);
-  }
-
-  #operate(device: StallingDevice, ms: number, label: string, complete: () => void): void {
-    this.later(ms, label, () => {
-      if (device.isStalled) device.hold(() => this.#operate(device, 0, label, complete));
-      else complete();
-    });
   }
 
   #checkBackend(opened: MemberProcess | undefined): void {
@@ -387,17 +382,6 @@ export class SimHost implements ProgramHost {
     const voters = () => this.#process!.member.raftStatus().confState.voters;
     this.#checked(() => this.parts.checks?.traffic.note(message, voters));
   }
-
-  readonly sink: LogSink = {
-    log: (level: LogLevel, message, fields = {}) => {
-      const { counts, queue } = this.parts;
-      if (message.startsWith('an unfinished write was cut')) counts.tornTails++;
-      if (message.startsWith('the disk is full')) counts.diskFullRetries++;
-      const words = Object.entries(fields).map(([name, value]) => `${name}=${String(value)}`);
-      this.log.push(`${queue.now.toFixed(1)} ${this.name} ${level} ${message} ${words.join(' ')}`);
-      if (this.log.length > LOG_LINES_KEPT) this.log.shift();
-    },
-  };
 
   #checkFailure(error: Error, isExcused: boolean): void {
     const hasCause = this.parts.checks === undefined || this.damage?.isUnrepaired === true;

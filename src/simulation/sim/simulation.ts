@@ -152,12 +152,7 @@ export class Simulation {
     const client = this.#parts;
     this.#maintenance = maintained && new Maintenance(maintained, client, counts);
     this.#operator = input.autopilot
-      ? new Orchestrating!({
-          client,
-          network,
-          counts,
-          traffic: this.#traffic,
-        })
+      ? new Orchestrating!({ client, network, counts, traffic: this.#traffic })
       : new Operator({
           client,
           hosts: this.#hosts,

@@ -1,10 +1,15 @@
+interface Machine {
+  later(ms: number, label: string, fn: () => void): void;
+}
+
 /** A device that can stall. It then completes no operation, including those that are in progress. */
 export class StallingDevice {
+  readonly #machine: Machine;
   #stalls = 0;
   #held: (() => void)[] = [];
 
-  get isStalled(): boolean {
-    return this.#stalls > 0;
+  constructor(machine: Machine) {
+    this.#machine = machine;
   }
 
   /** Begins a stall, and returns the function that ends it. Stalls may overlap. */
@@ -15,9 +20,12 @@ export class StallingDevice {
     };
   }
 
-  /** Calls `resume` when the current stall is over. */
-  hold(resume: () => void): void {
-    this.#held.push(resume);
+  /** Completes an operation after `ms`, or at the end of the stall that it meets then. */
+  operate(ms: number, label: string, complete: () => void): void {
+    this.#machine.later(ms, label, () => {
+      if (this.#stalls > 0) this.#held.push(() => this.operate(0, label, complete));
+      else complete();
+    });
   }
 
   /** The operations of a dead process never complete. */

@@ -1,10 +1,13 @@
 /** Only a member's memory may be ahead of its log (docs/decisions/0023-a-stalled-disk.md). */
 import { DamageError } from '../../../base/stdx/index.js';
+import type { MemoryStorage } from '../../../raft/index.js';
 import type { BackendReader } from '../../../store/mvcc/index.js';
 import { readStatePoint, type StatePoint } from '../../../store/state-machine/index.js';
 import { CRC32C, verifiedView } from '../../../store/storage/index.js';
-import type { DurableLog } from '../member-process.js';
 import { demand } from '../violation.js';
+
+/** The entries that the start has read from the log's files, or whose write has completed since. */
+export type DurableLog = Pick<MemoryStorage, 'firstIndex' | 'lastIndex' | 'term'>;
 
 /** Returns undefined if the backend is empty, or if injected damage hides its position. */
 function positionOf(stored: BackendReader): StatePoint | undefined {
