@@ -387,7 +387,7 @@ export class Member {
     this.#parts.stalledLeader.tick(now);
     this.turningAway.tick(now);
     leadership.tick(now, this.requestTimeoutMs);
-    this.leases.tick(this.commitIndex);
+    this.leases.tick(this.commitIndex, this.#node.lastIndex);
     if (this.isReady) this.storageChecks.tick();
     writer.sealWhenIdle();
     if (this.#node.hasUpdate()) this.#process();

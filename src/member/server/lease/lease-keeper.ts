@@ -67,9 +67,9 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
   #primaryTerm = 0;
   #leader = NOBODY;
   #changesSeen = 0;
-  /** The applied and the commit index at the last tick. */
+  /** The applied index at the last tick, and the index for which renewals waited then. */
   #appliedIndex = 0;
-  #commitIndex = 0;
+  #awaitedIndex = 0;
   #isFlushScheduled = false;
   #isStopped = false;
   /** All unsettled requests. */
@@ -155,13 +155,14 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
   }
 
   /** Called at each tick of the member. */
-  tick(commitIndex = 0): void {
+  tick(commitIndex = 0, lastIndex = commitIndex): void {
     const now = this.#parts.clock.now();
     const { appliedIndex } = this.machine;
     // Renewals wait until the committed entries are applied, so no lease may run out while that makes no progress.
-    const isStuck = appliedIndex === this.#appliedIndex && appliedIndex < this.#commitIndex;
+    const isStuck = appliedIndex === this.#appliedIndex && appliedIndex < this.#awaitedIndex;
     this.#appliedIndex = appliedIndex;
-    this.#commitIndex = commitIndex;
+    // A renewal that waits for its own entry also holds up those that its follower would forward after it.
+    this.#awaitedIndex = this.#waiting.length > 0 ? lastIndex : commitIndex;
     // This also reads the clock, which ignores long gaps between readings.
     this.#leaseClock.hold(this.#leader === NOBODY || isStuck, now);
     this.#checkForEtcdMembers();
