@@ -213,7 +213,8 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
     file: 'member/server/update-handler',
     find: 'if (mustWrite) {',
     replace: `if (mustWrite) {
-      if (append !== null && this.#parts.writer.stalledMs(this.#parts.clock.now()) > 500) this.#sendOthers(append.responses);`,
+      if (append !== null && this.#parts.writer.stalledMs(this.#parts.clock.now()) > 500)
+        this.#sendOthers(append.responses.filter(({ kind }) => kind === 'append-response'));`,
   }),
 ];
 

@@ -60,6 +60,14 @@ export const LATENCY_MUTANTS: readonly ClusterMutant[] = [
       find: '|| isStuck',
       replace: '',
     }),
-    seed: 55,
+    seed: 85,
+  },
+  {
+    ...mutant('leases run out behind a renewal that waits for its entry', 'all disks stall', {
+      file: 'member/server/lease/lease-keeper',
+      find: 'this.#waiting.length > 0 ? lastIndex : commitIndex',
+      replace: 'commitIndex',
+    }),
+    seed: 85,
   },
 ];
