@@ -11,7 +11,8 @@ const PASSWORD = 'secret';
 const ALL_KEYS = { key: 'AA==', range_end: 'AA==' };
 
 interface Response {
-  readonly header: { readonly revision: string };
+  readonly header: { readonly revision: string; readonly member_id: string };
+  readonly leader?: string;
   readonly kvs?: { key: string; value: string; mod_revision: string; lease?: string }[];
   readonly leases?: { ID: string }[];
   readonly grantedTTL?: string;

@@ -71,6 +71,7 @@ export class Site {
     const haveStarted = (): boolean => {
       const statuses = [...this.members.values()].map(({ status }) => status);
       for (const status of statuses) if (status instanceof Error) throw status;
+      this.#refuseRepair();
       return !statuses.includes('starting');
     };
     await eventually(() => haveStarted(), {
@@ -79,6 +80,13 @@ export class Site {
       details: () => this.log.at(-1) ?? '',
     });
     this.client.connect(clientUrl(first.members?.[0] ?? 0));
+  }
+
+  /** A repair can wait for ever for a member that does not run. */
+  #refuseRepair(): void {
+    const { cluster, isDamaged } = this.#operation;
+    const line = this.log.find((text) => text.includes('stops serving to repair'));
+    if (cluster && !isDamaged && line !== undefined) throw new Error(`reported damage: ${line}`);
   }
 
   #flagsOf(member: number, { program, flags = [], dataDir }: Start): string[] {

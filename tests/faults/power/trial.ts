@@ -54,7 +54,7 @@ export class Trial {
     this.#operation = OPERATIONS[plan.operation]!;
     this.#system = FILE_SYSTEMS[plan.fileSystem]!;
     const random = new Prng(crc32(`${plan.seed} ${plan.operation} ${plan.fileSystem}`));
-    this.#hasLogDisk = random.chance(LOG_DISK_SHARE);
+    this.#hasLogDisk = this.#operation.hasLogDisk ?? random.chance(LOG_DISK_SHARE);
     const { cluster, disks = cluster ? 3 : 1 } = this.#operation;
     const mountOptions = this.#system.mountOptions + (plan.without === 'barriers' ? ',nobarrier' : '');
     machine.format({ ...this.#system, mountOptions }, disks + Number(this.#hasLogDisk));
@@ -91,6 +91,7 @@ export class Trial {
     await this.#operation.act(site);
     removeSyncs(undefined);
     const cuts = this.#cutsOf('operation');
+    this.#machine.ask('stall', []);
     await site.stop();
     return cuts;
   }

@@ -44,6 +44,7 @@ export class Disks {
   #recording: Recording = { before: new Map(), events: [] };
   readonly #kept = new Map<string, Recording>();
   #failingText: string | undefined;
+  #stalled: readonly number[] = [];
 
   read(disk: number, offset: number, length: number): Buffer[] {
     const parts: Buffer[] = [];
@@ -76,6 +77,15 @@ export class Disks {
   /** The next write that contains the text fails. */
   failOnce(text: string): void {
     this.#failingText = text;
+  }
+
+  /** From now on these disks, and no others, hold their writes and flushes. */
+  stall(disks: readonly number[]): void {
+    this.#stalled = disks;
+  }
+
+  isStalled(disk: number): boolean {
+    return this.#stalled.includes(disk);
   }
 
   /** Keeps the recording since the last `rebuild` under a name. */
@@ -134,4 +144,4 @@ export class Disks {
 }
 
 /** What the harness may ask of the process that serves the disks. */
-export type DiskCommand = 'failOnce' | 'keep' | 'keepImage' | 'rebuild';
+export type DiskCommand = 'failOnce' | 'keep' | 'keepImage' | 'rebuild' | 'stall';

@@ -15,6 +15,8 @@ export interface Files {
   /** `bytes` is valid only during the call. Returns false if the write fails. */
   write(file: number, offset: number, bytes: Buffer): boolean;
   flush(file: number): void;
+  /** While this is true, the file's writes and flushes get no reply. It is asked again after each request. */
+  isStalled?(file: number): boolean;
 }
 
 export const CONTROL = -1;
@@ -95,17 +97,32 @@ export function serveFiles(files: Files): never {
   // The descriptor cannot be read before it is mounted. The parent then closes the standard input.
   writeSync(1, 'started');
   readSync(0, request);
+  const held: Buffer[] = [];
   for (;;) {
-    const length = readSync(FUSE, request);
-    const opcode = request.readUInt32LE(4);
-    if (WITHOUT_REPLY.includes(opcode)) continue;
-    const reply = serve(files, opcode, request.readUInt32LE(16), request.subarray(40, length));
-    const [parts, error] = typeof reply === 'number' ? [[], reply] : [reply, 0];
-    const bytes = parts.reduce((sum, part) => sum + part.length, 16);
-    const header = struct(16, [0, bytes], [4, -error]);
-    request.copy(header, 8, 8, 16);
-    writevSync(FUSE, [header, ...parts]);
+    const next = request.subarray(0, readSync(FUSE, request));
+    if (isHeld(files, next)) held.push(Buffer.from(next));
+    else respond(files, next);
+    for (const earlier of held.splice(0)) {
+      if (isHeld(files, earlier)) held.push(earlier);
+      else respond(files, earlier);
+    }
   }
+}
+
+function isHeld(files: Files, request: Buffer): boolean {
+  const isChange = [OPCODE.write, OPCODE.fsync].includes(request.readUInt32LE(4));
+  return isChange && files.isStalled?.(request.readUInt32LE(16) - FIRST_FILE) === true;
+}
+
+function respond(files: Files, request: Buffer): void {
+  const opcode = request.readUInt32LE(4);
+  if (WITHOUT_REPLY.includes(opcode)) return;
+  const reply = serve(files, opcode, request.readUInt32LE(16), request.subarray(40));
+  const [parts, error] = typeof reply === 'number' ? [[], reply] : [reply, 0];
+  const bytes = parts.reduce((sum, part) => sum + part.length, 16);
+  const header = struct(16, [0, bytes], [4, -error]);
+  request.copy(header, 8, 8, 16);
+  writevSync(FUSE, [header, ...parts]);
 }
 
 /**

@@ -19,4 +19,5 @@ serveFiles({
     return true;
   },
   flush: (file) => disks.flush(file),
+  isStalled: (file) => disks.isStalled(file),
 });

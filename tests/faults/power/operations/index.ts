@@ -2,6 +2,7 @@ import { BACKUP_OPERATIONS } from './backups.js';
 import { CLUSTER_OPERATIONS } from './cluster.js';
 import { MEMBER_OPERATIONS } from './member.js';
 import type { Operations } from './operation.js';
+import { STALL_OPERATIONS } from './stalls.js';
 import { TOOL_OPERATIONS } from './tools.js';
 
 export const OPERATIONS: Operations = {
@@ -9,4 +10,5 @@ export const OPERATIONS: Operations = {
   ...TOOL_OPERATIONS,
   ...BACKUP_OPERATIONS,
   ...CLUSTER_OPERATIONS,
+  ...STALL_OPERATIONS,
 };

@@ -5,6 +5,8 @@ export interface Operation {
   readonly cluster?: 'first' | 'all';
   /** For a single member. Default: 1. */
   readonly disks?: number;
+  /** Whether the log of member 0 has a disk of its own. By default the seed decides. */
+  readonly hasLogDisk?: boolean;
   /** The log is compacted all the time, so that a start depends on the database. */
   readonly hasShortLog?: boolean;
   readonly needsEtcd?: boolean;
