@@ -82,7 +82,7 @@ groups:
           severity: critical
         annotations:
           summary: The disk of {{ $labels.instance }} has been stalled for {{ $value | humanizeDuration }}.
-          description: The cluster has one replica less, so do not stop another member. Check the volume, and look for I/O errors in the kernel log.
+          description: The cluster has one replica less, so do not stop another member. Check whether the volume is full, and look for I/O errors in the kernel log.
           runbook: See "A disk is stalled" in Quoin's operating manual.
       - alert: QuoinSlowApply
         expr: rate(etcd_server_slow_apply_total[5m]) > 0.1

@@ -159,11 +159,12 @@ export class MemberWiring {
   }
 
   #newStalledLeader({ electionMs }: MemberOptions, parts: MemberParts): StalledLeader {
+    // A copy that is merely slow also delays the other syncs, for a second or two.
+    const isCopyStuck = (): boolean =>
+      this.maintenance.defragmenter.holdsWrites &&
+      Math.max(this.stalls.logMs, this.stalls.backendMs) >= requestTimeoutFor(electionMs) / 2;
     const isBlocked = (): boolean =>
-      this.applier.waitsForLog ||
-      this.writer.isDiskFull ||
-      this.snapshots.isWaiting ||
-      this.maintenance.defragmenter.holdsWrites;
+      this.applier.waitsForLog || this.writer.isDiskFull || this.snapshots.isWaiting || isCopyStuck();
     return new StalledLeader(electionMs, { ...parts, ...this, isBlocked });
   }
 
