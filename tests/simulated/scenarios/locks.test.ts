@@ -137,6 +137,7 @@ for (const method of ['Unlock', 'Resign']) {
     first.cancel();
     await send(leader, release);
     await send(leader, campaign(1n));
+    network.send = pass;
     pass(delayed[0]!);
     await cluster.sleep(200);
     assert.equal(await leader.client.get('n/1'), '');

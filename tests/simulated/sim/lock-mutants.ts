@@ -44,7 +44,7 @@ export const LOCK_MUTANTS: readonly ClusterMutant[] = [
     '',
   ),
   scripted('a late Unlock deletes a newer key', 'lock', 'compare: [isKnown]', 'compare: []'),
-  mutant(
+  scripted(
     'an Unlock is repeated for a newer key after its client has left',
     'lock',
     'else if (!call.finished)',
