@@ -23,9 +23,8 @@ export const BACKUP_MUTANTS: readonly ClusterMutant[] = [
     patch('read/origin', 'if (used === undefined)', 'if (true)'),
   ),
   // Each history has its own timeline.
-  mutant(
+  scripted(
     'links are not compared',
-    1,
     patch('format/link', 'contradicts = (a, b) =>', 'contradicts = (a, b) => false &&'),
   ),
   mutant(
