@@ -15,7 +15,8 @@ const skip = process.platform !== 'linux' && 'needs /proc';
 async function operationsOf(root: string, work: () => Promise<unknown>): Promise<string[]> {
   const seen: string[] = [];
   await observing(({ kind, path, to }) => seen.push(`${kind} ${relative(root, to ?? path) || '.'}`), work);
-  return seen;
+  // lmdb's lock file is in shared memory.
+  return seen.filter((each) => !each.includes('/dev/shm/'));
 }
 
 test(
