@@ -16,6 +16,7 @@ const UNBEGUN: readonly ErrorReason[] = [
   'NOT_FOR_LEARNER',
   'TOO_MANY_REQUESTS',
   'AUTH_OLD_REVISION',
+  'DISK_STALLED',
 ];
 
 /** The server does not know what becomes of the request. */
