@@ -127,7 +127,6 @@ export function testSnapshotInstall(formats: FollowerFormats): void {
     };
     const writer = late.network.receiver!.beginSnapshot(message)!;
     assert.ok(writer !== undefined);
-    assert.equal(late.network.receiver!.beginSnapshot(message), undefined, 'one at a time');
     for (const chunk of chunks) await late.finish(writer.write(chunk));
     await late.feed(NEW);
     await late.finish(writer.finish());
@@ -141,26 +140,31 @@ export function testSnapshotInstall(formats: FollowerFormats): void {
     await late.close();
   });
 
-  test('a snapshot from a new leader aborts the transfer from the old one', async () => {
-    const source = await openSource(formats);
-    const chunks = await source.chunks();
-    const follower = await openFollower(formats, 7);
-    const message = follower.messageAbout(source);
-    const { receiver } = follower.network;
-    const old = receiver!.beginSnapshot(message)!;
-    await follower.finish(old.write(chunks[0]!.subarray(0, 10)));
-    assert.equal(receiver!.beginSnapshot(message), undefined);
-    await follower.finish(old.write(chunks[0]!.subarray(10, 20)));
-    const newer = { ...message, term: message.term + 1 };
-    assert.equal(receiver!.beginSnapshot(newer), undefined);
-    await assert.rejects(old.write(chunks[0]!.subarray(20)), /aborted/);
-    let taken = false;
-    await follower.until(() => {
-      if (!taken) taken = receiver!.beginSnapshot(newer) !== undefined;
-      return taken;
+  for (const [sender, termsLater] of [
+    ['a new leader', 1],
+    ['the same leader', 0],
+  ] as const) {
+    test(`another snapshot from ${sender} aborts the transfer in progress`, async () => {
+      const source = await openSource(formats);
+      const chunks = await source.chunks();
+      const follower = await openFollower(formats, 7);
+      const message = follower.messageAbout(source);
+      const { receiver } = follower.network;
+      const old = receiver!.beginSnapshot(message)!;
+      await follower.finish(old.write(chunks[0]!.subarray(0, 10)));
+      assert.equal(receiver!.beginSnapshot({ ...message, term: message.term - 1 }), undefined);
+      await follower.finish(old.write(chunks[0]!.subarray(10, 20)));
+      const newer = { ...message, term: message.term + termsLater };
+      assert.equal(receiver!.beginSnapshot(newer), undefined);
+      await assert.rejects(old.write(chunks[0]!.subarray(20)), /aborted/);
+      let taken = false;
+      await follower.until(() => {
+        if (!taken) taken = receiver!.beginSnapshot(newer) !== undefined;
+        return taken;
+      });
+      await follower.close();
     });
-    await follower.close();
-  });
+  }
 
   test('a stop aborts a transfer in progress', async () => {
     const source = await openSource(formats);

@@ -68,8 +68,8 @@ export class SnapshotReceiver {
   begin(message: SnapshotMessage): SnapshotWriter | undefined {
     if (this.#stopped || this.#state !== undefined) return undefined;
     if (this.#intake !== undefined) {
-      // A new leader should not wait for a transfer from an old one, which may never finish. It will retry.
-      if (message.term > this.#intakeTerm) this.#intake.abort();
+      // A leader sends one snapshot at a time, so the earlier one is dead, even if its connection looks open. The sender will retry.
+      if (message.term >= this.#intakeTerm) this.#intake.abort();
       return undefined;
     }
     const { snapshot } = message;
