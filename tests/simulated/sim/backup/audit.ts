@@ -138,7 +138,7 @@ export class Auditor {
     for (const [state, id] of this.#promised) {
       if (restorable.has(state)) continue;
       this.#promised.delete(state);
-      if (this.#hasExpired(state) || this.#world.exempts('expired branch', this.#isOldBranch(state)))
+      if (this.#hasExpired(state) || this.#world.exempts('expired branch', this.#isOldBranch(state, id)))
         continue;
       demand(
         this.#mixed.has(id),
@@ -153,11 +153,16 @@ export class Auditor {
     return this.#listed.find(({ id }) => id === timeline.id)!.summary;
   }
 
-  /** A member that has listed past an entry does not see a stalled segment arrive there, and expires it with its own. */
-  #isOldBranch(state: State): boolean {
+  /**
+   * A member that has listed past an entry does not see a stalled segment arrive there, and stays in the timeline. The
+   * branch then expires with that member's own segments, or is no longer listed after a gap.
+   */
+  #isOldBranch(state: State, id: string): boolean {
     const { bucket, plan, now } = this.#world;
     const { retentionMs } = plan.settings;
-    const isOld = retentionMs > 0 && state.at < now - retentionMs;
+    const spans = this.#listed.find((each) => each.id === id)?.spans ?? [];
+    const isBeforeGap = spans.slice(1).some(({ first }) => first > state.revision);
+    const isOld = isBeforeGap || (retentionMs > 0 && state.at < now - retentionMs);
     return isOld && this.#branched.has(state) && bucket.counts.stalledRequests > 0;
   }
 
