@@ -242,7 +242,8 @@ export class Incidents {
       const history = new History(
         `${name}-${model.histories.length}`,
         'restored',
-        parent.has(state) ? parent : state.owner,
+        // The archive does not know a cluster that has never written to it.
+        parent.has(state) && parent.beganAt <= world.now ? parent : state.owner,
       );
       model.found(history, seedling.newRevision, state, world.now);
       const cluster = this.#newCluster(history, size, seedling.token);
