@@ -14,6 +14,7 @@ async function open(disk = new MemoryDisk(), identity = IDS, committed = 3) {
   const sha1 = (bytes) => createHash('sha1').update(bytes).digest();
   const incarnation = await Incarnation.load({
     disk,
+    clock: { setTimer: () => ({ cancel() {} }) },
     memberDir: 'member',
     sha1,
     sink: { log() {} },
@@ -77,4 +78,15 @@ test('a member without a history refuses the one that has contradicted it, also 
   await incarnation.settled();
   const again = (await open(disk)).incarnation;
   assert.deepEqual([again.differsFrom('ff'), again.differsFrom('ee')], [true, false]);
+});
+
+test('a history that could not be saved is saved when the member closes', async () => {
+  const { disk, incarnation } = await open();
+  disk.rename = () => Promise.reject(new Error('no space left on device'));
+  incarnation.notePublication(entry(5, 1), true, 1);
+  await incarnation.settled();
+  delete disk.rename;
+  assert.equal((await open(disk)).incarnation.id, undefined);
+  await incarnation.close();
+  assert.equal((await open(disk)).incarnation.id, incarnation.id);
 });

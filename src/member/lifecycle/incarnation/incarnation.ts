@@ -193,9 +193,10 @@ export class Incarnation implements MemberIncarnation {
     return this.#writing;
   }
 
+  /** Retries a failed write once more, because the next opening knows only the file. */
   close(): Promise<void> {
     this.#isClosed = true;
-    this.#retry?.cancel();
+    if (this.#retry !== undefined) this.#saveAgain();
     return this.settled();
   }
 
@@ -226,9 +227,13 @@ export class Incarnation implements MemberIncarnation {
       });
       this.#retry?.cancel();
       if (this.#isClosed) return;
-      this.#retry = clock.setTimer(INCARNATION_SAVE_PAUSE_MS, () => {
-        if (this.#record !== undefined) this.#saveSoon({});
-      });
+      this.#retry = clock.setTimer(INCARNATION_SAVE_PAUSE_MS, () => this.#saveAgain());
     });
+  }
+
+  #saveAgain(): void {
+    this.#retry?.cancel();
+    this.#retry = undefined;
+    if (this.#record !== undefined) this.#saveSoon({});
   }
 }
