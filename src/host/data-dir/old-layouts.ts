@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { bytesText, type LogSink } from '../../base/platform/index.js';
 import { DamageError, EMPTY_BYTES, MalformedError } from '../../base/stdx/index.js';
 import { lastRevision } from '../../member/lifecycle/index.js';
@@ -33,31 +33,42 @@ const LEFTOVER = /^(db(\.staged|\.copy)?-lock|db\.copy|index(\.new)?|received|ad
 
 /** The file that holds the database until {@link settleLayout} has run. Changes nothing. Rejects with DataDirError if two differ. */
 export async function findDatabase(folders: Folders): Promise<string> {
-  const found: string[] = [];
-  for (const old of oldNamesOf(folders)) if (await isDatabase(old, folders)) found.push(old);
-  return found[0] ?? folders.backendPath;
+  let found = folders.backendPath;
+  for (const old of oldNamesOf(folders).reverse())
+    if (isFile(old, folders) && (await supersedes(old, found, folders))) found = old;
+  return found;
 }
 
 const isFile = (old: string, folders: Folders): boolean => fs.existsSync(old) && !isOldName(old, folders);
 
-async function isDatabase(old: string, folders: Folders): Promise<boolean> {
-  const path = folders.backendPath;
-  if (!isFile(old, folders) || isUnbegun(old)) return false;
-  if (!fs.existsSync(path) || isBoltFile(path) || areEqual(old, path)) return true;
+async function supersedes(old: string, other: string, folders: Folders): Promise<boolean> {
+  if (isUnbegun(old)) return false;
+  if (!fs.existsSync(other) || isBoltFile(other) || (await areEqual(old, other))) return true;
   const log = await recoverWal(new NodeDisk(), folders.walDir, NODE_CRC32).catch(() => undefined);
-  if (isReplaced(old, path, log?.replay)) return true;
-  // An interrupted repair leaves a database that has at most the member's identity.
+  if (isReplaced(old, other, log?.replay)) return true;
+  // An interrupted repair leaves a database that has at most the member's identity, which counts as empty.
   if (read(old, (records) => !readStatePoint(records)?.index && lastRevision(records) === 0))
-    return isUnbegun(path);
-  throw refusalOf(old, folders, log?.replay);
+    return isUnbegun(other);
+  throw refusalOf(old, other, folders, log?.replay);
 }
 
 /** The caller holds the lock. After a crash at any step, the old path still leads to the data, and the call can be repeated. */
 export async function settleLayout(folders: Folders, log?: LogSink): Promise<void> {
   // A refusal must come before the first change.
-  await findDatabase(folders);
-  for (const old of oldNamesOf(folders)) await settleName(old, folders, log);
+  const found = await findDatabase(folders);
   const { backendPath: path, walDir } = folders;
+  const snapDir = dirname(path);
+  await clearEtcdDatabase(path, log);
+  files.makeFolder(snapDir);
+  if (!isPresent(join(snapDir, NOTE_NAME))) files.writeSmallFile(join(snapDir, NOTE_NAME), NOTE);
+  if (found !== path) {
+    await placeDatabase(found, path);
+    // The index image describes the file beside it.
+    fs.rmSync(join(snapDir, 'index'), { force: true });
+    await moveBeside(path, found, 'index');
+    log?.log('info', 'moved the database', { from: found, to: path });
+  }
+  for (const old of oldNamesOf(folders)) await retireName(old, folders, log);
   const preserved = preservedIn(homeOf(path)).filter(isPresent);
   const link = preserved.find((file) => !fs.existsSync(file));
   if (link !== undefined && fs.existsSync(path) && files.filesIn(walDir, files.SEGMENT_FILE).length === 0) {
@@ -66,9 +77,9 @@ export async function settleLayout(folders: Folders, log?: LogSink): Promise<voi
     });
   }
   // Preserved databases and the drafts of a restore belong on the database's disk. Releases up to 0.8 look in only one place.
-  const home = join(dirname(path), DATABASE_DIR_IN_SNAP);
+  const home = join(snapDir, DATABASE_DIR_IN_SNAP);
   const isTaken = [home, restoreFolder(folders), standbyFolder(folders), ...preserved].some(isPresent);
-  if (isTaken || !isOnOwnDisk(dirname(path))) return;
+  if (isTaken || !isOnOwnDisk(snapDir)) return;
   fs.rmSync(`${home}.tmp`, { recursive: true, force: true });
   files.makeFolder(`${home}.tmp`);
   if (fs.existsSync(path)) replaceByOldName(join(`${home}.tmp`, 'db'), folders);
@@ -78,34 +89,30 @@ export async function settleLayout(folders: Folders, log?: LogSink): Promise<voi
 const preservedIn = (home: string): string[] =>
   files.filesIn(join(home, 'copies'), /./).map((copy) => join(copy, 'db'));
 
-async function settleName(old: string, folders: Folders, log: LogSink | undefined): Promise<void> {
+/** Leaves only a link at an old path. */
+async function retireName(old: string, folders: Folders, log: LogSink | undefined): Promise<void> {
   const path = folders.backendPath;
-  const snapDir = dirname(path);
-  const isOld = await isDatabase(old, folders);
-  clearEtcdDatabase(path, log);
-  files.makeFolder(snapDir);
-  if (!isPresent(join(snapDir, NOTE_NAME))) files.writeSmallFile(join(snapDir, NOTE_NAME), NOTE);
-  if (isOld) placeDatabase(old, path);
-  else if (isLinkTo(path, old)) {
+  if (isLinkTo(path, old)) {
     if (isOldName(old, folders)) log?.log('warn', MAY_BE_HIDDEN, { path });
     fs.rmSync(path);
   }
-  // The index image describes the file beside it.
-  if (isOld) fs.rmSync(join(snapDir, 'index'), { force: true });
-  for (const from of files.filesIn(dirname(old), isOld ? /^(db\.staged|index)$/ : /^db\.staged$/))
-    files.moveOver({ from, to: join(snapDir, basename(from)) });
+  await moveBeside(path, old, 'db.staged');
   for (const file of [...files.filesIn(dirname(old), LEFTOVER), `${path}.tmp`])
     fs.rmSync(file, { force: true });
   if (isFile(old, folders)) replaceByOldName(old, folders);
-  if (isOld) log?.log('info', 'moved the database', { from: old, to: path });
+}
+
+async function moveBeside(path: string, old: string, name: string): Promise<void> {
+  const from = join(dirname(old), name);
+  if (isPresent(from)) await files.moveOver({ from, to: join(dirname(path), name) });
 }
 
 /** etcd creates an empty database before it finds that it cannot read the log. */
-function clearEtcdDatabase(path: string, log: LogSink | undefined): void {
+async function clearEtcdDatabase(path: string, log: LogSink | undefined): Promise<void> {
   if (!isBoltFile(path)) return;
   if (holdsRecords(path)) {
     const to = files.unusedPath(`${path}.unused`);
-    files.moveFile({ from: path, to });
+    await files.moveFile({ from: path, to });
     log?.log('warn', "set aside a database of etcd that lay beside Quoin's log", { path: to });
   } else {
     fs.rmSync(path);
@@ -114,10 +121,10 @@ function clearEtcdDatabase(path: string, log: LogSink | undefined): void {
 }
 
 /** Gives `path` the content of `old`, which stays. */
-function placeDatabase(old: string, path: string): void {
+async function placeDatabase(old: string, path: string): Promise<void> {
   const draft = `${path}.tmp`;
   fs.rmSync(draft, { force: true });
-  if (fs.lstatSync(path, { throwIfNoEntry: false })?.isFile() === true && areEqual(old, path)) {
+  if (fs.lstatSync(path, { throwIfNoEntry: false })?.isFile() === true && (await areEqual(old, path))) {
     syncTree(path);
     return syncDirOf(path);
   }
@@ -151,8 +158,8 @@ function isReplaced(old: string, path: string, log: Replay | undefined): boolean
 }
 
 /** A defragmentation changes the bytes, but not the records, which include the applied index. */
-function areEqual(one: string, other: string): boolean {
-  if (files.haveSameBytes(one, other)) return true;
+async function areEqual(one: string, other: string): Promise<boolean> {
+  if (await files.haveSameBytes(one, other)) return true;
   const digest = read(one, digestOf);
   return digest !== undefined && digest === read(other, digestOf);
 }
@@ -182,7 +189,12 @@ function read<T>(path: string, use: (records: BackendReader) => T): T | undefine
   }
 }
 
-function refusalOf(old: string, { backendPath: path, walDir }: Folders, log?: Replay): DataDirError {
+function refusalOf(
+  old: string,
+  other: string,
+  { backendPath: path, walDir }: Folders,
+  log?: Replay,
+): DataDirError {
   const describe = (file: string): string => {
     const { size, mtime } = fs.statSync(file);
     const state = read(file, (records) => {
@@ -199,11 +211,11 @@ function refusalOf(old: string, { backendPath: path, walDir }: Folders, log?: Re
   const hint = isIgnored
     ? 'usually the second, because no release has used the first beside member/snap/quoin'
     : 'the first if an earlier release last ran here or the whole directory was copied, and the second if only member/snap and member/wal were restored';
-  const choice = (used: string, other: string): string =>
-    `To use ${used}, run: mv ${quoted(other)} ${quoted(files.unusedPath(`${path}.unused`))}`;
+  const choice = (used: string, unused: string): string =>
+    `To use ${used}, run: mv ${quoted(unused)} ${quoted(files.unusedPath(`${path}.unused`))}`;
   return new DataDirError(
-    `there are two different database files, and nothing was changed. ${describe(old)} ${describe(path)} The log in ${walDir} ${fit}. ` +
+    `there are two different database files, and nothing was changed. ${describe(old)} ${describe(other)} The log in ${walDir} ${fit}. ` +
       `Use the file that came with the log: ${hint}. ` +
-      `${choice(old, path)} . ${choice(path, old)}`,
+      `${choice(old, other)} . ${choice(other, old)}`,
   );
 }

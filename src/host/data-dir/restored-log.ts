@@ -20,7 +20,7 @@ export async function installRestored(
   { metadata, founders }: FirstStart,
 ): Promise<void> {
   const { walDir, backendPath } = folders;
-  if (existsSync(draftPath)) moveOver({ from: draftPath, to: backendPath });
+  if (existsSync(draftPath)) await moveOver({ from: draftPath, to: backendPath });
   addOldNames(folders);
   const salt = randomSalt(systemRandom);
   await stampDatabase(backendPath, metadata, stampOfNewLog(salt));

@@ -62,14 +62,14 @@ function reasonIn({ memberDir }: Folders): string {
 }
 
 /** Release 0.3 writes a mark, and moves the files when it next opens them. */
-export function finishOldSetAside(folders: Folders): void {
+export async function finishOldSetAside(folders: Folders): Promise<void> {
   const mark = join(folders.memberDir, MARK);
   if (!isPresent(mark)) return;
-  const move = (from: string, name: string): void => {
+  const move = (from: string, name: string): Promise<void> => {
     const folder = join(homeOfFile(folders, from), OLD_SET_ASIDE);
     makeFolder(folder);
-    moveFile({ from, to: unusedPath(join(folder, name)) });
+    return moveFile({ from, to: unusedPath(join(folder, name)) });
   };
-  for (const file of dataFilesOf(folders)) move(file, basename(file));
-  move(mark, REASON);
+  for (const file of dataFilesOf(folders)) await move(file, basename(file));
+  await move(mark, REASON);
 }
