@@ -6,7 +6,6 @@ import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
 import { EMPTY_BYTES } from '../../../base/stdx/index.js';
 import type { FirstStart } from '../../../member/lifecycle/index.js';
 import type { DataDir } from '../../../store/storage/index.js';
-import { NodeDisk } from '../../node/fs/disk.js';
 import { openDatabase } from '../database.js';
 import { installState } from './install.js';
 
@@ -22,10 +21,10 @@ test('an installation that is repeated raises the revision only once', async () 
   const start: FirstStart = { metadata: { clusterId: 2n, memberId: 1n }, founders: [founder], remotes: [] };
   await (await openDatabase(replica)).close();
   // Without its folder, the first attempt ends just before the database moves.
-  await assert.rejects(installState(new NodeDisk(), folders, replica, origin, start), /ENOENT/);
+  await assert.rejects(installState(folders, replica, origin, start), /ENOENT/);
   mkdirSync(folders.walDir, { recursive: true });
   mkdirSync(join(memberDir, 'snap'));
-  await installState(new NodeDisk(), folders, replica, origin, start);
+  await installState(folders, replica, origin, start);
   const backend = await openDatabase(folders.backendPath);
   let records = 0;
   backend.scan('key', EMPTY_BYTES, undefined, () => ++records > 0);

@@ -1,6 +1,5 @@
 /** Makes a replayed state the data of a member of a new cluster. */
 import { existsSync } from 'node:fs';
-import type { Disk } from '../../../base/platform/index.js';
 import type { Origin } from '../../../member/backup/index.js';
 import type { FirstStart } from '../../../member/lifecycle/index.js';
 import { isRaisedTo, raiseRevision, writeAgreement, writeMembership } from '../../../store/formats/index.js';
@@ -14,7 +13,6 @@ import { installRestored } from '../restored-log.js';
  * created last. Until then the call can be repeated after a crash.
  */
 export async function installState(
-  disk: Disk,
   folders: DataDir,
   databasePath: string,
   origin: Origin,
@@ -37,5 +35,5 @@ export async function installState(
     }
   }
   await new FileLocalState(folders.memberDir).saveLineage({ parent: { timeline, revision, flags } });
-  await installRestored(disk, folders, databasePath, start);
+  await installRestored(folders, databasePath, start);
 }

@@ -207,13 +207,7 @@ class ArchiveSource implements Source {
     const replica = await replayTo(parts, summary, { kind: 'index', index: origin.index });
     await replica.settle();
     await replica.backend.close();
-    await installState(
-      storage.disk,
-      storage.folders,
-      join(workspace.path, replica.name, 'db'),
-      origin,
-      start,
-    );
+    await installState(storage.folders, join(workspace.path, replica.name, 'db'), origin, start);
     log.log('info', 'restored from the archive', {
       restored: pointText(replica.point),
       'new-revision': origin.newRevision,

@@ -53,7 +53,7 @@ export async function checkSnapshotFile(path: string, { restore, backup }: Serve
 /** Builds the database in the restore directory, which must exist. The log is created last. */
 export async function installSnapshotFile(
   path: string,
-  { disk, folders }: MemberStorage,
+  { folders }: MemberStorage,
   start: FirstStart,
 ): Promise<number> {
   const databasePath = join(restoreFolder(folders), 'db');
@@ -68,6 +68,6 @@ export async function installSnapshotFile(
   } finally {
     source.close();
   }
-  await installRestored(disk, folders, databasePath, start);
+  await installRestored(folders, databasePath, start);
   return revision;
 }

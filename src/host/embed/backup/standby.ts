@@ -72,7 +72,7 @@ export interface StandbyParts {
 /** Resolves when the standby has been promoted, or closed. */
 export async function runStandby(parts: StandbyParts): Promise<void> {
   const { config, restore, storage, log, closing } = parts;
-  const { folders, disk } = storage;
+  const { folders } = storage;
   const path = standbyFolder(folders);
   // Mistakes in the settings must show now, and not in the emergency.
   await foundingFrom(config, undefined, log);
@@ -94,13 +94,7 @@ export async function runStandby(parts: StandbyParts): Promise<void> {
   }
   if (note?.origin === undefined || closing.hasBegun) return;
   const { origin } = note;
-  await installState(
-    disk,
-    folders,
-    join(path, note.name, 'db'),
-    origin,
-    await foundingFrom(config, origin, log),
-  );
+  await installState(folders, join(path, note.name, 'db'), origin, await foundingFrom(config, origin, log));
   rmSync(path, { recursive: true, force: true });
   log.log('info', 'promoted the standby', {
     revision: origin.revision,

@@ -6,7 +6,6 @@ import { restoreDrafts, restoreFolder } from '../../../host/data-dir/backup/fold
 import { installState } from '../../../host/data-dir/backup/install.js';
 import { removeTree, withCleanUp } from '../../../host/node/backup/clean-up.js';
 import { NodeWorkspace } from '../../../host/node/backup/workspace.js';
-import { NodeDisk } from '../../../host/node/fs/disk.js';
 import {
   choose,
   isRecent,
@@ -172,7 +171,7 @@ function toDataDir(folders: DataDir, flags: RestoreFlags, replay: Replay, call: 
     await replica.backend.close();
     const initialClusterToken = tokenFor(flags.initialClusterToken, origin);
     const start = await newCluster({ ...flags, initialClusterToken }, call.log);
-    await installState(new NodeDisk(), folders, join(workspace.path, replica.name, 'db'), origin, start);
+    await installState(folders, join(workspace.path, replica.name, 'db'), origin, start);
     return { replica, origin };
   });
 }

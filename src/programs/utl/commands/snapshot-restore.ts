@@ -12,7 +12,6 @@ import { restoreFolder } from '../../../host/data-dir/backup/folders.js';
 import { type Database, openDatabase } from '../../../host/data-dir/database.js';
 import { installRestored } from '../../../host/data-dir/restored-log.js';
 import { systemClock } from '../../../host/node/clock.js';
-import { NodeDisk } from '../../../host/node/fs/disk.js';
 import { resolveHost } from '../../../host/node/net/host-resolver.js';
 import { systemRandom } from '../../../host/node/random.js';
 import { BootstrapError, type FirstStart, firstStart } from '../../../member/lifecycle/index.js';
@@ -199,7 +198,7 @@ async function fillDataDir(
   } finally {
     await backend.close();
   }
-  await installRestored(new NodeDisk(), folders, backend.path, start);
+  await installRestored(folders, backend.path, start);
 }
 
 function noteImported(imported: Imported, { bumpRevision }: RestoreFlags, log: LogSink): void {

@@ -65,7 +65,7 @@ export class LogTrail {
   isForeignTo(database: StampedState, markerIndex: number, lastIndex: number): boolean {
     const { stamp, index, term } = database;
     if (stamp === undefined || index < Math.max(1, markerIndex) || index > lastIndex) return false;
-    // After `truncate-log --no-log`, a database has two stamps until its next commit.
+    // After `truncate-log`, a database has two stamps until its next commit.
     for (const reader = new ByteReader(stamp); !reader.done; )
       if (!this.#contradicts(reader, index, term, markerIndex)) return false;
     return true;
