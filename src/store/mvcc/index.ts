@@ -61,7 +61,7 @@ export {
 export type { Scrub } from './scrub.js';
 export type { CompactStatus } from './store.js';
 export { Store } from './store.js';
-export { readCompactedRevision, StoreBuilder } from './store-builder.js';
+export { StoreBuilder } from './store-builder.js';
 export { StoreCounters } from './store-counters.js';
 export type { StoreOptions } from './store-options.js';
 export { revisionHash, Tally } from './tally.js';

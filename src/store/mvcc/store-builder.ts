@@ -225,10 +225,6 @@ export class StoreBuilder {
   }
 }
 
-/** The revision of the last compaction that has begun in a backend, or -1. */
-export const readCompactedRevision = (meta: BackendReader): number =>
-  metaRevision(meta, SCHEDULED_COMPACT_KEY);
-
 function metaRevision(meta: BackendReader, name: Uint8Array): number {
   const value = meta.get('meta', name);
   if (value === undefined) return -1;

@@ -199,7 +199,7 @@ describe('an inspection', () => {
     assert.deepEqual([contents, blockers, etcd?.warnings, site.names()], ['etcd', [], [], before]);
     await site.takeOver();
     const made = [
-      etcd!.databasePath,
+      site.layout.backendPath,
       ...namesIn(site.layout.walDir).map((name) => join(site.layout.walDir, name)),
     ];
     assert.equal(etcd!.space.length, 1);

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { BoltFile, CorruptBoltError } from '../../../store/bolt/index.js';
 import { isEtcdLogFile } from '../../../store/formats/index.js';
 import { FileBoltSource } from '../../node/fs/bolt-source.js';
+import { filesIn, MARK_FILE } from '../copies/files.js';
 import {
   DATABASE_DIR_IN_SNAP,
   isOwnDatabase,
@@ -32,7 +33,7 @@ export function contentsOf(layout: Layout): Contents {
   const names = namesIn(layout.walDir);
   const hasEtcdLog = names.some(isEtcdLogFile);
   if (names.some(isQuoinLogFile)) return hasEtcdLog ? 'both' : 'quoin';
-  return hasEtcdLog || holdsRecords(join(layout.snapDir, 'db')) ? 'etcd' : 'none';
+  return hasEtcdLog || holdsRecords(layout.backendPath) ? 'etcd' : 'none';
 }
 
 /** Quoin 0.2 committed an in-place migration by renaming `member`. */
@@ -50,17 +51,15 @@ export const FILES = {
   quoinDatabase: /^(db(\.staged|\.copy)?(-lock)?|index(\.new)?|received)$/,
 } as const;
 
-export function filesIn(dir: string, pattern: RegExp): string[] {
-  return namesIn(dir)
-    .filter((name) => pattern.test(name))
-    .map((name) => join(dir, name));
-}
-
-/** Quoin's database files in the layout of any release, except for `member/snap/db`, which is also etcd's name. */
-export function databaseFilesOf({ memberDir, snapDir }: Layout): string[] {
-  return [memberDir, join(snapDir, DATABASE_DIR_IN_SNAP), snapDir]
+/**
+ * Quoin's files in the layout of any release, except for the log and `member/snap/db`, which is also etcd's name. The marks
+ * are among them, because etcd may begin a new cluster incarnation without changing them.
+ */
+export function sideFilesOf({ memberDir, snapDir, backendPath }: Layout): string[] {
+  const databaseFiles = [memberDir, join(snapDir, DATABASE_DIR_IN_SNAP), snapDir]
     .flatMap((dir) => filesIn(dir, FILES.quoinDatabase))
-    .filter((file) => file !== join(snapDir, 'db'));
+    .filter((file) => file !== backendPath);
+  return [...databaseFiles, ...filesIn(memberDir, MARK_FILE)];
 }
 
 /** False if etcd's database is missing or has no record. A damaged one may have had some. */

@@ -35,10 +35,10 @@ export interface EtcdFiles extends Parts {
 }
 
 /** Throws DataDirError if the log or the database is missing. */
-export function requireBothParts({ dataDir, snapDir, walDir }: Layout): void {
+export function requireBothParts({ dataDir, backendPath, walDir }: Layout): void {
   const missing = (place: string, advice = ''): DataDirError =>
     new DataDirError(`${dataDir} holds only part of etcd's data: nothing was found in ${place}${advice}`);
-  if (!existsSync(join(snapDir, 'db'))) throw missing(join(snapDir, 'db'));
+  if (!existsSync(backendPath)) throw missing(backendPath);
   if (!namesIn(walDir).some(isEtcdLogFile)) throw missing(walDir, '; pass the --wal-dir that etcd used');
 }
 

@@ -3,7 +3,6 @@
  * nothing.
  */
 import { statfsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
 import { DiskError } from '../../../base/platform/index.js';
 import { MalformedError } from '../../../base/stdx/index.js';
 import { CorruptBoltError } from '../../../store/bolt/index.js';
@@ -24,7 +23,6 @@ export interface SpaceNeed {
 
 /** What the migration of intact files would do. */
 export interface Outlook {
-  readonly databasePath: string;
   /** The size of etcd's database. */
   readonly databaseBytes: number;
   readonly warnings: readonly string[];
@@ -123,7 +121,6 @@ export function outlookOf(layout: Layout, { source, etcdLog, taken }: EtcdFiles)
   const v2Keys = v2KeysOf(etcdLog);
   const v2Warning = `Quoin has no v2 API: ${v2Keys} v2 keys are not taken over, and remain only in etcd's old files`;
   return {
-    databasePath: join(snapDir, 'db'),
     databaseBytes: source.sizeBytes,
     warnings: v2Keys > 0 ? [v2Warning] : [],
     space: byFileSystem(needs),

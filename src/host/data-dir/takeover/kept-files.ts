@@ -5,9 +5,10 @@
  */
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { makeFolder, writeSmallFile } from '../copies/files.js';
 import { isOnOwnDisk } from './contents.js';
 import { isPresent, type Layout, namesIn } from './layout.js';
-import { makeDir, type Step, writeFile } from './switch.js';
+import type { Step } from './switch.js';
 
 export type KeptName = 'etcd' | 'quoin.old';
 
@@ -29,18 +30,18 @@ export function stepsToKeep(layout: Layout, name: KeptName, files: readonly stri
 function makePlace(layout: Layout, name: KeptName, dir: string): string {
   const parent = dirname(dir);
   const isInner = parent === layout.memberDir || parent === layout.snapDir;
-  if (!isInner || isOnOwnDisk(dir)) return makeNoted(layout, name, dir);
-  const place = join(makeNoted(layout, name, parent), basename(dir));
-  makeDir(place);
+  if (!isInner || isOnOwnDisk(dir)) return makeNoted(name, dir);
+  const place = join(makeNoted(name, parent), basename(dir));
+  makeFolder(place);
   return place;
 }
 
-function makeNoted(_layout: Layout, name: KeptName, parent: string): string {
+function makeNoted(name: KeptName, parent: string): string {
   for (let number = 1; ; number++) {
     const dir = join(parent, number === 1 ? name : `${name}.${number}`);
     if (isPresent(dir) && !isOurs(dir)) continue;
-    makeDir(dir);
-    writeFile(join(dir, NOTE_NAME), NOTE);
+    makeFolder(dir);
+    writeSmallFile(join(dir, NOTE_NAME), NOTE);
     return dir;
   }
 }

@@ -20,7 +20,7 @@ export function settleOldTakeover(layout: Layout): void {
     for (const path of paths.filter(isPresent)) rmSync(path, { recursive: true });
     return;
   }
-  if (holdsRecords(join(snapDir, 'db'))) {
+  if (holdsRecords(layout.backendPath)) {
     throw new DataDirError(
       `etcd was started on ${dataDir} during an unfinished in-place migration and has written to ${snapDir}; ` +
         'replace this member, or move away the files that etcd has created since',

@@ -12,8 +12,8 @@
 import * as fs from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { DataDirError } from '../../../store/storage/index.js';
-import { adopt, writeOwnedFile } from '../../node/fs/owner.js';
 import { publish, syncDirOf } from '../../node/fs/publish.js';
+import { makeFolder, writeSmallFile } from '../copies/files.js';
 import {
   DATABASE_DIR_IN_SNAP,
   DRAFT_NAME,
@@ -50,8 +50,8 @@ export function decideSwitch(layout: Layout, steps: readonly Step[]): void {
   };
   const plan = steps.map(({ action, from, to }): StoredStep => [action, store(from), store(to)]);
   const draft = join(layout.walDir, DRAFT_NAME);
-  makeDir(draft);
-  writeFile(join(draft, PLAN_NAME), JSON.stringify(plan));
+  makeFolder(draft);
+  writeSmallFile(join(draft, PLAN_NAME), JSON.stringify(plan));
   syncDirsOf(steps);
   publish(draft, join(layout.walDir, SWITCH_NAME));
 }
@@ -118,17 +118,4 @@ export function removeIfEmpty(dir: string): void {
 function syncDirsOf(steps: readonly Step[]): void {
   const byDir = new Map(steps.flatMap(({ from, to }) => [from, to]).map((path) => [dirname(path), path]));
   for (const [dir, path] of byDir) if (isPresent(dir)) syncDirOf(path);
-}
-
-/** Makes a directory whose parent exists, durably. */
-export function makeDir(dir: string): void {
-  if (!isPresent(dir)) fs.mkdirSync(dir, 0o700);
-  adopt(dir);
-  syncDirOf(dir);
-}
-
-/** Writes a small file durably. */
-export function writeFile(path: string, content: string | Uint8Array): void {
-  writeOwnedFile(path, content, { flush: true });
-  syncDirOf(path);
 }

@@ -5,15 +5,15 @@ import { bytesText, durationText, type LogSink, type Progress } from '../../../b
 import type { Member } from '../../../store/membership/index.js';
 import { DataDirError } from '../../../store/storage/index.js';
 import { DataDirLock } from '../../node/fs/data-dir-lock.js';
-import { MARK_FILE } from '../copies/files.js';
-import { contentsOf, databaseFilesOf, FILES, filesIn } from './contents.js';
+import { filesIn, makeFolder, writeSmallFile } from '../copies/files.js';
+import { contentsOf, FILES, sideFilesOf } from './contents.js';
 import { writeDatabase, writeLog } from './convert.js';
 import { type EtcdFiles, lockEtcdLog, openEtcdFiles, requireBothParts } from './etcd-files.js';
 import { isFileProblem, type Outlook, outlookOf, twoLogsError } from './inspect.js';
 import { deleteKept, stepsToKeep } from './kept-files.js';
 import { isPresent, type Layout, STAGED_DATABASE_NAME, STAGED_LOG_NAME } from './layout.js';
 import { settleOldTakeover } from './old-takeover.js';
-import { decideSwitch, finishSwitch, makeDir, type Step, writeFile } from './switch.js';
+import { decideSwitch, finishSwitch, type Step } from './switch.js';
 
 /** In `member/wal` if the log is elsewhere. Without it, etcd started without `--wal-dir` would begin an empty cluster. */
 export const LOG_NOTE_NAME = 'log-is-elsewhere.wal';
@@ -94,7 +94,7 @@ async function stageAndDecide(
   log: LogSink,
   { checkPeers, hasAutopilot = false }: TakeoverOptions,
 ): Promise<Fields> {
-  const changedAt = (): bigint => statSync(join(layout.snapDir, 'db'), { bigint: true }).mtimeNs;
+  const changedAt = (): bigint => statSync(layout.backendPath, { bigint: true }).mtimeNs;
   const changedBefore = changedAt();
   log.progress?.show("reading etcd's log");
   const files = await openEtcdFiles(layout, hasAutopilot);
@@ -115,13 +115,16 @@ async function stageAndDecide(
   // etcd writes to its database before it tries to lock its log.
   if (changedAt() !== changedBefore)
     throw new DataDirError('etcd was started during the in-place migration; disable etcd and try again');
-  const stale = [...databaseFilesOf(layout), ...filesIn(layout.memberDir, MARK_FILE)];
   const old = [...filesIn(layout.snapDir, FILES.etcdSnap), ...filesIn(layout.walDir, FILES.etcdLog)];
   deleteKept(layout, 'etcd');
   deleteKept(layout, 'quoin.old');
   const keepOld = stepsToKeep(layout, 'etcd', old);
   leaveLogNote(layout);
-  decideSwitch(layout, [...stepsToKeep(layout, 'quoin.old', stale), ...keepOld, ...staged.steps]);
+  decideSwitch(layout, [
+    ...stepsToKeep(layout, 'quoin.old', sideFilesOf(layout)),
+    ...keepOld,
+    ...staged.steps,
+  ]);
   return {
     'cluster-id': files.taken.identity.clusterId,
     'local-member-id': files.taken.identity.memberId,
@@ -140,22 +143,22 @@ interface Staged {
 async function stage(
   layout: Layout,
   files: EtcdFiles,
-  { databasePath, space }: Outlook,
+  { space }: Outlook,
   progress: Progress | undefined,
 ): Promise<Staged> {
-  const { snapDir, walDir } = layout;
+  const { snapDir, backendPath, walDir } = layout;
   const stagedDatabase = join(snapDir, STAGED_DATABASE_NAME);
   const stagedLog = join(walDir, STAGED_LOG_NAME);
   try {
-    makeDir(stagedDatabase);
+    makeFolder(stagedDatabase);
     files.source.showReads(progress, 'converting the database');
     const revision = await writeDatabase(join(stagedDatabase, 'db'), files);
-    makeDir(stagedLog);
+    makeFolder(stagedLog);
     progress?.show('converting the log');
     await writeLog(stagedLog, files.taken);
     const install = (from: string, to: string): Step => ({ action: 'install', from, to });
     const segments = filesIn(stagedLog, /\.wal$/).map((from) => install(from, join(walDir, basename(from))));
-    return { revision, steps: [install(join(stagedDatabase, 'db'), databasePath), ...segments] };
+    return { revision, steps: [install(join(stagedDatabase, 'db'), backendPath), ...segments] };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
     const needs = space.map(
@@ -170,6 +173,6 @@ function leaveLogNote(layout: Layout): void {
   const usual = join(layout.memberDir, 'wal');
   const isDeadLink = isPresent(usual) && !existsSync(usual);
   if (isDeadLink || filesIn(usual, /\.wal$/).length > 0) return;
-  makeDir(usual);
-  writeFile(join(usual, LOG_NOTE_NAME), `The log of this member is in ${layout.walDir} (--wal-dir).\n`);
+  makeFolder(usual);
+  writeSmallFile(join(usual, LOG_NOTE_NAME), `The log of this member is in ${layout.walDir} (--wal-dir).\n`);
 }

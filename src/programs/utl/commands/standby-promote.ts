@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { timeText } from '../../../base/platform/index.js';
 import { promotionRequest, standbyFolder, standbyStatusFile } from '../../../host/data-dir/backup/folders.js';
 import type { StandbyStatus } from '../../../host/data-dir/backup/standby-status.js';
+import { layoutOf } from '../../../host/data-dir/takeover/layout.js';
 import { readNote } from '../../../host/node/backup/local-state.js';
 import { DataDirInUseError, DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
 import { keepOwnersIn, writeOwnedFile } from '../../../host/node/fs/owner.js';
@@ -31,7 +32,7 @@ export const standbyPromote: Command = {
   async run(call) {
     if (call.args.length > 0) throw badArguments('standby promote takes no arguments');
     const dataDir = resolve(call.text('data-dir'));
-    const folders = { backendPath: join(dataDir, 'member', 'snap', 'db') };
+    const folders = layoutOf(dataDir);
     const isStandby = (): boolean => existsSync(standbyFolder(folders));
     if (!isStandby()) throw new CommandError(`${dataDir} is not the data directory of a standby`);
     if (!(await isRunning(dataDir))) throw new CommandError('the standby is not running: start it first');

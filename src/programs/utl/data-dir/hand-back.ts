@@ -1,8 +1,8 @@
 /** The reverse of an in-place migration from etcd: replaces Quoin's files by etcd's in the same directories. */
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { MARK_FILE } from '../../../host/data-dir/copies/files.js';
-import { contentsOf, databaseFilesOf, FILES, filesIn } from '../../../host/data-dir/takeover/contents.js';
+import { filesIn, makeFolder } from '../../../host/data-dir/copies/files.js';
+import { contentsOf, FILES, sideFilesOf } from '../../../host/data-dir/takeover/contents.js';
 import { requireBothParts } from '../../../host/data-dir/takeover/etcd-files.js';
 import { isFileProblem, twoLogsError } from '../../../host/data-dir/takeover/inspect.js';
 import { deleteKept, stepsToKeep } from '../../../host/data-dir/takeover/kept-files.js';
@@ -16,7 +16,6 @@ import {
 import {
   decideSwitch,
   finishSwitch,
-  makeDir,
   removeIfEmpty,
   type Step,
 } from '../../../host/data-dir/takeover/switch.js';
@@ -68,18 +67,12 @@ async function replaceFiles(layout: Layout, write: WriteEtcdFiles): Promise<stri
       to: join(dirname(staged), name),
     }));
   try {
-    for (const dir of [snapDir, stagedSnap, stagedLog]) makeDir(dir);
+    for (const dir of [snapDir, stagedSnap, stagedLog]) makeFolder(dir);
     await write(await memberFolders(dataDir, walDir), stagedSnap, stagedLog);
     deleteKept(layout, 'quoin.old');
     // The database makes way for etcd's, and snapshots that do not belong to the new log must not remain next to it.
     const keepSnap = stepsToKeep(layout, 'quoin.old', filesIn(snapDir, FILES.etcdSnap));
-    const old = [
-      ...filesIn(walDir, FILES.quoinLog),
-      ...databaseFilesOf(layout),
-      // etcd may be restored or started with `--force-new-cluster`, which begins a new cluster incarnation without
-      // changing this file.
-      ...filesIn(layout.memberDir, MARK_FILE),
-    ];
+    const old = [...filesIn(walDir, FILES.quoinLog), ...sideFilesOf(layout)];
     const keepOld = stepsToKeep(layout, 'quoin.old', old);
     decideSwitch(layout, [
       ...keepSnap,
