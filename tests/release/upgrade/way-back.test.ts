@@ -13,10 +13,23 @@ import { findServer, get, MemberProcess, put, RawClient, tempDir } from '../../s
 const NOTE = { reason: 'a test', wallTime: 0 };
 const sh = (command: string, cwd: string) => execSync(command, { cwd, stdio: 'pipe' });
 
-/** Resolves with the value that the member had. Its log is cut, so it cannot serve without the database. */
-async function serve(dataDir: string, program: string, value?: string): Promise<string | undefined> {
-  const flags = ['--snapshot-count=2', '--snapshot-catchup-entries=1'];
-  const member = await MemberProcess.prepare('quoin', { dataDir, flags });
+/** All have the same IDs. */
+const memberIn = (dataDir: string, ...flags: string[]): Promise<MemberProcess> =>
+  MemberProcess.prepare('quoin', {
+    dataDir,
+    name: 'one',
+    initialCluster: 'one=http://127.0.0.1:1',
+    flags: ['--initial-advertise-peer-urls=http://127.0.0.1:1', ...flags],
+  });
+
+/** Resolves with the value that the member had. By default its log is cut, so it cannot serve without the database. */
+async function serve(
+  dataDir: string,
+  program: string,
+  value?: string,
+  snapshotCount = 2,
+): Promise<string | undefined> {
+  const member = await memberIn(dataDir, `--snapshot-count=${snapshotCount}`, '--snapshot-catchup-entries=1');
   member.replaceProgram(program);
   await member.start();
   const client = new RawClient(member.endpoint);
@@ -62,7 +75,7 @@ for (const release of ['0.7', '0.8']) {
     await serve(dir, findServer('quoin')!, 'in use');
     for (const each of await killedDuring(dir, () => copies.restore(name, NOTE))) {
       const outcome = await serve(each, released).catch((error: Error) => error.message);
-      assert.match(outcome ?? 'empty', /^(in use|preserved)$|cannot move/, each);
+      assert.match(outcome ?? 'empty', /^(in use|preserved)$|cannot move|may not belong to the log/, each);
     }
   });
 
@@ -70,6 +83,22 @@ for (const release of ['0.7', '0.8']) {
     const [released, dir] = [releasedProgram(RELEASES.get(release)!), tempDir('truncated')];
     await serve(dir, findServer('quoin')!, 'new');
     sh(`rm member/wal/*.wal && ${dirname(released)}/quoinutl truncate-log --data-dir=.`, dir);
+    // The kill comes before the database's first commit.
+    const member = await memberIn(dir, '--backend-batch-interval=1m');
+    await member.start();
+    await member.stop('SIGKILL');
     assert.equal(await serve(dir, findServer('quoin')!), 'new');
+  });
+
+  test(`the writes in a log that release ${release} has truncated do not reach another database`, async () => {
+    const released = releasedProgram(RELEASES.get(release)!);
+    const [own, other] = [tempDir('own'), tempDir('other')];
+    // Both end at the same index and term.
+    for (const dir of [own, other]) await serve(dir, findServer('quoin')!, dir);
+    sh(`rm member/wal/*.wal && ${dirname(released)}/quoinutl truncate-log --data-dir=.`, own);
+    await serve(own, released, 'later', 1000);
+    sh(`rm member/wal/*.wal && cp ${own}/member/wal/*.wal member/wal`, other);
+    await assert.rejects(serve(other, findServer('quoin')!), /was written with another log/);
+    assert.equal(await serve(own, findServer('quoin')!), 'later');
   });
 }

@@ -72,13 +72,14 @@ test('a database that the log cannot continue is left to the repair', async () =
   );
 });
 
-test('a log that an earlier release has made for a database continues it, unless a restore has made it', async () => {
+test('a log that an earlier release has made for a database continues it, until a member adds an entry', async () => {
   const { databaseAt } = await logOf(1, ['a', 'b']);
-  const madeAt = (markerTerm: number, term: number, more: { salt?: number } = { salt: 7 }) =>
-    logOf(2, ['x'], { ...more, marker: markerAt(1, markerTerm), hardState: { term, vote: 0n, commit: 1 } });
-  const [truncated, restored] = [await madeAt(2, 3), await madeAt(1, 1)];
+  const madeIn = (term: number, more: { salt?: number } = { salt: 7 }) =>
+    logOf(2, ['x'], { ...more, marker: markerAt(1), hardState: { term, vote: 0n, commit: 1 } });
+  const [truncated, used] = [await madeIn(3), await madeIn(2)];
   assert.ok(!truncated.replay.isForeignTo(databaseAt(1)));
-  assert.ok((await madeAt(2, 3, {})).replay.isForeignTo(databaseAt(1)));
-  assert.ok(restored.replay.isForeignTo({ ...databaseAt(1), term: 1 }));
+  assert.ok(truncated.replay.isForeignTo({ ...databaseAt(1), term: 1 }));
+  assert.ok(used.replay.isForeignTo(databaseAt(1)));
+  assert.ok((await madeIn(3, {})).replay.isForeignTo(databaseAt(1)));
   assert.ok(truncated.replay.isForeignTo(databaseAt(2)));
 });

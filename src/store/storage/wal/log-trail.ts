@@ -16,9 +16,6 @@ interface Frame {
 
 const NO_FRAME: Frame = { sequence: 0, crc: 0, firstIndex: 0, lastIndex: 0 };
 
-/** The term of the first entries of a new or restored cluster. */
-const FIRST_TERM = 1;
-
 function encodeStamp(salt: number, { sequence, crc, lastIndex }: Frame): Uint8Array {
   const out = new ByteWriter(32);
   for (const number of [salt, sequence, crc, lastIndex]) out.varint(number);
@@ -31,25 +28,27 @@ export const stampOfNewLog = (salt: number): Uint8Array => encodeStamp(salt, NO_
 export class LogTrail {
   #salt = 0;
   #firstSequence = 0;
-  /** The state for which a repair or `truncate-log` of a release up to 0.8, whose salts are odd, has created this log. */
-  #origin: Records['marker'];
+  /** How the log began, if a release up to 0.8, whose salts are odd, has created it and no member has added an entry. */
+  #origin: Pick<Records, 'marker' | 'hardState'> | undefined;
   readonly #frames: Frame[] = [];
 
   /** Called with the oldest frame that the log still has. */
   begin(sequence: number, { header, hardState, marker }: Records): void {
     this.#salt = header?.salt ?? 0;
     this.#firstSequence = sequence;
-    if (sequence === 1 && this.#salt % 2 === 1 && (hardState?.term ?? 0) > FIRST_TERM) this.#origin = marker;
+    if (sequence === 1 && this.#salt % 2 === 1) this.#origin = { marker, hardState };
   }
 
   add(sequence: number, crc: number, entries: readonly Entry[]): void {
     if (entries.length === 0) return;
+    // The entries that `truncate-log` keeps have earlier terms.
+    if (entries.at(-1)!.term >= (this.#origin?.hardState?.term ?? 0)) this.#origin = undefined;
     this.#frames.push({ sequence, crc, firstIndex: entries[0]!.index, lastIndex: entries.at(-1)!.index });
   }
 
   /**
    * The stamp for a database that has applied up to `index`. It names no later frame, whose loss would not concern that
-   * database. Earlier frames are forgotten, so {@link isForeignTo} must come first.
+   * database. Earlier frames are forgotten, so {@link matches} must come first.
    */
   stampAt(index: number): Uint8Array {
     const at = this.#frames.findLastIndex(({ firstIndex }) => firstIndex <= index);
@@ -58,26 +57,23 @@ export class LogTrail {
     return encodeStamp(this.#salt, frame);
   }
 
-  /**
-   * True if the log has the entries that would continue a database, but is not the log that it was written with. The log
-   * reaches from `markerIndex` to `lastIndex`. A database outside that range is damage, which a repair handles.
-   */
-  isForeignTo(database: StampedState, markerIndex: number, lastIndex: number): boolean {
-    const { stamp, index, term } = database;
-    if (stamp === undefined || index < Math.max(1, markerIndex) || index > lastIndex) return false;
-    // After `truncate-log`, a database has two stamps until its next commit.
-    for (const reader = new ByteReader(stamp); !reader.done; )
-      if (!this.#contradicts(reader, index, term, markerIndex)) return false;
-    return true;
+  /** True if a database that ends within the log was written with it, or has no stamp to tell. */
+  matches(database: StampedState, markerIndex: number): boolean {
+    if (database.stamp === undefined || this.isNewLogOf(database)) return true;
+    // After `truncate-log`, a database has the stamps of both logs until its next commit.
+    for (const reader = new ByteReader(database.stamp); !reader.done; ) {
+      const [salt, sequence, crc, frameLastIndex] = [0, 0, 0, 0].map(() => reader.uvarint());
+      if (salt !== this.#salt) continue;
+      // A segment is released only when the marker has passed its entries.
+      if (sequence! < this.#firstSequence) return frameLastIndex! <= markerIndex;
+      return this.#frames.some((frame) => frame.sequence === sequence && frame.crc === crc);
+    }
+    return false;
   }
 
-  #contradicts(reader: ByteReader, index: number, term: number, markerIndex: number): boolean {
-    const [salt, sequence, crc, frameLastIndex] = [0, 0, 0, 0].map(() => reader.uvarint());
-    // Releases up to 0.8 leave the stamp as it is when they replace a log.
-    if (salt !== this.#salt) return this.#origin?.index !== index || this.#origin.term !== term;
-    // A segment is released only when the marker has passed its entries.
-    if (sequence! < this.#firstSequence) return frameLastIndex! > markerIndex;
-    return !this.#frames.some((frame) => frame.sequence === sequence && frame.crc === crc);
+  /** Releases up to 0.8 leave the stamp as it is when they replace a log, and drop it only once a member runs. */
+  isNewLogOf({ stamp, index, term }: StampedState): boolean {
+    return stamp !== undefined && this.#origin?.marker?.index === index && this.#origin.marker.term === term;
   }
 }
 

@@ -27,11 +27,12 @@ export class Replay {
     return this.entries.length > 0 ? this.entries[this.entries.length - 1]!.index : this.marker.index;
   }
 
-  /** See {@link LogTrail.isForeignTo}. */
+  /** True if another log has written a database that this one would continue. A gap is damage, which a repair handles. */
   isForeignTo(database: StampedState): boolean {
     // A damaged log may have lost its first segments.
     const start = Math.max(this.marker.index, (this.entries[0]?.index ?? 0) - 1);
-    return this.trail.isForeignTo(database, start, this.lastIndex);
+    const isContinued = database.index >= Math.max(1, start) && database.index <= this.lastIndex;
+    return isContinued && !this.trail.matches(database, start);
   }
 
   /** Takes in one frame's records. Returns what is wrong with them, if anything. */
