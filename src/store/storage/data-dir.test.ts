@@ -53,14 +53,10 @@ test('unknown names are warned about', async () => {
   ]);
 });
 
-test('directories of a proxy and of etcd are refused', async () => {
+test('the directory of a proxy is refused', async () => {
   const proxy = new MemoryDisk();
   await proxy.makeDir('data/proxy');
   await assert.rejects(openDataDir(proxy, 'data'), DataDirError);
   await proxy.makeDir('data/member');
   await assert.rejects(openDataDir(proxy, 'data'), /both member and proxy directories exist/);
-  const log = new MemoryDisk();
-  await log.makeDir('data/member/wal');
-  await log.create('data/member/wal/0000000000000000-0000000000000000.wal', 'buffered');
-  await assert.rejects(openDataDir(log, 'data'), /0000000000000000-0000000000000000.wal/);
 });

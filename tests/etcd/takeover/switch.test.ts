@@ -3,14 +3,9 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, test } from 'node:test';
-import { contentsOf } from '../../../src/host/data-dir/takeover/contents.js';
+import { contentsOf, mayNeedTakeover } from '../../../src/host/data-dir/takeover/contents.js';
 import { inspectTakeover } from '../../../src/host/data-dir/takeover/inspect.js';
-import {
-  isQuoinLogFile,
-  mayNeedTakeover,
-  namesIn,
-  SWITCH_NAME,
-} from '../../../src/host/data-dir/takeover/layout.js';
+import { isQuoinLogFile, namesIn, SWITCH_NAME } from '../../../src/host/data-dir/takeover/layout.js';
 import { memberFolders } from '../../../src/programs/utl/data-dir/folders.js';
 import { StoppedMember } from '../../../src/programs/utl/data-dir/stopped-member.js';
 import { isEtcdLogFile } from '../../../src/store/formats/index.js';
@@ -190,6 +185,13 @@ for (const [direction, prepare] of Object.entries(DIRECTIONS)) {
     });
   });
 }
+
+test("etcd's log without its database is refused", async () => {
+  const site = etcdSite(APART);
+  fs.rmSync(site.layout.snapDir, { recursive: true });
+  assert.ok(mayNeedTakeover(site.layout));
+  await assert.rejects(site.takeOver(), /holds only part of etcd's data/);
+});
 
 describe('an inspection', () => {
   test('changes nothing, and asks for no less space than the takeover uses', async () => {

@@ -95,6 +95,12 @@ for (const [name, change] of Object.entries(STATES)) {
   });
 }
 
+test('two old names that differ stop the move before its first change', async () => {
+  const dir = directoryAfter('mkdir snap/quoin && cp ../older snap/quoin/db');
+  await assert.rejects(settle(dir), /two different database files.*snap\/quoin\/db \(.*member\/db \(/);
+  assert.ok(!existsSync(`${dir}/member/snap/db`));
+});
+
 test('an index image moves only with its database', async () => {
   for (const [change, isKept] of [
     ['ln db snap/db', true],

@@ -7,6 +7,7 @@ import { FileBoltSource } from '../../node/fs/bolt-source.js';
 import { filesIn, MARK_FILE } from '../copies/files.js';
 import {
   DATABASE_DIR_IN_SNAP,
+  DRAFT_NAME,
   isOwnDatabase,
   isPresent,
   isQuoinLogFile,
@@ -14,6 +15,8 @@ import {
   misplacedLogOf,
   namesIn,
   OLD_NAMES,
+  STAGED_DATABASE_NAME,
+  STAGED_LOG_NAME,
   SWITCH_NAME,
 } from './layout.js';
 
@@ -34,6 +37,21 @@ export function contentsOf(layout: Layout): Contents {
   const hasEtcdLog = names.some(isEtcdLogFile);
   if (names.some(isQuoinLogFile)) return hasEtcdLog ? 'both' : 'quoin';
   return hasEtcdLog || holdsRecords(layout.backendPath) ? 'etcd' : 'none';
+}
+
+/** False if the directories hold nothing of etcd's and nothing of a switch. */
+export function mayNeedTakeover(layout: Layout): boolean {
+  const drafts = [
+    join(layout.dataDir, OLD_NAMES.staged),
+    join(layout.snapDir, STAGED_DATABASE_NAME),
+    ...[DRAFT_NAME, STAGED_LOG_NAME, OLD_NAMES.stagedLog].map((name) => join(layout.walDir, name)),
+  ];
+  try {
+    return drafts.some(isPresent) || !['none', 'quoin'].includes(contentsOf(layout));
+  } catch {
+    // The start reports what it cannot read.
+    return false;
+  }
 }
 
 /** Quoin 0.2 committed an in-place migration by renaming `member`. */
