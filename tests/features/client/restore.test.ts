@@ -174,6 +174,32 @@ test('recipes act after a restore only if their keys are gone or changed', LIMIT
   assert.equal((await client.get('steady'))?.version, 1);
 });
 
+test('recipes leave an overwritten key alone after a compaction', LIMIT, async (t) => {
+  const store = await Store.start(t);
+  const { operator } = store;
+  await using client = connect(store.url);
+  const predecessor = await client.register('service', 'old', { ttl });
+  const barrier = await client.barrier('gate').hold({ lease: await client.lease({ ttl }) });
+  const witness = await client.register('witness', 'v1', { ttl });
+  await operator.register('service', 'new', { ttl });
+  await operator.put('gate', 'a note');
+  const losses: Error[] = [];
+  predecessor.on('lost', (error) => losses.push(error));
+  await client.watch({ key: 'never' }).started;
+
+  // The witness reads its key again after the others have.
+  const restored = new Promise<void>((resolve) => witness.once('restored', resolve));
+  await store.use('live', async (other) => {
+    await other.delete('witness');
+    await other.maintenance.compact(await advance(other, 5));
+  });
+  await restored;
+  assert.deepEqual([losses, barrier.isHeld], [[], true]);
+  assert.equal((await client.get('service'))?.value, 'new');
+  await barrier.release();
+  assert.equal(await client.get('gate'), undefined);
+});
+
 test('the watchers, observers, campaigns and leases of etcd3 learn of a restore', LIMIT, async (t) => {
   const store = await Store.start(t);
   const client = new Etcd3({ hosts: store.url });

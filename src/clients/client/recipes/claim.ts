@@ -187,7 +187,10 @@ export class Claim {
 
   /** False if the key that was just read is gone, or is not the one that was claimed. */
   isIntact(kv: KeyValue | undefined): boolean {
-    if (kv?.createRevision === this.createRevision && kv.lease === this.#lease.id) return true;
+    // A plain put over the key removes its lease, and does not make it another client's.
+    const isOverwritten = kv?.lease === 0n && kv.version > 1;
+    if (kv?.createRevision === this.createRevision && (kv.lease === this.#lease.id || isOverwritten))
+      return true;
     // After a restore another client's key can have the same revision, so the key must not be deleted by that.
     if (this.#slot.claim === this) this.#slot.createRevision = 0;
     return false;

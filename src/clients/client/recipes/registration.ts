@@ -1,4 +1,5 @@
 /** A key that stays in the cluster while its process runs, through lost leases and deletions. */
+import type { KeyValue } from '../../../rpc/wire/index.js';
 import { onAbort } from '../abort.js';
 import { EXPIRES, GUARDS, OptionRules } from '../checks/options.js';
 import { SECONDS } from '../checks/values.js';
@@ -207,9 +208,11 @@ export class Registration<In> {
     const subscriptions = [lease.signal, this.#ending.signal].map((signal) =>
       onAbort(signal, () => round.abort()),
     );
+    // A restore can bring back an earlier value. A later one stays, because it may be a successor's.
+    const isIntact = (kv: KeyValue | undefined): boolean =>
+      kv !== undefined && (kv.lease === lease.id || kv.modRevision > revision);
     try {
-      // A restore can bring back an earlier value, which has an earlier lease.
-      await whenLost(this.#context, this.#key, revision, (kv) => kv?.lease === lease.id, round.signal);
+      await whenLost(this.#context, this.#key, revision, isIntact, round.signal);
       return new LeaseLostError(lease.id, `the key ${quoted(this.#key)} was deleted`);
     } catch {
       return lease.signal.reason as Error | undefined;
