@@ -125,7 +125,7 @@ export {
 } from './rpc/methods.js';
 export { Rpcs, type Service } from './rpc/rpc.js';
 export type { Follow, FollowEvents } from './watch/follow.js';
-export { type Position, probeOf, SeenHistory } from './watch/seen-history.js';
+export { type HistoryChange, type Position, probeOf, SeenHistory } from './watch/seen-history.js';
 export type { Difference, Step } from './watch/steps.js';
 export type { Change, DeleteChange, PutChange, Revision, Watch } from './watch/watch.js';
 export { needsLogin, type Watcher, WatchHub, type WatchSink } from './watch/watch-hub.js';

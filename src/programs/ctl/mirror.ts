@@ -70,7 +70,7 @@ export class Mirror {
       this.#resumeRevision = revision > 1 ? revision : (await this.#copyState()) + 1;
       await this.#follow(this.#resumeRevision);
     } catch (error) {
-      if (hasReason(error, 'HISTORY_CHANGED')) this.#giveUp(this.#adviceAfter(error));
+      if (hasReason(error, 'HISTORY_CHANGED')) this.#giveUp(AFTER_RESTORE);
       this.noteStopping();
       throw error;
     } finally {
@@ -82,11 +82,6 @@ export class Mirror {
   noteStopping(): void {
     const revision = this.#resumeRevision;
     if (revision !== undefined) this.#options.note(`To resume the mirror, run it with --rev=${revision}.`);
-  }
-
-  #adviceAfter({ message }: Error): string {
-    if (!message.includes('has another ID')) return AFTER_RESTORE;
-    return `${AFTER_RESTORE} If the source has only moved to a new cluster and has lost nothing, resume with --rev=${this.#resumeRevision}.`;
   }
 
   #giveUp(advice: string): void {

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Status } from '../../base/stdx/index.js';
 import {
   type Draft,
-  type EtcdError,
+  type HistoryChange,
   type MessageStream,
   needsLogin,
   SeenHistory,
@@ -79,9 +79,9 @@ export class WatchSession {
   /** False if that is not known yet. */
   async #mayResume({ header }: WatchResponse): Promise<boolean> {
     if (this.#seen.isContinuedBy(header)) return true;
-    let error: EtcdError | undefined;
+    let change: HistoryChange | undefined;
     try {
-      error = await this.#seen.check(
+      change = await this.#seen.check(
         (request) => this.#client.rpc.kv.range(request),
         this.#request.key!,
         header,
@@ -90,12 +90,13 @@ export class WatchSession {
       if (isEtcdError(failure)) return false;
       throw failure;
     }
-    if (error !== undefined) throw error;
+    if (change?.isProven) throw change.error;
     return true;
   }
 
   #follow({ header, events, created }: WatchResponse): void {
     this.#seen.note(header);
+    this.#seen.noteEvents(events);
     const last = events.at(-1)?.kv?.modRevision;
     if (last !== undefined) this.#nextRevision = last + 1;
     else if (!created || this.#nextRevision === 0) this.#nextRevision = (header?.revision ?? 0) + 1;

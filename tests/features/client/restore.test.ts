@@ -65,6 +65,13 @@ async function advance(client: Client, revisions: number): Promise<number> {
   return (await client.put('other', 'x')).revision;
 }
 
+async function nextValueOf(answers: ReturnType<WatchSession['answers']>): Promise<string> {
+  for (;;) {
+    const kv = (await answers.next()).value?.events[0]?.kv;
+    if (kv !== undefined) return Buffer.from(kv.value).toString();
+  }
+}
+
 async function endpointOf(t: TestContext, store: Store, way: string): Promise<string> {
   if (way === 'directly') return store.url;
   const proxy = await ProxyProcess.launch('grpc-proxy', [`--endpoints=${store.url}`]);
@@ -125,6 +132,8 @@ for (const way of ['directly', 'through the proxy']) {
     await using client = connect(await endpointOf(t, store, way));
     const first = client.watch({ key: 'other' });
     await first.started;
+    await client.put('other', 'only in the first');
+    await first.next();
     await store.use('second', (other) => advance(other, 5));
     await assert.rejects(first.next(), { reason: 'HISTORY_CHANGED' });
 
@@ -133,6 +142,45 @@ for (const way of ['directly', 'through the proxy']) {
     await second.started;
     await store.use('third', async (other) => other.maintenance.compact(await advance(other, 20)));
     await assert.rejects(second.next(), { reason: 'COMPACTED' });
+  });
+
+  test(`watches go on after a move that has lost nothing, ${way}`, LIMIT, async (t) => {
+    const store = await Store.start(t);
+    const endpoint = await endpointOf(t, store, way);
+    await using client = connect(endpoint);
+    const [etcd3, tool] = [new Etcd3({ hosts: endpoint }), connectRpc({ endpoints: endpoint })];
+    t.after(() => Promise.all([etcd3.close(), tool.close()]));
+    const watch = client.watch({ key: 'k', from: 1 });
+    const watcher = await etcd3.watch().key('k').create();
+    const answers = new WatchSession(tool, () => {}, { key: Buffer.from('k'), startRevision: 1 }).answers();
+    const putAndReceive = async (value: string): Promise<void> => {
+      const received = Promise.all([watch.next(), once(watcher, 'put'), nextValueOf(answers)]);
+      const [, [change, [kv], toolsValue]] = await Promise.all([store.operator.put('k', value), received]);
+      assert.deepEqual([change.value?.entry?.value, String(kv.value), toolsValue], [value, value, value]);
+    };
+    await putAndReceive('before');
+    await store.use('moved', (other) => other.put('k', 'before'));
+    await putAndReceive('after');
+  });
+
+  test(`another ID alone makes maps, recipes and leases read again, ${way}`, LIMIT, async (t) => {
+    const store = await Store.start(t);
+    const endpoint = await endpointOf(t, store, way);
+    await using client = connect(endpoint);
+    const etcd3 = new Etcd3({ hosts: endpoint });
+    t.after(() => etcd3.close());
+    await client.put('map/a', 'first');
+    await client.put('boss/election/boss/1', 'first');
+    const [lease, lock] = [await client.lease({ ttl }), await client.lock('lock', { ttl })];
+    const map = await client.prefix('map/').follow();
+    const observer = await etcd3.namespace('boss/').election('boss').observe();
+    assert.equal(observer.leader(), 'first');
+    const watch = client.watch({ key: 'k' });
+    await Promise.all([watch.started, etcd3.watch().key('never').create()]);
+    await store.use('second', (other) => advance(other, 10));
+    await eventually(() => map.size === 0 && !lease.isAlive && !lock.isHeld && !observer.hasLeader);
+    await store.operator.put('k', 'v');
+    assert.equal((await watch.next()).value?.entry?.value, 'v');
   });
 }
 
@@ -248,7 +296,7 @@ test("a tool's watch ends when another cluster answers", LIMIT, async (t) => {
     key: Buffer.from('other'),
     startRevision: 1,
   }).answers();
-  await advance(store.operator, 1);
+  await store.operator.put('other', 'only in the first');
   await answers.next();
   await store.use('second', (other) => advance(other, 5));
   await assert.rejects(answers.next(), { reason: 'HISTORY_CHANGED' });

@@ -313,10 +313,8 @@ export class Keyspace<Out, In = Out> {
     const source: FollowSource<Out> = {
       name: quoted(this.format.keyOf(startsWith ?? '')),
       list: (signal) => this.list({ startsWith, signal }).withRevision(),
-      watch: (from, signal, observer) => {
-        this.context.watches.noteRead(from - 1);
-        return new Watch(this.context, this.#reader, { spec, from, signal, observer });
-      },
+      watch: (from, signal, observer) =>
+        new Watch(this.context, this.#reader, { spec, from, signal, observer, continuesRead: true }),
       probe: async (revision, signal) => {
         const request = { ...spec, minModRevision: revision + 1, limit: 1, keysOnly: true };
         const { header, count, kvs } = await this.context.rpc.kv.range(request, { signal });

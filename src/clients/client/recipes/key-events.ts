@@ -6,6 +6,7 @@ import { backOffMs, sleep } from '../engine/timers.js';
 import { hasReason, isTransient } from '../errors.js';
 import type { ClientContext } from '../keys/context.js';
 import type { KeyRange } from '../keys/key.js';
+import type { WatchSink } from '../watch/watch-hub.js';
 
 /**
  * Resolves with true at the first put or deletion in the range, from a revision on; with false if changes may have been
@@ -22,8 +23,7 @@ export function nextEvent(
   const spec = { ...range, filters: [type === 'put' ? FilterType.NODELETE : FilterType.NOPUT] };
   let cancel = (): void => {};
   const event = new Promise<boolean>((resolve, reject) => {
-    watches.noteRead(from - 1);
-    const watcher = watches.watch(spec, from, {
+    const sink: WatchSink = {
       onStart: () => {},
       onEvents: () => resolve(true),
       onError: (error) => {
@@ -31,7 +31,8 @@ export function nextEvent(
         if (isGap || isTransient(error)) resolve(false);
         else reject(error);
       },
-    });
+    };
+    const watcher = watches.watch(spec, from, sink, true);
     cancel = () => watches.cancel(watcher);
   });
   return unlessAborted(event, signal).finally(() => cancel());

@@ -3,20 +3,35 @@
  * To notice that, a watcher remembers how far the cluster had got. Only what the cluster has reported counts, because a
  * watch may start at a future revision.
  */
-import { Status } from '../../../base/stdx/index.js';
-import type { RangeRequest, RangeResponse, ResponseHeader } from '../../../rpc/wire/index.js';
-import { EtcdError, hasReason, isTransient } from '../errors.js';
+import { equalBytes, Status } from '../../../base/stdx/index.js';
+import {
+  type Event,
+  EventType,
+  type KeyValue,
+  type RangeRequest,
+  type RangeResponse,
+  type ResponseHeader,
+} from '../../../rpc/wire/index.js';
+import { EtcdError, isTransient } from '../errors.js';
 
 export type Position = Pick<ResponseHeader, 'clusterId' | 'revision'>;
 
 type Probe = Pick<RangeRequest, 'key' | 'countOnly' | 'revision'>;
+type Range = (request: Probe) => Promise<RangeResponse>;
+type Put = Pick<KeyValue, 'key' | 'value' | 'modRevision'>;
+
+export interface HistoryChange {
+  readonly error: EtcdError;
+  /** False if the cluster may have lost nothing. Then only a watch whose owner reads the keys again should end. */
+  readonly isProven: boolean;
+}
 
 /** A watch takes an empty key for this one, but a read refuses it. */
 const FIRST_KEY = new Uint8Array(1);
 
 /** The cheapest linearizable read that a user who watches `key` may make. */
-export function probeOf(key: Uint8Array, revision = 0): Probe {
-  return { key: key.length === 0 ? FIRST_KEY : key, countOnly: true, revision };
+export function probeOf(key: Uint8Array): Probe {
+  return { key: key.length === 0 ? FIRST_KEY : key, countOnly: true, revision: 0 };
 }
 
 /** etcd's gRPC proxy makes up headers without a cluster ID, whose revision is the one that the watch has asked for. */
@@ -24,25 +39,28 @@ function isFromMember(header: Position | undefined): header is Position {
   return header !== undefined && header.clusterId !== 0n;
 }
 
-/** True only if the cluster that has sent `header` says so. */
-async function hasCompacted(
-  range: (request: Probe) => Promise<RangeResponse>,
-  key: Uint8Array,
-  { clusterId }: Position,
-  revision: number,
-): Promise<boolean> {
+function changeOf(sign: string, isProven: boolean): HistoryChange {
+  const text = `the cluster ${sign} than before: it was restored or replaced`;
+  return { error: new EtcdError(Status.DATA_LOSS, text, { reason: 'HISTORY_CHANGED' }), isProven };
+}
+
+/** True if the cluster with this ID says that it never had the put. After a compaction it cannot tell. */
+async function denies(range: Range, clusterId: bigint, put: Put): Promise<boolean> {
   try {
-    if ((await range(probeOf(key))).header?.clusterId === clusterId) await range(probeOf(key, revision));
-    return false;
+    const { header, kvs } = await range({ key: put.key, countOnly: false, revision: put.modRevision });
+    const [found] = kvs;
+    if (header?.clusterId !== clusterId || found?.modRevision !== put.modRevision) return true;
+    return !equalBytes(found.value, put.value);
   } catch (error) {
     if (isTransient(error)) throw error;
-    return hasReason(error, 'COMPACTED');
+    return false;
   }
 }
 
 export class SeenHistory {
   #clusterId = 0n;
   #revision = 0;
+  #lastPut: Put | undefined;
 
   /** Records the header of a response. */
   note(header: Position | undefined): void {
@@ -55,7 +73,20 @@ export class SeenHistory {
     if (revision > this.#revision) this.#revision = revision;
   }
 
+  /** Records the newest put, by which a cluster with another ID can be tested. */
+  noteEvents(events: readonly Event[]): void {
+    const kv = events.findLast(({ type }) => type === EventType.PUT)?.kv;
+    if (kv === undefined || kv.modRevision <= (this.#lastPut?.modRevision ?? 0)) return;
+    // The program gets the same bytes, and may change them.
+    this.#lastPut = {
+      key: new Uint8Array(kv.key),
+      value: new Uint8Array(kv.value),
+      modRevision: kv.modRevision,
+    };
+  }
+
   clear(): void {
+    this.#lastPut = undefined;
     this.#clusterId = 0n;
     this.#revision = 0;
   }
@@ -65,7 +96,7 @@ export class SeenHistory {
     return this.#revision === 0 || (isFromMember(header) && !this.isRefutedBy(header));
   }
 
-  /** True if the header of a linearizable read shows that the cluster was restored or replaced. */
+  /** True if the header of a linearizable read has an earlier revision or another cluster's ID. */
   isRefutedBy(header: Position | undefined): boolean {
     return isFromMember(header) && (header.revision < this.#revision || this.isOtherCluster(header));
   }
@@ -78,25 +109,31 @@ export class SeenHistory {
     return copy;
   }
 
-  /** Another ID needs no read. That could reach the old cluster, if the endpoints belong to two. */
   isOtherCluster(header: Position | undefined): boolean {
     return isFromMember(header) && this.#clusterId !== 0n && header.clusterId !== this.#clusterId;
   }
 
-  /** Resolves with the error for the watches if the cluster that has sent `confirmation` was restored or replaced. */
+  /** Another ID alone proves nothing, because a move by snapshot changes it and may have lost nothing. */
+  doubtAbout(header: Position | undefined): HistoryChange | undefined {
+    return this.isOtherCluster(header) ? changeOf('has another ID', false) : undefined;
+  }
+
+  /** Resolves with undefined if the cluster that has sent `confirmation` continues what was seen. */
   async check(
-    range: (request: Probe) => Promise<RangeResponse>,
+    range: Range,
     key: Uint8Array,
     confirmation: Position | undefined,
-  ): Promise<EtcdError | undefined> {
+  ): Promise<HistoryChange | undefined> {
     const before = this.copy();
-    const seen = before.#revision;
-    const header = before.isOtherCluster(confirmation) ? confirmation : (await range(probeOf(key))).header;
-    if (header === undefined || !before.isRefutedBy(header)) return undefined;
-    // After a restore with --mark-compacted the server ends the watches, with the error that programs expect.
-    if (header.revision > seen && (await hasCompacted(range, key, header, seen + 1))) return undefined;
-    const sign = header.revision < seen ? 'is at an earlier revision' : 'has another ID';
-    const text = `the cluster ${sign} than before: it was restored or replaced`;
-    return new EtcdError(Status.DATA_LOSS, text, { reason: 'HISTORY_CHANGED' });
+    const put = this.#lastPut;
+    const { header } = await range(probeOf(key));
+    if (!isFromMember(header)) return before.doubtAbout(confirmation);
+    // The endpoints belong to two running clusters, so the watch would miss what is written to the other.
+    if (isFromMember(confirmation) && confirmation.clusterId !== header.clusterId)
+      return changeOf('has another ID', true);
+    if (header.revision < before.#revision) return changeOf('is at an earlier revision', true);
+    if (before.isOtherCluster(header) && put !== undefined && (await denies(range, header.clusterId, put)))
+      return changeOf('has another history', true);
+    return before.doubtAbout(header);
   }
 }

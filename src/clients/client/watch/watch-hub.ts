@@ -20,7 +20,7 @@ import { CompactedError, EtcdError, isTransient } from '../errors.js';
 import { type ErrorReason, reasonOf } from '../reasons.js';
 import { KV_METHODS, WATCH } from '../rpc/methods.js';
 import { callMethod } from '../rpc/rpc.js';
-import { SeenHistory } from './seen-history.js';
+import { type HistoryChange, SeenHistory } from './seen-history.js';
 
 /** A client that connected before auth was enabled has no token, and gets `USER_EMPTY`. */
 const NEEDS_LOGIN: readonly ErrorReason[] = ['INVALID_AUTH_TOKEN', 'AUTH_OLD_REVISION', 'USER_EMPTY'];
@@ -51,6 +51,7 @@ export interface WatchSink {
 export class Watcher {
   readonly spec: WatchSpec;
   readonly sink: WatchSink;
+  readonly continuesRead: boolean;
   /** The next revision to be delivered; 0 before the server has said what "now" is. */
   nextRevision: number;
   /** The server's name for it on the present stream; -1 while it has none. */
@@ -64,10 +65,11 @@ export class Watcher {
   /** Parts of a response that was too large for one message. */
   fragments: Event[] = [];
 
-  constructor(spec: WatchSpec, fromRevision: number, sink: WatchSink) {
+  constructor(spec: WatchSpec, fromRevision: number, sink: WatchSink, continuesRead: boolean) {
     this.spec = spec;
     this.nextRevision = fromRevision;
     this.sink = sink;
+    this.continuesRead = continuesRead;
   }
 }
 
@@ -97,20 +99,19 @@ export class WatchHub {
     });
   }
 
-  /** Watches from a revision on; from 0, what comes from now on. */
-  watch(spec: WatchSpec, fromRevision: number, sink: WatchSink): Watcher {
-    const watcher = new Watcher(spec, fromRevision, sink);
+  /**
+   * Watches from a revision on; from 0, what comes from now on. `continuesRead` says that the caller has read the keys at the
+   * revision before, and reads them again if the watch ends. Such a watch also ends if the history is merely in doubt.
+   */
+  watch(spec: WatchSpec, fromRevision: number, sink: WatchSink, continuesRead: boolean): Watcher {
+    if (continuesRead) this.#seen.noteRevision(fromRevision - 1);
+    const watcher = new Watcher(spec, fromRevision, sink, continuesRead);
     this.#watchers.add(watcher);
     this.#create(watcher);
     return watcher;
   }
 
-  /** To be called just before a watch that continues a read, with the revision of that read. */
-  noteRead(revision: number): void {
-    this.#seen.noteRevision(revision);
-  }
-
-  /** Calls `listener` whenever the cluster turns out to be restored or replaced. Returns a function that unsubscribes. */
+  /** Calls `listener` whenever the cluster may have been restored or replaced. Returns a function that unsubscribes. */
   onHistoryChange(listener: () => void): () => void {
     this.#historyListeners.add(listener);
     return () => void this.#historyListeners.delete(listener);
@@ -211,13 +212,13 @@ export class WatchHub {
     const key = this.#creating[0]?.watcher.spec.key ?? EMPTY_BYTES;
     const range = (request: Partial<RangeRequest>) => callMethod(engine, KV_METHODS.range, request);
     const isCurrent = (): boolean => this.#stream === stream;
-    const error = await retry(
+    const change = await retry(
       engine.ports,
       engine.closing,
       () => this.#seen.check(range, key, confirmation.header),
       (failure) => isCurrent() && isTransient(failure),
-    ).catch(() => undefined);
-    if (error !== undefined && isCurrent()) this.#endHistory(error);
+    ).catch(() => this.#seen.doubtAbout(confirmation.header));
+    if (change !== undefined && isCurrent()) this.#endHistory(change);
     if (!isCurrent()) return;
     this.#held = undefined;
     this.#isChecked = true;
@@ -225,11 +226,11 @@ export class WatchHub {
     if (isCurrent()) stream.resume();
   }
 
-  /** Ends every watch but those that still wait to learn the current revision. */
-  #endHistory(error: EtcdError): void {
-    this.#seen.clear();
+  /** A watch that still waits to learn the current revision has missed nothing. */
+  #endHistory({ error, isProven }: HistoryChange): void {
+    if (isProven) this.#seen.clear();
     for (const watcher of [...this.#watchers]) {
-      if (watcher.nextRevision === 0) continue;
+      if (watcher.nextRevision === 0 || !(isProven || watcher.continuesRead)) continue;
       this.#release(watcher);
       this.#fail(watcher, error);
     }
@@ -268,6 +269,7 @@ export class WatchHub {
       watcher.nextRevision = Math.max(watcher.nextRevision, revision + 1);
       return;
     }
+    this.#seen.noteEvents(events);
     const from = watcher.nextRevision;
     const isNews = (event: Event): boolean => (event.kv?.modRevision ?? 0) >= from;
     const news = events.every(isNews) ? events : events.filter(isNews);

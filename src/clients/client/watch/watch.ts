@@ -8,7 +8,7 @@ import type { Entry, EntryReader } from '../keys/entry.js';
 import { decodeKey } from '../keys/key.js';
 import { WATCH_EVENTS_MAX } from '../limits.js';
 import { Queue } from '../queue.js';
-import type { Watcher, WatchHub, WatchSpec } from './watch-hub.js';
+import type { Watcher, WatchHub, WatchSink, WatchSpec } from './watch-hub.js';
 
 interface WatchParts {
   readonly engine: Engine;
@@ -53,6 +53,8 @@ export interface WatchSettings {
   readonly from: number;
   readonly signal: AbortSignal | undefined;
   readonly observer?: WatchObserver;
+  /** See {@link WatchHub.watch}. */
+  readonly continuesRead?: boolean;
 }
 
 /**
@@ -78,7 +80,8 @@ export class Watch<V> implements AsyncIterableIterator<Change<V>, undefined> {
   #at = 0;
 
   /** @internal */
-  constructor(context: WatchParts, reader: EntryReader<V>, { spec, from, signal, observer }: WatchSettings) {
+  constructor(context: WatchParts, reader: EntryReader<V>, settings: WatchSettings) {
+    const { spec, from, signal, observer, continuesRead = false } = settings;
     this.#context = context;
     this.#reader = reader;
     const name = spec.key.length === 1 && spec.key[0] === 0 ? 'any key' : JSON.stringify(decodeKey(spec.key));
@@ -93,7 +96,7 @@ export class Watch<V> implements AsyncIterableIterator<Change<V>, undefined> {
       observer === undefined ? context.engine.busy(`the start of the watch of ${name}`, started) : started;
     // The iterator gets the error.
     this.started.catch(() => {});
-    this.#watcher = context.watches.watch(spec, from, {
+    const sink: WatchSink = {
       ...observer,
       onStart,
       onEvents: (events) => this.#onEvents(events),
@@ -101,7 +104,8 @@ export class Watch<V> implements AsyncIterableIterator<Change<V>, undefined> {
         onFailure(error);
         this.#finish(error);
       },
-    });
+    };
+    this.#watcher = context.watches.watch(spec, from, sink, continuesRead);
     this.#fail = onFailure;
     this.#unsubscribe = onAbort(signal, () => this.#stop(new CancelledError(signal?.reason)));
   }

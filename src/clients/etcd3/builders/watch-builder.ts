@@ -65,6 +65,12 @@ export class WatchBuilder {
     return new Watcher(this.#scope, this.#scope.prefix.apply(this.#request));
   }
 
+  /** @internal Returns a watcher for a caller that has read the keys at `revision`, and reads them again after an error. */
+  afterRead(revision: string): Watcher {
+    this.startRevision(String(Number(revision) + 1));
+    return new Watcher(this.#scope, this.#scope.prefix.apply(this.#request), true);
+  }
+
   /** Resolves with the watcher once the server has confirmed it. No later change is missed. */
   create(): Promise<Watcher> {
     const { engine } = this.#scope.connections;

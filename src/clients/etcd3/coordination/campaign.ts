@@ -150,14 +150,12 @@ export class Campaign extends EventEmitter<CampaignEvents> {
         this.emit('elected');
         return;
       }
-      await this.#deleted(prefix.strip(before.key), Number(header.revision) + 1);
+      await this.#deleted(prefix.strip(before.key), header.revision);
     }
   }
 
-  async #deleted(key: Buffer, from: number): Promise<void> {
-    this.#scope.watches.noteRead(from - 1);
-    const builder = new WatchBuilder(this.#scope).key(key).only('delete').startRevision(String(from));
-    const watcher = builder.watcher();
+  async #deleted(key: Buffer, readRevision: string): Promise<void> {
+    const watcher = new WatchBuilder(this.#scope).key(key).only('delete').afterRead(readRevision);
     this.#watcher = watcher;
     await new Promise<void>((resolve) => {
       watcher.on('delete', () => resolve());

@@ -47,9 +47,7 @@ export class ElectionObserver extends EventEmitter<ObserverEvents> {
     for (const candidate of kvs) this.#candidates.set(candidate.key.toString(), candidate);
     this.#elect();
     if (this.#isOver) return this;
-    this.#scope.watches.noteRead(Number(header.revision));
-    const from = String(Number(header.revision) + 1);
-    const watcher = new WatchBuilder(this.#scope).prefix('').startRevision(from).watcher();
+    const watcher = new WatchBuilder(this.#scope).prefix('').afterRead(header.revision);
     this.#watcher = watcher;
     watcher.on('data', (response) => this.#onChanges(response));
     watcher.on('disconnected', (error) => this.emit('disconnected', error));

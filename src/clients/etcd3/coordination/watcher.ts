@@ -30,11 +30,13 @@ export class Watcher extends EventEmitter<WatcherEvents> {
   /** The server's id for the watch; null while it is not connected. */
   id: string | null = null;
   readonly #scope: Scope;
+  readonly #continuesRead: boolean;
   #subscription: Subscription | undefined;
   #isOver = false;
 
-  constructor(scope: Scope, request: IWatchCreateRequest) {
+  constructor(scope: Scope, request: IWatchCreateRequest, continuesRead = false) {
     super();
+    this.#continuesRead = continuesRead;
     this.#scope = scope;
     this.request = request;
     this.#subscribe();
@@ -66,7 +68,7 @@ export class Watcher extends EventEmitter<WatcherEvents> {
       prevKv: prevKv === true,
       filters: (filters ?? []) as number[],
     };
-    this.#subscription = watches.watch(spec, Number(from ?? 0), this.#sink());
+    this.#subscription = watches.watch(spec, Number(from ?? 0), this.#sink(), this.#continuesRead);
   }
 
   #sink(): WatchSink {
