@@ -60,6 +60,7 @@ export {
   hasReason,
   InvalidValueError,
   invalidArgument,
+  isTransient,
   LeaseLostError,
 } from './errors.js';
 export {

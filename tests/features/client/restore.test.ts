@@ -5,6 +5,10 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Status } from '../../../src/base/stdx/index.js';
+import { EtcdError } from '../../../src/clients/client/index.js';
+import { errorOf } from '../../../src/clients/etcd3/errors.js';
 import { connectRpc } from '../../../src/host/node/client/rpc-client.js';
 import { WatchSession } from '../../../src/programs/ctl/watch-session.js';
 import { type Client, connect } from '../../../src/programs/exports/client.js';
@@ -274,6 +278,28 @@ test('the watchers, observers, campaigns and leases of etcd3 learn of a restore'
     assert.equal(observer.leader(), undefined);
     assert.equal(await client.election('boss').leader(), 'v2');
   });
+});
+
+test('a campaign repeats a check that got no answer, and outlives one that is refused', LIMIT, async (t) => {
+  const store = await Store.start(t);
+  const client = new Etcd3({ hosts: store.url });
+  t.after(() => client.close());
+  const campaign = await client.election('boss', ttl).campaign('v1').wait();
+  const errors: Error[] = [];
+  campaign.on('error', (error) => errors.push(error));
+  const watcher = await client.watch().key('other').create();
+  let reads = 0;
+  t.mock.method(client.kv, 'range', async () => {
+    const code = ++reads === 1 ? Status.UNAVAILABLE : Status.PERMISSION_DENIED;
+    throw errorOf(new EtcdError(code, 'refused'), 'KV');
+  });
+  const compacted = once(watcher, 'error');
+  await store.use('live', async (other) => other.maintenance.compact(await advance(other, 5)));
+  await compacted;
+  await eventually(() => reads >= 2);
+  await sleep(1000);
+  assert.deepEqual([reads, errors], [2, []]);
+  assert.equal((await store.operator.get(await campaign.getCampaignKey()))?.value, 'v1');
 });
 
 test('a lease learns of a restore that has raised the revision and compacted', LIMIT, async (t) => {

@@ -1,7 +1,7 @@
 /** A candidate of an election: it leads while its key is the oldest. */
 
 import { EventEmitter } from 'node:events';
-import { retry } from '../../client/index.js';
+import { isTransient, retry } from '../../client/index.js';
 import { ComparatorBuilder } from '../builders/comparator-builder.js';
 import { MultiRangeBuilder } from '../builders/multi-range-builder.js';
 import { PutBuilder } from '../builders/put-builder.js';
@@ -41,9 +41,9 @@ export class Campaign extends EventEmitter<CampaignEvents> {
     this.#lease.on('lost', (error) => this.#fail(error));
     this.#standing = this.#stand(first);
     this.#unsubscribe = scope.watches.onHistoryChange(() => {
-      // A failed read proves nothing, so it is repeated.
+      // A failed read proves nothing, and an ordinary compaction leads here too. So even a refusal ends only the check.
       const { ports, closing } = scope.connections.engine;
-      const mayRetry = (error: unknown): boolean => !this.#isOver && !(error instanceof NotCampaigningError);
+      const mayRetry = (error: unknown): boolean => !this.#isOver && isTransient((error as Error).cause);
       retry(ports, closing, () => this.#checkKey(), mayRetry).catch(
         (error) => error instanceof NotCampaigningError && this.#fail(error),
       );
