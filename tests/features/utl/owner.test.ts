@@ -128,6 +128,16 @@ describe('files of root', { skip: process.getuid?.() !== 0 && 'needs root' }, ()
     assert.deepEqual([fs.readFileSync(outside, 'utf8'), fs.statSync(outside).uid], ['kept', 0]);
   });
 
+  test('root keeps its files if it could not open those of another user', async () => {
+    const dir = usersDir();
+    fs.chmodSync(dir, 0o777);
+    const limited = ['--bounding-set=-dac_override,-dac_read_search', '--inh-caps=-all', UTL];
+    const own = join(tempDir('own'), 'saved.db');
+    fs.copyFileSync(snapshot, own);
+    await run('setpriv', ...limited, 'snapshot', 'restore', own, '--data-dir', dir);
+    assert.deepEqual(await ownersIn(join(dir, 'member')), ['0:0']);
+  });
+
   test('if the owner cannot be changed, the command warns once and succeeds', async () => {
     const output = await run('setpriv', '--bounding-set=-chown', UTL, 'defrag', '--data-dir', await clone());
     assert.equal(output.match(/cannot give new files the owner/g)?.length, 1, output);

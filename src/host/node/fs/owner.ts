@@ -24,6 +24,7 @@ interface Directory {
 const directories = new Map<string, Directory>();
 
 const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = fs.constants;
+const CAP_DAC_OVERRIDE = 1n << 1n;
 const fchown = promisify(fs.fchown);
 
 /** Undefined if the path is root's, or cannot be examined. */
@@ -36,9 +37,20 @@ export function otherOwnerOf(path: string): Owner | undefined {
   }
 }
 
+/** Root may lack this capability in a hardened container, and could then not open what it has given away. */
+function hasDacOverride(): boolean {
+  try {
+    const mask = /^CapEff:\s*(\w+)$/m.exec(fs.readFileSync('/proc/self/status', 'latin1'))?.[1];
+    return mask === undefined || (BigInt(`0x${mask}`) & CAP_DAC_OVERRIDE) !== 0n;
+  } catch {
+    // Only Linux has this file, and capabilities.
+    return true;
+  }
+}
+
 /** Call this before anything is created in a member's directories. One that does not exist yet will stay root's. */
 export function keepOwnersIn(dataDir: string, walDir: string | undefined, log: LogSink | undefined): void {
-  if (process.geteuid?.() !== 0) return;
+  if (process.geteuid?.() !== 0 || !hasDacOverride()) return;
   const add = (path: string, owner = otherOwnerOf(path)): void => {
     if (owner !== undefined && directories.get(path)?.log === undefined)
       directories.set(path, { path, owner, log, hasWarned: false });
