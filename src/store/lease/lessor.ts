@@ -27,6 +27,8 @@ export class Lessor {
   /** Ids that have changed since the last {@link takeChanges}. */
   #changed = new Set<bigint>();
   #listener: LeaseListener | undefined;
+  /** For each ID, the number of keys that refer to it without being attached. Only a snapshot can bring such keys. */
+  readonly #orphanCounts = new Map<bigint, number>();
   /** The TTLs of the leases granted, and the number revoked, since the start. */
   readonly grantedTtls = new BucketHistogram(exponentialBounds(1, 2, 24));
   revokedCount = 0;
@@ -49,6 +51,23 @@ export class Lessor {
 
   get(id: bigint): Lease | undefined {
     return this.#leases.get(id);
+  }
+
+  /** Records a stored key whose lease is missing. It counts until it is deleted or gets another lease, or none. */
+  noteOrphan(id: bigint): void {
+    this.#orphanCounts.set(id, (this.#orphanCounts.get(id) ?? 0) + 1);
+  }
+
+  #forgetOrphan(id: bigint): void {
+    const count = this.#orphanCounts.get(id) ?? 0;
+    if (count > 1) this.#orphanCounts.set(id, count - 1);
+    else this.#orphanCounts.delete(id);
+  }
+
+  /** The number of keys that refer to this ID although no such lease exists. */
+  orphanCountOf(id: bigint): number {
+    const count = this.#orphanCounts.get(id);
+    return count === undefined || this.#leases.has(id) ? 0 : count;
   }
 
   /** All leases, in the order in which they were granted. */
@@ -98,7 +117,10 @@ export class Lessor {
   move(item: number, from: bigint, to: bigint): void {
     // A put with `ignore_lease` keeps the ID even if that lease is missing.
     if (from === to && this.#leases.get(to)?.items.has(item) !== false) return;
-    if (from !== 0n && this.#leases.get(from)?.items.delete(item)) this.attachedCount--;
+    if (from !== 0n) {
+      if (this.#leases.get(from)?.items.delete(item)) this.attachedCount--;
+      else this.#forgetOrphan(from);
+    }
     if (to === 0n) return;
     const lease = this.#leases.get(to);
     assert(lease !== undefined, 'a key is attached to a lease that was granted');
@@ -111,6 +133,7 @@ export class Lessor {
   restore(stored: Iterable<LeaseState>): void {
     this.#leases.clear();
     this.#changed.clear();
+    this.#orphanCounts.clear();
     this.attachedCount = 0;
     for (const { id, ttl, remainingTtl, keptAlive } of stored) {
       const lease = new Lease(id, ttl);

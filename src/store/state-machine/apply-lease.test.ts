@@ -164,6 +164,33 @@ test('a put attaches a restored key to a lease that was missing until then', asy
   assert.deepEqual([state.keys(7n), state.machine.lessor.attachedCount], [['a'], 1]);
 });
 
+test('keys count for a missing lease until they are put again or deleted', async () => {
+  let state = new LeaseFixture();
+  state.grant(7n);
+  for (const key of ['a', 'b', 'c']) state.put({ key, lease: 7n });
+  state.machine.lessor.restore([]);
+  state = await state.restarted();
+  const count = () => state.machine.lessor.orphanCountOf(7n);
+  state.put({ key: 'a', ignoreLease: true });
+  assert.equal(count(), 3);
+  state.remove({ key: 'a' });
+  accepted(state.compact(state.store.revision));
+  state = await state.restarted();
+  state.grant(8n);
+  for (const key of ['a', 'new', 'b']) state.put({ key, lease: 8n });
+  state.revoke(8n);
+  assert.equal(count(), 1);
+
+  // An etcd member may propose the grant, which is then applied.
+  accepted(state.grant(7n));
+  assert.equal(count(), 0);
+  state.put({ key: 'attached', lease: 7n });
+  state.revoke(7n);
+  assert.equal(count(), 1);
+  state.put({ key: 'c' });
+  assert.equal(count(), 0);
+});
+
 test('leases and their keys are as before after a restart', async () => {
   let state = new LeaseFixture();
   for (const id of [7n, -8n, 9n, 10n]) accepted(state.grant(id, 60));

@@ -161,10 +161,10 @@ export function restoreLeases(backend: BackendReader, store: Store, lessor: Less
     return true;
   });
   lessor.restore(records);
-  if (lessor.count === 0) return;
   store.forEachLeased((keyId, lease) => {
     // A key whose lease is gone keeps its lease id but is attached to no lease.
     if (lessor.has(lease)) lessor.move(keyId, 0n, lease);
+    else lessor.noteOrphan(lease);
   });
 }
 

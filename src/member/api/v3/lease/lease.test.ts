@@ -17,6 +17,7 @@ import {
   type Refusal,
   RequestKind,
 } from '../../../../rpc/wire/index.js';
+import { restoreLeases } from '../../../../store/state-machine/apply-lease.js';
 import type { LeaseTimeToLive } from '../../../server/index.js';
 import type { ApiContext } from '../context.js';
 import { leaseService } from './lease.js';
@@ -123,6 +124,24 @@ test('a grant is replicated with the id and time that the member chose, a revoca
   assert.deepEqual(LeaseGrantRequest.decode(grant!.body), { id: 77n, ttl: 2 });
   assert.equal(revoke!.kind, RequestKind.LEASE_REVOKE);
   assert.deepEqual(LeaseRevokeRequest.decode(revoke!.body), { id: -9n });
+});
+
+test('an ID is not granted while keys refer to a missing lease with it', () => {
+  const f = new LeaseFixture();
+  const { store, lessor } = f.state.machine;
+  lessor.grant(7n, 60);
+  for (const key of ['a', 'b']) f.state.put({ key, lease: 7n });
+  restoreLeases(f.state.backend, store, lessor);
+  const named: unknown[] = [];
+  f.context.log.log = (_level, _message, fields) => void named.push(fields?.key);
+  const grant = (id: bigint) =>
+    f.call('/etcdserverpb.Lease/LeaseGrant', LeaseGrantRequest, { id, ttl: 60 }).status;
+  for (const key of ['a', 'b']) {
+    for (let i = 0; i < 2; i++) assert.match(grant(7n) ?? 'proposed', /^9 etcdserver: keys still refer/);
+    f.state.remove({ key });
+  }
+  assert.deepEqual([named, f.member.proposed.length], [['a', 'b'], 0]);
+  assert.deepEqual([grant(7n), f.member.proposed.length], [undefined, 1]);
 });
 
 test('TimeToLive handles an existing lease, an unknown lease and errors', () => {

@@ -23,6 +23,7 @@ import { headerOf } from '../maintenance/maintenance.js';
 import { propose } from '../propose.js';
 import { replyWith, unaryMethod } from '../unary.js';
 import { KeepAliveStream } from './lease-keep-alive.js';
+import { OrphanGuard } from './orphan-guard.js';
 
 /** Keys up to this total size are copied into the response. */
 const COPIED_BYTES_MAX = 4096;
@@ -71,8 +72,9 @@ export function leaseService(context: ApiContext): [string, MethodHandler][] {
   const { member, machine } = context;
   const { permissions } = machine;
   const header = (): ResponseHeader => headerOf(context);
+  const orphans = new OrphanGuard(context);
   const grant = unaryMethod(context, LeaseGrantRequest, (call, request) => {
-    if (!withinQuota(context, call, LEASE_GRANT_COST)) return;
+    if (!orphans.admitsGrant(call, request.id) || !withinQuota(context, call, LEASE_GRANT_COST)) return;
     const body = LeaseGrantRequest.toBytes(member.leases.prepareGrant(request));
     propose(context, call, RequestKind.LEASE_GRANT, body, 0, body.length);
   });
