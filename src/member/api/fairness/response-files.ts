@@ -144,9 +144,9 @@ export class ResponseFiles {
     return this.#queue.count;
   }
 
-  /** True if reads should pause until {@link whenFlushed}, because unwritten pages take memory. */
+  /** True if reads should pause until {@link whenFlushed}, because unwritten pages take memory and a stalled disk would block. */
   get isDiskBehind(): boolean {
-    return this.#unflushedBytes >= FILE_UNFLUSHED_BYTES_MAX;
+    return this.isStalled || this.#unflushedBytes >= FILE_UNFLUSHED_BYTES_MAX;
   }
 
   /** The same for watchers, which reads therefore cannot keep waiting. */
@@ -156,6 +156,7 @@ export class ResponseFiles {
 
   whenFlushed(next: () => void): void {
     this.#afterFlush.push(next);
+    this.#schedule();
   }
 
   /** True if a new file could have so many bytes now. */
@@ -223,7 +224,7 @@ export class ResponseFiles {
       'unflushed bytes are in open files',
     );
     assert(this.#open.size > 0 || this.usedBytes === 0, 'without files no bytes are used');
-    if (this.#open.size > 0 || this.#queue.count > 0) return;
+    if (this.#needsPolling) return;
     this.#timer?.cancel();
     this.#timer = undefined;
   }
@@ -256,8 +257,16 @@ export class ResponseFiles {
         this.#unflushedBytes -= bytes;
       }
       this.#flush();
-      if (!this.isDiskBehind) for (const next of this.#afterFlush.splice(0)) next();
+      this.#resumePaused();
     });
+  }
+
+  #resumePaused(): void {
+    if (!this.isDiskBehind) for (const next of this.#afterFlush.splice(0)) next();
+  }
+
+  get #needsPolling(): boolean {
+    return this.#open.size > 0 || this.#queue.count > 0 || this.#afterFlush.length > 0;
   }
 
   #schedule(): void {
@@ -272,7 +281,8 @@ export class ResponseFiles {
     for (const file of this.#open)
       if (file.call?.finished === true || now - file.usedAt >= FILE_IDLE_MS_MAX) file.close();
     if (!this.isStalled) this.#serveWaiting(now);
-    if (this.#open.size > 0 || this.#queue.count > 0) this.#schedule();
+    this.#resumePaused();
+    if (this.#needsPolling) this.#schedule();
   };
 
   #serveWaiting(now: number): void {

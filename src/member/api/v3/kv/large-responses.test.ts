@@ -223,6 +223,20 @@ test('reads pause while the disk lags', () => {
   assert.equal(call.status, '0');
 });
 
+test('a read keeps its file through a stall of the disk', () => {
+  const scene = new Scene();
+  const { member, traffic } = scene.fixture.context;
+  const call = scene.list();
+  while (traffic.files!.usedBytes === 0) scene.turn();
+  const writtenBytes = traffic.files!.usedBytes;
+  Object.assign(member, { isDiskStalled: true });
+  scene.settle();
+  assert.deepEqual([call.status, traffic.files!.usedBytes], [undefined, writtenBytes]);
+  Object.assign(member, { isDiskStalled: false });
+  scene.settle();
+  assert.equal(call.status, '0');
+});
+
 test('the file is freed if the client leaves or a compaction restarts the read', () => {
   for (const request of [(scene: Scene) => scene.list(), txn(rangeOp(ALL))]) {
     const scene = new Scene();

@@ -45,13 +45,13 @@ export abstract class SlicedRead implements LongRead {
     const { responses, reads, files } = context.traffic;
     if (call.finished) return this.drop();
     if (authRevisionOf(context) !== this.#authRevision) return this.onAuthChanged();
+    if (this.fileBytes > 0 && files!.isDiskBehind) {
+      files!.whenFlushed(() => reads.add(this));
+      return false;
+    }
     if (!this.advance()) return false;
-    const isInFile = this.fileBytes > 0;
-    if (isInFile) responses.lower(call, BLOCK_BYTES + this.#requestBytes + this.heldBytes);
-    if (!responses.claim(call, this.heldBytes, true)) return this.#waitForMemory();
-    if (!isInFile || !files!.isDiskBehind) return true;
-    files!.whenFlushed(() => reads.add(this));
-    return false;
+    if (this.fileBytes > 0) responses.lower(call, BLOCK_BYTES + this.#requestBytes + this.heldBytes);
+    return responses.claim(call, this.heldBytes, true) || this.#waitForMemory();
   }
 
   #waitForMemory(): false {
