@@ -131,13 +131,13 @@ withOwnMounts(import.meta.url, 'tight volumes, in a mount namespace that takes t
     await eventually(async () => (await fill(client, 1)) === 'OK', 60_000);
   });
 
-  test('a follower does not count on a member that has frozen', async (t) => {
+  test('a follower does not count on a member that has frozen, although it is still connected', async (t) => {
     const cluster = await launch(t, [undefined, undefined, crowdedDisk()]);
     const [leader, other, small] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
     await cluster.lead(leader);
+    // Until the request timeout has passed, a member that has just started counts on all its peers.
+    await sleep(7000);
     other.pause();
-    await eventually(() => /the peer sent nothing for too long/.test(small.log));
-    await sleep(3000);
     const result = await fill(clientOf(t, leader));
     other.resume();
     assert.match(result, NO_SPACE);

@@ -159,15 +159,15 @@ export class DiskMonitor {
   }
 
   /**
-   * A peer that responds counts unless it says that it lacks the space, which etcd and release 0.7 never do. Until a round ends, a
-   * connected peer counts. Just after this member's start the streams may not be open yet, so all peers count then.
+   * A peer that responds counts unless it says that it lacks the space, which etcd and release 0.7 never do. Until a round ends,
+   * none counts, because a frozen peer is still connected. Just after this member's start no round can have ended, so all count then.
    */
   #hasMajorityRoom(comingBytes: number): boolean {
     const { member } = this.#parts;
     const responses = this.#responses;
     const isStarting = member.clock.now() - this.#startedAt < member.requestTimeoutMs;
     const withRoom = this.#otherVoters().filter((voter) => {
-      if (responses === undefined) return isStarting || member.connectedSince(voter.id) !== undefined;
+      if (responses === undefined) return isStarting;
       const response = responseOf(responses, member.options.clusterId, voter);
       if (response === undefined) return false;
       const { report } = response;
