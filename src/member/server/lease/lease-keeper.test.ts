@@ -66,10 +66,10 @@ class KeeperFixture {
   }
 
   /** Advances the clock and ticks the keeper. */
-  pass(ms: number): void {
+  pass(ms: number, lastIndex = 0): void {
     for (let passed = 0; passed < ms; passed += 100) {
       this.clock.advance(100);
-      this.keeper.tick();
+      this.keeper.tick(0, lastIndex);
       while (this.clock.runDeferred());
     }
   }
@@ -441,4 +441,21 @@ test('a long list of keys takes several iterations, and restarts after a compact
   assert.deepEqual(lists[2], EMPTY_BYTES);
   while (f.clock.runDeferred());
   assert.equal(lists.length, 3);
+});
+
+test('the leases stand still while a renewal waits long for its entry, but not for a slow sync', () => {
+  const fixture = new KeeperFixture();
+  fixture.grant(1n, 10);
+  fixture.grant(2n, 10);
+  fixture.lead();
+  const renewed = fixture.renew(1n);
+  fixture.confirmReads();
+  const { keeper, state } = fixture;
+  const remainingAfter = (ms: number): number => {
+    fixture.pass(ms, 100);
+    return keeper.deadlines.remainingMs(state.machine.lessor.get(2n)!);
+  };
+  const atFirst = remainingAfter(0);
+  assert.deepEqual([remainingAfter(400), renewed], [atFirst - 400, []]);
+  assert.equal(remainingAfter(400), remainingAfter(3000));
 });

@@ -164,8 +164,9 @@ export class LeaseKeeper implements LeaseResponder, LeaderLeases {
     // Renewals wait until the committed entries are applied, so no lease may run out while that makes no progress.
     const isStuck = appliedIndex === this.#appliedIndex && appliedIndex < this.#awaitedIndex;
     this.#appliedIndex = appliedIndex;
-    // A renewal that waits for its own entry also holds up those that its follower would forward after it.
-    this.#awaitedIndex = this.#waiting.length > 0 ? lastIndex : commitIndex;
+    // A renewal that waits for its own entry also holds up those that its follower would forward after it. A short wait is ordinary.
+    const waitsLong = now - (this.#waiting[0]?.since ?? now) >= this.#options.electionMs / 2;
+    this.#awaitedIndex = waitsLong ? lastIndex : commitIndex;
     // This also reads the clock, which ignores long gaps between readings.
     this.#leaseClock.hold(this.#leader === NOBODY || isStuck, now);
     this.#etcdRules.check();
