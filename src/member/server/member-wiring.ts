@@ -159,13 +159,15 @@ export class MemberWiring {
   }
 
   #newStalledLeader({ electionMs }: MemberOptions, parts: MemberParts): StalledLeader {
-    // A copy that is merely slow also delays the other syncs, for a second or two.
-    const isCopyStuck = (): boolean =>
-      this.maintenance.defragmenter.holdsWrites &&
-      Math.max(this.stalls.logMs, this.stalls.backendMs) >= requestTimeoutFor(electionMs) / 2;
+    // A defragmentation delays the other syncs of a healthy disk for a second or two.
+    const patienceMs = (): number =>
+      parts.counters.defragmentsUnderWay > 0 ? requestTimeoutFor(electionMs) / 2 : electionMs;
     const isBlocked = (): boolean =>
-      this.applier.waitsForLog || this.writer.isDiskFull || this.snapshots.isWaiting || isCopyStuck();
-    return new StalledLeader(electionMs, { ...parts, ...this, isBlocked });
+      this.applier.waitsForLog ||
+      this.writer.isDiskFull ||
+      this.snapshots.isWaiting ||
+      this.maintenance.defragmenter.holdsWrites;
+    return new StalledLeader(electionMs, { ...parts, ...this, isBlocked, patienceMs });
   }
 
   #newTicker(options: MemberOptions, { clock, node, machine }: MemberParts, member: MemberCallbacks): Ticker {

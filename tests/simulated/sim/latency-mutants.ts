@@ -46,12 +46,12 @@ export const LATENCY_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant('a leader whose log alone stalls stays', 'the disk of the leader stalls until its budget is used', {
     file: STALLED,
-    find: 'const isLogDue = isLong || isFull || logMs >= electionMs;',
+    find: 'const isLogDue = isLong || logMs >= patienceMs();',
     replace: 'const isLogDue = false;',
   }),
   mutant('a leader whose backend alone stalls stays', 'the backend of the leader stalls', {
     file: STALLED,
-    find: 'backendMs >= electionMs &&',
+    find: 'backendMs >= patienceMs() &&',
     replace: 'false &&',
   }),
   {
@@ -65,7 +65,7 @@ export const LATENCY_MUTANTS: readonly ClusterMutant[] = [
   {
     ...mutant('leases run out behind a renewal that waits for its entry', 'all disks stall', {
       file: 'member/server/lease/lease-keeper',
-      find: 'this.#waiting.length > 0 ? lastIndex : commitIndex',
+      find: 'waitsLong ? lastIndex : commitIndex',
       replace: 'commitIndex',
     }),
     seed: 85,

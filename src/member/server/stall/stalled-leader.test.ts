@@ -5,13 +5,15 @@ import { StalledLeader, type StalledLeaderParts } from './stalled-leader.js';
 type Disk = 'log' | 'backend';
 
 /** Member 1 leads voters 2 and 3. All logs end at index 10 until a test moves them. */
-function setUp(more: { isBlocked?: boolean; backlogShare?: number } = { isBlocked: true }) {
+function setUp(
+  more: { isBlocked?: boolean; backlogShare?: number; patienceMs?: number } = { isBlocked: true },
+) {
   const state = {
     lastIndex: 10,
     matches: [10, 10, 10],
     behindAt: new Map<bigint, number>(),
     now: 0,
-    turnsAway: false,
+    hasTold: false,
     ...more,
   };
   const handovers: [at: number, to: bigint][] = [];
@@ -30,7 +32,8 @@ function setUp(more: { isBlocked?: boolean; backlogShare?: number } = { isBlocke
     stalls,
     maintenance: state,
     isBlocked: () => state.isBlocked === true,
-    turningAway: { noteHandover: () => Object.assign(state, { turnsAway: true }) },
+    patienceMs: () => state.patienceMs ?? 1000,
+    turningAway: { noteHandover: () => Object.assign(state, { hasTold: true }) },
     handovers: {
       successor: (_: string, isEligible: (each: object) => boolean) =>
         status().progress.find(isEligible)?.id ?? 0n,
@@ -71,12 +74,12 @@ function setUp(more: { isBlocked?: boolean; backlogShare?: number } = { isBlocke
   return { state, handovers, stall, write };
 }
 
-test('a leader that hides a hang of its log hands over within a minute, and turns its clients away', () => {
+test('a leader that hides a hang of its log hands over within a minute', () => {
   const { state, handovers, stall, write } = setUp({});
   stall(['log'], 50_000, () => write(2, 3));
   assert.deepEqual(handovers, []);
   stall(['log'], 55_500, () => write(2, 3));
-  assert.deepEqual([handovers, state.turnsAway], [[[55_000, 2n]], true]);
+  assert.deepEqual([handovers, state.hasTold], [[[55_000, 2n]], true]);
 });
 
 test('it hands over sooner when its budget is nearly used', () => {
@@ -84,13 +87,21 @@ test('it hands over sooner when its budget is nearly used', () => {
   stall(['log'], 5000, () => write(2, 3));
   state.backlogShare = 0.8;
   stall(['log'], 5500, () => write(2, 3));
-  assert.deepEqual([handovers, state.turnsAway], [[[5400, 2n]], true]);
+  assert.deepEqual(handovers, [[5400, 2n]]);
 });
 
-test('a leader whose log is slow for long gives way, and keeps its clients', () => {
-  const { state, handovers, stall, write } = setUp({});
+test('a used budget is no reason to hand over until a write has taken long enough', () => {
+  for (const disk of ['log', 'backend'] as const) {
+    const { handovers, stall, write } = setUp({ backlogShare: 1, patienceMs: 3500 });
+    stall([disk], 3500, () => write(2, 3));
+    assert.deepEqual(handovers, [[3500, 2n]], disk);
+  }
+});
+
+test('a leader whose log is slow for long gives way', () => {
+  const { handovers, stall, write } = setUp({});
   stall(['log'], 120_000, () => handovers.length === 0 && write(2, 3), 400);
-  assert.deepEqual([handovers.length, state.turnsAway], [1, false]);
+  assert.equal(handovers.length, 1);
   assert.ok(handovers[0]![0] > 55_000);
 });
 
@@ -128,7 +139,7 @@ test('it stays until an entry shows that the other logs work', () => {
   assert.deepEqual(handovers, [[3400, 2n]]);
 });
 
-test('a leader whose backend is stalled hands over only to a voter whose backend is not, and keeps its clients', () => {
+test('a leader whose backend is stalled hands over only to a voter whose backend is not', () => {
   const { state, handovers, stall } = setUp({ backlogShare: 1 });
   const report =
     (...ids: bigint[]) =>
@@ -136,7 +147,7 @@ test('a leader whose backend is stalled hands over only to a voter whose backend
       ids.map((id) => state.behindAt.set(id, state.now));
   stall(['backend'], 2000, report(2n, 3n));
   stall(['backend'], 4500, report(2n));
-  assert.deepEqual([handovers, state.turnsAway], [[[4100, 3n]], false]);
+  assert.deepEqual(handovers, [[4100, 3n]]);
 });
 
 test('if its log is stalled too, those voters must be a majority', () => {

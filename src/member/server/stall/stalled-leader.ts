@@ -6,7 +6,6 @@
 import type { LogSink } from '../../../base/platform/index.js';
 import { NOBODY, type NodeId, type ProgressStatus, type RaftNode } from '../../../raft/index.js';
 import type { Handovers } from '../handover/handovers.js';
-import { requestTimeoutFor } from '../limits.js';
 import { isWithinReach, type PeerNetwork } from '../peer-network.js';
 import type { DiskStalls } from './disk-stalls.js';
 import {
@@ -26,8 +25,13 @@ export interface StalledLeaderParts {
   readonly stalls: Pick<DiskStalls, 'logMs' | 'backendMs' | 'logLagMs' | 'isLogStalled' | 'isBackendStalled'>;
   readonly turningAway: Pick<TurningAway, 'noteHandover'>;
   readonly maintenance: { readonly backlogShare: number };
-  /** True if something waits for the disk that cannot be hidden: an entry, a snapshot, or a write that has found no space. */
+  /**
+   * True if something waits for the disk that cannot be hidden: an entry, a snapshot, a write that has found no space, or one that
+   * has outpaced a defragmentation.
+   */
   isBlocked(): boolean;
+  /** How long a write must have taken before the leader hands over for it. */
+  patienceMs(): number;
 }
 
 const WARNINGS = {
@@ -57,26 +61,23 @@ export class StalledLeader {
   }
 
   tick(now: number): void {
-    const { node, stalls, maintenance, turningAway, isBlocked } = this.#parts;
+    const { node, stalls, maintenance, turningAway, isBlocked, patienceMs } = this.#parts;
     const electionMs = this.#electionMs;
     const leads = node.role === 'leader';
     const isLong = this.#countLag(now, leads) >= LAGGING_MS_MAX;
-    const isFull = leads && maintenance.backlogShare > HANDOVER_BACKLOG_SHARE;
-    const isUrgent = isFull || (leads && isBlocked());
+    const isUrgent = leads && (maintenance.backlogShare > HANDOVER_BACKLOG_SHARE || isBlocked());
     if (isLong || (isUrgent && stalls.isLogStalled)) this.#followOthers(now);
     else this.#mark = undefined;
     if (!(isLong || isUrgent) || now - this.#handedOverAt < electionMs) return;
     const { logMs, backendMs } = stalls;
     // After a stall of all disks, the others may merely have resumed first.
     const graceMs = isLong ? 0 : electionMs * STALL_GRACE_ELECTIONS;
-    const isLogDue = isLong || isFull || logMs >= electionMs;
+    const isLogDue = isLong || logMs >= patienceMs();
     const hasHandedOver =
       (isLogDue && this.#handOver('log', logMs, this.#withBetterLog(now - graceMs), now)) ||
-      (backendMs >= electionMs &&
+      (backendMs >= patienceMs() &&
         this.#handOver('backend', backendMs, this.#withBetterBackend(now - backendMs / 2), now));
-    // A disk that is merely slow will soon save the new term.
-    const isHung = isUrgent ? stalls.isLogStalled : logMs >= requestTimeoutFor(electionMs);
-    if (hasHandedOver && isHung) turningAway.noteHandover(now);
+    if (hasHandedOver) turningAway.noteHandover(now);
   }
 
   #countLag(now: number, leads: boolean): number {

@@ -70,12 +70,25 @@ test('a member serves again only after its disk has resumed and it has kept up f
   assert.equal(after(200), false);
 });
 
-test('a former leader turns clients away while its log hangs, and one whose handover has failed serves again', () => {
+test('a leader with a hung log turns clients away as it hands over, and serves again if that fails', () => {
   for (const role of ['follower', 'leader']) {
-    const { node, turning, after } = setUp();
+    const { node, state, turning, after } = setUp();
+    node.role = 'leader';
+    after(TIMEOUT_MS);
+    turning.noteHandover(state.now);
+    assert.equal(turning.isOn, true);
     node.role = role;
-    turning.noteHandover(0);
-    assert.equal(after(100), true);
     assert.equal(after(10_000), role === 'follower');
+  }
+});
+
+test('after an earlier handover, it does so only if the same write lasts for the request timeout', () => {
+  for (const resumes of [true, false]) {
+    const { stalls, state, turning, after } = setUp();
+    after(1000);
+    turning.noteHandover(state.now);
+    assert.equal(after(TIMEOUT_MS - 1100), false);
+    stalls.isLogStalled = !resumes;
+    assert.equal(after(100), !resumes);
   }
 });

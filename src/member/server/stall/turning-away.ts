@@ -30,6 +30,8 @@ export class TurningAway {
   readonly #parts: TurningAwayParts;
   /** When it began, or when this leader last tried to hand over. Undefined while the member serves. */
   #since: number | undefined;
+  /** When this member last began to hand over for its disk. */
+  #handedOverAt = Number.NEGATIVE_INFINITY;
   #leaderCommit = 0;
   /** What the leader had committed at a tick, until this member has applied it. */
   #due: { readonly index: number; readonly at: number } | undefined;
@@ -59,7 +61,15 @@ export class TurningAway {
 
   /** A former leader whose log hangs cannot save the new term, and so gets no more entries. */
   noteHandover(now: number): void {
-    this.#begin(now);
+    this.#handedOverAt = now;
+    if (this.#hangsSinceHandover(now)) this.#begin(now);
+  }
+
+  /** A write that ends within the request timeout only delays requests, and must not cost a client its watch or its wait for a lock. */
+  #hangsSinceHandover(now: number): boolean {
+    return (
+      this.#parts.stalls.logMs >= Math.max(now - this.#handedOverAt, requestTimeoutFor(this.#electionMs))
+    );
   }
 
   tick(now: number): void {
@@ -67,6 +77,10 @@ export class TurningAway {
     if (this.#due === undefined || this.#due.index <= node.appliedIndex)
       this.#due = this.#leaderCommit > node.appliedIndex ? { index: this.#leaderCommit, at: now } : undefined;
     if (this.#since !== undefined) return this.#review(now, this.#since);
+    if (node.role !== 'leader' && this.#hangsSinceHandover(now)) {
+      this.#begin(now);
+      return reads.failAll(Reason.TIMEOUT);
+    }
     if (this.#due === undefined) return;
     const isBlocked = stalls.isLogStalled || (stalls.isBudgetUsed && !this.#parts.isMaintained());
     if (!isBlocked || node.role === 'leader') this.#unblockedAt = now;
