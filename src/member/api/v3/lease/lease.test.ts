@@ -126,22 +126,26 @@ test('a grant is replicated with the id and time that the member chose, a revoca
   assert.deepEqual(LeaseRevokeRequest.decode(revoke!.body), { id: -9n });
 });
 
-test('an ID is not granted while keys refer to a missing lease with it', () => {
+test('keys that refer to a missing lease are detached before its ID is granted', () => {
   const f = new LeaseFixture();
   const { store, lessor } = f.state.machine;
   lessor.grant(7n, 60);
-  for (const key of ['a', 'b']) f.state.put({ key, lease: 7n });
+  for (const key of ['a', 'b']) f.state.put({ key, value: 'old', lease: 7n });
   restoreLeases(f.state.backend, store, lessor);
-  const named: unknown[] = [];
-  f.context.log.log = (_level, _message, fields) => void named.push(fields?.key);
-  const grant = (id: bigint) =>
-    f.call('/etcdserverpb.Lease/LeaseGrant', LeaseGrantRequest, { id, ttl: 60 }).status;
-  for (const key of ['a', 'b']) {
-    for (let i = 0; i < 2; i++) assert.match(grant(7n) ?? 'proposed', /^9 etcdserver: keys still refer/);
-    f.state.remove({ key });
+  f.call('/etcdserverpb.Lease/LeaseGrant', LeaseGrantRequest, { id: 7n, ttl: 60 });
+  lessor.grant(8n, 60);
+  f.state.put({ key: 'a', value: 'new', lease: 8n });
+  for (const expected of [RequestKind.TXN, RequestKind.TXN, RequestKind.LEASE_GRANT]) {
+    const [{ kind, body, waiter }, ...others] = f.member.proposed.splice(0);
+    assert.deepEqual([kind, others], [expected, []]);
+    const response = f.state.applyBytes(kind, body) as Uint8Array;
+    waiter.reply(response, 0, response.length);
   }
-  assert.deepEqual([named, f.member.proposed.length], [['a', 'b'], 0]);
-  assert.deepEqual([grant(7n), f.member.proposed.length], [undefined, 1]);
+  const stored = ['a', 'b'].map((name) => {
+    const { buf, valueStart, valueEnd, lease } = store.find(Buffer.from(name), 0, 1)!;
+    return [Buffer.from(buf.subarray(valueStart, valueEnd)).toString(), lease];
+  });
+  assert.deepEqual(stored.flat(), ['new', 8n, 'old', 0n]);
 });
 
 test('TimeToLive handles an existing lease, an unknown lease and errors', () => {

@@ -23,7 +23,7 @@ import { headerOf } from '../maintenance/maintenance.js';
 import { propose } from '../propose.js';
 import { replyWith, unaryMethod } from '../unary.js';
 import { KeepAliveStream } from './lease-keep-alive.js';
-import { OrphanGuard } from './orphan-guard.js';
+import { detachOrphans } from './orphans.js';
 
 /** Keys up to this total size are copied into the response. */
 const COPIED_BYTES_MAX = 4096;
@@ -72,11 +72,12 @@ export function leaseService(context: ApiContext): [string, MethodHandler][] {
   const { member, machine } = context;
   const { permissions } = machine;
   const header = (): ResponseHeader => headerOf(context);
-  const orphans = new OrphanGuard(context);
   const grant = unaryMethod(context, LeaseGrantRequest, (call, request) => {
-    if (!orphans.admitsGrant(call, request.id) || !withinQuota(context, call, LEASE_GRANT_COST)) return;
+    if (!withinQuota(context, call, LEASE_GRANT_COST)) return;
     const body = LeaseGrantRequest.toBytes(member.leases.prepareGrant(request));
-    propose(context, call, RequestKind.LEASE_GRANT, body, 0, body.length);
+    const proposeGrant = (): void => propose(context, call, RequestKind.LEASE_GRANT, body, 0, body.length);
+    if (machine.lessor.orphanCountOf(request.id) === 0) proposeGrant();
+    else detachOrphans(context, call, request.id, proposeGrant);
   });
   const revoke = unaryMethod(
     context,
