@@ -121,8 +121,9 @@ async function followManual({ run }: Machines): Promise<void> {
       .split(/^ *```\w*$/m)
       .find((part, i) => i % 2 === 1 && part.includes(text))!;
   assert.match(await run(CONTINUE + blockWith('guides/upgrade.md', 'snapshot save')), /Snapshot saved/);
-  const unneeded = `${CONTINUE}; quoinctl put /no/longer/needed/a 1`;
-  assert.match(await run(unneeded + blockWith('OPERATING.md', 'alarm disarm')), /compacted revision \d+/);
+  const compaction = blockWith('guides/disk-space.md', 'compact --physical $REV').match(/(?<=^\$ ).*/gm)!;
+  const output = await run(`${CONTINUE}; quoinctl put /app/a 1\n${compaction.join('\n')}`);
+  assert.match(output, /compacted revision \d+/);
 }
 
 const skip = skipWithout('unshare', 'nsenter', 'setpriv', 'ip', 'openssl', 'curl', 'prometheus');
