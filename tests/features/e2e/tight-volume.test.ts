@@ -135,13 +135,23 @@ withOwnMounts(import.meta.url, 'tight volumes, in a mount namespace that takes t
     const cluster = await launch(t, [undefined, undefined, crowdedDisk()]);
     const [leader, other, small] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
     await cluster.lead(leader);
-    // Until the request timeout has passed, a member that has just started counts on all its peers.
-    await sleep(7000);
     other.pause();
     const result = await fill(clientOf(t, leader));
     other.resume();
     assert.match(result, NO_SPACE);
     assert.deepEqual([RAISED.test(small.log), small.isRunning], [true, true]);
+  });
+
+  test('a member whose disk is filled by another program waits for its peers to respond', async (t) => {
+    const disk = new SmallDisk(4 * TIGHT_MIB);
+    const cluster = await launch(t, [disk, undefined, undefined]);
+    const [small] = cluster.members as [MemberProcess];
+    const client = clientOf(t, small);
+    assert.equal(await fill(client, 170), 'OK');
+    await sleep(500);
+    disk.fill(MIB / 2);
+    assert.equal(await fill(client, 1), 'OK');
+    assert.doesNotMatch(small.log, RAISED);
   });
 
   test('free pages that are too scattered for large values are no room', async (t) => {

@@ -26,7 +26,6 @@ export class DiskMonitor {
   readonly #parts: DiskMonitorParts;
   readonly #quotaBytes: number;
   readonly #reserveBytes: number;
-  readonly #startedAt: number;
   /** These are read at most once for each commit, unless the disk is short. */
   #size: BackendSize | undefined;
   #freeBytes: number | undefined;
@@ -38,11 +37,12 @@ export class DiskMonitor {
   #responses: PeerResponses | undefined;
   #mayAsk = true;
   #isAsking = false;
+  /** True if the disk was already short when the peers were first asked, as after a start or when another program has filled it. */
+  #wasAskedLate = false;
 
   constructor(parts: DiskMonitorParts) {
     const { bytes } = parts.member.storageChecks.quota;
     this.#parts = parts;
-    this.#startedAt = parts.member.clock.now();
     this.#quotaBytes = bytes < 0 ? Number.POSITIVE_INFINITY : bytes;
     this.#reserveBytes = diskReserveFor(this.#quotaBytes);
   }
@@ -97,11 +97,17 @@ export class DiskMonitor {
       return false;
     }
     if (member.isLearner) return false;
-    this.#ask();
     // A defragmentation releases the disk space that it takes, at the latest when it fails because the disk is full.
-    if (belowQuotaBytes >= 0 || member.counters.defragmentsUnderWay > 0) return false;
+    const isShort =
+      belowQuotaBytes < 0 && member.counters.defragmentsUnderWay === 0 && this.#lacksReserve(comingBytes);
+    if (this.#responses === undefined && !this.#isAsking) this.#wasAskedLate = isShort;
+    this.#ask();
+    return isShort && !this.#hasMajorityRoom(comingBytes);
+  }
+
+  #lacksReserve(comingBytes: number): boolean {
     this.#forget();
-    return this.#roomBytes() - comingBytes < this.#reserveBytes && !this.#hasMajorityRoom(comingBytes);
+    return this.#roomBytes() - comingBytes < this.#reserveBytes;
   }
 
   #unwrittenBytes(): number {
@@ -159,15 +165,14 @@ export class DiskMonitor {
   }
 
   /**
-   * A peer that responds counts unless it says that it lacks the space, which etcd and release 0.7 never do. Until a round ends,
-   * none counts, because a frozen peer is still connected. Just after this member's start no round can have ended, so all count then.
+   * A peer that responds counts unless it says that it lacks the space, which etcd and release 0.7 never do. Until the first round
+   * ends, none counts, because a frozen peer looks connected. If they have had no time to respond, all count.
    */
   #hasMajorityRoom(comingBytes: number): boolean {
     const { member } = this.#parts;
     const responses = this.#responses;
-    const isStarting = member.clock.now() - this.#startedAt < member.requestTimeoutMs;
     const withRoom = this.#otherVoters().filter((voter) => {
-      if (responses === undefined) return isStarting;
+      if (responses === undefined) return this.#wasAskedLate;
       const response = responseOf(responses, member.options.clusterId, voter);
       if (response === undefined) return false;
       const { report } = response;
