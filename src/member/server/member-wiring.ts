@@ -159,15 +159,15 @@ export class MemberWiring {
   }
 
   #newStalledLeader({ electionMs }: MemberOptions, parts: MemberParts): StalledLeader {
-    // A defragmentation delays the other syncs of a healthy disk for a second or two.
-    const patienceMs = (): number =>
+    // A defragmentation delays the commits of a healthy disk for a second or two.
+    const commitMsMax = (): number =>
       parts.counters.defragmentsUnderWay > 0 ? requestTimeoutFor(electionMs) / 2 : electionMs;
     const isBlocked = (): boolean =>
       this.applier.waitsForLog ||
       this.writer.isDiskFull ||
       this.snapshots.isWaiting ||
       this.maintenance.defragmenter.holdsWrites;
-    return new StalledLeader(electionMs, { ...parts, ...this, isBlocked, patienceMs });
+    return new StalledLeader(electionMs, { ...parts, ...this, isBlocked, commitMsMax });
   }
 
   #newTicker(options: MemberOptions, { clock, node, machine }: MemberParts, member: MemberCallbacks): Ticker {

@@ -46,12 +46,12 @@ export const LATENCY_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant('a leader whose log alone stalls stays', 'the disk of the leader stalls until its budget is used', {
     file: STALLED,
-    find: 'const isLogDue = isLong || logMs >= patienceMs();',
+    find: 'const isLogDue = isLong || logMs >= electionMs;',
     replace: 'const isLogDue = false;',
   }),
   mutant('a leader whose backend alone stalls stays', 'the backend of the leader stalls', {
     file: STALLED,
-    find: 'backendMs >= patienceMs() &&',
+    find: 'backendMs >= commitMsMax() &&',
     replace: 'false &&',
   }),
   {

@@ -6,7 +6,7 @@ type Disk = 'log' | 'backend';
 
 /** Member 1 leads voters 2 and 3. All logs end at index 10 until a test moves them. */
 function setUp(
-  more: { isBlocked?: boolean; backlogShare?: number; patienceMs?: number } = { isBlocked: true },
+  more: { isBlocked?: boolean; backlogShare?: number; commitMsMax?: number } = { isBlocked: true },
 ) {
   const state = {
     lastIndex: 10,
@@ -32,7 +32,7 @@ function setUp(
     stalls,
     maintenance: state,
     isBlocked: () => state.isBlocked === true,
-    patienceMs: () => state.patienceMs ?? 1000,
+    commitMsMax: () => state.commitMsMax ?? 1000,
     turningAway: { noteHandover: () => Object.assign(state, { hasTold: true }) },
     handovers: {
       successor: (_: string, isEligible: (each: object) => boolean) =>
@@ -90,11 +90,11 @@ test('it hands over sooner when its budget is nearly used', () => {
   assert.deepEqual(handovers, [[5400, 2n]]);
 });
 
-test('a used budget is no reason to hand over until a write has taken long enough', () => {
+test('a defragmentation excuses a slow commit, but not a stalled log', () => {
   for (const disk of ['log', 'backend'] as const) {
-    const { handovers, stall, write } = setUp({ backlogShare: 1, patienceMs: 3500 });
+    const { handovers, stall, write } = setUp({ backlogShare: 1, commitMsMax: 3500 });
     stall([disk], 3500, () => write(2, 3));
-    assert.deepEqual(handovers, [[3500, 2n]], disk);
+    assert.deepEqual(handovers[0], [disk === 'log' ? 1000 : 3500, 2n], disk);
   }
 });
 

@@ -30,8 +30,8 @@ export interface StalledLeaderParts {
    * has outpaced a defragmentation.
    */
   isBlocked(): boolean;
-  /** How long a write must have taken before the leader hands over for it. */
-  patienceMs(): number;
+  /** How long a commit of the backend must have taken before the leader hands over for it. */
+  commitMsMax(): number;
 }
 
 const WARNINGS = {
@@ -61,7 +61,7 @@ export class StalledLeader {
   }
 
   tick(now: number): void {
-    const { node, stalls, maintenance, turningAway, isBlocked, patienceMs } = this.#parts;
+    const { node, stalls, maintenance, turningAway, isBlocked, commitMsMax } = this.#parts;
     const electionMs = this.#electionMs;
     const leads = node.role === 'leader';
     const isLong = this.#countLag(now, leads) >= LAGGING_MS_MAX;
@@ -72,10 +72,10 @@ export class StalledLeader {
     const { logMs, backendMs } = stalls;
     // After a stall of all disks, the others may merely have resumed first.
     const graceMs = isLong ? 0 : electionMs * STALL_GRACE_ELECTIONS;
-    const isLogDue = isLong || logMs >= patienceMs();
+    const isLogDue = isLong || logMs >= electionMs;
     const hasHandedOver =
       (isLogDue && this.#handOver('log', logMs, this.#withBetterLog(now - graceMs), now)) ||
-      (backendMs >= patienceMs() &&
+      (backendMs >= commitMsMax() &&
         this.#handOver('backend', backendMs, this.#withBetterBackend(now - backendMs / 2), now));
     if (hasHandedOver) turningAway.noteHandover(now);
   }

@@ -59,7 +59,7 @@ export class TurningAway {
     if (index > this.#leaderCommit) this.#leaderCommit = index;
   }
 
-  /** A former leader whose log hangs cannot save the new term, and so gets no more entries. */
+  /** A former leader whose log hangs cannot save the new term, and so cannot catch up. */
   noteHandover(now: number): void {
     this.#handedOverAt = now;
     if (this.#hangsSinceHandover(now)) this.#begin(now);
