@@ -432,4 +432,10 @@ describe('a response that is too long', () => {
       accepted(limited.txn({ success: [rangeOp({ key: 'x', rangeEnd: 'y' })] }));
     });
   }
+
+  test('of a plain deletion is an error too', () => {
+    const limited = filled();
+    limited.machine.limitResponses(1);
+    assert.match(String(limited.remove({ ...all, prevKv: true })), /was applied, but its response is larger/);
+  });
 });

@@ -49,23 +49,23 @@ export class KeyWrites {
     return undefined;
   }
 
-  deleteRange(buf: Uint8Array, start: number, end: number, out: ByteWriter | undefined): void {
+  deleteRange(buf: Uint8Array, start: number, end: number, out: ByteWriter | undefined): Refusal | undefined {
     const context = this.#context;
     const request = this.#delete;
     request.decode(buf, start, end);
     const { keyStart, keyEnd, rangeEndStart, rangeEndEnd, prevKv } = request;
     if (rangeEndEnd > rangeEndStart || prevKv) {
       const interval = { buf, keyStart, keyEnd, rangeEndBuf: buf, rangeEndStart, rangeEndEnd };
-      context.run(this.#deleteSliced(interval, prevKv, out), out);
-      return;
+      return context.run(this.#deleteSliced(interval, prevKv, out), out);
     }
     const { store } = context;
     store.begin();
     const deleted = store.deleteRange(buf, keyStart, keyEnd, buf, rangeEndStart, rangeEndEnd);
     store.end();
-    if (out === undefined) return;
+    if (out === undefined) return undefined;
     context.writeHeader(out);
     out.intField(2, deleted);
+    return undefined;
   }
 
   *#deleteSliced(interval: KeyInterval, prevKv: boolean, out: ByteWriter | undefined): Slices<undefined> {
