@@ -130,22 +130,23 @@ test('keys that refer to a missing lease are detached before its ID is granted',
   const f = new LeaseFixture();
   const { store, lessor } = f.state.machine;
   lessor.grant(7n, 60);
-  for (const key of ['a', 'b']) f.state.put({ key, value: 'old', lease: 7n });
+  for (const key of ['a', 'b', 'c']) f.state.put({ key, value: 'old', lease: 7n });
   restoreLeases(f.state.backend, store, lessor);
   f.call('/etcdserverpb.Lease/LeaseGrant', LeaseGrantRequest, { id: 7n, ttl: 60 });
   lessor.grant(8n, 60);
   f.state.put({ key: 'a', value: 'new', lease: 8n });
+  f.state.put({ key: 'c', value: 'new', ignoreLease: true });
   for (const expected of [RequestKind.TXN, RequestKind.TXN, RequestKind.LEASE_GRANT]) {
     const [{ kind, body, waiter }, ...others] = f.member.proposed.splice(0);
     assert.deepEqual([kind, others], [expected, []]);
     const response = f.state.applyBytes(kind, body) as Uint8Array;
     waiter.reply(response, 0, response.length);
   }
-  const stored = ['a', 'b'].map((name) => {
+  const stored = ['a', 'b', 'c'].map((name) => {
     const { buf, valueStart, valueEnd, lease } = store.find(Buffer.from(name), 0, 1)!;
     return [Buffer.from(buf.subarray(valueStart, valueEnd)).toString(), lease];
   });
-  assert.deepEqual(stored.flat(), ['new', 8n, 'old', 0n]);
+  assert.deepEqual(stored.flat(), ['new', 8n, 'old', 0n, 'new', 0n]);
 });
 
 test('TimeToLive handles an existing lease, an unknown lease and errors', () => {

@@ -7,33 +7,36 @@ import { decodeUtf8 } from '../../../../base/stdx/index.js';
 import type { ServerCall } from '../../../../rpc/transport/index.js';
 import { Compare, CompareResult, CompareTarget, PutRequest, RequestOp } from '../../../../rpc/wire/index.js';
 import { type ApiContext, refuse } from '../context.js';
-import { always, CallerKv } from '../kv/caller-kv.js';
+import { CallerKv } from '../kv/caller-kv.js';
 
 /** Calls `grant` once no key refers to the missing lease `id`. If a put is refused, the call ends with that error. */
 export function detachOrphans(context: ApiContext, call: ServerCall, id: bigint, grant: () => void): void {
-  const { store } = context.machine;
-  const orphans: { key: Uint8Array; modRevision: number }[] = [];
-  store.forEachLeased((keyId, lease) => {
-    if (lease !== id) return;
-    const key = store.copyKey(keyId);
-    orphans.push({ key, modRevision: store.find(key, 0, key.length)!.modRevision });
-  });
+  const { store, lessor } = context.machine;
   const kv = new CallerKv(context, call);
   kv.onRefused = (refusal) => refuse(call, refusal);
-  const detachNext = (): void => {
-    const orphan = orphans.pop();
-    if (orphan === undefined) return grant();
-    const { key } = orphan;
-    const isUnchanged = Compare.create({ ...orphan, target: CompareTarget.MOD, result: CompareResult.EQUAL });
-    const put = RequestOp.create({ requestPut: PutRequest.create({ key, ignoreValue: true }) });
-    kv.txn({ ...always(put), compare: [isUnchanged] }, ({ succeeded }) => {
-      if (succeeded)
-        context.log.log('warn', 'detached a key from a missing lease whose ID is being granted again', {
-          'lease-id': id.toString(16),
-          key: decodeUtf8(key, 0, key.length),
-        });
-      detachNext();
+  const detachSome = (): void => {
+    const keys: Uint8Array[] = [];
+    if (lessor.orphanCountOf(id) > 0) {
+      store.forEachLeased((keyId, lease) => {
+        if (lease === id && keys.length < context.options.maxTxnOps) keys.push(store.copyKey(keyId));
+      });
+    }
+    const [first] = keys;
+    if (first === undefined) return grant();
+    context.log.log('warn', 'detaching keys from a missing lease whose ID is being granted again', {
+      'lease-id': id.toString(16),
+      key: decodeUtf8(first, 0, first.length),
+      detail: 'the grant fails unless its caller may read and write these keys',
     });
+    const compare = keys.map((key) => {
+      const { modRevision } = store.find(key, 0, key.length)!;
+      return Compare.create({ key, modRevision, target: CompareTarget.MOD, result: CompareResult.EQUAL });
+    });
+    const success = keys.map((key) =>
+      RequestOp.create({ requestPut: PutRequest.create({ key, ignoreValue: true }) }),
+    );
+    // A key that was put meanwhile may have kept the ID, so the keys are searched again in any case.
+    kv.txn({ compare, success, failure: [] }, detachSome);
   };
-  detachNext();
+  detachSome();
 }
