@@ -166,13 +166,13 @@ export class DiskMonitor {
 
   /**
    * A peer that responds counts unless it says that it lacks the space, which etcd and release 0.7 never do. Until the first round
-   * ends, none counts, because a frozen peer looks connected. If they have had no time to respond, all count.
+   * ends, none counts, because a frozen peer looks connected. If they have had no time to respond, the connected ones count.
    */
   #hasMajorityRoom(comingBytes: number): boolean {
     const { member } = this.#parts;
     const responses = this.#responses;
     const withRoom = this.#otherVoters().filter((voter) => {
-      if (responses === undefined) return this.#wasAskedLate;
+      if (responses === undefined) return this.#wasAskedLate && member.connectedSince(voter.id) !== undefined;
       const response = responseOf(responses, member.options.clusterId, voter);
       if (response === undefined) return false;
       const { report } = response;
