@@ -237,6 +237,14 @@ test('a read keeps its file through a stall of the disk', () => {
   assert.equal(call.status, '0');
 });
 
+test('a read in progress ends when the member fails', () => {
+  const scene = new Scene();
+  const call = scene.list();
+  Object.assign(scene.fixture.context.member, { hasFailed: true });
+  scene.settle();
+  assert.deepEqual([call.status, scene.disk.openCount], ['14 etcdserver: server stopped', 0]);
+});
+
 test('the file is freed if the client leaves or a compaction restarts the read', () => {
   for (const request of [(scene: Scene) => scene.list(), txn(rangeOp(ALL))]) {
     const scene = new Scene();

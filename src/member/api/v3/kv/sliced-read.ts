@@ -44,6 +44,7 @@ export abstract class SlicedRead implements LongRead {
     const { call, context } = this;
     const { responses, reads, files } = context.traffic;
     if (call.finished) return this.drop();
+    if (context.member.hasFailed) return this.refuse(Reason.STOPPED);
     if (authRevisionOf(context) !== this.#authRevision) return this.onAuthChanged();
     if (this.fileBytes > 0 && files!.isDiskBehind) {
       files!.whenFlushed(() => reads.add(this));
