@@ -227,12 +227,18 @@ export class SupervisedProgram {
     const host = this.#host;
     const { closing } = opening;
     const backend = this.#reopenBackend();
-    closing.add(() => backend.close());
+    let isDamaged = false;
+    closing.add(() => {
+      // As in a server, a reader that has met damage may have left its view open.
+      if (isDamaged) backend.closeSnapshots();
+      return backend.close();
+    });
     const http = this.#openPort(opening);
     const ports = opening.startPorts(http);
     const onFatal = (error: Error): void => {
       if (this.#isDead) return;
       host.fatal ??= error;
+      isDamaged ||= error instanceof DamageError;
       this.#noteFinding(error);
       ports.events.onFatal(error);
     };

@@ -30,7 +30,7 @@ export class MemoryBackend implements ReplaceableBackend {
   /** The staged content, or what a crash left of it. */
   #staged: MemoryContent | undefined;
   #failure: Error | undefined;
-  #snapshots = 0;
+  readonly #snapshots = new Set<BackendSnapshot>();
   #closed = false;
   /** The content that is being written in parts. */
   #inParts: MemoryContent | undefined;
@@ -41,7 +41,7 @@ export class MemoryBackend implements ReplaceableBackend {
   }
 
   get snapshotCount(): number {
-    return this.#snapshots;
+    return this.#snapshots.size;
   }
 
   /** Makes all further commits fail with `error`, like a broken disk. Undefined repairs it. */
@@ -108,10 +108,15 @@ export class MemoryBackend implements ReplaceableBackend {
 
   snapshot(): BackendSnapshot {
     assert(!this.#closed, 'snapshot of a closed backend');
-    this.#snapshots++;
-    return new MemorySnapshot(this.#content.share(), () => {
-      this.#snapshots--;
-    });
+    const snapshot: BackendSnapshot = new MemorySnapshot(this.#content.share(), () =>
+      this.#snapshots.delete(snapshot),
+    );
+    this.#snapshots.add(snapshot);
+    return snapshot;
+  }
+
+  closeSnapshots(): void {
+    for (const snapshot of this.#snapshots) snapshot.close();
   }
 
   stage(): Promise<StagedBackend> {
@@ -161,7 +166,7 @@ export class MemoryBackend implements ReplaceableBackend {
   }
 
   close(): Promise<void> {
-    assert(this.#snapshots === 0, 'snapshots are closed before their backend');
+    assert(this.#snapshots.size === 0, 'snapshots are closed before their backend');
     this.#closed = true;
     return this.#content.isBusy ? this.#drained() : Promise.resolve();
   }
