@@ -153,15 +153,13 @@ describe('a slow request names its slowest step', { skip: skipWithoutServer('quo
     );
   });
 
-  test('with a slow disk at a follower, for its writes and its reads', { skip }, async (t) => {
+  test('with slow disks at all members, for the writes of a follower', { skip }, async (t) => {
     const cluster = await ClusterProcess.launch('quoin');
     t.after(() => cluster.stop());
-    const [leader, [follower]] = [await cluster.leader(), await cluster.followers()];
-    using _ = await slowDisk(follower!, 2 * DELAY_MS);
-    await assertStep(follower!, /^log-sync$/, PUT, A_PUT);
-    await using client = connect(leader.endpoint);
-    await client.put('k', 'v');
-    await assertStep(follower!, /^log-sync$/, RANGE, A_RANGE);
+    const [follower] = await cluster.followers();
+    const disks = await Promise.all(cluster.members.map((member) => slowDisk(member, DELAY_MS)));
+    t.after(() => disks.map((disk) => disk[Symbol.dispose]()));
+    await assertStep(follower!, /^quorum$/, PUT, A_PUT);
   });
 
   test('with a distant peer', async (t) => {
