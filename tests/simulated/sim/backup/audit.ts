@@ -2,7 +2,7 @@
 import { demand } from '../../../../src/simulation/sim/violation.js';
 import { ancestorOf, type History, periodAround, type State, stateText } from './model.js';
 import { orRefusal, Reader, type Summary, type Target } from './product.js';
-import { bordersUnseenStep, isPlainTime, timeProblem } from './time-check.js';
+import { bordersUnseenStep, endsWithStepBack, isPlainTime, timeProblem } from './time-check.js';
 import { EPOCH_MS, type World } from './world.js';
 
 /** A member does not notice a smaller step of its clock, and times are no more exact. */
@@ -268,7 +268,10 @@ export class Auditor {
     const restored = await this.#restore(target, id);
     const what = requestText(target, id);
     if (restored instanceof Error) {
-      const isPlain = isPlainTime(world, time) && !bordersUnseenStep(world, periodAround(tip, time));
+      const isPlain =
+        isPlainTime(world, time) &&
+        !bordersUnseenStep(world, periodAround(tip, time)) &&
+        !endsWithStepBack(listed.summary, target.time);
       return demand(
         !hasTime(listed, time) ||
           world.exempts('time refused beside a wrong clock', !isPlain) ||

@@ -73,6 +73,12 @@ export function bordersUnseenStep(world: World, { from, until }: Period): boolea
   );
 }
 
+/** True if the last noted step went back over this time. Whatever the archive has after it can seem to show the time again. */
+export function endsWithStepBack({ jumps }: Summary, wallTime: number): boolean {
+  const step = jumps.findLast(({ isStep }) => isStep);
+  return step !== undefined && step.to <= wallTime && wallTime <= step.from;
+}
+
 /** The moments that a wrong clock makes an archive take for this time. */
 function momentsTakenFor(time: number, error: ClockError): number[] {
   const { offsetMs, from, until, beginsUnseen, endsUnseen } = error;
