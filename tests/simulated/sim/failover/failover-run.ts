@@ -55,7 +55,8 @@ async function play(cluster: FailoverCluster, incident: Incident, loads: Load[])
     elections === (incident.elections ?? elections),
     () => `there were ${elections} new terms instead of ${incident.elections}`,
   );
-  checkRequests(cluster, incident, requests, end);
+  const slowestMs = incident.slowestMs + (elections > 1 ? (incident.secondElectionMs ?? 0) : 0);
+  checkRequests(cluster, { ...incident, slowestMs }, requests, end);
 }
 
 /** Consecutive seeds play the incidents in turn. */

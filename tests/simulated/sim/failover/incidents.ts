@@ -35,6 +35,8 @@ export interface Incident {
   readonly elections?: number;
   /** No request takes longer, apart from a few round trips. */
   readonly slowestMs: number;
+  /** Requests may take this much longer if a second election was needed. */
+  readonly secondElectionMs?: number;
   /** Puts may fail, but not those of the last half second. */
   readonly losesPuts?: true;
 }
@@ -163,6 +165,8 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     },
     options: NEARBY,
     slowestMs: SILENCE_MS,
+    // Followers ignore a request for their vote if a heartbeat of the thawed leader has come just before it.
+    secondElectionMs: 2000,
   },
   'a leader of release 0.3 freezes and thaws': {
     prepare: rollBackOne,
