@@ -2,7 +2,7 @@
 import { demand } from '../../../../src/simulation/sim/violation.js';
 import { ancestorOf, type History, periodAround, type State, stateText } from './model.js';
 import { orRefusal, Reader, type Summary, type Target } from './product.js';
-import { bordersUnseenStep, endsWithStepBack, isPlainTime, timeProblem } from './time-check.js';
+import { bordersUnseenStep, hasLoneStepBack, isPlainTime, timeProblem } from './time-check.js';
 import { EPOCH_MS, type World } from './world.js';
 
 /** A member does not notice a smaller step of its clock, and times are no more exact. */
@@ -271,7 +271,7 @@ export class Auditor {
       const isPlain =
         isPlainTime(world, time) &&
         !bordersUnseenStep(world, periodAround(tip, time)) &&
-        !endsWithStepBack(listed.summary, target.time);
+        !hasLoneStepBack(listed.summary, target.time);
       return demand(
         !hasTime(listed, time) ||
           world.exempts('time refused beside a wrong clock', !isPlain) ||

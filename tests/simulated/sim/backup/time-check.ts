@@ -73,10 +73,12 @@ export function bordersUnseenStep(world: World, { from, until }: Period): boolea
   );
 }
 
-/** True if the last noted step went back over this time. Whatever the archive has after it can seem to show the time again. */
-export function endsWithStepBack({ jumps }: Summary, wallTime: number): boolean {
-  const step = jumps.findLast(({ isStep }) => isStep);
-  return step !== undefined && step.to <= wallTime && wallTime <= step.from;
+/** True if the timeline notes more steps back over this time than steps forward, so that it can seem to have the time twice. */
+export function hasLoneStepBack({ jumps }: Summary, wallTime: number): boolean {
+  const steps = jumps.filter(
+    ({ isStep, from, to }) => isStep && Math.min(from, to) <= wallTime && wallTime <= Math.max(from, to),
+  );
+  return steps.reduce((sum, { from, to }) => sum + Math.sign(to - from), 0) < 0;
 }
 
 /** The moments that a wrong clock makes an archive take for this time. */
