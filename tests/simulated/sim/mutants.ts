@@ -43,10 +43,11 @@ function loseLastFrame(disk: MemoryDisk): void {
   for (const path of disk.paths().reverse()) {
     if (!path.endsWith('.wal')) continue;
     const bytes = disk.contentOf(path);
-    let end = bytes.length;
-    while (end > 0 && bytes[end - 1] === 0) end--;
+    // The unwritten part of a segment repeats one word of eight bytes. A frame that has some of it looks unfinished.
+    let end = bytes.length - 8;
+    while (end > 0 && bytes[end - 1] === bytes[end + 7]) end--;
     if (end <= 4096) continue;
-    bytes.fill(0, end - 24, end);
+    bytes.copyWithin(end - 24, end, end + 24);
     disk.setContent(path, bytes);
     return;
   }
