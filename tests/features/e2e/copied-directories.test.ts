@@ -200,7 +200,7 @@ test('the log of an earlier restore does not undo a later one', async () => {
 test('two different databases of release 0.8 stop the start, and either command works', async () => {
   const root = await hostsWith(CUT);
   for (const [choice, old, current] of [
-    [1, 'from/member/snap/db', 'foreign/member/snap/db'],
+    [1, 'from/member/snap/db', 'newer/member/snap/db'],
     [1, 'from/member/snap/db', '/dev/null'],
     [2, 'foreign/member/snap/db', 'from/member/snap/db'],
   ] as const) {
