@@ -4,7 +4,7 @@ import { SITUATIONS, type Situation } from './latency/plan.js';
 import type { Patch } from './patched-simulator.js';
 
 const STALLED = 'member/server/stall/stalled-leader';
-const ALWAYS_URGENT: Patch = { file: STALLED, find: '(leads && isBlocked())', replace: 'leads' };
+const ALWAYS_URGENT: Patch = { file: STALLED, find: '|| isBlocked()', replace: '|| true' };
 
 function mutant(name: string, situation: Situation, ...patches: Patch[]): ClusterMutant {
   const seed = SITUATIONS.length + SITUATIONS.indexOf(situation);
