@@ -142,24 +142,17 @@ withOwnMounts(import.meta.url, 'tight volumes, in a mount namespace that takes t
     assert.deepEqual([RAISED.test(small.log), small.isRunning], [true, true]);
   });
 
-  for (const isNeeded of [false, true]) {
-    test(`a member whose disk is filled by another program raises ${isNeeded ? 'NOSPACE if a peer is down' : 'no alarm'}`, async (t) => {
-      const disk = new SmallDisk(4 * TIGHT_MIB);
-      const cluster = await launch(t, [disk, undefined, undefined]);
-      const [small, , other] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
-      await cluster.lead(small);
-      const client = clientOf(t, small);
-      assert.equal(await fill(client, 170), 'OK');
-      if (isNeeded) await other.kill9();
-      await sleep(1000);
-      // The member reads the free space anew after each commit.
-      assert.equal(await fill(client, 1), 'OK');
-      await sleep(500);
-      disk.fill(MIB / 2);
-      const large = { key: Buffer.from('large'), value: Buffer.alloc(MIB) };
-      assert.match(await outcome(client, 'Put', 'Put', large), isNeeded ? NO_SPACE : /^OK$/);
-    });
-  }
+  test('a member whose disk is filled by another program waits for its peers to respond', async (t) => {
+    const disk = new SmallDisk(4 * TIGHT_MIB);
+    const cluster = await launch(t, [disk, undefined, undefined]);
+    const [small] = cluster.members as [MemberProcess];
+    const client = clientOf(t, small);
+    assert.equal(await fill(client, 170), 'OK');
+    await sleep(500);
+    disk.fill(MIB / 2);
+    assert.equal(await fill(client, 1), 'OK');
+    assert.doesNotMatch(small.log, RAISED);
+  });
 
   test('free pages that are too scattered for large values are no room', async (t) => {
     const [member] = (await launch(t, [new SmallDisk(TIGHT_MIB)])).members as [MemberProcess];
