@@ -154,8 +154,8 @@ export class SupervisedProgram {
 
   async #openFiles(): Promise<MemberFiles> {
     const { disk, copies, parts } = this.#host;
-    // A server looks at this directory too. Each operation takes random time, on which the Lab's lessons and links depend.
-    await disk.list(`${DATA_DIR}/member/snap`).catch(() => {});
+    // A server looks at these directories too. Each operation takes random time, on which the Lab's lessons and links depend.
+    for (const name of ['snap', 'wal']) await disk.list(`${DATA_DIR}/member/${name}`).catch(() => {});
     return {
       disk,
       folders: await openDataDir(disk, DATA_DIR, { log: this.#sink }),
