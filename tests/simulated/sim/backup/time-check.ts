@@ -73,10 +73,11 @@ export function bordersUnseenStep(world: World, { from, until }: Period): boolea
   );
 }
 
-/** True if the timeline notes more steps back over this time than steps forward, so that it can seem to have the time twice. */
+/** True if the timeline notes more steps back over this time than steps or pauses forward, so that it can seem to have the time twice. */
 export function hasLoneStepBack({ jumps }: Summary, wallTime: number): boolean {
   const steps = jumps.filter(
-    ({ isStep, from, to }) => isStep && Math.min(from, to) <= wallTime && wallTime <= Math.max(from, to),
+    ({ isStep, from, to }) =>
+      (isStep || to > from) && Math.min(from, to) <= wallTime && wallTime <= Math.max(from, to),
   );
   return steps.reduce((sum, { from, to }) => sum + Math.sign(to - from), 0) < 0;
 }
