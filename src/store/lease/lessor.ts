@@ -32,6 +32,8 @@ export class Lessor {
   /** The TTLs of the leases granted, and the number revoked, since the start. */
   readonly grantedTtls = new BucketHistogram(exponentialBounds(1, 2, 24));
   revokedCount = 0;
+  /** How many of those left keys behind that refer to them. A member that restarted after the grant has deleted such keys. */
+  revokedWithOrphansCount = 0;
   /** The number of keys that are attached to a lease. */
   attachedCount = 0;
 
@@ -95,6 +97,7 @@ export class Lessor {
     assert(lease.items.size === 0, 'a lease goes after its keys');
     this.#leases.delete(id);
     this.revokedCount++;
+    if (this.#orphanCounts.has(id)) this.revokedWithOrphansCount++;
     this.#changed.add(id);
     this.#listener?.revoked(lease);
   }

@@ -66,7 +66,7 @@ function memberBeside(peers: Peer[], { leader = SELF, isLearner = false, connect
     }
     return seen;
   };
-  return { run, comparison, clock, hashNow };
+  return { run, comparison, clock, hashNow, fixture };
 }
 
 test('a member that differs from the majority stops, and raises no alarm', () => {
@@ -108,6 +108,22 @@ test('a difference that is gone at the second look has no effect', () => {
 
 test('a follower asks only the leader, and unchanged keys are compared once', () => {
   assert.deepEqual(memberBeside(['etcd same', 'etcd same'], { leader: 3n }).run(60_000).asked, [3n]);
+});
+
+test('the members compare early after the end of a lease that has left keys behind', () => {
+  const { run, fixture } = memberBeside(['quoin differs', 'quoin differs']);
+  const { lessor } = fixture.machine;
+  const grantAndRevoke = (id: bigint): void => {
+    lessor.grant(id, 60);
+    lessor.revoke(id);
+    run(100);
+    fixture.put({ key: 'k' });
+  };
+  lessor.noteOrphan(7n);
+  grantAndRevoke(8n);
+  assert.deepEqual(run(500).asked, []);
+  grantAndRevoke(7n);
+  assert.match(run(INTERVAL_MS / 2).stop, /differ from those of m2, m3/);
 });
 
 test('a hash that the etcd members contradict is withheld from them', () => {

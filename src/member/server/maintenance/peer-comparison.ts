@@ -56,6 +56,7 @@ export class PeerComparison {
   /** A revision to ask for again, or 0. A member that has applied one write too many is always ahead of its peers. */
   #unansweredRevision = 0;
   #contestedCount = 0;
+  #revokedWithOrphansCount = 0;
   #hasMetEtcd = false;
   /** The last state that was found equal, which is not hashed again. */
   #confirmed: StateHash | undefined;
@@ -147,30 +148,34 @@ export class PeerComparison {
     this.#hashing?.cancel();
   }
 
-  /**
-   * A difference is most likely after an in-place migration or a join, and after a request that etcd's releases apply
-   * differently.
-   */
+  /** A difference is most likely after an in-place migration or a join, and after a request that members can apply differently. */
   #noteRisks(): void {
-    const { machine, sink } = this.#parts;
-    const { etcdPeers, store } = machine;
+    const { etcdPeers, lessor } = this.#parts.machine;
     if (!this.#hasMetEtcd && etcdPeers.lastRelease !== '') {
       this.#hasMetEtcd = true;
       if (etcdPeers.count > 0) this.#dueAtRevision = 0;
     }
-    if (etcdPeers.contestedCount === this.#contestedCount) return;
-    this.#contestedCount = etcdPeers.contestedCount;
+    if (etcdPeers.contestedCount !== this.#contestedCount) {
+      this.#contestedCount = etcdPeers.contestedCount;
+      this.#compareSoon('applied a request that etcd releases handle differently', {
+        'etcd-release': etcdPeers.lastRelease,
+      });
+    }
+    if (lessor.revokedWithOrphansCount !== this.#revokedWithOrphansCount) {
+      this.#revokedWithOrphansCount = lessor.revokedWithOrphansCount;
+      this.#compareSoon('a lease has ended whose ID was also on keys from before its grant');
+    }
+  }
+
+  #compareSoon(reason: string, fields?: object): void {
+    const { machine, sink } = this.#parts;
     if (this.#dueAtRevision !== Number.POSITIVE_INFINITY) return;
     // A missing write shows in the hash only once a later write has taken its revision.
-    this.#dueAtRevision = store.revision + 1;
-    sink.log(
-      'warn',
-      'applied a request that etcd releases handle differently; the members will compare their keys',
-      {
-        index: machine.appliedIndex,
-        'etcd-release': etcdPeers.lastRelease,
-      },
-    );
+    this.#dueAtRevision = machine.store.revision + 1;
+    sink.log('warn', `${reason}; the members will compare their keys`, {
+      index: machine.appliedIndex,
+      ...fields,
+    });
   }
 
   #others(): bigint[] {

@@ -16,6 +16,7 @@ import {
   Reason,
   type Refusal,
   RequestKind,
+  TxnRequest,
 } from '../../../../rpc/wire/index.js';
 import { restoreLeases } from '../../../../store/state-machine/apply-lease.js';
 import type { LeaseTimeToLive } from '../../../server/index.js';
@@ -126,12 +127,19 @@ test('a grant is replicated with the id and time that the member chose, a revoca
   assert.deepEqual(LeaseRevokeRequest.decode(revoke!.body), { id: -9n });
 });
 
-test('keys that refer to a missing lease are detached before its ID is granted', () => {
+/** The keys refer to the missing lease 7. */
+function withOrphans(keys: string[]): LeaseFixture {
   const f = new LeaseFixture();
   const { store, lessor } = f.state.machine;
   lessor.grant(7n, 60);
-  for (const key of ['a', 'b', 'c']) f.state.put({ key, value: 'old', lease: 7n });
+  for (const key of keys) f.state.put({ key, value: 'old', lease: 7n });
   restoreLeases(f.state.backend, store, lessor);
+  return f;
+}
+
+test('keys that refer to a missing lease are detached before its ID is granted', () => {
+  const f = withOrphans(['a', 'b', 'c']);
+  const { store, lessor } = f.state.machine;
   f.call('/etcdserverpb.Lease/LeaseGrant', LeaseGrantRequest, { id: 7n, ttl: 60 });
   lessor.grant(8n, 60);
   f.state.put({ key: 'a', value: 'new', lease: 8n });
@@ -147,6 +155,22 @@ test('keys that refer to a missing lease are detached before its ID is granted',
     return [Buffer.from(buf.subarray(valueStart, valueEnd)).toString(), lease];
   });
   assert.deepEqual(stored.flat(), ['new', 8n, 'old', 0n, 'new', 0n]);
+});
+
+test('long keys of a missing lease are detached in several entries', () => {
+  const f = withOrphans(['a', 'b', 'c'].map((letter) => letter.repeat(40_000)));
+  f.call('/etcdserverpb.Lease/LeaseGrant', LeaseGrantRequest, { id: 7n, ttl: 60 });
+  assert.equal(TxnRequest.decode(f.member.proposed[0]!.body).success.length, 2);
+});
+
+test('a caller without a name cannot start the search for the keys of a missing lease', () => {
+  const f = withOrphans(['a']);
+  const { auth } = f.state.machine;
+  auth.addUser('root', new Uint8Array(), true);
+  auth.grantRole('root', 'root');
+  auth.enable();
+  const call = f.call('/etcdserverpb.Lease/LeaseGrant', LeaseGrantRequest, { id: 7n, ttl: 60 });
+  assert.deepEqual([call.status, f.lines, f.member.proposed], ['3 etcdserver: user name is empty', [], []]);
 });
 
 test('TimeToLive handles an existing lease, an unknown lease and errors', () => {

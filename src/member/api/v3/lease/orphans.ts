@@ -6,21 +6,34 @@
 import { decodeUtf8 } from '../../../../base/stdx/index.js';
 import type { ServerCall } from '../../../../rpc/transport/index.js';
 import { Compare, CompareResult, CompareTarget, PutRequest, RequestOp } from '../../../../rpc/wire/index.js';
+import { identify, refusalOf } from '../auth/credentials.js';
 import { type ApiContext, refuse } from '../context.js';
 import { CallerKv } from '../kv/caller-kv.js';
 
+/** A batch ends at this many bytes of keys, so that long keys do not make its entry too large. */
+const BATCH_BYTES = 64 * 1024;
+
+function nextBatch({ machine, options }: ApiContext, id: bigint): Uint8Array[] {
+  const { store, lessor } = machine;
+  const keys: Uint8Array[] = [];
+  let bytes = 0;
+  if (lessor.orphanCountOf(id) === 0) return keys;
+  store.forEachLeased((keyId, lease) => {
+    if (lease !== id || keys.length >= options.maxTxnOps || bytes >= BATCH_BYTES) return;
+    const key = store.copyKey(keyId);
+    keys.push(key);
+    bytes += key.length;
+  });
+  return keys;
+}
+
 /** Calls `grant` once no key refers to the missing lease `id`. If a put is refused, the call ends with that error. */
 export function detachOrphans(context: ApiContext, call: ServerCall, id: bigint, grant: () => void): void {
-  const { store, lessor } = context.machine;
+  const { store } = context.machine;
   const kv = new CallerKv(context, call);
   kv.onRefused = (refusal) => refuse(call, refusal);
   const detachSome = (): void => {
-    const keys: Uint8Array[] = [];
-    if (lessor.orphanCountOf(id) > 0) {
-      store.forEachLeased((keyId, lease) => {
-        if (lease === id && keys.length < context.options.maxTxnOps) keys.push(store.copyKey(keyId));
-      });
-    }
+    const keys = nextBatch(context, id);
     const [first] = keys;
     if (first === undefined) return grant();
     context.log.log('warn', 'detaching keys from a missing lease whose ID is being granted again', {
@@ -38,5 +51,10 @@ export function detachOrphans(context: ApiContext, call: ServerCall, id: bigint,
     // A key that was put meanwhile may have kept the ID, so the keys are searched again in any case.
     kv.txn({ compare, success, failure: [] }, detachSome);
   };
-  detachSome();
+  // The search reads the whole index, so a caller without a name must not be able to start it.
+  identify(context, call, (caller) => {
+    const refusal = refusalOf(context, caller, 'user');
+    if (refusal === undefined) detachSome();
+    else refuse(call, refusal);
+  });
 }
