@@ -5,6 +5,7 @@ import { Prng } from '../../../src/base/stdx/index.js';
 import { openDatabase } from '../../../src/host/data-dir/database.js';
 import { NODE_CRC32 } from '../../../src/host/node/checksum.js';
 import { NodeDisk } from '../../../src/host/node/fs/disk.js';
+import { RECOVERY_PAUSE_MS_MAX } from '../../../src/member/lifecycle/limits.js';
 import { ReadOnlyDisk } from '../../../src/programs/utl/data-dir/read-only-disk.js';
 import { Store } from '../../../src/store/mvcc/index.js';
 import { IndexImageFile, recoverWal } from '../../../src/store/storage/index.js';
@@ -21,6 +22,8 @@ import { Model } from './model.js';
 
 const STATES = ['running', 'running', 'running', 'killed', 'stopped'] as const;
 const SCRUB_MS = 150;
+/** A member that is damaged again and again pauses longer before each repair. */
+const RECOVERY_MS_MAX = RECOVERY_PAUSE_MS_MAX + 60_000;
 
 export interface Trial {
   readonly place: Place;
@@ -127,7 +130,11 @@ class Episode {
       return isWell([]);
     };
     // With `details`, a wrong response ends the wait instead of being retried.
-    await eventually(hasSettled, { pollMs: 40, details: () => 'the member does not recover' });
+    await eventually(hasSettled, {
+      timeoutMs: RECOVERY_MS_MAX,
+      pollMs: 40,
+      details: () => 'the member does not recover',
+    });
     if (!target.isRunning) return this.#checkRefusal(target);
     if (others.length > 0) await eventually(() => this.#cluster.agree(2000));
     return true;
