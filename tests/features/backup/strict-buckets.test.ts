@@ -27,6 +27,17 @@ test('the archive of an idle cluster advances in a bucket that forbids overwriti
   assert.doesNotMatch(member.log, /"level":"error"/);
 });
 
+test('a member lists the log after all its other reads, before it uploads the first segment', async (t) => {
+  const { bucket } = await open(t);
+  const requests: string[] = [];
+  bucket.rule = ({ kind, key, query }) => void requests.push(`${kind} ${key}${query.get('prefix') ?? ''}`);
+  await backedUp(t, bucket.url);
+  const firstSegment = (): number => requests.findIndex((request) => /^PUT .*\/log\//.test(request));
+  await eventually(() => firstSegment() >= 0);
+  const lastRead = requests.slice(0, firstSegment()).findLast((request) => !request.startsWith('PUT'));
+  assert.match(lastRead!, /^LIST .*\/log\//);
+});
+
 test('a member says at once that it cannot read what it has written', async (t) => {
   const { bucket } = await open(t);
   bucket.rule = ({ kind, key }) =>

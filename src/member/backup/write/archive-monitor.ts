@@ -135,7 +135,9 @@ export class ArchiveMonitor {
       waitedMs: this.#waitedMs(),
       sinceConfirmedMs: this.#since(state.wait?.confirmedAt),
     });
-    if (action === 'upload' || action === 'begin log') return action;
+    if (action === 'upload') return action;
+    // Another member may have begun the log during a slow request. A second beginning would leave a hole that looks like damage.
+    if (action === 'begin log') return (await this.listLog()) && state.tail.index === 0 ? action : 'wait';
     state.wait ??= { since: this.#now() };
     if (action !== 'confirm timeline') return action;
     const found = await this.#find();
