@@ -1,6 +1,7 @@
 /** A quota below the size of the volume raises NOSPACE before the volume is full, unless that would stop a cluster needlessly. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { SMALL_COMMIT_INTERVAL_MS } from '../../../src/member/server/limits.js';
 import {
   ClusterProcess,
   call,
@@ -148,7 +149,8 @@ withOwnMounts(import.meta.url, 'tight volumes, in a mount namespace that takes t
     const [small] = cluster.members as [MemberProcess];
     const client = clientOf(t, small);
     assert.equal(await fill(client, 170), 'OK');
-    await sleep(500);
+    // The disk is completely full for a moment while it is filled, so no postponed commit may be left.
+    await sleep(SMALL_COMMIT_INTERVAL_MS + 1000);
     disk.fill(MIB / 2);
     assert.equal(await fill(client, 1), 'OK');
     assert.doesNotMatch(small.log, RAISED);
