@@ -23,7 +23,7 @@ test('an exemption fails a run only if implausibly many seeds use it', () => {
   ]);
 });
 
-test("none of the gate's seeds may lose data without a warning", () => {
+test("the gate's seeds get no allowance for chance", () => {
   assert.deepEqual(overusedExemptions({ 'expired branch': 1, 'standby in a fork': 1 }, 1, 40), [
     '1 of 40 seeds use the exemption "expired branch", and at most 0 may',
   ]);

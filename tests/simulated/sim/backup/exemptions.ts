@@ -29,9 +29,11 @@ const FIXED_SEEDS = 40;
 
 /**
  * Fixed seeds need no allowance for chance. The three common exemptions have the highest counts that they have reached, because
- * any change to the member reorders events. The others may not occur at all.
+ * any change to the member reorders events. Those that are not listed may not occur at all.
  */
 const FIXED_COUNTS_MAX: Partial<Record<Exemption, number>> = {
+  // In seed 18, all clocks are set ahead while every member is down.
+  'unseen wrong clock': 1,
   'warned wrong clock': 1,
   'standby in a fork': 2,
   'time refused beside a wrong clock': 4,
