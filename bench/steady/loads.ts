@@ -16,8 +16,9 @@ export interface Load {
   readonly isProduction: boolean;
   /** So many times before the run, a third of the keys is overwritten and the history is compacted. */
   readonly agingRounds?: number;
-  /** Each member's memory, which a cgroup enforces, and its quota. */
-  readonly limits?: { readonly memoryMiB: number; readonly quotaBytes: number };
+  /** Each member's memory, which a cgroup enforces. */
+  readonly memoryMiB?: number;
+  readonly quotaBytes?: number;
 }
 
 export const CLIENTS = 64;
@@ -36,7 +37,8 @@ const SINGLE = {
 const CLUSTER = { ...SINGLE, members: 3, writesPerSecond: 200, isWatched: true };
 
 export const DEFAULT_LOADS: readonly Load[] = [
-  { ...SINGLE, name: 'busy', writesPerSecond: 0, seconds: 60, periodSeconds: 5 },
+  // At 25,000 writes per second, two periods of history nearly fill the default quota.
+  { ...SINGLE, name: 'busy', writesPerSecond: 0, seconds: 60, periodSeconds: 5, quotaBytes: 8 * 2 ** 30 },
   { ...CLUSTER, name: 'ordinary' },
   { ...SINGLE, name: 'large-and-quiet', keys: 100_000, writesPerSecond: 20 },
   { ...CLUSTER, name: 'production', isProduction: true },
@@ -68,7 +70,8 @@ export const LOADS: readonly Load[] = [
     keys: 120_000,
     seconds: 1200,
     periodSeconds: 300,
-    limits: { memoryMiB: 1024, quotaBytes: 4 * 2 ** 30 },
+    memoryMiB: 1024,
+    quotaBytes: 4 * 2 ** 30,
   },
 ];
 

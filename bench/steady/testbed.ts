@@ -47,12 +47,12 @@ export class Testbed {
   }
 
   async start({ name, path }: Program): Promise<void> {
-    const { members, isProduction, limits } = this.#load;
+    const { members, isProduction, memoryMiB, quotaBytes } = this.#load;
     const flags = ['--log-level=error'];
-    if (limits !== undefined) {
-      flags.push(`--quota-backend-bytes=${limits.quotaBytes}`);
+    if (quotaBytes !== undefined) flags.push(`--quota-backend-bytes=${quotaBytes}`);
+    if (memoryMiB !== undefined) {
       for (let i = 0; i < members; i++)
-        this.#groups.push(makeMemoryGroup(`quoin-steady-${process.pid}-${name}-${i}`, limits.memoryMiB));
+        this.#groups.push(makeMemoryGroup(`quoin-steady-${process.pid}-${name}-${i}`, memoryMiB));
     }
     const launchers = this.#groups.map(({ launcher }) => launcher);
     if (!isProduction) {
