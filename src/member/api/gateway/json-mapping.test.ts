@@ -129,6 +129,27 @@ describe('every message of the gateway converts in both directions', () => {
   }
 });
 
+test('a large value is converted in parts, so that a stalled reader does not hold all of its JSON', () => {
+  const type = RPC_METHODS.find(({ path }) => path.endsWith('KV/Put'))!.request;
+  for (const length of [48 * 1024, 960 * 1024, 1_000_000, 1_000_001]) {
+    const value = Buffer.from(Uint8Array.from({ length }, (_, i) => i % 251)).toString('base64');
+    const json = JSON.stringify({ key: 'aw==', value, lease: '7' });
+    const message = type.toBytes(read(type, json));
+    const pieces = [];
+    for (let at = 0; at < message.length; at += 65_536)
+      pieces.push({ bytes: message.slice(at, at + 65_536), block: undefined });
+    const writer = new JsonWriter(type, pieces);
+    let written = '';
+    for (let isComplete = false; !isComplete; ) {
+      const part = new ByteWriter();
+      isComplete = writer.write(part, 100_000);
+      assert.ok(part.len < 200_000, `a part has ${part.len} bytes`);
+      written += Buffer.from(part.view()).toString();
+    }
+    assert.ok(written === json, `the JSON of ${length} bytes differs`);
+  }
+});
+
 test('numbers of 64 bits keep all of them where they are ids, and are cut to the greatest where not', () => {
   const { lease } = read(
     RPC_METHODS.find(({ path }) => path.endsWith('KV/Put'))!.request,

@@ -2,8 +2,8 @@
  * Converts an encoded message to JSON, driven by the tables of `wire`: proto3's JSON mapping as etcd's gateway writes it.
  * Names are the protocol's, 64-bit numbers are strings, byte strings base64, and what has its default is left out.
  *
- * It builds no objects, and can stop after any field. The message must be one that we encoded: it has only varints and
- * fields with a length, and the elements of a repeated field are adjacent.
+ * It builds no objects, and can stop after any field or within a long byte string. The message must be one that we
+ * encoded: it has only varints and fields with a length, and the elements of a repeated field are adjacent.
  */
 import {
   ByteWriter,
@@ -21,6 +21,9 @@ import {
   WIRE_LENGTH,
 } from '../../../rpc/wire/index.js';
 
+/** A byte string is converted in slices of this size. It is a multiple of three, so only the last slice is padded. */
+const SLICE_BYTES = 48 * 1024;
+
 /** An open object. */
 interface Level {
   readonly fields: readonly MessageField[];
@@ -35,6 +38,8 @@ export class JsonWriter {
   readonly #levels: Level[];
   #hasBegun = false;
   readonly #isMeasuring: boolean;
+  /** The bytes of the open byte string that have not been converted yet. */
+  #restOfString = 0;
   /** The base64 that the last call of {@link write} has only counted. */
   omittedBytes = 0;
 
@@ -58,7 +63,9 @@ export class JsonWriter {
     this.omittedBytes = 0;
     while (levels.length > 0 && out.len + this.omittedBytes < bytesMax) {
       const level = levels[levels.length - 1]!;
-      if (this.input.position < level.endsAt) {
+      if (this.#restOfString > 0) {
+        this.#writeSlice(out);
+      } else if (this.input.position < level.endsAt) {
         this.#writeField(out, level);
       } else {
         writeAscii(out, level.last?.repeated ? ']}' : '}');
@@ -99,19 +106,30 @@ export class JsonWriter {
   }
 
   #writeText(out: ByteWriter, { kind }: MessageField, length: number): void {
-    if (this.#isMeasuring && kind !== Kind.STRING) {
+    if (kind === Kind.STRING) {
+      const reader = this.input.atBytes(length);
+      const start = reader.pos;
+      reader.pos += length;
+      out.raw(encodeUtf8(JSON.stringify(decodeUtf8(reader.buf, start, reader.pos))));
+    } else if (this.#isMeasuring) {
       this.input.skip(length);
       this.omittedBytes += Math.ceil(length / 3) * 4;
-      return writeAscii(out, '""');
+      writeAscii(out, '""');
+    } else {
+      writeAscii(out, '"');
+      this.#restOfString = length;
+      this.#writeSlice(out);
     }
-    const reader = this.input.atBytes(length);
+  }
+
+  #writeSlice(out: ByteWriter): void {
+    const count = Math.min(this.#restOfString, SLICE_BYTES);
+    const reader = this.input.atBytes(count);
     const start = reader.pos;
-    reader.pos += length;
-    if (kind === Kind.STRING)
-      return out.raw(encodeUtf8(JSON.stringify(decodeUtf8(reader.buf, start, reader.pos))));
-    writeAscii(out, '"');
+    reader.pos += count;
     writeBase64(out, reader.buf, start, reader.pos);
-    writeAscii(out, '"');
+    this.#restOfString -= count;
+    if (this.#restOfString === 0) writeAscii(out, '"');
   }
 
   #writeNumber(out: ByteWriter, level: Level, field: MessageField): void {
