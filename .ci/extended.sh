@@ -90,7 +90,7 @@ step_cost() {
 
 step_extended-upgrade() {
   for release in 0.1 0.2; do run upgrade --from "$release" --rounds 2 --seed 7; done
-  for release in 0.3 0.4 0.5 0.6 0.7; do run upgrade --from "$release" --rounds 1 --seed 7; done
+  for release in 0.3 0.4 0.5 0.6 0.7 0.8; do run upgrade --from "$release" --rounds 1 --seed 7; done
   npm test -- tests/release/upgrade/
 }
 

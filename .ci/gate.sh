@@ -73,7 +73,7 @@ step_backup() {
 # Rolling upgrades from each older format, and from the last release. With two rounds, the first goes halfway and back.
 step_upgrade() {
   for release in 0.1 0.2; do run upgrade --from "$release" --rounds 1 --seed 7; done
-  run upgrade --from 0.8 --rounds 2 --seed 7
+  run upgrade --from 0.9 --rounds 2 --seed 7
 }
 
 # Clusters with members of both etcd and Quoin.

@@ -114,7 +114,7 @@ step_build() {
 
 need_file_tools() {
   need_system
-  need_packages jq rsync unzip zip
+  need_packages jq rsync unzip xz-utils zip
 }
 
 # The console in Chromium, served by members and by quoinctl. One file at a time, because they measure how soon it is right.

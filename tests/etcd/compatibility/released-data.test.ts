@@ -19,11 +19,12 @@ import { unpackReleased } from './released-data.js';
 
 const COMPACTED = 300;
 
+type Members = readonly (readonly [name: string, peerPort?: number])[];
+
 interface Release {
-  readonly title: string;
-  readonly commit: string;
+  readonly fixture: string;
   /** Names, with the peer port if other members must find it there. */
-  readonly members: readonly (readonly [name: string, peerPort?: number])[];
+  readonly members: Members;
   /** True if the data has the current format already. */
   readonly isCurrent?: boolean;
   readonly revision: number;
@@ -32,14 +33,35 @@ interface Release {
   readonly values: Readonly<Record<string, string>>;
   /** The keys in the backup's latest state, and what a restore to an earlier time prints. */
   readonly archive?: { readonly keys: number; readonly time: string; readonly atTime: RegExp };
+  readonly hasSnapshot?: boolean;
 }
 
 const VALUES = { ключ: 'значение', '/small/1999': 's1999', '/tail/24': 't24' };
 
+const threeFrom = (port: number): Members => [
+  ['a', port],
+  ['b', port + 2],
+  ['c', port + 4],
+];
+
+/** Releases since 0.4 were given the same requests. `time` is just before the delete. */
+function withArchive(release: string, hash: number, time: string, hasSnapshot = false): Release {
+  return {
+    fixture: `${release}-three-members-and-archive`,
+    members: threeFrom(24182),
+    isCurrent: true,
+    revision: 2443,
+    hash,
+    lease: 1001n,
+    values: { '/tail/24': 't24', marker: 'before the mistake' },
+    archive: { keys: 1081, time, atTime: /^Restored revision 2417 .*: 2056 keys/ },
+    hasSnapshot,
+  };
+}
+
 const RELEASES: readonly Release[] = [
   {
-    title: 'one member of release 0.1',
-    commit: '773cf6a',
+    fixture: '0.1-one-member',
     members: [['one']],
     revision: 736,
     hash: 2575761833,
@@ -47,8 +69,7 @@ const RELEASES: readonly Release[] = [
     values: {},
   },
   {
-    title: 'one member of release 0.2',
-    commit: '06c63e9',
+    fixture: '0.2-one-member',
     members: [['one']],
     revision: 6378,
     hash: 1212795414,
@@ -56,26 +77,16 @@ const RELEASES: readonly Release[] = [
     values: { ...VALUES, '/a/0': 'after the index' },
   },
   {
-    title: 'three members of release 0.2',
-    commit: '06c63e9',
-    members: [
-      ['a', 23182],
-      ['b', 23184],
-      ['c', 23186],
-    ],
+    fixture: '0.2-three-members',
+    members: threeFrom(23182),
     revision: 2447,
     hash: 1649541743,
     lease: 1001n,
     values: { ...VALUES, '/a/0': 'v360' },
   },
   {
-    title: 'three members of release 0.3',
-    commit: 'f4694fa',
-    members: [
-      ['a', 23182],
-      ['b', 23184],
-      ['c', 23186],
-    ],
+    fixture: '0.3-three-members-and-archive',
+    members: threeFrom(23182),
     isCurrent: true,
     revision: 2447,
     hash: 608488427,
@@ -87,81 +98,12 @@ const RELEASES: readonly Release[] = [
       atTime: /^Restored revision 2421 .*: 2058 keys/,
     },
   },
-  {
-    title: 'three members of release 0.4',
-    commit: '29843ae',
-    members: [
-      ['a', 24182],
-      ['b', 24184],
-      ['c', 24186],
-    ],
-    isCurrent: true,
-    revision: 2443,
-    hash: 95072325,
-    lease: 1001n,
-    values: { '/tail/24': 't24', marker: 'before the mistake' },
-    archive: { keys: 1081, time: '2026-12-30T16:03:36Z', atTime: /^Restored revision 2417 .*: 2056 keys/ },
-  },
-  {
-    title: 'three members of release 0.5',
-    commit: 'ebe3b32',
-    members: [
-      ['a', 24182],
-      ['b', 24184],
-      ['c', 24186],
-    ],
-    isCurrent: true,
-    revision: 2443,
-    hash: 3774682055,
-    lease: 1001n,
-    values: { '/tail/24': 't24', marker: 'before the mistake' },
-    archive: { keys: 1081, time: '2026-12-31T19:46:25Z', atTime: /^Restored revision 2417 .*: 2056 keys/ },
-  },
-  {
-    title: 'three members of release 0.6',
-    commit: 'de1eded',
-    members: [
-      ['a', 24182],
-      ['b', 24184],
-      ['c', 24186],
-    ],
-    isCurrent: true,
-    revision: 2443,
-    hash: 3774682055,
-    lease: 1001n,
-    values: { '/tail/24': 't24', marker: 'before the mistake' },
-    archive: { keys: 1081, time: '2027-01-02T05:18:14Z', atTime: /^Restored revision 2417 .*: 2056 keys/ },
-  },
-  {
-    title: 'three members of release 0.7',
-    commit: 'b81f5fd',
-    members: [
-      ['a', 24182],
-      ['b', 24184],
-      ['c', 24186],
-    ],
-    isCurrent: true,
-    revision: 2443,
-    hash: 3774682055,
-    lease: 1001n,
-    values: { '/tail/24': 't24', marker: 'before the mistake' },
-    archive: { keys: 1081, time: '2027-01-03T04:01:13Z', atTime: /^Restored revision 2417 .*: 2056 keys/ },
-  },
-  {
-    title: 'three members of release 0.8',
-    commit: '931bfd4',
-    members: [
-      ['a', 24182],
-      ['b', 24184],
-      ['c', 24186],
-    ],
-    isCurrent: true,
-    revision: 2443,
-    hash: 3774682055,
-    lease: 1001n,
-    values: { '/tail/24': 't24', marker: 'before the mistake' },
-    archive: { keys: 1081, time: '2027-01-04T12:14:20Z', atTime: /^Restored revision 2417 .*: 2056 keys/ },
-  },
+  withArchive('0.4', 95072325, '2026-12-30T16:03:36Z'),
+  withArchive('0.5', 3774682055, '2026-12-31T19:46:25Z'),
+  withArchive('0.6', 3774682055, '2027-01-02T05:18:14Z'),
+  withArchive('0.7', 3774682055, '2027-01-03T04:01:13Z', true),
+  withArchive('0.8', 3774682055, '2027-01-04T12:14:20Z', true),
+  withArchive('0.9', 3774682055, '2027-01-05T13:02:18Z', true),
 ];
 
 async function check(client: RawClient, release: Release): Promise<void> {
@@ -206,7 +148,7 @@ function nextWriteOf(member: MemberProcess): Promise<boolean> {
 }
 
 for (const release of RELEASES) {
-  test(`the data of ${release.title} opens with its keys, history, lease, users and permissions`, async (t) => {
+  test(`${release.fixture} opens with its keys, history, lease, users and permissions`, async (t) => {
     const members: MemberProcess[] = [];
     t.after(async () => {
       for (const member of members) {
@@ -214,8 +156,9 @@ for (const release of RELEASES) {
         removeDir(member.dataDir);
       }
     });
+    const root = unpackReleased(release.fixture);
     for (const [name, peerPort] of release.members) {
-      const dataDir = unpackReleased(release.commit, name);
+      const dataDir = join(root, name);
       members.push(await MemberProcess.prepare('quoin', { name, dataDir, ...(peerPort && { peerPort }) }));
     }
     const logged = (text: string): Promise<boolean> =>
@@ -242,11 +185,11 @@ for (const release of RELEASES) {
 }
 
 // These are in this file because the members have fixed ports.
-for (const { title, commit, revision, members: ports, archive: expected } of RELEASES) {
+for (const { fixture, revision, members: ports, archive: expected } of RELEASES) {
   if (expected === undefined) continue;
-  test(`the archive of ${title} is restored, and they continue it`, async (t) => {
-    const root = unpackReleased(commit, 'backup');
-    const [folder, key] = [join(root, 'archive'), join(root, 'made-up.key')];
+  test(`the archive of ${fixture} is restored, and its members continue it`, async (t) => {
+    const root = unpackReleased(fixture);
+    const [folder, key] = [join(root, 'archive'), join(root, 'backup.key')];
     const from = [`--from=${folder}`, `--backup-key-file=${key}`];
     const restore = (...flags: string[]): Promise<string> =>
       succeeds('quoinutl', ['restore', ...from, `--output=${join(tempDir('restored'), 'db')}`, ...flags]);
@@ -254,7 +197,7 @@ for (const { title, commit, revision, members: ports, archive: expected } of REL
     const members: MemberProcess[] = [];
     for (const [name, peerPort] of ports) {
       const flags = [`--backup-url=${folder}`, `--backup-key-file=${key}`, '--backup-interval=200ms'];
-      const options = { name, peerPort: peerPort!, flags, dataDir: unpackReleased(commit, name) };
+      const options = { name, peerPort: peerPort!, flags, dataDir: join(root, name) };
       members.push(await MemberProcess.prepare('quoin', options));
     }
     const client = clientOf(members, 'secret');
@@ -280,23 +223,20 @@ test('the copy that a member of release 0.4 kept is listed', async () => {
   const listed = await succeeds('quoinutl', [
     'copies',
     'list',
-    `--data-dir=${unpackReleased('29843ae', 'c')}`,
+    `--data-dir=${join(unpackReleased('0.4-three-members-and-archive'), 'c')}`,
   ]);
   assert.match(listed, /1-1c85f8c1.*2416/s);
 });
 
-for (const [name, commit] of [
-  ['0.7', 'b81f5fd'],
-  ['0.8', '931bfd4'],
-] as const) {
-  test(`the snapshot that release ${name} saved is restored with its keys, lease and users`, async (t) => {
-    const snapshot = join(unpackReleased(commit, 'backup'), 'snapshot.db');
+for (const release of RELEASES.filter(({ hasSnapshot }) => hasSnapshot)) {
+  test(`the snapshot of ${release.fixture} is restored with its keys, lease and users`, async (t) => {
+    const snapshot = join(unpackReleased(release.fixture), 'snapshot.db');
     const member = await MemberProcess.prepare('quoin', { dataDir: join(tempDir('restored'), 'data') });
     const place = member.flags().filter((flag) => /^--(name|data-dir|initial-)/.test(flag));
-    await succeeds('quoinutl', ['snapshot', 'restore', snapshot, ...place]);
+    await succeeds('quoinutl', ['snapshot', 'restore', snapshot, '--bump-revision=0', ...place]);
     t.after(() => member.kill9());
     await member.start();
     const client = new RawClient(member.endpoint);
-    await check(client, RELEASES.find((release) => release.commit === commit)!).finally(() => client.close());
+    await check(client, release).finally(() => client.close());
   });
 }

@@ -15,6 +15,7 @@ export const RELEASES: ReadonlyMap<string, string> = new Map([
   ['0.6', 'de1eded'],
   ['0.7', 'b81f5fd'],
   ['0.8', '931bfd4'],
+  ['0.9', '66bfcc1'],
 ]);
 
 /** Leaves out the release's tests and pages, which take most of the time of its own build. */

@@ -226,7 +226,7 @@ test('an idle cluster replaces a base that was deleted from the archive', async 
 
 test('a cluster of release 0.1 has an intact archive after it has switched its protocol', async (t) => {
   const folder = tempDir('archive');
-  const dataDir = unpackReleased('773cf6a', 'one');
+  const dataDir = join(unpackReleased('0.1-one-member'), 'one');
   const { member } = await backedUp(t, folder, ['--backup-interval=1s'], { name: 'one', dataDir });
   await logs(member, /switch it with --peer-protocol=etcd/);
   await member.stop();
