@@ -35,7 +35,7 @@ const TLS_CHOICES = ['tls-min-version', 'cipher-suites'];
 const PROTECTIONS = [
   ...['config-file', 'cert-file', 'trusted-ca-file', 'client-cert-auth', ...CLIENT_CHECKS],
   ...['peer-cert-file', 'peer-trusted-ca-file', 'peer-client-cert-auth', ...PEER_CHECKS],
-  ...[...TLS_CHOICES, 'discovery-cacert', 'auth-token', 'cors', 'host-whitelist'],
+  ...[...TLS_CHOICES, 'discovery-cacert', 'auth-token', 'host-whitelist'],
   ...['audit-log', 'audit-reads', 'console-mask', 'user-rate-limits', 'prefix-rate-limits'],
 ];
 

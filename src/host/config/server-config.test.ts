@@ -52,7 +52,7 @@ test("without flags everything is etcd's default", () => {
   assert.deepEqual([config.strictReconfigCheck, config.maxLearners], [true, 1]);
   assert.deepEqual([...config.initialCluster], [['default', ['http://localhost:2380']]]);
   assert.deepEqual([config.initialClusterState, config.initialClusterToken], ['new', 'etcd-cluster']);
-  assert.deepEqual([config.cors, config.hostWhitelist], [['*'], ['*']]);
+  assert.deepEqual([config.cors, config.hostWhitelist], [[], ['*']]);
   assert.deepEqual([config.logLevel, config.logFormat, config.logOutputs], ['info', 'json', ['default']]);
 });
 

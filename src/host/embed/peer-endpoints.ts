@@ -2,10 +2,14 @@
  * The peer port's endpoints over HTTP/1.1, as etcd's: the members, which a member asks before it joins,
  * and the version. Served from local state; only what changes the members asks for a user.
  */
+import type { HttpRequest } from '../../base/platform/index.js';
 import {
   type Endpoint,
+  FOREIGN_PAGE,
   HttpRouter,
+  isFromForeignPage,
   METHOD_NOT_ALLOWED,
+  mayBeRebound,
   TEXT_HEADERS,
   versionEndpoint,
 } from '../../member/api/index.js';
@@ -39,6 +43,15 @@ export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
 export const FORMAT_PATH = '/quoin/format';
 
 const JSON_HEADERS = { 'Content-Type': 'application/json' };
+
+/**
+ * A page under a rebound name sends no origin with a GET, and some of those return data. Only members ask for these paths, and
+ * only browsers send a language.
+ */
+function isFromReboundPage(request: HttpRequest): boolean {
+  const isForMembers = /^\/(?:raft\/stream|quoin)\//.test(request.path);
+  return isForMembers && request.header('accept-language') !== undefined && mayBeRebound(request);
+}
 
 export function peerEndpoints(source: PeerEndpointsSource): HttpHandler {
   const { clusterId, version, network } = source;
@@ -79,6 +92,7 @@ export function peerEndpoints(source: PeerEndpointsSource): HttpHandler {
     judgeAdmin: (token, done) => source.judgeAdmin(token, done),
   };
   return (request, respond) => {
+    if (isFromForeignPage(request) || isFromReboundPage(request)) return respond(FOREIGN_PAGE);
     if (network.serve?.(request, respond, view) === true) return;
     const reaching = request.method === 'GET' ? source.reach?.(request.path) : undefined;
     if (reaching === undefined) router.handle(request, respond);

@@ -17,7 +17,7 @@ export { JSON_BYTES_PER_MESSAGE_BYTE } from './gateway/limits.js';
 export { LocalCalls } from './gateway/local-call.js';
 export { bridgeWebSocket } from './gateway/websocket-bridge.js';
 export { conditionEndpoint, notServingEndpoints, whyNotReady } from './http/condition.js';
-export { type HttpOptions, isAllowedSocket } from './http/cross-origin.js';
+export { FOREIGN_PAGE, type HttpOptions, isFromForeignPage, mayBeRebound } from './http/cross-origin.js';
 export { type DebugVariables, debugVarsEndpoint, raftVariables } from './http/debug-vars.js';
 export { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from './http/endpoint.js';
 export { healthEndpoints } from './http/health.js';

@@ -111,7 +111,6 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
       const allowed = await getWith(member, 'origin', 'http://ok.example:8080');
       assert.equal(allowed.headers['access-control-allow-origin'], 'http://ok.example:8080');
       const other = await getWith(member, 'origin', 'http://no.example:8080');
-      assert.equal(other.statusCode, 200);
       assert.equal(other.headers['access-control-allow-origin'], undefined);
     });
   });

@@ -216,7 +216,7 @@ export class GatewayScenario {
   async #ask(path: string, body: unknown, options: PostOptions = {}): Promise<Record<string, unknown>> {
     const { status, headers, text } = await post(this.#url, path, body, options);
     const request = typeof body === 'string' ? body : JSON.stringify(body);
-    const kind = `${headers['content-type']} ${headers['grpc-metadata-content-type']} ${headers['access-control-allow-origin']}`;
+    const kind = `${headers['content-type']} ${headers['grpc-metadata-content-type']}`;
     const told = `${JSON.stringify(options)} ${request}`.slice(0, 200);
     this.lines.push(`${path} ${told}: ${status} ${kind} ${shown(text)}`);
     return status === 200 && text.startsWith('{') ? (JSON.parse(text) as Record<string, unknown>) : {};

@@ -282,11 +282,10 @@ describe('the gateway follows its flags', () => {
       else assert.match(body, /npm run build/);
       const from = async (origin: string): Promise<unknown> => {
         const answer = await post(member.clientUrl, '/v3/kv/range', { key: 'YQ' }, { headers: { origin } });
-        assert.equal(answer.status, 200);
-        return answer.headers['access-control-allow-origin'];
+        return answer.headers['access-control-allow-origin'] ?? answer.status;
       };
       assert.equal(await from('http://ok.example'), 'http://ok.example');
-      assert.equal(await from('http://other.example'), undefined);
+      assert.equal(await from('http://other.example'), 403);
       const opens = (origin: string | undefined): Promise<boolean> => {
         const options = origin === undefined ? {} : { origin };
         const socket = new WebSocket(`ws://${member.endpoint}/v3/watch`, options);
@@ -307,5 +306,30 @@ describe('the gateway follows its flags', () => {
     } finally {
       await member.stop();
     }
+  });
+
+  test('by default no web page reads or changes a key, through any port', async (t) => {
+    const member = await MemberProcess.launch('quoin');
+    t.after(() => member.stop());
+    const statusOf = async (url: string, path: string, headers: Record<string, string>, method = 'POST') =>
+      (await post(url, path, method === 'GET' ? '' : { key: 'YQ' }, { headers, method })).status;
+    const rebound = { host: 'site.example:1', origin: 'http://site.example:1' };
+    for (const headers of [{ origin: 'https://site.example' }, rebound]) {
+      assert.equal(await statusOf(member.clientUrl, '/v3/kv/put', headers), 403);
+      assert.equal(await statusOf(member.peerUrl, '/raft', headers), 403);
+      assert.notEqual(await statusOf(member.clientUrl, '/lab/', headers, 'GET'), 403);
+      const [error] = await once(new WebSocket(`ws://${member.endpoint}/v3/watch`, { headers }), 'error');
+      assert.match(error.message, /403/);
+    }
+    const withoutOrigin = { host: rebound.host, 'accept-language': 'en' };
+    assert.equal(await statusOf(member.peerUrl, '/raft/stream/message/1', withoutOrigin, 'GET'), 403);
+    assert.equal(await statusOf(member.peerUrl, '/members', withoutOrigin, 'GET'), 200);
+    const { status, text } = await post(
+      member.clientUrl,
+      '/v3/kv/range',
+      { key: 'YQ' },
+      { headers: withoutOrigin },
+    );
+    assert.deepEqual([status, JSON.parse(text).kvs], [200, undefined]);
   });
 });

@@ -198,7 +198,7 @@ const ROWS: readonly Row[] = [
   ['cipher-suites', 'list', '', 'works', 'TLS 1.2 cipher suites.'],
   ['tls-min-version', 'string', 'TLS1.2', 'works', 'Minimum TLS version.'],
   ['tls-max-version', 'string', '', 'works', 'Maximum TLS version.'],
-  ['cors', 'list', '*', 'works', 'Origins that CORS allows.'],
+  ['cors', 'list', '', 'works', 'Origins of the web pages that may call the client port, or * for all.'],
   ['host-whitelist', 'list', '*', 'works', 'Allowed Host headers on plain HTTP.'],
   ['auth-token', 'string', 'simple', 'works', 'Type and options of auth tokens: simple or jwt.'],
   ['bcrypt-cost', 'uint', '10', 'works', 'Cost of bcrypt password hashes.'],

@@ -8,7 +8,6 @@ import {
   type GatewayOptions,
   gatewayEndpoints,
   HttpRouter,
-  isAllowedSocket,
   JSON_BYTES_PER_MESSAGE_BYTE,
   labEndpoint,
   versionEndpoint,
@@ -41,16 +40,14 @@ export function clientHttp(config: ServerConfig, parts: ClientHttpParts): Client
   const endpoints = [versionEndpoint(API_VERSION, parts.clusterVersion), ...parts.monitoring];
   if (config.enableGrpcGateway) endpoints.push(...gatewayEndpoints(parts.gateway));
   if (config.enableLab) endpoints.push(labEndpoint(() => readPage('lab')));
-  const options = { cors: config.cors, hostWhitelist: config.hostWhitelist };
-  const router = new HttpRouter(options, endpoints);
+  const router = new HttpRouter(config, endpoints);
   const messageBytesMax = parts.gateway.maxRecvMessageBytes * JSON_BYTES_PER_MESSAGE_BYTE;
   const openSocket = (request: HttpRequest): ReturnType<typeof bridgeWebSocket> =>
-    isAllowedSocket(options, request.header('origin'), request.header('host'))
-      ? bridgeWebSocket(router, request)
-      : undefined;
+    bridgeWebSocket(router, request);
   const handle = (request: HttpRequest, respond: Respond): void => {
     const { consoleUrl } = parts;
-    const isHome = request.path === '/' && request.method === 'GET' && router.servesPath(request);
+    const isHome =
+      request.path === '/' && request.method === 'GET' && router.refusalOf(request) === undefined;
     if (consoleUrl === undefined || !isHome) return router.handle(request, respond);
     const host = (request.header('host') ?? '').replace(/:\d+$/, '');
     const location = canonicalUrl(consoleUrl).replace(/(?<=\/\/)(0\.0\.0\.0|\[::\])/, () => host);

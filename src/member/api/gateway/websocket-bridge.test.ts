@@ -35,8 +35,8 @@ class FakeRouter implements BridgedRouter {
   respond: Respond | undefined;
   isResponding = true;
 
-  servesPath(): boolean {
-    return this.isResponding;
+  refusalOf(): ReturnType<BridgedRouter['refusalOf']> {
+    return this.isResponding ? undefined : { status: 403, headers: {}, body: '' };
   }
 
   handle(request: HttpRequest, respond: Respond): void {

@@ -36,8 +36,8 @@ export interface WebSocketPort {
 
 /** Receives the bridge's requests. */
 export interface BridgedRouter {
-  /** True if this server answers for the host that is named. */
-  servesPath(request: HttpRequest): boolean;
+  /** Undefined if the request's host and origin are allowed. */
+  refusalOf(request: HttpRequest): HttpResponse | undefined;
   handle(request: HttpRequest, respond: Respond): void;
 }
 
@@ -52,7 +52,7 @@ export function bridgeWebSocket(
   request: HttpRequest,
 ): ((socket: WebSocketPort) => void) | undefined {
   const isBelow = request.path.startsWith(GATEWAY_ROOT) || request.path.startsWith(BETA_ROOT);
-  if (!isBelow || !router.servesPath(request)) return undefined;
+  if (!isBelow || router.refusalOf(request) !== undefined) return undefined;
   return (socket) => {
     const bridged = new BridgedRequest(request, socket);
     router.handle(bridged, (response) => answer(socket, response));

@@ -1,46 +1,61 @@
 /**
- * etcd's CORS headers and host check, which decide from which pages and under which names a browser may reach the
- * server.
+ * Decides from which pages, and under which names, a browser may reach a member. A browser sends a simple POST without asking
+ * for permission, so CORS headers alone would not stop a page from writing. Its `Origin` header is checked instead.
  */
-import type { HttpResponse } from '../../../base/platform/index.js';
+import type { HttpRequest, HttpResponse } from '../../../base/platform/index.js';
 import { TEXT_HEADERS } from './endpoint.js';
 
 export interface HttpOptions {
-  /** Allowed origins; `*` for all. */
+  /** The foreign origins that are allowed; `*` for all. */
   readonly cors: readonly string[];
   /** Allowed Host headers on plain HTTP; `*` for all. */
   readonly hostWhitelist: readonly string[];
 }
 
-/** The headers that allow a browser's request by its origin: everything from `*`, or from a listed one only. */
-export function corsHeaders(options: HttpOptions, origin: string | undefined): Record<string, string> {
-  const any = options.cors.length === 0 || options.cors.includes('*');
-  if (!any && (origin === undefined || !options.cors.includes(origin))) return {};
+/** No name server can lead these hosts elsewhere. Browsers resolve `localhost` and its subdomains by themselves. */
+const FIXED_HOST = /^(?:\d+\.\d+\.\d+\.\d+|\[[^\]]*\]|(?:.*\.)?localhost)$/i;
+
+function hostNameOf(request: HttpRequest): string {
+  return (request.header('host') ?? '').replace(/:\d+$/, '');
+}
+
+/** True if the host may be another site's name that was made to resolve to this server (DNS rebinding, CVE-2018-5702). */
+export function mayBeRebound(request: HttpRequest): boolean {
+  return !request.isSecure && !FIXED_HOST.test(hostNameOf(request));
+}
+
+/** True if the request comes from a page that neither belongs to this server nor is listed. Other programs send no origin. */
+export function isFromForeignPage(request: HttpRequest, cors: readonly string[] = []): boolean {
+  const origin = request.header('origin');
+  if (origin === undefined || cors.includes('*') || cors.includes(origin)) return false;
+  const originHost = /^https?:\/\/(.+)$/.exec(origin.toLowerCase())?.[1];
+  return (
+    originHost === undefined || originHost !== request.header('host')?.toLowerCase() || mayBeRebound(request)
+  );
+}
+
+export const FOREIGN_PAGE: HttpResponse = {
+  status: 403,
+  headers: TEXT_HEADERS,
+  body: "This request seems to come from a web page of another origin. To allow it on a member's client port, list its Origin header in --cors. Other programs should send no Origin header.\n",
+};
+
+/** The headers that let a listed page read the response. */
+export function corsHeaders({ cors }: HttpOptions, origin: string | undefined): Record<string, string> {
+  const allowed = cors.includes('*') ? '*' : cors.find((listed) => listed === origin);
+  if (allowed === undefined) return {};
   return {
     'Access-Control-Allow-Methods': 'POST, GET, OPTIONS, PUT, DELETE',
-    'Access-Control-Allow-Origin': any ? '*' : origin!,
+    'Access-Control-Allow-Origin': allowed,
     'Access-Control-Allow-Headers': 'accept, content-type, authorization',
   };
 }
 
-/**
- * Browsers send no preflight for a WebSocket, so its page must belong to this server or an allowed origin. Other
- * programs send no origin.
- */
-export function isAllowedSocket(
-  { cors }: HttpOptions,
-  origin: string | undefined,
-  host: string | undefined,
-): boolean {
-  if (origin === undefined || cors.length === 0 || cors.includes('*') || cors.includes(origin)) return true;
-  return /^https?:\/\/(.*)$/.exec(origin)?.[1] === host;
-}
-
-/** A page that was made to resolve to this server must not talk to it (CVE-2018-5702). */
-export function isAllowedHost(options: HttpOptions, host: string | undefined): boolean {
-  if (options.hostWhitelist.length === 0 || options.hostWhitelist.includes('*')) return true;
-  const name = (host ?? '').replace(/^(?:\[([^\]]*)\]|([^:]*)):\d+$/, '$1$2');
-  return options.hostWhitelist.includes(name);
+/** etcd's check of the host. With TLS, the certificate proves the host instead. */
+export function isAllowedHost({ hostWhitelist }: HttpOptions, request: HttpRequest): boolean {
+  if (request.isSecure || hostWhitelist.length === 0 || hostWhitelist.includes('*')) return true;
+  const name = (request.header('host') ?? '').replace(/^(?:\[([^\]]*)\]|([^:]*)):\d+$/, '$1$2');
+  return hostWhitelist.includes(name);
 }
 
 export function misdirected(host: string): HttpResponse {

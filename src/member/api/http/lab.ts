@@ -9,7 +9,7 @@ import { NOT_FOUND, TEXT_HEADERS } from './endpoint.js';
 /** Files by their path in the page's directory, with forward slashes. */
 export type Assets = ReadonlyMap<string, Uint8Array>;
 
-const ROOT = '/lab/';
+export const LAB_ROOT = '/lab/';
 const INDEX = 'index.html';
 
 /** Names in there carry a hash of the content. */
@@ -77,10 +77,10 @@ function fileResponse(name: string, body: Uint8Array): HttpResponse {
 export function labEndpoint(read: () => Promise<Assets | undefined>): Endpoint {
   let reading: Promise<Assets | undefined> | undefined;
   return [
-    ROOT,
+    LAB_ROOT,
     (request: HttpRequest, respond: Respond) => {
       if (request.method !== 'GET' && request.method !== 'HEAD') return respond(ONLY_READ);
-      const name = request.path.slice(ROOT.length) || INDEX;
+      const name = request.path.slice(LAB_ROOT.length) || INDEX;
       const fail = (response: HttpResponse): void => {
         reading = undefined;
         respond(response);

@@ -240,16 +240,30 @@ describe('origins', () => {
     asked.answers[0]!.headers['Access-Control-Allow-Origin'];
   const options = { ...OPEN, cors: ['http://a:1'] };
 
-  test('any origin is allowed by default, on every response', () => {
+  const statusOf = (origin: string, host: string, more = {}): number =>
+    ask('/version', { options, headers: { origin, host }, ...more }).answers[0]!.status;
+
+  test('a star allows any origin, on every response', () => {
     for (const path of ['/version', '/nothing', '/livez']) assert.equal(origin(ask(path)), '*');
-    assert.equal(origin(ask('/version', { method: 'POST' })), '*');
-    assert.equal(origin(ask('/version', { options: { ...OPEN, cors: [] } })), '*');
+    assert.equal(statusOf('null', 'a', { options: OPEN }), 200);
   });
 
-  test('only those listed, if there is a list', () => {
+  test('a foreign origin is refused unless it is listed', () => {
     assert.equal(origin(ask('/version', { options, headers: { origin: 'http://a:1' } })), 'http://a:1');
-    assert.equal(origin(ask('/version', { options, headers: { origin: 'http://b:1' } })), undefined);
-    assert.equal(origin(ask('/version', { options })), undefined);
+    for (const foreign of ['http://b:1', 'http://a:1.b', 'null', '', 'http://127.0.0.1:80'])
+      for (const method of ['GET', 'POST', 'OPTIONS'])
+        assert.equal(statusOf(foreign, '127.0.0.1:2379', { method }), 403, foreign);
+    assert.equal(statusOf('http://a:1', 'b', { options: { ...OPEN, cors: [] } }), 403);
+    assert.equal(ask('/version', { options }).answers[0]!.status, 200);
+  });
+
+  test('an origin that equals the host is allowed unless its name may be rebound', () => {
+    for (const host of ['127.0.0.1:1', '10.0.0.1', '[::1]:1', 'localhost:1', 'app.localhost:1'])
+      assert.equal(statusOf(`http://${host}`, host), 200, host);
+    for (const host of ['site.example:1', '127.0.0.1.example:1', 'localhost.example', 'notlocalhost']) {
+      assert.equal(statusOf(`http://${host}`, host), 403, host);
+      assert.equal(statusOf(`https://${host}`, host, { isSecure: true }), 200, host);
+    }
   });
 
   test('OPTIONS is served for any path', () => {

@@ -1,7 +1,15 @@
-/** The client port's HTTP: a table of endpoints, with etcd's CORS headers and host check around them. */
+/** A port's HTTP: a table of endpoints, behind the checks of a request's host and origin. */
 import type { HttpRequest, HttpResponse, Respond } from '../../../base/platform/index.js';
-import { corsHeaders, type HttpOptions, isAllowedHost, misdirected } from './cross-origin.js';
+import {
+  corsHeaders,
+  FOREIGN_PAGE,
+  type HttpOptions,
+  isAllowedHost,
+  isFromForeignPage,
+  misdirected,
+} from './cross-origin.js';
 import { type Endpoint, NOT_FOUND } from './endpoint.js';
+import { LAB_ROOT } from './lab.js';
 
 /** Removes empty and dot segments, as Go's router does. A path that changes is redirected. */
 function cleanPath(path: string): string {
@@ -21,7 +29,7 @@ export class HttpRouter {
   /** The endpoints whose paths end with a slash, longest first. */
   readonly #below: readonly Endpoint[];
 
-  /** Without options the port is not for browsers: there are neither CORS headers nor a check of the host. */
+  /** Without options the port is not for browsers: it allows no foreign origin, and any host. */
   constructor(options: HttpOptions | undefined, endpoints: readonly Endpoint[]) {
     this.#options = options;
     for (const [path, response] of endpoints) if (!path.endsWith('/')) this.#exact.set(path, response);
@@ -29,18 +37,23 @@ export class HttpRouter {
   }
 
   handle(request: HttpRequest, respond: Respond): void {
-    if (this.#options === undefined) this.#respond(request, respond);
+    const refusal = this.refusalOf(request);
+    if (refusal !== undefined) respond(refusal);
+    else if (this.#options === undefined) this.#respond(request, respond);
     else this.#serveBrowsers(this.#options, request, respond);
   }
 
-  /** True if the request's host may be this server. With TLS, the certificate proves that instead. */
-  servesPath(request: HttpRequest): boolean {
-    if (this.#options === undefined || request.isSecure) return true;
-    return isAllowedHost(this.#options, request.header('host'));
+  /** The response to a request whose host or origin is not allowed. */
+  refusalOf(request: HttpRequest): HttpResponse | undefined {
+    const options = this.#options;
+    if (options !== undefined && !isAllowedHost(options, request))
+      return misdirected(request.header('host') ?? '');
+    // The Lab's files hold no data, and browsers send an origin when they load its scripts, under any name or proxy.
+    if (request.path.startsWith(LAB_ROOT)) return undefined;
+    return isFromForeignPage(request, options?.cors) ? FOREIGN_PAGE : undefined;
   }
 
   #serveBrowsers(options: HttpOptions, request: HttpRequest, respond: Respond): void {
-    if (!this.servesPath(request)) return respond(misdirected(request.header('host') ?? ''));
     const cors = corsHeaders(options, request.header('origin'));
     const send = ({ status, headers, body }: HttpResponse): void =>
       respond({ status, headers: Object.assign({}, cors, headers), body });
