@@ -12,6 +12,8 @@ x-member: &member
   security_opt: ["no-new-privileges:true"]
   mem_limit: 1g
   stop_grace_period: 30s
+  # The members must find each other on the network "peers", although their names also exist on the default one.
+  extra_hosts: ["a:192.0.2.2", "b:192.0.2.3", "c:192.0.2.4"]
   healthcheck:
     test:
       - CMD
@@ -30,7 +32,6 @@ x-environment: &environment
   # Once the cluster runs, set this to "existing", so that members without their volumes never start an empty cluster.
   ETCD_INITIAL_CLUSTER_STATE: ${ETCD_INITIAL_CLUSTER_STATE:-new}
   ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
-  ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
   ETCD_LISTEN_METRICS_URLS: http://0.0.0.0:2381
 
 services:
@@ -38,29 +39,51 @@ services:
     <<: *member
     ports: ["127.0.0.1:2379:2379"]
     volumes: ["data-a:/var/lib/quoin"]
+    networks:
+      default: {}
+      peers: { ipv4_address: 192.0.2.2 }
     environment:
       <<: *environment
       ETCD_NAME: a
       ETCD_ADVERTISE_CLIENT_URLS: http://a:2379
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http://a:2380
+      ETCD_LISTEN_PEER_URLS: http://192.0.2.2:2380
   b:
     <<: *member
     ports: ["127.0.0.1:22379:2379"]
     volumes: ["data-b:/var/lib/quoin"]
+    networks:
+      default: {}
+      peers: { ipv4_address: 192.0.2.3 }
     environment:
       <<: *environment
       ETCD_NAME: b
       ETCD_ADVERTISE_CLIENT_URLS: http://b:2379
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http://b:2380
+      ETCD_LISTEN_PEER_URLS: http://192.0.2.3:2380
   c:
     <<: *member
     ports: ["127.0.0.1:32379:2379"]
     volumes: ["data-c:/var/lib/quoin"]
+    networks:
+      default: {}
+      peers: { ipv4_address: 192.0.2.4 }
     environment:
       <<: *environment
       ETCD_NAME: c
       ETCD_ADVERTISE_CLIENT_URLS: http://c:2379
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http://c:2380
+      ETCD_LISTEN_PEER_URLS: http://192.0.2.4:2380
+
+networks:
+  # The peer port asks for no password, so only the members may join this network. Its addresses are reserved, and routed nowhere.
+  peers:
+    internal: true
+    ipam:
+      config: [{ subnet: 192.0.2.0/28 }]
+    driver_opts:
+      # The host gets no address on it either.
+      com.docker.network.bridge.inhibit_ipv4: "true"
 
 # Compose would take a name of one letter for a Windows drive.
 volumes:

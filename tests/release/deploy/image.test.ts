@@ -109,7 +109,7 @@ async function runsComposeFile(t: TestContext, base: Base, name: string): Promis
   for (const [i, [, { image, environment }]] of services.entries()) {
     assert.equal(image, `\${QUOIN_IMAGE:-${name}}`);
     const env = Object.entries(environment).map((pair) =>
-      pair.join('=').replace('0.0.0.0', `127.0.0.${i + 1}`),
+      pair.join('=').replace(/0\.0\.0\.0|192\.0\.2\.\d/, `127.0.0.${i + 1}`),
     );
     const shared = i > 0 && { network: { ofProcess: await eventually(() => members[0].pid()) } };
     members.push(
