@@ -250,10 +250,15 @@ export class Logins implements LoginListener {
     });
   }
 
-  /** Returns the hash of a new password in base64, as it is replicated, or an error if it is too long for bcrypt. */
-  async hashPassword(password: string): Promise<string | Refusal> {
+  /**
+   * Returns the hash of a password in base64, as it is replicated, or an error if it is too long for bcrypt. A password that
+   * matches `storedHash` keeps that hash, because another one would end the user's watches.
+   */
+  async hashPassword(password: string, storedHash?: Uint8Array): Promise<string | Refusal> {
     if (encodeLossless(password).length > PASSWORD_BYTES_MAX) return Reason.PASSWORD_TOO_LONG;
-    return encodeBase64(await this.#options.hasher.hash(password));
+    const { hasher } = this.#options;
+    const isUnchanged = storedHash !== undefined && (await hasher.matches(password, storedHash));
+    return encodeBase64(isUnchanged ? storedHash : await hasher.hash(password));
   }
 
   #armSweep(): void {

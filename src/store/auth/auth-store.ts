@@ -114,7 +114,6 @@ export class AuthStore {
     this.changeCount++;
     for (const user of users) {
       this.#users.set(user.name, user);
-      // A hash is salted, so another one may mean that the user was deleted and created again.
       const hash = before.get(user.name)?.passwordHash;
       if (hash === undefined || !equalBytes(hash, user.passwordHash))
         this.#serials.set(user.name, this.changeCount);
@@ -145,7 +144,7 @@ export class AuthStore {
     return this.#users.get(name);
   }
 
-  /** A number that changes when a user is deleted and created again. It is local to this process. */
+  /** A number that changes when a user gets another password, or is deleted and created again. It is local to this process. */
   serialOf(name: string): number | undefined {
     return this.#serials.get(name);
   }
@@ -194,6 +193,7 @@ export class AuthStore {
     if (user === undefined) return 'user-not-found';
     this.#users.set(name, { ...user, passwordHash });
     this.#changed();
+    if (!equalBytes(user.passwordHash, passwordHash)) this.#serials.set(name, this.changeCount);
     return undefined;
   }
 

@@ -6,6 +6,7 @@ import { connectRpc } from '../../../src/host/node/client/rpc-client.js';
 import { WatchSession } from '../../../src/programs/ctl/watch-session.js';
 import { type Client, connect } from '../../../src/programs/exports/client.js';
 import { startServer } from '../../../src/programs/exports/server.js';
+import { LineStream, post } from '../../support/harness/clients/gateway.js';
 import { eventually, findEtcdProgram, skipWithoutServer } from '../../support/harness/index.js';
 import { ProxyProcess } from '../proxy/proxy-process.js';
 
@@ -47,6 +48,9 @@ async function watched(client: Client): Promise<string[]> {
   return seen;
 }
 
+const tokenOfAnn = async (url: string): Promise<string> =>
+  JSON.parse((await post(url, '/v3/auth/authenticate', ANN)).text).token;
+
 const become = (lists: readonly string[][], expected: readonly string[]): Promise<void> =>
   eventually(() => {
     for (const list of lists) assert.deepEqual(list, expected);
@@ -79,12 +83,9 @@ test(
     await root.put('k', 'closed');
     await become([...users, printed], ['open', 'closed']);
     await become(strangers, ['open', 'USER_EMPTY']);
-    await root.users.changePassword('ann', 'new');
-    await root.put('k', 'changed');
-    await become(users, ['open', 'closed', 'changed']);
     await root.users.revoke('ann', 'ann');
     await root.put('k', 'secret');
-    await become(users, ['open', 'closed', 'changed', 'PERMISSION_DENIED']);
+    await become(users, ['open', 'closed', 'PERMISSION_DENIED']);
   },
 );
 
@@ -174,5 +175,33 @@ test(
     await putAndSee('quiet', 'awake');
     for (const { text } of outputs)
       assert.ok(!/secret|compacted/.test(text) && text.split('meanwhile').length === 2, text);
+  },
+);
+
+test(
+  'a new password ends the watches of the old one, and the same password ends none',
+  OPTIONS,
+  async (t) => {
+    const { url, proxy, open, root } = await stage(t);
+    await root.auth.enable();
+    const ways = [url, proxy.endpoint];
+    const watches = await Promise.all(ways.map((way) => watched(open(way, { user: ANN }))));
+    const stream = new LineStream(url, '/v3/watch', { authorization: await tokenOfAnn(url) });
+    t.after(() => stream.close());
+    stream.send({ create_request: { key: btoa('k') } });
+    await stream.read();
+    await root.put('k', '1');
+    await become(watches, ['1']);
+    await stream.read();
+
+    await root.users.changePassword('ann', ANN.password);
+    await root.put('k', '2');
+    await become(watches, ['1', '2']);
+    assert.match(JSON.stringify(await stream.read()), new RegExp(btoa('2')));
+
+    await root.users.changePassword('ann', 'new');
+    await root.put('k', 'secret');
+    await become(watches, ['1', '2', 'AUTH_FAILED']);
+    assert.match(JSON.stringify(await stream.read()), /invalid auth token/);
   },
 );

@@ -48,6 +48,7 @@ import { comparedPartOf } from '../../../server/index.js';
 import { type ApiContext, type ReadContext, refuse, refuseMalformed } from '../context.js';
 import { propose } from '../propose.js';
 import { replyWith, unaryMethod } from '../unary.js';
+import { whenReadable } from '../when-readable.js';
 import { identify } from './credentials.js';
 
 /** The permission that the role root is shown with. */
@@ -273,14 +274,20 @@ function reads(context: ApiContext): Methods {
 /** The methods that hash passwords, which is slow and runs in the thread pool. */
 function passwords(context: ApiContext): Methods {
   /** Returns the request with its password hashed, or undefined if the password was rejected. */
-  const hashed = async <T extends { readonly password: string; readonly hashedPassword: string }>(
+  const hashed = async <T extends AuthUserChangePasswordRequest>(
     call: ServerCall,
     request: T,
+    isChange = false,
   ): Promise<T | undefined> => {
+    const { auth } = context.machine;
+    const caller = await new Promise<Credentials | undefined>((resolve) =>
+      whenReadable(context, call, !isChange, resolve),
+    );
     // The change would be refused when it is applied, so a caller without a name gets no hash.
-    const isAnonymous = await new Promise((resolve) => identify(context, call, (caller) => resolve(!caller)));
-    if (isAnonymous && context.machine.auth.enabled) return void refuse(call, Reason.USER_EMPTY);
-    const hashedPassword = await context.logins.hashPassword(request.password);
+    if (caller === undefined && auth.enabled) return void refuse(call, Reason.USER_EMPTY);
+    // The time of the comparison would tell any other caller whether it has guessed the password.
+    const user = isChange && auth.checkAdmin(caller) === undefined ? auth.user(request.name) : undefined;
+    const hashedPassword = await context.logins.hashPassword(request.password, user?.passwordHash);
     if (typeof hashedPassword === 'string') return { ...request, password: '', hashedPassword };
     refuse(call, hashedPassword);
     return undefined;
@@ -293,7 +300,7 @@ function passwords(context: ApiContext): Methods {
   });
   const userChangePassword = passwordMethod(context, AuthUserChangePasswordRequest, async (call, request) => {
     // Without a password, what the client says is its hash is taken for it, as in etcd.
-    const ready = request.password === '' ? request : await hashed(call, request);
+    const ready = request.password === '' ? request : await hashed(call, request, true);
     if (ready === undefined || call.finished) return;
     const kind = RequestKind.AUTH_USER_CHANGE_PASSWORD;
     proposeAs(context, call, kind, AuthUserChangePasswordRequest, ready);

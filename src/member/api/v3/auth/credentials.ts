@@ -155,8 +155,8 @@ export function streamUserOf(auth: AuthStore, name: string | undefined): StreamU
 
 /**
  * Checks that an open stream may still read an interval. Only the present roles of its user count, so it outlasts its
- * token, as in etcd. The client must authenticate again if it was admitted while auth was disabled, or if its user was
- * deleted and created again, because the old credentials may have been stolen.
+ * token, as in etcd. The client must authenticate again if it was admitted while auth was disabled, or if its user has
+ * another password or was created again, because the old credentials may have been stolen.
  */
 export function refusalOfOpenStream(
   auth: AuthStore,

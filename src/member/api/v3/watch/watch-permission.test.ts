@@ -138,7 +138,7 @@ test('a watch outlasts its token and every change that leaves its permission, an
   Object.assign(f.parts, { userOf: () => undefined });
   const check = t.mock.method(auth, 'check');
   const changes = [
-    () => auth.changePassword('ann', key('new')),
+    () => auth.changePassword('ann', auth.user('ann')!.passwordHash),
     () => auth.addUser('bob', NONE, false),
     () => [auth.revokeRole('ann', 'ann'), auth.grantRole('ann', 'ann')],
     () => [auth.disable(), auth.enable()],
@@ -240,7 +240,7 @@ test('a stream is asked to log in again only when the new user may read all its 
   const call = watch();
   f.create(call, { key: key('z') });
   auth.revokePermission('ann', key('z'), NONE);
-  RENEWALS['by requests']!(auth);
+  RENEWALS['was created again by requests']!(auth);
   f.history.put('a1', 'secret');
   f.clock.turns();
   f.clock.advance(5000);
@@ -251,19 +251,20 @@ test('a stream is asked to log in again only when the new user may read all its 
 });
 
 const RENEWALS: Record<string, (auth: AuthStore) => unknown> = {
-  'by requests': (auth) => [
+  'has another password': (auth) => auth.changePassword('ann', key('new')),
+  'was created again by requests': (auth) => [
     auth.deleteUser('ann'),
     auth.addUser('ann', NONE, false),
     auth.grantRole('ann', 'ann'),
   ],
-  'in a snapshot': (auth) => {
+  'was created again in a snapshot': (auth) => {
     const users = [auth.user('root')!, { ...auth.user('ann')!, passwordHash: key('other') }];
     auth.restore(true, auth.revision + 3, users, [...auth.roles().values()]);
   },
 };
 
 for (const [way, renew] of Object.entries(RENEWALS)) {
-  test(`a user who was deleted and created again ${way} must log in again`, () => {
+  test(`a user who ${way} must log in again`, () => {
     for (const isSuspended of [false, true]) {
       const { f, auth, watch, takenAfterWait } = setUp();
       const call = watch();
