@@ -7,6 +7,7 @@ import { assert, RecentMap } from '../../base/stdx/index.js';
 import { EntryKind, type ProposedEntry } from '../../raft/index.js';
 import type { Credentials, RequestKind } from '../../rpc/wire/index.js';
 import { Reason, type Refusal } from '../../rpc/wire/index.js';
+import type { Lease } from '../../store/lease/index.js';
 import type { AbandonedRequests } from './abandoned-requests.js';
 import { BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.js';
 import { MemberCounters } from './member-counters.js';
@@ -19,6 +20,8 @@ export interface QueuedProposal extends ProposedEntry {
   readonly requestId: number;
   /** Set if only the leader of this term may propose the entry. */
   readonly term?: number;
+  /** The leases that it expires or checkpoints. */
+  readonly leases?: readonly Lease[] | undefined;
 }
 
 /** Ids up to `requestId` were assigned before `time`. */
@@ -96,6 +99,7 @@ export class Proposals {
     waiter: Waiter | undefined,
     credentials?: Credentials,
     term?: number,
+    leases?: readonly Lease[],
   ): void {
     if (term === undefined && this.#queuedBytes > this.#bytesMax()) {
       if (waiter === undefined) return;
@@ -109,7 +113,7 @@ export class Proposals {
     if (term === undefined) {
       this.#queue.push({ kind: EntryKind.NORMAL, data, requestId });
     } else {
-      this.#queue.push({ kind: EntryKind.NORMAL, data, requestId, term });
+      this.#queue.push({ kind: EntryKind.NORMAL, data, requestId, term, leases });
       this.#hasTerms = this.#hasLeaseEntries = true;
     }
     if (waiter === undefined) return;

@@ -109,6 +109,10 @@ export class Client {
     return this.#call('Lease/LeaseGrant', wire.LeaseGrantRequest, wire.LeaseGrantResponse, { id, ttl });
   }
 
+  revoke(id: bigint) {
+    return this.#call('Lease/LeaseRevoke', wire.LeaseRevokeRequest, wire.LeaseRevokeResponse, { id });
+  }
+
   async timeToLive(id: bigint): Promise<number> {
     const { LeaseTimeToLiveRequest: request, LeaseTimeToLiveResponse: response } = wire;
     return (await this.#call('Lease/LeaseTimeToLive', request, response, { id })).ttl;

@@ -97,3 +97,21 @@ scenario(
       assert.equal(process!.member.machine.etcdPeers.areLeasesInDoubt, false);
   },
 );
+
+scenario('an expiry does not end the next lease with the same ID', async (cluster) => {
+  const machines = await cluster.launch(5);
+  const leader = await cluster.leader();
+  const [follower, ...others] = machines.filter((each) => each !== leader) as [Machine, ...Machine[]];
+  for (const [i, { client }] of [leader, follower].entries()) {
+    const id = BigInt(i + 1);
+    await client.grant(id, 2);
+    await cluster.sleep(1800);
+    // The lease runs out while its revocation and the next grant wait for a majority.
+    for (const each of others) each.pause(700);
+    const revoked = client.revoke(id);
+    await cluster.sleep(30);
+    await Promise.all([revoked, client.grant(id, 60)]);
+    await cluster.sleep(5000);
+    assert.ok((await client.timeToLive(id)) > 50);
+  }
+});
