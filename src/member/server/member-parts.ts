@@ -25,6 +25,8 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly preVote?: boolean;
   /** The healthy voter with the highest priority comes to lead. The default is 1. */
   readonly leaderPriority?: number | undefined;
+  /** The etcd version that the cluster may upgrade to, such as `3.6`. The default is its current version. */
+  readonly peerVersion?: string;
   readonly maxRequestBytes: number;
   readonly snapshotCount: number;
   readonly snapshotCatchupEntries: number;

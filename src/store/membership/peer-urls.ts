@@ -1,14 +1,20 @@
-/** Which URLs a member may announce to its peers (etcd's `types.NewURLs`). */
+/** Which URLs a member may announce to its peers (etcd's `types.NewURLs`, and a port that can be dialled). */
 
 const URL_PARTS = /^([a-z][a-z0-9+.-]*):\/\/([^/?#]*)([^?#]*)/i;
-const HOST_AND_PORT = /^(?:\[[^\]]*\]|[^:[\]]*):\d*$/;
+const HOST_AND_PORT = /^(?:\[[^\]]*\]|[^:[\]]*):(\d+)$/;
+const PORT_MAX = 65_535;
+/** Go's parser refuses these in a host. An escape is allowed only before the zone of an IPv6 address. */
+const BAD_CHARACTER = /[\s\p{Cc}\\^`{|}]|%(?!25)/u;
 
 function isPeerUrl(url: string): boolean {
+  if (BAD_CHARACTER.test(url)) return false;
   const [, scheme, authority, path] = URL_PARTS.exec(url) ?? [];
   switch (scheme?.toLowerCase()) {
     case 'http':
-    case 'https':
-      return HOST_AND_PORT.test(authority!.slice(authority!.lastIndexOf('@') + 1)) && path === '';
+    case 'https': {
+      const port = Number(HOST_AND_PORT.exec(authority!.slice(authority!.lastIndexOf('@') + 1))?.[1]);
+      return port >= 1 && port <= PORT_MAX && path === '';
+    }
     case 'unix':
     case 'unixs':
       return true;

@@ -119,6 +119,23 @@ test('a transaction with a forbidden range is never proposed, because etcd membe
   assert.equal(refusal?.message, 'etcdserver: permission denied');
 });
 
+test('a backward range is never proposed if a permission lies between its ends', () => {
+  const { machine } = member(undefined);
+  for (const key of ['b', 'd'])
+    machine.auth.grantPermission('app', { access: 'readwrite', key: bytes(key), rangeEnd: EMPTY_BYTES });
+  const refusalOf = (user: string, rangeEnd: string): string | undefined => {
+    const body = txnOf(txnOp({ success: [putOp({ key: 'mine' }), rangeOp({ key: 'd', rangeEnd })] }));
+    const caller = { user, revision: machine.auth.revision };
+    return contestedProposal(machine, RequestKind.TXN, caller, body, 0, body.length)?.message;
+  };
+  for (const rangeEnd of ['a', 'b'])
+    assert.match(refusalOf('app', rangeEnd) ?? '', /range end is before the key/);
+  assert.deepEqual(
+    [refusalOf('app', 'c'), refusalOf('app', 'd'), refusalOf('root', 'a')],
+    [undefined, undefined, undefined],
+  );
+});
+
 test('under NOSPACE a nested put passes as it does on the peers', () => {
   const nested = txnOf(txnOp({ success: [putOp({ key: 'mine' })] }));
   for (const [release, outcome] of [

@@ -13,11 +13,12 @@ import {
   ReplicatedRequestView,
   RequestKind,
 } from '../../rpc/wire/index.js';
-import type { Credentials } from '../auth/index.js';
+import type { AuthStore, Credentials } from '../auth/index.js';
 import type { Quirk } from '../membership/index.js';
 import type { Alarms } from './alarms.js';
 import { isAuthKind } from './apply-auth.js';
 import { authReason } from './auth-reason.js';
+import { BACKWARD_RANGE, hasDoubtfulRange } from './backward-ranges.js';
 import type { AgreedVersion } from './cluster-version.js';
 import { credentialsOf, EntryPermissions } from './entry-permissions.js';
 import type { EtcdPeers } from './etcd-peers.js';
@@ -26,7 +27,7 @@ import type { Permissions } from './permissions.js';
 
 interface Judges {
   readonly alarms: Alarms;
-  readonly auth: { readonly enabled: boolean };
+  readonly auth: AuthStore;
   readonly permissions: Permissions;
   readonly protocol: LogProtocol;
   readonly version: AgreedVersion;
@@ -55,10 +56,10 @@ export function contestedProposal(
   end: number,
 ): Refusal | undefined {
   const { alarms, auth, permissions, protocol } = machine;
-  if (!alarms.isAnyRaised) {
-    if (kind !== RequestKind.TXN || !auth.enabled) return undefined;
-    if (permissions.txn(caller, decodeTxnRequest(buf, start, end)) === undefined) return undefined;
-  }
+  const txn = kind === RequestKind.TXN && auth.enabled ? decodeTxnRequest(buf, start, end) : undefined;
+  const isPermitted = txn === undefined || permissions.txn(caller, txn) === undefined;
+  if (isPermitted && txn && caller && hasDoubtfulRange(auth, caller.user, txn)) return BACKWARD_RANGE;
+  if (isPermitted && !alarms.isAnyRaised) return undefined;
   if (!protocol.usesEtcdFormat) return undefined;
   const credentials = caller && { username: encodeLossless(caller.user), authRevision: caller.revision };
   const request = new ReplicatedRequestView();

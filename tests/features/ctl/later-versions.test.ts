@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { GLOBAL_FLAGS } from '../../../src/programs/ctl/global-flags.js';
 import { connect } from '../../../src/programs/exports/client.js';
 import { type RunningServer, startServer } from '../../../src/programs/exports/server.js';
-import { eventually } from '../../support/harness/index.js';
+import { eventually, tempDir } from '../../support/harness/index.js';
 import type { Outcome } from './mask.js';
 import { runQuoinctl } from './runners.js';
 
@@ -54,10 +54,18 @@ test('--auth-jwt-token replaces a login, and --debug shows no secret', async () 
   assert.match((await run(server, 'put k v --auth-jwt-token=other')).stderr, /invalid auth token/);
 });
 
-test('downgrade validate, enable and cancel', async () => {
-  await using server = await startServer({ memory: true, flags: { 'peer-version': '3.6' } });
+test('downgrade validate, enable and cancel, but not while the version would rise again', async () => {
+  const dataDir = tempDir('downgrade');
+  {
+    await using raised = await startServer({ dataDir, flags: { 'peer-version': '3.6' } });
+    await eventually(async () =>
+      assert.match((await run(raised, 'downgrade validate 3.5')).stderr, /rise again/),
+    );
+    assert.match((await run(raised, 'downgrade enable 3.5')).stderr, /without --peer-version/);
+  }
+  await using server = await startServer({ dataDir });
   const isValid = async (): Promise<boolean> => (await run(server, 'downgrade validate 3.5')).code === 0;
-  await eventually(isValid, { details: () => 'the version to rise' });
+  assert.equal(await isValid(), true);
   assert.equal((await run(server, 'downgrade enable')).code, 128);
   assert.match(
     (await run(server, 'downgrade enable 3.5')).stdout,

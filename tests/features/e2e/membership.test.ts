@@ -1,10 +1,12 @@
 /** Changes of the members that depend on real processes and sockets. tests/simulated/scenarios has the others. */
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { connect, type TestClient } from '../../support/harness/clients/client.js';
 import {
   ClusterProcess,
   eventually,
+  findServer,
   type MemberProcess,
   programUnderTest,
   skipWithoutServer,
@@ -94,23 +96,32 @@ describe('changes of the members', { skip: skipWithoutServer(program) }, () => {
     });
   });
 
-  test('a learner with an invalid port does no harm, also after a restart', async () => {
-    await withCluster(1, async (cluster) => {
-      const [only] = cluster.members;
-      const peerUrls = ['http://127.0.0.1:65536'];
-      const added = await ask(only!, (client) => client.cluster.memberAdd({ peerUrls, isLearner: true }));
-      await put(only!, 'a');
-      await only!.stop('SIGTERM');
-      await only!.start();
-      await eventually(() => put(only!, 'b'));
-      const { id } = added.member!;
-      await ask(only!, (client) => client.cluster.memberUpdate({ id, peerUrls: ['http://127.0.0.1:99999'] }));
-      await only!.kill9();
-      await only!.start();
-      await eventually(() => put(only!, 'c'));
-      await ask(only!, (client) => client.cluster.memberRemove({ id }));
-      assert.equal((await list(only!)).length, 1);
-      assert.equal(await countOf(only!), 3);
-    });
-  });
+  const withEtcd = { skip: skipWithoutServer('etcd') };
+  test(
+    'a learner that etcd has added with an invalid port does no harm, also after a restart',
+    withEtcd,
+    async () => {
+      await withCluster(1, async (cluster) => {
+        const [only] = cluster.members;
+        await only!.stop('SIGTERM');
+        rmSync(only!.dataDir, { recursive: true });
+        only!.replaceProgram(findServer('etcd')!);
+        await only!.start();
+        const peerUrls = ['http://127.0.0.1:65536'];
+        const added = await ask(only!, (client) => client.cluster.memberAdd({ peerUrls, isLearner: true }));
+        await put(only!, 'a');
+        await only!.stop('SIGTERM');
+        only!.replaceProgram(findServer(program)!);
+        await only!.start();
+        await eventually(() => put(only!, 'b'));
+        const { id } = added.member!;
+        await only!.kill9();
+        await only!.start();
+        await eventually(() => put(only!, 'c'));
+        await ask(only!, (client) => client.cluster.memberRemove({ id }));
+        assert.equal((await list(only!)).length, 1);
+        assert.equal(await countOf(only!), 3);
+      });
+    },
+  );
 });

@@ -167,3 +167,18 @@ scenario(
     await leader.client.put('alone', 'v');
   },
 );
+
+scenario('an update to a peer URL that cannot be dialled is refused', async (cluster) => {
+  const { client } = (await cluster.launch(1))[0]!;
+  const before = await client.members();
+  for (const urls of [
+    [],
+    [''],
+    ['a:2380'],
+    ['http://a:2380/'],
+    ['http://a:99999'],
+    ['http://a:2380', 'http://b'],
+  ])
+    await assert.rejects(client.update(before[0]!.id, urls), /given member URLs are invalid/);
+  assert.deepEqual(await client.members(), before);
+});

@@ -19,6 +19,14 @@ export function etcdVersionOf(
   return `3.${Math.max(known, wish)}.0`;
 }
 
+/**
+ * True if the cluster version could rise again after a downgrade to `3.minor`. It rises only if every member wishes that, so
+ * one that does not can accept the downgrade.
+ */
+export function wouldUndoDowngrade(wished: string | undefined, minor: number): boolean {
+  return minor >= MINOR_MIN && minorOf(wished) > minor;
+}
+
 function minorOf(version: string | undefined): number {
   return Number(/^v?3\.(\d+)/.exec(version ?? '')?.[1] ?? 0);
 }

@@ -1,6 +1,6 @@
 /** Maintenance.Downgrade validates, enables or cancels a downgrade by one minor version. */
 
-import type { MethodHandler, ServerCall } from '../../../../rpc/transport/index.js';
+import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.js';
 import {
   DowngradeAction,
   DowngradeRequest,
@@ -11,8 +11,15 @@ import {
   RequestKind,
   type ResponseHeader,
 } from '../../../../rpc/wire/index.js';
+import { wouldUndoDowngrade } from '../../../server/index.js';
 import { type ApiContext, refuse } from '../context.js';
 import { replyWith, unaryMethod } from '../unary.js';
+
+const WOULD_BE_UNDONE: Refusal = {
+  code: Status.FAILED_PRECONDITION,
+  message:
+    'etcdserver: the cluster version would rise again; first restart the members without --peer-version and --max-learners',
+};
 
 /** `X.Y` or `X.Y.Z`, as semantic versions are written. */
 const VERSION = /^(0|[1-9]\d*)\.(0|[1-9]\d*)(\.(0|[1-9]\d*)(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?)?$/;
@@ -24,14 +31,15 @@ function minorOf(text: string): { readonly major: number; readonly minor: number
 }
 
 /** Why the cluster may not go to this version: only the minor version before its own will do. */
-function invalid({ machine, options }: ApiContext, version: string): Refusal | undefined {
+function invalid({ machine, member, options }: ApiContext, version: string): Refusal | undefined {
   const target = minorOf(version);
   if (target === undefined) return Reason.DOWNGRADE_BAD_FORMAT;
   const own = minorOf(machine.version.orOf(options.version));
   if (own === undefined || target.major !== own.major || target.minor !== own.minor - 1) {
     return Reason.DOWNGRADE_BAD_TARGET;
   }
-  return machine.downgrade.target.enabled ? Reason.DOWNGRADE_IN_PROGRESS : undefined;
+  if (machine.downgrade.target.enabled) return Reason.DOWNGRADE_IN_PROGRESS;
+  return wouldUndoDowngrade(member.options.peerVersion, target.minor) ? WOULD_BE_UNDONE : undefined;
 }
 
 export function downgradeMethod(context: ApiContext, header: () => ResponseHeader): MethodHandler {

@@ -200,7 +200,7 @@ learners.add('what it answers', async (t) => {
     ['Cluster/MemberList', {}],
     ['Cluster/MemberAdd', { peerURLs: [NOWHERE] }],
     ['Cluster/MemberRemove', { ID: 1 }],
-    ['Cluster/MemberUpdate', { ID: 1 }],
+    ['Cluster/MemberUpdate', { ID: 1, peerURLs: [NOWHERE] }],
     ['Cluster/MemberPromote', { ID: 1 }],
     ['Maintenance/Alarm', {}],
     ['Maintenance/Defragment', {}],
