@@ -29,7 +29,9 @@ async function runOldestJob(client, handle, signal) {
   const jobs = client.prefix('jobs/');
   // A claim is a lock, whose key is claims/JOB/ID. It expires five seconds after its worker has died.
   const claimed = new Set((await client.prefix('claims/').keys()).map((key) => key.split('/')[0]));
-  for (const id of await jobs.keys({ sortBy: 'modRevision', limit: CANDIDATES })) {
+  const oldest = await jobs.keys({ from: '0', to: ':', sortBy: 'modRevision', limit: CANDIDATES });
+  // A queue names its items by digits. Other keys below the prefix are not jobs.
+  for (const id of oldest.filter((key) => /^\d+$/.test(key))) {
     const claim = claimed.has(id) ? undefined : await client.tryLock(`claims/${id}`, { ttl: 5 });
     if (claim === undefined) continue;
     try {

@@ -84,7 +84,16 @@ export { PieceReader } from './piece-reader.js';
 export { PieceWriter } from './piece-writer.js';
 export { Prng } from './prng.js';
 export { RecentMap } from './recent-map.js';
-export { hexEscapes, portableWord, printable, shellWord, withoutPasswords } from './safe-text.js';
+export {
+  hasCredentials,
+  hexEscapes,
+  listHasCredentials,
+  portableWord,
+  printable,
+  shellWord,
+  withoutPassword,
+  withoutPasswords,
+} from './safe-text.js';
 export { asciiLowerCase, firstLiteralOf, nameOfShown, patternOfShown, shownName } from './shown-name.js';
 export { Slab, type SlabSizes } from './slab.js';
 export { decodeUtf8, EXCERPT_CHARACTERS_MAX, encodeUtf8, excerptOf, isUtf8 } from './utf8.js';

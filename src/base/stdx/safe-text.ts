@@ -50,3 +50,22 @@ const URL_PASSWORD = /(:\/\/[^\s:/",[]{0,256}:)(?!\d+,)(?:[^\s"\\]|\\.){0,1024}@
 export function withoutPasswords(text: string): string {
   return text.includes('@') ? text.replace(URL_PASSWORD, '$1xxxxx@') : text;
 }
+
+/** Replaces the password of one address. Its end is known, so the password may contain any character. */
+export function withoutPassword(address: string): string {
+  return address.replace(/^((?:\w+:\/\/)?[^:/]*:)(?!\/\/).*@/s, '$1xxxxx@');
+}
+
+/**
+ * True if a URL has a user name or a password, or is the rest of one that a comma has split. The path of a socket may
+ * contain `@`, unless it begins like `user:password@`.
+ */
+export function hasCredentials(url: string): boolean {
+  const path = /^\s*unixs?:(?:\/\/)?(.+)/s.exec(url)?.[1];
+  return path === undefined ? url.includes('@') : /^[^/]*:.*@/s.test(path);
+}
+
+/** The same for a list of `URL` or `NAME=URL`. Check it before it is split, because an error would show the part before a comma. */
+export function listHasCredentials(list: string): boolean {
+  return list.split(',').some((item) => hasCredentials(item.replace(/^[^=]*=(?=\s*\w+:\/\/)/, '')));
+}

@@ -94,6 +94,7 @@ export type {
 export type { TransactionKeys } from './keys/transaction-keys.js';
 export type { Condition, KeyConditions, Operation, Operator, TxnPlan, TxnResult } from './keys/txn.js';
 export type { Lease } from './lease/lease.js';
+export { leaseTime } from './lease/lease-time.js';
 export type { LeaseOptions } from './lease/leases.js';
 export { Renewals, type Renewed } from './lease/renewals.js';
 export { CALL_TIMEOUT_MS } from './limits.js';

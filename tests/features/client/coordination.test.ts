@@ -186,8 +186,9 @@ test('consumers of a queue get each item once, and a bad item does not block it'
   assert.deepEqual((await taken).sort(), [1, 2, 3]);
   await cluster.client().queue('jobs/q').enqueue('{');
   await producer.enqueue(4);
-  await assert.rejects(producer.dequeue(), { reason: 'INVALID_VALUE' });
   assert.equal(await producer.dequeue(), 4);
+  await assert.rejects(producer.dequeue(), { reason: 'INVALID_VALUE' });
+  assert.equal(await cluster.client().queue('jobs/q').dequeue(), '{');
   await cluster.advance(125_000);
   assert.deepEqual(await cluster.client().keys(), [], 'receipts expire');
 });

@@ -122,10 +122,8 @@ test('an option that would be ignored is rejected, and nothing is written', asyn
 test('other unknown names cause one warning with a suggestion', async (t) => {
   const { mock } = t.mock.method(process, 'emitWarning', () => {});
   for (let i = 0; i < 3; i++) await client.put('a', '1', { timeout: 5000 } as Untyped);
-  await client.put('a', '2', { ifRevision: undefined });
-  const [first, second, ...others] = mock.calls.map((call) => String(call.arguments[0]));
+  const [first, ...others] = mock.calls.map((call) => String(call.arguments[0]));
   assert.equal(first, 'put ignores the unknown option "timeout". Did you mean "timeoutMs"?');
-  assert.match(second!, /writes without a condition/);
   assert.deepEqual(others, []);
 });
 

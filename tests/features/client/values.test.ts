@@ -51,7 +51,7 @@ test('a bad value is left out of maps until it is corrected', async () => {
     [[['good', 1]], ['good'], 1, false],
   );
   assert.equal(map.invalid.get('bad')?.reason, 'INVALID_VALUE');
-  assert.deepEqual(await numbers.list().toMap(), new Map(map));
+  assert.deepEqual(await numbers.list().toMap({ skipInvalid: true }), new Map(map));
   await numbers.put('bad', 2);
   await map.until(({ size }) => size === 2);
   assert.equal(map.invalid.size, 0);

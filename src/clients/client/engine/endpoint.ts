@@ -1,4 +1,5 @@
 /** Where servers are: `host:port`, `http://...`, `https://...`, `unix:///path`, `unixs:///path`. */
+import { hasCredentials } from '../../../base/stdx/index.js';
 import { checkValue, STRING } from '../checks/values.js';
 import { invalidArgument } from '../errors.js';
 
@@ -29,6 +30,7 @@ const UNIX = /^(unixs?):(?:\/\/)?(.+)$/;
 
 export function parseEndpoint(text: string): Endpoint {
   checkValue('an endpoint', text, STRING);
+  refuseCredentials(text);
   const trimmed = text.trim();
   const unix = UNIX.exec(trimmed);
   if (unix !== null) {
@@ -40,7 +42,6 @@ export function parseEndpoint(text: string): Endpoint {
   const match = TCP.exec(bare);
   const port = Number(match?.[4] ?? PORT_DEFAULT);
   if (match === null || port === 0 || port > 65535) {
-    refuseCredentials(text);
     throw invalidArgument(
       `the endpoint ${JSON.stringify(text)} must have the form HOST:PORT, http://HOST:PORT, https://HOST:PORT or unix:///PATH`,
     );
@@ -54,19 +55,14 @@ export function parseEndpoints(endpoints: readonly string[]): Endpoint[] {
   if (!Array.isArray(endpoints) || endpoints.length === 0) {
     throw invalidArgument('endpoints must be an array with at least one endpoint');
   }
-  try {
-    return endpoints.map(parseEndpoint);
-  } catch (error) {
-    // A comma in a password has split its URL, and the first part would be shown.
-    for (const text of endpoints)
-      if (typeof text === 'string' && !UNIX.test(text.trim())) refuseCredentials(text);
-    throw error;
-  }
+  // A comma in a password has split its URL, and the error about the first part would show that part.
+  for (const text of endpoints) if (typeof text === 'string') refuseCredentials(text);
+  return endpoints.map(parseEndpoint);
 }
 
 /** Throws if an endpoint has a user name or a password. The message shows no part of it. */
 export function refuseCredentials(text: string): void {
-  if (!text.includes('@')) return;
+  if (!hasCredentials(text)) return;
   throw invalidArgument(
     'an endpoint must not contain a user name or a password: remove the part up to "@", and pass them separately',
   );

@@ -2,7 +2,7 @@
 import { copyOf } from '../../../base/stdx/index.js';
 import { checkValue, describe, FUNCTION, isBytes, rule } from '../checks/values.js';
 import { invalidArgument } from '../errors.js';
-import { decodeText, encodeText } from './text.js';
+import { decodeJson, decodeText, encodeText } from './text.js';
 
 /**
  * Converts values to bytes and back. `In` is the type that is written and `Out` the type that is read; they differ if a schema
@@ -13,7 +13,10 @@ export interface Codec<Out, In = Out> {
   decode(bytes: Uint8Array): Out | Promise<Out>;
 }
 
-/** Values are UTF-8 strings. This is the client's default. */
+/**
+ * Values are UTF-8 strings. This is the client's default. A byte that is not UTF-8 is read as a lone surrogate (U+DC80 to
+ * U+DCFF), and is written back as that byte.
+ */
 export const text: Codec<string> = {
   encode: (value) => value,
   decode: (bytes) => decodeText(bytes),
@@ -30,7 +33,7 @@ export const bytes: Codec<Uint8Array> = {
 export function json<T>(): Codec<T> {
   return {
     encode: encodeJson,
-    decode: (value) => JSON.parse(decodeText(value)) as T,
+    decode: (value) => decodeJson(value) as T,
   };
 }
 
@@ -81,7 +84,7 @@ export function fromSchema<In, Out>(schema: StandardSchema<In, Out>): Codec<Out,
           return encoded;
         });
       }),
-    decode: (stored) => andThen(validate(JSON.parse(decodeText(stored))), (result) => checked(result).value),
+    decode: (stored) => andThen(validate(decodeJson(stored)), (result) => checked(result).value),
   };
 }
 

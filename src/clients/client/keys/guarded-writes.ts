@@ -11,7 +11,7 @@ import { EtcdError, invalidArgument, LeaseLostError } from '../errors.js';
 import { revocationOf } from '../lease/cleanup.js';
 import type { Draft } from '../rpc/draft.js';
 import type { ClientContext } from './context.js';
-import { FENCE, type FencedOptions, leaseId, type PutOptions } from './options.js';
+import { FENCE, type Fence, type FencedOptions, leaseId, type PutOptions } from './options.js';
 
 export interface GuardedWrite {
   readonly compare: readonly Draft<Compare>[];
@@ -28,18 +28,25 @@ export function isCreatedAt(key: Uint8Array, createRevision: number): Draft<Comp
 }
 
 /** A guard that is present but undefined would turn a conditional write into an unconditional one. */
-export function checkGuards(context: ClientContext, call: string, options: PutOptions | undefined): void {
+export function checkGuards(call: string, options: PutOptions | undefined): void {
   if (options === undefined || options === null) return;
   if ('fence' in options) checkValue(`${call}: fence`, options.fence, FENCE);
   if (options.ifRevision === undefined && 'ifRevision' in options) {
-    context.engine.ports.warn?.(
-      `${call} was given "ifRevision: undefined" and writes without a condition. For a key that must not exist, pass 0.`,
+    throw invalidArgument(
+      `${call}: ifRevision is undefined. For a key that must not exist, pass 0. To write without a condition, leave the option out.`,
     );
   }
   const { ttl, lease, keepLease } = options;
   if (ttl !== undefined && (lease !== undefined || keepLease === true)) {
     throw invalidArgument(`${call}: ttl cannot be combined with lease or keepLease`);
   }
+}
+
+export function fenceLost({ lease, key }: Fence): LeaseLostError {
+  return new LeaseLostError(
+    lease.id,
+    `nothing was written, because ${JSON.stringify(key)} is no longer held`,
+  );
 }
 
 /** Sends the transaction with the caller's fence as one more condition. Throws if the fence is what failed. */
@@ -50,12 +57,7 @@ export async function writeFenced(
 ): Promise<TxnResponse> {
   const { fence } = options;
   if (fence === undefined) return rpc.kv.txn({ compare, success, failure }, options);
-  const lost = (): Error =>
-    new LeaseLostError(
-      fence.lease.id,
-      `nothing was written, because ${JSON.stringify(fence.key)} is no longer held`,
-    );
-  if (!fence.isHeld) throw lost();
+  if (!fence.isHeld) throw fenceLost(fence);
   const { condition } = fence;
   const response = await rpc.kv.txn(
     {
@@ -67,7 +69,7 @@ export async function writeFenced(
   );
   if (response.succeeded) return response;
   const holder = response.responses.at(-1)?.responseRange?.kvs[0];
-  if (holder?.createRevision !== condition.createRevision) throw lost();
+  if (holder?.createRevision !== condition.createRevision) throw fenceLost(fence);
   return { ...response, responses: response.responses.slice(0, -1) };
 }
 

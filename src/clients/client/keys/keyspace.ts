@@ -125,7 +125,7 @@ export class Keyspace<Out, In = Out> {
   async put(key: Key, value: In, options?: PutOptions): Promise<PutResult<Out>> {
     if (options !== undefined) {
       PUT_OPTIONS.check('put', options, this.format.warn);
-      checkGuards(this.context, 'put', options);
+      checkGuards('put', options);
     }
     const given = this.#codec.encode(value);
     const encoded = checkedValue(isPromise(given) ? await given : given);
@@ -166,7 +166,7 @@ export class Keyspace<Out, In = Out> {
   /** Deletes a key. */
   async delete(key: Key, options?: DeleteOptions): Promise<DeleteResult<Out>> {
     DELETE_OPTIONS.check('delete', options, this.format.warn);
-    checkGuards(this.context, 'delete', options);
+    checkGuards('delete', options);
     const request = { key: this.format.keyOf(key), prevKv: options?.previous ?? false };
     const { header, deleted = 0, prevKvs = [] } = await this.#deleteRange(request, options ?? {});
     return {
@@ -188,7 +188,7 @@ export class Keyspace<Out, In = Out> {
   async deleteAll(options?: DeleteAllOptions): Promise<number> {
     DELETE_ALL_OPTIONS.checkStrictly('deleteAll', options, this.format.warn);
     if (options === null) throw invalidArgument('deleteAll: the options must be an object, not null');
-    checkGuards(this.context, 'deleteAll', options);
+    checkGuards('deleteAll', options);
     return (await this.#deleteRange(this.format.rangeToDelete(options ?? {}), options ?? {})).deleted ?? 0;
   }
 
@@ -207,7 +207,7 @@ export class Keyspace<Out, In = Out> {
   ): Promise<Entry<Out> | undefined> {
     checkValue('update: the second argument', change, FUNCTION);
     UPDATE_OPTIONS.check('update', options, this.format.warn);
-    checkGuards(this.context, 'update', options);
+    checkGuards('update', options);
     const { engine, rpc } = this.context;
     const requestRange = { key: this.format.keyOf(key) };
     const deadlineAt = engine.deadlineOf(KV_METHODS.txn, options);
@@ -306,12 +306,21 @@ export class Keyspace<Out, In = Out> {
   }
 
   /** Makes a local map of the keyspace that the client keeps up to date. Resolves when the map has been filled. */
-  async follow(options: FollowOptions = {}): Promise<Follow<Out>> {
+  follow(options: FollowOptions = {}): Promise<Follow<Out>> {
+    return this.followOnly(() => true, options);
+  }
+
+  /** @internal */
+  async followOnly(
+    includes: (entry: Entry<Out>) => boolean,
+    options: FollowOptions = {},
+  ): Promise<Follow<Out>> {
     FOLLOW_OPTIONS.check('follow', options, this.format.warn);
     const { startsWith } = options;
     const spec = this.format.rangeOf({ startsWith });
     const source: FollowSource<Out> = {
       name: quoted(this.format.keyOf(startsWith ?? '')),
+      includes,
       list: (signal) => this.list({ startsWith, signal }).withRevision(),
       watch: (from, signal, observer) =>
         new Watch(this.context, this.#reader, { spec, from, signal, observer, continuesRead: true }),
@@ -347,7 +356,7 @@ export class Keyspace<Out, In = Out> {
   ): Promise<R> {
     checkValue('transaction: the first argument', body, FUNCTION);
     TRANSACTION_OPTIONS.check('transaction', options, this.format.warn);
-    checkGuards(this.context, 'transaction', options);
+    checkGuards('transaction', options);
     return await transact(
       this.context,
       (attempt) => body(new TransactionKeys(attempt, this.format)),

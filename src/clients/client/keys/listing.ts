@@ -1,6 +1,10 @@
 /** Entries that are fetched as they are taken. */
+import { OptionRules } from '../checks/options.js';
+import { BOOLEAN } from '../checks/values.js';
 import type { Entry, EntryReader } from './entry.js';
 import type { Page } from './list.js';
+
+const MAP_OPTIONS = new OptionRules({ skipInvalid: BOOLEAN });
 
 /** The result of `list()`. All entries are of one revision; they are fetched in pages as they are needed. */
 export class Listing<V> implements AsyncIterable<Entry<V>> {
@@ -22,10 +26,14 @@ export class Listing<V> implements AsyncIterable<Entry<V>> {
     return (await this.withRevision()).entries;
   }
 
-  /** Fetches all values, by key. Values that cannot be decoded are left out. */
-  async toMap(): Promise<Map<string, V>> {
-    const valid = (await this.toArray()).filter((entry) => entry.error === undefined);
-    return new Map(valid.map((entry) => [entry.key, entry.value]));
+  /** Fetches all values, by key. Rejects with an `InvalidValueError` if one cannot be decoded, unless `skipInvalid` is set. */
+  async toMap(options?: { readonly skipInvalid?: boolean | undefined }): Promise<Map<string, V>> {
+    MAP_OPTIONS.check('toMap', options, undefined);
+    const map = new Map<string, V>();
+    for (const entry of await this.toArray()) {
+      if (entry.error === undefined || options?.skipInvalid !== true) map.set(entry.key, entry.value);
+    }
+    return map;
   }
 
   /** Fetches all entries and their revision. A watch that starts at `revision + 1` misses nothing. */

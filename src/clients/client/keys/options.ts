@@ -56,15 +56,18 @@ export interface PutOptions extends UpdateOptions {
   readonly keepLease?: boolean | undefined;
   /** Also returns the entry that was overwritten. */
   readonly previous?: boolean | undefined;
-  /** Writes only if this is the key's `modRevision`; 0 means that the key must not exist. Otherwise: `ConflictError`. */
-  readonly ifRevision?: number | undefined;
+  /**
+   * Writes only if this is the key's `modRevision`; 0 means that the key must not exist. Otherwise: `ConflictError`.
+   * `undefined` is refused.
+   */
+  readonly ifRevision?: number;
 }
 
 export interface DeleteOptions extends FencedOptions {
   /** Also returns the entry that was deleted. */
   readonly previous?: boolean | undefined;
-  /** Deletes only if this is the key's `modRevision`. Otherwise: `ConflictError`. */
-  readonly ifRevision?: number | undefined;
+  /** Deletes only if this is the key's `modRevision`. Otherwise: `ConflictError`. `undefined` is refused. */
+  readonly ifRevision?: number;
 }
 
 /** Selects some keys of a keyspace. A key must satisfy all options that are given. */

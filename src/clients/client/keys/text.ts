@@ -1,5 +1,10 @@
-/** UTF-8 of values, which may be long: the platform's codec is much faster there than one in JavaScript. */
-import { encodeUtf8 } from '../../../base/stdx/index.js';
+/**
+ * UTF-8 of values, which may be long: the platform's codec is much faster there than one in JavaScript. As in keys, a byte
+ * that is not UTF-8 stands in the string as a lone surrogate.
+ */
+import { decodeLossless, encodeLossless, isUtf8 } from '../../../base/stdx/index.js';
+
+const ESCAPED_BYTE = /[\udc80-\udcff]/u;
 
 /** Up to here a loop is faster than a call into the platform. */
 const SHORT_CHARS_MAX = 32;
@@ -9,11 +14,22 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 export function encodeText(text: string): Uint8Array {
-  return text.length <= SHORT_CHARS_MAX ? encodeUtf8(text) : encoder.encode(text);
+  return text.length <= SHORT_CHARS_MAX || ESCAPED_BYTE.test(text)
+    ? encodeLossless(text)
+    : encoder.encode(text);
 }
 
 export function decodeText(bytes: Uint8Array): string {
-  return decoder.decode(bytes);
+  const text = decoder.decode(bytes);
+  return text.includes('\ufffd') ? decodeLossless(bytes) : text;
+}
+
+/** JSON cannot represent bytes that are not UTF-8, so writing such a value back would change them. */
+export function decodeJson(bytes: Uint8Array): unknown {
+  const text = decoder.decode(bytes);
+  if (text.includes('\ufffd') && !isUtf8(bytes))
+    throw new SyntaxError('JSON must be UTF-8; read this value with the codec text or bytes');
+  return JSON.parse(text);
 }
 
 /** True if each character is one byte, equal to its code. */

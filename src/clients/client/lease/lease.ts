@@ -1,10 +1,12 @@
 /** A lease that is kept alive, and that knows when it can no longer be sure of itself. */
+
 import type { Timer } from '../../../base/platform/index.js';
 import { onAbort } from '../abort.js';
 import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.js';
 import type { Engine } from '../engine/engine.js';
 import { LeaseLostError } from '../errors.js';
 import { type Cleanup, type Release, revocationOf } from './cleanup.js';
+import { leaseTime } from './lease-time.js';
 import type { Renewals } from './renewals.js';
 
 export interface LeaseParts {
@@ -39,7 +41,7 @@ export class Lease {
   #timer: Timer | undefined;
   #unsubscribe: (() => void) | undefined;
 
-  /** @internal `askedAt` is the time of the request that granted or renewed it. */
+  /** @internal `askedAt` is the `leaseTime` of the request that granted or renewed it. */
   constructor(context: LeaseParts, id: bigint, ttl: number, askedAt: number) {
     this.id = id;
     this.ttl = ttl;
@@ -58,7 +60,7 @@ export class Lease {
     return this.#ending.signal;
   }
 
-  /** True while the lease certainly exists. After a pause of the process this is correct even before `signal` has fired. */
+  /** True while the lease certainly exists. After a pause of the process or a sleep of the machine, this is correct even before `signal` has fired. */
   get isAlive(): boolean {
     if (!this.signal.aborted && this.#leftMs() <= 0) this.#lose('was not renewed in time');
     return !this.signal.aborted;
@@ -70,12 +72,12 @@ export class Lease {
   }
 
   #leftMs(): number {
-    return this.#expiresAt - this.ttl * 1000 * MARGIN - this.#context.engine.ports.clock.now();
+    return this.#expiresAt - this.ttl * 1000 * MARGIN - leaseTime(this.#context.engine.ports.clock);
   }
 
   #waitToRenew(): void {
     const ttlMs = this.ttl * 1000;
-    const dueMs = this.#expiresAt - ttlMs * (1 - RENEW_AFTER) - this.#context.engine.ports.clock.now();
+    const dueMs = this.#expiresAt - ttlMs * (1 - RENEW_AFTER) - leaseTime(this.#context.engine.ports.clock);
     this.#isRenewing = false;
     this.#after(dueMs, () => this.renewNow());
   }

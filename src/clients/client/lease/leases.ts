@@ -1,4 +1,5 @@
 /** Grants leases, and takes over existing ones. */
+
 import { Status } from '../../../base/stdx/index.js';
 import { Reason } from '../../../rpc/wire/index.js';
 import type { CallOptions } from '../engine/call-options.js';
@@ -7,6 +8,7 @@ import { EtcdError, hasReason, isTransient } from '../errors.js';
 import type { Rpcs } from '../rpc/rpc.js';
 import { type Cleanup, revocationOf } from './cleanup.js';
 import { Lease, type LeaseParts } from './lease.js';
+import { leaseTime } from './lease-time.js';
 import { Renewals } from './renewals.js';
 
 export interface LeaseOptions extends CallOptions {
@@ -36,7 +38,7 @@ export class Leases {
   /** A new lease, kept alive until it is revoked or released. */
   async grant({ ttl = TTL_DEFAULT, ...options }: LeaseOptions = {}): Promise<Lease> {
     const grant = await this.grantOnce(ttl, options);
-    const waitedMs = this.#parts.engine.ports.clock.now() - grant.askedAt;
+    const waitedMs = leaseTime(this.#parts.engine.ports.clock) - grant.askedAt;
     if (waitedMs < (grant.ttl * 1000) / 2) return this.#keepAlive(grant);
     // After a long wait for a connection, that lease would count as lost at once.
     void this.#parts.cleanup.start(revocationOf(grant.id));
@@ -47,7 +49,7 @@ export class Leases {
   async grantOnce(seconds: number, options: CallOptions): Promise<Grant> {
     const id = this.#newId();
     const ttl = Math.ceil(seconds);
-    const askedAt = this.#parts.engine.ports.clock.now();
+    const askedAt = leaseTime(this.#parts.engine.ports.clock);
     for (let attempt = 1; ; attempt++) {
       try {
         return { id, ttl: (await this.#rpc.lease.grant({ id, ttl }, options)).ttl, askedAt };
@@ -65,7 +67,7 @@ export class Leases {
   /** Keeps a lease alive that was granted elsewhere. */
   async adopt(id: bigint, options: CallOptions): Promise<Lease> {
     const { engine } = this.#parts;
-    const askedAt = engine.ports.clock.now();
+    const askedAt = leaseTime(engine.ports.clock);
     const stream = this.#rpc.keepAlive({ ...options, timeoutMs: options.timeoutMs ?? engine.timeoutMs });
     stream.send({ id });
     const renewed = await engine.busy('a lease', stream.next()).finally(() => stream.cancel());

@@ -1,4 +1,5 @@
 /** Renewals of all leases of a client over one stream, opened again wherever there is a leader when it breaks. */
+
 import type { Timer } from '../../../base/platform/index.js';
 import { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../../rpc/wire/index.js';
 import type { Engine } from '../engine/engine.js';
@@ -6,6 +7,7 @@ import type { StreamCall } from '../engine/stream-call.js';
 import { backOffMs, pauseUnlessClosed } from '../engine/timers.js';
 import type { EtcdError } from '../errors.js';
 import { KEEP_ALIVE } from '../rpc/methods.js';
+import { leaseTime } from './lease-time.js';
 
 /** The lease is good for `ttl` seconds from `askedAt` on; 0: there is none. */
 export type Renewed = (ttl: number, askedAt: number, response: LeaseKeepAliveResponse) => void;
@@ -33,7 +35,7 @@ export class Renewals {
   /** Asks for a renewal, again and again if need be, until there is a response or {@link forget}. */
   renew(id: bigint, onRenewed: Renewed, onBreak?: OnBreak): void {
     this.#users.set(id, onBreak);
-    const askedAt = this.#open.get(id)?.askedAt ?? this.#engine.ports.clock.now();
+    const askedAt = this.#open.get(id)?.askedAt ?? leaseTime(this.#engine.ports.clock);
     this.#open.set(id, { askedAt, onRenewed });
     if (this.#reopening === undefined) this.#send(id);
   }

@@ -102,7 +102,8 @@ export class Election {
     CALL_OPTIONS.check('leader', options, context.engine.ports.warn);
     const oldest = { sortTarget: SortTarget.CREATE, sortOrder: SortOrder.ASCEND, limit: 1 };
     const [kv] = (await context.rpc.kv.range({ ...rangeOfPrefix(below(name, '')), ...oldest }, options)).kvs;
-    return kv && leaderOf(decodeKey(kv.key, skip), { ...kv, value: decodeText(kv.value) });
+    if (kv === undefined || isNested(decodeKey(kv.key, name.length + 1))) return undefined;
+    return leaderOf(decodeKey(kv.key, skip), { ...kv, value: decodeText(kv.value) });
   }
 
   /** Yields the current leader and then each change; undefined while there is none. Brief leaderships may be skipped. */
@@ -126,7 +127,7 @@ export class Election {
     let shown: string | undefined = 'no leader was reported yet';
     try {
       for (;;) {
-        const first = oldestOf(candidates);
+        const first = leadingOf(candidates);
         const now = first && `${first.createRevision} ${first.lease} ${first.value}`;
         if (now !== shown) yield first && leaderOf(decodeKey(prefix, skip) + first.key, first);
         shown = now;
@@ -140,13 +141,19 @@ export class Election {
   }
 }
 
-function oldestOf(candidates: Follow<string>): Entry<string> | undefined {
+/**
+ * True for a key of an election such as `svc/eu`, seen from `svc`. Candidates wait for such keys too, as they do in Go, so
+ * nobody leads while one is the oldest.
+ */
+const isNested = (relativeKey: string): boolean => relativeKey.includes('/');
+
+function leadingOf(candidates: Follow<string>): Entry<string> | undefined {
   let oldest: Entry<string> | undefined;
   for (const key of candidates.keys()) {
     const entry = candidates.entry(key)!;
     if (oldest === undefined || entry.createRevision < oldest.createRevision) oldest = entry;
   }
-  return oldest;
+  return oldest === undefined || isNested(oldest.key) ? undefined : oldest;
 }
 
 function leaderOf(key: string, { value, createRevision, lease }: Omit<Entry<string>, 'key'>): Leader {

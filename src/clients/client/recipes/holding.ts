@@ -57,7 +57,7 @@ export class Holding {
     return this.#ending.signal;
   }
 
-  /** True while it is held. After a pause of the process this is correct even before `signal` has fired. */
+  /** True while it is held. After a pause of the process or a sleep of the machine, this is correct even before `signal` has fired. */
   get isHeld(): boolean {
     return this.lease.isAlive && !this.signal.aborted;
   }

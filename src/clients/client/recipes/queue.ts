@@ -3,21 +3,23 @@
  * writes a short-lived receipt, so that a retry after a lost response can tell whether the first attempt was applied.
  */
 import { concatBytes, Status } from '../../../base/stdx/index.js';
-import { type Compare, type RequestOp, SortOrder, SortTarget } from '../../../rpc/wire/index.js';
+import type { Compare, RequestOp } from '../../../rpc/wire/index.js';
 import { EXPIRES, GUARDS, OptionRules } from '../checks/options.js';
 import { CALL_OPTIONS, CALL_RULES, type CallOptions } from '../engine/call-options.js';
 import { Deadline } from '../engine/deadline.js';
 import { retry, sleep } from '../engine/timers.js';
 import { EtcdError, hasReason, isTransient } from '../errors.js';
 import { type Codec, encodeValue } from '../keys/codec.js';
-import { EntryReader } from '../keys/entry.js';
-import { isAtRevision, isCreatedAt } from '../keys/guarded-writes.js';
-import { encodeKey, type KeyRange, quoted, rangeOfPrefix } from '../keys/key.js';
+import { checkGuards, fenceLost, isAtRevision, isCreatedAt } from '../keys/guarded-writes.js';
+import { encodeKey, quoted } from '../keys/key.js';
+import { FENCE, type FencedOptions } from '../keys/options.js';
+import { leaseTime } from '../lease/lease-time.js';
 import type { Grant } from '../lease/leases.js';
 import type { Draft } from '../rpc/draft.js';
 import { Contention, IDLE_WINDOW_MS_MAX } from './contention.js';
 import { nextEvent } from './key-events.js';
 import type { Place } from './locks.js';
+import { QueueItems } from './queue-items.js';
 import { below, uniqueName } from './waiting-line.js';
 
 /** Receipts share a lease. It must outlive its use plus the time for settling, with a margin. */
@@ -26,7 +28,11 @@ const RECEIPT_LEASE_USE_MS = 30_000;
 /** How long the client tries to learn the outcome of a transaction that it has sent. */
 const SETTLE_MS = 50_000;
 
-const ENQUEUE_OPTIONS = new OptionRules(CALL_RULES, EXPIRES, GUARDS, ['priority', 'delay', 'delayMs']);
+const ENQUEUE_OPTIONS = new OptionRules({ ...CALL_RULES, fence: FENCE }, EXPIRES, GUARDS, [
+  'priority',
+  'delay',
+  'delayMs',
+]);
 
 /** The lease of the receipts, for all queues of a client. */
 const receiptLeases = new WeakMap<object, Grant>();
@@ -41,7 +47,7 @@ const PAUSE_PART_OF_TIMEOUT = 1 / 4;
 export class Queue<Out, In = Out> {
   readonly #place: Place;
   readonly #codec: Codec<Out, In>;
-  readonly #items: KeyRange;
+  readonly #items: QueueItems<Out>;
   /** `jobs/__mail` for the queue `jobs/mail`: Go's client would take every key that starts with the name for an item. */
   readonly #receipts: Uint8Array;
   readonly #contention: Contention;
@@ -52,26 +58,33 @@ export class Queue<Out, In = Out> {
     const split = Math.max(skip, name.lastIndexOf(0x2f, -2) + 1);
     this.#place = place;
     this.#codec = codec;
-    this.#items = rangeOfPrefix(below(name, ''));
+    this.#items = new QueueItems(place, codec as Codec<Out, never>);
     this.#receipts = concatBytes([name.subarray(0, split), encodeKey('__'), name.subarray(split)]);
     this.#contention = contentions.get(context) ?? new Contention();
     contentions.set(context, this.#contention);
   }
 
   /** Adds an item. A lost response does not add it twice. */
-  async enqueue(value: In, options: CallOptions = {}): Promise<void> {
+  async enqueue(value: In, options: FencedOptions = {}): Promise<void> {
     const { context, name } = this.#place;
     ENQUEUE_OPTIONS.check('enqueue', options, context.engine.ports.warn);
+    checkGuards('enqueue', options);
+    const { fence, ...limits } = options;
     const requestPut = {
       key: below(name, uniqueName(context)),
       value: await encodeValue(this.#codec, value),
     };
-    await this.#run(options, false, (deadline) => this.#once([], { requestPut }, deadline));
+    if (fence?.isHeld === false) throw fenceLost(fence);
+    const compare = fence === undefined ? [] : [fence.condition];
+    const isAdded = await this.#run(limits, false, (deadline) =>
+      this.#once(compare, { requestPut }, deadline),
+    );
+    if (!isAdded && fence !== undefined) throw fenceLost(fence);
   }
 
   /**
-   * Waits for the oldest item and removes it. By default the wait has no time limit. If the item cannot be decoded, it is removed
-   * and this rejects with an `InvalidValueError`.
+   * Waits for the oldest item and removes it. By default the wait has no time limit. An item that cannot be decoded is passed
+   * over, and stays for other consumers. If only such items remain, this rejects with an `InvalidValueError`.
    */
   async dequeue(options: CallOptions = {}): Promise<Out> {
     return (await this.#take(options, true)) as Out;
@@ -82,11 +95,10 @@ export class Queue<Out, In = Out> {
     return this.#take(options, false);
   }
 
-  /** The number of items in the queue. */
+  /** The number of items in the queue, including those that cannot be decoded. */
   async size(options?: CallOptions): Promise<number> {
-    const { engine, rpc } = this.#place.context;
-    CALL_OPTIONS.check('size', options, engine.ports.warn);
-    return (await rpc.kv.range({ ...this.#items, countOnly: true }, options)).count;
+    CALL_OPTIONS.check('size', options, this.#place.context.engine.ports.warn);
+    return await this.#items.count(options ?? {});
   }
 
   #run<T>(
@@ -100,35 +112,32 @@ export class Queue<Out, In = Out> {
   }
 
   async #take(options: CallOptions, isPatient: boolean): Promise<Out | undefined> {
-    const { context, name, skip } = this.#place;
+    const { context, name } = this.#place;
     const { clock } = context.engine.ports;
     CALL_OPTIONS.check('dequeue', options, context.engine.ports.warn);
-    const oldest = { ...this.#items, sortTarget: SortTarget.MOD, sortOrder: SortOrder.ASCEND, limit: 1 };
-    const taken = await this.#run(options, isPatient, async (deadline) => {
+    return await this.#run(options, isPatient, async (deadline) => {
       for (let wasIdle = false; ; ) {
         const [startedAt, window] = [clock.now(), this.#contention.windowOf(name)];
-        const { header, kvs } = await deadline.retry((limits) => context.rpc.kv.range(oldest, limits));
-        const [kv] = kvs;
-        if (kv !== undefined) {
-          const { key, modRevision } = kv;
+        const { item, revision } = await this.#items.oldest(deadline);
+        if (item !== undefined) {
+          const { key, modRevision } = item.kv;
           const isWon = await this.#once(
             [isAtRevision(key, modRevision)],
             { requestDeleteRange: { key } },
             deadline,
           );
           this.#contention.record(name, { window, isWon, wasIdle, ms: clock.now() - startedAt });
-          if (isWon) return kv;
+          if (isWon) return item.value;
         } else if (isPatient) {
-          await nextEvent(context, 'put', this.#items, (header?.revision ?? 0) + 1, deadline.signal);
+          await nextEvent(context, 'put', this.#items.range, revision + 1, deadline.signal);
           wasIdle = true;
         } else {
           return undefined;
         }
         // A new item wakes all idle consumers at once, so they pause like those that have lost.
-        await this.#pause(options, deadline, kv === undefined);
+        await this.#pause(options, deadline, item === undefined);
       }
     });
-    return taken && (await new EntryReader(this.#codec as Codec<Out, never>, skip).read(taken)).value;
   }
 
   /** Ends early when the call does. A consumer without rivals does not pause. */
@@ -173,8 +182,8 @@ export class Queue<Out, In = Out> {
       return succeeded || responses[0]?.responseRange?.kvs.length === 1;
     };
     const mayRetry = (error: unknown): boolean => {
-      if (error instanceof EtcdError && error.mayHaveBeenDone) sentAt ??= ports.clock.now();
-      if (sentAt !== undefined) return isTransient(error) && ports.clock.now() - sentAt < SETTLE_MS;
+      if (error instanceof EtcdError && error.mayHaveBeenDone) sentAt ??= leaseTime(ports.clock);
+      if (sentAt !== undefined) return isTransient(error) && leaseTime(ports.clock) - sentAt < SETTLE_MS;
       const isLeaseGone = hasReason(error, 'LEASE_NOT_FOUND');
       if (isLeaseGone) receiptLeases.delete(context);
       return (isLeaseGone || isTransient(error)) && error !== deadline.signal.reason;
@@ -196,7 +205,7 @@ export class Queue<Out, In = Out> {
     const { context } = this.#place;
     deadline.signal.throwIfAborted();
     let grant = receiptLeases.get(context);
-    if (grant === undefined || context.engine.ports.clock.now() - grant.askedAt > RECEIPT_LEASE_USE_MS) {
+    if (grant === undefined || leaseTime(context.engine.ports.clock) - grant.askedAt > RECEIPT_LEASE_USE_MS) {
       grant = await deadline.retry((options) => context.leases.grantOnce(RECEIPT_TTL_SECONDS, options));
       receiptLeases.set(context, grant);
     }

@@ -3,6 +3,7 @@ import { OptionRules } from '../checks/options.js';
 import { ANYTHING, checkValue, isObject, rule } from '../checks/values.js';
 import type { CallOptions } from '../engine/call-options.js';
 import { type Codec, json } from '../keys/codec.js';
+import type { Entry } from '../keys/entry.js';
 import { Keyspace } from '../keys/keyspace.js';
 import type { FollowOptions } from '../keys/options.js';
 import type { Follow } from '../watch/follow.js';
@@ -50,6 +51,11 @@ function checkInstance(instance: Instance, { context }: Place): void {
   FIELDS.check('an instance', instance, context.engine.ports.warn);
 }
 
+/** The keys of the service `api/v2` are below `api` too. A slash that is part of the instance's address does not nest. */
+function isOwn(entry: Entry<Instance>): boolean {
+  return !entry.key.includes('/') || (entry.error === undefined && entry.value.address === entry.key);
+}
+
 /** The instances of one service. Compatible with Go's `naming/endpoints` and its gRPC resolver. */
 export class ServiceRegistry<Metadata = unknown> {
   readonly #place: Place;
@@ -70,13 +76,14 @@ export class ServiceRegistry<Metadata = unknown> {
     return await this.#instances.register(instance.address, instance, options);
   }
 
-  /** The instances that are registered now. */
+  /** The instances that are registered now. A key whose value is not an instance is left out. */
   async list(options?: CallOptions): Promise<Instance<Metadata>[]> {
-    return [...(await this.#instances.list(options).toMap()).values()];
+    const entries = await this.#instances.list(options).toArray();
+    return entries.filter((entry) => entry.error === undefined && isOwn(entry)).map(({ value }) => value);
   }
 
   /** A local map of the instances that the client keeps up to date. */
   discover(options?: FollowOptions): Promise<Follow<Instance<Metadata>>> {
-    return this.#instances.follow(options);
+    return this.#instances.followOnly(isOwn, options);
   }
 }

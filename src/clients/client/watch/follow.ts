@@ -36,6 +36,8 @@ export interface FollowEvents<V> {
 export interface FollowSource<V> {
   /** For messages. */
   readonly name: string;
+  /** False for an entry that does not belong in the map. */
+  includes(entry: Entry<V>): boolean;
   list(signal: AbortSignal): Promise<{ readonly revision: number; readonly entries: readonly Entry<V>[] }>;
   watch(from: number, signal: AbortSignal, observer: WatchObserver): Watch<V>;
   /** The cluster's revision, its number of keys, and whether one of them was put after `revision`. */
@@ -59,6 +61,8 @@ export class Follow<V> implements ReadonlyMap<string, V> {
   readonly #invalid = new Map<string, InvalidValueError>();
   readonly #subscriptions: (() => void)[] = [];
   #entries = new Map<string, Entry<V>>();
+  /** The keys in the range that the source does not include. The cluster counts them too. */
+  readonly #excluded = new Set<string>();
   #revision = 0;
   #error: unknown;
   #isStale = false;
@@ -257,7 +261,7 @@ export class Follow<V> implements ReadonlyMap<string, V> {
     this.#catchingUp = new AbortController();
     const { signal } = this.#catchingUp;
     for (let attempts = 0; !signal.aborted; attempts++) {
-      const [revision, size] = [this.#revision, this.#entries.size];
+      const [revision, size] = [this.#revision, this.#entries.size + this.#excluded.size];
       const cluster = await this.#source.probe(revision, signal).catch(() => undefined);
       const isEqual = cluster?.hasNewer === false && cluster.count === size && cluster.revision >= revision;
       if (!isEqual) await sleep(ports.clock, backOffMs(ports, attempts), signal);
@@ -276,13 +280,21 @@ export class Follow<V> implements ReadonlyMap<string, V> {
   }
 
   #apply({ revision, changes }: Revision<V>): void {
-    const differences = changes.map(({ key, entry }) => {
+    const differences = changes.flatMap(({ key, entry }) => {
       const before = this.#entries.get(key);
-      if (entry === undefined) this.#entries.delete(key);
-      else this.#entries.set(key, entry);
-      return { key, before, after: entry };
+      this.#excluded.delete(key);
+      const after = entry !== undefined && this.#admit(entry) ? entry : undefined;
+      if (after === undefined) this.#entries.delete(key);
+      else this.#entries.set(key, after);
+      return before === undefined && after === undefined ? [] : { key, before, after };
     });
     this.#step(revision, differences);
+  }
+
+  #admit(entry: Entry<V>): boolean {
+    const isIncluded = this.#source.includes(entry);
+    if (!isIncluded) this.#excluded.add(entry.key);
+    return isIncluded;
   }
 
   /** A whole state takes the place of the one there is. */
@@ -291,7 +303,8 @@ export class Follow<V> implements ReadonlyMap<string, V> {
     isRestored = false,
   ): void {
     const former = this.#entries;
-    const present = new Map(entries.map((entry) => [entry.key, entry]));
+    this.#excluded.clear();
+    const present = new Map(entries.filter((entry) => this.#admit(entry)).map((entry) => [entry.key, entry]));
     const differences: Difference<V>[] = [];
     for (const [key, before] of former)
       if (!present.has(key)) differences.push({ key, before, after: undefined });

@@ -73,6 +73,7 @@ export class ElectionObserver extends EventEmitter<ObserverEvents> {
     for (const candidate of this.#candidates.values()) {
       if (leader === undefined || isBefore(candidate, leader)) leader = candidate;
     }
+    if (leader !== undefined && isNested(leader)) leader = undefined;
     const before = this.#leader;
     this.#leader = leader;
     const isSame = leader && before ? leader.value.equals(before.value) : leader === before;
@@ -86,6 +87,11 @@ export class ElectionObserver extends EventEmitter<ObserverEvents> {
       this.start().catch((problem: Error) => this.emit('error', problem));
     else this.emit('error', error);
   }
+}
+
+/** Candidates wait for the keys of a nested election too, so nobody leads while one of them is the oldest. */
+export function isNested({ key }: IKeyValue): boolean {
+  return key.includes('/');
 }
 
 function isBefore(one: IKeyValue, other: IKeyValue): boolean {

@@ -2,7 +2,7 @@
 import { MultiRangeBuilder } from '../builders/multi-range-builder.js';
 import { inside, type Scope } from '../scope.js';
 import { Campaign } from './campaign.js';
-import { ElectionObserver } from './election-observer.js';
+import { ElectionObserver, isNested } from './election-observer.js';
 
 const TTL_DEFAULT = 60;
 
@@ -30,7 +30,7 @@ export class Election {
   async leader(encoding: BufferEncoding | 'buffer' = 'utf8'): Promise<string | Buffer | undefined> {
     const { kv, prefix } = this.#scope;
     const { kvs } = await new MultiRangeBuilder(kv, prefix).sort('Create', 'Ascend').limit(1).exec();
-    const value = kvs[0]?.value;
+    const value = kvs[0] === undefined || isNested(kvs[0]) ? undefined : kvs[0].value;
     return encoding === 'buffer' ? value : value?.toString(encoding);
   }
 

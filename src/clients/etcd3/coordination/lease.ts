@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import type { Timer } from '../../../base/platform/index.js';
 import { LeaseKeepAliveResponse } from '../../../rpc/wire/index.js';
-import { onAbort, type Renewed, type EtcdError as RequestError } from '../../client/index.js';
+import { leaseTime, onAbort, type Renewed, type EtcdError as RequestError } from '../../client/index.js';
 import { PutBuilder } from '../builders/put-builder.js';
 import type { CallOptions } from '../call-options.js';
 import {
@@ -135,7 +135,7 @@ export class Lease extends EventEmitter<LeaseEvents> {
 
   async #grant(ttl: number, autoKeepAlive: boolean): Promise<string> {
     const { engine } = this.#scope.connections;
-    const askedAt = engine.ports.clock.now();
+    const askedAt = leaseTime(engine.ports.clock);
     const { ID } = await this.#scope.leaseClient.leaseGrant({ TTL: ttl }, this.#callOptions);
     this.#id = BigInt(ID);
     if (this.#state === LeaseState.Revoked) return ID;
@@ -178,7 +178,7 @@ export class Lease extends EventEmitter<LeaseEvents> {
   #onFailure(id: string, error: Error): void {
     if (!this.#isKeptAlive) return;
     const isInvalid = error instanceof EtcdLeaseInvalidError;
-    const isOver = isInvalid || this.#scope.connections.engine.ports.clock.now() >= this.#expiresAt;
+    const isOver = isInvalid || leaseTime(this.#scope.connections.engine.ports.clock) >= this.#expiresAt;
     if (!isOver) this.#renewAfter(RETRY_MS, id);
     this.emit('keepaliveFailed', error);
     if (isOver) this.#lose(isInvalid ? error : new EtcdLeaseInvalidError(LOST_CONNECTION));
@@ -222,7 +222,7 @@ export class Lease extends EventEmitter<LeaseEvents> {
         end();
         reject(new ClientClosedError('Lease'));
       });
-      const leftMs = this.#isKeptAlive ? this.#expiresAt - ports.clock.now() : 0;
+      const leftMs = this.#isKeptAlive ? this.#expiresAt - leaseTime(ports.clock) : 0;
       const waitLimitMs = Math.min(
         this.#intervalMs * TIMEOUT_SHARE,
         leftMs > 0 ? leftMs : Number.POSITIVE_INFINITY,
