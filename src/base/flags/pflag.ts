@@ -40,8 +40,9 @@ const FALSE = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
 /** Throws {@link ToolFlagError}. */
 export function parseToolValue(flag: ToolFlag, text: string): ToolFlagValue {
   const shown = flag.short === '' ? `--${flag.name}` : `-${flag.short}, --${flag.name}`;
+  const withoutLogin = text.replace(/^.*:.*@/s, 'xxxxx@');
   const refuse = (reason: string): ToolFlagError =>
-    new ToolFlagError(`invalid argument ${JSON.stringify(text)} for "${shown}" flag: ${reason}`);
+    new ToolFlagError(`invalid argument ${JSON.stringify(withoutLogin)} for "${shown}" flag: ${reason}`);
   const invalid = (parser: string, reason: string): ToolFlagError =>
     refuse(`strconv.${parser}: parsing ${JSON.stringify(text)}: ${reason}`);
   switch (flag.kind) {
@@ -142,7 +143,8 @@ function matchFlags(flags: readonly ToolFlag[], word: string): FlagMatch[] {
       flags.map((flag) => flag.name),
     );
   if (word.startsWith('--')) {
-    if (name === '' || name.startsWith('-')) throw new ToolFlagError(`bad flag syntax: ${word}`);
+    if (name === '' || name.startsWith('-'))
+      throw new ToolFlagError(`bad flag syntax: ${word.replace(/=.*/s, '=')}`);
     const flag = flags.find((known) => known.name === name);
     if (flag === undefined) throw new ToolFlagError(`unknown flag: --${name}${suggestion()}`);
     return [{ flag, text: equals < 0 ? undefined : word.slice(equals + 1), shown: `--${name}` }];
@@ -151,7 +153,11 @@ function matchFlags(flags: readonly ToolFlag[], word: string): FlagMatch[] {
   for (let at = 1; at < word.length; at++) {
     const shown = `'${word[at]}' in -${word.slice(at)}`;
     const flag = flags.find(({ short }) => short === word[at]);
-    if (flag === undefined) throw new ToolFlagError(`unknown shorthand flag: ${shown}${suggestion()}`);
+    if (flag === undefined) {
+      // The rest of the word may be a password, as in `-uroot:secret`.
+      const known = flags.some((each) => each.name === name) ? name.slice(at - 1) : word[at];
+      throw new ToolFlagError(`unknown shorthand flag: '${word[at]}' in -${known}${suggestion()}`);
+    }
     const rest = word.slice(at + 1);
     const hasValue = rest.startsWith('=') || (rest !== '' && flag.kind !== 'bool');
     matches.push({ flag, text: hasValue ? rest.replace(/^=/, '') : undefined, shown });

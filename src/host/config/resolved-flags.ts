@@ -18,7 +18,7 @@ import { ConfigError } from './config-error.js';
 import type { ConfigFile } from './config-file.js';
 import { KNOWN_FLAGS, renameOldFlags } from './flags/flag-aliases.js';
 import { SERVER_FLAGS } from './flags/server-flags.js';
-import { shownValue } from './secrets.js';
+import { refuseUrlCredentials, shownValue } from './secrets.js';
 import { AS_KEY, NANOSECONDS_PER_MS, type Notation, wantedForm } from './wanted-form.js';
 
 /** A log line to be written once logging is up. */
@@ -221,6 +221,7 @@ function resolved(
   notes: ConfigNote[],
 ): ResolvedFlags {
   const { values, old, retired } = renameOldFlags(given);
+  refuseUrlCredentials(values);
   for (const [name, today] of old) {
     notes.push({
       level: 'warn',

@@ -1,7 +1,7 @@
 /** Opens tracing and profiling. Their code is loaded only if they are on. */
 
 import type { LogSink } from '../../base/platform/index.js';
-import { withoutPasswords } from '../../base/stdx/index.js';
+import { withoutPassword } from '../../base/stdx/index.js';
 import type { Closing } from '../../member/lifecycle/index.js';
 import type { Member } from '../../member/server/index.js';
 import { shownCommandLine } from '../config/secrets.js';
@@ -23,11 +23,11 @@ export async function startTracing(
   try {
     const tracing = openTracing(options, { member, clock: serverClock, random: systemRandom, log });
     closing.add(() => tracing.close());
-    log.log('info', 'distributed tracing setup enabled', { address: withoutPasswords(options.address) });
+    log.log('info', 'distributed tracing setup enabled', { address: withoutPassword(options.address) });
     return tracing;
   } catch (error) {
     log.log('error', 'failed to set up distributed tracing', {
-      address: withoutPasswords(options.address),
+      address: withoutPassword(options.address),
       error: (error as Error).message,
     });
     return undefined;

@@ -4,13 +4,14 @@ import { ExportResultCode } from '@opentelemetry/core';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
 import type { SpanExporter } from '@opentelemetry/sdk-trace';
 import type { LogSink } from '../../base/platform/index.js';
-import { withoutPasswords } from '../../base/stdx/index.js';
+import { withoutPassword } from '../../base/stdx/index.js';
 import { collectorCredentials, withHeaders } from './environment.js';
 
 /** etcd takes a gRPC target, and the exporter takes a URL. With the scheme `http`, it would lose the port 80. */
 function urlOf(address: string): string {
   if (address.startsWith('unix:')) return address.replace(/^unix:(\/\/)?/, 'unix://');
-  return `grpc://${address.replace(/^(dns:(\/\/\/)?|http:\/\/)/, '').replace(/^(?=:)/, 'localhost')}`;
+  // gRPC sends no password of a URL, but its errors would show it.
+  return `grpc://${address.replace(/^(.*@|dns:(\/\/\/)?|http:\/\/)/s, '').replace(/^(?=:)/, 'localhost')}`;
 }
 
 /** Logs when exports begin to fail, and when they succeed again. Throws if the address is malformed, or a certificate is unusable. */
@@ -20,7 +21,7 @@ export function openExporter(address: string, log: LogSink): SpanExporter {
     (metadata) =>
       new OTLPTraceExporter({ url: urlOf(address), credentials: collectorCredentials(), metadata }),
   );
-  const shown = withoutPasswords(address);
+  const shown = withoutPassword(address);
   let isFailing = false;
   return {
     export(spans, done) {

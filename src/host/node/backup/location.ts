@@ -119,6 +119,6 @@ export function parseEndpoint(text: string): string {
   if (url === undefined || !['http:', 'https:'].includes(url.protocol)) {
     throw new LocationError('needs an endpoint that begins with http:// or https://');
   }
-  if (url.username !== '' || url.password !== '') throw new LocationError(NO_CREDENTIALS);
+  if (text.includes('@')) throw new LocationError(NO_CREDENTIALS);
   return url.href;
 }

@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import type { LogSink } from '../../../base/platform/index.js';
 import { encodeUtf8 } from '../../../base/stdx/index.js';
 import type { Client } from '../../../clients/client/index.js';
+import { refuseCredentials } from '../../../clients/client/index.js';
 import {
   GrpcProxy,
   ListedProxies,
@@ -39,6 +40,7 @@ function checkRegistration(settings: Settings): void {
   if (prefix !== '' && ttl < 1) throw new CommandLineError(`invalid resolver-ttl ${ttl}`);
   if (prefix === '' && ttl > 0)
     throw new CommandLineError(`invalid resolver-prefix ${JSON.stringify(prefix)}`);
+  refuseCredentials(settings.text('advertise-client-url'));
   if (prefix !== '' && settings.text('advertise-client-url') === '') {
     throw new CommandLineError('invalid advertise-client-url ""');
   }

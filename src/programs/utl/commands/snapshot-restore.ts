@@ -2,9 +2,11 @@
  * `snapshot restore`: makes the data directory of a member of a new cluster from a file. Every member of that cluster is
  * restored from the same file, each under its own name; they then start without a leader and elect one.
  */
+
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { LogSink } from '../../../base/platform/index.js';
+import { listHasCredentials } from '../../../base/stdx/index.js';
 import { ConfigError } from '../../../host/config/config-error.js';
 import { parseInitialCluster } from '../../../host/config/endpoints.js';
 import { parseMemberUrls, UrlError } from '../../../host/config/urls.js';
@@ -101,6 +103,11 @@ export const snapshotRestore: Command = {
 };
 
 export function flagsOf(call: Call): RestoreFlags {
+  if (['initial-cluster', 'initial-advertise-peer-urls'].some((flag) => listHasCredentials(call.text(flag))))
+    throw new CommandError(
+      'a peer URL must not contain a user name or a password: remove the part up to "@"',
+      128,
+    );
   return {
     name: call.text('name'),
     dataDir: call.text('data-dir'),
