@@ -27,6 +27,7 @@ export interface Scan {
   readonly limit: number;
   readonly size: PageSize;
   readonly serializable?: boolean;
+  readonly keysOnly?: boolean;
   /** If this user may not read the whole span, the parts that they may read are scanned. */
   readonly user?: string | undefined;
 }
@@ -65,7 +66,10 @@ async function pageOf(
   if (span === undefined) return { kvs: [], next: undefined, revision, limit, remaining: 0 };
   let read: RangeResponse;
   try {
-    read = await rpc.kv.range({ ...rangeOfSpan(span), revision, serializable, limit }, options);
+    read = await rpc.kv.range(
+      { ...rangeOfSpan(span), revision, serializable, keysOnly: scan.keysOnly ?? false, limit },
+      options,
+    );
   } catch (error) {
     if (!isSizeRefusal(error) || limit === 1) throw error;
     return pageOf(rpc, spans, { ...scan, start, revision, size, serializable, limit: limit >> 1 }, options);

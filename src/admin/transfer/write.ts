@@ -92,6 +92,19 @@ async function putLargest({ kv }: WriteClient, write: Write & { value: Uint8Arra
   );
 }
 
+/** Asks whether the write fits into one request with its comparison. The condition is never true, so nothing changes. */
+export async function fitsWithGuard({ kv }: WriteClient, write: Write): Promise<boolean> {
+  // No revision has a longer encoding than a negative one.
+  const never = compareOf({ key: write.key, modRevision: -1 });
+  try {
+    await kv.txn({ compare: [never], success: [operationOf(write)] });
+    return true;
+  } catch (error) {
+    if (!isSizeRefusal(error)) throw error;
+    return false;
+  }
+}
+
 function compareOf({ key, modRevision }: Guard): Draft<Compare> {
   return { key, target: CompareTarget.MOD, result: CompareResult.EQUAL, modRevision };
 }

@@ -1,8 +1,10 @@
 /** The entry point of `quoin-bench`. It runs the load generator of `clients/bench` on Node's sockets. */
 import { withoutPasswords } from '../../base/stdx/index.js';
 import { runBench } from '../../clients/bench/index.js';
+import { hidePasswords } from '../tool/process-title.js';
 import { connectForLoad } from './bench-connect.js';
 
+hidePasswords('quoin-bench', process.argv.slice(2));
 process.exitCode = await runBench(process.argv.slice(2), {
   connect: connectForLoad,
   now: () => performance.now(),

@@ -1,8 +1,12 @@
 /** The entry point of `quoinctl`, the command-line client that corresponds to etcdctl. Its commands are in `../ctl`. */
 
+import { basename } from 'node:path';
 import { quietLmdbErrors } from '../../host/node/lmdb/quiet-errors.js';
+import { CATALOG } from '../ctl/catalog.js';
+import { findCommand } from '../ctl/find-command.js';
 import { runCtl } from '../ctl/run-ctl.js';
 import { Terminal } from '../ctl/terminal.js';
+import { hidePasswords } from '../tool/process-title.js';
 import { rawArguments } from '../tool/raw-text.js';
 
 quietLmdbErrors();
@@ -18,6 +22,9 @@ const streams = {
     return process.stderr;
   },
 };
-void runCtl(rawArguments(), new Terminal(streams, process.env), process.argv[1]).then((code) => {
+const words = rawArguments();
+const command = findCommand('', CATALOG, words).command?.path.join(' ');
+hidePasswords(basename(process.argv[1]!), words, command === 'user add');
+void runCtl(words, new Terminal(streams, process.env), process.argv[1]).then((code) => {
   process.exitCode = code;
 });

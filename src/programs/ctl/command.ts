@@ -128,6 +128,17 @@ export function badArguments(message: string): CommandError {
   return new CommandError(message, 128);
 }
 
+/** Refuses more than `max` arguments. The error does not show them, because they may be the rest of a password. */
+export function refuseSurplus({ args }: Pick<Arguments, 'args'>, max: number, advice?: string): void {
+  if (args.length <= max) return;
+  const limit = max === 0 ? 'none' : `at most ${max}`;
+  const usual =
+    max === 0 ? 'Options are written as --name=value.' : 'Quote an argument that contains a space.';
+  throw badArguments(
+    `too many arguments: the command takes ${limit}, and got ${args.length}. ${advice ?? usual}`,
+  );
+}
+
 /** A flag with one name. */
 export function option(
   name: string,

@@ -26,6 +26,8 @@ export function parseCompare(line: string): Draft<Compare> {
   const target = line.slice(0, open);
   const match = FULL.exec(line.slice(open + 1));
   if (match === null) throw malformed(line, `; got ${target}("")  ""`);
+  if (open + 1 + match[0].length < line.length)
+    throw malformed(line, ' (text follows the condition; write each condition on a line of its own)');
   const key = goUnquoted(match[1]!);
   const value = goUnquoted(match[3]!);
   if (key === undefined || value === undefined) throw malformed(line, `; got ${target}("")  ""`);

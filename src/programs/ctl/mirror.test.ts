@@ -20,7 +20,14 @@ test('a mirror reads all pages at one revision, and watches from the next, altho
     },
   });
   const client = { rpc: { kv: { range, put: async () => ({}) }, watch } } as unknown as RpcClient;
-  const options = { prefix: 'k', targetPrefix: 'k', operationsMax: 128, note() {}, report() {} };
+  const options = {
+    prefix: 'k',
+    targetPrefix: 'k',
+    operationsMax: 128,
+    extraKeys: 'keep',
+    note() {},
+    report() {},
+  } as const;
   await assert.rejects(new Mirror(client, client, options).run(0), /enough/);
   assert.deepEqual(asked, [0, 11, 11, 11, 12]);
 });
@@ -36,7 +43,14 @@ test('a mirror retries overload with the same request', async () => {
     throw new EtcdError(7, 'etcdserver: permission denied');
   };
   const client = { rpc: { kv: { range, txn } } } as unknown as RpcClient;
-  const options = { prefix: 'k', targetPrefix: 'k', operationsMax: undefined, note() {}, report() {} };
+  const options = {
+    prefix: 'k',
+    targetPrefix: 'k',
+    operationsMax: undefined,
+    extraKeys: 'keep',
+    note() {},
+    report() {},
+  } as const;
   await assert.rejects(new Mirror(client, client, options).run(0), /permission denied/);
   assert.deepEqual(sent, [2, 2]);
 });
@@ -57,7 +71,14 @@ test('a mirror ends if the source refuses one new token after another', async ()
     },
   });
   const client = { rpc: { watch }, forgetToken: () => ++logins > 0 } as unknown as RpcClient;
-  const options = { prefix: 'k', targetPrefix: 'k', operationsMax: 128, note() {}, report() {} };
+  const options = {
+    prefix: 'k',
+    targetPrefix: 'k',
+    operationsMax: 128,
+    extraKeys: 'keep',
+    note() {},
+    report() {},
+  } as const;
   await assert.rejects(new Mirror(client, client, options).run(5), /invalid auth token/);
   assert.equal(logins, 3);
 });

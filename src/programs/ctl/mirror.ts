@@ -6,9 +6,11 @@ import {
   decodeLatin1,
   decodeLossless,
   EMPTY_BYTES,
+  type KeySpan,
   rangeOfSpan,
   Status,
   spanOfPrefix,
+  successorOf,
 } from '../../base/stdx/index.js';
 import { type CallOptions, hasReason, rangeOfPrefix } from '../../clients/client/index.js';
 import type { RpcClient } from '../../host/node/client/rpc-client.js';
@@ -16,6 +18,7 @@ import { type Event, EventType, type KeyValue } from '../../rpc/wire/index.js';
 import { CommandError } from '../tool/command-error.js';
 import { rawBytes } from '../tool/raw-text.js';
 import { isEtcdError, isPassing } from './failures.js';
+import { shownBytes } from './print/shown-bytes.js';
 import { WatchSession } from './watch-session.js';
 
 const REPORT_MS = 30_000;
@@ -24,7 +27,7 @@ const RETRY_MS = 1000;
 const RETRY_TIMEOUT_MS = 20_000;
 const RETRY_TIMEOUT_MS_MAX = 160_000;
 const AFTER_COMPACTION =
-  'The mirror cannot resume, because the source no longer has the changes that it missed. Run it without --rev, to a new --dest-prefix or an empty destination.';
+  'The mirror cannot resume, because the source no longer has the changes that it missed. Run it without --rev, so that it copies all keys again.';
 const AFTER_RESTORE =
   'The mirror cannot resume, because the source was restored or --rev is ahead of it. The destination may have the only copy of changes that the source has lost: save them with "quoinctl export" before you mirror to it again.';
 
@@ -40,6 +43,8 @@ export interface MirrorOptions {
   readonly targetPrefix: string;
   /** Without it, a transaction of the source is split only if the destination refuses it. */
   readonly operationsMax: number | undefined;
+  /** What an initial copy does if the destination has keys that the source lacks. */
+  readonly extraKeys: 'refuse' | 'keep' | 'prune';
   readonly note: (line: string) => void;
   /** Called periodically with the number of keys written so far. */
   readonly report: (keys: number) => void;
@@ -91,21 +96,97 @@ export class Mirror {
 
   /** Copies all keys at one revision, and returns that revision. */
   async #copyState(): Promise<number> {
-    const { rpc } = this.#source;
-    const { operationsMax = BATCH_ITEMS_DEFAULT } = this.#options;
     const span = spanOfPrefix(this.#prefix);
     // A source that is not there at the start is probably a wrong address, so this call is not retried.
-    const { revision } = (await rpc.kv.range({ ...rangeOfSpan(span), countOnly: true })).header!;
-    let scan: Scan = { span, start: EMPTY_BYTES, revision, limit: FIRST_PAGE_KEYS, size: TOOL_PAGE };
+    const { header } = await this.#source.rpc.kv.range({ ...rangeOfSpan(span), countOnly: true });
+    const { revision, clusterId } = header!;
+    if (this.#options.extraKeys === 'refuse') await this.#refuseExtraKeys(revision);
+    if (this.#options.extraKeys === 'prune') await this.#prune(revision, clusterId);
+    for await (const kvs of this.#pages('source', span, { revision }))
+      await this.#writeAll(kvs.map((kv) => this.#changeOf(kv, EventType.PUT)));
+    return revision;
+  }
+
+  async #refuseExtraKeys(revision: number): Promise<void> {
+    let count = 0;
+    let first: Uint8Array | undefined;
+    for await (const keys of this.#extraKeys(revision)) {
+      count += keys.length;
+      first ??= keys[0];
+    }
+    if (first === undefined) return;
+    const prune =
+      this.#targetPrefix.length === 0 ? '--prune, which needs a prefix at the destination,' : '--prune';
+    throw new CommandError(
+      `the destination has ${count} ${count === 1 ? 'key' : 'keys'} that the source lacks, such as ${shownBytes(first)}, so nothing was copied. That may be the only copy: save it with "quoinctl export". Then add --keep to leave such keys, or ${prune} to delete them.`,
+    );
+  }
+
+  async #prune(revision: number, sourceId: bigint): Promise<void> {
+    const { prefix, targetPrefix } = this.#options;
+    if (prefix !== targetPrefix && prefix.startsWith(targetPrefix)) {
+      const request = { key: this.#targetPrefix, countOnly: true };
+      const { header } = await this.#insist('destination', (options) =>
+        this.#target.rpc.kv.range(request, options),
+      );
+      if (header!.clusterId === sourceId)
+        throw new CommandError(
+          "--prune would delete the source's keys, which are below --dest-prefix in the same cluster. Use --keep.",
+        );
+    }
+    for await (const keys of this.#extraKeys(revision))
+      await this.#writeAll(keys.map((key) => ({ key, value: undefined })));
+  }
+
+  /** Yields the keys in the destination's range that the source lacks at `revision`, a page at a time. */
+  async *#extraKeys(revision: number): AsyncGenerator<Uint8Array[]> {
+    const atSource = ({ key }: KeyValue) =>
+      Buffer.concat([this.#prefix, key.subarray(this.#targetPrefix.length)]);
+    try {
+      // The destination is read as it is now, so that a compaction there does no harm.
+      for await (const there of this.#pages('destination', spanOfPrefix(this.#targetPrefix), {
+        keysOnly: true,
+      })) {
+        if (there.length === 0) continue;
+        const extra = new Map(there.map((kv) => [decodeLatin1(atSource(kv)), kv.key]));
+        const first = atSource(there[0]!);
+        const span = {
+          start: first.length === 0 ? successorOf(first) : first,
+          end: successorOf(atSource(there.at(-1)!)),
+        };
+        for await (const here of this.#pages('source', span, { revision, keysOnly: true }))
+          for (const { key } of here) extra.delete(decodeLatin1(key));
+        yield [...extra.values()];
+      }
+    } catch (error) {
+      if (!hasReason(error, 'PERMISSION_DENIED')) throw error;
+      throw new CommandError(
+        `the destination cannot be checked for keys that the source lacks (${(error as Error).message}). Let its user read the range, or add --keep.`,
+      );
+    }
+  }
+
+  async *#pages(
+    side: 'source' | 'destination',
+    span: KeySpan,
+    { revision = 0, keysOnly = false },
+  ): AsyncGenerator<readonly KeyValue[]> {
+    const { rpc } = side === 'source' ? this.#source : this.#target;
+    const firstLimit = keysOnly ? TOOL_PAGE.keysMax : FIRST_PAGE_KEYS;
+    let scan: Scan = { span, start: EMPTY_BYTES, revision, keysOnly, limit: firstLimit, size: TOOL_PAGE };
     for (;;) {
-      const { kvs, next, limit } = await this.#insist('source', (options, failures) =>
+      const { kvs, next, limit } = await this.#insist(side, (options, failures) =>
         readPage(rpc, { ...scan, limit: Math.ceil(scan.limit / 4 ** failures) }, options),
       );
-      const puts = kvs.map((kv) => this.#changeOf(kv, EventType.PUT));
-      for (const batch of batchesOf(puts, operationsMax, bytesOf)) await this.#write(batch);
-      if (next === undefined) return revision;
+      yield kvs;
+      if (next === undefined) return;
       scan = { ...scan, start: next, limit };
     }
+  }
+
+  async #writeAll(changes: readonly Change[]): Promise<void> {
+    const { operationsMax = BATCH_ITEMS_DEFAULT } = this.#options;
+    for (const batch of batchesOf(changes, operationsMax, bytesOf)) await this.#write(batch);
   }
 
   async #follow(startRevision: number): Promise<void> {

@@ -1,10 +1,13 @@
 import { badArguments, type Call } from './command.js';
-import { firstWord } from './words.js';
 
-/** Asks twice; with `--interactive=false` takes the first word of standard input. */
+/** Asks twice; with `--interactive=false` takes one whole line of standard input. */
 export async function newPassword(call: Call, name: string): Promise<string> {
   const { terminal } = call;
-  if (!call.is('interactive')) return firstWord((await terminal.readLine()) ?? '');
+  if (!call.is('interactive')) {
+    const line = await terminal.readLine();
+    if (!line) throw badArguments('empty password: pass it as the first line of standard input');
+    return line;
+  }
   const first = await terminal.readPassword(`Password of ${name}: `);
   if (first === '') throw badArguments('empty password');
   const second = await terminal.readPassword(`Type password of ${name} again for confirmation: `);

@@ -137,6 +137,7 @@ function noteSettings(program: string, { values }: ParsedCommand, terminal: Term
 }
 
 function withoutSecret(flag: string, text: string): string {
+  if (flag === 'endpoints') return text.replace(/^\[.*@/s, '[(set)@');
   if (flag === 'user') return text.replace(/:.*/s, ':(set)');
   return (flag === 'password' || flag === 'auth-jwt-token') && text !== '' ? '(set)' : text;
 }

@@ -7,8 +7,8 @@ import type { ReadStream } from 'node:tty';
 import type { Progress } from '../../base/platform/index.js';
 import { withoutPasswords } from '../../base/stdx/index.js';
 import { fileProblem } from '../tool/file-problem.js';
-import { rawText } from '../tool/raw-text.js';
 import { StepProgress } from '../tool/step-progress.js';
+import { InputLines } from './input-lines.js';
 
 const END_OF_TEXT = '\u0003';
 const END_OF_INPUT = '\u0004';
@@ -28,7 +28,7 @@ export class Terminal {
   readonly output: NodeJS.WritableStream;
   readonly #streams: Streams;
   #input: NodeJS.ReadableStream | undefined;
-  #lines: AsyncIterator<string> | undefined;
+  #lines: InputLines | undefined;
 
   constructor(streams: Streams, environment: Environment) {
     this.#streams = streams;
@@ -38,6 +38,10 @@ export class Terminal {
 
   get input(): NodeJS.ReadableStream {
     return (this.#input ??= this.#streams.input);
+  }
+
+  get lines(): InputLines {
+    return (this.#lines ??= new InputLines(this.input));
   }
 
   get #errors(): NodeJS.WritableStream {
@@ -64,10 +68,8 @@ export class Terminal {
 
   /** Returns the next line of input, or undefined after the last. */
   async readLine(): Promise<string | undefined> {
-    // Byte by byte: a line need not be UTF-8.
-    this.#lines ??= linesOf(this.input.setEncoding('latin1'));
-    const { done, value } = await this.#lines.next();
-    return done === true ? undefined : rawText(Buffer.from(value, 'latin1'));
+    const { text, isComplete } = await this.lines.next();
+    return isComplete || text !== '' ? text : undefined;
   }
 
   async readAll(): Promise<Uint8Array> {
@@ -94,8 +96,12 @@ export class Terminal {
     }
   }
 
-  /** Runs a program with the same output; '' if all was well, else how it ended. */
-  async run(program: readonly string[], environment: Environment): Promise<ProgramEnd> {
+  /** Runs a program with the same output and terminal. `onStart` gets its process ID. */
+  async run(
+    program: readonly string[],
+    environment: Environment,
+    onStart?: (pid: number) => void,
+  ): Promise<ProgramEnd> {
     const { spawn } = await import('node:child_process');
     const [name, ...args] = program;
     const outputs = [this.output, this.#errors];
@@ -104,6 +110,7 @@ export class Terminal {
       env: { ...this.environment, ...environment },
       stdio: ['ignore', ...fds],
     });
+    if (child.pid !== undefined) onStart?.(child.pid);
     child.stdout?.on('data', (piece) => this.output.write(piece));
     child.stderr?.on('data', (piece) => this.#errors.write(piece));
     return new Promise((resolve) => {
@@ -128,9 +135,7 @@ export class Terminal {
     const signals = ['SIGINT', 'SIGTERM'] as const;
     const end = (signal: NodeJS.Signals): void => {
       last();
-      process.kill(process.pid, signal);
-      // The first process of a container is not ended by a signal without a handler.
-      process.exit(128 + constants.signals[signal]);
+      exitBy(signal);
     };
     for (const signal of signals) process.once(signal, end);
     await work.finally(() => {
@@ -150,18 +155,11 @@ export interface ProgramEnd {
   readonly problem: string;
 }
 
-/** A line ends at LF or CR LF. A lone CR is data, whereas `readline` would split a value there. */
-async function* linesOf(input: NodeJS.ReadableStream): AsyncGenerator<string> {
-  let begun = '';
-  for await (const piece of input) {
-    const parts = (piece as string).split('\n');
-    for (const part of parts.slice(0, -1)) {
-      yield (begun + part).replace(/\r$/, '');
-      begun = '';
-    }
-    begun += parts.at(-1)!;
-  }
-  if (begun !== '') yield begun;
+/** Ends the process as the signal does when it has no handler. */
+export function exitBy(signal: NodeJS.Signals): never {
+  process.removeAllListeners(signal).kill(process.pid, signal);
+  // The first process of a container is not ended by a signal without a handler.
+  process.exit(128 + constants.signals[signal]);
 }
 
 /** Explains why a program could not start, in the terms that a shell user knows. */

@@ -1,6 +1,6 @@
 /** Which keys a watch is for, and what is run for each change: from the arguments, or from the environment. */
 import type { Arguments } from '../../base/flags/arguments.js';
-import { badArguments } from './command.js';
+import { badArguments, refuseSurplus } from './command.js';
 import { variable } from './global-flags.js';
 import { type KeyRange, keyRange } from './key-range.js';
 import type { Environment } from './terminal.js';
@@ -36,6 +36,7 @@ export function watchedBy(given: Arguments, variables: WatchVariables): Watched 
     throw badArguments('bad number of arguments (found conflicting environment key)');
   }
   if (variables.key === '' && words.length === 0) throw badArguments('bad number of arguments');
+  refuseSurplus({ args: words }, 2, 'Quote a key that contains a space, and put -- before a program.');
   const range =
     variables.key === '' ? words : [variables.key, variables.rangeEnd].filter((word) => word !== '');
   if (range.length > 1 && given.is('prefix')) {

@@ -19,12 +19,9 @@ export function trimSpace(text: string): string {
   return text.slice(from, to);
 }
 
-/** What Go's `Scanf("%s")` reads of a line. */
-export function firstWord(line: string): string {
-  return trimSpace(line).split(GO_SPACE)[0]!;
-}
-
 export function splitWords(line: string): string[] {
+  if (/['"]/.test(line.replace(WORD, '')))
+    throw new CommandError(`a quote is not closed: ${line}`, INVALID_INPUT);
   return (line.match(WORD) ?? []).map((word) => {
     if (word.startsWith("'") && word.length > 1) return word.slice(1, -1);
     if (!word.startsWith('"') || word.length < 2) return word;

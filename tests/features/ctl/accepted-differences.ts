@@ -1,6 +1,9 @@
 import { OF_ENDPOINTS } from './lines/discovery.js';
 
-/** Lines that quoinctl or Quoin answer in another way on purpose, each with the reason. docs/reference/compatibility.md has them by kind. */
+/**
+ * Lines that quoinctl or Quoin answer in another way on purpose, each with the reason. `LINE < INPUT` means the line with that
+ * input only. docs/reference/compatibility.md has them by kind.
+ */
 export const ACCEPTED: ReadonlyMap<string, string> = new Map([
   ['del d1 d3', 'the warning has other words, and names undo'],
   ['member add x --peer-urls=http://$PEER3 --learner -w json --hex', '--hex holds here too, as since 3.7'],
@@ -8,10 +11,26 @@ export const ACCEPTED: ReadonlyMap<string, string> = new Map([
   ['endpoint status -w json', 'has the fields that servers answer since 3.6'],
   ['endpoint status -w fields', 'prints RaftTerm twice, as etcdctl 3.5.30 does'],
   ['endpoint hashkv -w json', 'has the fields that servers answer since 3.6'],
-  ...[
+  [
     'make-mirror --prefix=m/ --dest-prefix=copy/ $ENDPOINT',
+    'a mirror that is stopped names the revision to resume from',
+  ],
+  [
     'make-mirror --prefix=m/ --no-dest-prefix --dest-insecure-transport=true --dest-user=me --dest-password=x $ENDPOINT',
-  ].map((line) => [line, 'a mirror that is stopped names the revision to resume from'] as const),
+    'the destination has keys that the source lacks',
+  ],
+  ...[
+    'put nothing-there x y --ignore-lease',
+    'get a b c',
+    'member list x',
+    'version x',
+    'role grant-permission nothing read a b c',
+  ].map((line) => [line, 'surplus words are refused'] as const),
+  ['txn < ver("key1") = "0" && ver("key2") > "0"\n\n\n\n', 'text after a condition is refused'],
+  ['txn < \n\n\nget key1\n', 'text after the third section is refused'],
+  ['txn < \n\nget key1\n', 'the input may end after a complete line of the third section'],
+  ...['txn < ', 'txn < \n', 'txn -i < \n\n'].map((line) => [line, 'the error says what is missing'] as const),
+  ['user passwd nobody --interactive=false', 'an empty password is refused'],
   ['get conflict', 'the error is a sentence, not a line of a log'],
   ['get conflict -w=fields', 'the error is a sentence, not a line of a log'],
   ['get a --cacert=$CA', 'the error is a sentence, not a line of a log'],

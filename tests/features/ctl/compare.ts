@@ -14,7 +14,7 @@ export function compare(
   const differences = lines.flatMap((line, i) => {
     const step = stepOf(line);
     const isSame = JSON.stringify(expected[i]) === JSON.stringify(actual[i]);
-    if (isSame || ACCEPTED.has(step.line)) return [];
+    if (isSame || ACCEPTED.has(step.line) || ACCEPTED.has(`${step.line} < ${step.input}`)) return [];
     const shown = [
       `etcdctl with etcd: ${JSON.stringify(expected[i])}`,
       `${way}: ${JSON.stringify(actual[i])}`,

@@ -31,7 +31,7 @@ const OWN_COMMANDS = [
 const OWN_FLAGS = [
   ...['min-mod-rev', 'max-mod-rev', 'min-create-rev', 'max-create-rev', 'rev', 'max-txn-ops', 'consistency'],
   ...['initial-cluster', 'initial-cluster-token', 'initial-advertise-peer-urls', 'initial-memory-map-size'],
-  ...['bump-revision', 'mark-compacted', 'skip-hash-check', 'wal-dir', 'name'],
+  ...['bump-revision', 'mark-compacted', 'skip-hash-check', 'wal-dir', 'name', 'keep', 'prune'],
   ...['stream', 'auth-jwt-token', 'max-request-bytes', 'max-recv-bytes', 'line'],
 ];
 test('every command is tried, with each of its flags', async () => {

@@ -101,7 +101,13 @@ for (const program of ['quoin', 'etcd'] as const) {
       assert.equal(undone.code, 0, undone.stderr);
       await assertEqual();
       await target.kv.deleteRange(ALL);
-      const imported = await target.ctl(['import', '-', '--yes'], (await source.ctl(['export'])).stdout);
+      const importAll = async () =>
+        target.ctl(['import', '-', '--yes'], (await source.ctl(['export'])).stdout);
+      assert.match((await importAll()).stderr, /too large for the cluster.*Nothing was changed/);
+      assert.deepEqual(await target.state(), []);
+      for (const { key, value } of (await source.kv.range(ALL)).kvs)
+        if (value.length > largest - 64) await source.kv.put({ key, value: value.subarray(0, largest - 64) });
+      const imported = await importAll();
       assert.equal(imported.code, 0, imported.stderr);
       assert.equal(/smaller transactions/.test(imported.stderr), flags.length > 0);
       await assertEqual();
@@ -126,7 +132,7 @@ test('a mirror keeps a transaction whole, ends at a key that is too large, and r
   assert.equal(await resumed.code, 1);
   assert.match(resumed.output, /--rev=3\.\n.*the key "k1" is too large/);
   assert.equal((await target.kv.range({ ...ALL, revision: 2 })).count, 200);
-  const copying = mirror(t, source, target);
+  const copying = mirror(t, source, target, '--keep');
   assert.equal(await copying.code, 1);
   assert.doesNotMatch(copying.output, /--rev/);
 });
@@ -203,15 +209,45 @@ test('a watch and a mirror with a password go on after the member has forgotten 
   }
 });
 
-test('a range deletion warns unless it is confirmed', async (t) => {
-  const { ctl } = await launch(t);
-  const outcomes = await Promise.all(
-    [['a', 'b'], ['a', 'b', '--range'], ['a']].map((words) => ctl(['del', ...words])),
-  );
-  assert.deepEqual(
-    outcomes.map(({ code, stdout, stderr }) => [code, stdout, /range from.*undo/.test(stderr)]),
-    [true, false, false].map((warns) => [0, '0\n', warns]),
-  );
+test('a mirror refuses keys that the source lacks, until it is told to keep or to prune them', async (t) => {
+  const [source, target] = await Promise.all([launch(t), launch(t)]);
+  const keys = async () => (await target.state()).map((line) => line.split(' ')[0]).join(' ');
+  for (const key of ['a/1', 'a/3']) await source.put(key, 'v');
+  for (const key of ['b/', 'b/1', 'b/2', 'b/4', 'other']) await target.put(key, 'old');
+  const before = await target.state();
+  const range = ['--prefix=a/', '--dest-prefix=b/'];
+  for (const [flags, error] of [
+    [range, /has 3 keys that the source lacks.*export.*--keep.*--prune/],
+    [[], /has 5 keys/],
+    [['--prune'], /every key of the destination/],
+    [['--prefix=a/', '--no-dest-prefix', '--prune'], /every key of the destination/],
+    [[...range, '--prune', '--keep'], /choose one/],
+    [[...range, '--prune', '--rev=2'], /--rev skips/],
+  ] as const) {
+    const { code, stderr } = await source.ctl(['make-mirror', ...flags, target.member.endpoint]);
+    assert.notEqual(code, 0);
+    assert.match(stderr, error);
+  }
+  const own = await source.ctl([
+    'make-mirror',
+    '--prefix=a/',
+    '--dest-prefix=a',
+    '--prune',
+    source.member.endpoint,
+  ]);
+  assert.match(own.stderr, /would delete the source's keys/);
+  assert.deepEqual(await target.state(), before);
+  for (const [flag, expected] of [
+    ['--rev=2', 'b/ b/1 b/2 b/3 b/4 other'],
+    ['--keep', 'b/ b/1 b/2 b/3 b/4 other'],
+    ['--prune', 'b/1 b/3 other'],
+    ['--rev=0', 'b/1 b/3 other'],
+  ]) {
+    await target.kv.deleteRange({ key: Buffer.from('b/3') });
+    const running = mirror(t, source, target, ...range, flag!);
+    await eventually(async () => assert.equal(await keys(), expected, running.output));
+    await running.stop();
+  }
 });
 
 test('an empty key grants no range, and a range that release 0.7 granted for it can be revoked', async (t) => {
@@ -223,9 +259,10 @@ test('an empty key grants no range, and a range that release 0.7 granted for it 
   await auth.roleAdd({ name: 'r' });
   assert.match(
     (await ctl(['role', 'grant-permission', 'r', 'write', '', 'z'])).stderr,
-    /end of the range is ignored/,
+    /the key is empty, but the range has an end/,
   );
-  assert.deepEqual(await ends(), ['']);
+  assert.deepEqual(await ends(), []);
+  await auth.roleGrantPermission({ name: 'r', perm: { key: Uint8Array.of(0) } });
   await auth.roleGrantPermission({ name: 'r', perm: { key: Uint8Array.of(0), rangeEnd: Buffer.from('z') } });
   for (const left of [[''], []]) {
     await ctl(['role', 'revoke-permission', 'r', '', 'z']);

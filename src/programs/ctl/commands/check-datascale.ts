@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { CommandError } from '../../tool/command-error.js';
 import { checkPrefixEmpty, cleanUp, type LoadName, loadName } from '../check-load.js';
-import { type Call, type Command, option } from '../command.js';
+import { type Call, type Command, option, refuseSurplus } from '../command.js';
 import { openProbe } from '../doctor/open-probe.js';
 import type { Probe } from '../doctor/probe.js';
 import { runLoad } from '../load.js';
@@ -32,6 +32,7 @@ export const checkDatascale: Command = {
     option('auto-defrag', 'bool', false, 'Defragment after the test'),
   ],
   async run(call) {
+    refuseSurplus(call, 0);
     const { keys, clients } = LOADS[loadName(call)];
     const prefix = call.text('prefix');
     const client = await call.connect();

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { CommandError } from '../../tool/command-error.js';
 import { checkPrefixEmpty, cleanUp, type LoadName, loadName } from '../check-load.js';
-import { type Call, type Command, option } from '../command.js';
+import { type Call, type Command, option, refuseSurplus } from '../command.js';
 import { type LoadResult, runLoad, standardDeviation } from '../load.js';
 
 const SECONDS = 60;
@@ -35,6 +35,7 @@ export const checkPerf: Command = {
     option('auto-defrag', 'bool', false, 'Defragment after the test'),
   ],
   async run(call) {
+    refuseSurplus(call, 0);
     const { rate, clients } = LOADS[loadName(call)];
     const prefix = call.text('prefix');
     const client = await call.connect();

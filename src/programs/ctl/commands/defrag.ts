@@ -1,6 +1,6 @@
 import { CommandError } from '../../tool/command-error.js';
 import { withElapsedTime } from '../../tool/step-progress.js';
-import { type Command, option } from '../command.js';
+import { type Command, option, refuseSurplus } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { givenFlags, runUtility } from '../utility.js';
 
@@ -12,6 +12,7 @@ export const defrag: Command = {
     option('data-dir', 'string', '', 'Defragment this data directory of a stopped member'),
   ],
   async run(call) {
+    refuseSurplus(call, 0, 'Name the members with --endpoints or --cluster.');
     if (call.text('data-dir') !== '') {
       call.terminal.note('Use `quoinutl defrag` instead.\n');
       return runUtility(call, ['defrag', ...givenFlags(call, ['data-dir'])]);

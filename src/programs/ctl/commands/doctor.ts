@@ -1,6 +1,6 @@
 import { diagnose } from '../../../admin/doctor/index.js';
 import { CommandError } from '../../tool/command-error.js';
-import { type Command, option } from '../command.js';
+import { type Command, option, refuseSurplus } from '../command.js';
 import { gather } from '../doctor/gather.js';
 import { openProbe } from '../doctor/open-probe.js';
 import { gapsOf, reportView } from '../doctor/report.js';
@@ -16,6 +16,7 @@ export const doctor: Command = {
     option('hashes', 'bool', true, "Compare hashes of the members' data; each member reads all its keys"),
   ],
   async run(call) {
+    refuseSurplus(call, 0);
     const hashes = call.is('hashes');
     const endpoints = await call.endpoints(false);
     const facts = await gather(await openProbe(call), { endpoints, hashes, disks: true });

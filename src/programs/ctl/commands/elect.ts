@@ -2,8 +2,8 @@ import type { Client } from '../../../clients/client/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { isEtcdError } from '../failures.js';
+import { holdUntil } from '../lock/holder.js';
 import { showKey } from '../show-key.js';
-import { untilEnd } from './lock.js';
 
 const TTL_SECONDS = 60;
 
@@ -50,7 +50,7 @@ async function campaign(call: Call, client: Client, name: string, proposal: stri
     });
   try {
     await showKey(call, client, leadership.key);
-    await untilEnd(leadership.signal, stop, 'elect: session expired');
+    await holdUntil(leadership, stop, 'elect: session expired');
   } finally {
     // A leadership that cannot be given up expires with its lease.
     await leadership.resign().catch(() => {});

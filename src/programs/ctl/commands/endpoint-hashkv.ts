@@ -2,7 +2,7 @@ import { HashKVResponse } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { goQuoted } from '../../tool/go-text.js';
 import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.js';
-import { type Command, option } from '../command.js';
+import { type Command, option, refuseSurplus } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { field, headerFields } from '../print/fields.js';
 
@@ -14,6 +14,7 @@ export const endpointHashKv: Command = {
     option('rev', 'int', 0, 'Highest revision to hash; 0 means the latest'),
   ],
   async run(call) {
+    refuseSurplus(call, 0, 'Name the members with --endpoints or --cluster.');
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();
     const responses: { readonly endpoint: string; readonly hash: HashKVResponse }[] = [];

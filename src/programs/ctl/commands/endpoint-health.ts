@@ -4,7 +4,7 @@ import { AlarmType } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { goQuoted } from '../../tool/go-text.js';
 import { arrayJson, jsonText, objectJson } from '../../tool/json.js';
-import { type Call, type Command, option } from '../command.js';
+import { type Call, type Command, option, refuseSurplus } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { field } from '../print/fields.js';
 
@@ -20,6 +20,7 @@ export const endpointHealth: Command = {
   example: 'endpoint health --cluster',
   flags: [option('cluster', 'bool', false, 'Use all endpoints from the member list')],
   async run(call) {
+    refuseSurplus(call, 0, 'Name the members with --endpoints or --cluster.');
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();
     const responses = await Promise.all(endpoints.map((endpoint) => healthOf(call, client, endpoint)));

@@ -4,7 +4,7 @@ import { goQuoted } from '../../tool/go-text.js';
 import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.js';
 import type { Output } from '../../tool/output.js';
 import { humanBytes } from '../../tool/size.js';
-import { type Command, option } from '../command.js';
+import { type Command, option, refuseSurplus } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { field, headerFields } from '../print/fields.js';
 
@@ -31,6 +31,7 @@ export const endpointStatus: Command = {
   example: 'endpoint status --cluster --write-out=table',
   flags: [option('cluster', 'bool', false, 'Use all endpoints from the member list')],
   async run(call) {
+    refuseSurplus(call, 0, 'Name the members with --endpoints or --cluster.');
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();
     const responses: EndpointResult[] = [];

@@ -8,7 +8,7 @@ import {
   SortTarget,
 } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Command, option } from '../command.js';
+import { badArguments, type Command, option, refuseSurplus } from '../command.js';
 import { checkOneRange, keyRange } from '../key-range.js';
 import { rangeView } from '../print/kv-views.js';
 
@@ -91,6 +91,7 @@ export function rangeRequest(given: Arguments): RangeRequest {
   if (given.args.length === 0) {
     throw badArguments('get command needs one argument as key and an optional argument as range_end');
   }
+  refuseSurplus(given, 2);
   checkOneRange(given);
   if (given.is('keys-only') && given.is('count-only')) {
     throw badArguments('`--keys-only` and `--count-only` cannot be set at the same time, choose one');

@@ -10,6 +10,7 @@ import {
 import {
   compareEntries,
   entryOf,
+  fitsWithGuard,
   type KeyEntry,
   putEntries,
   type WriteClient,
@@ -25,6 +26,8 @@ import { shownBytes, shownChange } from '../print/shown-bytes.js';
 /** Without `--dry-run`, the preview lists only this many keys. */
 const PREVIEW_KEYS = 50;
 const PREVIEW_VALUE_BYTES = 40;
+/** No usable cluster has a request limit this low. */
+const ALWAYS_FITTING_BYTES = 512;
 
 interface Planned extends KeyEntry {
   readonly kind: 'create' | 'change' | 'skip';
@@ -97,8 +100,11 @@ async function fileOf(call: Call): Promise<KeyFile> {
 }
 
 function batchesFor<T extends KeyEntry>(call: Call, entries: readonly T[]): T[][] {
-  return batchesOf(entries, call.number('max-txn-ops'), ({ key, value }) => 2 * key.length + value.length);
+  return batchesOf(entries, call.number('max-txn-ops'), bytesOf);
 }
+
+/** The key is sent twice, because each write has a comparison. */
+const bytesOf = ({ key, value }: KeyEntry): number => 2 * key.length + value.length;
 
 async function plan(call: Call, rpc: WriteClient, file: KeyFile): Promise<Planned[]> {
   const progress = call.terminal.openProgress();
@@ -149,6 +155,17 @@ function preview(call: Call, file: KeyFile, planned: readonly Planned[], transac
   if (transactions > 1) call.say(`This needs ${transactions} transactions, so clients can see it half done.`);
 }
 
+/** Only the cluster knows its request limit, so the largest entry is tried before the first is written. */
+async function refuseTooLarge(rpc: WriteClient, entries: readonly Planned[]): Promise<void> {
+  const largest = entries.reduce((one, other) => (bytesOf(other) > bytesOf(one) ? other : one));
+  // The longest form of a lease stands in for that of any entry of nearly the same size.
+  if (bytesOf(largest) <= ALWAYS_FITTING_BYTES || (await fitsWithGuard(rpc, { ...largest, lease: -1n })))
+    return;
+  throw new CommandError(
+    `the key ${shownBytes(largest.key)} is too large for the cluster, together with the check that it has not changed. Nothing was changed. Raise the members' --max-request-bytes, or take the key out of the file and write it with "put".`,
+  );
+}
+
 /** An interruption waits for the transaction in flight, so that the report is exact. */
 async function write(call: Call, rpc: WriteClient, batches: readonly Planned[][]): Promise<void> {
   const [progress, stop] = [call.terminal.openProgress(), call.terminal.stopSignal()];
@@ -168,6 +185,7 @@ async function write(call: Call, rpc: WriteClient, batches: readonly Planned[][]
     transactions++;
   };
   try {
+    await refuseTooLarge(rpc, batches.flat());
     for (const batch of batches) await sendInParts(batch, ({ key }) => decodeLossless(key), put);
   } catch (error) {
     if (!isEtcdError(error)) throw error;

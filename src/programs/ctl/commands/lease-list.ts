@@ -1,5 +1,5 @@
 import { arrayJson, objectJson } from '../../tool/json.js';
-import type { Command } from '../command.js';
+import { type Command, refuseSurplus } from '../command.js';
 import { orFail } from '../failures.js';
 import { leaseHex } from '../numbers.js';
 import { field, headerFields } from '../print/fields.js';
@@ -9,6 +9,7 @@ export const leaseList: Command = {
   operands: '',
   example: 'lease list',
   async run(call) {
+    refuseSurplus(call, 0);
     const client = await call.connect();
     const { header, leases } = await orFail(client.rpc.lease.leases({}, { requireLeader: false }), 2);
     call.print({

@@ -1,13 +1,21 @@
 import type { Client, Lock } from '../../../clients/client/index.js';
 import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Call, type Command, option } from '../command.js';
+import { badArguments, type Command, option } from '../command.js';
 import { isEtcdError } from '../failures.js';
+import { holdUntil, runHolding } from '../lock/holder.js';
 import { showKey } from '../show-key.js';
 
 export const lock: Command = {
   operands: '<name> [-- program arguments...]',
   example: 'lock nightly -- ./backup.sh',
-  flags: [option('ttl', 'int', 10, 'Seconds until the lock is released if this process dies')],
+  flags: [
+    option(
+      'ttl',
+      'int',
+      10,
+      'Seconds until the lock is lost if it cannot be renewed; the program is stopped before that',
+    ),
+  ],
   async run(call) {
     const [name, ...program] = call.args;
     if (name === undefined) {
@@ -17,10 +25,10 @@ export const lock: Command = {
     const stop = call.terminal.stopSignal();
     const held = await take(client, name, call.number('ttl'), stop);
     try {
-      if (program.length > 0) await runHolding(call, held, program);
+      if (program.length > 0) await runHolding(call.terminal, held, program);
       else {
         await showKey(call, client, held.key);
-        await untilEnd(held.signal, stop);
+        await holdUntil(held, stop);
       }
     } finally {
       // A lock that cannot be released expires with its lease.
@@ -36,24 +44,4 @@ async function take(client: Client, name: string, ttl: number, signal: AbortSign
     if (signal.aborted && isEtcdError(error)) throw new CommandError('context canceled');
     throw error;
   }
-}
-
-/** The program's exit code is the command's. */
-async function runHolding(call: Call, held: Lock, program: readonly string[]): Promise<void> {
-  const end = await call.terminal.run(program, {
-    ETCD_LOCK_KEY: held.key,
-    ETCD_LOCK_REV: String(held.fence),
-  });
-  if (end.problem !== '') throw new CommandError(end.problem, end.code);
-}
-
-/** Resolves when the command is stopped. Losing the lock or the leadership is an error. */
-export function untilEnd(lost: AbortSignal, stop: AbortSignal, message = 'session expired'): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const onLoss = (): void => reject(new CommandError(message));
-    if (stop.aborted) resolve();
-    else if (lost.aborted) onLoss();
-    stop.addEventListener('abort', () => resolve(), { once: true });
-    lost.addEventListener('abort', onLoss, { once: true });
-  });
 }

@@ -1,7 +1,7 @@
 import { connectRpc } from '../../../host/node/client/rpc-client.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { checkUsable, listedEndpoints, tlsOf, userOf } from '../connection.js';
-import { Mirror } from '../mirror.js';
+import { Mirror, type MirrorOptions } from '../mirror.js';
 
 /** A ping waits behind the request that is being sent, and the largest takes this long at 400 kbit/s. */
 const PING_TIMEOUT_MS = 30_000;
@@ -14,6 +14,18 @@ export const makeMirror: Command = {
     option('dest-prefix', 'string', '', 'Prefix that replaces --prefix at the destination'),
     option('no-dest-prefix', 'bool', false, 'Remove --prefix from the keys at the destination'),
     option('rev', 'int', 0, 'Skip the initial copy, and mirror the changes from this revision on'),
+    option(
+      'keep',
+      'bool',
+      false,
+      'Start although the destination has keys that the source lacks, and leave them',
+    ),
+    option(
+      'prune',
+      'bool',
+      false,
+      'Before the initial copy, delete the keys below the destination prefix that the source lacks',
+    ),
     option(
       'max-txn-ops',
       'uint',
@@ -54,6 +66,7 @@ export const makeMirror: Command = {
       call.terminal.note(
         'Warning: --dest-prefix is empty, so the keys keep their prefix. --no-dest-prefix removes it.',
       );
+    const extraKeys = extraKeysOf(call);
     const source = await call.connect();
     const target = await connectTo(call, destination);
     try {
@@ -61,6 +74,7 @@ export const makeMirror: Command = {
         prefix: call.text('prefix'),
         targetPrefix: targetPrefix(call),
         operationsMax: call.isGiven('max-txn-ops') ? Math.max(1, call.number('max-txn-ops')) : undefined,
+        extraKeys,
         note: (line) => call.terminal.note(line),
         report: (keys) => call.say(String(keys)),
       });
@@ -74,6 +88,21 @@ export const makeMirror: Command = {
 function targetPrefix(call: Call): string {
   if (call.is('no-dest-prefix')) return '';
   return call.text('dest-prefix') || call.text('prefix');
+}
+
+function extraKeysOf(call: Call): MirrorOptions['extraKeys'] {
+  const isResumed = call.number('rev') > 0;
+  if (!call.is('prune')) return call.is('keep') || isResumed ? 'keep' : 'refuse';
+  if (call.is('keep'))
+    throw badArguments('`--keep` and `--prune` cannot be set at the same time, choose one');
+  if (isResumed)
+    throw badArguments('--prune belongs to the initial copy, which --rev skips: leave out one of them');
+  if (targetPrefix(call) === '') {
+    throw badArguments(
+      '--prune would apply to every key of the destination. Limit it with --prefix or --dest-prefix, or delete the keys yourself.',
+    );
+  }
+  return 'prune';
 }
 
 async function connectTo(call: Call, destination: string) {

@@ -1,3 +1,4 @@
+import { hasCredentials } from '../../../base/stdx/index.js';
 import { MemberAddResponse } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Command, option } from '../command.js';
@@ -14,7 +15,7 @@ export const memberAdd: Command = {
     const [name] = call.args;
     if (name === undefined) throw badArguments('member name not provided');
     if (call.args.length > 1) {
-      const isUrl = call.args[1]!.startsWith('http');
+      const isUrl = call.args[1]!.startsWith('http') && !hasCredentials(call.args[1]!);
       throw badArguments(`too many arguments${isUrl ? `, did you mean --peer-urls=${call.args[1]}` : ''}`);
     }
     const peerUrls = checkedUrls(call.list('peer-urls'));
@@ -40,6 +41,8 @@ export const memberAdd: Command = {
 /** Refuses what cannot be a URL before the cluster is asked. */
 export function checkedUrls(urls: readonly string[]): readonly string[] {
   if (urls.length === 0) throw badArguments('member peer urls not provided');
+  if (urls.some(hasCredentials))
+    throw badArguments('a peer URL must not contain a user name or a password: remove the part up to "@"');
   for (const url of urls) {
     if (!/^(?:https?|unixs?):\/\//.test(url)) {
       throw new CommandError(`URL scheme must be http, https, unix, or unixs: ${url}`);

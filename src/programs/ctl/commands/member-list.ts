@@ -1,6 +1,6 @@
 import { type Member, MemberListResponse } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
-import { type Command, option } from '../command.js';
+import { type Command, option, refuseSurplus } from '../command.js';
 import { memberFields, membersView } from '../print/member-views.js';
 
 const HEADERS = ['ID', 'STATUS', 'NAME', 'PEER ADDRS', 'CLIENT ADDRS', 'IS LEARNER'];
@@ -10,6 +10,7 @@ export const memberList: Command = {
   example: 'member list --write-out=table',
   flags: [option('consistency', 'string', 'l', 'Linearizable (l) or serializable (s), which may be stale')],
   async run(call) {
+    refuseSurplus(call, 0);
     const consistency = call.text('consistency');
     if (consistency !== 'l' && consistency !== 's') {
       throw new CommandError(`unknown consistency flag ${JSON.stringify(consistency)}`, 4);

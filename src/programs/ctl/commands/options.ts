@@ -1,10 +1,11 @@
-import type { Command } from '../command.js';
+import { type Command, refuseSurplus } from '../command.js';
 import { globalHelp } from '../help.js';
 
 export const options: Command = {
   operands: '',
   example: 'options',
   async run(call) {
+    refuseSurplus(call, 0);
     call.say(globalHelp());
   },
 };

@@ -1,7 +1,7 @@
 import type { Arguments } from '../../../base/flags/arguments.js';
 import type { PutRequest } from '../../../rpc/wire/index.js';
 import { rawBytes } from '../../tool/raw-text.js';
-import { badArguments, type Command, option } from '../command.js';
+import { badArguments, type Command, option, refuseSurplus } from '../command.js';
 import { parseLeaseId } from '../numbers.js';
 import { putView } from '../print/kv-views.js';
 
@@ -36,6 +36,7 @@ export async function putRequest(
   if (ignoreValue && given.args.length > 1) {
     throw badArguments("put command needs only 1 argument when 'ignore-value' is set");
   }
+  refuseSurplus(given, 2, 'Quote a key or a value that contains a space.');
   let value: Uint8Array = rawBytes(text ?? '');
   if (text === undefined && !ignoreValue) {
     value = await readInput();

@@ -1,5 +1,5 @@
 import { AuthRoleGrantPermissionResponse, PermissionType } from '../../../rpc/wire/index.js';
-import { badArguments, type Command } from '../command.js';
+import { badArguments, type Command, refuseSurplus } from '../command.js';
 import { permissionRange, RANGE_FLAGS, withoutIgnoredEnd } from '../permission-range.js';
 import { doneView } from '../print/done-view.js';
 
@@ -16,11 +16,12 @@ export const roleGrantPermission: Command = {
     }
     const permType = (PermissionType as Readonly<Record<string, number>>)[type.toUpperCase()];
     if (permType === undefined) throw badArguments(`invalid permission type: ${type}`);
-    const given = permissionRange(call, range);
-    const single = withoutIgnoredEnd(given, range);
-    if (single !== undefined)
-      call.terminal.note('Warning: the key is empty, so the end of the range is ignored.');
-    const perm = { permType, ...(single ?? given) };
+    refuseSurplus(call, 4);
+    const perm = { permType, ...permissionRange(call, range) };
+    if (withoutIgnoredEnd(perm, range) !== undefined)
+      throw badArguments(
+        "the key is empty, but the range has an end. Name the first key, or grant all keys with --prefix ''.",
+      );
     const client = await call.connect();
     const response = await client.rpc.auth.roleGrantPermission({ name, perm });
     call.print(doneView(AuthRoleGrantPermissionResponse, response, `Role ${name} updated`));

@@ -1,6 +1,6 @@
 import { hasReason } from '../../../clients/client/index.js';
 import { AuthRoleRevokePermissionResponse } from '../../../rpc/wire/index.js';
-import { badArguments, type Command } from '../command.js';
+import { badArguments, type Command, refuseSurplus } from '../command.js';
 import { permissionRange, RANGE_FLAGS, withoutIgnoredEnd } from '../permission-range.js';
 import { doneView } from '../print/done-view.js';
 import { isOpen } from '../print/role-view.js';
@@ -16,6 +16,7 @@ export const roleRevokePermission: Command = {
         'role revoke-permission command requires role name and key [endkey] as its argument',
       );
     }
+    refuseSurplus(call, 3);
     let range = permissionRange(call, words);
     const client = await call.connect();
     const revoke = () => client.rpc.auth.roleRevokePermission({ role, ...range });

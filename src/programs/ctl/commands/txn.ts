@@ -12,6 +12,10 @@ import { GET_FLAGS, rangeRequest } from './get.js';
 import { PUT_FLAGS, putRequest } from './put.js';
 
 const INVALID_INPUT = 3;
+/** A caller may keep standard input open until it has the result, so surplus input is awaited only briefly. */
+const SURPLUS_WAIT_MS = 250;
+const FORMAT =
+  'The input has three sections: the conditions, the requests for success and the requests for failure. End each with exactly one empty line.';
 
 export const txn: Command = {
   operands: '',
@@ -28,13 +32,12 @@ END`,
   async run(call) {
     if (call.args.length > 0) throw badArguments('txn command does not accept argument');
     const client = await call.connect();
-    const compare = await block(call, 'compares:', parseCompare);
-    const success = await block(call, 'success requests (get, put, del):', (line) =>
-      parseRequest(call, line),
-    );
-    const failure = await block(call, 'failure requests (get, put, del):', (line) =>
-      parseRequest(call, line),
-    );
+    const request = (line: string) => parseRequest(call, line);
+    const compare = await section(call, 'compares:', parseCompare);
+    const success = await section(call, 'success requests (get, put, del):', request);
+    const failure = await section(call, 'failure requests (get, put, del):', request, true);
+    if (await call.terminal.lines.hasMoreText(SURPLUS_WAIT_MS))
+      throw invalid(`the input goes on after the third section, so nothing was done. ${FORMAT}`);
     // As in etcd, a transaction of serializable reads is answered by the member alone.
     const requireLeader = [...success, ...failure].some(
       ({ requestRange }) => requestRange?.serializable !== true,
@@ -43,16 +46,23 @@ END`,
   },
 };
 
-/** Lines up to an empty one. */
-async function block<T>(call: Call, prompt: string, parse: (line: string) => T | Promise<T>): Promise<T[]> {
+/** Reads lines up to an empty one. Input that ends sooner may have been cut off, so only the last section may end with it. */
+async function section<T>(
+  call: Call,
+  prompt: string,
+  parse: (line: string) => T | Promise<T>,
+  isLast = false,
+): Promise<T[]> {
   if (call.is('interactive')) call.say(prompt);
   const parsed: T[] = [];
   for (;;) {
-    const line = await call.terminal.readLine();
-    if (line === undefined) throw new CommandError('EOF', INVALID_INPUT);
-    const text = trimSpace(line);
-    if (text === '') return parsed;
-    parsed.push(await parse(text));
+    const { text, isComplete } = await call.terminal.lines.next();
+    // Some editors begin a file with a byte order mark.
+    const line = trimSpace(text.replace(/^\ufeff/, ''));
+    if (!isComplete && !(isLast && line === '' && parsed.length > 0))
+      throw invalid(`EOF before the last empty line, so nothing was done. ${FORMAT}`);
+    if (line === '') return parsed;
+    parsed.push(await parse(line));
   }
 }
 
@@ -67,7 +77,7 @@ async function parseRequest(call: Call, line: string): Promise<Draft<RequestOp>>
     case 'put':
       return { requestPut: await putRequest(given(PUT_FLAGS), async () => new Uint8Array()) };
     case 'del':
-      return { requestDeleteRange: deleteRequest(given(DEL_FLAGS), call.terminal) };
+      return { requestDeleteRange: deleteRequest(given(DEL_FLAGS), call) };
     default:
       throw invalid(`invalid txn request: ${line}`);
   }

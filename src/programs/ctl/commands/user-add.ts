@@ -1,5 +1,5 @@
 import { AuthUserAddResponse } from '../../../rpc/wire/index.js';
-import { badArguments, type Command, option } from '../command.js';
+import { badArguments, type Call, type Command, option } from '../command.js';
 import { newPassword } from '../new-password.js';
 import { doneView } from '../print/done-view.js';
 
@@ -16,19 +16,25 @@ export const userAdd: Command = {
     if (given === undefined || call.args.length > 1) {
       throw badArguments('user add command requires user name as its argument');
     }
-    let name = given;
-    let password = call.text('new-user-password');
-    const colon = given.indexOf(':');
-    if (password === '' && colon >= 0) {
-      name = given.slice(0, colon);
-      password = given.slice(colon + 1);
-      if (name === '') throw badArguments('empty user name is not allowed');
-    } else if (password === '' && !call.is('no-password')) {
-      password = await newPassword(call, name);
-    }
-    const client = await call.connect();
     const noPassword = call.is('no-password');
+    const { name, password } = await credentialsOf(call, given);
+    const client = await call.connect();
     const response = await client.rpc.auth.userAdd({ name, password, options: { noPassword } });
     call.print(doneView(AuthUserAddResponse, response, `User ${name} created`));
   },
 };
+
+/** A colon ends the name only if no flag says what the password is. */
+async function credentialsOf(call: Call, given: string): Promise<{ name: string; password: string }> {
+  const flagged = call.text('new-user-password');
+  if (flagged !== '' && call.is('no-password'))
+    throw badArguments('--new-user-password and --no-password cannot be set at the same time, choose one');
+  if (flagged !== '' || call.is('no-password')) return { name: given, password: flagged };
+  const colon = given.indexOf(':');
+  if (colon < 0) return { name: given, password: await newPassword(call, given) };
+  const [name, password] = [given.slice(0, colon), given.slice(colon + 1)];
+  if (name === '') throw badArguments('empty user name is not allowed');
+  if (password === '')
+    throw badArguments('empty password: write it after the colon, or leave out the colon to be asked for it');
+  return { name, password };
+}

@@ -1,10 +1,11 @@
 import { API_VERSION, QUOIN_VERSION } from '../../../rpc/wire/index.js';
-import type { Command } from '../command.js';
+import { type Command, refuseSurplus } from '../command.js';
 
 export const version: Command = {
   operands: '',
   example: 'version',
   async run(call) {
+    refuseSurplus(call, 0);
     // Programs choose which etcdctl features to use by its version.
     const version = call.program === 'etcdctl' ? API_VERSION : QUOIN_VERSION;
     call.say(`${call.program} version: ${version}\nAPI version: ${API_VERSION.replace(/\.\d+$/, '')}`);

@@ -4,7 +4,7 @@ import type { RpcClient } from '../../../host/node/client/rpc-client.js';
 import type { Event, WatchResponse } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { goQuoted } from '../../tool/go-text.js';
-import { type Call, type Command, option } from '../command.js';
+import { type Call, type Command, option, refuseSurplus } from '../command.js';
 import { nameOf, watchView } from '../print/watch-view.js';
 import { WatchSession } from '../watch-session.js';
 import { type Watched, type WatchVariables, watchedBy, watchVariables } from '../watch-words.js';
@@ -86,6 +86,7 @@ async function runFor(
 
 /** Each line starts another watch. The command exits when the first watch ends. */
 async function takeLines(call: Call, variables: WatchVariables): Promise<void> {
+  refuseSurplus(call, 0, 'With --interactive, type them after "watch" on standard input.');
   const client = await call.connect();
   const note = (line: string): void => call.terminal.note(line);
   const sessions: WatchSession[] = [];
@@ -105,7 +106,8 @@ async function takeLines(call: Call, variables: WatchVariables): Promise<void> {
           throw new CommandError('error reading watch request line: EOF', INVALID_INPUT);
         }
         const words = splitWords(line);
-        if (words[0] === 'progress') for (const session of sessions) session.requestProgress();
+        if (words[0] === 'progress' && words.length === 1)
+          for (const session of sessions) session.requestProgress();
         else if (isWatch(call, line, words, variables)) begin(words.slice(1))?.catch(reject);
       }
     };

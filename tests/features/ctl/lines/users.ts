@@ -37,6 +37,7 @@ export const USERS: Script = {
       ['user passwd u1', 'a\nb\n'],
       ['user passwd u1 --interactive=false', 'p\n'],
       ['user passwd nobody', 'a\na\n'],
+      ['user passwd nobody --interactive=false', '\n'],
     ],
     role: [
       'role add',
@@ -63,7 +64,8 @@ export const USERS: Script = {
       'role grant-permission r1 read zed b --from-key',
       "role grant-permission r1 read '' --prefix",
       "role grant-permission r1 read ''",
-      'role grant-permission r1 read a b c',
+      'role grant-permission r1 read a b',
+      'role grant-permission nothing read a b c',
       'role grant-permission r2 read x -w json',
       'role grant-permission r2 read y -w fields',
       'role grant-permission nothing read x',

@@ -65,7 +65,6 @@ export const WAITING: Script = {
         until: 'two',
         shownBy: 'get 2',
       },
-      'get 1 3',
     ],
     check: [
       'check',
