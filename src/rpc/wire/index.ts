@@ -214,7 +214,7 @@ export {
   StatusRequest,
   StatusResponse,
 } from './rpc-maintenance.js';
-export { RPC_METHODS, type RpcMethod, WRITE_PATHS } from './rpc-methods.js';
+export { CONSISTENCY_METADATA, RPC_METHODS, type RpcMethod, WRITE_PATHS } from './rpc-methods.js';
 export { RequestStep, SlowRequest } from './rpc-slow-requests.js';
 export {
   FilterType,

@@ -340,3 +340,6 @@ export const WRITE_PATHS: readonly string[] = [
   '/etcdserverpb.Lease/LeaseGrant',
   '/etcdserverpb.Lease/LeaseRevoke',
 ];
+
+/** With the value `serializable`, this metadata asks for a snapshot that needs no majority and may be stale. */
+export const CONSISTENCY_METADATA = 'quoin-consistency';

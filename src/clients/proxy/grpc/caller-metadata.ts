@@ -1,8 +1,17 @@
 /** The caller's metadata that is forwarded to the members: its token, its requirements and its trace. */
 import type { Metadata, ServerCall } from '../../../rpc/transport/index.js';
+import { CONSISTENCY_METADATA } from '../../../rpc/wire/index.js';
 import { METADATA_CHARACTERS_MAX, METADATA_REMEMBERED_MAX } from './limits.js';
 
-const PASSED_ON = ['token', 'authorization', 'hasleader', 'client-api-version', 'traceparent', 'tracestate'];
+const PASSED_ON = [
+  'token',
+  'authorization',
+  'hasleader',
+  'client-api-version',
+  CONSISTENCY_METADATA,
+  'traceparent',
+  'tracestate',
+];
 
 /** Trace headers differ in every call. */
 const NEVER_AGAIN = new Set(['traceparent', 'tracestate']);

@@ -29,6 +29,9 @@ export const SNAPSHOT_WAIT_MS = 2000;
 /** The interval for polling the backend's committed index. A commit takes two syncs. */
 export const SNAPSHOT_VIEW_POLL_MS = 2;
 
+/** The pause before a snapshot repeats a linearizable read that was turned away. */
+export const SNAPSHOT_ASK_AGAIN_MS = 100;
+
 /** The TTL of the lease that a lock or a candidate gets if its caller gives none, as in etcd. */
 export const SESSION_TTL_SECONDS = 60;
 

@@ -1,23 +1,47 @@
 import { open, rm } from 'node:fs/promises';
 import { bytesText, type Progress } from '../../../base/platform/index.js';
+import { Status } from '../../../base/stdx/index.js';
+import type { CallOptions } from '../../../clients/client/index.js';
 import type { RpcClient } from '../../../host/node/client/rpc-client.js';
 import { publishAsync } from '../../../host/node/fs/publish.js';
+import { CONSISTENCY_METADATA } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { fileProblem } from '../../tool/file-problem.js';
-import { badArguments, type Command } from '../command.js';
-import { orFail } from '../failures.js';
+import { badArguments, type Command, option } from '../command.js';
+import { isEtcdError, orFail } from '../failures.js';
 
 const FAILED = 5;
 /** A database consists of whole pages, which are multiples of this size. A SHA-256 follows it. */
 const PAGE_BYTES_MIN = 512;
 const HASH_BYTES = 32;
 
+/** The login fails first, so the member's own advice never arrives. */
+const LOGIN_ADVICE =
+  'A login needs a majority of the members. If the cluster has lost it, stop this member, and save its data with "quoinutl export".';
+
+function lacksMajority(error: unknown): boolean {
+  const cause = error instanceof CommandError ? error.cause : undefined;
+  return isEtcdError(cause) && (cause.code === Status.DEADLINE_EXCEEDED || cause.code === Status.UNAVAILABLE);
+}
+
 export const snapshotSave: Command = {
   operands: '<file>',
   example: 'snapshot save backup.db',
+  flags: [
+    option(
+      'consistency',
+      'string',
+      'l',
+      'Linearizable (l) or serializable (s), which needs no majority and may lack acknowledged writes',
+    ),
+  ],
   async run(call) {
     const [path] = call.args;
     if (path === undefined || call.args.length > 1) throw badArguments('snapshot save expects one argument');
+    const consistency = call.text('consistency');
+    if (consistency !== 'l' && consistency !== 's') {
+      throw new CommandError(`unknown consistency flag ${JSON.stringify(consistency)}`, 4);
+    }
     const endpoints = await call.endpoints(false);
     if (endpoints.length > 1) {
       const message = `snapshot must be requested to one selected node, not multiple [${endpoints.join(' ')}]`;
@@ -26,7 +50,13 @@ export const snapshotSave: Command = {
     const client = await call.connect();
     const timeoutMs = call.isGiven('command-timeout') ? call.number('command-timeout') : 0;
     const progress = call.terminal.openProgress();
-    await save(client, path, timeoutMs, progress).finally(() => progress?.clear());
+    const metadata = consistency === 's' ? { [CONSISTENCY_METADATA]: 'serializable' } : undefined;
+    await save(client, path, { timeoutMs, metadata }, progress)
+      .catch((error: unknown) => {
+        if (call.text('user') !== '' && lacksMajority(error)) call.terminal.note(LOGIN_ADVICE);
+        throw error;
+      })
+      .finally(() => progress?.clear());
     call.say(`Snapshot saved at ${path}`);
   },
 };
@@ -35,10 +65,15 @@ export const snapshotSave: Command = {
  * Uses a temporary name until the file is complete and synced, so that a file at `path` is always a valid
  * snapshot.
  */
-async function save(client: RpcClient, path: string, timeoutMs: number, progress?: Progress): Promise<void> {
+async function save(
+  client: RpcClient,
+  path: string,
+  options: CallOptions,
+  progress?: Progress,
+): Promise<void> {
   const partial = `${path}.part`;
   try {
-    const bytes = await download(client, partial, timeoutMs, progress);
+    const bytes = await download(client, partial, options, progress);
     if (bytes % PAGE_BYTES_MIN !== HASH_BYTES) {
       throw new CommandError(`sha256 checksum not found [bytes: ${bytes}]`, FAILED);
     }
@@ -56,12 +91,12 @@ async function save(client: RpcClient, path: string, timeoutMs: number, progress
 async function download(
   client: RpcClient,
   path: string,
-  timeoutMs: number,
+  options: CallOptions,
   progress?: Progress,
 ): Promise<number> {
   const file = await open(path, 'w', 0o600);
   try {
-    const stream = client.rpc.snapshot({ timeoutMs });
+    const stream = client.rpc.snapshot(options);
     let length = 0;
     progress?.show('waiting for the snapshot');
     for (;;) {

@@ -5,13 +5,18 @@ import { FakeCall } from '../../../../../tests/support/fixtures/api/service-fixt
 import type { Timer } from '../../../../base/platform/index.js';
 import { concatBytes, encodeUtf8 } from '../../../../base/stdx/index.js';
 import type { MethodHandler } from '../../../../rpc/transport/index.js';
-import { SnapshotResponse } from '../../../../rpc/wire/index.js';
+import { Reason, SnapshotResponse } from '../../../../rpc/wire/index.js';
 import { BoltFile, bytesSource } from '../../../../store/bolt/index.js';
 import type { BackendSnapshot } from '../../../../store/mvcc/index.js';
 import { MemoryBackend } from '../../../../store/storage/index.js';
-import { MemberCounters } from '../../../server/index.js';
+import { MemberCounters, type ReadContinuation } from '../../../server/index.js';
 import type { ApiContext } from '../context.js';
-import { SNAPSHOT_BLOB_BYTES, SNAPSHOT_STALL_MS, SNAPSHOT_STREAMS_MAX } from '../limits.js';
+import {
+  SNAPSHOT_ASK_AGAIN_MS,
+  SNAPSHOT_BLOB_BYTES,
+  SNAPSHOT_STALL_MS,
+  SNAPSHOT_STREAMS_MAX,
+} from '../limits.js';
 import { snapshotService } from './snapshot.js';
 import { type Digest, SnapshotStream } from './snapshot-stream.js';
 
@@ -138,10 +143,19 @@ async function service(isRoot: boolean) {
   await commit(4);
   const maintenance = { commitBackend: mock.fn() };
   const more = { requestTimeoutMs: 7000, snapshots: { durableIndex: 4 }, fail: mock.fn() };
+  const readBarrier = mock.fn((read: ReadContinuation) => read(undefined));
   const context = {
     log: { log: () => {} },
     traffic: { responses: { bytesMax: Number.POSITIVE_INFINITY } },
-    member: { clock, maintenance, counters: new MemberCounters(), hasLeader: true, isLearner: true, ...more },
+    member: {
+      clock,
+      maintenance,
+      counters: new MemberCounters(),
+      hasLeader: true,
+      isLearner: true,
+      readBarrier,
+      ...more,
+    },
     machine: {
       appliedIndex: 5,
       store: { snapshot: () => backend.snapshot() },
@@ -166,7 +180,7 @@ async function service(isRoot: boolean) {
     }
     clock.run();
   };
-  return { begin, pass, commit, maintenance, clock, ...more };
+  return { begin, pass, commit, maintenance, clock, readBarrier, ...more };
 }
 
 test('the file holds what was applied before the call', async () => {
@@ -179,6 +193,21 @@ test('the file holds what was applied before the call', async () => {
   pass();
   assert.equal(call.status, '0');
   assert.ok(call.messages.length >= 2);
+});
+
+test('a read that is turned away is repeated, and the call fails for good at the request timeout', async () => {
+  const { begin, clock, readBarrier, maintenance } = await service(true);
+  const fire = (ms: number): void => {
+    for (const [timer, delay] of [...clock.timers]) if (delay === ms && clock.timers.delete(timer)) timer();
+  };
+  readBarrier.mock.mockImplementation((read) => read(Reason.TIMEOUT));
+  const call = begin();
+  fire(SNAPSHOT_ASK_AGAIN_MS);
+  assert.deepEqual([call.status, readBarrier.mock.callCount()], [undefined, 2]);
+  fire(7000);
+  fire(SNAPSHOT_ASK_AGAIN_MS);
+  assert.match(`${call.status}`, /^9 .*--consistency=s.*quoinutl export/);
+  assert.deepEqual([clock.timers.size, maintenance.commitBackend.mock.callCount()], [0, 0]);
 });
 
 test('a slow commit is waited for, but one that the disk has lost is damage', async () => {

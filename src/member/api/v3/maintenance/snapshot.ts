@@ -3,12 +3,17 @@
 import { bytesText, durationText } from '../../../../base/platform/index.js';
 import { DamageError, Status } from '../../../../base/stdx/index.js';
 import type { MethodHandler, StreamCall } from '../../../../rpc/transport/index.js';
-import { SnapshotRequest } from '../../../../rpc/wire/index.js';
+import { CONSISTENCY_METADATA, Reason, SnapshotRequest } from '../../../../rpc/wire/index.js';
 import type { Backend } from '../../../../store/mvcc/index.js';
 import { readStatePoint } from '../../../../store/state-machine/index.js';
 import { identify, refusalOf } from '../auth/credentials.js';
-import { type ApiContext, admit, refuse, refuseMalformedMessage } from '../context.js';
-import { RESPONSE_BYTES_PER_SNAPSHOT, SNAPSHOT_STREAMS_MAX, SNAPSHOT_VIEW_POLL_MS } from '../limits.js';
+import { type ApiContext, refuse, refuseMalformedMessage } from '../context.js';
+import {
+  RESPONSE_BYTES_PER_SNAPSHOT,
+  SNAPSHOT_ASK_AGAIN_MS,
+  SNAPSHOT_STREAMS_MAX,
+  SNAPSHOT_VIEW_POLL_MS,
+} from '../limits.js';
 import { type Digest, SnapshotStream } from './snapshot-stream.js';
 import { SnapshotTurns } from './snapshot-turns.js';
 
@@ -17,8 +22,15 @@ export interface SnapshotServiceParts {
   readonly newSha256: (fileBytes: number) => Digest;
 }
 
+/** Clients retry UNAVAILABLE, and set no time limit for a snapshot, so a backup job would hang instead of failing. */
+const UNCONFIRMED = {
+  code: Status.FAILED_PRECONDITION,
+  message:
+    'etcdserver: this member cannot confirm that it has all acknowledged writes; use another member. If the cluster has lost its majority, save what this member has with "quoinctl snapshot save --consistency=s", or, with passwords, stop it and run "quoinutl export"',
+};
+
 const CATCHING_UP = {
-  code: Status.UNAVAILABLE,
+  code: Status.FAILED_PRECONDITION,
   message:
     'etcdserver: this member is still catching up after a snapshot; use another member, or stop this one and run quoinutl export',
 };
@@ -28,10 +40,28 @@ const sizeFields = (bytes: number): Readonly<Record<string, unknown>> => ({
   size: bytesText(bytes),
 });
 
+/** Continues once this member has applied every write that was acknowledged before now. Fails the call at the request timeout. */
+function whenCurrent({ member }: ApiContext, call: StreamCall, next: () => void): void {
+  const deadline = member.clock.setTimer(member.requestTimeoutMs, () => {
+    if (!call.finished) refuse(call, UNCONFIRMED);
+  });
+  const ask = (): void =>
+    member.readBarrier((refusal) => {
+      // A member with a stalled disk turns reads away early, and may recover in time.
+      if (refusal === Reason.TIMEOUT && !call.finished)
+        return void member.clock.setTimer(SNAPSHOT_ASK_AGAIN_MS, ask);
+      deadline.cancel();
+      if (call.finished) return;
+      if (refusal === undefined) next();
+      else refuse(call, refusal);
+    });
+  ask();
+}
+
 export function snapshotService(context: ApiContext, parts: SnapshotServiceParts): [string, MethodHandler][] {
   const { clock, counters } = context.member;
   const turns = new SnapshotTurns(clock, () => snapshotStreamsFor(context.traffic.responses.bytesMax));
-  /** All writes acknowledged before the call are in the file: waits until the backend has committed that much. */
+  /** Waits until the backend has committed the entry `index`. */
   const begin = (call: StreamCall, index: number, askedAt = clock.now()): void => {
     if (call.finished) return turns.end();
     if (context.machine.ahead !== undefined) {
@@ -68,6 +98,11 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
       },
     });
   };
+  const send = (call: StreamCall): void =>
+    turns.wait(call, () => {
+      context.member.maintenance.commitBackend();
+      begin(call, context.machine.appliedIndex);
+    });
   const handle = (call: StreamCall): void => {
     call.onMessage = (buf, start, end) => {
       call.onMessage = undefined;
@@ -76,14 +111,13 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
       } catch (error) {
         return refuseMalformedMessage(call, error);
       }
-      if (!admit(context, call, true)) return;
+      // `hasleader` is not heeded: its error would be retried without end, and an election would cause it.
+      if (context.member.hasFailed) return refuse(call, Reason.STOPPED);
       identify(context, call, (caller) => {
         const refusal = refusalOf(context, caller, 'root');
         if (refusal !== undefined) return refuse(call, refusal);
-        turns.wait(call, () => {
-          context.member.maintenance.commitBackend();
-          begin(call, context.machine.appliedIndex);
-        });
+        if (call.metadata(CONSISTENCY_METADATA) === 'serializable') send(call);
+        else whenCurrent(context, call, () => send(call));
       });
     };
   };
