@@ -27,7 +27,8 @@ nameOverride: ""
 fullnameOverride: ""
 clusterDomain: cluster.local
 initialClusterToken: quoin
-# Set "existing" once the cluster runs. Members without data then only join it, and never start an empty one.
+# With "existing", members without data only join the cluster, and never start an empty one. That is the default from the first
+# "helm upgrade" of a running release on, unless it restores or has no persistence. "new" allows an empty cluster again.
 initialClusterState: ""
 logLevel: info
 
@@ -121,6 +122,8 @@ restore:
   toTime: ""
   toRevision: 0
   timeline: ""
+  # How much the revision of a snapshot file is raised, also for `startFromSnapshot`. The default is a billion, and 0 keeps the revision.
+  bumpRevision: null
 
 # The same as `restore`, for a snapshot file on a claim that all members can mount at once.
 startFromSnapshot:

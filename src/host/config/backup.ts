@@ -5,7 +5,7 @@ import type { BackupSettings, Target } from '../../member/backup/index.js';
 import { type Location, LocationError, parseLocation } from '../node/backup/location.js';
 import { ConfigError, SettingError } from './config-error.js';
 import { SERVER_FLAGS } from './flags/server-flags.js';
-import type { Environment, ResolvedFlags } from './resolved-flags.js';
+import { type Environment, emptyVariable, type ResolvedFlags } from './resolved-flags.js';
 import { NANOSECONDS_PER_MS, wantedForm } from './wanted-form.js';
 
 export interface ArchiveConfig {
@@ -20,6 +20,8 @@ export interface RestoreConfig extends ArchiveConfig {
   /** Empty if the archive decides. */
   readonly timelineId: string;
   readonly isStandby: boolean;
+  /** For a snapshot file. Undefined unless the operator has chosen it. */
+  readonly bumpRevision: number | undefined;
 }
 
 export interface BackupConfig {
@@ -28,6 +30,9 @@ export interface BackupConfig {
 }
 
 const INTERVAL_MS_MIN = 10;
+
+/** The highest revision that a store can hold is 2^48 - 1, and the cluster needs revisions left for new writes. */
+export const REVISION_BUMP_MAX = 2 ** 47;
 
 function fail(message: string): never {
   throw new ConfigError(message, 1);
@@ -49,10 +54,26 @@ export function readBackup(flags: ResolvedFlags, environment: Environment): Back
     }
   };
   const backup = archiveOf('backup-url');
+  if (backup?.keyFile === '') refuseLostKey(flags, environment);
   return {
     backup: backup && { ...backup, ...readSettings(flags) },
     restore: readRestore(flags, archiveOf('restore-from')),
   };
+}
+
+/** Whoever names the key's setting wants encryption, and an upload in plain text cannot be taken back. */
+function refuseLostKey(flags: ResolvedFlags, environment: Environment): void {
+  const flag = 'backup-key-file';
+  const start = 'the backup would not be encrypted, because';
+  const ignored = flags.ignored.find((setting) => setting.flag === flag)?.name;
+  if (ignored !== undefined) {
+    fail(
+      `${start} ${ignored} is ignored when a configuration file is used. Set ${flag} in that file, or remove ${ignored} for a backup in plain text`,
+    );
+  }
+  const empty = flags.isSet(flag) ? `--${flag}` : emptyVariable(environment, flag);
+  if (empty !== undefined)
+    fail(`${start} ${empty} is empty. Name the key's file, or remove the setting for a backup in plain text`);
 }
 
 function readSettings(flags: ResolvedFlags): BackupSettings {
@@ -85,7 +106,10 @@ function readRestore(flags: ResolvedFlags, archive: ArchiveConfig | undefined): 
   const [first, second] = given.filter((name) => name !== 'restore-timeline');
   if (second !== undefined) fail(`--${first} and --${second} cannot be set at the same time`);
   const timelineId = flags.value('restore-timeline') as string;
-  return { ...archive, target: readTarget(flags), timelineId, isStandby: first === 'standby' };
+  const bump = flags.value('restore-bump-revision') as number;
+  if (bump > REVISION_BUMP_MAX) fail(`--restore-bump-revision must be at most ${REVISION_BUMP_MAX}`);
+  const bumpRevision = flags.isSet('restore-bump-revision') ? bump : undefined;
+  return { ...archive, target: readTarget(flags), timelineId, isStandby: first === 'standby', bumpRevision };
 }
 
 function readTarget(flags: ResolvedFlags): Target {

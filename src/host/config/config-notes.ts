@@ -7,7 +7,7 @@ import type { ConfigNote, ResolvedFlags } from './resolved-flags.js';
 /** etcd's advice: requests are whole in memory, on every member. */
 const REQUEST_BYTES_RECOMMENDED = 10 * 1024 * 1024;
 
-const DEPRECATED: readonly string[] = ['max-snapshots', 'v2-deprecation'];
+const DEPRECATED: readonly string[] = ['max-snapshots'];
 
 export function notesOf(flags: ResolvedFlags, { detectedHost }: Endpoints): ConfigNote[] {
   const notes: ConfigNote[] = [];

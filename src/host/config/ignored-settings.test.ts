@@ -46,10 +46,28 @@ test('each flag and variable that a configuration file overrules is named, but n
   ]);
   assert.doesNotMatch(JSON.stringify(read(words, environment).notes), /secret/);
   assert.deepEqual(ignored([], { ETCD_CONFIG_FILE: fileWith('name: a\n') }), []);
-  assert.match(
-    read([configFile('backup-url: archive\n'), '--backup-key-file=key']).warnings.at(-1)!,
-    /the backup is not encrypted, because --backup-key-file is ignored/,
-  );
+});
+
+test('a backup whose key is named, but ignored or empty, is refused', () => {
+  const [file, url] = [configFile('backup-url: archive\n'), '--backup-url=archive'];
+  for (const [words, environment, cause] of [
+    [[file, '--backup-key-file=key'], {}, '--backup-key-file is ignored'],
+    [[file], { ETCD_BACKUP_KEY_FILE: 'key' }, 'ETCD_BACKUP_KEY_FILE is ignored'],
+    [[file], { QUOIN_BACKUP_KEY_FILE: '' }, 'QUOIN_BACKUP_KEY_FILE is empty'],
+    [[file, '--backup-key-file='], {}, '--backup-key-file is'],
+    [[url, '--backup-key-file='], {}, '--backup-key-file is empty'],
+    [[url], { ETCD_BACKUP_KEY_FILE: '' }, 'ETCD_BACKUP_KEY_FILE is empty'],
+    [[configFile('backup-url: archive\nbackup-key-file: ""\n')], {}, '--backup-key-file is empty'],
+    [[configFile('backup-url: archive\nbackup-key-file:\n')], {}, '--backup-key-file is empty'],
+  ] as const)
+    assert.throws(
+      () => read(words, environment),
+      new RegExp(`would not be encrypted, because ${cause}`),
+      cause,
+    );
+  read([url]);
+  read(['--backup-key-file=']);
+  read([configFile('backup-url: archive\nbackup-key-file: key\n')], { ETCD_BACKUP_KEY_FILE: 'other' });
 });
 
 test('--root-password-file beside a configuration file is refused, unless something else gives a password', () => {

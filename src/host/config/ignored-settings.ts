@@ -52,24 +52,10 @@ function emptySetting(flags: ResolvedFlags, environment: Environment, name: stri
   return String(flags.value(name)) === '' ? `--${name}` : undefined;
 }
 
-/** Whoever names the key's setting wants encryption. Release 0.3 started in these cases, so they are not errors. */
-function backupNotes(
-  { backup, restore }: Config,
-  flags: ResolvedFlags,
-  environment: Environment,
-): ConfigNote[] {
-  const flag = 'backup-key-file';
-  if (backup === undefined)
-    return restore === undefined ? notesFor(flags, [flag], 'there is no --backup-url') : [];
-  if (backup.keyFile !== '') return [];
-  const ignored = flags.ignored.find((setting) => setting.flag === flag)?.name;
-  const empty = flags.isSet(flag) ? `--${flag}` : emptyVariable(environment, flag);
-  if (ignored === undefined && empty === undefined) return [];
-  const cause =
-    ignored === undefined
-      ? `${empty} is empty`
-      : `${ignored} is ignored; set ${flag} in the configuration file`;
-  return [{ level: 'warn', message: `the backup is not encrypted, because ${cause}`, fields: {} }];
+function backupNotes({ backup, restore }: Config, flags: ResolvedFlags): ConfigNote[] {
+  return (backup ?? restore) === undefined
+    ? notesFor(flags, ['backup-key-file'], 'there is no --backup-url')
+    : [];
 }
 
 interface Side {
@@ -140,7 +126,7 @@ export function ignoredSettingNotes(
     ...PROTECTIONS.flatMap((name) => emptySetting(flags, environment, name) ?? []).map((name) =>
       ignoredNote(name, 'it is empty'),
     ),
-    ...backupNotes(config, flags, environment),
+    ...backupNotes(config, flags),
     ...tlsNotes(config, flags),
     ...loginNotes(config, flags),
   ];

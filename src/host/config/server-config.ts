@@ -62,6 +62,7 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly leaderPriority: number;
   readonly initialElectionTickAdvance: boolean;
   readonly forceNewCluster: boolean;
+  readonly v2Deprecation: string;
   /** Refuses changes of the membership that could cost the quorum. */
   readonly strictReconfigCheck: boolean;
   readonly maxLearners: number;
@@ -237,6 +238,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     electionMs,
     ...readElections(flags),
     forceNewCluster: flags.value('force-new-cluster') as boolean,
+    v2Deprecation: flags.value('v2-deprecation') as string,
     strictReconfigCheck: flags.value('strict-reconfig-check') as boolean,
     maxLearners: number('max-learners'),
     snapshotCount: positiveOr(10_000, 'snapshot-count'),

@@ -9,6 +9,8 @@ export const WAIT_PAUSE_MS_MAX = 500;
 export const WAIT_PAUSE_SHARE = 0.05;
 /** How often it repeats in the log why it is waiting. */
 export const WAIT_LOG_MS = 10_000;
+/** How often it reads its archive again, for which a bucket charges. */
+export const READ_ARCHIVE_AGAIN_MS = 3000;
 
 /** How long a peer may take for a linearizable read, which may include an election. */
 export const ASK_FOR_CURRENT_MS = 4000;

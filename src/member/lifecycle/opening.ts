@@ -17,6 +17,7 @@ import type { PeerClient, Shared } from './ports.js';
 import { SpaceKeeper, type SpaceKeeperParts } from './space/space-keeper.js';
 import type { BootstrapPorts } from './start/bootstrap.js';
 import { AbandonedError, CancellableWait } from './start/cancellable-wait.js';
+import type { Waiting } from './start/first-start.js';
 import { type OwnReport, parseReport, REPORT_HEADER } from './start/member-report.js';
 import { PeerPoller, REACH_PATH, responseAt, withoutForeign } from './start/peer-poller.js';
 import { setAsideText } from './ways-out.js';
@@ -79,16 +80,19 @@ export class Opening {
   }
 
   /** Returns the ports for a start that may have no data. The caller closes `client`. */
-  startPorts(client: PeerClient, archive: Pick<FoundingParts, 'findToken' | 'findBackup'> = {}): StartPorts {
+  startPorts(
+    client: PeerClient,
+    { findToken, findBackup }: Pick<FoundingParts & Waiting, 'findToken' | 'findBackup'> = {},
+  ): StartPorts {
     const { incarnation, intention, files } = this.#shared;
     this.#client = client;
     this.#stopAtClosing();
-    const waiting = { waits: this.#waits, poller: this.#newCursor(), report: this.report };
+    const waiting = { waits: this.#waits, poller: this.#newCursor(), report: this.report, findBackup };
     const ports = { events: this.events, incarnation, waiting };
     if (intention === undefined) return ports;
     const enrolment = new Enrolment(intention, {
       ...this.#shared,
-      ...archive,
+      findToken,
       waiting,
       http: client,
       sendProposal: client.sendProposal,

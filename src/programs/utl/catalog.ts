@@ -5,6 +5,11 @@ const loadHashKv = async () => (await import('./commands/hashkv.js')).hashKv;
 
 export const CATALOG: readonly Listed[] = [
   {
+    path: ['backup', 'bump'],
+    summary: 'Prints the --bump-revision with which a snapshot file continues an archive',
+    load: async () => (await import('./commands/backup-bump.js')).backupBump,
+  },
+  {
     path: ['backup', 'list'],
     summary: 'Lists the times and revisions that an archive can restore',
     load: async () => (await import('./commands/backup-list.js')).backupList,

@@ -84,7 +84,18 @@ async function passThrough(
   const peerUrl = `http://127.0.0.1:${peerPort}`;
   const tool = program === 'etcd' ? etcdutl : quoinutl;
   const cluster = ['--initial-cluster', `m1=${peerUrl}`, '--initial-advertise-peer-urls', peerUrl];
-  await ok(tool, 'snapshot', 'restore', from, '--data-dir', dataDir, '--name', 'm1', ...cluster);
+  await ok(
+    tool,
+    'snapshot',
+    'restore',
+    from,
+    '--data-dir',
+    dataDir,
+    '--name',
+    'm1',
+    ...cluster,
+    '--bump-revision=0',
+  );
   const member = await MemberProcess.launch(program, { dataDir, peerPort, name: 'm1' });
   try {
     await check(member);
@@ -192,6 +203,7 @@ describe('a snapshot passes from etcd to Quoin and back', { skip }, () => {
         'snapshot',
         'restore',
         original,
+        '--bump-revision=0',
         '--data-dir',
         dataDir(i),
         '--name',

@@ -157,9 +157,13 @@ test('another cluster writes nothing to an archive, even with the same ID, and c
   await archived(await archiveAt(folder), await first.put('key'));
   await first.member.stop();
   const objects = filesOf(folder, '');
-  const twin = await backedUp(t, folder, [], { peerPort: first.member.peerPort });
-  const other = await backedUp(t, folder);
+  // A new cluster would not start beside the backup, so these get the archive later.
+  const twin = await backedUp(t, '', [], { peerPort: first.member.peerPort });
+  const other = await backedUp(t, '');
   for (const { member, put } of [twin, other]) {
+    await member.stop();
+    member.addFlags(`--backup-url=${folder}`);
+    await member.start();
     for (let i = 0; i < 10; i++) await put('key', 'theirs');
     await logs(member, /is the archive of another cluster/);
   }
@@ -196,8 +200,8 @@ test('a cluster that was restored from a snapshot file starts a new timeline', a
   ];
   await succeeds('quoinutl', ['snapshot', 'restore', file, ...flags]);
   const second = await backedUp(t, folder, [], { dataDir, peerPort });
-  assert.equal(await second.put('key'), 1_000_000_001);
-  await archived(archive, 1_000_000_001);
+  assert.equal(await second.put('key'), 2_000_000_001);
+  await archived(archive, 2_000_000_001);
   const [old, current] = (await summarizeAll(archive)).toSorted((a, b) => a.last.revision - b.last.revision);
   assert.equal(current!.timeline.parent?.timeline, old!.timeline.id);
   rmSync(join(folder, old!.timeline.id, 'bases'), { recursive: true });

@@ -173,6 +173,7 @@ test('a restore without a bump warns, and a watch and a mirror notice it', async
     'snapshot',
     'restore',
     file,
+    '--bump-revision=0',
     ...identity,
   ]);
   assert.deepEqual([restored.code, restored.stdout], [0, '']);

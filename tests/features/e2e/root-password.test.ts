@@ -124,22 +124,3 @@ test('the password counts beside a configuration file, and an unusable one is re
   assert.throws(() => passwordOf(['--root-password-file=f'], { ETCD_ROOT_PASSWORD: 'a' }), /cannot both/);
   assert.throws(() => passwordOf([], { ETCD_ROOT_PASSWORD: 'a'.repeat(73) }), /at most 72 bytes/);
 });
-
-test('a backup whose key setting is empty or ignored starts with a warning', () => {
-  const warns = (words: string[], env: Record<string, string> = {}): boolean => {
-    const command = readServerConfig(words, env, parseConfigFile);
-    assert.ok(command.kind === 'run');
-    return command.flags.notes.some(({ message }) => message.includes('the backup is not encrypted'));
-  };
-  const backup = '--backup-url=archive';
-  const file = (text: string): string[] => [`--config-file=${fileWith(text)}`];
-  const variable = { ETCD_BACKUP_KEY_FILE: 'key' };
-  assert.equal(warns([backup], { ETCD_BACKUP_KEY_FILE: '' }), true);
-  assert.equal(warns([backup, '--backup-key-file=']), true);
-  assert.equal(warns(file('backup-url: archive\nbackup-key-file:\n')), true);
-  assert.equal(warns(file('backup-url: archive\n'), variable), true);
-  assert.equal(warns([backup]), false);
-  assert.equal(warns([backup], variable), false);
-  assert.equal(warns([], { ETCD_BACKUP_KEY_FILE: '' }), false);
-  assert.equal(warns(file('backup-url: archive\nbackup-key-file: key\n'), variable), false);
-});

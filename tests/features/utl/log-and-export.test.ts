@@ -94,7 +94,7 @@ describe('a stopped member', { skip: skipWithoutServer('quoin') }, () => {
         '--initial-advertise-peer-urls',
         url,
       ];
-      await ok(tool, 'snapshot', 'restore', file, '--data-dir', dataDir, ...cluster);
+      await ok(tool, 'snapshot', 'restore', file, '--data-dir', dataDir, ...cluster, '--bump-revision=0');
       const restored = await MemberProcess.launch(program, { dataDir, peerPort, name: 'm1' });
       await using client = connect({ endpoints: [restored.endpoint] });
       assert.equal((await client.rpc.maintenance.hashKv({})).hash, hash);

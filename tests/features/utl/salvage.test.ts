@@ -36,7 +36,7 @@ async function utl(...args: string[]): Promise<string> {
 
 async function restored(snapshot: string, flags: string[] = []): Promise<MemberProcess> {
   const dataDir = join(tempDir('restored'), 'data');
-  await utl('snapshot', 'restore', snapshot, '--data-dir', dataDir);
+  await utl('snapshot', 'restore', snapshot, '--data-dir', dataDir, '--bump-revision=0');
   return MemberProcess.launch('quoin', { dataDir, flags });
 }
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { runCommand, tempDir } from '../../support/harness/index.js';
 import { blocksOf } from '../kubernetes/manual.js';
-import { CHART, helm, render, renderChart } from './chart-support.js';
+import { CHART, configOf, helm, render, renderChart, setOf } from './chart-support.js';
 import { skipWithout } from './release-files.js';
 
 /** Runs the README's restore as if pasted into a shell. An upgrade only renders, and kubectl prints its arguments. */
@@ -54,6 +54,48 @@ describe('the chart after a mistake', { skip: skipWithout('helm'), concurrency: 
     await assert.rejects(resizes(), /persistence.size is 8Gi, but the volumes have 16Gi/);
     assert.equal(await resizes('persistence.size=20Gi'), true);
     assert.equal(await resizes('persistence.size=20Gi,persistence.enabled=false'), false);
+  });
+
+  test('an upgrade of a release that has run forbids an empty cluster, unless one is meant', async () => {
+    const stateOf = async (set: object, map: object, ...values: string[]): Promise<string | undefined> => {
+      const chart = join(tempDir('chart'), 'quoin');
+      cpSync(CHART, chart, { recursive: true });
+      const file = join(chart, 'templates/recovery.yaml');
+      const found = (object: object): string => `fromJson \`${JSON.stringify(object)}\``;
+      const template = readFileSync(file, 'utf8');
+      writeFileSync(
+        file,
+        template
+          .replace(/lookup "apps.*\$name/, found(set))
+          .replace(/lookup "v1".*"-recovery"\)/, found(map)),
+      );
+      const objects = await renderChart(chart, values);
+      const { env } = setOf(objects).template.spec.containers[0];
+      const { value, valueFrom } = env.find(
+        ({ name }: { name: string }) => name === 'ETCD_INITIAL_CLUSTER_STATE',
+      );
+      return (
+        value ?? objects[`ConfigMap/${valueFrom.configMapKeyRef.name}`].data[valueFrom.configMapKeyRef.key]
+      );
+    };
+    const running = { status: { readyReplicas: 3 } };
+    assert.equal(await stateOf({ status: {} }, {}), undefined);
+    assert.equal(await stateOf(running, {}), 'existing');
+    assert.equal(
+      await stateOf({ status: {} }, { data: { 'initial-cluster-state': 'existing' } }),
+      'existing',
+    );
+    assert.equal(await stateOf(running, {}, 'initialClusterState=new'), 'new');
+    assert.equal(await stateOf(running, {}, 'restore.enabled=true,restore.from=/file'), undefined);
+    assert.equal(await stateOf(running, {}, 'persistence.enabled=false'), undefined);
+  });
+
+  test('a restore keeps the revision only with a bump of 0', async () => {
+    const bumpOf = async (...values: string[]) =>
+      configOf(await render('restore.enabled=true,restore.from=/file', ...values)).restore!.bumpRevision;
+    assert.equal(await bumpOf(), undefined);
+    assert.equal(await bumpOf('restore.bumpRevision=0'), 0);
+    assert.equal(await bumpOf('--set-json=restore.bumpRevision=2000000000'), 2e9);
   });
 
   test("braces in annotations are text, except on the claims of Bitnami's users", async () => {

@@ -7,14 +7,17 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { archiveAt, archived } from '../../features/backup/support.js';
 import { ctl, listedBy, prepare } from '../../features/e2e/autopilot-support.js';
 import { eventually, freePort, REPOSITORY_ROOT, runCommand, tempDir } from '../../support/harness/index.js';
 
 test('a survivor becomes the only member once, and never beside a working majority', async (t) => {
-  const { members } = await prepare(t, { size: 2 });
+  const archive = tempDir('archive');
+  const { members } = await prepare(t, { size: 2, flags: [`--backup-url=${archive}`] });
   const [survivor] = members;
   await Promise.all(members.map((member) => member.start()));
   await ctl(survivor, 'put', 'key', 'kept');
+  await archived(await archiveAt(archive), 2);
   for (const member of members) await member.stop();
 
   let status = 200;
@@ -31,6 +34,9 @@ test('a survivor becomes the only member once, and never beside a working majori
     ETCD_LISTEN_CLIENT_URLS: survivor.clientUrl,
     ETCD_ADVERTISE_CLIENT_URLS: survivor.clientUrl,
     ETCD_LISTEN_PEER_URLS: survivor.peerUrl,
+    ETCD_INITIAL_ADVERTISE_PEER_URLS: survivor.peerUrl,
+    ETCD_INITIAL_CLUSTER_STATE: 'existing',
+    ETCD_BACKUP_URL: archive,
     ETCD_LISTEN_METRICS_URLS: `http://127.0.0.1:${await freePort()}`,
   };
   const startPod = async (index: number): Promise<string> => {
@@ -49,11 +55,18 @@ test('a survivor becomes the only member once, and never beside a working majori
   assert.match(await startPod(1), /ignored.*other has a working majority/);
   status = 503;
   const index = Number(/ignored.*at index (\d+), not at 1/.exec(await startPod(1))![1]);
+  // The first attempt ends after the data has been set aside, because the member finds its port taken.
+  const squatter = createServer();
+  await once(squatter.listen(survivor.clientPort, '127.0.0.1'), 'listening');
+  await assert
+    .rejects(startPod(index), /has failed. The old data is preserved/)
+    .finally(() => squatter.close());
   assert.match(await startPod(index), /now the only member/);
-  assert.match(await startPod(index), /ignored.*at index/);
+  assert.match(await startPod(index), /ignored.*already been recovered/);
   await survivor.start();
   assert.equal((await listedBy(survivor)).length, 1);
   assert.equal(await ctl(survivor, 'get', 'key', '--print-value-only'), 'kept');
+  await archived(await archiveAt(archive), 1_000_000_002);
 });
 
 test('a held pod with data is not released beside a survivor, unless that value is left over', async (t) => {

@@ -21,6 +21,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -29,7 +30,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const PAUSE_MS = 250;
 const REQUEST_MS = 2000;
 /** A peer that is only slow must not be taken for lost. */
-const BEFORE_FORCE_MS = 10_000;
+const BEFORE_RECOVERY_MS = 10_000;
+const BUMP = '1000000000';
 
 const [, script, command, file] = process.argv;
 const { env } = process;
@@ -50,6 +52,12 @@ function get(url, timeoutMs = REQUEST_MS) {
 
 const isReady = async (url, timeoutMs) => (await get(`${url}/readyz`, timeoutMs)) !== undefined;
 
+/** This does not ask quoinutl, which would take the lock that "copies set-aside" needs. */
+function hasLog() {
+  const log = env.ETCD_WAL_DIR || join(env.ETCD_DATA_DIR, 'member/wal');
+  return existsSync(log) && readdirSync(log).some((name) => name.endsWith('.wal'));
+}
+
 async function hold() {
   const isHeld = () => settings().hold.includes(pod);
   if (isHeld()) console.log(`${pod} is held, and does not start until you remove it from recovery.hold.`);
@@ -65,10 +73,7 @@ async function waitUntilSetAside(atStart) {
     const { survivor, index } = settings();
     return survivor !== '' && survivor !== pod && (survivor !== atStart.survivor || index !== atStart.index);
   };
-  // quoinutl would take the lock that "copies set-aside" needs.
-  const log = env.ETCD_WAL_DIR || join(env.ETCD_DATA_DIR, 'member/wal');
-  const mustWait = () =>
-    isOtherNamed() && existsSync(log) && readdirSync(log).some((name) => name.endsWith('.wal'));
+  const mustWait = () => isOtherNamed() && hasLog();
   if (mustWait()) {
     console.log(
       `${pod} still has data, but recovery.survivor is ${settings().survivor}. It waits until you run "quoinutl copies set-aside" here, or clear that value.`,
@@ -77,17 +82,28 @@ async function waitUntilSetAside(atStart) {
   while (mustWait()) await sleep(PAUSE_MS);
 }
 
-/**
- * Every write, election and start with `--force-new-cluster` raises the index. Values left over from an earlier
- * recovery therefore cannot match again, unless the data is restored.
- */
-async function reasonNotToForce(index) {
+function utl(...words) {
+  return execFileSync('quoinutl', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
+}
+
+const folderFlags = () => [
+  `--data-dir=${env.ETCD_DATA_DIR}`,
+  ...(env.ETCD_WAL_DIR ? [`--wal-dir=${env.ETCD_WAL_DIR}`] : []),
+];
+
+/** The survivor's data, on its volume. If the file is there and the data is not, a recovery was interrupted. */
+const survivorFile = (index) => join(env.ETCD_DATA_DIR, `survivor-${index}.db`);
+
+/** The recovered cluster counts its entries anew, and passes the index of values that are left over. */
+const doneFile = (index) => `${survivorFile(index)}.done`;
+
+async function reasonNotToRecover(index) {
   for (const [name, url] of others())
-    if (await isReady(url, BEFORE_FORCE_MS)) return `${name} has a working majority`;
-  const words = ['copies', 'list', '--write-out=json', `--data-dir=${env.ETCD_DATA_DIR}`];
-  if (env.ETCD_WAL_DIR) words.push(`--wal-dir=${env.ETCD_WAL_DIR}`);
+    if (await isReady(url, BEFORE_RECOVERY_MS)) return `${name} has a working majority`;
+  if (existsSync(doneFile(index))) return `it has already been recovered at index ${index}`;
+  if (!hasLog()) return existsSync(survivorFile(index)) ? undefined : 'it has no data';
   try {
-    const { inUse } = JSON.parse(execFileSync('quoinutl', words, { stdio: ['ignore', 'pipe', 'inherit'] }));
+    const { inUse } = JSON.parse(utl('copies', 'list', '--write-out=json', ...folderFlags()));
     if (inUse?.index === undefined) return 'it has no data';
     return inUse.index === index ? undefined : `its data is at index ${inUse.index}, not at ${index}`;
   } catch {
@@ -95,20 +111,46 @@ async function reasonNotToForce(index) {
   }
 }
 
-/** The member runs once on loopback. Its own container never has the flag, so a restart cannot repeat this. */
-async function force() {
-  const forced = { ...env, ETCD_FORCE_NEW_CLUSTER: 'true' };
+/** An explicit bump lets the new cluster continue its backup. */
+function bumpFor(file) {
+  try {
+    return env.ETCD_BACKUP_URL ? utl('backup', 'bump', file).trim() : BUMP;
+  } catch {
+    console.log(`The backup cannot tell how far to raise the revision, so it is raised by ${BUMP}.`);
+    return BUMP;
+  }
+}
+
+/**
+ * Restores the survivor's data as a cluster of one. Unlike `--force-new-cluster`, that raises the revision above those of
+ * the lost writes. The member runs once on loopback, so its own container never has these settings.
+ */
+async function recover(index) {
+  const file = survivorFile(index);
+  if (hasLog()) {
+    utl('export', file, '--newest-log', ...folderFlags());
+    utl('copies', 'set-aside', ...folderFlags());
+  }
+  const kept = Object.entries(env).filter(([name]) => !/^ETCD_(AUTOPILOT|BACKUP|RESTORE)/.test(name));
+  const restoring = {
+    ...Object.fromEntries(kept),
+    ETCD_RESTORE_FROM: file,
+    ETCD_RESTORE_BUMP_REVISION: bumpFor(file),
+    ETCD_INITIAL_CLUSTER: `${env.ETCD_NAME}=${env.ETCD_INITIAL_ADVERTISE_PEER_URLS}`,
+    ETCD_INITIAL_CLUSTER_STATE: 'new',
+  };
   for (const name of ['CLIENT', 'PEER', 'METRICS'].map((port) => `ETCD_LISTEN_${port}_URLS`))
-    forced[name] = onLoopback(env[name]);
-  const member = spawn('quoin', { env: forced, stdio: 'inherit' });
+    restoring[name] = onLoopback(env[name]);
+  const member = spawn('quoin', { env: restoring, stdio: 'inherit' });
   const exited = once(member, 'exit');
   while (!(await isReady(ownUrl()))) {
     if (member.exitCode !== null || member.signalCode !== null)
-      throw new Error('The start with --force-new-cluster has failed.');
+      throw new Error(`The restore of ${file} has failed. The old data is preserved.`);
     await sleep(PAUSE_MS);
   }
   member.kill();
   await exited;
+  writeFileSync(doneFile(index), '');
   console.log(`${pod} is now the only member. Pods without data will join it.`);
 }
 
@@ -120,9 +162,10 @@ async function prepare() {
   await waitUntilSetAside(atStart);
   const { survivor, index } = settings();
   if (survivor !== pod) return;
-  const reason = await reasonNotToForce(index);
-  if (reason === undefined) await force();
+  const reason = await reasonNotToRecover(index);
+  if (reason === undefined) await recover(index);
   else console.log(`recovery.survivor is ignored, and ${pod} starts as usual, because ${reason}.`);
+  if (hasLog()) rmSync(survivorFile(index), { force: true });
 }
 
 /** DNS may return a restarted pod's old address for a while. A disruption budget does not wait for that. */

@@ -56,6 +56,13 @@ env:
     valueFrom:
       configMapKeyRef: {name: {{ $name }}-recovery, key: reset-root-password-at, optional: true}
   {{- end }}
+  {{- $isStateSet := .Values.initialClusterState }}
+  {{- range .Values.extraEnvVars }}{{ if eq .name "ETCD_INITIAL_CLUSTER_STATE" }}{{ $isStateSet = true }}{{ end }}{{ end }}
+  {{- if not $isStateSet }}
+  - name: ETCD_INITIAL_CLUSTER_STATE
+    valueFrom:
+      configMapKeyRef: {name: {{ $name }}-recovery, key: initial-cluster-state, optional: true}
+  {{- end }}
   {{- with .Values.extraEnvVars }}
   {{- tpl (toYaml .) $ | nindent 2 }}
   {{- end }}

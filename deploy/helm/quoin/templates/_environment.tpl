@@ -102,6 +102,9 @@ ETCD_BACKUP_KEY_FILE: /etc/quoin/backup/backup.key
 ETCD_RESTORE_FROM: {{ print "/init-snapshot/" $values.startFromSnapshot.snapshotFilename | quote }}
 {{- end }}
 {{- with $values.restore }}
+{{- if not (kindIs "invalid" .bumpRevision) }}
+ETCD_RESTORE_BUMP_REVISION: {{ int64 .bumpRevision | quote }}
+{{- end }}
 {{- if .enabled }}
 ETCD_RESTORE_FROM: {{ .from | default $archive | quote }}
 ETCD_RESTORE_TO_TIME: {{ .toTime | quote }}

@@ -19,6 +19,10 @@
   "index" (int64 $recovery.index)
   "lingerMs" (mul 1000 $linger)
 }}
+{{- /* A cluster that has served is not new, even if it is down now. */}}
+{{- $isReady := dig "status" "readyReplicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
+{{- $wasReady := dig "data" "initial-cluster-state" "" (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-recovery")) }}
+{{- $mayFound := or .Values.restore.enabled (.Values.startFromSnapshot).enabled (not .Values.persistence.enabled) }}
 # A pod reads this when it starts. It is not in the pods' template, because a rollout would stall in a cluster that is down.
 apiVersion: v1
 kind: ConfigMap
@@ -26,4 +30,7 @@ metadata: {{- include "quoin.metadata" (dict "root" . "suffix" "-recovery") | ni
 data:
   settings.json: {{ toJson $settings | quote }}
   reset-root-password-at: {{ int64 $recovery.resetRootPasswordAt | default "" | quote }}
+  {{- if and (or $isReady $wasReady) (not $mayFound) }}
+  initial-cluster-state: existing
+  {{- end }}
   pod.mjs: | {{- .Files.Get "files/pod.mjs" | trim | nindent 4 }}

@@ -40,6 +40,12 @@ export const BACKUP_FLAGS: readonly (readonly [
     'Archive or snapshot file from which a new cluster starts. It is ignored if the cluster exists.',
   ],
   [
+    'restore-bump-revision',
+    'uint',
+    '1000000000',
+    'How much --restore-from raises the revision of a snapshot file; 0 keeps the revision and the history.',
+  ],
+  [
     'restore-to-time',
     'string',
     '',

@@ -314,7 +314,13 @@ const ROWS: readonly Row[] = [
     'accepted',
     "The leader checks the members' versions and the state of a downgrade every 4s.",
   ],
-  ['v2-deprecation', 'string', 'write-only', 'accepted', 'Ignored, as in etcd 3.7.'],
+  [
+    'v2-deprecation',
+    'string',
+    'write-only',
+    'works',
+    "With 'write-only-drop-data' or 'gone', the in-place migration from etcd leaves keys of the v2 API behind instead of refusing.",
+  ],
   ['enable-grpc-gateway', 'bool', 'true', 'works', 'Enable the JSON gateway.'],
   [
     'peer-protocol',

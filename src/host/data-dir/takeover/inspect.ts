@@ -11,6 +11,7 @@ import { DataDirError } from '../../../store/storage/index.js';
 import { SEGMENT_BYTES_FIRST, SEGMENT_GROWTH } from '../../../store/storage/wal/limits.js';
 import { type Contents, contentsOf } from './contents.js';
 import { type EtcdFiles, lockEtcdLog, openEtcdFiles, requireBothParts } from './etcd-files.js';
+import { refuseGardener } from './gardener.js';
 import { type Layout, layoutOf } from './layout.js';
 
 export interface SpaceNeed {
@@ -52,6 +53,7 @@ export async function inspectTakeover(
   dataDir: string,
   walDir = '',
   hasAutopilot = false,
+  v2Deprecation = '',
 ): Promise<Inspection> {
   const layout = layoutOf(dataDir, walDir);
   let contents: Contents | undefined;
@@ -61,12 +63,13 @@ export async function inspectTakeover(
     if (contents === 'both') throw twoLogsError(layout);
     if (contents !== 'etcd') return { layout, contents, blockers: [], isEtcdRunning };
     requireBothParts(layout);
+    refuseGardener(layout);
     isEtcdRunning = isLockedByEtcd(layout);
     if (isEtcdRunning) throw new DataDirError(`etcd is running on ${layout.dataDir}: stop it first`);
     const files = await openEtcdFiles(layout, hasAutopilot);
     const counts = countAndClose(files);
     const { database, etcdLog, taken } = files;
-    const etcd = { ...outlookOf(layout, files), database, etcdLog, taken, counts };
+    const etcd = { ...outlookOf(layout, files, v2Deprecation), database, etcdLog, taken, counts };
     return { layout, contents, blockers: [], isEtcdRunning, etcd };
   } catch (error) {
     if (!isFileProblem(error)) throw error;
@@ -110,7 +113,15 @@ export function twoLogsError({ walDir }: Layout): DataDirError {
   );
 }
 
-export function outlookOf(layout: Layout, { source, etcdLog, taken }: EtcdFiles): Outlook {
+/** The values of `--v2-deprecation` with which etcd itself deletes v2 keys. */
+const DROPS_V2_KEYS = ['write-only-drop-data', 'gone'];
+
+/** Throws DataDirError if the migration would drop v2 keys unasked. */
+export function outlookOf(
+  layout: Layout,
+  { source, etcdLog, taken }: EtcdFiles,
+  v2Deprecation: string,
+): Outlook {
   const { snapDir, walDir } = layout;
   const entryBytes = taken.entries.reduce((sum, { data }) => sum + data.length, 0);
   const needs = [
@@ -119,6 +130,11 @@ export function outlookOf(layout: Layout, { source, etcdLog, taken }: EtcdFiles)
     [walDir, (SEGMENT_BYTES_FIRST + entryBytes) * (1 + SEGMENT_GROWTH)],
   ] as const;
   const v2Keys = v2KeysOf(etcdLog);
+  if (v2Keys > 0 && !DROPS_V2_KEYS.includes(v2Deprecation)) {
+    throw new DataDirError(
+      `Quoin has no v2 API, so ${v2Keys} v2 keys would be lost. Move their clients to the v3 API, and then pass --v2-deprecation=write-only-drop-data`,
+    );
+  }
   const v2Warning = `Quoin has no v2 API: ${v2Keys} v2 keys are not taken over, and remain only in etcd's old files`;
   return {
     databaseBytes: source.sizeBytes,

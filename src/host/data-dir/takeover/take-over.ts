@@ -23,6 +23,8 @@ export interface TakeoverOptions {
   readonly waitLimitMs?: number;
   /** The autopilot brings a member that was removed back into its cluster, so such a member is taken over too. */
   readonly hasAutopilot?: boolean;
+  /** The value of etcd's flag, which can allow the loss of v2 keys. */
+  readonly v2Deprecation?: string;
   /** Resolves with the reason why Quoin cannot be in a cluster with these members, if there is one. */
   readonly checkPeers?: (others: readonly Member[]) => Promise<string | undefined>;
 }
@@ -92,7 +94,7 @@ async function takeOver(layout: Layout, log: LogSink, options: TakeoverOptions):
 async function stageAndDecide(
   layout: Layout,
   log: LogSink,
-  { checkPeers, hasAutopilot = false }: TakeoverOptions,
+  { checkPeers, hasAutopilot = false, v2Deprecation = '' }: TakeoverOptions,
 ): Promise<Fields> {
   const changedAt = (): bigint => statSync(layout.backendPath, { bigint: true }).mtimeNs;
   const changedBefore = changedAt();
@@ -106,7 +108,7 @@ async function stageAndDecide(
       membership.cluster.list().filter(({ id }) => id !== identity.memberId),
     );
     if (problem !== undefined) throw new DataDirError(problem);
-    outlook = outlookOf(layout, files);
+    outlook = outlookOf(layout, files, v2Deprecation);
     for (const warning of outlook.warnings) log.log('warn', warning, { path: layout.memberDir });
     staged = await stage(layout, files, outlook, log.progress);
   } finally {

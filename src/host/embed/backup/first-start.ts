@@ -14,6 +14,7 @@ import {
   isRecent,
   type Origin,
   pointText,
+  REVISION_STEP,
   replayTo,
   type Summary,
   tokenFor,
@@ -83,7 +84,7 @@ export async function startFromArchive(
   const { location, keyFile } = restore;
   const source =
     location.kind === 'folder' && statSync(location.path, { throwIfNoEntry: false })?.isFile()
-      ? snapshotSource(parts, location.path)
+      ? snapshotSource(parts, location.path, restore.bumpRevision)
       : new ArchiveSource(parts, restore, await openArchive(location, keyFile));
   parts.closing.add(() => source.close());
   try {
@@ -133,16 +134,20 @@ async function withoutAutopilot(
   return firstStart({ ...config, initialClusterToken: await source.token() }, ports);
 }
 
-function snapshotSource({ config, storage, log }: FirstStartParts, path: string): Source {
+function snapshotSource(
+  { config, storage, log }: FirstStartParts,
+  path: string,
+  bump: number | undefined,
+): Source {
   let hash: string | undefined;
   return {
     async token() {
       hash ??= await checkSnapshotFile(path, config);
-      return `${config.initialClusterToken} restored from ${hash}`;
+      return `${config.initialClusterToken} restored from ${hash}${bump === 0 ? '' : ` raised by ${bump ?? REVISION_STEP}`}`;
     },
     async install(start) {
       log.log('info', 'restoring from the snapshot file', { path });
-      const revision = await installSnapshotFile(path, storage, start);
+      const revision = await installSnapshotFile(path, storage, start, bump, log);
       log.log('info', 'restored from the snapshot file', { revision });
     },
     close() {},
@@ -193,6 +198,9 @@ class ArchiveSource implements Source {
       timeline: origin.timeline,
       revision: origin.revision,
     });
+    if (this.#restore.bumpRevision !== undefined) {
+      this.#warn('--restore-bump-revision is ignored, because an archive chooses the revision itself');
+    }
     if (this.#restore.target.kind === 'latest' && !isRecent(summary, Date.now())) {
       this.#warn(`the backup ends at ${timeText(summary.last.time)}; any later changes are not restored`);
     }

@@ -2,12 +2,13 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
+import type { LogSink } from '../../../base/platform/index.js';
 import { BackupError, pointText, readOwnArchive } from '../../../member/backup/index.js';
 import type { FirstStart } from '../../../member/lifecycle/index.js';
 import { BoltFile } from '../../../store/bolt/index.js';
-import { importSnapshot } from '../../../store/formats/index.js';
 import type { ServerConfig } from '../../config/server-config.js';
 import { restoreFolder } from '../../data-dir/backup/folders.js';
+import { importFile } from '../../data-dir/backup/import-file.js';
 import { openDatabase } from '../../data-dir/database.js';
 import { installRestored } from '../../data-dir/restored-log.js';
 import { openArchive } from '../../node/backup/open-archive.js';
@@ -55,16 +56,24 @@ export async function installSnapshotFile(
   path: string,
   { folders }: MemberStorage,
   start: FirstStart,
+  bump: number | undefined,
+  log: LogSink,
 ): Promise<number> {
   const databasePath = join(restoreFolder(folders), 'db');
-  const options = { identity: start.metadata, members: start.founders, bumpRevision: 0 };
+  const options = {
+    folders,
+    start,
+    bump,
+    bumpFlags: (amount: number) => `--restore-bump-revision=${amount}`,
+    log,
+  };
   const source = new FileBoltSource(path);
   let revision: number;
   try {
     const file = new BoltFile(source);
     for (const _ of file.check());
     const backend = await openDatabase(databasePath);
-    ({ revision } = await importSnapshot(file, backend, options).finally(() => backend.close()));
+    revision = await importFile(file, backend, options).finally(() => backend.close());
   } finally {
     source.close();
   }

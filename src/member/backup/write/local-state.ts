@@ -15,6 +15,8 @@ export interface Lineage {
   readonly retentionMs?: number | undefined;
   /** Set by a restore. */
   readonly parent?: Parent | undefined;
+  /** The revision of the snapshot file from which the cluster was restored, unless the operator chose a bump. */
+  readonly fileRevision?: number | undefined;
   /** Timelines with this cluster's ID that the member has found to belong to another incarnation. */
   readonly foreign?: readonly string[] | undefined;
 }

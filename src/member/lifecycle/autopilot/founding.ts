@@ -11,8 +11,6 @@ export interface FoundingParts extends FirstStartPorts {
   readonly folderFlags: string;
   /** Replaces the token of the settings. It is called only while no cluster is running, and its result may change. */
   readonly findToken?: (() => Promise<string>) | undefined;
-  /** Resolves with a sentence if the member's archive holds a timeline, or cannot be read. */
-  readonly findBackup?: (() => Promise<string | undefined>) | undefined;
 }
 
 export class Founding {
@@ -25,7 +23,7 @@ export class Founding {
   constructor(settings: AutopilotSettings, parts: FoundingParts) {
     this.#settings = settings;
     this.#parts = parts;
-    if (parts.findToken === undefined && parts.findBackup === undefined) this.#token = settings.token;
+    if (parts.findToken === undefined && parts.waiting.findBackup === undefined) this.#token = settings.token;
   }
 
   /** Returns the cluster that this member would create, and tells its peers if it is willing to. */
@@ -77,7 +75,7 @@ export class Founding {
 
   /** Resolves with undefined if the token that was offered is still the right one. */
   async #findToken(): Promise<string | undefined> {
-    const { clock, findToken, findBackup } = this.#parts;
+    const { clock, findToken, waiting } = this.#parts;
     const offered = this.#token;
     if (findToken !== undefined) {
       this.#token = await findToken();
@@ -87,7 +85,7 @@ export class Founding {
     }
     if (offered !== undefined) return undefined;
     if (this.#backup === undefined || clock.now() - this.#backup.at >= EVIDENCE_MS) {
-      const finding = await findBackup?.();
+      const finding = await waiting.findBackup?.();
       this.#backup = finding === undefined ? undefined : { at: clock.now(), finding };
     }
     if (this.#backup === undefined) this.#token = this.#settings.token;

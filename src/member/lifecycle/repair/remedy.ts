@@ -2,6 +2,10 @@ import type { DamageError } from '../../../base/stdx/index.js';
 import { salvageText } from '../ways-out.js';
 import type { DamageReport } from './damage-report.js';
 
+/** An intact log beside an empty database is more often a missing mount than a loss, and a restore would lose writes. */
+const CHECK_MOUNT =
+  'first check the disk of member/snap, because the database there is empty. If that disk is not mounted, mount it. If it was not mounted at an earlier start, the database may be hidden below the mount point: unmount the disk, and copy member/snap/db to it';
+
 /** The member cannot repair itself. */
 export class RepairImpossibleError extends Error {
   override readonly name = 'RepairImpossibleError';
@@ -22,6 +26,14 @@ export class RepairImpossibleError extends Error {
 
   /** Says what the operator can do. `folderFlags` are the flags that name the member's directories. */
   remedy(folderFlags: string): string {
+    const { isDatabaseEmpty, log } = this.#assessment;
+    const lastResort = this.#lastResort(folderFlags);
+    return isDatabaseEmpty && log !== undefined
+      ? `${CHECK_MOUNT}. Only if the database is lost, ${lastResort}`
+      : lastResort;
+  }
+
+  #lastResort(folderFlags: string): string {
     const { identity, isDatabaseUsable } = this.#assessment;
     const member = identity === undefined ? 'this member' : `member ${identity.memberId.toString(16)}`;
     const replace = `remove ${member} from the cluster, and add it again with an empty data directory ("quoinutl copies set-aside ${folderFlags}" empties the directory and preserves its data)`;

@@ -8,7 +8,12 @@ const RESTORE_FLAGS = [
   option('initial-cluster', 'string', '', 'Members of the new cluster, as NAME=URL,NAME=URL'),
   option('initial-cluster-token', 'string', '', 'Token that distinguishes the new cluster from others'),
   option('initial-advertise-peer-urls', 'string', '', "The member's peer URLs"),
-  option('bump-revision', 'uint', 0, 'Amount by which to increase the latest revision'),
+  option(
+    'bump-revision',
+    'uint',
+    0,
+    'Amount by which to increase the latest revision; if not set, a billion (as etcdctl, 0)',
+  ),
   option('mark-compacted', 'bool', false, 'Mark the bumped revision as compacted'),
   option(
     'skip-hash-check',
@@ -30,6 +35,8 @@ export const snapshotRestore: Command = {
       call,
       RESTORE_FLAGS.map(({ name }) => name),
     );
+    // Other hosts may restore the same file with the real etcdctl.
+    if (call.program === 'etcdctl' && !call.isGiven('bump-revision')) flags.push('--bump-revision=0');
     await runUtility(call, ['snapshot', 'restore', ...call.args, ...flags]);
   },
 };

@@ -166,7 +166,7 @@ function v2Keys(count: number | undefined): Remark[] {
   return [
     {
       code: 'v2-api',
-      message: `The cluster serves the v2 API, which Quoin does not have. It holds ${count} v2 keys, which a Quoin member does not keep.`,
+      message: `The cluster serves the v2 API, which Quoin does not have. It holds ${count} v2 keys, which a Quoin member does not keep. It migrates a data directory with such keys only with --v2-deprecation=write-only-drop-data.`,
     },
   ];
 }

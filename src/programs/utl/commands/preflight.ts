@@ -23,7 +23,11 @@ import { FOLDER_FLAGS } from '../data-dir/folders.js';
 export const preflight: Command = {
   operands: '--data-dir {data dir}',
   example: 'preflight --data-dir /var/lib/etcd',
-  flags: [flag('autopilot', 'bool', false, 'Quoin will run with --autopilot'), ...FOLDER_FLAGS],
+  flags: [
+    flag('autopilot', 'bool', false, 'Quoin will run with --autopilot'),
+    flag('v2-deprecation', 'string', '', 'The value of this flag with which Quoin will run'),
+    ...FOLDER_FLAGS,
+  ],
   required: ['data-dir'],
   async run(call) {
     if (call.args.length > 0) throw badArguments('preflight takes no argument: use --data-dir');
@@ -32,6 +36,7 @@ export const preflight: Command = {
       call.text('data-dir'),
       call.text('wal-dir'),
       call.is('autopilot'),
+      call.text('v2-deprecation'),
     );
     concludePreflight(reportOf(inspection, call.text('wal-dir')), call.format, (line) => console.log(line));
   },

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { timeText } from '../../../base/platform/index.js';
+import { REVISION_BUMP_MAX } from '../../../host/config/backup.js';
 import { restoreDrafts, restoreFolder } from '../../../host/data-dir/backup/folders.js';
 import { installState } from '../../../host/data-dir/backup/install.js';
 import { removeTree, withCleanUp } from '../../../host/node/backup/clean-up.js';
@@ -33,9 +34,6 @@ import { flagsOf, newCluster, type RestoreFlags, snapshotRestore } from './snaps
 const MEMBER_FLAGS = snapshotRestore.flags.filter(
   ({ name }) => !['bump-revision', 'mark-compacted'].includes(name),
 );
-
-/** The highest revision that a store can hold is 2^48 - 1, and the cluster needs revisions left for new writes. */
-const BUMP_MAX = 2 ** 47;
 
 interface Replayed {
   readonly replica: Replica;
@@ -123,7 +121,7 @@ function endText(summary: Summary): string {
 /** Returns undefined for the default, which depends on the archive. */
 function bumpOf(call: Call): number | undefined {
   const bump = call.number('bump-revision');
-  if (bump > BUMP_MAX) throw badArguments(`--bump-revision must be at most ${BUMP_MAX}`);
+  if (bump > REVISION_BUMP_MAX) throw badArguments(`--bump-revision must be at most ${REVISION_BUMP_MAX}`);
   if (call.is('mark-compacted')) return call.isGiven('bump-revision') ? bump : undefined;
   if (bump > 0) throw badArguments('--mark-compacted required if --revision-bump > 0');
   return 0;

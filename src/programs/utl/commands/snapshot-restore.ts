@@ -11,6 +11,7 @@ import { ConfigError } from '../../../host/config/config-error.js';
 import { parseInitialCluster } from '../../../host/config/endpoints.js';
 import { parseMemberUrls, UrlError } from '../../../host/config/urls.js';
 import { restoreFolder } from '../../../host/data-dir/backup/folders.js';
+import { importFile } from '../../../host/data-dir/backup/import-file.js';
 import { type Database, openDatabase } from '../../../host/data-dir/database.js';
 import { installRestored } from '../../../host/data-dir/restored-log.js';
 import { systemClock } from '../../../host/node/clock.js';
@@ -18,7 +19,7 @@ import { resolveHost } from '../../../host/node/net/host-resolver.js';
 import { systemRandom } from '../../../host/node/random.js';
 import { BootstrapError, type FirstStart, firstStart } from '../../../member/lifecycle/index.js';
 import type { BoltFile } from '../../../store/bolt/index.js';
-import { type Imported, importSnapshot, SnapshotError } from '../../../store/formats/index.js';
+import { SnapshotError } from '../../../store/formats/index.js';
 import type { Member } from '../../../store/membership/index.js';
 import { CorruptStoreError, Store } from '../../../store/mvcc/index.js';
 import type { DataDir } from '../../../store/storage/index.js';
@@ -36,8 +37,6 @@ export interface RestoreFlags {
   readonly initialClusterToken: string;
   readonly initialAdvertisePeerUrls: string;
   readonly skipHashCheck: boolean;
-  readonly bumpRevision: number;
-  readonly markCompacted: boolean;
 }
 
 const MAP_BYTES_DEFAULT = 10_737_418_240;
@@ -48,7 +47,12 @@ export const snapshotRestore: Command = {
   operands: '<filename> --data-dir {output dir} [options]',
   example: 'snapshot restore backup.db --data-dir restored.etcd',
   flags: [
-    flag('bump-revision', 'uint', 0, 'How much to increase the latest revision after restore'),
+    flag(
+      'bump-revision',
+      'uint',
+      0,
+      'How much to raise the revision; if not set, by a billion (as etcdutl, not at all); 0 keeps the revision and the history',
+    ),
     flag('data-dir', 'string', '', "Path of the data directory to create ('${name}.etcd' if none given)"),
     flag(
       'initial-advertise-peer-urls',
@@ -94,13 +98,21 @@ export const snapshotRestore: Command = {
     if (path === undefined || call.args.length !== 1) {
       throw badArguments('snapshot restore requires exactly one argument');
     }
-    const flags = flagsOf(call);
-    if (flags.bumpRevision > 0 !== flags.markCompacted) {
-      throw badArguments('--mark-compacted required if --revision-bump > 0');
-    }
-    await restore(path, flags, call.log);
+    await restore(path, flagsOf(call), bumpOf(call), call.log);
   },
 };
+
+/** Returns undefined for Quoin's default. */
+function bumpOf(call: Call): number | undefined {
+  const bump = call.number('bump-revision');
+  if (bump > 0 !== call.is('mark-compacted')) {
+    throw badArguments('--mark-compacted required if --revision-bump > 0');
+  }
+  // Other hosts may restore the same file with the real etcdutl.
+  const isChosen =
+    call.program === 'etcdutl' || call.isGiven('bump-revision') || call.isGiven('mark-compacted');
+  return isChosen ? bump : undefined;
+}
 
 export function flagsOf(call: Call): RestoreFlags {
   if (['initial-cluster', 'initial-advertise-peer-urls'].some((flag) => listHasCredentials(call.text(flag))))
@@ -116,23 +128,30 @@ export function flagsOf(call: Call): RestoreFlags {
     initialClusterToken: call.text('initial-cluster-token'),
     initialAdvertisePeerUrls: call.text('initial-advertise-peer-urls'),
     skipHashCheck: call.is('skip-hash-check'),
-    bumpRevision: call.number('bump-revision'),
-    markCompacted: call.is('mark-compacted'),
   };
 }
 
-async function restore(path: string, flags: RestoreFlags, log: LogSink): Promise<void> {
+async function restore(
+  path: string,
+  flags: RestoreFlags,
+  bump: number | undefined,
+  log: LogSink,
+): Promise<void> {
   const dataDir = flags.dataDir === '' ? `${flags.name}.etcd` : flags.dataDir;
   const start = await newCluster(flags, log);
   const walDir = flags.walDir === '' ? `${dataDir}/member/wal` : flags.walDir;
   const fields = { path, 'wal-dir': walDir, 'data-dir': dataDir };
-  const fill = async (file: BoltFile, backend: Database): Promise<void> => {
-    const { metadata: identity, founders: members } = start;
-    const { bumpRevision } = flags;
-    noteImported(await importSnapshot(file, backend, { identity, members, bumpRevision }), flags, log);
-    log.progress?.show('checking the restored data');
-  };
   await restoreInto(dataDir, flags.walDir, log, async (folders) => {
+    const fill = async (file: BoltFile, backend: Database): Promise<void> => {
+      await importFile(file, backend, {
+        folders,
+        start,
+        bump,
+        bumpFlags: (amount) => `--bump-revision=${amount} --mark-compacted`,
+        log,
+      });
+      log.progress?.show('checking the restored data');
+    };
     log.log('info', 'restoring snapshot', fields);
     const source = openSnapshot(path, 'open');
     try {
@@ -206,28 +225,6 @@ async function fillDataDir(
     await backend.close();
   }
   await installRestored(folders, backend.path, start);
-}
-
-function noteImported(imported: Imported, { bumpRevision }: RestoreFlags, log: LogSink): void {
-  for (const bucket of imported.unknownBuckets) {
-    log.log('warn', 'a bucket that is not of etcd was left out', { bucket });
-  }
-  if (bumpRevision === 0) {
-    return log.log(
-      'warn',
-      'the revision goes back to that of the snapshot, so running watchers will miss changes',
-      {
-        revision: imported.revision,
-        remedy: 'restart all clients, or restore with --bump-revision 1000000000 --mark-compacted',
-      },
-    );
-  }
-  log.log('info', 'bumping latest revision', {
-    'latest-revision': imported.revisionBefore,
-    'bump-amount': bumpRevision,
-    'new-latest-revision': imported.revision,
-  });
-  log.log('info', 'marking revision compacted', { revision: imported.compactRevision });
 }
 
 function noteMember(member: Member, { metadata }: FirstStart, log: LogSink): void {

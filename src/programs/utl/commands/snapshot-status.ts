@@ -1,5 +1,6 @@
 /** `snapshot status`: what is in a file. */
 
+import type { LogSink } from '../../../base/platform/index.js';
 import { readSnapshotStatus, type SnapshotStatus } from '../../../store/formats/index.js';
 import { humanBytes } from '../../tool/size.js';
 import { badArguments, type Command } from '../command.js';
@@ -13,20 +14,25 @@ export const snapshotStatus: Command = {
   async run(call) {
     checkFormat(call.format);
     if (call.args.length !== 1) throw badArguments('snapshot status requires exactly one argument');
-    const source = openSnapshot(call.args[0]!, 'stat');
-    try {
-      const steps = readSnapshotStatus(checkedBoltFile(source, 'if-present', call.log.progress));
-      let step = steps.next();
-      while (step.done !== true) step = steps.next();
-      call.log.progress?.clear();
-      printFields(call.format, fieldsOf(step.value));
-    } catch (error) {
-      throw integrityError(error);
-    } finally {
-      source.close();
-    }
+    printFields(call.format, fieldsOf(statusOfFile(call.args[0]!, call.log)));
   },
 };
+
+/** Verifies the file. Throws CommandError. */
+export function statusOfFile(path: string, { progress }: LogSink): SnapshotStatus {
+  const source = openSnapshot(path, 'stat');
+  try {
+    const steps = readSnapshotStatus(checkedBoltFile(source, 'if-present', progress));
+    let step = steps.next();
+    while (step.done !== true) step = steps.next();
+    progress?.clear();
+    return step.value;
+  } catch (error) {
+    throw integrityError(error);
+  } finally {
+    source.close();
+  }
+}
 
 function fieldsOf({ hash, revision, totalKeys, totalBytes, version }: SnapshotStatus): Field[] {
   const row = [

@@ -50,7 +50,7 @@ function writingFile(command: (site: Site, path: string) => Promise<unknown>): O
     async recover(site) {
       if (!site.client.history.isFinished && !existsSync(pathOf(site))) await act(site);
       await site.stop();
-      await compareRestored(site, 'snapshot', 'restore', pathOf(site));
+      await compareRestored(site, 'snapshot', 'restore', pathOf(site), '--bump-revision=0');
     },
   };
 }
@@ -114,6 +114,7 @@ export const BACKUP_OPERATIONS: Operations = {
     prepare: prepareArchive,
   },
   'snapshot-restore': {
+    raisesRevision: true,
     prepare: prepareFile,
     ...restoring((site) => ['snapshot', 'restore', sourceFile(site)]),
   },

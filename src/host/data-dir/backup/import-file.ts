@@ -1,0 +1,59 @@
+/** Fills the database of a new cluster's member from a snapshot file, and raises its revision. */
+import type { LogSink } from '../../../base/platform/index.js';
+import { REVISION_STEP } from '../../../member/backup/index.js';
+import type { FirstStart } from '../../../member/lifecycle/index.js';
+import type { BoltFile } from '../../../store/bolt/index.js';
+import { importSnapshot } from '../../../store/formats/index.js';
+import type { Backend } from '../../../store/mvcc/index.js';
+import type { DataDir } from '../../../store/storage/index.js';
+import { FileLocalState } from '../../node/backup/local-state.js';
+
+export interface FileImport {
+  readonly folders: DataDir;
+  readonly start: FirstStart;
+  /** The amount that the operator has chosen. The default is a constant, because each host restores alone. */
+  readonly bump: number | undefined;
+  /** The flags with which the caller's user chooses an amount. */
+  readonly bumpFlags: (amount: number) => string;
+  readonly log: LogSink;
+}
+
+/** Resolves with the new revision. */
+export async function importFile(
+  file: BoltFile,
+  backend: Backend,
+  { folders, start, bump, bumpFlags, log }: FileImport,
+): Promise<number> {
+  const bumpRevision = bump ?? REVISION_STEP;
+  const options = { identity: start.metadata, members: start.founders, bumpRevision };
+  const { revision, revisionBefore, compactRevision, unknownBuckets } = await importSnapshot(
+    file,
+    backend,
+    options,
+  );
+  for (const bucket of unknownBuckets)
+    log.log('warn', 'a bucket that is not of etcd was left out', { bucket });
+  // Without this note, an archive would take the raised revision for evidence that the file came from it.
+  if (!bump && compactRevision >= REVISION_STEP) {
+    await new FileLocalState(folders.memberDir).saveLineage({ fileRevision: revisionBefore });
+  }
+  if (bumpRevision === 0) {
+    log.log('warn', 'the revision goes back to that of the snapshot, so running watchers will miss changes', {
+      revision,
+      remedy: `unless the snapshot has the last write of the old cluster, restart all clients, or restore with ${bumpFlags(REVISION_STEP)}`,
+    });
+    return revision;
+  }
+  log.log('info', 'bumping latest revision', {
+    'latest-revision': revisionBefore,
+    'bump-amount': bumpRevision,
+    'new-latest-revision': revision,
+  });
+  log.log('info', 'marking revision compacted', { revision: compactRevision });
+  if (bump === undefined) {
+    log.log('info', 'a second restore of this file, or of an older one, would repeat these revisions', {
+      remedy: `if a restored cluster has served since the file was saved, restore with ${bumpFlags(2 * REVISION_STEP)}, and add a billion for each further one`,
+    });
+  }
+  return revision;
+}

@@ -1,0 +1,25 @@
+/** `backup bump`: the bump that takes a snapshot above every revision in an archive, and lets its cluster continue that archive. */
+import { REVISION_STEP, restoredRevision, summarizeAll } from '../../../member/backup/index.js';
+import { ARCHIVE_FLAGS, withArchive } from '../../tool/archive-flags.js';
+import { CommandError } from '../../tool/command-error.js';
+import { badArguments, type Command } from '../command.js';
+import { statusOfFile } from './snapshot-status.js';
+
+export const backupBump: Command = {
+  operands: '<filename> --from {archive}',
+  example: 'backup bump backup.db --from s3://backups/prod',
+  flags: ARCHIVE_FLAGS.filter(({ name }) => name !== 'timeline'),
+  async run(call) {
+    const [path] = call.args;
+    if (path === undefined || call.args.length !== 1)
+      throw badArguments('backup bump requires exactly one argument, the snapshot file');
+    const { revision } = statusOfFile(path, call.log);
+    const start = restoredRevision(await withArchive(call, process.env, summarizeAll));
+    if (revision >= start) {
+      throw new CommandError(
+        `${path} is already above every revision in the archive, so restore it without --bump-revision. Unless "quoinutl restore --output" has written it, give the members a new --backup-url`,
+      );
+    }
+    console.log(start - Math.floor(revision / REVISION_STEP) * REVISION_STEP);
+  },
+};
