@@ -1,8 +1,8 @@
 /** Measures the file system that holds a member's database. */
-import { statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { bytesText, type LogSink, quotaFitting } from '../../base/platform/index.js';
 import type { DatabaseVolume } from '../../member/lifecycle/index.js';
+import { diskSpaceOf } from '../node/fs/disk-space.js';
 import { bytesOf, type Folders } from './copies/files.js';
 
 export class FileVolume implements DatabaseVolume {
@@ -13,8 +13,12 @@ export class FileVolume implements DatabaseVolume {
   }
 
   freeBytes(): number {
-    const stats = this.#stats();
-    return stats === undefined ? Number.POSITIVE_INFINITY : stats.bavail * stats.bsize;
+    try {
+      return diskSpaceOf(dirname(this.#folders.backendPath)).freeBytes;
+    } catch {
+      // A file system that cannot be measured is no reason to refuse writes.
+      return Number.POSITIVE_INFINITY;
+    }
   }
 
   /** Logs a warning if the database could fill the volume before its data reaches the quota. */
@@ -28,15 +32,5 @@ export class FileVolume implements DatabaseVolume {
       'quota-size': bytesText(quotaBytes),
       remedy: `enlarge the disk, or set --quota-backend-bytes to at most ${fittingBytes}`,
     });
-  }
-
-  /** Undefined if the file system fails or, like some on a network, reports no size. */
-  #stats() {
-    try {
-      const stats = statfsSync(dirname(this.#folders.backendPath));
-      return stats.blocks > 0 ? stats : undefined;
-    } catch {
-      return undefined;
-    }
   }
 }

@@ -1,9 +1,10 @@
 /** Reads the free space and the certificates of a member. Only a scrape or a report pays for it. */
 
-import { statfsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import type { LogSink } from '../../base/platform/index.js';
 import type { CertificateValidity, HostFacts, VolumeSpace } from '../../member/api/index.js';
 import type { MemberFiles } from '../../member/lifecycle/index.js';
+import { diskSpaceOf } from '../node/fs/disk-space.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import { admitsClientsAsPeers } from '../node/tls/shared-authority.js';
 import type { MemberTls } from './listeners/tls-files.js';
@@ -55,10 +56,9 @@ function spaceOf(
   folder: string,
 ): (VolumeSpace & { device: number }) | undefined {
   try {
-    const { bavail, blocks, bsize } = statfsSync(folder);
-    // Some network file systems report no size.
-    if (blocks === 0) return undefined;
-    return { volume, device: statSync(folder).dev, freeBytes: bavail * bsize, sizeBytes: blocks * bsize };
+    const { freeBytes, sizeBytes } = diskSpaceOf(folder);
+    if (!Number.isFinite(sizeBytes)) return undefined;
+    return { volume, device: statSync(folder).dev, freeBytes, sizeBytes };
   } catch {
     // A repair moves the directories. The other metrics must not fail with this one.
     return undefined;

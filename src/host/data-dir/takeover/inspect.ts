@@ -2,13 +2,14 @@
  * Reports what the in-place migration of an etcd data directory would do, what it needs and what blocks it. It changes
  * nothing.
  */
-import { statfsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { DiskError } from '../../../base/platform/index.js';
 import { MalformedError } from '../../../base/stdx/index.js';
 import { CorruptBoltError } from '../../../store/bolt/index.js';
 import { countContents, EtcdDataError, type StoreCounts, v2KeysOf } from '../../../store/formats/index.js';
 import { DataDirError } from '../../../store/storage/index.js';
 import { SEGMENT_BYTES_FIRST, SEGMENT_GROWTH } from '../../../store/storage/wal/limits.js';
+import { diskSpaceOf } from '../../node/fs/disk-space.js';
 import { type Contents, contentsOf } from './contents.js';
 import { type EtcdFiles, lockEtcdLog, openEtcdFiles, requireBothParts } from './etcd-files.js';
 import { refuseGardener } from './gardener.js';
@@ -147,9 +148,9 @@ function byFileSystem(needs: readonly (readonly [dir: string, bytes: number])[])
   const byDevice = new Map<number, SpaceNeed>();
   for (const [dir, bytes] of needs) {
     const { dev } = statSync(dir);
-    const { bavail, bsize } = statfsSync(dir);
+    const { freeBytes } = diskSpaceOf(dir);
     const { dirs = [], neededBytes = 0 } = byDevice.get(dev) ?? {};
-    byDevice.set(dev, { dirs: [...dirs, dir], neededBytes: neededBytes + bytes, freeBytes: bavail * bsize });
+    byDevice.set(dev, { dirs: [...dirs, dir], neededBytes: neededBytes + bytes, freeBytes });
   }
   return [...byDevice.values()];
 }

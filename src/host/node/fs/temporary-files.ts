@@ -1,14 +1,12 @@
 /** Temporary files in one of the member's directories, since the system's temporary directory may be held in memory. */
-import { close, constants, fdatasync, readSync, statfsSync, statSync, unlinkSync, writeSync } from 'node:fs';
+import { close, constants, fdatasync, readSync, statSync, unlinkSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { LogSink, TemporaryFile, TemporaryFiles } from '../../../base/platform/index.js';
 import { threadPool } from '../thread-pool.js';
+import { diskSpaceOf } from './disk-space.js';
 import { openUntimed } from './open-untimed.js';
 
 const { O_RDWR, O_CREAT, O_TRUNC } = constants;
-
-/** Linux's tmpfs and ramfs, whose files count towards the memory limit. */
-const MEMORY_FILE_SYSTEMS = [0x01021994, 0x858458f6];
 
 class NodeTemporaryFile implements TemporaryFile {
   readonly #fd: number;
@@ -91,8 +89,8 @@ export class NodeTemporaryFiles implements TemporaryFiles {
 
   freeBytes(): number {
     try {
-      const { type, bavail, bsize } = statfsSync(dirname(this.#path));
-      return MEMORY_FILE_SYSTEMS.includes(type) ? 0 : bavail * bsize;
+      const { freeBytes, isInMemory } = diskSpaceOf(dirname(this.#path));
+      return isInMemory ? 0 : freeBytes;
     } catch (error) {
       this.#report(error);
       return 0;

@@ -3,7 +3,6 @@
  * but never shrinks its file. The new file is synced only now and then, and commits are held back only while the last
  * records are copied (decision 22).
  */
-import { statfsSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { bytesText, DiskError } from '../../../base/platform/index.js';
@@ -12,6 +11,7 @@ import type {
   DefragmentationControl,
   RunningDefragmentation,
 } from '../../../store/mvcc/index.js';
+import { diskSpaceOf } from '../fs/disk-space.js';
 import { writeOwnedFileAsync } from '../fs/owner.js';
 import { type Change, CopyReader } from './copy-reader.js';
 import { LmdbEnvironment } from './environment.js';
@@ -176,8 +176,7 @@ export class LmdbCopy implements RunningDefragmentation {
   #checkRoom(neededBytes: number): void {
     const { spareBytes, keepsRoom } = this.#control;
     if (spareBytes === 0) return;
-    const { bavail, bsize } = statfsSync(dirname(this.#path));
-    const leftBytes = bavail * bsize - neededBytes - spareBytes;
+    const leftBytes = diskSpaceOf(dirname(this.#path)).freeBytes - neededBytes - spareBytes;
     const data = `the new database file (${bytesText(this.#dataBytes)})`;
     if (leftBytes < 0) this.#refuse(`${data} and the log`);
     if (keepsRoom !== true || !this.#from.isShown) return;

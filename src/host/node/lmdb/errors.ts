@@ -1,7 +1,7 @@
 /** Turns lmdb's errors into those of the backend port: damage, a full disk, or another failure of the disk. */
-import { statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DiskError, type DiskErrorCode } from '../../../base/platform/index.js';
+import { diskSpaceOf } from '../fs/disk-space.js';
 import { CorruptBackendError, checkLmdbFile } from './check.js';
 
 /** With less free disk space than this, a failed commit is blamed on the full disk. */
@@ -10,6 +10,9 @@ const FREE_BYTES_MIN = 1024 * 1024;
 /** The errors that lmdb raises only if its file is not what it wrote. */
 const DAMAGE_CODES =
   /MDB_(INVALID|CORRUPTED|PAGE_NOTFOUND|VERSION_MISMATCH|PANIC|PROBLEM|BAD_TXN|BAD_DBI|BAD_VALSIZE|INCOMPATIBLE|PAGE_FULL|CURSOR_FULL)/;
+
+/** ENOSPC and EDQUOT, for which each C library has its own text. */
+const NO_SPACE = /ENOSPC|EDQUOT|No space|quota exceeded/i;
 
 export function toBackendError(error: unknown, path: string): Error {
   if (error instanceof DiskError) return error;
@@ -45,13 +48,12 @@ export async function commitFailure(error: unknown, path: string): Promise<never
 
 /** lmdb calls a short write an input/output error, also when the disk is full. */
 function isNoSpace(message: string, path: string): boolean {
-  return /ENOSPC|No space/.test(message) || (/Input\/output/.test(message) && isDiskFull(path));
+  return NO_SPACE.test(message) || (/Input\/output/.test(message) && isDiskFull(path));
 }
 
 function isDiskFull(path: string): boolean {
   try {
-    const { bavail, bsize } = statfsSync(dirname(path));
-    return bavail * bsize < FREE_BYTES_MIN;
+    return diskSpaceOf(dirname(path)).freeBytes < FREE_BYTES_MIN;
   } catch {
     return false;
   }

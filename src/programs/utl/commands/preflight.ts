@@ -84,7 +84,7 @@ function reportOf(inspection: Inspection, walDir: string): PreflightReport {
     needs: [
       ...etcd.space.map(({ dirs, neededBytes, freeBytes }) => ({
         code: 'disk',
-        message: `Free disk space: up to ${humanBytes(neededBytes)} in ${dirs[0]}, which has ${humanBytes(freeBytes)}.`,
+        message: `Free disk space: up to ${humanBytes(neededBytes)} in ${dirs[0]}, which ${Number.isFinite(freeBytes) ? `has ${humanBytes(freeBytes)}` : 'reports no size'}.`,
       })),
       repairRemark(etcd.databaseBytes, 0),
       sizeAlertRemark(DATABASE_GROWTH * etcd.databaseBytes, 0),

@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { test } from 'node:test';
+import { toBackendError } from '../lmdb/errors.js';
+import { diskSpaceOf } from './disk-space.js';
+
+/** Calls `work` on a file system with these figures. */
+function on<T>(stats: object, work: () => T): T {
+  const statfs = test.mock.method(fs, 'statfsSync', () => stats);
+  syncBuiltinESMExports();
+  try {
+    return work();
+  } finally {
+    statfs.mock.restore();
+    syncBuiltinESMExports();
+  }
+}
+
+test('blocks are counted in frsize, or in bsize where Node.js has no other', () => {
+  const stats = { type: 1, bsize: 2 ** 20, blocks: 10, bavail: 3 };
+  const space = on({ ...stats, frsize: 4096 }, () => diskSpaceOf('.'));
+  assert.deepEqual(space, { freeBytes: 3 * 4096, sizeBytes: 10 * 4096, isInMemory: false });
+  assert.equal(on(stats, () => diskSpaceOf('.')).freeBytes, 3 * 2 ** 20);
+});
+
+test('a file system without a size is not full, but an exceeded quota is', () => {
+  const codeOf = (message: string): unknown =>
+    on({ type: 1, bsize: 4096, blocks: 0, bavail: 0 }, () =>
+      Reflect.get(toBackendError(new Error(message), 'db'), 'code'),
+    );
+  assert.equal(codeOf('Input/output error'), undefined);
+  for (const text of ['Disk quota exceeded', 'Quota exceeded']) assert.equal(codeOf(text), 'ENOSPC');
+});
