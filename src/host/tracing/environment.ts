@@ -1,10 +1,11 @@
 /**
  * OpenTelemetry's environment variables, as the library for Go reads them in etcd. The one for JavaScript differs in
- * TLS and in malformed lists.
+ * TLS, in malformed lists and in proxies.
  */
 import { readFileSync } from 'node:fs';
 import { type ChannelCredentials, credentials, Metadata } from '@grpc/grpc-js';
 import type { LogSink } from '../../base/platform/index.js';
+import { routeTo } from '../node/net/proxy-route.js';
 
 /** The environment variable for traces comes first, and takes precedence. */
 const namesOf = (setting: string): string[] => [
@@ -66,13 +67,27 @@ export function withHeaders<T>(log: LogSink, create: (metadata: Metadata) => T):
     readList(variable, log, (key, value) =>
       metadata.set(key, /-bin$/i.test(key) ? Buffer.from(value) : value),
     );
-  const saved = namesOf('HEADERS')
-    .filter((name) => name in process.env)
-    .map((name) => [name, process.env[name]] as const);
-  for (const [name] of saved) delete process.env[name];
+  return withVariables(namesOf('HEADERS'), {}, () => create(metadata));
+}
+
+/** The variables by which gRPC for JavaScript chooses a proxy, even for loopback. */
+const PROXY_VARIABLES = ['grpc_proxy', 'https_proxy', 'http_proxy', 'no_grpc_proxy', 'no_proxy'];
+
+/** Calls `work`, in which a new channel takes the proxy that Go would: that of `HTTPS_PROXY`, with or without TLS. */
+export function withProxyFor(collector: string, work: () => void): void {
+  const target = collector.replace(/^grpc:/, 'https:');
+  const proxy = URL.canParse(target) ? routeTo(new URL(target), process.env).proxy : undefined;
+  withVariables(PROXY_VARIABLES, proxy?.protocol === 'http:' ? { grpc_proxy: proxy.href } : {}, work);
+}
+
+/** The libraries have no options for these variables. The real environment stays as it is, because other threads read it. */
+function withVariables<T>(hidden: readonly string[], added: NodeJS.ProcessEnv, work: () => T): T {
+  const real = process.env;
+  const kept = Object.entries(real).filter(([name]) => !hidden.includes(name));
+  process.env = { ...Object.fromEntries(kept), ...added };
   try {
-    return create(metadata);
+    return work();
   } finally {
-    Object.assign(process.env, Object.fromEntries(saved));
+    process.env = real;
   }
 }

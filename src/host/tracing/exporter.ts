@@ -1,11 +1,11 @@
 /** Sends spans to an OTLP collector by gRPC. */
 
-import { ExportResultCode } from '@opentelemetry/core';
+import { type ExportResult, ExportResultCode } from '@opentelemetry/core';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-grpc';
 import type { SpanExporter } from '@opentelemetry/sdk-trace';
 import type { LogSink } from '../../base/platform/index.js';
 import { withoutPassword } from '../../base/stdx/index.js';
-import { collectorCredentials, withHeaders } from './environment.js';
+import { collectorCredentials, withHeaders, withProxyFor } from './environment.js';
 
 /** etcd takes a gRPC target, and the exporter takes a URL. With the scheme `http`, it would lose the port 80. */
 function urlOf(address: string): string {
@@ -16,16 +16,16 @@ function urlOf(address: string): string {
 
 /** Logs when exports begin to fail, and when they succeed again. Throws if the address is malformed, or a certificate is unusable. */
 export function openExporter(address: string, log: LogSink): SpanExporter {
+  const url = urlOf(address);
   const exporter = withHeaders(
     log,
-    (metadata) =>
-      new OTLPTraceExporter({ url: urlOf(address), credentials: collectorCredentials(), metadata }),
+    (metadata) => new OTLPTraceExporter({ url, credentials: collectorCredentials(), metadata }),
   );
   const shown = withoutPassword(address);
   let isFailing = false;
   return {
     export(spans, done) {
-      exporter.export(spans, (result) => {
+      const report = (result: ExportResult): void => {
         const hasFailed = result.code !== ExportResultCode.SUCCESS;
         if (hasFailed && !isFailing)
           log.log('warn', 'failed to export traces; spans are dropped', {
@@ -35,7 +35,9 @@ export function openExporter(address: string, log: LogSink): SpanExporter {
         else if (!hasFailed && isFailing) log.log('info', 'traces are exported again', { address: shown });
         isFailing = hasFailed;
         done(result);
-      });
+      };
+      // The exporter opens its channel in the first export, and again after repeated timeouts.
+      withProxyFor(url, () => exporter.export(spans, report));
     },
     shutdown: () => exporter.shutdown(),
   };

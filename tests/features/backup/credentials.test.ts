@@ -153,3 +153,28 @@ test('a token service that fails at the start is unavailable, and one that refus
   process.env['AWS_ENDPOINT_URL_STS'] = `http://127.0.0.1:${await listen(t, silent)}`;
   await assert.rejects(store.get('a'), (error: BackupError) => error.fault?.cause === 'unavailable');
 });
+
+test("a named profile comes before the container's credentials, if it gives any", async (t) => {
+  const Expiration = '2999-01-01T00:00:00Z';
+  const role = `<Credentials><AccessKeyId>of-role</AccessKeyId><SecretAccessKey>s</SecretAccessKey><Expiration>${Expiration}</Expiration></Credentials>`;
+  const server = createServer(({ method }, response) =>
+    response.end(
+      method === 'POST'
+        ? `<AssumeRoleResponse><AssumeRoleResult>${role}</AssumeRoleResult></AssumeRoleResponse>`
+        : JSON.stringify({ AccessKeyId: 'of-task', SecretAccessKey: 's', Token: 't', Expiration }),
+    ),
+  );
+  const url = `http://127.0.0.1:${await listen(t, server)}`;
+  const file = join(folder, 'config');
+  writeFileSync(
+    file,
+    `[profile role]\nrole_arn = arn:aws:iam::1:role/test\ncredential_source = EcsContainer
+[profile keys]\naws_access_key_id = of-file\naws_secret_access_key = s
+[profile region]\nregion = eu-west-1\n`,
+  );
+  const env = { AWS_CONFIG_FILE: file, AWS_ENDPOINT_URL_STS: url, AWS_CONTAINER_CREDENTIALS_FULL_URI: url };
+  for (const [AWS_PROFILE, key] of Object.entries({ role: 'of-role', keys: 'of-file', region: 'of-task' })) {
+    await list(/there is no backup/, { ...env, AWS_PROFILE });
+    assert.ok(bucket.authorization.includes(`Credential=${key}/`), AWS_PROFILE);
+  }
+});

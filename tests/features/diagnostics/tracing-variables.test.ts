@@ -1,6 +1,9 @@
 /** OpenTelemetry's variables for TLS, headers and attributes. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { connect } from '../../../src/programs/exports/client.js';
@@ -48,4 +51,39 @@ test('a missing certificate is reported, and nothing goes in plain text', async 
   await member.stop();
   assert.match(member.log, /failed to set up distributed tracing.*OTEL_EXPORTER_OTLP_CERTIFICATE: ENOENT/);
   assert.deepEqual(collector.spans, []);
+});
+
+/** A proxy that notes its targets, and connects to none. */
+async function startProxy(t: TestContext) {
+  const targets: string[] = [];
+  const server = createServer().on('connect', ({ url }, socket) => {
+    targets.push(url!);
+    socket.destroy();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  return { targets, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+}
+
+test('a collector on loopback is reached without the proxy', async (t) => {
+  const { targets, url } = await startProxy(t);
+  const env = { https_proxy: url, http_proxy: url, grpc_proxy: url, no_proxy: '', NO_PROXY: '' };
+  const { collector, member } = await tracePut(t, env);
+  await member.stop();
+  assert.deepEqual([targets, collector.spans.length > 0], [[], true]);
+});
+
+test('another collector is reached through HTTPS_PROXY', async (t) => {
+  const { targets, url } = await startProxy(t);
+  const flags = [
+    '--enable-distributed-tracing',
+    '--distributed-tracing-address=collector.invalid:4317',
+    '--distributed-tracing-sampling-rate=1000000',
+  ];
+  const env = { HTTPS_PROXY: url, no_proxy: '', NO_PROXY: '' };
+  const member = await MemberProcess.launch('quoin', { flags, env });
+  t.after(() => member.kill9());
+  await using client = connect(member.endpoint);
+  await client.put('a', 'b');
+  await eventually(() => targets.includes('collector.invalid:4317'));
 });

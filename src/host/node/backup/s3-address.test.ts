@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { tempDir } from '../../../../tests/support/harness/temp-dir.js';
+import { routeTo } from '../net/proxy-route.js';
 import { type BucketLocation, parseLocation } from './location.js';
 import { addressOf, withProfile } from './s3-address.js';
-import { routeTo } from './s3-proxy.js';
 
 const locationOf = (text: string, environment = {}) => parseLocation(text, environment) as BucketLocation;
 

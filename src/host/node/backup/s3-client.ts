@@ -50,7 +50,7 @@ export class S3Client {
   /** Makes no request. Rejects with a BackupError. */
   static async open(given: BucketLocation, options: RetryOptions, timing: Timing): Promise<S3Client> {
     const network = new S3Network();
-    const source = credentialSourceOf(given, network);
+    const source = await credentialSourceOf(given, network);
     const location = await withProfile(given, source.isProfile === true);
     const isRegionFromProfile = location.region !== given.region;
     return new S3Client({ location, isRegionFromProfile, network, source, options, timing });

@@ -5,7 +5,7 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import { buildQueryString, type HttpRequest as SdkRequest } from '@smithy/core/protocols';
 import { lookUpForSocket } from '../net/host-resolver.js';
-import { type Route, routeTo } from './s3-proxy.js';
+import { type Route, routeTo } from '../net/proxy-route.js';
 import { type Sent, sendBody, watchSilence } from './s3-transfer.js';
 
 /** A request fails after this long without any traffic. */

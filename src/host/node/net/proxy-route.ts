@@ -3,7 +3,6 @@
  * for those.
  */
 import { BlockList, isIP } from 'node:net';
-import type { Environment } from './location.js';
 
 export interface Route {
   readonly proxy: URL | undefined;
@@ -16,7 +15,7 @@ const DIRECT: Route = { proxy: undefined, note: '' };
 /** A proxy would take these for its own host. */
 const THIS_HOST = ['localhost', '127.0.0.0/8', '0.0.0.0', '::1'];
 
-export function routeTo(target: URL, environment: Environment): Route {
+export function routeTo(target: URL, environment: NodeJS.ProcessEnv): Route {
   const nameOf = (upper: string): string => (environment[upper] ? upper : upper.toLowerCase());
   const isSecure = target.protocol === 'https:';
   const variable = nameOf(isSecure ? 'HTTPS_PROXY' : 'HTTP_PROXY');
@@ -27,7 +26,7 @@ export function routeTo(target: URL, environment: Environment): Route {
   const exceptions = environment[nameOf('NO_PROXY')]?.toLowerCase().match(/[^\s,]+/g) ?? [];
   if ([...THIS_HOST, ...exceptions].some((entry) => covers(entry, host, port))) return DIRECT;
   const proxy = parseProxy(value);
-  // The environment variable may be set for other programs, as with SOCKS, on a host that can reach the bucket.
+  // The environment variable may be set for other programs, as with SOCKS, on a host that can reach the server.
   if (proxy === undefined)
     return { proxy, note: ` (${variable} is ignored: it is not an http:// or https:// URL)` };
   return { proxy, note: ` through the proxy ${proxy.origin} (${variable})` };
