@@ -82,6 +82,11 @@ export class ObservedCall implements StreamCall {
     this.#call.finish(code, message);
   }
 
+  finishSilently(): void {
+    if (!this.#call.finished) this.#observer.onEnd(0, '');
+    this.#call.finishSilently?.();
+  }
+
   notePut(lease: bigint): void {
     this.#observer.onPut(lease);
   }

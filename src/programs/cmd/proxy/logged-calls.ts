@@ -109,6 +109,10 @@ class LoggedCall implements StreamCall {
     this.#call.finish(code, message);
   }
 
+  finishSilently(): void {
+    this.#call.finishSilently?.();
+  }
+
   noteKept(bytes: number): void {
     this.#call.noteKept?.(bytes);
   }

@@ -104,6 +104,8 @@ export interface StreamCall extends ServerCall {
   onDrain: (() => void) | undefined;
   /** Counts what the handler keeps of the caller's messages, or with a negative count has dropped, until the call ends. */
   noteKept?(bytes: number): void;
+  /** Frees a call whose caller has ended its side, and does not tell the caller, for which it stays open. */
+  finishSilently?(): void;
   /** Stops and resumes reading the caller's messages (flow control holds the caller back). */
   pause(): void;
   resume(): void;

@@ -7,6 +7,7 @@ import { frame, RawPeer, uint32 } from '../../../../tests/support/fixtures/trans
 import { encodeUtf8, equalBytes, Prng } from '../../../base/stdx/index.js';
 import { Flag, FrameType } from '../http2/frame.js';
 import { ClientConnection } from './client-connection.js';
+import { RESET_WAIT_MS } from './limits.js';
 
 const HELLO = encodeUtf8('hello');
 
@@ -164,6 +165,8 @@ test('a paused reader holds the server back and loses nothing, its status neithe
   };
   for (let i = 0; i < 5; i++) stream.send(Uint8Array.of(i), 0, 1);
   stream.halfClose();
+  p.settle();
+  p.clock.advance(RESET_WAIT_MS);
   p.settle();
   assert.deepEqual(got, [0]);
   assert.equal(status, -1);

@@ -67,3 +67,9 @@ export const INFLATED_BYTES_MIN = 1024;
 
 /** Distinct method paths for which a client connection remembers the encoded header block. */
 export const CACHED_PATHS_MAX = 256;
+
+/**
+ * Node.js cancels a stream with an empty frame that ends it, and sends the reset in another write. A handler learns of
+ * such an end this much later, so that its answer does not cross the reset (see `unsent-frames.ts`).
+ */
+export const RESET_WAIT_MS = 10;

@@ -27,18 +27,22 @@ export class ResponseSender {
   /** Answered calls whose caller has not ended its side. */
   #lateEnds: GrpcServerCall[] = [];
 
-  /** `onIdle` is called when the last stream is gone. */
+  /** `onIdle` is called when the last stream is gone, and `onRoom` when withdrawn responses have made room. */
   constructor(
     connection: Http2Connection<GrpcServerCall, RequestHead>,
     source: ConnectionSource,
     onIdle: () => void,
+    onRoom: () => void,
   ) {
     this.#source = source;
     this.#connection = connection;
     this.#sender = connection.sender;
     this.#blocks = new ResponseBlocks(connection.encoder);
     this.#onIdle = onIdle;
-    connection.sender.out.beforeFlush = () => this.#resetLateEnds();
+    connection.sender.out.beforeFlush = () => {
+      if (this.#sender.withdrawReset(connection.encoder)) onRoom();
+      this.#resetLateEnds();
+    };
   }
 
   close(): void {
@@ -112,6 +116,11 @@ export class ResponseSender {
 
   trailers(call: GrpcServerCall): void {
     if (call.gone) return;
+    if (call.isSilent) {
+      // The caller still counts the stream, so the announced limit must keep a place for it.
+      call.isOpenEnded = false;
+      return this.#closeLocal(call);
+    }
     const sender = this.#sender;
     if (call.headersSent && call.endCode === Status.OK && call.endMessage === '') {
       const ok = this.#blocks.ok();

@@ -39,6 +39,8 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   finished = false;
   /** The handler of a unary call has its message. */
   dispatched = false;
+  /** The handler of a stream has had a message. */
+  hasMessage = false;
   paused = false;
   deadlineAt = Number.POSITIVE_INFINITY;
   /** When it came, if calls of its method are timed. */
@@ -68,6 +70,8 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   compressed: { readonly bytes: Uint8Array; readonly retry: () => void } | undefined = undefined;
   #keptBytes = 0;
   #isCountedInService = false;
+  /** It ends without trailers. */
+  isSilent = false;
   endCode = 0;
   endMessage = '';
   onCancel: (() => void) | undefined = undefined;
@@ -102,6 +106,11 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   /** True while further messages must wait. */
   get isHeld(): boolean {
     return this.paused || this.compressed !== undefined;
+  }
+
+  /** False for a caller that ends its side right after its requests, because that one waits for the answer. */
+  get mayBeCancelling(): boolean {
+    return this.head.handler?.kind === 'stream' && (this.headersSent || !this.hasMessage);
   }
 
   get path(): string {
@@ -183,6 +192,12 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
 
   finish(code: number, message: string): void {
     if (!this.finished) this.owner.finish(this, code, message);
+  }
+
+  finishSilently(): void {
+    if (this.finished) return;
+    this.isSilent = true;
+    this.finish(0, '');
   }
 
   pause(): void {

@@ -14,6 +14,7 @@ import {
 } from '../../../../tests/support/fixtures/transport/server-fixture.js';
 import { concatBytes, MalformedError, toHex } from '../../../base/stdx/index.js';
 import { Flag, FrameType } from '../http2/frame.js';
+import { RESET_WAIT_MS } from './limits.js';
 
 const HELLO = Uint8Array.of(104, 105);
 
@@ -306,7 +307,9 @@ test('streams carry messages in both directions, half-close and a status', () =>
   assert.deepEqual(lines(first, 1), OK.slice(0, 2));
   const two = concatBytes([grpcMessage(Uint8Array.of(1)), grpcMessage(Uint8Array.of(2))]);
   assert.deepEqual(lines(f.send(f.peer.data(1, two, false)), 1), ['DATA 000000000101', 'DATA 000000000102']);
-  assert.deepEqual(lines(f.send(f.peer.data(1, new Uint8Array(0))), 1), OK.slice(2));
+  f.send(f.peer.data(1, new Uint8Array(0)));
+  f.clock.advance(RESET_WAIT_MS);
+  assert.deepEqual(lines(f.frames(), 1), OK.slice(2));
   assert.deepEqual(f.log.events, ['open', 'half-close']);
   // Trailers from the client end its side as well.
   f.send(f.peer.request(3, path));

@@ -22,6 +22,7 @@ import { Deadlines } from './deadlines.js';
 import { HeldCalls } from './held-calls.js';
 import { HeldRequests } from './held-requests.js';
 import { HttpServerCall } from './http-call.js';
+import { RESET_WAIT_MS } from './limits.js';
 import { Assembly, MessageAssembler } from './message-assembler.js';
 import { isOneMessage, refuseFlag } from './message-encoding.js';
 import { parseRequestHead, type RequestHead, withOtherTimeout } from './request-head.js';
@@ -62,7 +63,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     this.#connection = connection;
     this.#requests = new HeldRequests(connection, this.#options);
     this.source = new ConnectionSource(connection, limit, this.#options);
-    this.#responses = new ResponseSender(connection, this.source, this.#onIdle);
+    this.#responses = new ResponseSender(connection, this.source, this.#onIdle, () => this.onRoom());
     this.#held = new HeldCalls(connection, (call, buf, start, end) => {
       call.enter('handle');
       this.#handle(call, call.head.handler!.handle as UnaryHandler, buf, start, end);
@@ -185,7 +186,9 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       return;
     }
     this.#assemble(call, buf, start, end);
-    if (endStream && !call.isHeld) this.#ended(call);
+    if (!endStream || call.isHeld) return;
+    if (start < end || !call.mayBeCancelling) this.#ended(call);
+    else this.#options.clock.setTimer(RESET_WAIT_MS, () => this.resumeCall(call));
   }
 
   #dispatch(call: GrpcServerCall, handle: UnaryHandler, buf: Uint8Array, start: number, end: number): void {
@@ -285,6 +288,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       this.#dispatch(call, handler.handle, message, start, end);
       return;
     }
+    call.hasMessage = true;
     call.head.counters.received++;
     call.head.counters.receivedBytes += end - start;
     try {

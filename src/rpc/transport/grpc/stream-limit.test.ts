@@ -7,7 +7,7 @@ import { RESET_BURST, STREAMS_MAX } from '../http2/limits.js';
 import { SharedPiece } from '../http2/shared-piece.js';
 import { UnsentBytes } from '../unsent-bytes.js';
 import type { StreamCall } from './call.js';
-import { WAITING_CALLS_MAX } from './limits.js';
+import { RESET_WAIT_MS, WAITING_CALLS_MAX } from './limits.js';
 import type { ServerOptions } from './server-options.js';
 
 const HELLO = encodeUtf8('hello');
@@ -136,6 +136,12 @@ for (const isFinished of [false, true]) {
     const message = new Uint8Array(isFinished ? 1000 : 100_000);
     const p = new Pair({ ordinaryCallsMax: () => 4 }, { streamWindowBytes: 65_536 });
     p.settle();
+    const settle = (): void => {
+      for (let round = 0; round < 5; round++) {
+        p.settle();
+        p.clock.advance(RESET_WAIT_MS);
+      }
+    };
     const statuses: number[] = [];
     const streams = Array.from({ length: 10 }, () =>
       p.client.stream('/test.Echo/Bidi', undefined, undefined, true),
@@ -147,10 +153,10 @@ for (const isFinished of [false, true]) {
       stream.halfClose();
     }
     p.client.unary('/test.Echo/Unary', HELLO, undefined, () => p.results.push('read'), undefined, true);
-    p.settle();
+    settle();
     assert.deepEqual([p.results, statuses], [['read'], []]);
     for (const stream of streams) stream.resume();
-    p.settle();
+    settle();
     assert.deepEqual([statuses, p.client.callCount], [Array(10).fill(0), 0]);
   });
 }

@@ -417,10 +417,8 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
 
   #onStreamWindow(id: number, increment: number): boolean {
     const stream = this.#streams.find(id);
-    if (stream === undefined) {
-      if (this.#isIdle(id)) return this.fail(ErrorCode.PROTOCOL_ERROR, 'WINDOW_UPDATE on an idle stream');
-      return true;
-    }
+    if (stream === undefined)
+      return !this.#isIdle(id) || this.fail(ErrorCode.PROTOCOL_ERROR, 'WINDOW_UPDATE on an idle stream');
     if (increment === 0) return this.#streamError(stream, ErrorCode.PROTOCOL_ERROR);
     stream.sendWindow += increment;
     if (stream.sendWindow > limits.WINDOW_BYTES_LIMIT) {
@@ -432,6 +430,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   }
 
   #onRstStream(id: number, errorCode: number): boolean {
+    if (this.#role === 'server') this.sender.noteReset(id);
     const stream = this.#streams.find(id);
     if (stream === undefined) {
       if (this.#isIdle(id)) return this.fail(ErrorCode.PROTOCOL_ERROR, 'RST_STREAM on an idle stream');

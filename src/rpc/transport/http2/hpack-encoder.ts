@@ -47,6 +47,17 @@ export class HpackEncoder {
     this.generation++;
   }
 
+  /**
+   * Starts anew, because the last blocks were not sent. Indexes count from the newest entry, so the older entries in the
+   * peer's table do no harm.
+   */
+  forget(): void {
+    this.#positions.clear();
+    this.#bytes = 0;
+    this.#clearPending = this.#bytesMax === 0;
+    this.generation++;
+  }
+
   /** Must precede the first field of each block. */
   begin(out: ByteWriter): void {
     if (!this.#clearPending) return;
@@ -79,6 +90,30 @@ export class HpackEncoder {
     const position = this.#positions.get(key);
     return position === undefined ? undefined : STATIC_ENTRIES + 1 + this.#inserted - position;
   }
+}
+
+/** True if a block of this encoder inserts a field or updates the table's size. */
+export function changesTable(buf: Uint8Array, start: number, end: number): boolean {
+  let at = start;
+  const integer = (prefixMax: number): number => {
+    let value = buf[at++]! & prefixMax;
+    for (let shift = 0, hasMore = value === prefixMax; hasMore; shift += 7) {
+      hasMore = buf[at]! >= 0x80;
+      value += (buf[at++]! & 127) << shift;
+    }
+    return value;
+  };
+  while (at < end) {
+    if (buf[at]! >= 0x80) integer(127);
+    else if (buf[at]! >= 0x20) return true;
+    else {
+      for (let strings = integer(15) === 0 ? 2 : 1; strings > 0; strings--) {
+        const length = integer(127);
+        at += length;
+      }
+    }
+  }
+  return false;
 }
 
 function putInteger(out: ByteWriter, pattern: number, prefixMax: number, value: number): void {

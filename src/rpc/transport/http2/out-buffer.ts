@@ -18,6 +18,7 @@ import {
   OUT_BYTES_USUAL,
   TURN_BYTES_MAX,
 } from './limits.js';
+import { type Withdrawal, withdrawFrames } from './unsent-frames.js';
 
 /** The number of connections that are filling a block of the pool. Many at once would hold much more memory than they have to send. */
 let borrowerCount = 0;
@@ -51,6 +52,9 @@ export class OutBuffer implements Flushable {
   readonly #referred: Uint8Array[] = [];
   readonly #positions: number[] = [];
   #referredBytes = 0;
+  /** Where the last payload that was appended in parts ends, and what the last write has left of it. */
+  #payloadEnd = 0;
+  #restBytes = 0;
   /** Bytes referenced since the last flush. */
   #turnBytes = 0;
   readonly #onNextTurn: () => void;
@@ -97,6 +101,28 @@ export class OutBuffer implements Flushable {
     this.#referredBytes += piece.length;
     this.#turnBytes += piece.length;
     if (this.#referredBytes >= FLUSH_BYTES) this.#write();
+  }
+
+  /** Announces a payload that is appended in parts, between which the buffer may be written. */
+  beginPayload(bytes: number): void {
+    this.#payloadEnd = this.len + this.#referredBytes + bytes;
+  }
+
+  /** Removes the unwritten frames of these streams. The last frame must be complete. */
+  withdraw(streamIds: ReadonlySet<number>): Withdrawal {
+    const { buf, len } = this;
+    const output = {
+      buf,
+      len,
+      pieces: this.#referred,
+      positions: this.#positions,
+      restBytes: this.#restBytes,
+    };
+    const withdrawal = withdrawFrames(output, streamIds);
+    this.len = withdrawal.len;
+    this.#referredBytes = this.#referred.reduce((sum, piece) => sum + piece.length, 0);
+    this.#payloadEnd = 0;
+    return withdrawal;
   }
 
   /** Returns the block to the pool once it is sent. Its last piece must already be referenced. */
@@ -183,6 +209,7 @@ export class OutBuffer implements Flushable {
     const length = this.len;
     if (this.#spare !== undefined && stream.bufferedBytes > 0) this.#spare = undefined;
     this.#lastBytes = length;
+    this.#restBytes = this.#payloadEnd = Math.max(0, this.#payloadEnd - length - this.#referredBytes);
     this.#bytesSinceLate += length + this.#referredBytes;
     this.len = 0;
     const isBorrowed = this.#isBorrowed;

@@ -10,6 +10,7 @@
 import type { ByteWriter, Piece } from '../../../base/stdx/index.js';
 import { copyBytes, lengthOfPieces, putUint32BE } from '../../../base/stdx/index.js';
 import { Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from './frame.js';
+import type { HpackEncoder } from './hpack-encoder.js';
 import { FLUSH_BYTES, STREAM_QUEUE_BYTES_LOW, WINDOW_BYTES_DEFAULT } from './limits.js';
 import type { OutBuffer } from './out-buffer.js';
 import { SendOrder } from './send-order.js';
@@ -41,6 +42,8 @@ export class Sender implements PieceHolder {
   readonly #sendable = new SendOrder<Http2Stream>();
   readonly #prefix = new Uint8Array(MESSAGE_PREFIX_BYTES);
   #pumping = false;
+  /** The streams that the peer has reset since the last flush. */
+  #resetIds: Set<number> | undefined;
 
   constructor(out: OutBuffer) {
     this.out = out;
@@ -194,6 +197,24 @@ export class Sender implements PieceHolder {
     this.#sendable.delete(stream);
   }
 
+  /** The peer has reset a stream, which may have frames in the output buffer. */
+  noteReset(streamId: number): void {
+    if (this.out.len === 0) return;
+    this.#resetIds ??= new Set();
+    this.#resetIds.add(streamId);
+  }
+
+  /** Takes those frames back, just before a flush. Returns true if that has made room for others. */
+  withdrawReset(encoder: HpackEncoder): boolean {
+    if (this.#resetIds === undefined) return false;
+    const { dataBytes, missesTableChange } = this.out.withdraw(this.#resetIds);
+    this.#resetIds = undefined;
+    if (missesTableChange) encoder.forget();
+    this.window += dataBytes;
+    if (dataBytes > 0) this.pump();
+    return dataBytes > 0;
+  }
+
   /** Sends what windows and peer allow, one frame a stream in turn. */
   pump(): void {
     if (this.#pumping) return;
@@ -239,6 +260,7 @@ export class Sender implements PieceHolder {
     }
     out.reserve(FRAME_HEADER_BYTES);
     out.len = putFrameHeader(out.buf, out.len, n, FrameType.DATA, 0, stream.id);
+    out.beginPayload(n);
     const { heldBytes } = queue;
     queue.moveTo(out, n);
     this.window -= n;
