@@ -226,3 +226,4 @@ export {
 } from './rpc-watch.js';
 export { WIRE_LENGTH } from './tag.js';
 export { API_VERSION, QUOIN_VERSION } from './version.js';
+export { endIdleWatchStream } from './watch-end.js';

@@ -1,7 +1,12 @@
 /** One caller's Watch stream: its requests, its watches and its backpressure. */
 import { MalformedError, Status } from '../../../../base/stdx/index.js';
 import { SHARED_PIECE_BYTES, type StreamCall } from '../../../../rpc/transport/index.js';
-import { missesCancelReason, WATCHER_DENIED, type WatchCreateRequest } from '../../../../rpc/wire/index.js';
+import {
+  endIdleWatchStream,
+  missesCancelReason,
+  WATCHER_DENIED,
+  type WatchCreateRequest,
+} from '../../../../rpc/wire/index.js';
 import { SeenHistory } from '../../../client/index.js';
 import {
   PROGRESS_RETRY_MS,
@@ -20,6 +25,9 @@ import { pendingBytesOf } from './watch-spec.js';
 
 const DUPLICATE_ID = 'mvcc: duplicate watch ID provided on the WatchStream';
 
+/** The memory of a cancellation that waits. */
+const CANCEL_BYTES = 64;
+
 function isResting({ own, shared, isOver }: ClientWatch): boolean {
   return own === undefined && shared === undefined && !isOver;
 }
@@ -29,6 +37,12 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   readonly #call: StreamCall;
   readonly #pool: WatchPool;
   readonly #watches = new Map<bigint, ClientWatch>();
+  /** The watches for which the caller can expect another response. */
+  readonly #live = new Set<ClientWatch>();
+  /** The last watch that the caller has asked for, until a member has answered. */
+  #lastUnanswered: ClientWatch | undefined;
+  /** The IDs that the caller has cancelled right after asking for a watch. As on a member, they wait for its answer. */
+  readonly #cancelsAfter = new Map<ClientWatch, bigint[]>();
   /** The stream to a member for what is not shared; there is none while everything is. */
   #own: WatchSource | undefined;
   #nextId = 0n;
@@ -39,6 +53,8 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   #pausedBytes = 0;
   #isEnding = false;
   #hasEnded = false;
+  #isHalfClosed = false;
+  #hasRefused = false;
   readonly #progress: StreamProgress;
 
   constructor(call: StreamCall, pool: WatchPool) {
@@ -46,8 +62,10 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
     this.#pool = pool;
     this.#progress = new StreamProgress(this, pool);
     call.onMessage = (message, start, end) => this.#onMessage(message, start, end);
-    // As on a member, a caller that has closed its side still receives events.
-    call.onHalfClose = undefined;
+    call.onHalfClose = () => {
+      this.#isHalfClosed = true;
+      this.#endIfIdle();
+    };
     call.onDrain = () => this.#onDrain();
     call.onCancel = () => this.#close();
     pool.streams.add(this);
@@ -58,7 +76,7 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
     try {
       const { request, watchId } = readWatchRequest(message, start, end);
       if (request.createRequest !== undefined) this.#create(request.createRequest, watchId);
-      else if (request.cancelRequest !== undefined) this.#cancel(watchId);
+      else if (request.cancelRequest !== undefined) this.#onCancelRequest(watchId);
       else if (request.progressRequest !== undefined) this.#progress.ask();
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
@@ -70,24 +88,58 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   #create(request: WatchCreateRequest, id: bigint): void {
     if (this.#watches.size === 0) this.seen.clear();
     const watch = new ClientWatch(this, this.#pool.specOf(request), id, request.progressNotify);
+    this.#live.add(watch);
+    this.#lastUnanswered = watch;
     this.#watchAlone(watch, request.startRevision);
     this.#call.noteKept?.(pendingBytesOf(watch.spec));
   }
 
   #watchAlone(watch: ClientWatch, from: number): void {
     this.#own ??= this.#pool.newSource(this);
-    watch.own = this.#own.add(watch.spec, from, watch);
+    watch.own = this.#own.add(watch.spec, from, watch, watch.id !== undefined);
     this.#progress.moved();
   }
 
-  #cancel(id: bigint): void {
+  #onCancelRequest(id: bigint): void {
+    const before = this.#lastUnanswered;
+    if (before === undefined) return this.#cancel(id, true);
+    const ids = this.#cancelsAfter.get(before) ?? [];
+    ids.push(id);
+    this.#cancelsAfter.set(before, ids);
+    this.#call.noteKept?.(CANCEL_BYTES);
+  }
+
+  onAnswered(watch: ClientWatch): void {
+    if (this.#lastUnanswered === watch) this.#lastUnanswered = undefined;
+    if (watch.isOver) {
+      this.#hasRefused = true;
+      this.#live.delete(watch);
+    }
+    // A later request for the same ID may be at the member already, so its confirmation would come too late.
+    for (const id of this.#cancelsAfter.get(watch) ?? []) {
+      this.#call.noteKept?.(-CANCEL_BYTES);
+      this.#cancel(id, false);
+    }
+    this.#cancelsAfter.delete(watch);
+    this.#endIfIdle();
+  }
+
+  /** As on a member, a caller that has closed its side still receives the events of its watches. */
+  #endIfIdle(): void {
+    if (!this.#isHalfClosed || this.#live.size > 0 || this.#isEnding || this.#hasEnded) return;
+    this.#close();
+    endIdleWatchStream(this.#call, this.#hasRefused);
+  }
+
+  #cancel(id: bigint, awaitsMember: boolean): void {
     const watch = this.#watches.get(id);
     if (watch === undefined) return;
     const header = watch.shared?.header ?? this.#own?.header ?? this.#pool.header;
     watch.isOver = true;
     this.#pool.withdraw(watch);
-    const hasResponse = watch.own !== undefined && this.#own?.remove(watch.own, true) === true;
-    if (!hasResponse) watch.confirmEnd(header);
+    const isAtMember = watch.own !== undefined && this.#own?.remove(watch.own, awaitsMember) === true;
+    if (isAtMember && awaitsMember) this.#live.add(watch);
+    else watch.confirmEnd(header);
   }
 
   get own(): WatchSource | undefined {
@@ -150,7 +202,9 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   end(watch: ClientWatch, keepsId: boolean): void {
     this.#pool.withdraw(watch);
     if (!keepsId && watch.id !== undefined) this.#watches.delete(watch.id);
+    this.#live.delete(watch);
     this.#rest();
+    this.#endIfIdle();
   }
 
   release(own: SourceWatch): void {

@@ -20,6 +20,8 @@ export interface WatchOwner {
    * Assigns a new watch its id. Returns undefined if it was rejected, in which case the caller has the error.
    */
   admit(watch: ClientWatch, message: WatchMessage): bigint | undefined;
+  /** The caller has been sent the response to its request for this watch. */
+  onAnswered(watch: ClientWatch): void;
   /** The watch is up to date, and could be shared. */
   offer(watch: ClientWatch): void;
   /** Takes that offer back. */
@@ -82,11 +84,13 @@ export class ClientWatch implements WatchSink {
       return;
     }
     const id = this.#stream.admit(this, message);
-    if (id === undefined) return;
-    this.#id = id;
-    this.#idField = watchIdField(id);
-    this.#stream.send(message.withId(this.#idField));
-    this.#offer(message.revision);
+    if (id !== undefined) {
+      this.#id = id;
+      this.#idField = watchIdField(id);
+      this.#stream.send(message.withId(this.#idField));
+    }
+    this.#stream.onAnswered(this);
+    if (!this.isOver) this.#offer(message.revision);
   }
 
   /** It must not join a shared watch before its own source knows that the history is still the same. */
@@ -142,8 +146,8 @@ export class ClientWatch implements WatchSink {
     const response = message.created
       ? writeControl(message.header, this.#idField, { canceled: true, reason })
       : message.withId(this.#idField);
-    this.#stream.end(this, message.isCompacted);
     this.#stream.send(response);
+    this.#stream.end(this, message.isCompacted);
   }
 
   /** Tells the caller where it can resume, because its last event may have been compacted. */
@@ -167,7 +171,7 @@ export class ClientWatch implements WatchSink {
   /** Confirms the caller's cancellation when no member will. */
   confirmEnd(header: Uint8Array): void {
     this.isOver = true;
-    this.#stream.end(this, false);
     this.#stream.send(writeControl(header, this.#idField, { canceled: true }));
+    this.#stream.end(this, false);
   }
 }

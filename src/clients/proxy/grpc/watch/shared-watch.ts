@@ -34,7 +34,7 @@ export class SharedWatch implements WatchSink, SharedPlace {
     this.#onEnd = onEnd;
     this.#floor = 0;
     for (const { next } of waiting) this.#floor = Math.max(this.#floor, next);
-    this.#watch = source.add(spec, this.#floor, this);
+    this.#watch = source.add(spec, this.#floor, this, true);
   }
 
   get receivers(): ReadonlySet<ClientWatch> {

@@ -13,6 +13,7 @@ import {
 } from '../../../../../tests/support/fixtures/proxy/fake-members.js';
 import { Prng } from '../../../../base/stdx/index.js';
 import type { Metadata, StreamCall } from '../../../../rpc/transport/index.js';
+import { WatchCreateRequest } from '../../../../rpc/wire/index.js';
 import { ProxyCounters } from '../proxy-counters.js';
 import { Upstream } from '../upstream.js';
 import { EventBodies } from './event-bodies.js';
@@ -142,4 +143,75 @@ test('equal watches share one watch at the member, which is cancelled with the l
   for (let i = 0; i < 10; i++) scene.turn();
   assert.equal(watchers(), 0);
   assert.equal(scene.counters.watchersCoalesced, 0);
+});
+
+const watchOf = (key: string, more: Partial<WatchCreateRequest> = {}): WatchCreateRequest =>
+  WatchCreateRequest.create({ key: Uint8Array.of(key.charCodeAt(0)), ...more });
+
+function writeKey(scene: Scene, key: string): void {
+  scene.changes.push({ revision: ++scene.revision, key });
+}
+
+test('a cancellation that overtakes its watch ends it, and frees its ID for the next request', () => {
+  const scene = new Scene(1);
+  const caller = scene.newCaller();
+  caller.watch(watchOf('a'));
+  caller.cancel(0);
+  caller.watch(watchOf('b', { watchId: 7 }));
+  caller.cancel(7);
+  caller.watch(watchOf('c', { watchId: 7 }));
+  scene.settle();
+  for (const key of KEYS) writeKey(scene, key);
+  scene.settle();
+  const seen = caller.responses.map(
+    ({ watchId, created, canceled }) => `${watchId}${created ? '+' : ''}${canceled ? '-' : ''}`,
+  );
+  assert.deepEqual(seen, ['0+', '0-', '7+', '7-', '7+', '7']);
+  assert.equal(
+    scene.members.reduce((sum, member) => sum + member.watcherCount, 0),
+    1,
+  );
+});
+
+test('a shared watch reports progress in a quiet store, also after a compaction or a lost member', () => {
+  const scene = new Scene(1);
+  const callers = [scene.newCaller(), scene.newCaller()];
+  const assertProgress = (): void => {
+    scene.settle();
+    assert.equal(scene.counters.watchersCoalesced, 1);
+    callers[0]!.responses.length = 0;
+    callers[0]!.askProgress();
+    scene.settle();
+    const responses = callers[0]!.responses.map(({ watchId, header }) => [watchId, header?.revision]);
+    assert.deepEqual(responses, [[-1, scene.revision]]);
+  };
+  const compactAndCrash = (): void => {
+    for (const member of scene.members) {
+      member.revision = member.compactRevision = scene.revision;
+      member.crash();
+    }
+  };
+  writeKey(scene, 'a');
+  compactAndCrash();
+  for (const caller of callers) caller.watch(watchOf('a'));
+  assertProgress();
+  writeKey(scene, 'a');
+  scene.settle();
+  compactAndCrash();
+  assertProgress();
+  // The revision before the first undelivered one is now compacted.
+  writeKey(scene, 'a');
+  compactAndCrash();
+  assertProgress();
+  assert.equal(callers[1]!.watches.get(0)?.seen.length, 2);
+});
+
+test('a half-closed stream ends after the last response of its last watch', () => {
+  const scene = new Scene(1);
+  const [done, watching] = [scene.newCaller(), scene.newCaller()];
+  for (const caller of [done, watching]) caller.watch(watchOf('a'));
+  done.cancel(0);
+  for (const caller of [done, watching]) caller.call.onHalfClose?.();
+  scene.settle();
+  assert.deepEqual([done.responses.length, done.ended, watching.ended], [2, '0 ', undefined]);
 });

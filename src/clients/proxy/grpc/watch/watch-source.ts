@@ -50,6 +50,10 @@ interface Entry extends SourceWatch {
   isOver: boolean;
   /** It was cancelled, and its caller waits for the confirmation. */
   isLeaving: boolean;
+  /** It takes over from another watch, or from its own past on a lost stream. */
+  isContinued: boolean;
+  /** The member was asked to begin one revision before `next`, and has delivered nothing new since. */
+  overlaps: boolean;
   /** The fragments received so far of a revision that spans several messages. */
   parts: WatchMessage[];
 }
@@ -107,9 +111,10 @@ export class WatchSource implements ResumingStreamOwner {
     return this.#entries.size;
   }
 
-  add(spec: WatchSpec, next: number, sink: WatchSink): SourceWatch {
+  /** `isContinued` is false if a caller has chosen `next`, so that the member must judge exactly that revision. */
+  add(spec: WatchSpec, next: number, sink: WatchSink, isContinued: boolean): SourceWatch {
     const state = { id: undefined, isCreated: false, isOver: false, isLeaving: false, parts: [] };
-    const entry: Entry = { spec, sink, next, ...state };
+    const entry: Entry = { spec, sink, next, isContinued, overlaps: false, ...state };
     this.#entries.add(entry);
     if (this.#stream.isOpen) this.#create(entry);
     return entry;
@@ -178,12 +183,17 @@ export class WatchSource implements ResumingStreamOwner {
     if (this.#stream.isOpen) this.#stream.send(WatchRequest.toBytes(request as WatchRequest));
   }
 
-  #create(entry: Entry): void {
+  /**
+   * A member reports no progress while a watch starts at a future revision, which `next` is until the next write. So a
+   * continued watch starts one revision earlier, and the events of that revision are dropped.
+   */
+  #create(entry: Entry, overlaps = entry.isContinued && entry.next > 1): void {
     this.#creating.push(entry);
+    entry.overlaps = overlaps;
     // Progress notifications advance the revision at which an idle watch would resume.
     const createRequest = {
       ...entry.spec.request,
-      startRevision: entry.next,
+      startRevision: overlaps ? entry.next - 1 : entry.next,
       progressNotify: true,
       watchId: 0,
     };
@@ -275,6 +285,8 @@ export class WatchSource implements ResumingStreamOwner {
 
   /** The response covers the watches whose creation the member has confirmed before it. */
   #onProgress(message: WatchMessage): void {
+    // It does not cover a watch that is being created again.
+    if (this.#creating.some((entry) => entry?.isCreated)) return;
     const entries = this.#spreadsProgress ? [...this.#byId.values()] : [];
     this.#spreadsProgress = false;
     for (const entry of entries) if (!entry.isOver && !entry.isLeaving) this.#onWatchMessage(entry, message);
@@ -295,6 +307,7 @@ export class WatchSource implements ResumingStreamOwner {
     }
     const isFirst = !entry.isCreated;
     entry.isCreated = true;
+    entry.isContinued = true;
     if (isFirst) entry.sink.onCreated(message);
     else if (message.canceled) entry.sink.onCanceled(message);
     else entry.sink.onResumed?.(message.revision);
@@ -302,6 +315,7 @@ export class WatchSource implements ResumingStreamOwner {
 
   #onWatchMessage(entry: Entry | undefined, message: WatchMessage): void {
     if (entry === undefined) return;
+    if (message.isCompacted && entry.overlaps && !entry.isLeaving) return this.#createExactly(entry);
     if (message.canceled) {
       // The member keeps a watch that failed because of compaction until it is cancelled.
       if (entry.isLeaving || !message.isCompacted) this.#forget(entry);
@@ -311,9 +325,22 @@ export class WatchSource implements ResumingStreamOwner {
     }
     entry.parts.push(message);
     if (message.hasMore) return;
-    const { parts } = entry;
+    const parts = entry.overlaps
+      ? entry.parts.filter(({ events, lastRevision }) => events.length === 0 || lastRevision >= entry.next)
+      : entry.parts;
     entry.parts = [];
+    if (parts.length === 0) return;
+    if (message.events.length > 0) entry.overlaps = false;
     entry.next = Math.max(entry.next, (message.lastRevision || message.revision) + 1);
     entry.sink.onMessages(parts);
+  }
+
+  /** Perhaps only the extra revision is compacted. `next` is then no future revision. */
+  #createExactly(entry: Entry): void {
+    this.#send({ cancelRequest: { watchId: Number(entry.id) } });
+    this.#byId.delete(entry.id!);
+    entry.id = undefined;
+    entry.parts = [];
+    this.#create(entry, false);
   }
 }

@@ -37,6 +37,8 @@ export class StreamWatcher implements WatchSink {
   checkedAt: number;
   /** Undefined while it is suspended, and once it has been dropped. It stays registered, because proxies wait for a response to its cancel. */
   watcher: Watcher | undefined;
+  /** Its client has been told of a compaction, so it gets nothing more. */
+  isOver = false;
   /** The file of the long response that is being assembled. */
   file: ResponseFile | undefined;
   /** Set if the stream is traced. */

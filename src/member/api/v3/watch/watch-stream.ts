@@ -10,7 +10,12 @@ import { compareBytes, copyOf, EMPTY_BYTES, MalformedError } from '../../../../b
 import type { StreamCall } from '../../../../rpc/transport/index.js';
 import { Status } from '../../../../rpc/transport/index.js';
 import type { Refusal, WatchCreateRequest } from '../../../../rpc/wire/index.js';
-import { FilterType, missesCancelReason, WATCHER_DENIED } from '../../../../rpc/wire/index.js';
+import {
+  endIdleWatchStream,
+  FilterType,
+  missesCancelReason,
+  WATCHER_DENIED,
+} from '../../../../rpc/wire/index.js';
 import type { AuthStore } from '../../../../store/auth/index.js';
 import type { EventPieces, LongEvents, WatchableStore, WatchSpec } from '../../../../store/mvcc/index.js';
 import { bytesOfWatcher, EVENT_DELETE, EVENT_PUT } from '../../../../store/mvcc/index.js';
@@ -79,6 +84,9 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
   #nextId = 0n;
   #ready = true;
   #ended = false;
+  #isHalfClosed = false;
+  #hasRefused = false;
+  #isIdleCheckDue = false;
   /** The opening of the stream counts as a tick. */
   #lastTickAt: number;
   #nextTickAt = 0;
@@ -95,8 +103,11 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     this.#progressPeriodMs = parts.progressNotifyMs * (1 + parts.random.float() / 10);
     call.queueBytesHigh = WATCH_QUEUE_BYTES_HIGH;
     call.onMessage = (buf, start, end) => this.#onMessage(buf, start, end);
-    // A client that sends no more requests still wants its events: half-close is no reason to end.
-    call.onHalfClose = undefined;
+    call.onHalfClose = () => {
+      // A client of the gateway has not chosen to end its side, and frees the stream by closing its connection.
+      this.#isHalfClosed = call.origin === undefined;
+      this.#endIfIdle();
+    };
     call.onDrain = () => this.#onDrain();
     call.onCancel = () => this.#end();
     if (call.metadata('hasleader') === 'true') parts.leaderMonitor.add(this);
@@ -158,6 +169,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     for (const watcher of watchers) {
       this.#remove(watcher);
       this.#sent(this.#parts.responses.denied(this.#call, watcher.id, cancelReasonOf(refusal)));
+      this.#noteOver(watcher);
     }
   }
 
@@ -226,6 +238,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     store.cancel(watcher.watcher!);
     watcher.watcher = undefined;
     this.#sent(responses.compacted(this.#call, watcher.id, revision + 1, reason));
+    this.#noteOver(watcher);
   }
 
   get partBytes(): number {
@@ -240,6 +253,24 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
   /** The watcher stays registered: until its client cancels it, it is one that has not caught up. */
   sendCompacted(watcher: StreamWatcher, compactRevision: number): void {
     this.#sent(this.#parts.responses.compacted(this.#call, watcher.id, compactRevision));
+    this.#noteOver(watcher);
+  }
+
+  #noteOver(watcher: StreamWatcher): void {
+    watcher.isOver = true;
+    if (!this.#isHalfClosed || this.#isIdleCheckDue) return;
+    // The store is in the middle of a delivery, in which many watchers may end.
+    this.#isIdleCheckDue = true;
+    this.#parts.clock.defer(() => this.#endIfIdle());
+  }
+
+  /** A client that sends no more requests still wants the events of its watchers. */
+  #endIfIdle(): void {
+    this.#isIdleCheckDue = false;
+    if (!this.#isHalfClosed || this.#ended) return;
+    for (const { isOver } of this.#watchers.values()) if (!isOver) return;
+    this.#end();
+    endIdleWatchStream(this.#call, this.#hasRefused);
   }
 
   sendProgress(watcher: StreamWatcher, revision: number): void {
@@ -268,6 +299,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     const rangeEnd = request.rangeEnd.length === 0 ? EMPTY_BYTES : copyOf(request.rangeEnd);
     const refusal = this.#refusalOf(request, requestedId, key, rangeEnd);
     if (refusal !== undefined) {
+      this.#hasRefused = true;
       this.#sent(responses.refused(this.#call, store.revision, refusal));
       return;
     }
