@@ -60,3 +60,19 @@ test('a write outlasts any number of changes of users', BOUNDED, async (t) => {
   await using byToken = connect({ endpoints: server.endpoint, token: 'old' });
   assert.equal((await failureOf(byToken.put('a', '1')))['reason'], 'AUTH_OLD_REVISION');
 });
+
+test('a timeout after a new login is not reported as the refusal of the old token', BOUNDED, async (t) => {
+  const { client } = await stage(t, ['answer', 'answer', Reason.INVALID_AUTH_TOKEN, 'answer', 'ignore']);
+  await client.get('a');
+  assert.equal((await failureOf(client.get('a', { timeoutMs: 500 })))['reason'], 'DEADLINE_EXCEEDED');
+});
+
+test(
+  'a read outlasts the restarts of several members, each of which forgets its token',
+  BOUNDED,
+  async (t) => {
+    const restart: Act[] = [Reason.STOPPED, Reason.INVALID_AUTH_TOKEN, 'answer'];
+    const { client } = await stage(t, ['answer', ...restart, ...restart, ...restart]);
+    await client.get('a');
+  },
+);

@@ -16,7 +16,7 @@ import { backOffMs, pauseUnlessClosed } from './timers.js';
 /** Makes the response of its bytes, which it may keep. */
 export type Decode<A> = (message: Uint8Array, start: number, end: number) => A;
 
-/** Limits how often one call authenticates. If a new token has not helped, another one will not help either. */
+/** Limits how often one call authenticates in a row. If a new token has not helped, another one will not help either. */
 const LOGINS_MAX = 2;
 
 const NO_OPTIONS: CallOptions = {};
@@ -172,9 +172,12 @@ export class UnaryCall<A> {
       );
       return;
     }
-    this.#lastError = error;
-    if (step === 'log-in') this.#logIn();
-    else this.#retry();
+    // A refused token is replaced, so it cannot explain a later failure.
+    this.#lastError = step === 'log-in' ? undefined : error;
+    if (step === 'log-in') return this.#logIn();
+    // The next attempt may reach a member that has restarted, and needs a new token for that reason.
+    this.#logins = 0;
+    this.#retry();
   }
 
   #logIn(): void {
