@@ -14,6 +14,8 @@ const RETENTION = 'auto-compaction-retention';
  * nanoseconds, as in etcd. Undefined for 0: switched off.
  */
 export function parseAutoCompaction(mode: string, retention: string): AutoCompaction | undefined {
+  // etcd 3.5 needs no mode while nothing is compacted.
+  if (mode === '' && retention === '0') return undefined;
   if (mode !== 'periodic' && mode !== 'revision') {
     throw new SettingError(
       mode === '' ? 'undefined auto-compaction-mode' : `unknown auto-compaction-mode ${JSON.stringify(mode)}`,

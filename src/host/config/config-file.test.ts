@@ -297,3 +297,26 @@ test("the backup's durations may have a unit, or be nanoseconds like etcd's", ()
   });
   assert.match(problemOf('backup-retention: a week'), /backup-retention of type time.Duration/);
 });
+
+test('an empty setting means its default where it does in etcd', () => {
+  const texts = [
+    'auto-compaction-retention',
+    'initial-cluster-state',
+    'log-format',
+    'log-level',
+    'log-outputs',
+  ];
+  const urls = [
+    'listen-peer-urls',
+    'listen-client-urls',
+    'initial-advertise-peer-urls',
+    'advertise-client-urls',
+  ];
+  const numbers = ['auth-token-ttl', 'self-signed-cert-validity', 'snapshot-catchup-entries'];
+  const lines = [...texts, ...urls].map((key) => `${key}: ""`).concat(numbers.map((key) => `${key}: 0`));
+  const usual = configOf('name: a');
+  for (const line of [...lines, 'log-outputs: []'])
+    assert.deepEqual(configOf(`name: a\n${line}`), usual, line);
+  assert.equal(configOf('auto-compaction-mode: ""\nauto-compaction-retention: ""').autoCompaction, undefined);
+  assert.throws(() => configOf('root-password-file: ""'), ConfigError);
+});

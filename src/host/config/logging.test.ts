@@ -77,3 +77,20 @@ describe('invalid logging settings are rejected', () => {
     );
   }
 });
+
+test("the keys of the rotation count in any letter case, and etcd's other forms of outputs are accepted", () => {
+  const { bytesMax, backupsMax } = readRotation('{"MaxSize": 1, "MAXBACKUPS": 2}');
+  assert.deepEqual([bytesMax, backupsMax], [MEGABYTE, 2]);
+  assert.deepEqual(configOf('--log-outputs=file:///a%20b.log,stderr').logOutputs, ['/a b.log', 'stderr']);
+  assert.match(
+    problemOf(() => configOf('--log-outputs=file://host/a')),
+    /not the URL of a local file; give a path/,
+  );
+  for (const outputs of ['stdout,stderr', 'systemd/journal'])
+    assert.equal(
+      problemOf(() => configOf('--enable-log-rotation', `--log-outputs=${outputs}`)),
+      'none',
+    );
+  const { logFormat, logOutputs } = configOf('--log-format=', '--log-outputs=');
+  assert.deepEqual([logFormat, logOutputs], ['json', ['default']]);
+});

@@ -1,5 +1,6 @@
 /** `--logger`, `--log-...` and `--enable-log-rotation`. */
 
+import { fileURLToPath } from 'node:url';
 import type { LogLevel } from '../../base/platform/index.js';
 import type { LogRotation } from '../node/fs/rotating-file.js';
 import { ConfigError, SettingError } from './config-error.js';
@@ -17,11 +18,11 @@ const BYTES_PER_MEGABYTE = 1024 * 1024;
 /** lumberjack's default. */
 const MEGABYTES_MAX_DEFAULT = 100;
 
-const NO_FILES: ReadonlySet<string> = new Set(['default', 'stdout', 'stderr', 'systemd/journal']);
+const STANDARD_STREAMS: ReadonlySet<string> = new Set(['default', 'stdout', 'stderr']);
 
 function levelOf(given: string): LogLevel {
-  // As in etcd, an empty level means `info` and case is ignored.
-  const text = given === '' ? 'info' : given.toLowerCase();
+  // As in etcd, case is ignored.
+  const text = given.toLowerCase();
   if (text === 'dpanic' || text === 'panic' || text === 'fatal') return 'fatal';
   if (text === 'debug' || text === 'info' || text === 'warn' || text === 'error') return text;
   throw new SettingError(
@@ -69,7 +70,10 @@ type RotationJson = { -readonly [K in keyof typeof ROTATION_KEYS]?: unknown };
 function parseRotation(text: string): RotationJson {
   try {
     const value: unknown = JSON.parse(text);
-    if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value;
+    if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
+      // Go ignores the case of keys.
+      return Object.fromEntries(Object.entries(value).map(([key, each]) => [key.toLowerCase(), each]));
+    }
     throw new SyntaxError('it is not a JSON object');
   } catch (error) {
     throw new SettingError(
@@ -105,7 +109,9 @@ export function readRotation(text: string): LogRotation {
 
 function rotationOf(flags: ResolvedFlags, outputs: readonly string[]): LogRotation | undefined {
   if (flags.value('enable-log-rotation') !== true) return undefined;
-  if (outputs.filter((output) => !NO_FILES.has(output)).length !== 1) {
+  const files = outputs.filter((output) => !STANDARD_STREAMS.has(output) && output !== 'systemd/journal');
+  // As in etcd, several outputs need not include a file.
+  if (files.length > 1 || (outputs.length === 1 && STANDARD_STREAMS.has(outputs[0]!))) {
     throw new ConfigError(
       '--log-outputs requires a single file path when --log-rotate-config-json is defined',
       1,
@@ -114,12 +120,26 @@ function rotationOf(flags: ResolvedFlags, outputs: readonly string[]): LogRotati
   return readRotation(flags.value('log-rotation-config-json') as string);
 }
 
+/** etcd also takes a file as a URL. */
+function outputOf(text: string): string {
+  if (!/^file:\//i.test(text)) return text;
+  try {
+    return fileURLToPath(text);
+  } catch {
+    throw new SettingError(
+      `${JSON.stringify(text)} is not the URL of a local file`,
+      'log-outputs',
+      (write) => `give a path, as in ${write('log-outputs', '/var/log/quoin.log')}`,
+    );
+  }
+}
+
 /** Throws {@link ConfigError} for the first rule that is broken. */
 export function readLogging(flags: ResolvedFlags): Logging {
   checkLogger(flags.value('logger') as string);
   const logLevel = levelOf(flags.value('log-level') as string);
   const logFormat = formatOf(flags.value('log-format') as string);
-  const logOutputs = flags.value('log-outputs') as readonly string[];
+  const logOutputs = (flags.value('log-outputs') as readonly string[]).map(outputOf);
   if (logOutputs.length > 1 && logOutputs.includes('default')) {
     throw new SettingError('multi logoutput for "default" is not supported yet', 'log-outputs');
   }

@@ -16,6 +16,7 @@ import { refusalOf } from '../../base/flags/retired-flags.js';
 import type { LogLevel } from '../../base/platform/index.js';
 import { ConfigError } from './config-error.js';
 import type { ConfigFile } from './config-file.js';
+import { meansDefault } from './empty-settings.js';
 import { KNOWN_FLAGS, renameOldFlags } from './flags/flag-aliases.js';
 import { SERVER_FLAGS } from './flags/server-flags.js';
 import { refuseUrlCredentials, shownValue } from './secrets.js';
@@ -220,7 +221,8 @@ function resolved(
   isFromFile: boolean,
   notes: ConfigNote[],
 ): ResolvedFlags {
-  const { values, old, retired } = renameOldFlags(given);
+  const { values: renamed, old, retired } = renameOldFlags(given);
+  const values = new Map([...renamed].filter(([name, value]) => !meansDefault(name, value, isFromFile)));
   refuseUrlCredentials(values);
   for (const [name, today] of old) {
     notes.push({

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -80,7 +80,7 @@ test('the console format is for people', async () => {
   assert.match(line!, /^\S+Z\terror\tnode\/json-log\.test\.[jt]s:\d+\tbroken\t\{"code":5\}$/);
 });
 
-test("every output gets every line; files are the owner's and are appended to", async () => {
+test('every output gets every line; files are appended to', async () => {
   const paths = [join(dir, 'one'), join(dir, 'two')];
   for (let i = 0; i < 2; i++) {
     const log = new JsonLog({ level: 'info', format: 'json', outputs: paths });
@@ -89,7 +89,6 @@ test("every output gets every line; files are the owner's and are appended to", 
   }
   for (const path of paths) {
     assert.equal(readFileSync(path, 'utf8').split('\n').length, 3);
-    assert.equal(statSync(path).mode & 0o077, 0);
   }
 });
 

@@ -3,6 +3,7 @@
  * Identifiers are expected as lower-case hexadecimal text; a bigint is written that way.
  */
 
+import { existsSync } from 'node:fs';
 import type { LogLevel, LogSink, Progress } from '../../base/platform/index.js';
 import { type LogRotation, RotatingFile } from './fs/rotating-file.js';
 import { LogCallers, mayRepeat } from './log-caller.js';
@@ -11,6 +12,17 @@ import { LogWriter } from './log-writer.js';
 import { sourceStackOf } from './source-lines.js';
 
 const SEVERITY: Record<LogLevel, number> = { debug: 0, info: 1, warn: 2, error: 3, fatal: 6 };
+
+/** The journal takes a line's priority from such a prefix, and removes it (sd-daemon(3)). */
+const PRIORITIES: Record<LogLevel, string> = {
+  debug: '<7>',
+  info: '<6>',
+  warn: '<4>',
+  error: '<3>',
+  fatal: '<2>',
+};
+
+const JOURNAL = 'systemd/journal';
 
 /** About 4,000 lines for each destination, which outlast the restart of a log collector. */
 export const LOG_QUEUE_BYTES_MAX = 1024 * 1024;
@@ -28,7 +40,7 @@ export class LogOutputError extends Error {
 export interface LogOptions {
   readonly level: LogLevel;
   readonly format: 'json' | 'console';
-  /** `stderr`, `stdout`, or file paths. */
+  /** `stderr`, `stdout`, `systemd/journal`, or file paths. */
   readonly outputs: readonly string[];
   /** Applies to files. If undefined, they grow without limit. */
   readonly rotation?: LogRotation | undefined;
@@ -42,13 +54,23 @@ export interface LogOptions {
 
 function destinationOf(name: string, rotation: LogRotation | undefined): LogDestination {
   if (name === 'stdout') return openStandardStream(1);
-  if (name === 'stderr' || name === 'default' || name === 'systemd/journal') return openStandardStream(2);
+  if (name === 'stderr' || name === 'default' || name === JOURNAL) return openStandardStream(2);
   try {
     if (rotation !== undefined) return new RotatingFile(name, rotation);
     return openLogFile(name);
   } catch (error) {
     throw new LogOutputError(`cannot write the log to ${name}: ${(error as Error).message}`);
   }
+}
+
+/** Without a journal, etcd writes plain lines to standard error. */
+function hasJournal(): boolean {
+  return Boolean(process.env['JOURNAL_STREAM']) || existsSync('/run/systemd/journal/socket');
+}
+
+interface Output {
+  readonly writer: LogWriter;
+  readonly hasPriorities: boolean;
 }
 
 function plain(_key: string, value: unknown): unknown {
@@ -65,7 +87,7 @@ function timestamp(): string {
 export class JsonLog implements LogSink {
   readonly #threshold: number;
   readonly #format: 'json' | 'console';
-  readonly #outputs: readonly LogWriter[];
+  readonly #outputs: readonly Output[];
   /** The outputs and the terminal. */
   readonly #writers: readonly LogWriter[];
   readonly #mask: (line: string) => string;
@@ -80,17 +102,19 @@ export class JsonLog implements LogSink {
     this.#mask = options.mask ?? ((line) => line);
     this.#terminal = options.terminal;
     this.progress = options.terminal?.progress;
-    const writing = {
-      queueBytesMax: LOG_QUEUE_BYTES_MAX,
-      droppedLine: (count: number) =>
-        this.#lineOf('warn', this.#callers.of(LINES_DROPPED, this.#callers.of).caller, LINES_DROPPED, {
-          count,
-        }),
-    };
-    this.#outputs = options.outputs.map(
-      (name) => new LogWriter(destinationOf(name, options.rotation), writing),
-    );
-    this.#writers = this.#outputs.concat(options.terminalWriter ?? []);
+    this.#outputs = options.outputs.map((name) => {
+      const hasPriorities = name === JOURNAL && hasJournal();
+      const droppedLine = (count: number): string => {
+        const { caller } = this.#callers.of(LINES_DROPPED, this.#callers.of);
+        return (
+          (hasPriorities ? PRIORITIES.warn : '') + this.#lineOf('warn', caller, LINES_DROPPED, { count })
+        );
+      };
+      const destination = destinationOf(name, options.rotation);
+      const writer = new LogWriter(destination, { queueBytesMax: LOG_QUEUE_BYTES_MAX, droppedLine });
+      return { writer, hasPriorities };
+    });
+    this.#writers = this.#outputs.map(({ writer }) => writer).concat(options.terminalWriter ?? []);
     process.once('exit', this.closeSync);
   }
 
@@ -113,12 +137,13 @@ export class JsonLog implements LogSink {
       typeof stacktrace === 'string' ? { ...fields, stacktrace: sourceStackOf(stacktrace) } : fields;
     this.#terminal?.log(level, message, shown);
     const line = this.#mask(this.#lineOf(level, known.caller, message, shown, logger));
-    for (const output of this.#outputs) output.write(line);
+    for (const { writer, hasPriorities } of this.#outputs)
+      writer.write(hasPriorities ? PRIORITIES[level] + line : line);
   }
 
   /** See {@link LogWriter.mayBlock}. */
   setMayBlock(mayBlock: boolean): void {
-    for (const output of this.#outputs) output.mayBlock = mayBlock;
+    for (const { writer } of this.#outputs) writer.mayBlock = mayBlock;
   }
 
   /** Waits up to a second for the last lines to be written. */

@@ -46,9 +46,9 @@ export function openStandardStream(descriptor: number): LogDestination {
   return { descriptor, isNonBlocking, close: () => {} };
 }
 
-/** Appends to a file, or writes to a named pipe or a device. Throws the system's error. */
+/** Appends to a file, or writes to a named pipe or a device. The umask decides a new file's mode. Throws the system's error. */
 export function openLogFile(path: string): LogDestination {
-  const descriptor = openSync(path, 'a', 0o600);
+  const descriptor = openSync(path, 'a');
   const own = reopened(descriptor);
   if (own === undefined) return owned(descriptor, false);
   closeSync(descriptor);

@@ -221,7 +221,13 @@ const ROWS: readonly Row[] = [
   ['logger', 'string', 'zap', 'works', "Logger; only 'zap', etcd's log format, is supported."],
   ['log-level', 'string', 'info', 'works', 'Log level: debug, info, warn, error, panic or fatal.'],
   ['log-format', 'string', 'json', 'works', 'Log format: json or console.'],
-  ['log-outputs', 'list', 'default', 'works', 'Log destinations: stdout, stderr or file paths.'],
+  [
+    'log-outputs',
+    'list',
+    'default',
+    'works',
+    'Log destinations: stdout, stderr, systemd/journal or file paths.',
+  ],
   ['enable-log-rotation', 'bool', 'false', 'works', 'Rotate the log file when it grows too large.'],
   [
     'log-rotation-config-json',

@@ -52,7 +52,12 @@ export function openAuditFile(given: string, bytesMax: number): AuditDestination
   const path = realpathSync(given);
   accessSync(dirname(path), constants.W_OK);
   const rotation = { daysMax: 0, backupsMax: AUDIT_FILES - 1, isLocalTime: false, isCompressed: false };
-  const file = new RotatingFile(path, { ...rotation, bytesMax: bytesMax / AUDIT_FILES, use: 'audit' });
+  const file = new RotatingFile(path, {
+    ...rotation,
+    bytesMax: bytesMax / AUDIT_FILES,
+    isPrivate: true,
+    use: 'audit',
+  });
   return {
     isCut,
     isNonBlocking: false,

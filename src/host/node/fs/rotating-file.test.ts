@@ -1,5 +1,15 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -143,4 +153,20 @@ test('a log writer rotates the file', async () => {
     world.files.map((name) => world.read(name)),
     [line('a'), line('b') + line('c')],
   );
+});
+
+test('the next file and a compressed one keep the mode, the owner and the group', async () => {
+  const world = new World();
+  const file = world.open({ isCompressed: true });
+  chmodSync(world.path, 0o640);
+  if (process.getuid?.() === 0) chownSync(world.path, 3, 4);
+  const accessOf = (name: string): number[] => {
+    const { mode, uid, gid } = statSync(join(world.folder, name));
+    return [mode, uid, gid];
+  };
+  const before = accessOf('member.log');
+  for (const text of ['a', 'b', 'c']) await write(file, line(text));
+  await file.tended;
+  file.close();
+  assert.deepEqual(world.files.map(accessOf), [before, before]);
 });

@@ -3,7 +3,7 @@
  * `x-2006-01-02T15-04-05.000.log` in the same directory, and old ones are removed by number and by age, or compressed.
  */
 
-import { close, fchmod, fstat, fstatSync, open, openSync } from 'node:fs';
+import { close, constants, fchmod, fchown, fstat, fstatSync, open, openSync, type Stats } from 'node:fs';
 import { readdir, readFile, rename, stat, unlink } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -23,6 +23,8 @@ export interface LogRotation {
   /** Names have the local time instead of UTC. */
   readonly isLocalTime: boolean;
   readonly isCompressed: boolean;
+  /** Each new file is for its owner alone. By default it gets the mode, owner and group of the one before. */
+  readonly isPrivate?: boolean;
   /** Whose threads remove and compress the old files. Default: those of the server's log. */
   readonly use?: PoolUse;
 }
@@ -39,6 +41,24 @@ const compress = promisify(gzip);
 function stampOf(ms: number, isLocalTime: boolean): string {
   const shift = isLocalTime ? new Date(ms).getTimezoneOffset() * 60_000 : 0;
   return new Date(ms - shift).toISOString().slice(0, 23).replaceAll(':', '-');
+}
+
+/** Lets those read a new file who could read `model`, such as a log collector. A file system may refuse any of it. */
+async function copyAccess({ uid, gid, mode }: Stats, descriptor: number): Promise<void> {
+  const ignore = (): void => {};
+  // Only root may change the owner, so the group is set by itself.
+  await promisify(fchown)(descriptor, -1, gid).catch(ignore);
+  await promisify(fchmod)(descriptor, mode & 0o777).catch(ignore);
+  await promisify(fchown)(descriptor, uid, -1).catch(ignore);
+}
+
+async function compressFile(path: string): Promise<void> {
+  const model = await stat(path);
+  await publishContent(path + COMPRESSED, await compress(await readFile(path)), { mode: MODE });
+  const descriptor = await promisify(open)(path + COMPRESSED, constants.O_RDONLY | constants.O_NOFOLLOW);
+  await copyAccess(model, descriptor);
+  await promisify(close)(descriptor);
+  await unlink(path);
 }
 
 interface Backup {
@@ -122,6 +142,7 @@ export class RotatingFile implements LogDestination {
     const extension = extname(this.#path);
     const stem = basename(this.#path, extension);
     const backup = join(dirname(this.#path), `${stem}-${stamp}${extension}`);
+    const model = await fstatOf(this.#descriptor);
     await rename(this.#path, backup);
     let fresh: number;
     try {
@@ -131,6 +152,7 @@ export class RotatingFile implements LogDestination {
       await rename(backup, this.#path);
       throw error;
     }
+    if (this.#rotation.isPrivate !== true) await copyAccess(model, fresh);
     const full = this.#descriptor;
     this.#descriptor = fresh;
     this.#identity = undefined;
@@ -160,8 +182,7 @@ export class RotatingFile implements LogDestination {
       if (!kept.has(backup.stamp)) {
         await unlink(path);
       } else if (isCompressed && !backup.isCompressed) {
-        await publishContent(path + COMPRESSED, await compress(await readFile(path)), { mode: MODE });
-        await unlink(path);
+        await compressFile(path);
       }
     }
   }
