@@ -45,6 +45,18 @@ groups:
           summary: The member {{ with $labels.member }}{{ . }} ({{ $labels.Remote }}){{ else }}{{ $labels.Remote }}{{ end }} of {{ $labels.job }} is down or cut off.
           description: Another failure may stop the cluster. Read the end of the member's log, and start it again. "quoinctl doctor" says how to replace it.
           runbook: See "A member is down or has no leader" in Quoin's operating manual.
+      # A member counts while a peer is connected to it. Otherwise QuoinMemberDown reports it.
+      - alert: QuoinMemberNotScraped
+        expr: |-
+          group by (namespace, job, Remote, member) (quoin_peer_info and on (namespace, job, Remote) etcd_network_active_peers == 1)
+          unless on (namespace, job, Remote) label_replace(etcd_server_id, "Remote", "$1", "server_id", "(.*)")
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The member {{ $labels.member }} of {{ $labels.job }} runs, but is not scraped.
+          description: No alert covers its disk, memory or certificates. Add it to the targets of this job, and check that Prometheus reaches its metrics port.
+          runbook: See "A member is down or has no leader" in Quoin's operating manual.
       - alert: QuoinLeaderChanges
         expr: max by (namespace, job) (increase(etcd_server_leader_changes_seen_total[15m])) > 4
         for: 5m

@@ -5,7 +5,7 @@ import { checkBackup, notePlainBackup } from './checks/backup.js';
 import { checkCertificates } from './checks/certificates.js';
 import { checkClocks } from './checks/clocks.js';
 import { checkClusters } from './checks/clusters.js';
-import { checkDisks } from './checks/disks.js';
+import { checkDisks, noteDisks } from './checks/disks.js';
 import { checkExposure, checkPeerTrust } from './checks/exposure.js';
 import { checkCorruption, checkHashes } from './checks/hashes.js';
 import { checkIncarnations, isSplit } from './checks/incarnations.js';
@@ -67,7 +67,7 @@ export function diagnose(facts: Facts): Finding[] {
 
 /** What an operator should know, although it may be intended. */
 export function notesOf(facts: Facts): Finding[] {
-  return [...noteReleases(facts), ...notePlainBackup(facts), ...noteRefusals(facts), ...noteSpace(facts)];
+  return [noteReleases, notePlainBackup, noteRefusals, noteSpace, noteDisks].flatMap((note) => note(facts));
 }
 
 /** Why no change can be advised now. */

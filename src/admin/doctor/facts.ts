@@ -63,6 +63,8 @@ export interface MemberFacts {
   /** The flags on its command line; undefined if it does not report them. */
   readonly flags: ReadonlyMap<string, string> | undefined;
   readonly hash: HashFacts | undefined;
+  /** True if the user may not ask for the hash. */
+  readonly isHashDenied?: boolean;
 }
 
 export interface HashFacts {

@@ -9,6 +9,7 @@ export { type RecentAction, recentActions } from './actions.js';
 export { restoreFaultOf } from './checks/backup.js';
 export { recentSyncSeconds, repairShortage } from './checks/disks.js';
 export { checkHashes } from './checks/hashes.js';
+export { showsSettings } from './checks/settings.js';
 export { respondingAt } from './commands.js';
 export { voicesOf } from './conditions.js';
 export { diagnose, notesOf } from './diagnose.js';

@@ -17,6 +17,7 @@ import { AuthTokenError, parseAuthToken } from './auth-token.js';
 import { parseAutoCompaction } from './auto-compaction.js';
 import { type AutopilotConfig, readAutopilot } from './autopilot.js';
 import { type BackupConfig, readBackup } from './backup.js';
+import { comparedSettings } from './compared-settings.js';
 import { ConfigError, SettingError } from './config-error.js';
 import type { ConfigFile, parseConfigFile } from './config-file.js';
 import { notesOf } from './config-notes.js';
@@ -125,6 +126,7 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly featureGates: FeatureGates['gates'];
   /** Every flag as it may be shown. */
   readonly settings: ShownSettings;
+  readonly comparedSettings: Readonly<Record<string, string>>;
   /** Notes for the log, once it is open. */
   readonly notes: readonly ConfigNote[];
 }
@@ -280,6 +282,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     autopilot: readAutopilot(flags, endpoints),
     featureGates: featureGates.gates,
     settings: shownSettings(flags),
+    comparedSettings: comparedSettings(flags),
     notes: [...featureGates.notes, ...notesOf(flags, endpoints)],
   };
 }

@@ -42,7 +42,7 @@ export interface Monitoring {
 export function openMonitoring(
   open: OpenMember,
   { actions, condition, host, refreshHost, backup, audit, closing }: InspectionSetup,
-  config: Pick<ServerConfig, 'hasExtensiveMetrics' | 'featureGates' | 'autoCompaction'>,
+  config: Pick<ServerConfig, 'hasExtensiveMetrics' | 'featureGates' | 'autoCompaction' | 'comparedSettings'>,
 ): Monitoring {
   const { hasExtensiveMetrics, featureGates } = config;
   const { member, backend, watchable, network, wal, context, services, watchTimes } = open;
@@ -61,6 +61,7 @@ export function openMonitoring(
     version: API_VERSION,
     featureGates,
     hasAutoCompaction: config.autoCompaction !== undefined,
+    settings: Object.entries(config.comparedSettings).map(([flag, value]) => ({ flag, value })),
   };
   const runtime = new RuntimeMetrics();
   const anonymous = new AnonymousMemory();

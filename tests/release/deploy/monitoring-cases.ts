@@ -84,6 +84,21 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
       'The member 3c of quoin is down or cut off.',
     ),
   ],
+  QuoinMemberNotScraped: [
+    // d is not scraped either, but it is down.
+    one(
+      {
+        [PEER_C]: steady(1),
+        'etcd_network_active_peers,Local="1a",Remote="4d"': steady(0),
+        'quoin_peer_info,Remote="3c",member="c"': steady(1),
+        'quoin_peer_info,Remote="4d",member="d"': steady(1),
+        'etcd_server_id,server_id="1a"': steady(1),
+        'etcd_server_id,instance="c",server_id="3c"': ['1x40', '1x5 stale'],
+      },
+      { Remote: '3c', member: 'c' },
+      'The member c of quoin runs, but is not scraped.',
+    ),
+  ],
   QuoinLeaderChanges: [
     one(
       { etcd_server_leader_changes_seen_total: ['0x20 3x19', '0+1x40'] },

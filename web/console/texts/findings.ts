@@ -49,6 +49,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '它会拒绝写入，读到的数据也会过时。请检查它与其他成员之间的网络。',
   ],
   'even-voters': ['投票成员的数量是偶数', '偶数个成员不会比少一个时更能容错。请添加或移除一个成员：'],
+  'even-voters autopilot': [
+    '投票成员的数量是偶数',
+    '请在 --initial-cluster、--autopilot-size 或 --autopilot-size-file 中把期望的成员数设为奇数，之后成员会自动添加或移除。',
+  ],
   'member-closed': [
     '未运行或无法访问',
     '请查看它的日志末尾并重新启动它。如果磁盘已丢失，则需要替换它；使用 --autopilot 时直接启动即可。',

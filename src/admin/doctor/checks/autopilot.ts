@@ -17,6 +17,10 @@ export function checkAutopilot(facts: Facts): Finding[] {
   ];
 }
 
+export function hasAutopilot(facts: Facts): boolean {
+  return voicesOf(facts).some(({ member, condition }) => member !== undefined && condition.wantedCount > 0);
+}
+
 /** True if an autopilot is to add voters, so that nobody else should. */
 export function wantsMoreVoters(facts: Facts): boolean {
   return missingVoters(facts, voicesOf(facts)).length > 0;

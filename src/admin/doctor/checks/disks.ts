@@ -60,7 +60,16 @@ const STALLS = [
   },
 ];
 
-export function checkDisks({ members }: Facts): Finding[] {
+export function checkDisks(facts: Facts): Finding[] {
+  return findingsOf(facts).filter(({ severity }) => severity !== 'note');
+}
+
+/** Slowness that is over leaves nothing to fix. */
+export function noteDisks(facts: Facts): Finding[] {
+  return findingsOf(facts).filter(({ severity }) => severity === 'note');
+}
+
+function findingsOf({ members }: Facts): Finding[] {
   return members
     .flatMap((member) => {
       const full = nearlyFull(member);
@@ -171,6 +180,11 @@ function slow(member: MemberFacts, operation: Operation): Finding | undefined {
   const seconds = times?.quantile(0.99) ?? 0;
   if (times === undefined || times.count < COUNT_MIN || seconds <= secondsMax) return undefined;
   const since = `1% of the ${what} since the member started took ${Math.round(seconds * 1000)} ms or more`;
-  const problem = recent === undefined ? since : `${since}, but the latest ones were fast`;
-  return { ...finding, variant: 'past', problem };
+  if (recent === undefined) return { ...finding, variant: 'past', problem: since };
+  return {
+    ...finding,
+    severity: 'note',
+    variant: 'past',
+    problem: `${since}, but the latest ones were fast`,
+  };
 }

@@ -3,7 +3,7 @@ import { saveSnapshot, throughSoundMembers } from '../commands.js';
 import { rejectionOf } from '../evidence.js';
 import { type Facts, isAlive, leaderOf, nameOf, quorumOf, votersOf } from '../facts.js';
 import type { Finding } from '../finding.js';
-import { wantsMoreVoters } from './autopilot.js';
+import { hasAutopilot, wantsMoreVoters } from './autopilot.js';
 import { damagedMembers } from './hashes.js';
 import { withoutLogin, withoutMajority } from './majority.js';
 
@@ -24,7 +24,7 @@ export function checkQuorum(facts: Facts): Finding[] {
   // A member that is missing, damaged or waiting for its promotion has a finding that changes the count anyway.
   const isSettled = alive.length === facts.members.length && damagedMembers(facts).length === 0;
   if (isSettled && voters.length % 2 === 0 && !wantsMoreVoters(facts))
-    findings.push(evenVoters(voters.length));
+    findings.push(evenVoters(facts, voters.length));
   return findings;
 }
 
@@ -72,7 +72,14 @@ function membersWithoutLeader(facts: Facts): Finding[] {
   ];
 }
 
-function evenVoters(count: number): Finding {
+const BY_AUTOPILOT = {
+  variant: 'autopilot',
+  remedy:
+    'Give the autopilot an odd number of desired members, in --initial-cluster, --autopilot-size or --autopilot-size-file. It then adds or removes a member.',
+  commands: [],
+};
+
+function evenVoters(facts: Facts, count: number): Finding {
   return {
     severity: 'warning',
     code: 'even-voters',
@@ -81,5 +88,6 @@ function evenVoters(count: number): Finding {
     reason: `A cluster of ${count} tolerates no more failures than a cluster of ${count - 1}, and has more members that can fail.`,
     remedy: 'Add or remove one member:',
     commands: ['member add NAME --peer-urls=URL'],
+    ...(hasAutopilot(facts) && BY_AUTOPILOT),
   };
 }

@@ -41,14 +41,24 @@ function quotas({ members }: Facts): Finding[] {
 }
 
 /**
- * Environment variables and config files are not visible, so only members configured by flags are compared.
+ * A member's effective setting. etcd and an older Quoin show only their command line, which tells nothing if they are
+ * configured by a file or by environment variables.
  */
+function settingOf({ metrics, flags }: MemberFacts, name: string): string | undefined {
+  const reported = metrics?.samples('quoin_setting_info', { flag: name })[0]?.labels['value'];
+  if (reported !== undefined || flags === undefined || flags.has('config-file')) return reported;
+  return flags.get(name) ?? (flags.size > 1 ? SHARED[name] : undefined);
+}
+
+export function showsSettings(member: MemberFacts): boolean {
+  return Object.keys(SHARED).every((name) => settingOf(member, name) !== undefined);
+}
+
 function flags({ members }: Facts): Finding[] {
-  const told = members.filter((member) => (member.flags?.size ?? 0) > 1 && !member.flags!.has('config-file'));
-  return Object.entries(SHARED).flatMap(([name, fallback]) => {
-    const settingOf = (member: MemberFacts): string => member.flags!.get(name) ?? fallback;
-    if (new Set(told.map((member) => meaningOf(settingOf(member)))).size < 2) return [];
-    const shown = told.map((member) => `${nameOf(member)}: ${settingOf(member)}`);
+  return Object.keys(SHARED).flatMap((name) => {
+    const told = members.filter((member) => settingOf(member, name) !== undefined);
+    if (new Set(told.map((member) => meaningOf(member, name))).size < 2) return [];
+    const shown = told.map((member) => `${nameOf(member)}: ${settingOf(member, name)}`);
     return [
       {
         severity: 'warning',
@@ -63,9 +73,16 @@ function flags({ members }: Facts): Finding[] {
   });
 }
 
-/** `60m` is `1h`. */
-function meaningOf(text: string): string | number {
-  return parseDuration(text) ?? text;
+/** `60m` is `1h`, and so is a periodic retention of `1`. The paths of a token's keys may differ. */
+function meaningOf(member: MemberFacts, name: string): string | number {
+  const text = settingOf(member, name)!;
+  if (name === 'auth-token') {
+    const options = text.split(',').filter((option) => !/^(pub|priv)-key=/.test(option));
+    return options.sort().join() || 'simple';
+  }
+  const isPeriod =
+    name === 'auto-compaction-retention' && settingOf(member, 'auto-compaction-mode') !== 'revision';
+  return parseDuration(isPeriod && /^\d+$/.test(text) ? `${text}h` : text) ?? text;
 }
 
 /** Members with TLS in a cluster with members that do not use it. */
@@ -95,7 +112,7 @@ function protocolOf(url: string): string {
 
 function heartbeats({ members }: Facts): Finding[] {
   return members.flatMap((member) => {
-    const heartbeatMs = Number(member.flags?.get('heartbeat-interval') ?? SHARED['heartbeat-interval']);
+    const heartbeatMs = Number(settingOf(member, 'heartbeat-interval') ?? Number.POSITIVE_INFINITY);
     const trips = member.metrics?.histogram('etcd_network_peer_round_trip_time_seconds');
     const medianMs = (trips?.quantile(0.5) ?? 0) * 1000;
     if (trips === undefined || trips.count < ROUND_TRIPS_MIN || medianMs <= heartbeatMs) return [];

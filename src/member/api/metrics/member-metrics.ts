@@ -37,6 +37,7 @@ export interface MeasuredMember {
   readonly version: string;
   readonly featureGates: FeatureGates;
   readonly hasAutoCompaction: boolean;
+  readonly settings: readonly { readonly flag: string; readonly value: string }[];
 }
 
 export function writeMemberMetrics(out: Exposition, measured: MeasuredMember): void {
@@ -47,6 +48,12 @@ export function writeMemberMetrics(out: Exposition, measured: MeasuredMember): v
     'quoin_auto_compaction_enabled',
     'Whether --auto-compaction-retention is set.',
     Number(measured.hasAutoCompaction),
+  );
+  out.series(
+    'quoin_setting_info',
+    'gauge',
+    'Always 1; the labels are the name and the effective value of each setting that the members should share.',
+    measured.settings.map(({ flag, value }) => [{ flag, value }, 1]),
   );
   writeHealthMetrics(out, health);
   writeStorageMetrics(out, member, storage);

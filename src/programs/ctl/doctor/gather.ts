@@ -47,12 +47,12 @@ export async function gather(probe: Probe, { endpoints, hashes, disks }: GatherO
     found.map(async (member): Promise<MemberFacts> => {
       const at = member.endpoints.find(({ status }) => status === member.status)?.endpoint;
       if (member.status === undefined || at === undefined) return { ...member, ...UNKNOWN };
-      const [later, page, hash] = await Promise.all([
+      const [later, page, hashed] = await Promise.all([
         probe.status(at),
         disks === true ? pagesTwice(probe, at) : probe.pages(at),
-        hashes ? probe.hash(at, revision) : undefined,
+        hashes ? probe.hash(at, revision) : { hash: undefined },
       ]);
-      return { ...member, ...page, lag: lagOf(leaderIndex, later), hash };
+      return { ...member, ...page, lag: lagOf(leaderIndex, later), ...hashed };
     }),
   );
   const hasLeader = members.some(({ status }) => status !== undefined && status.leader !== 0n);

@@ -5,7 +5,6 @@ import { X509Certificate } from 'node:crypto';
 import {
   type CertificateFacts,
   type EndpointFacts,
-  type HashFacts,
   type MemberFacts,
   Metrics,
 } from '../../../admin/doctor/index.js';
@@ -113,12 +112,15 @@ export class Probe {
   }
 
   /** Hashes all keys up to a revision that every member has reached. */
-  async hash(endpoint: string, revision: number): Promise<HashFacts | undefined> {
-    const request = this.#options.client.rpc.maintenance.hashKv({ revision }, this.#only(endpoint));
-    const response = await orUndefined(request);
-    return response === undefined
-      ? undefined
-      : { hash: response.hash, revision, compactRevision: response.compactRevision };
+  async hash(endpoint: string, revision: number): Promise<Pick<MemberFacts, 'hash' | 'isHashDenied'>> {
+    try {
+      const { maintenance } = this.#options.client.rpc;
+      const { hash, compactRevision } = await maintenance.hashKv({ revision }, this.#only(endpoint));
+      return { hash: { hash, revision, compactRevision } };
+    } catch (error) {
+      if (!isEtcdError(error)) throw error;
+      return { hash: undefined, isHashDenied: stateOf(error) === 'denied' };
+    }
   }
 
   async isAuthEnabled(): Promise<boolean | undefined> {

@@ -16,6 +16,7 @@ import {
   recentSlowRequests,
   releaseOf,
   shownPriorityOf,
+  showsSettings,
   voicesOf,
 } from '../../../admin/doctor/index.js';
 import { printable } from '../../../base/stdx/index.js';
@@ -218,9 +219,24 @@ export function gapsOf(facts: Facts, hashes: boolean): string[] {
       'disks, leader changes and quota: /metrics cannot be read',
     ],
     [without(({ clockAheadMs }) => clockAheadMs !== undefined), 'the clock: /version cannot be read'],
-    [without(({ flags }) => flags !== undefined), 'settings: /debug/vars cannot be read'],
     [
-      hashes ? without(({ hash, isLearner }) => hash !== undefined || isLearner) : '',
+      without((member) => member.flags !== undefined || showsSettings(member)),
+      'settings: /debug/vars cannot be read',
+    ],
+    [
+      without((member) => member.flags === undefined || showsSettings(member)),
+      'timeouts and other settings: this release does not report those from a file or the environment',
+    ],
+    [
+      without(({ isHashDenied }) => isHashDenied !== true),
+      'the data: only a user with the role root may ask for its hash',
+    ],
+    [
+      hashes
+        ? without(
+            ({ hash, isLearner, isHashDenied }) => hash !== undefined || isLearner || isHashDenied === true,
+          )
+        : '',
       'the data: no hash was returned in time',
     ],
     [

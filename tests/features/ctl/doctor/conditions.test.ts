@@ -184,3 +184,9 @@ test('a page that is no condition is ignored', () => {
   for (const bad of [null, 'text', {}, ...changes.map((change) => ({ ...good, ...change }))])
     assert.equal(asCondition(bad), undefined);
 });
+
+test('with the autopilot, an even number of voters is changed through it', () => {
+  const [finding] = diagnose(factsOf([1, 2, 3, 4].map((id) => serving(id, { wantedCount: 4 }))));
+  assert.deepEqual([finding?.code, finding?.commands], ['even-voters', []]);
+  assert.match(finding!.remedy, /--autopilot-size/);
+});

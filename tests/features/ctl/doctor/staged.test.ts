@@ -229,3 +229,16 @@ test('a cluster without a leader is reported by doctor and by preflight', async 
   assert.match(checked.output, /The cluster has no leader.*b does not respond/s);
   assert.deepEqual([checked.code, diagnosed.code], [2, 2]);
 });
+
+test('settings that are on no command line are compared', async (t) => {
+  const peers = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
+  const cluster = `a=${peers[0]},b=${peers[1]}`;
+  const servers = await Promise.all([
+    startServer(memberOf('a', peers[0]!, cluster, {})),
+    startServer(memberOf('b', peers[1]!, cluster, { 'max-txn-ops': 64 })),
+  ]);
+  t.after(() => Promise.all(servers.map((server) => server.close())));
+  const endpoints = servers.flatMap((server) => server.endpoints);
+  const { output } = await run('doctor', `--endpoints=${endpoints.join()}`);
+  assert.match(output, /--max-txn-ops differs \(a: 128, b: 64\)/);
+});
