@@ -73,7 +73,7 @@ test('a disk that was slow in the past needs no attention', () => {
     const { state, findings } = pictureOf({ facts: factsOf([memberWith(1, { metrics })]), electionMs: 1000 });
     return [state, findings.length];
   };
-  assert.deepEqual([...stateWith(0.001), ...stateWith(0.5)], ['healthy', 1, 'attention', 1]);
+  assert.deepEqual([...stateWith(0.001), ...stateWith(0.5)], ['healthy', 0, 'attention', 1]);
 });
 
 test("a cluster is named after the common part of its members' names or hosts", () => {

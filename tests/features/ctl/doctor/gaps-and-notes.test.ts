@@ -13,11 +13,7 @@ const withCounters = (changes: Parameters<typeof metricsWith>[0]): Facts =>
 
 test("a member's effective settings count, and unknown ones are a gap", () => {
   const file = new Map([['config-file', 'quoin.yml']]);
-  const trips = {
-    'etcd_network_peer_round_trip_time_seconds_bucket{le="0.2"}': 0,
-    'etcd_network_peer_round_trip_time_seconds_bucket{le="0.4"}': 10,
-    'etcd_network_peer_round_trip_time_seconds_bucket{le="+Inf"}': 10,
-  };
+  const trips = { 'etcd_network_peer_round_trip_time_seconds_bucket{To="1",le="0.0004"}': 0 };
   const codesWith = (heartbeat: string): string[] => {
     const metrics = metricsWith({
       ...trips,
