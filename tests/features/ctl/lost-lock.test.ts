@@ -17,7 +17,7 @@ const JOB = `
   (env -i sh -c "$stubborn"; true) &
   (sh -c "$stubborn" &)
   (setsid sh -c "$stubborn" &)
-  while :; do wait; done`;
+  wait`;
 
 function isRunning(pid: number): boolean {
   try {
