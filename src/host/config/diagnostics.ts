@@ -1,12 +1,15 @@
 /** The flags for metrics, traces, profiles and the audit log. */
 import type { TracingOptions } from '../tracing/index.js';
 import { type AuditConfig, readAudit } from './audit.js';
+import { comparedSettings } from './compared-settings.js';
 import { ConfigError } from './config-error.js';
 import type { ResolvedFlags } from './resolved-flags.js';
 
 export interface DiagnosticsConfig {
   /** Times calls, too. */
   readonly hasExtensiveMetrics: boolean;
+  /** Published as a metric, for `doctor`. */
+  readonly comparedSettings: Readonly<Record<string, string>>;
   /** Undefined if tracing is off. */
   readonly tracing: TracingOptions | undefined;
   /** Undefined if the audit log is off. */
@@ -18,6 +21,7 @@ export interface DiagnosticsConfig {
 export function readDiagnostics(flags: ResolvedFlags): DiagnosticsConfig {
   return {
     hasExtensiveMetrics: flags.value('metrics') === 'extensive',
+    comparedSettings: comparedSettings(flags),
     tracing: readTracing(flags),
     audit: readAudit(flags),
     enablePprof: flags.value('enable-pprof') === true || flags.value('log-level') === 'debug',

@@ -17,7 +17,6 @@ import { AuthTokenError, parseAuthToken } from './auth-token.js';
 import { parseAutoCompaction } from './auto-compaction.js';
 import { type AutopilotConfig, readAutopilot } from './autopilot.js';
 import { type BackupConfig, readBackup } from './backup.js';
-import { comparedSettings } from './compared-settings.js';
 import { ConfigError, SettingError } from './config-error.js';
 import type { ConfigFile, parseConfigFile } from './config-file.js';
 import { notesOf } from './config-notes.js';
@@ -126,7 +125,6 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly featureGates: FeatureGates['gates'];
   /** Every flag as it may be shown. */
   readonly settings: ShownSettings;
-  readonly comparedSettings: Readonly<Record<string, string>>;
   /** Notes for the log, once it is open. */
   readonly notes: readonly ConfigNote[];
 }
@@ -282,7 +280,6 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     autopilot: readAutopilot(flags, endpoints),
     featureGates: featureGates.gates,
     settings: shownSettings(flags),
-    comparedSettings: comparedSettings(flags),
     notes: [...featureGates.notes, ...notesOf(flags, endpoints)],
   };
 }
