@@ -27,8 +27,6 @@ step_long-sim() {
   search 1000 12 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --limits --minutes 0.5
   search 1000 12 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --priorities --minutes 0.5
   search 200 12 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --slice-keys 2 --minutes 0.5
-  search 200 6 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --protocol-change
-  search 100 6 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --legacy
   search 500 12 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --autopilot --minutes 0.5
   search 10000 100 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --mistakes
   search 5000 60 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --backup

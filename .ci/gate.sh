@@ -70,10 +70,10 @@ step_backup() {
   run backup:chaos --runs 1 --seed 1
 }
 
-# Rolling upgrades from each older format, and from the last release. With two rounds, the first goes halfway and back.
+# A rolling upgrade from the last release, whose first round goes halfway and back, and clusters that it runs in format 1.
 step_upgrade() {
-  for release in 0.1 0.2; do run upgrade --from "$release" --rounds 1 --seed 7; done
   run upgrade --from 0.9 --rounds 2 --seed 7
+  npm test -- tests/release/upgrade/format-1
 }
 
 # Clusters with members of both etcd and Quoin.
@@ -96,7 +96,6 @@ step_sim() {
   sim 10 --impatient --light --minutes 0.3
   sim 6 --limits --minutes 0.3
   sim 5 --slice-keys 2 --minutes 0.5
-  sim 4 --protocol-change
   sim 6 --autopilot --minutes 0.5
   sim 60 --mistakes
   sim 40 --backup
@@ -104,15 +103,11 @@ step_sim() {
   sim 24 --latency
 }
 
-# The simulator must notice every deliberate bug. One of them exists only in the protocol of release 0.1.
-step_mutants() {
-  briefly tests/simulated/sim/find-mutants
-  run sim:mutants --legacy --only 'the same request ids'
-}
+# The simulator must notice every deliberate bug.
+step_mutants() { briefly tests/simulated/sim/find-mutants; }
 
 step_fuzz() {
   run fuzz --count 20000 --seed 1000
-  run fuzz:peer --count 5000 --seed 1000
   run fuzz:permissions --count 300000 --seed 1000
 }
 

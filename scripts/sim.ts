@@ -1,10 +1,9 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
  * N] [--users N] [--slice-keys N] [--autopilot] [--mistakes] [--backup] [--failover] [--latency] [--light] [--twice]
- * [--legacy] [--impatient] [--limits] [--priorities] [--protocol-change] [--regressions]`.
+ * [--impatient] [--limits] [--priorities] [--regressions]`.
  *
- * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of
- * release 0.1, and with `--protocol-change` they migrate from it during the run. With `--slice-keys`, a
+ * With `--slice-keys`, a
  * request that touches more keys is applied in several slices, with other events in between.
  *
  * Without `--seed` the first seed comes from the clock. `--twice` runs each seed a second time and compares
@@ -14,7 +13,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { encodeSimLink } from '../src/simulation/lab/index.js';
-import { type SimProtocol, type SimulationResult, simulate } from '../src/simulation/sim/index.js';
+import { type SimulationResult, simulate } from '../src/simulation/sim/index.js';
 import { recordedRuns } from '../tests/simulated/sim/all-mutants.js';
 import { simulateBackup } from '../tests/simulated/sim/backup/backup-run.js';
 import { environment } from '../tests/simulated/sim/environment.js';
@@ -40,7 +39,6 @@ interface Job {
   readonly limits?: boolean | undefined;
   readonly priorities?: boolean | undefined;
   readonly light?: boolean;
-  readonly protocol?: SimProtocol;
 }
 
 /** Which sources a seed belongs to: with others it may be another run. */
@@ -58,21 +56,17 @@ function printReplay(job: Job, hash?: string): void {
   if (job.latency) return console.log(`replay: npm run sim -- --seed ${job.seed} --latency`);
   if (job.mistakes) return console.log(`replay: npm run sim -- --seed ${job.seed} --mistakes`);
   if (job.impatient === false) return console.log('replay: npm run sim -- --regressions');
-  const { seed, minutes, leaseClients = 0, guests = 0, sliceKeys = 0, protocol = 'etcd' } = job;
+  const { seed, minutes, leaseClients = 0, guests = 0, sliceKeys = 0 } = job;
   const leases = leaseClients > 0 ? ` --lease-clients ${leaseClients}` : '';
   const users = guests > 0 ? ` --users ${guests}` : '';
   const slices = sliceKeys > 0 ? ` --slice-keys ${sliceKeys}` : '';
-  const flag = {
-    etcd: job.autopilot ? ' --autopilot' : '',
-    legacy: ' --legacy',
-    migrating: ' --protocol-change',
-  }[protocol];
+  const flag = job.autopilot ? ' --autopilot' : '';
   console.log(
     `replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}${job.light ? ' --light' : ''}${job.impatient ? ' --impatient' : ''}${job.limits ? ' --limits' : ''}${job.priorities ? ' --priorities' : ''}`,
   );
   const isForced = job.impatient || job.limits || job.priorities;
-  if (protocol === 'migrating' || sliceKeys > 0 || job.autopilot || job.light || isForced) return;
-  const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests, protocol, hash });
+  if (sliceKeys > 0 || job.autopilot || job.light || isForced) return;
+  const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests, hash });
   console.log(`in the Raft Lab: npm run lab, then open its address with #${link}`);
 }
 
@@ -101,7 +95,7 @@ function kindOf(options: SimOptions): string {
 async function main(): Promise<number> {
   const started = Date.now();
   const options = parseSimOptions(process.argv, started);
-  const { first, seeds, minutes, leaseClients, guests, sliceKeys, protocol } = options;
+  const { first, seeds, minutes, leaseClients, guests, sliceKeys } = options;
   const kind = kindOf(options);
   if (options.workers > 1) {
     const totals = await runWorkers(fileURLToPath(import.meta.url), options);
@@ -116,7 +110,6 @@ async function main(): Promise<number> {
         leaseClients,
         guests,
         sliceKeys,
-        protocol,
         autopilot: options.autopilot,
         mistakes: options.mistakes,
         backup: options.backup,

@@ -1,5 +1,4 @@
 /** The simulator's options, from its command line. */
-import type { SimProtocol } from '../../src/simulation/sim/index.js';
 
 export interface SimOptions {
   readonly first: number;
@@ -19,7 +18,6 @@ export interface SimOptions {
   readonly priorities: boolean;
   readonly light: boolean;
   readonly isTwice: boolean;
-  readonly protocol: SimProtocol;
   /** Processes that share the seeds. */
   readonly workers: number;
   /** Instead of `seeds` from `first` on, those that have revealed the mutants. */
@@ -36,12 +34,6 @@ function numberOf(argv: readonly string[], name: string, otherwise: number): num
 
 export function parseSimOptions(argv: readonly string[], now: number): SimOptions {
   const seeds = Math.floor(numberOf(argv, 'seeds', 1));
-  const mode = ['--autopilot', '--mistakes', '--backup', '--failover', '--latency'].find((flag) =>
-    argv.includes(flag),
-  );
-  if (mode !== undefined && (argv.includes('--legacy') || argv.includes('--protocol-change'))) {
-    throw new Error(`${mode} needs etcd's protocol`);
-  }
   return {
     first: Math.floor(numberOf(argv, 'seed', now % 1_000_000_000)),
     seeds,
@@ -59,11 +51,6 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     priorities: argv.includes('--priorities'),
     light: argv.includes('--light'),
     isTwice: argv.includes('--twice'),
-    protocol: argv.includes('--protocol-change')
-      ? 'migrating'
-      : argv.includes('--legacy')
-        ? 'legacy'
-        : 'etcd',
     workers: Math.min(seeds, Math.floor(numberOf(argv, 'workers', 1))),
     regressions: argv.includes('--regressions'),
   };
@@ -71,7 +58,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
 
 /** Returns the arguments that run a subset of the seeds with the same options. */
 export function partOf(options: SimOptions, first: number, seeds: number): string[] {
-  const { minutes, leaseClients, guests, sliceKeys, isTwice, protocol } = options;
+  const { minutes, leaseClients, guests, sliceKeys, isTwice } = options;
   const words = ['--seed', `${first}`, '--seeds', `${seeds}`, '--minutes', `${minutes}`];
   if (leaseClients > 0) words.push('--lease-clients', `${leaseClients}`);
   if (guests > 0) words.push('--users', `${guests}`);
@@ -86,7 +73,5 @@ export function partOf(options: SimOptions, first: number, seeds: number): strin
   if (options.priorities) words.push('--priorities');
   if (options.light) words.push('--light');
   if (isTwice) words.push('--twice');
-  if (protocol === 'legacy') words.push('--legacy');
-  if (protocol === 'migrating') words.push('--protocol-change');
   return words;
 }

@@ -42,7 +42,6 @@ test('settings that the autopilot cannot follow are refused', () => {
     [`--autopilot ${LISTED} --autopilot-size=3`, /must be from 1 to 2/],
     [`--autopilot ${LISTED},c=http://b:1`, /duplicate URL/],
     ['--autopilot --discovery-srv=example.com', /does not work with discovery/],
-    ['--autopilot --peer-protocol=quoin', /needs etcd's peer protocol/],
   ];
   for (const [line, message] of cases) assert.throws(() => read(line), message, line);
 });

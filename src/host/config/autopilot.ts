@@ -76,7 +76,6 @@ export function readAutopilot(flags: ResolvedFlags, endpoints: Endpoints): Autop
   if (flags.value('discovery-srv') !== '' || flags.value('discovery-token') !== '') {
     refuse('--autopilot does not work with discovery: use --initial-cluster or --autopilot-dns');
   }
-  if (flags.value('peer-protocol') === 'quoin') refuse("--autopilot needs etcd's peer protocol");
   const candidates = candidatesOf(flags, endpoints);
   if (flags.isSet('autopilot-size')) {
     const size = flags.value('autopilot-size') as number;

@@ -4,13 +4,17 @@
  * `resolved-flags.ts` decides where each value comes from, and `config-file.ts` reads the file. Most other files in
  * this folder validate one group of settings, such as TLS or the backup.
  */
+
 import { readFileSync } from 'node:fs';
 import { FlagError, type ParsedFlags, parseFlags } from '../../base/flags/go-flags.js';
 import { flagSuggestion, similarNames } from '../../base/flags/suggestions.js';
 import { must } from '../../base/stdx/index.js';
 import type { RateLimits } from '../../member/api/index.js';
-import { type AutoCompaction, SMALL_COMMIT_INTERVAL_MS } from '../../member/server/index.js';
-import type { ProtocolName } from '../../store/storage/index.js';
+import {
+  type AutoCompaction,
+  OLD_PROTOCOL_REMEDY,
+  SMALL_COMMIT_INTERVAL_MS,
+} from '../../member/server/index.js';
 import type { JwtOptions } from '../node/jwt.js';
 import { decodeText, TextError } from '../node/text.js';
 import { AuthTokenError, parseAuthToken } from './auth-token.js';
@@ -110,7 +114,6 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
    * The protocol of a new cluster, etcd's by default. A running cluster switches once all its members have this
    * setting.
    */
-  readonly peerProtocol?: ProtocolName;
   readonly peerVersion?: string;
   /** Serves the Raft Lab. */
   readonly enableLab: boolean;
@@ -168,13 +171,13 @@ function checkCompactHashTime(ms: number): void {
   throw new ConfigError(`--compact-hash-check-time must be >0 (set to ${ms === 0 ? '0s' : `${ms}ms`})`, 1);
 }
 
-function protocolOf(text: string): Pick<ServerConfig, 'peerProtocol'> {
-  if (text === '') return {};
-  if (text === 'quoin' || text === 'etcd') return { peerProtocol: text };
-  throw new ConfigError(
-    `invalid value ${JSON.stringify(text)} for --peer-protocol: must be "quoin" or "etcd"`,
-    1,
-  );
+function checkPeerProtocol(text: string): void {
+  if (text === '' || text === 'etcd') return;
+  const remedy =
+    text === 'quoin'
+      ? `this release lacks that protocol, so remove the setting, and ${OLD_PROTOCOL_REMEDY}`
+      : 'must be "etcd"';
+  throw new ConfigError(`invalid value ${JSON.stringify(text)} for --peer-protocol: ${remedy}`, 1);
 }
 
 function peerVersionOf(text: string, maxLearners: number): Pick<ServerConfig, 'peerVersion'> {
@@ -225,6 +228,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
   checkClientsFindIt(flags);
   const diagnostics = readDiagnostics(flags);
   const featureGates = readFeatureGates(flags);
+  checkPeerProtocol(text('peer-protocol'));
   checkCompactHashTime(number('compact-hash-check-time'));
   const tls = readTls(flags);
   checkSecureUrls(endpoints, tls);
@@ -267,7 +271,6 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     bcryptCost: bcryptCostOf(number('bcrypt-cost')),
     autoCompaction: parseAutoCompaction(text('auto-compaction-mode'), text('auto-compaction-retention')),
     enableGrpcGateway: flags.value('enable-grpc-gateway') as boolean,
-    ...protocolOf(text('peer-protocol')),
     ...peerVersionOf(text('peer-version'), number('max-learners')),
     enableLab: flags.value('enable-lab') as boolean,
     rateLimits: readRateLimits(flags),

@@ -192,3 +192,41 @@ test("HTTP requests to the peer port get etcd's responses", async () => {
     '400 error unmarshalling request',
   );
 });
+
+test('a peer URL to which Node.js cannot even try to connect is a peer that is not there', async () => {
+  const [a, b] = await pair();
+  const hosts = [
+    '127.0.0.1:65536',
+    `127.0.0.1:${'9'.repeat(400)}`,
+    '127.0.0.1:0',
+    ':1',
+    'no host:1',
+    '[::x]:1',
+  ];
+  const strange = [...hosts.map((host) => `http://${host}`), `unix://${'x'.repeat(300)}`, 'unix://', 'tcp:1'];
+  const peers = strange.map((url, i) => ({ id: BigInt(100 + i), peerUrls: [url] }));
+  a.network.setPeers([{ id: b.id, peerUrls: [b.url] }, ...peers]);
+  for (const { id } of peers) a.network.send(heartbeat(1n, id, 1));
+  await a.until(() => peers.every(({ id }) => a.unreachables.includes(id)));
+  a.network.send(heartbeat(1n, 2n, 9));
+  await b.until(() => b.received.length > 0);
+  assert.deepEqual(b.received, [heartbeat(1n, 2n, 9)]);
+});
+
+test("the peer port serves etcd's requests about the cluster", async () => {
+  const [a] = await pair();
+  const get = async (path: string, method = 'GET'): Promise<Response> => fetch(`${a.url}${path}`, { method });
+  const members = await get('/members');
+  assert.equal(members.headers.get('x-etcd-cluster-id'), 'abcdef0123456789');
+  assert.equal(members.headers.get('content-type'), 'application/json');
+  const [one, two] = (await members.text()).trim().split('},');
+  assert.equal(one, `[{"id":1,"peerURLs":["${a.url}"],"name":"m1","clientURLs":["http://client:1"]`);
+  assert.match(two!, /^\{"id":2,"peerURLs":\["http:\/\/127\.0\.0\.1:\d+"\],"name":"m2"\}\]$/);
+  const post = await get('/members', 'POST');
+  assert.deepEqual(
+    [post.status, post.headers.get('allow'), await post.text()],
+    [405, 'GET', 'Method Not Allowed\n'],
+  );
+  const none = await get('/health');
+  assert.deepEqual([none.status, await none.text()], [404, '404 page not found\n']);
+});

@@ -39,8 +39,8 @@ export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
   readonly network: Pick<ServedPeerNetwork, 'serve'>;
 }
 
-/** Responds with the newest format of stored data that this release knows. */
-export const FORMAT_PATH = '/quoin/format';
+/** Responds with the newest format of stored data. A member of release 0.9 asks its peers for it before it converts its database. */
+const FORMAT_PATH = '/quoin/format';
 
 const JSON_HEADERS = { 'Content-Type': 'application/json' };
 

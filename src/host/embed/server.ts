@@ -69,9 +69,7 @@ function servePeers(open: OpenMember, api: Api, listeners: PeerListeners, openin
     reportHeaders: () => opening.report.headers(),
     reach: (path) => opening.reach(path),
     // The first version is decided only once all members are up. Until then an etcd cluster reports 3.0.
-    clusterVersion: () =>
-      member.machine.version.text ||
-      (member.isReady && member.machine.protocol.usesEtcdFormat ? '3.0.0' : ''),
+    clusterVersion: () => member.machine.version.text || (member.isReady ? '3.0.0' : ''),
     isDowngrading: (done) =>
       member.readBarrier((refusal) =>
         done(refusal === undefined ? member.machine.downgrade.target.enabled : undefined),
@@ -80,12 +78,7 @@ function servePeers(open: OpenMember, api: Api, listeners: PeerListeners, openin
     report: api.inspection.reportEndpoint,
     network,
   });
-  listeners.serve({
-    services: network.services,
-    messageBytesMax: network.messageBytesMax,
-    http: createHttpServer(endpoints, { closesIdle: true }),
-    onHandlerError: (error) => opening.events.onFatal(error as Error),
-  });
+  listeners.serveHttp(createHttpServer(endpoints, { closesIdle: true }));
 }
 
 /** The services for clients, and the endpoints for monitoring. */

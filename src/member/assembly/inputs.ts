@@ -2,7 +2,6 @@
 import type { Memory } from '../../base/memory/index.js';
 import type { HttpClient, Refusals, TemporaryFiles } from '../../base/platform/index.js';
 import type { DamageError } from '../../base/stdx/index.js';
-import type { Member as ClusterMember } from '../../store/membership/index.js';
 import type { ReplaceableBackend } from '../../store/mvcc/index.js';
 import type { IndexImageFile } from '../../store/storage/index.js';
 import type { Digest, RateLimits } from '../api/index.js';
@@ -73,10 +72,8 @@ export interface AssemblyPorts<B extends ReplaceableBackend, N extends PeerNetwo
   readonly refusals?: Refusals | undefined;
   /** For the snapshots that clients download. */
   readonly newSha256?: ((fileBytes: number) => Digest) | undefined;
-  /** For the maintenance of the cluster's version and protocol. */
+  /** For the maintenance of the cluster's version. */
   readonly peerHttp?: HttpClient | undefined;
-  /** For the conversion of an old database. Resolves with true if the peer runs a release that knows the current format. */
-  readonly knowsFormat?: ((peer: ClusterMember) => Promise<boolean>) | undefined;
   /** The simulator replaces this class, to identify callers by name. */
   readonly Logins?: typeof Logins;
 }

@@ -2,7 +2,11 @@
 
 import { durationText, type LogSink, type Timer } from '../../base/platform/index.js';
 import type { Closing } from '../lifecycle/index.js';
-import type { Member } from '../server/index.js';
+import { type Member, OLD_PROTOCOL_REMEDY } from '../server/index.js';
+
+const WAITS_FOR_SWITCH =
+  'the log has the format of Quoin 0.1, so this member serves only after the cluster has switched to the current one';
+const SWITCH_DETAIL = `the switch is automatic once enough members run this release, and may need all of them; if older members are running, ${OLD_PROTOCOL_REMEDY}`;
 
 /** Resolves when the member is ready, or when closing begins before that. */
 export async function startPatiently(
@@ -20,6 +24,7 @@ export async function startPatiently(
     });
   });
   const watch = (): void => {
+    if (!member.machine.protocol.usesEtcdFormat) log.log('warn', WAITS_FOR_SWITCH, { detail: SWITCH_DETAIL });
     timer = member.clock.setTimer(member.requestTimeoutMs, () => {
       log.log('warn', 'failed to publish local member to cluster through raft', {
         'local-member-id': member.options.memberId,

@@ -1,5 +1,5 @@
 /**
- * A compact encoding of every Raft message. The Lab's network and the legacy protocol use it; etcd's is in `etcd/`.
+ * A compact encoding of every Raft message. The Lab's network uses it; etcd's is in `etcd/`.
  *
  *     kind, 1 byte · from, to: 8 bytes each, little-endian · the kind's fields as varints, in the order of the types
  *

@@ -13,7 +13,7 @@ function setUp(bytesMax = Number.POSITIVE_INFINITY) {
   const add = (names: string, now = 0): void => {
     for (const name of names.split(' ')) {
       const entries = [{ kind: EntryKind.NORMAL, data: new Uint8Array(MB).fill(Number(name[1]), 0, 1) }];
-      queue.add({ kind: 'propose', from: BigInt(`0x${name[0]}`), to: 1n, entries }, true, now);
+      queue.add({ kind: 'propose', from: BigInt(`0x${name[0]}`), to: 1n, entries }, now);
     }
   };
   const take = (bytesEach = Number.POSITIVE_INFINITY, countMax = Number.POSITIVE_INFINITY): string => {

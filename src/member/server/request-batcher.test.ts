@@ -28,6 +28,7 @@ test('a follower that is behind gets one more turn, and the next when it has cau
   const forwarded = new ForwardedProposals({} as Refusals, () => Number.POSITIVE_INFINITY);
   const batcher = new RequestBatcher({
     ...{ node, forwarded, clock: new ManualClock(), proposals: { queuedCount: 0 }, reads: { isIdle: true } },
+    machine: { protocol: { usesEtcdFormat: true } },
     maintenance: { holdsProposals: () => false },
     memory: { plan: { queueBytes: turnBytes / TURN_SHARE } },
   } as unknown as RequestBatcherParts);
@@ -36,7 +37,7 @@ test('a follower that is behind gets one more turn, and the next when it has cau
     entries: [{ data: new Uint8Array(turnBytes / 2) }],
   } as unknown as ProposeMessage;
   const appendedAfterOneMore = (): number => {
-    forwarded.add(message, true, 0);
+    forwarded.add(message, 0);
     batcher.flush();
     return state.appended;
   };

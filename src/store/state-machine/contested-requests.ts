@@ -55,12 +55,11 @@ export function contestedProposal(
   start: number,
   end: number,
 ): Refusal | undefined {
-  const { alarms, auth, permissions, protocol } = machine;
+  const { alarms, auth, permissions } = machine;
   const txn = kind === RequestKind.TXN && auth.enabled ? decodeTxnRequest(buf, start, end) : undefined;
   const isPermitted = txn === undefined || permissions.txn(caller, txn) === undefined;
   if (isPermitted && txn && caller && hasDoubtfulRange(auth, caller.user, txn)) return BACKWARD_RANGE;
   if (isPermitted && !alarms.isAnyRaised) return undefined;
-  if (!protocol.usesEtcdFormat) return undefined;
   const credentials = caller && { username: encodeLossless(caller.user), authRevision: caller.revision };
   const request = new ReplicatedRequestView();
   request.decode(encodeReplicatedRequest(kind, 0, credentials, buf, start, end));

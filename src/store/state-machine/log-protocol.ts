@@ -1,5 +1,5 @@
 /**
- * Tracks the entry format of the log. A cluster that began with the legacy format switches to etcd's with a log entry,
+ * Tracks the entry format of the log. A cluster that began in format 1 switches to etcd's with a log entry,
  * and all later entries use etcd's format. Every member therefore switches at the same index.
  */
 
@@ -20,7 +20,7 @@ export function writeProtocolChange(tx: BackendTransaction, changedAt: number): 
 }
 
 export class LogProtocol {
-  /** The index of the last entry in the legacy format, or 0 if the log never switched. */
+  /** The index of the last entry in format 1, or 0 if the log never switched. */
   changedAt = 0;
   /** True if the log has used etcd's format from its first entry. */
   readonly #beganWithEtcdFormat: boolean;

@@ -29,7 +29,8 @@ interface Release {
   readonly isCurrent?: boolean;
   readonly revision: number;
   readonly hash: number;
-  readonly lease: bigint;
+  /** Undefined if the data has only ordinary keys, and no users or compaction. */
+  readonly lease?: bigint;
   readonly values: Readonly<Record<string, string>>;
   /** The keys in the backup's latest state, and what a restore to an earlier time prints. */
   readonly archive?: { readonly keys: number; readonly time: string; readonly atTime: RegExp };
@@ -68,6 +69,16 @@ const RELEASES: readonly Release[] = [
     lease: 7587848943329873001n,
     values: {},
   },
+  { fixture: '0.1-three-members', members: threeFrom(2401), revision: 431, hash: 546625764, values: {} },
+  ...['unswitched', 'switch-proposed', 'switch-committed', 'switched'].map((state) => ({
+    fixture: `0.1-by-0.9-${state}`,
+    members: threeFrom(2401),
+    isCurrent: true,
+    revision: 461,
+    hash: 3944452693,
+    lease: 1001n,
+    values: { '/tail/9': 't9', '/tail/19': 't19', '/tail/24': 't24' },
+  })),
   {
     fixture: '0.2-one-member',
     members: [['one']],
@@ -119,14 +130,16 @@ async function check(client: RawClient, release: Release): Promise<void> {
     String(((await ask('Auth/Authenticate', { name, password })) as Message)['token']);
   const range = (token: string, key: string, revision = 0): Promise<Message | string> =>
     ask('KV/Range', { key: Buffer.from(key), revision }, token);
-  // The login goes through the log, so the member has caught up afterwards.
-  const root = await login('root', 'secret');
+  // A linearizable read and a login both wait until the member has caught up.
+  const root = release.lease === undefined ? '' : await login('root', 'secret');
+  await range(root, 'any');
   const read = async (key: string): Promise<string> =>
     String((((await range(root, key)) as Message)['kvs'] as Message[])[0]!['value']);
-  assert.equal(await range('', 'big'), '3 etcdserver: user name is empty');
   const hash = (await ask('Maintenance/HashKV', { revision: release.revision }, root)) as Message;
   assert.equal(Number(hash['hash']), release.hash);
   assert.equal(Number((hash['header'] as Message)['revision']), release.revision);
+  if (release.lease === undefined) return;
+  assert.equal(await range('', 'big'), '3 etcdserver: user name is empty');
   const big = (await range(root, 'big')) as Message;
   assert.equal(((big['kvs'] as Message[])[0]!['value'] as Buffer).length, 700_000);
   for (const [key, value] of Object.entries(release.values)) assert.equal(await read(key), value);
@@ -166,7 +179,6 @@ for (const release of RELEASES) {
     if (release.isCurrent !== true) {
       for (const member of members) member.spawn();
       await logged('converting the database');
-      // A member begins only while its peers run, so none may be killed before all have written.
       await Promise.all(members.map(nextWriteOf));
       await Promise.all(members.map((member) => member.kill9()));
     }
@@ -236,6 +248,22 @@ for (const release of RELEASES.filter(({ hasSnapshot }) => hasSnapshot)) {
     await succeeds('quoinutl', ['snapshot', 'restore', snapshot, '--bump-revision=0', ...place]);
     t.after(() => member.kill9());
     await member.start();
+    const client = new RawClient(member.endpoint);
+    await check(client, release).finally(() => client.close());
+  });
+}
+
+for (const [state, name] of [
+  ['unswitched', 'a'],
+  ['switch-proposed', 'a'],
+  ['switch-proposed', 'b'],
+  ['switch-committed', 'b'],
+] as const) {
+  test(`member ${name} of 0.1-by-0.9-${state} can be forced to go on alone`, async (t) => {
+    const release = RELEASES.find(({ fixture }) => fixture.endsWith(state))!;
+    const dataDir = join(unpackReleased(release.fixture), name);
+    const member = await MemberProcess.launch('quoin', { name, dataDir, flags: ['--force-new-cluster'] });
+    t.after(() => member.kill9());
     const client = new RawClient(member.endpoint);
     await check(client, release).finally(() => client.close());
   });

@@ -232,11 +232,6 @@ test('a cluster of release 0.1 has an intact archive after it has switched its p
   const folder = tempDir('archive');
   const dataDir = join(unpackReleased('0.1-one-member'), 'one');
   const { member } = await backedUp(t, folder, ['--backup-interval=1s'], { name: 'one', dataDir });
-  await logs(member, /switch it with --peer-protocol=etcd/);
-  await member.stop();
-  assert.doesNotMatch(member.log, /the backup works again/);
-  member.addFlags('--peer-protocol=etcd');
-  await member.start();
   await eventually(() => assert.notDeepEqual(filesOf(folder, '/hashes/'), []));
   await member.stop();
   assert.match(await succeeds('quoinutl', ['backup', 'verify', `--from=${folder}`]), /intact/);

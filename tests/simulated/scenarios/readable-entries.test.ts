@@ -17,7 +17,6 @@ import { type Entry, EntryKind } from '../../../src/raft/index.js';
 import type { ServiceTable } from '../../../src/rpc/transport/index.js';
 import { Kind } from '../../../src/rpc/wire/field.js';
 import * as wire from '../../../src/rpc/wire/index.js';
-import { legacyEntryFormat, legacyProtocolOf } from '../../../src/simulation/sim/protocol.js';
 import { WatchableStore } from '../../../src/store/mvcc/index.js';
 import {
   awkwardJson,
@@ -107,28 +106,22 @@ const SIGNER: TokenSigner = {
 };
 const HASHER = { hash: async (password: string) => encodeUtf8(password), matches: async () => true };
 
-type Protocol = 'etcd' | 'quoin';
-
 class World {
   readonly fixture: MemberFixture;
   readonly entries: Entry[] = [];
   readonly #prng: Prng;
-  readonly #protocol: Protocol;
   #services!: ServiceTable;
 
-  constructor(seed: number, protocol: Protocol) {
+  constructor(seed: number) {
     this.#prng = new Prng(seed);
-    this.#protocol = protocol;
     this.fixture = new MemberFixture(this.#prng);
-    this.fixture.ports = { legacyProtocol: legacyProtocolOf('migrating') };
   }
 
   async start(signer?: TokenSigner): Promise<void> {
     const { fixture } = this;
     const random = this.#prng;
-    await fixture.start({ peerProtocol: this.#protocol, snapshotCount: 10_000, backendBatchLimit: 10_000 });
+    await fixture.start({ snapshotCount: 10_000, backendBatchLimit: 10_000 });
     const { member, clock, store, backend } = fixture;
-    assert.equal(member.machine.protocol.usesEtcdFormat, this.#protocol === 'etcd');
     member.observe({ applied: (entry) => void this.entries.push(entry) });
     const context = {
       member,
@@ -228,85 +221,76 @@ class World {
     }
   }
 
-  /** Reads the entry as another member would. A legacy entry may also be rewritten for etcd's protocol. */
+  /** Reads the entry as another member would. */
   check(entry: Entry): wire.RequestKind | undefined {
-    const format = this.#protocol === 'etcd' ? etcdEntries(2n) : legacyEntryFormat();
+    const format = etcdEntries(2n);
     if (entry.kind !== EntryKind.NORMAL) return void format.decodeChange(entry);
     if (entry.data.length === 0) return undefined;
     const request = new wire.ReplicatedRequestView();
     assert.ok(format.decodeRequest(entry, request));
-    const { kind, buf, authRevision, requestStart, requestEnd } = request;
-    if (kind === RequestKind.LEASE_EXPIRE || kind === RequestKind.STATE_HASH) return undefined;
-    const credentials = { username: buf.subarray(request.usernameStart, request.usernameEnd), authRevision };
-    const data =
-      this.#protocol === 'etcd'
-        ? entry.data
-        : etcdEntries().encodeRequest(kind, 1, credentials, buf, requestStart, requestEnd);
-    readAsEtcd(ETCD_ENTRY, data);
-    return kind;
+    readAsEtcd(ETCD_ENTRY, entry.data);
+    return request.kind;
   }
 }
 
-for (const protocol of ['etcd', 'quoin'] as const) {
-  test(`${protocol}'s format: no request, token or certificate causes an unreadable entry`, async () => {
-    const kinds = new Set<wire.RequestKind | undefined>();
-    for (const seed of SEEDS) {
-      const world = new World(seed, protocol);
-      try {
-        const signer = seed % 3 === 0 ? undefined : SIGNER;
-        await world.start(signer);
-        await world.callEach(METHODS.filter((method) => !changesMembers(method)));
-        await world.logInAll();
-        world.fixture.crash();
-        await world.start(signer);
-        await world.callEach(METHODS.filter(changesMembers));
-        for (const entry of world.entries) kinds.add(world.check(entry));
-      } catch (cause) {
-        throw new Error(`seed ${seed}`, { cause });
-      }
+test(`no request, token or certificate causes an unreadable entry`, async () => {
+  const kinds = new Set<wire.RequestKind | undefined>();
+  for (const seed of SEEDS) {
+    const world = new World(seed);
+    try {
+      const signer = seed % 3 === 0 ? undefined : SIGNER;
+      await world.start(signer);
+      await world.callEach(METHODS.filter((method) => !changesMembers(method)));
+      await world.logInAll();
+      world.fixture.crash();
+      await world.start(signer);
+      await world.callEach(METHODS.filter(changesMembers));
+      for (const entry of world.entries) kinds.add(world.check(entry));
+    } catch (cause) {
+      throw new Error(`seed ${seed}`, { cause });
     }
-    if (CHOSEN_SEEDS !== undefined) return;
-    const internal = /CHECKPOINT|EXPIRE|MEMBER_|VERSION|DOWNGRADE|HASH|PROTOCOL/;
-    const missed = Object.entries(RequestKind).filter(
-      ([name, kind]) => !internal.test(name) && !kinds.has(kind),
-    );
-    assert.deepEqual(missed, [], 'the requests have caused every kind of entry');
-  });
+  }
+  if (CHOSEN_SEEDS !== undefined) return;
+  const internal = /CHECKPOINT|EXPIRE|MEMBER_|VERSION|DOWNGRADE|HASH|PROTOCOL/;
+  const missed = Object.entries(RequestKind).filter(
+    ([name, kind]) => !internal.test(name) && !kinds.has(kind),
+  );
+  assert.deepEqual(missed, [], 'the requests have caused every kind of entry');
+});
 
-  test(`${protocol}'s format: a token writes with any revision that is not old`, async () => {
-    const world = new World(1, protocol);
-    await world.start(SIGNER);
-    await world.prepare(true);
-    const body = wire.PutRequest.toBytes(wire.PutRequest.create({ key: encodeUtf8('k') }));
-    const statusWith = async (revision: string): Promise<string | undefined> => {
-      const call = world.call('/etcdserverpb.KV/Put', body, `{"user":"root","authRevision":${revision}}`);
-      await world.fixture.until(() => call.finished);
-      return call.status;
-    };
-    for (const revision of ['100.5', '1e18', '1e30', '1e999', '-1'])
-      assert.equal(await statusWith(revision), '0');
-    for (const revision of ['1', '-0.5'])
-      assert.match((await statusWith(revision))!, /revision of auth store is old/);
-  });
+test(`a token writes with any revision that is not old`, async () => {
+  const world = new World(1);
+  await world.start(SIGNER);
+  await world.prepare(true);
+  const body = wire.PutRequest.toBytes(wire.PutRequest.create({ key: encodeUtf8('k') }));
+  const statusWith = async (revision: string): Promise<string | undefined> => {
+    const call = world.call('/etcdserverpb.KV/Put', body, `{"user":"root","authRevision":${revision}}`);
+    await world.fixture.until(() => call.finished);
+    return call.status;
+  };
+  for (const revision of ['100.5', '1e18', '1e30', '1e999', '-1'])
+    assert.equal(await statusWith(revision), '0');
+  for (const revision of ['1', '-0.5'])
+    assert.match((await statusWith(revision))!, /revision of auth store is old/);
+});
 
-  test(`${protocol}'s format: a logged entry with an overlong revision is refused, and its member starts again`, async () => {
-    const world = new World(1, protocol);
-    const { fixture } = world;
-    await world.start();
-    await world.prepare(true);
-    const put = (key: string, revision: number): Outcome => {
-      const [body, outcome] = [
-        wire.PutRequest.toBytes(wire.PutRequest.create({ key: encodeUtf8(key) })),
-        new Outcome(),
-      ];
-      fixture.member.propose(RequestKind.PUT, body, 0, body.length, outcome, { user: 'root', revision });
-      return outcome;
-    };
-    for (const revision of [2 ** 70, 1e30]) put('overlong', revision);
-    await fixture.settle(put('after', 100));
-    fixture.crash();
-    await world.start();
-    assert.deepEqual([fixture.get('overlong'), fixture.get('after')?.value], [undefined, '']);
-    assert.equal(fixture.lines.filter((line) => line.includes('auth revision is too large')).length, 2);
-  });
-}
+test(`a logged entry with an overlong revision is refused, and its member starts again`, async () => {
+  const world = new World(1);
+  const { fixture } = world;
+  await world.start();
+  await world.prepare(true);
+  const put = (key: string, revision: number): Outcome => {
+    const [body, outcome] = [
+      wire.PutRequest.toBytes(wire.PutRequest.create({ key: encodeUtf8(key) })),
+      new Outcome(),
+    ];
+    fixture.member.propose(RequestKind.PUT, body, 0, body.length, outcome, { user: 'root', revision });
+    return outcome;
+  };
+  for (const revision of [2 ** 70, 1e30]) put('overlong', revision);
+  await fixture.settle(put('after', 100));
+  fixture.crash();
+  await world.start();
+  assert.deepEqual([fixture.get('overlong'), fixture.get('after')?.value], [undefined, '']);
+  assert.equal(fixture.lines.filter((line) => line.includes('auth revision is too large')).length, 2);
+});

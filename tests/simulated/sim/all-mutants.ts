@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { AUTOPILOT_MUTANTS } from './autopilot-mutants.js';
 import { BACKUP_MUTANTS } from './backup-mutants.js';
-import { CLUSTER_MUTANTS, type ClusterMutant, LEGACY_MUTANTS } from './cluster-mutants.js';
+import { CLUSTER_MUTANTS, type ClusterMutant } from './cluster-mutants.js';
 import { DAMAGE_MUTANTS } from './damage-mutants.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { FAILOVER_MUTANTS } from './failover-mutants.js';
@@ -23,42 +23,34 @@ export const readRecordedSeeds = (): Record<string, number | string> =>
   JSON.parse(readFileSync(RECORD, 'utf8'));
 
 /** The mutants that patch the product. */
-export const PATCHING_MUTANTS: Readonly<Record<'etcd' | 'legacy', readonly ClusterMutant[]>> = {
-  etcd: [
-    ...CLUSTER_MUTANTS,
-    ...ETCD_MUTANTS,
-    ...AUTOPILOT_MUTANTS,
-    ...LOCK_MUTANTS,
-    ...LIMIT_MUTANTS,
-    ...DAMAGE_MUTANTS,
-    ...MISTAKE_MUTANTS,
-    ...BACKUP_MUTANTS,
-    ...FAILOVER_MUTANTS,
-    ...LATENCY_MUTANTS,
-    ...PRIORITY_MUTANTS,
-    ...RENEWAL_MUTANTS,
-  ],
-  legacy: [...CLUSTER_MUTANTS, ...LEGACY_MUTANTS],
-};
+export const PATCHING_MUTANTS: readonly ClusterMutant[] = [
+  ...CLUSTER_MUTANTS,
+  ...ETCD_MUTANTS,
+  ...AUTOPILOT_MUTANTS,
+  ...LOCK_MUTANTS,
+  ...LIMIT_MUTANTS,
+  ...DAMAGE_MUTANTS,
+  ...MISTAKE_MUTANTS,
+  ...BACKUP_MUTANTS,
+  ...FAILOVER_MUTANTS,
+  ...LATENCY_MUTANTS,
+  ...PRIORITY_MUTANTS,
+  ...RENEWAL_MUTANTS,
+];
 
 /** The distinct runs that have revealed mutants. A run that also fails without its mutant shows nothing about that mutant. */
 export function recordedRuns() {
   const seeds = readRecordedSeeds();
-  const runsOf = (protocol: 'etcd' | 'legacy', mutants: readonly Omit<ClusterMutant, 'patches'>[]) =>
-    mutants
-      .filter(({ name, scenarios }) => scenarios === undefined && name in seeds)
-      .map(({ name, clients }) => ({
-        seed: Number(seeds[name]),
-        minutes: MUTANT_MINUTES,
-        protocol,
-        impatient: false,
-        limits: false,
-        priorities: false,
-        ...clients,
-      }));
-  const runs = [
-    ...runsOf('etcd', [...MUTANTS, ...PATCHING_MUTANTS.etcd]),
-    ...runsOf('legacy', LEGACY_MUTANTS),
-  ];
+  const mutants: readonly Omit<ClusterMutant, 'patches'>[] = [...MUTANTS, ...PATCHING_MUTANTS];
+  const runs = mutants
+    .filter(({ name, scenarios }) => scenarios === undefined && name in seeds)
+    .map(({ name, clients }) => ({
+      seed: Number(seeds[name]),
+      minutes: MUTANT_MINUTES,
+      impatient: false,
+      limits: false,
+      priorities: false,
+      ...clients,
+    }));
   return [...new Map(runs.map((run) => [JSON.stringify(run), run])).values()];
 }

@@ -225,12 +225,3 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
         this.#sendOthers(append.responses.filter(({ kind }) => kind === 'append-response'));`,
   }),
 ];
-
-/** In etcd's format an id names its member, so this is a bug only in the legacy format. */
-export const LEGACY_MUTANTS: readonly ClusterMutant[] = [
-  mutant('members give out the same request ids', {
-    file: 'member/server/member-wiring',
-    find: 'new Proposals(random(), ',
-    replace: 'new Proposals(random() % 1, ',
-  }),
-];

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { Prng } from '../../../src/base/stdx/index.js';
-import { type SimProtocol, simulate } from '../../../src/simulation/sim/index.js';
+import { simulate } from '../../../src/simulation/sim/index.js';
 import { drawPlan } from '../../../src/simulation/sim/mistakes/plan.js';
 import type { ClusterMutant } from './cluster-mutants.js';
 import { environment } from './environment.js';
@@ -30,7 +30,6 @@ export interface Search {
   readonly impatient?: boolean;
   readonly limits?: boolean;
   readonly light?: boolean;
-  readonly protocol?: SimProtocol;
 }
 
 export interface Finding {
@@ -74,7 +73,6 @@ async function search(
     light = false,
     impatient = false,
     limits = false,
-    protocol = 'etcd',
   } = options;
   let tried = 0;
   for (const seed of seedsOf(options)) {
@@ -86,7 +84,6 @@ async function search(
       minutes,
       ...clients,
       priorities: false,
-      protocol,
       ...environment,
       ...(wrappers && { wrappers }),
     });

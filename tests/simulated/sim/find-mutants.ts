@@ -17,10 +17,7 @@ const { values } = parseArgs({
     seeds: { type: 'string', default: '400' },
     kind: { type: 'string' },
     only: { type: 'string', default: '' },
-    legacy: { type: 'boolean' },
     record: { type: 'boolean' },
-    // The default; still accepted.
-    etcd: { type: 'boolean' },
   },
 });
 
@@ -35,12 +32,11 @@ async function main(): Promise<void> {
   const rounds = Number(values.rounds);
   const minutes = Number(values.minutes);
   const seedsMax = Number(values.seeds);
-  const protocol = values.legacy ? 'legacy' : 'etcd';
   const ports = MUTANTS.map((mutant): [string, Find] => [
     mutant.name,
     (options) => findMutant(mutant, options),
   ]);
-  const consensus = PATCHING_MUTANTS[protocol].map((mutant): [string, Find] => [
+  const consensus = PATCHING_MUTANTS.map((mutant): [string, Find] => [
     mutant.name,
     (options) => findClusterMutant(mutant, options),
   ]);
@@ -54,7 +50,7 @@ async function main(): Promise<void> {
     let message = 'not found';
     for (let round = 0; round < rounds; round++) {
       const recorded = rounds === 1 ? recordedSeeds[name] : undefined;
-      const options = { first: 1 + round * ROUND_SEEDS, recorded, minutes, seedsMax, protocol } as const;
+      const options = { first: 1 + round * ROUND_SEEDS, recorded, minutes, seedsMax } as const;
       const found = await find(options).catch((error: Error) => {
         message = error.message;
         return undefined;

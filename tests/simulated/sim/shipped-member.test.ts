@@ -32,7 +32,6 @@ test('the simulator, simulate() and the Lab run the member that ships', async (t
     () => simulate(input),
     () => simulate({ ...input, autopilot: true }),
     () => simulate({ ...input, mistakes: true }),
-    () => simulate({ ...input, protocol: 'legacy' }),
     async () => (await simulateCluster(3, { seed: 1 })).close(),
     runLab({}),
   ]) {

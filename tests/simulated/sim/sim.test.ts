@@ -32,19 +32,6 @@ test('client histories are consistent under crashes, disk faults and network fau
   assert.ok(elections >= SEEDS / 2 && partitions >= SEEDS / 10, 'the seeds contain elections and partitions');
 });
 
-test('clusters with the legacy protocol are consistent and deterministic, too', async () => {
-  let messages = 0;
-  for (let seed = 1; seed <= SEEDS / 2; seed++) {
-    const result = await simulate({ seed, minutes: MINUTES, protocol: 'legacy', ...environment });
-    assert.equal(result.violation, undefined, `${report(result)} --legacy`);
-    messages += result.faults.messages;
-    if (seed > 2) continue;
-    const again = await simulate({ seed, minutes: MINUTES, protocol: 'legacy', ...environment });
-    assert.equal(again.hash, result.hash);
-  }
-  assert.ok(messages > 100 * SEEDS, `${messages} messages`);
-});
-
 test("operators' mistakes cost no acknowledged write, and their runs are deterministic", async () => {
   const input = { minutes: 0, mistakes: true, ...environment };
   let mistakes = 0;
@@ -97,7 +84,7 @@ test('work that keeps time from passing is noticed', async () => {
 });
 
 test("every mutant's patch applies to the product", () => {
-  for (const { patches } of Object.values(PATCHING_MUTANTS).flat()) {
+  for (const { patches } of PATCHING_MUTANTS) {
     for (const patch of patches) assertFits(patch);
   }
 });

@@ -15,7 +15,6 @@ const layers = JSON.parse(read('layers.json')) as {
   groups: Record<string, Record<string, string[]>>;
   nodeModulesAllowedIn: string[];
   mayNameFiles: string[];
-  legacyPluggedInBy: string[];
 };
 
 /** What each folder may import, from the bottom up. */
@@ -223,12 +222,6 @@ test('the paths that the guides for contributors name exist', () => {
     paths.filter((path) => !existsSync(join(root, path))),
     [],
   );
-});
-
-test('only the listed files and its own tests import the legacy protocol', () => {
-  const isLegacy = (path: string): boolean => /^(src\/member|tests\/support\/fixtures)\/legacy\//.test(path);
-  const importers = everything.filter((source) => !isLegacy(source.path) && targetsOf(source).some(isLegacy));
-  assert.deepEqual(importers.map(({ path }) => path).sort(), layers.legacyPluggedInBy);
 });
 
 test("the pages import only the Lab's engine, the console's protocol, key-file and stdx", () => {

@@ -143,6 +143,6 @@ test('the links of releases 0.6 to 0.8 keep their names, actions and default opt
   assert.deepEqual(current.DEFAULT_LAB_OPTIONS, { ...current.DEFAULT_LAB_OPTIONS, ...released });
   assert.deepEqual(current.decodeFragment('sim=1,0.1,de1eded3,2,1,etcd,5,0.6.0,'), {
     ...{ kind: 'sim', release: '0.6.0', commit: 'de1eded3', hash: undefined },
-    ...{ seed: 1, minutes: 0.1, leaseClients: 2, guests: 1, protocol: 'etcd' },
+    ...{ seed: 1, minutes: 0.1, leaseClients: 2, guests: 1 },
   });
 });

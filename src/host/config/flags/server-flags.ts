@@ -328,19 +328,13 @@ const ROWS: readonly Row[] = [
     "With 'write-only-drop-data' or 'gone', the in-place migration from etcd leaves keys of the v2 API behind instead of refusing.",
   ],
   ['enable-grpc-gateway', 'bool', 'true', 'works', 'Enable the JSON gateway.'],
-  [
-    'peer-protocol',
-    'string',
-    '',
-    'works',
-    "Protocol between members. If empty, a new cluster uses etcd's and an existing cluster keeps its own. 'quoin' selects Quoin's legacy protocol. 'etcd' switches a cluster from the legacy protocol to etcd's, once all members have this setting. Quoin only.",
-  ],
+  ['peer-protocol', 'string', '', 'works', "Protocol between members. The only one is 'etcd'. Quoin only."],
   [
     'peer-version',
     'string',
     '',
     'works',
-    "Highest version to which the cluster version may rise, such as 3.6. If empty, it does not rise. Applies only to etcd's peer protocol. Quoin only.",
+    'Highest version to which the cluster version may rise, such as 3.6. If empty, it does not rise. Quoin only.',
   ],
   [
     'autopilot',

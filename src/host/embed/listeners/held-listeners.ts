@@ -244,6 +244,11 @@ export class HeldListeners {
     for (const connection of this.#held.splice(0)) connection.drop();
   }
 
+  /** Starts serving plain HTTP alone. Every gRPC call is unimplemented. */
+  serveHttp(http: Server): void {
+    this.serve({ options: { services: new Map(), maxRecvMessageBytes: 0, gunzip: () => undefined }, http });
+  }
+
   /** Starts serving, with the oldest connections first. */
   serve(serving: Serving): void {
     this.#serving = serving;

@@ -1,6 +1,5 @@
 /** The ports of `--listen-metrics-urls`: health and metrics, for monitoring without access to the client port. */
 
-import type { Server } from 'node:http';
 import type { LogSink } from '../../../base/platform/index.js';
 import { type HostFacts, HttpRouter, notServingEndpoints } from '../../../member/api/index.js';
 import type { Condition } from '../../../member/lifecycle/index.js';
@@ -35,13 +34,5 @@ export class MetricsListeners extends HeldListeners {
     });
     if (condition !== undefined)
       this.respondEarly(closingServer(new HttpRouter(undefined, notServingEndpoints(condition, gzip, host))));
-  }
-
-  /** Serves plain HTTP alone. */
-  serveHttp(http: Server): void {
-    this.serve({
-      options: { services: new Map(), maxRecvMessageBytes: 0, gunzip: () => undefined },
-      http,
-    });
   }
 }

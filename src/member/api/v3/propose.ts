@@ -22,7 +22,6 @@ export function refusalBefore(
   kind: RequestKind,
   caller: Credentials | undefined,
 ): Refusal | undefined {
-  if (!machine.protocol.usesEtcdFormat) return undefined;
   if (kind === RequestKind.COMPACTION) return authReason(machine.permissions.admin(caller));
   return kind === RequestKind.LEASE_GRANT ? authReason(machine.permissions.anyUser(caller)) : undefined;
 }

@@ -14,6 +14,7 @@ import { MemberChange } from '../../../rpc/wire/index.js';
 import { EtcdEntries } from '../../../store/formats/index.js';
 import type { Member as ClusterMember } from '../../../store/membership/index.js';
 import type { AutomaticActions } from '../../server/index.js';
+import { OLD_PROTOCOL_REMEDY } from '../../server/index.js';
 import type { CopyPruner } from '../copy-pruner.js';
 import { BootstrapError } from '../start/bootstrap-error.js';
 import { type FirstStart, joiningOf, unlistedName } from '../start/first-start.js';
@@ -345,7 +346,7 @@ export class Enrolment {
     };
     const problem = await waiting.waits.within(PROPOSAL_RETRY_MS, sendProposal(target, from, entry));
     if (problem === undefined) return what;
-    return `${what} failed at ${target.url}: ${problem}; if the cluster still uses the peer protocol of Quoin 0.1, switch it with --peer-protocol=etcd first`;
+    return `${what} failed at ${target.url}: ${problem}; if the cluster still uses the peer protocol of Quoin 0.1, ${OLD_PROTOCOL_REMEDY}`;
   }
 
   async #take(

@@ -28,7 +28,7 @@ export async function seekIncarnation(parts: IncarnationSeekerParts): Promise<vo
   ) {
     // A leader claims its turn before it asks the others, so of two that ask at once, at least one sees a claim.
     report.claimsHistory = member.isLeader;
-    if (member.hasLeader && member.machine.protocol.usesEtcdFormat) await askPeers(parts);
+    if (member.hasLeader) await askPeers(parts);
     report.claimsHistory = false;
     if (incarnation.id === undefined) await waits.within(ms);
   }

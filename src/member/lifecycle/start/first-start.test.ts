@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
 import { sha1, VERSIONS } from '../../../../tests/support/fixtures/server/member-fixture.js';
 import type { HttpClient, HttpClientResponse } from '../../../base/platform/index.js';
-import type { LegacyProtocol } from '../../server/protocol.js';
 import { BootstrapError } from './bootstrap-error.js';
 import { type FirstStart, type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.js';
 
@@ -118,7 +117,7 @@ test("a joiner gets its ID and the cluster's from the first peer with a valid re
     'http://c:1/members': remoteJson(['http://c:1', 'http://a:1', 'http://b:1']),
   });
   const { metadata, founders, remotes } = await firstStart(EXISTING, ports);
-  assert.deepEqual(metadata, { clusterId: 0xc500b49b62d38d72n, memberId: IDS[1], protocol: 'etcd' });
+  assert.deepEqual(metadata, { clusterId: 0xc500b49b62d38d72n, memberId: IDS[1] });
   assert.deepEqual(founders, []);
   assert.deepEqual(
     remotes.map(({ id, peerUrls }) => [id, peerUrls]),
@@ -179,7 +178,7 @@ function etcds(
   });
 }
 
-test('a joiner of a cluster with members of etcd’s learns its protocol and its version', async () => {
+test('a joiner of a cluster with members of etcd’s learns its version', async () => {
   const cases: [World, FirstStart['versions']][] = [
     [
       etcds([
@@ -208,37 +207,9 @@ test('a joiner of a cluster with members of etcd’s learns its protocol and its
   ];
   for (const [ports, versions] of cases) {
     const start = await firstStart(EXISTING, ports);
-    assert.deepEqual(start.metadata, { clusterId: 0xc500b49b62d38d72n, memberId: IDS[1], protocol: 'etcd' });
+    assert.deepEqual(start.metadata, { clusterId: 0xc500b49b62d38d72n, memberId: IDS[1] });
     assert.deepEqual([start.versions, start.founders, start.remotes.length], [versions, [], 2]);
   }
-});
-
-test('a joiner asks the plug-in whether the cluster uses the legacy protocol', async () => {
-  const asking = (isUsedAt: LegacyProtocol['isUsedAt']): World => ({
-    ...etcds([['3.6.0', '3.6.0']]),
-    legacyProtocol: { isUsedAt } as LegacyProtocol,
-  });
-  const legacy = await firstStart(
-    EXISTING,
-    asking(async () => true),
-  );
-  assert.deepEqual(legacy.metadata, { clusterId: 0xc500b49b62d38d72n, memberId: IDS[1] });
-  assert.equal(
-    (
-      await firstStart(
-        EXISTING,
-        asking(async () => false),
-      )
-    ).metadata.protocol,
-    'etcd',
-  );
-  assert.equal(
-    await refusal(
-      EXISTING,
-      asking((url) => Promise.reject(new Error(`${url}: status 503`))),
-    ),
-    'cannot fetch cluster info from peer urls: http://b:1: status 503',
-  );
 });
 
 test('a cluster whose version this member cannot speak is not joined', async () => {

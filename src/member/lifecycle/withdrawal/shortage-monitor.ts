@@ -69,8 +69,7 @@ export class ShortageMonitor implements ShortageJudge {
       return false;
     }
     if (!memory.isFull) this.#areResponsesFresh = false;
-    if (memory.dataBytes < memory.limitBytes * ASKING_SHARE || !member.machine.protocol.usesEtcdFormat)
-      return true;
+    if (memory.dataBytes < memory.limitBytes * ASKING_SHARE) return true;
     const pauseMs = member.options.electionMs * (memory.isFull ? 1 : ASKING_ELECTIONS);
     if (member.clock.now() - this.#askedAt >= pauseMs) this.#ask();
     if (!memory.isFull) return true;

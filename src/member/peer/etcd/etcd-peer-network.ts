@@ -2,13 +2,12 @@
  * The peer network for Quoin and etcd members alike: etcd's protocol over HTTP/1.1.
  *
  * Each member opens two streams to every other member. A stream is an endless HTTP response that carries messages.
- * Without a stream, each message is sent as a separate request, and snapshots always are. The guarantees are those of
- * `grpc-peer-network.ts`, except that proposals and responses share a stream with heartbeats.
+ * Without a stream, each message is sent as a separate request, and snapshots always are.
  */
 import type { Clock, HttpCaller, LogSink, Random } from '../../../base/platform/index.js';
 import { assert } from '../../../base/stdx/index.js';
 import type { Message, SnapshotMessage } from '../../../raft/index.js';
-import { FlushQueue, type ServiceTable } from '../../../rpc/transport/index.js';
+import { FlushQueue } from '../../../rpc/transport/index.js';
 import type {
   FailoverNetwork,
   LeaseForwarder,
@@ -52,9 +51,6 @@ export interface EtcdPeerNetworkOptions {
 }
 
 export class EtcdPeerNetwork {
-  /** This network has no gRPC services. */
-  readonly services: ServiceTable = new Map();
-  readonly messageBytesMax = 0;
   readonly counters = new PeerCounterTable();
   /** Lease requests go to the leader. The other requests may go to any member. */
   readonly leases: LeaseForwarder;

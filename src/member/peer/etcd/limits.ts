@@ -8,7 +8,7 @@ export const FRAME_BYTES_MAX = 512 * 1024 * 1024;
  */
 export const ENTRIES_MAX = 1 << 20;
 
-/** The largest posted message, the same as in the legacy protocol. Any client can reach this endpoint. */
+/** The largest posted message. Any client can reach this endpoint. */
 export const POSTED_BYTES_MAX = 64 * 1024 * 1024;
 
 /** The largest snapshot message, excluding its data. Later etcd releases have the same limit. */

@@ -15,7 +15,7 @@ const SENDER_VERSION = '3.5.0';
 
 /** The URL of a Unix socket has a path of its own, so a request's path is recognized by its name. */
 const SERVER_AND_PATH =
-  /^(.*)(\/members|\/version|\/downgrade\/enabled|\/raft\/probing|\/quoin\/peer-protocol|\/quoin\/format|\/quoin\/reach\/[^/]+)$/s;
+  /^(.*)(\/members|\/version|\/downgrade\/enabled|\/raft\/probing|\/quoin\/reach\/[^/]+)$/s;
 
 export interface OutsideOptions extends RequestLimits {
   /** Reuses connections. By default each request dials, and so reaches whoever has the address now. */

@@ -6,8 +6,8 @@ import { StateMachineFixture } from '../../../../tests/support/fixtures/state-ma
 import { EMPTY_BYTES, encodeUtf8, equalBytes, joinPieces, Prng } from '../../../base/stdx/index.js';
 import {
   encodeLeaseKeys,
-  LeaseExpiry,
   LeaseGrantRequest,
+  LeaseRevokeRequest,
   LeaseTimes,
   PutRequest,
   Reason,
@@ -46,7 +46,7 @@ class KeeperFixture {
   readonly keeper: LeaseKeeper;
   programOfOthers: 'quoin' | 'etcd' = 'quoin';
 
-  constructor(protocol: 'quoin' | 'etcd' = 'quoin') {
+  constructor() {
     const leases: LeaseForwarder = {
       renew: (leader, ids, done) => void this.forwarded.push({ leader, ids, done }),
       timeToLive: (_leader, _id, _keys, done) => void this.queries.push(done),
@@ -60,7 +60,6 @@ class KeeperFixture {
       },
       schedule: () => {},
       readBarrier: (read) => void this.reads.push(read),
-      entries: { name: protocol },
       network: { leases, programOf: () => this.programOfOthers },
     });
   }
@@ -167,14 +166,14 @@ test('renewing an expired lease waits for its revocation', () => {
   f.clock.advance(100);
   const responses = f.renew(1n);
   f.confirmReads();
-  assert.deepEqual(LeaseExpiry.decode(f.proposed[0]!.body), { term: 3, ids: [1n] });
+  assert.deepEqual(LeaseRevokeRequest.decode(f.proposed[0]!.body), { id: 1n });
   assert.deepEqual(responses, []);
   f.applyAll();
   assert.deepEqual(responses, [0]);
 });
 
 test('checkpoints are taken back when a member of etcd comes, which would renew by no more than them', () => {
-  const f = new KeeperFixture('etcd');
+  const f = new KeeperFixture();
   const { cluster, lessor } = f.state.machine;
   cluster.add({
     id: OTHER,
@@ -218,12 +217,12 @@ test('a lost revocation is tried again', () => {
   assert.equal(f.proposed.length, 1);
 });
 
-test('thousands of leases end in a few entries, one after the other', () => {
+test('thousands of leases end in batches, one after the other', () => {
   const f = new KeeperFixture();
   f.lead();
   for (let id = 1n; id <= 5000n; id++) f.grant(id, 5);
   f.pass(5000);
-  assert.equal(f.proposed.length, 2);
+  assert.equal(f.proposed.length, 1000);
   f.applyAll();
   assert.deepEqual([f.state.machine.lessor.count, f.proposed.length], [0, 0]);
 });

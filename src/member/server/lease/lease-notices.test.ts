@@ -8,11 +8,7 @@ test('hundreds of leases end with one write of the log, also where each takes an
   let entries = 0;
   const lessor = new Lessor();
   const deadlines = new LeaseDeadlines(lessor, 1000, () => now);
-  const notices = new LeaseNotices(
-    deadlines,
-    () => void entries++,
-    () => true,
-  );
+  const notices = new LeaseNotices(deadlines, () => void entries++);
   notices.begin(3);
   deadlines.promote();
   for (let id = 1n; id <= 5000n; id++) lessor.grant(id, 2);

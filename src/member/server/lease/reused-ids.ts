@@ -30,7 +30,9 @@ export function withoutReusedIds(batch: QueuedProposal[], parts: ReusedIdsParts)
   const [revoked, reused] = [new Set<bigint>(), new Set<bigint>()];
   const note = ({ kind, data }: ProposedEntry): void => {
     if (kind !== EntryKind.NORMAL || data.length === 0) return;
-    if (!parts.entries.decodeRequest({ kind, data, index: 0, term: 0 }, request)) return;
+    // The index selects the format, and none of these entries is in an old one.
+    if (!parts.entries.decodeRequest({ kind, data, index: Number.MAX_SAFE_INTEGER, term: 0 }, request))
+      return;
     const { buf, requestStart, requestEnd } = request;
     if (request.kind === RequestKind.LEASE_REVOKE) {
       revoked.add(LeaseRevokeRequest.decode(buf, requestStart, requestEnd).id);

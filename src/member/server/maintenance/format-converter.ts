@@ -1,10 +1,6 @@
-/**
- * Adds checksums to a database that an older release wrote. That release cannot open it afterwards, so the conversion
- * begins only when no member runs such a release any more.
- */
+/** Adds checksums to a database in format 1 or 2, while the member serves. */
 
 import type { Clock, LogSink } from '../../../base/platform/index.js';
-import type { Member as ClusterMember } from '../../../store/membership/index.js';
 import { FORMAT_VERSION, type VerifiedBackend } from '../../../store/storage/index.js';
 import {
   CONVERSION_POLL_MS,
@@ -20,9 +16,6 @@ export interface FormatConverterParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly quota: Pick<Quota, 'isBelow'>;
-  peers(): readonly ClusterMember[];
-  /** True if the peer is etcd, or a release that knows this format. */
-  isUpgraded(peer: ClusterMember): Promise<boolean>;
   /** Stops the member. */
   fail(error: Error): void;
 }
@@ -54,8 +47,7 @@ export class FormatConverter {
   async #run(): Promise<void> {
     const { backend } = this.#parts;
     while (!this.#pauses.isStopped) {
-      const obstacle = await this.#obstacle();
-      if (this.#pauses.isStopped) return;
+      const obstacle = this.#obstacle();
       this.#note(obstacle ?? 'converting the database to the current format');
       if (obstacle === undefined) {
         this.#committing = backend.convert(CONVERSION_SLICE_BYTES);
@@ -65,12 +57,9 @@ export class FormatConverter {
     }
   }
 
-  async #obstacle(): Promise<string | undefined> {
-    const { backend, quota, peers, isUpgraded } = this.#parts;
+  #obstacle(): string | undefined {
+    const { backend, quota } = this.#parts;
     if (backend.conversion === 'complete') return CONVERTED;
-    if (backend.conversion === 'not-begun' && (await Promise.all(peers().map(isUpgraded))).includes(false)) {
-      return 'the database keeps its old format, without checksums, until all members are upgraded and reachable';
-    }
     // Pages that were full are split when their records grow.
     if (quota.isBelow(CONVERSION_QUOTA_SHARE)) return undefined;
     return 'the conversion of the database waits for room within the quota: compact and defragment, or raise the quota';

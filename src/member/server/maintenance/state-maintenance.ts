@@ -110,7 +110,7 @@ export class StateMaintenance {
         assert(marker.index <= machine.appliedIndex, 'the backend is never ahead of the state');
         // Peers take a log that begins within term 1 for a restored one, and would not go on bootstrapping the cluster.
         if (marker.term > 1 || parts.incarnation === undefined) this.#retention.noteDurable(marker);
-        this.#dropLegacyEntries(parts, marker.index, owner);
+        this.#dropOldEntries(parts, marker.index, owner);
         this.#compactor.noteCommitted();
         owner.onDurable(marker.index);
       },
@@ -153,10 +153,10 @@ export class StateMaintenance {
   }
 
   /**
-   * Drops the legacy entries once the log has switched to etcd's format and the backend covers them, because etcd
+   * Drops the entries in format 1 once the log has switched to etcd's format and the backend covers them, because etcd
    * members cannot read them. They are kept while a follower is still receiving them. Other followers get a snapshot.
    */
-  #dropLegacyEntries(
+  #dropOldEntries(
     { machine, log, wal }: MaintenanceParts,
     durableIndex: number,
     owner: MaintenanceOwner,

@@ -1,5 +1,5 @@
 /**
- * Maintains the cluster version under etcd's protocol. The leader polls the members' versions and proposes the lowest.
+ * Maintains the cluster version. The leader polls the members' versions and proposes the lowest.
  * The cluster version rises automatically and falls only during a downgrade.
  */
 import type { Clock, LogSink, Timer } from '../../../base/platform/index.js';
@@ -36,11 +36,10 @@ export class VersionMonitor {
   }
 
   start(): void {
-    const { usesEtcdFormat } = this.#member.machine.protocol;
-    const isMissing = usesEtcdFormat && this.#member.machine.version.text === '';
+    const isMissing = this.#member.machine.version.text === '';
     this.#timer = this.#clock.setTimer(isMissing ? FIRST_INTERVAL_MS : INTERVAL_MS, () => {
       this.start();
-      if (this.#member.isLeader && this.#member.machine.protocol.usesEtcdFormat) this.#ask();
+      if (this.#member.isLeader) this.#ask();
     });
   }
 

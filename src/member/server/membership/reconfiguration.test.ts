@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sha1 } from '../../../../tests/support/fixtures/server/member-fixture.js';
 import { Setting } from '../../../../tests/support/fixtures/server/reconfiguration-fixture.js';
-import { EntryKind, type Message, NOBODY } from '../../../raft/index.js';
+import { NOBODY } from '../../../raft/index.js';
 import { Reason } from '../../../rpc/wire/index.js';
 import {
   type Member as ClusterMember,
@@ -176,15 +176,6 @@ test('a learner is not promoted where too few voters have started', () => {
   ];
   setting.reconfiguration.promote(9n, setting.note('promote'));
   assert.deepEqual(setting.outcomes, [`promote: ${Reason.NOT_ENOUGH_STARTED.message}`]);
-});
-
-test('all else that is forwarded is left as it is', () => {
-  const { reconfiguration } = new Setting();
-  const heartbeat = { kind: 'heartbeat-response', from: 2n, to: 1n, term: 1, context: 0n } as const;
-  assert.equal(reconfiguration.judgeForwarded(heartbeat as unknown as Message), heartbeat);
-  const entries = [{ kind: EntryKind.NORMAL, data: new Uint8Array(3) }];
-  const proposal: Message = { kind: 'propose', from: 2n, to: 1n, entries };
-  assert.equal(reconfiguration.judgeForwarded(proposal), proposal);
 });
 
 test('a stop rejects waiting and new changes, and too many at once give an error', () => {

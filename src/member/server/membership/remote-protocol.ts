@@ -2,6 +2,7 @@
 
 import type { HttpClient, LogSink } from '../../../base/platform/index.js';
 import { type Member as ClusterMember, releaseProblem } from '../../../store/membership/index.js';
+import { OLD_PROTOCOL_REMEDY } from '../format-1.js';
 import { ASK_ABOUT_DOWNGRADE_MS, ASK_ABOUT_RELEASE_MS, ASK_TO_JOIN_MS } from '../limits.js';
 import type { MemberVersions } from '../peer-network.js';
 
@@ -40,22 +41,22 @@ export async function fetchVersions(
   };
 }
 
-/** Names a member that runs an etcd release which Quoin cannot match, among those that respond in time. */
+/** Names a member that runs a release which this one cannot match, among those that respond in time. */
 export async function oldPeerAmong(
   others: readonly ClusterMember[],
   http: HttpClient,
 ): Promise<string | undefined> {
   const asked = others.flatMap(({ id, name, peerUrls }) =>
     peerUrls.map(async (url) => {
-      const { etcdserver } = JSON.parse((await http.get(`${url}/version`, ASK_ABOUT_RELEASE_MS)).body) as {
-        etcdserver: string;
-      };
-      const problem = releaseProblem(etcdserver.trim());
-      if (problem === undefined) return undefined;
-      // Quoin reports patch release 0 here. Unlike etcd, it includes a version in its response to a probe.
+      const version = await http.get(`${url}/version`, ASK_ABOUT_RELEASE_MS);
       const probe = await http.get(`${url}/raft/probing`, ASK_ABOUT_RELEASE_MS);
-      return probe.header('x-server-version') === undefined
-        ? `member ${name || id.toString(16)} ${problem.text}`
+      const member = `member ${name || id.toString(16)}`;
+      const problem = releaseProblem((JSON.parse(version.body) as { etcdserver: string }).etcdserver.trim());
+      if (probe.status === 404)
+        return `${member} uses the peer protocol of Quoin 0.1: ${OLD_PROTOCOL_REMEDY}`;
+      // Quoin reports patch release 0 as its version. Unlike etcd, it includes a version in its response to a probe.
+      return problem && probe.header('x-server-version') === undefined
+        ? `${member} ${problem.text}`
         : undefined;
     }),
   );

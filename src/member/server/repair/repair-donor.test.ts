@@ -13,7 +13,7 @@ function setUp(isInDoubt = false) {
   let barrier: (refusal?: object) => void = () => assert.fail('no read barrier was begun');
   const donor = new RepairDonor({
     node,
-    machine: { appliedIndex: 10, appliedTerm: 5, cluster },
+    machine: { appliedIndex: 10, appliedTerm: 5, cluster, protocol: { usesEtcdFormat: true } },
     isInDoubt: () => isInDoubt,
     isDiskStalled: () => false,
     readBarrier: (read: typeof barrier) => {

@@ -2,7 +2,7 @@
 import type { Clock, LogSink } from '../../../base/platform/index.js';
 import type { FlushQueue } from '../http2/flush-queue.js';
 import type { KeepaliveOptions } from '../http2/keepalive.js';
-import { ASSEMBLY_BYTES_MAX, FAR_STREAM_WINDOW_BYTES, STREAM_WINDOW_BYTES } from '../http2/limits.js';
+import { ASSEMBLY_BYTES_MAX, STREAM_WINDOW_BYTES } from '../http2/limits.js';
 import type { Intake } from '../intake.js';
 import type { UnsentBytes } from '../unsent-bytes.js';
 import type { ServiceTable } from './call.js';
@@ -43,8 +43,6 @@ export interface ServerOptions {
   /** The memory that is left for extra streams. It is negative if some must be taken back. */
   readonly spareBytes?: (() => number) | undefined;
   readonly keepalive: ServerKeepaliveOptions;
-  /** True if other members connect here. They may have more data in flight. */
-  readonly servesMembers?: boolean;
   /** Decompresses gzip. Returns undefined if it is invalid, and 'too large' if it would exceed `maxBytes`. */
   readonly gunzip: (bytes: Uint8Array, maxBytes: number) => Uint8Array | undefined | 'too large';
   /** One for all connections of a server; without it the connection has its own. */
@@ -74,11 +72,7 @@ export interface ServerOptions {
   readonly onHandlerError?: (error: unknown, path: string) => void;
 }
 
-export function streamWindowBytesOf({
-  servesMembers,
-  intake,
-}: Pick<ServerOptions, 'servesMembers' | 'intake'>): number {
-  if (servesMembers === true) return FAR_STREAM_WINDOW_BYTES;
+export function streamWindowBytesOf({ intake }: Pick<ServerOptions, 'intake'>): number {
   return intake?.windows.streamBytes ?? STREAM_WINDOW_BYTES;
 }
 
@@ -87,8 +81,6 @@ export function streamWindowBytesOf({
  * than one message of the largest size plus one stream window, so that any message within the size limit can
  * be received.
  */
-export function assemblyBytesMaxOf(
-  options: Pick<ServerOptions, 'maxRecvMessageBytes' | 'servesMembers'>,
-): number {
+export function assemblyBytesMaxOf(options: Pick<ServerOptions, 'maxRecvMessageBytes' | 'intake'>): number {
   return Math.max(ASSEMBLY_BYTES_MAX, options.maxRecvMessageBytes + streamWindowBytesOf(options));
 }

@@ -109,17 +109,16 @@ test('the link of a seed names its release and its fingerprint', () => {
     minutes: 0.5,
     leaseClients: 0,
     guests: 0,
-    protocol: 'etcd',
   };
   assert.deepEqual(decodeFragment(`#${encodeSimLink(1001, 0.5, '1a2b3c')}`), plain);
-  const more = { leaseClients: 3, guests: 2, protocol: 'legacy', hash: '0123456789abcdef' } as const;
+  const more = { leaseClients: 3, guests: 2, hash: '0123456789abcdef' } as const;
   assert.deepEqual(decodeFragment(encodeSimLink(1001, 0.5, '1a2b3c', more)), { ...plain, ...more });
   for (const [fields, reason] of [
     ['x,1,v,0,0,etcd,5,0.6.0', /no seed/],
     ['1,0,v,0,0,etcd,5,0.6.0', /no simulated time/],
     ['1,100,v,0,0,etcd,5,0.6.0', /no simulated time/],
     ['1,1,v,-1,0,etcd,5,0.6.0', /number of clients/],
-    ['1,1,v,0,0,other,5,0.6.0', /unknown protocol/],
+    ['1,1,v,0,0,legacy,5,0.6.0', /peer protocol that this release does not have/],
     ['1,1,v,0,0,etcd,6,0.6.0', /of version 6/],
     ['1,1,v,0,0,etcd,5', /no release/],
     ['1,1,v,0,0,etcd,5,0.6.0,0123', /incomplete/],

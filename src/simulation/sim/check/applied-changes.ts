@@ -32,7 +32,6 @@ export class AppliedChanges {
   note(store: Store): void {
     const { revision, compactedRevision } = store;
     if (compactedRevision > this.#parts.session.compactedCeiling) this.#noteCompaction(compactedRevision);
-    // One entry of the legacy protocol may expire several leases, each in its own revision.
     while (this.#madeAt.length <= revision) this.#noteRevision(store, this.#madeAt.length);
   }
 

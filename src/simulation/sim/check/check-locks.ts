@@ -52,14 +52,8 @@ export function describeCalm(hosts: readonly SimHost[]): string | undefined {
     if (isAbsent && state === 'down') continue;
     if (state !== 'up' || process === undefined) return undefined;
     const { member, network } = process;
-    const { cluster, protocol, alarms, auth } = member.machine;
-    if (
-      !protocol.usesEtcdFormat ||
-      alarms.isAnyRaised ||
-      !member.hasLeader ||
-      member.raftStatus().transferee !== 0n
-    )
-      return undefined;
+    const { cluster, alarms, auth } = member.machine;
+    if (alarms.isAnyRaised || !member.hasLeader || member.raftStatus().transferee !== 0n) return undefined;
     facts.push(
       life,
       member.term,

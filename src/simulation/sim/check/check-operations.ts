@@ -56,15 +56,8 @@ export class OperationCheck {
   readonly #makers = new Map<number, Operation>();
   readonly #unknown: Operation[] = [];
 
-  readonly #outlivesRanges: boolean;
-
-  /**
-   * With `outlivesRanges`, a transaction may change keys even though one of its outermost ranges fails, as in
-   * etcd.
-   */
-  constructor(truth: Truth, outlivesRanges = false) {
+  constructor(truth: Truth) {
     this.#truth = truth;
-    this.#outlivesRanges = outlivesRanges;
   }
 
   /** `needsNoRequest` accepts the revisions that the recorded clients did not make. */
@@ -196,7 +189,8 @@ export class OperationCheck {
         const isWork = (request: KvRequest): boolean =>
           equalEvents(execute(states, revision - 1, request).events, events[revision]!);
         const { request } = operation;
-        if (!isWork(request) && !(this.#outlivesRanges && isWork(withoutRanges(request)))) continue;
+        // As in etcd, a transaction may change keys even though one of its outermost ranges fails.
+        if (!isWork(request) && !isWork(withoutRanges(request))) continue;
         tried.add(operation);
         const taken = chosen.get(operation);
         if (taken !== undefined && !assign(taken, tried)) continue;

@@ -13,10 +13,8 @@ interface Envelope {
 
 export interface MessageParcel extends Envelope {
   readonly bytes: Uint8Array;
-  /** The term of a bound proposal. The encoding is that of release 0.1, which has no field for it. */
+  /** The term of a bound proposal. The encoding has no field for it. */
   readonly boundTerm?: number | undefined;
-  /** True if the sender's log uses etcd's entry format. */
-  readonly usesEtcdFormat: boolean;
 }
 
 export interface NoticeParcel extends Envelope {

@@ -30,7 +30,7 @@ function twoMachines() {
   network.heal();
   for (const { peerUrls } of PEERS) network.addName(peerUrls[0]!, network.addAddress());
   const received: (Message | PeerNotice)[] = [];
-  const start = (address: number, { hasFailover = true, usesEtcdFormat = true } = {}): SimPeerNetwork => {
+  const start = (address: number, { hasFailover = true } = {}): SimPeerNetwork => {
     const machine: Machine = {
       address,
       whenAwake: (_label, fn) => fn(),
@@ -43,9 +43,8 @@ function twoMachines() {
       memberId,
       remotes: [],
       etcdVersion: () => '',
-      logProtocol: { usesEtcdFormat },
     };
-    const end = new SimPeerNetwork(network, machine, self, () => {}, false);
+    const end = new SimPeerNetwork(network, machine, self, () => {});
     const keep = (each: Message | PeerNotice): void => void received.push(each);
     end.setPeers(PEERS);
     end.start({
@@ -78,17 +77,15 @@ test('a bound proposal arrives with its term, and a notice arrives too', () => {
   assert.deepEqual(deliver(), [BOUND, NOTICE]);
 });
 
-for (const old of [{ hasFailover: false }, { usesEtcdFormat: false }]) {
-  test(`neither reaches a later process with ${JSON.stringify(old)}`, () => {
-    const { start, deliver } = twoMachines();
-    const [sender, first] = [start(0), start(1)];
-    sendBoth(sender);
-    first.die(true);
-    assert.equal(start(1, old).failover, undefined);
-    assert.deepEqual(deliver(), []);
-    assert.equal(sender.failover!.routeTo(2n), 'unbound');
-  });
-}
+test('neither reaches a later process that does not know failover', () => {
+  const { start, deliver } = twoMachines();
+  const [sender, first] = [start(0), start(1)];
+  sendBoth(sender);
+  first.die(true);
+  assert.equal(start(1, { hasFailover: false }).failover, undefined);
+  assert.deepEqual(deliver(), []);
+  assert.equal(sender.failover!.routeTo(2n), 'unbound');
+});
 
 test('proposals for a killed process wait until another one runs there', () => {
   const { start, deliver } = twoMachines();

@@ -13,7 +13,6 @@ import type {
   SnapshotWriter,
 } from '../../../member/server/index.js';
 import type { Message, SnapshotMessage } from '../../../raft/index.js';
-import type { ProtocolName } from '../../../store/storage/index.js';
 import type { Machine } from './machine.js';
 import { type MessageParcel, messageIn, type NoticeParcel, type Parcel } from './parcel.js';
 import { SimFailover } from './sim-failover.js';
@@ -26,12 +25,7 @@ export interface Identity {
   readonly memberId: bigint;
   /** Peers that it may speak to before it knows the members. */
   readonly remotes: readonly Peer[];
-  /**
-   * The protocol of its log when it was opened. With `etcd` it does not understand Quoin's own entry format.
-   */
-  readonly protocol?: ProtocolName;
   etcdVersion(): string;
-  readonly logProtocol?: { readonly usesEtcdFormat: boolean };
 }
 
 /** Lets the checks see every message between members. */
@@ -64,8 +58,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     timeToLive: (leader, id, keys, done) =>
       this.#call(leader, done, (there, back) => there.leases?.timeToLiveForPeer(id, keys, back)),
   };
-  /** Undefined with the legacy protocol, where the log carries the responses. */
-  readonly queries: MemberRequests | undefined;
+  readonly queries: MemberRequests;
   readonly #network: SimNetwork;
   readonly #eavesdrop: Eavesdropper;
   readonly #failover: SimFailover;
@@ -79,21 +72,13 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   #receiver: PeerReceiver | undefined;
   #stopped = false;
 
-  readonly #self: Identity;
   readonly #clusterId: bigint;
   readonly #memberId: bigint;
 
-  constructor(
-    network: SimNetwork,
-    machine: Machine,
-    self: Identity,
-    eavesdrop: Eavesdropper,
-    hasRequests: boolean,
-  ) {
-    this.queries = hasRequests ? this.#requests(self.etcdVersion) : undefined;
+  constructor(network: SimNetwork, machine: Machine, self: Identity, eavesdrop: Eavesdropper) {
+    this.queries = this.#requests(self.etcdVersion);
     this.#network = network;
     this.machine = machine;
-    this.#self = self;
     this.#clusterId = self.clusterId;
     this.#memberId = self.memberId;
     for (const peer of self.remotes) this.#enter(this.#guests, peer);
@@ -109,7 +94,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   }
 
   get knowsFailover(): boolean {
-    return this.#receiver?.failover !== undefined && this.#self.logProtocol?.usesEtcdFormat === true;
+    return this.#receiver?.failover !== undefined;
   }
 
   get priority(): number | undefined {
@@ -156,7 +141,6 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
       from: this.machine.address,
       bytes: encodeMessage(message),
       boundTerm,
-      usesEtcdFormat: this.#self.logProtocol?.usesEtcdFormat === true,
     };
     // A duplicated proposal would be applied twice. The real transport never resends, so this cannot happen.
     const isRepeatable = message.kind !== 'propose';
@@ -275,12 +259,9 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   }
 
   #receiveMessage(parcel: MessageParcel): void {
-    const { from, boundTerm, usesEtcdFormat } = parcel;
+    const { from, boundTerm } = parcel;
     const message = messageIn(parcel);
     if (message.to !== this.#memberId) return;
-    // Real processes cannot forward a proposal in the old format to such a member, and etcd members cannot
-    // either.
-    if (message.kind === 'propose' && this.#self.protocol === 'etcd' && !usesEtcdFormat) return;
     // It was meant for an earlier process, and this one might relay it.
     if (boundTerm !== undefined && !this.knowsFailover) return;
     if (this.#removed.has(message.from)) {

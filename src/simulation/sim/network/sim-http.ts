@@ -27,27 +27,21 @@ export function toJson(members: readonly Member[]): string {
 }
 
 /** Undefined if nothing listens. */
-function responseOf(
-  path: string,
-  { process, reportHeaders }: Responder,
-  usesEtcdFormat: boolean,
-): HttpClientResponse | undefined {
+function responseOf(path: string, { process, reportHeaders }: Responder): HttpClientResponse | undefined {
   if (process === undefined)
     return reportHeaders && { status: 503, body: '', header: (name) => reportHeaders[name] };
   const { options, machine } = process.member;
   const bodies: Readonly<Record<string, string>> = {
     '/members': toJson(machine.cluster.list()),
-    ...(usesEtcdFormat && {
-      '/raft/probing': '{"OK":true}',
-      '/version': ETCD_VERSIONS,
-      '/downgrade/enabled': 'false',
-    }),
+    '/raft/probing': '{"OK":true}',
+    '/version': ETCD_VERSIONS,
+    '/downgrade/enabled': 'false',
   };
   const headers: Readonly<Record<string, string>> = {
     ...reportHeaders,
     'x-etcd-cluster-id': options.clusterId.toString(16),
     // A joining member assumes that a member without this header is a real etcd, and would refuse etcd 3.5.0.
-    ...(usesEtcdFormat && path === '/raft/probing' && { 'x-server-version': '3.5.0' }),
+    ...(path === '/raft/probing' && { 'x-server-version': '3.5.0' }),
   };
   return {
     status: bodies[path] === undefined ? 404 : 200,
@@ -61,15 +55,7 @@ export class SimHttp implements PeerClient {
   readonly #machine: Machine;
   readonly #hostAt: (address: number) => Responder | undefined;
 
-  readonly #usesEtcdFormat: boolean;
-
-  constructor(
-    network: SimNetwork,
-    machine: Machine,
-    hostAt: (address: number) => Responder | undefined,
-    usesEtcdFormat = false,
-  ) {
-    this.#usesEtcdFormat = usesEtcdFormat;
+  constructor(network: SimNetwork, machine: Machine, hostAt: (address: number) => Responder | undefined) {
     this.#network = network;
     this.#machine = machine;
     this.#hostAt = hostAt;
@@ -91,7 +77,7 @@ export class SimHttp implements PeerClient {
       const ms = network.transitMs(from, to, 100) + network.transitMs(to, from, 1000);
       if (ms >= timeoutMs) return fail(timeoutMs, 'timed out');
       this.#machine.later(ms, 'http-answer', () => {
-        const response = responseOf(path!, this.#hostAt(to)!, this.#usesEtcdFormat);
+        const response = responseOf(path!, this.#hostAt(to)!);
         if (response === undefined) reject(new Error('connection refused'));
         else resolve(response);
       });

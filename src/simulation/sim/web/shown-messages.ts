@@ -33,7 +33,7 @@ export class ShownMessages {
       if (flight.sentAt > queue.now - LOST_AFTER_MS) break;
       this.#end(flight, true);
     }
-    const parcel = { clusterId: 0n, from, bytes: encodeMessage(message), usesEtcdFormat: true };
+    const parcel = { clusterId: 0n, from, bytes: encodeMessage(message) };
     // The time of arrival is an estimate: the connection decides it later.
     const times = { sentAt: queue.now, arrivesAt: queue.now + options.delayMsMean };
     const flight = { id: ++this.#count, to, parcel, ...times, isLost: false, hasLanded: false };

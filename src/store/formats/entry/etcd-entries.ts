@@ -15,15 +15,7 @@ import {
   Slab,
   type SlabSizes,
 } from '../../../base/stdx/index.js';
-import {
-  type ConfChange,
-  type ConfChangeStep,
-  decodeConfChange,
-  type Entry,
-  EntryKind,
-  encodeConfChange,
-  type ProposedEntry,
-} from '../../../raft/index.js';
+import { type ConfChange, type ConfChangeStep, type Entry, encodeConfChange } from '../../../raft/index.js';
 import {
   AS_OF_ENTRY,
   AuthUserAddRequest,
@@ -68,10 +60,8 @@ const SAME_KINDS = Array.from({ length: 16 }, (_, field) =>
 );
 
 const ROOT_NAME = encodeUtf8(ROOT);
-const OPENING_BRACE = 0x7b;
 
 export class EtcdEntries {
-  readonly name = 'etcd';
   readonly requestIds = REQUEST_IDS;
   readonly #options: EtcdEntriesOptions;
   readonly #owner: number;
@@ -143,13 +133,6 @@ export class EtcdEntries {
 
   decodeChange(entry: Entry): ConfChange {
     return changeOf(entry, this.#options.learnersMax, this.#requestIdOf(entry.data));
-  }
-
-  /** Legacy entries never begin with the header and never describe a member in JSON. */
-  recognizes({ kind, data }: ProposedEntry): boolean {
-    if (kind === EntryKind.NORMAL) return data[0] === HEADER_TAG[0] && data[1] === HEADER_TAG[1];
-    const { context } = decodeConfChange(kind, data);
-    return context.length === 0 || context[0] === OPENING_BRACE;
   }
 
   #requestIdOf(change: Uint8Array): number {

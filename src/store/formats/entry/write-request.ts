@@ -19,8 +19,6 @@ import {
   DowngradeTarget,
   endLength,
   LeaseCheckpointRequest,
-  LeaseExpiry,
-  LeaseRevokeRequest,
   LeaseTimes,
   MemberAttributes,
   PutRequest,
@@ -123,11 +121,6 @@ function bodyOf(
       return [Field.LEASE_GRANT, buf.subarray(start, end)];
     case RequestKind.LEASE_REVOKE:
       return [Field.LEASE_REVOKE, buf.subarray(start, end)];
-    case RequestKind.LEASE_EXPIRE: {
-      const { ids } = LeaseExpiry.decode(buf, start, end);
-      assert(ids.length === 1, 'an etcd entry revokes one lease');
-      return [Field.LEASE_REVOKE, LeaseRevokeRequest.toBytes({ id: ids[0]! })];
-    }
     case RequestKind.LEASE_CHECKPOINT: {
       const { checkpoints } = LeaseTimes.decode(buf, start, end);
       return [Field.LEASE_CHECKPOINT, LeaseCheckpointRequest.toBytes({ checkpoints })];

@@ -69,7 +69,7 @@ describe('etcd starts on what quoinutl export-data-dir makes', { skip }, () => {
   });
 
   test('of three members that speak its protocol, one after the other while clients write', async (t) => {
-    const cluster = await ClusterProcess.launch('quoin', { flags: ['--peer-protocol=etcd'] });
+    const cluster = await ClusterProcess.launch('quoin');
     t.after(() => cluster.stop());
     const { members } = cluster;
     await using client = connect({ endpoints: members.map(({ endpoint }) => endpoint) });
@@ -110,8 +110,7 @@ describe('etcd starts on what quoinutl export-data-dir makes', { skip }, () => {
   });
 
   test('of three members, all from the one with the newest log', async (t) => {
-    // etcd could not read the entries of such a log.
-    const cluster = await ClusterProcess.launch('quoin', { flags: ['--peer-protocol=quoin'] });
+    const cluster = await ClusterProcess.launch('quoin');
     t.after(() => cluster.stop());
     {
       await using client = connect({ endpoints: cluster.members.map(({ endpoint }) => endpoint) });

@@ -91,7 +91,6 @@ export class BackupCluster {
       hostAt: (address) => this.machines[address]!.host,
       options: { member: { ...TUNING, snapshotCount: plan.snapshotCount }, writeMsMax: 2 },
       checkBackend,
-      protocol: 'etcd',
       wrappers: {},
       observer: { opened: (host, { member }) => this.machines[host.address]!.open(member) },
     };

@@ -90,7 +90,6 @@ export class FailoverCluster {
       checks: { traffic: this.traffic, applied: new AppliedLog() },
       options: { member: { ...drawOptions(prng).member, backendBatchLimit: 1000, ...tuning }, writeMsMax: 2 },
       raft: appendBytesMax === undefined ? {} : { bytesPerMessageMax: appendBytesMax },
-      protocol: 'etcd',
       wrappers: {},
     };
     const names = Array.from({ length: size }, (_, i) => `m${i + 1}`);

@@ -66,7 +66,6 @@ export class LatencyCluster {
       checks: { traffic: this.traffic, applied: new AppliedLog() },
       options: { member: TUNING, writeMsMax: 0 },
       checkBackend,
-      protocol: 'etcd',
       wrappers: {},
     };
     const names = plan.syncsMs.map((_, i) => `m${i + 1}`);

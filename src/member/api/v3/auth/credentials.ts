@@ -19,7 +19,7 @@ export function tokenOf(call: ServerCall): string | undefined {
 }
 
 /**
- * Under etcd's protocol a promotion is forwarded with a token, because the leader does not see the caller's
+ * A promotion is forwarded with a token, because the leader does not see the caller's
  * certificate.
  */
 export function withTokenForLeader(
@@ -29,8 +29,7 @@ export function withTokenForLeader(
 ): void {
   const { machine, member, logins } = context;
   const token = tokenOf(call);
-  const isMissing =
-    token === undefined && machine.auth.enabled && machine.protocol.usesEtcdFormat && !member.isLeader;
+  const isMissing = token === undefined && machine.auth.enabled && !member.isLeader;
   const caller = isMissing ? certifiedCaller(context, call) : undefined;
   if (caller === undefined) return next(token);
   void logins

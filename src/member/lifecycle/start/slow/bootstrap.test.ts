@@ -80,18 +80,18 @@ const THREE = new Map(['m1', 'm2', 'm3'].map((name) => [name, [`http://${name}:1
 test('the members of a new cluster write the same first entries, and wait for one another', async () => {
   const members: string[] = [];
   for (const name of THREE.keys()) {
-    const identities: Omit<NetworkIdentity, 'etcdVersion' | 'logProtocol'>[] = [];
+    const identities: Omit<NetworkIdentity, 'etcdVersion'>[] = [];
     const fixture = new MemberFixture(new Prng(1));
     fixture.ports = {
       openNetwork: (self) => {
-        const { etcdVersion: _, logProtocol: __, ...identity } = self;
+        const { etcdVersion: _, ...identity } = self;
         identities.push(identity);
         return NO_NETWORK;
       },
     };
     await fixture.open({ name, initialCluster: THREE });
     const { clusterId, memberId } = fixture.member.options;
-    assert.deepEqual(identities, [{ clusterId, memberId, protocol: 'etcd', remotes: [] }]);
+    assert.deepEqual(identities, [{ clusterId, memberId, remotes: [] }]);
     void fixture.member.start();
     for (let i = 0; i < 30; i++) await fixture.step();
     assert.equal(fixture.member.isReady, false);
@@ -382,9 +382,4 @@ test('acknowledged writes survive a crash at any moment', async () => {
   const rounds = Number(process.env['QUOIN_ROUNDS'] ?? 8);
   const seeds = given === undefined ? [11, 12] : [Number(given)];
   for (const seed of seeds) await crashOften(seed, rounds);
-});
-
-test('a log in the legacy format is refused without the plug-in', async () => {
-  const fixture = new MemberFixture(new Prng(1));
-  assert.match(await refusal(fixture, { peerProtocol: 'quoin' }), /peer protocol of Quoin 0\.1/);
 });
