@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { isUtf8 } from 'node:buffer';
 import { test } from 'node:test';
 import { decodeLossless } from '../../base/stdx/index.js';
 import { batchesOf, FILE_FORMATS, type FileEntry, KeyFileWriter, readKeyFile } from './index.js';
 
-const read = (file: string | Buffer, isBase64 = false) =>
-  readKeyFile(Buffer.from(file as Buffer), TextDecoder, isBase64);
+const read = (file: string | Buffer, isBase64 = false) => readKeyFile(Buffer.from(file as Buffer), isBase64);
 const EVERY_BYTE = decodeLossless(Uint8Array.from({ length: 256 }, (_, byte) => byte));
 const ENTRIES: FileEntry[] = [
   { key: '/app/名字', value: '{"a": "\\n"}\r\n\ufeff\u202e😀' },
@@ -23,21 +23,21 @@ for (const format of FILE_FORMATS) {
   test(`the ${format} format keeps every byte and lease, in any encoding`, () => {
     const text = written(format);
     const little = Buffer.from(`\ufeff${text}`, 'utf16le');
-    const files = [
-      text,
-      `\ufeff${text.replaceAll('\n', '\r\n')}`,
-      little,
-      little.subarray(2),
-      Buffer.from(little).swap16(),
-    ];
+    const files = [text, `\ufeff${text.replaceAll('\n', '\r\n')}`, little, Buffer.from(little).swap16()];
     for (const file of files)
       assert.deepEqual(read(file), { entries: ENTRIES, omitsLeases: false, isPartial: false });
   });
 
   test(`a ${format} file that is cut off anywhere is rejected as such`, () => {
     const bytes = Buffer.from(written(format).trimEnd());
-    for (let end = 1; end < bytes.length; end++)
-      assert.throws(() => read(bytes.subarray(0, end)), { problem: 'cut-off' }, `after ${end} bytes`);
+    for (let end = 1; end < bytes.length; end++) {
+      const part = bytes.subarray(0, end);
+      assert.throws(
+        () => read(part),
+        { problem: isUtf8(part) ? 'cut-off' : 'encoding' },
+        `after ${end} bytes`,
+      );
+    }
   });
 }
 
@@ -75,7 +75,7 @@ test('a bad file is rejected with its cause and position', () => {
     ['"key","value"\n"/a","1"\n', 'other-form', 1, 1],
     ['[app]\nlimit = 1\n', 'other-form', 1, 1],
     [`${entry}\n${entry}\n`, 'other-form', 1, 1],
-    [Buffer.from('1f8b0800ffff', 'hex'), 'other-form', 1, 1],
+    [Buffer.from('1f8b0800ffff', 'hex'), 'encoding', 1, 1],
     ['{"header": {}, "kvs": [{"key": "L2E=", "version": 1}]}', 'keys-only', 1, 24],
     ['{"kvs": [{"key": "/app/timeout", "value": "true"}]}', 'maybe-text', 1, 18],
     ['{"header": {}, "kvs": [{"key": "L2E=", "value": "true"}]}', 'maybe-text', 1, 49],
@@ -87,7 +87,7 @@ test('a bad file is rejected with its cause and position', () => {
     ['{"keys": [{"key": "/a", "value": "1", "lease": "x"}]}', 'lease', 1, 48],
     ['{"keys": [{"key": "", "value": "1"}]}', 'empty-key', 1, 11],
     ['{"keys": [{"key": "C:\\data", "value": "1"}]}', 'string', 1, 22],
-    [Buffer.from('{"keys": [{"key": "é", "value": "1"}]}', 'latin1'), 'encoding', 1, 20],
+    [Buffer.from('{"keys": [{"key": "é", "value": "1"}]}', 'latin1'), 'encoding', 1, 1],
     ['['.repeat(100_000), 'too-deep', 1, 66],
   ];
   for (const [file, problem, line, column] of cases)

@@ -3,7 +3,8 @@ import { printable } from '../../base/stdx/index.js';
 
 export const FILE_PROBLEMS = {
   empty: 'The file is empty.',
-  encoding: 'The file is not valid {detail} here. Save it as UTF-8.',
+  encoding:
+    'The file is not text in UTF-8, or in UTF-16 with a byte order mark. If it is a complete export, save it as UTF-8.',
   'cut-off': 'The file ends before its JSON is complete. It was probably cut off.',
   'trailing-comma': 'JSON allows no comma before the closing {detail}.',
   syntax: 'This is not valid JSON: {detail} was not expected here.',

@@ -1,5 +1,5 @@
 /** Reads both formats of an export, and the JSON of `etcdctl get` and of the gateway. Where a file is ambiguous, it stops. */
-import { decodeBase64, decodeLossless } from '../../base/stdx/index.js';
+import { decodeBase64, decodeLossless, fileText } from '../../base/stdx/index.js';
 import { type JsonNode, parseJson } from './json.js';
 import { type FileProblem, KeyFileError } from './problems.js';
 import { BINARY, type FileEntry } from './write.js';
@@ -12,8 +12,6 @@ export interface KeyFile {
   readonly isPartial: boolean;
 }
 
-/** The platform's `TextDecoder`. */
-type Decoder = new (encoding: string, options: { fatal: boolean }) => { decode(bytes: Uint8Array): string };
 type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
 
 const TEXT_FIELDS = ['key', 'keyBase64', 'value', 'valueBase64', 'lease'];
@@ -21,16 +19,18 @@ const BASE64_FIELDS = /^(?:key|value|lease|version|(?:create|mod)(?:_r|R)evision
 /** Valid base64 that a person has more likely typed as text: any word, number or path, or else only a common word. */
 const WORD_OR_PATH = /^(?:[A-Z]?[a-z0-9/]+$|\/[a-z]{2,}\/)/;
 const COMMON_WORD = /^(?:true|True|TRUE|null|none|auto|info|warn|prod|test|disabled)$/;
-const RELEASED_START = /^\{"kvs":\[\r?\n\{"key":"/;
+const RELEASED_START = /^\{"kvs":\[\n\{"key":"/;
 
 /** With `isBase64`, text in "kvs" is decoded even if it looks like plain text. Throws {@link KeyFileError}. */
-export function readKeyFile(bytes: Uint8Array, decoder: Decoder, isBase64 = false): KeyFile {
-  return new Reader(textOf(bytes, decoder), isBase64).file();
+export function readKeyFile(bytes: Uint8Array, isBase64 = false): KeyFile {
+  const text = fileText(bytes);
+  if (text === undefined) throw new KeyFileError('encoding', '', 0);
+  return new Reader(text, isBase64).file();
 }
 
 /** The place of a mistake helps only in a file that is meant as an export, and not in YAML, CSV or a snapshot. */
 function unlessOtherForm(error: KeyFileError, text: string): KeyFileError {
-  const isObject = /^\s*(\{|\ufffd?$)/.test(text);
+  const isObject = /^\s*(\{|$)/.test(text);
   const isMeant = isObject && (/"(keys|kvs|header)"/.test(text) || /^(cut-off|empty)$/.test(error.problem));
   return isMeant || error.problem === 'too-deep' ? error : new KeyFileError('other-form', text, 0);
 }
@@ -40,24 +40,6 @@ function parsed(text: string): JsonNode {
     return parseJson(text);
   } catch (error) {
     throw error instanceof KeyFileError ? unlessOtherForm(error, text) : error;
-  }
-}
-
-/** PowerShell redirects output as UTF-16. JSON begins with ASCII, so a zero byte shows that even without a BOM. */
-function textOf(bytes: Uint8Array, decoder: Decoder): string {
-  const [first, second] = bytes;
-  const isLittle = first === 0xff || second === 0;
-  const encoding = isLittle ? 'UTF-16LE' : first === 0xfe || first === 0 ? 'UTF-16BE' : 'UTF-8';
-  try {
-    return new decoder(encoding, { fatal: true }).decode(bytes);
-  } catch (error) {
-    if (!(error instanceof TypeError)) throw error;
-    const text = new decoder(encoding, { fatal: false }).decode(bytes);
-    const at = text.indexOf('\ufffd');
-    throw unlessOtherForm(
-      new KeyFileError(at === text.length - 1 ? 'cut-off' : 'encoding', text, at, encoding),
-      text,
-    );
   }
 }
 

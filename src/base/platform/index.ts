@@ -31,6 +31,7 @@ export {
   defragmentationFields,
   durationText,
   goDuration,
+  mebibytesText,
 } from './log-text.js';
 export type { PasswordHasher } from './password-hasher.js';
 export type { Processor } from './processor.js';

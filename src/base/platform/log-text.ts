@@ -28,17 +28,22 @@ export function durationText(ms: number): string {
   return goDuration(Math.round(ms * 1000) / 1000);
 }
 
-const UNITS = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const;
+const UNITS = ['B', 'kB', 'MB', 'GB', 'TB', 'PB', 'EB'];
 
-/** A size for people: `4.1 kB`, `21 MB`. */
+/** A size as etcd and etcdctl print it: `82 B`, `4.1 kB`, `21 MB`. */
 export function bytesText(bytes: number): string {
-  let value = bytes;
+  if (bytes < 10) return `${Math.round(bytes)} B`;
   let unit = 0;
-  while (value >= 1000 && unit < UNITS.length - 1) {
-    value /= 1000;
-    unit++;
-  }
-  return `${unit > 0 && value < 9.95 ? value.toFixed(1) : Math.round(value)} ${UNITS[unit]}`;
+  let value = bytes;
+  for (; value >= 1000 && unit < UNITS.length - 1; unit++) value /= 1000;
+  const rounded = Math.round(value * 10) / 10;
+  // Go rounds a half to the even number.
+  const whole = rounded % 2 === 0.5 ? Math.floor(rounded) : Math.round(rounded);
+  return `${rounded < 10 ? rounded.toFixed(1) : whole} ${UNITS[unit]}`;
+}
+
+export function mebibytesText(bytes: number): string {
+  return `${Math.round(bytes / 2 ** 20)} MiB`;
 }
 
 export interface DatabaseSize {

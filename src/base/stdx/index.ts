@@ -45,6 +45,7 @@ export {
 } from './bytes.js';
 export { crc32c, type NativeCrc, useNativeCrc32c } from './crc32c.js';
 export { DamageError, untilDamage } from './damage.js';
+export { fileText, NOT_TEXT } from './file-text.js';
 export {
   putUint32BE,
   putUint32LE,

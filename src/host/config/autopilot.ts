@@ -1,6 +1,6 @@
 /** The flags of the autopilot: which members the cluster should have. */
 import { readFileSync } from 'node:fs';
-import { areSameUrls, canonicalUrl } from '../../base/stdx/index.js';
+import { areSameUrls, canonicalUrl, fileText, NOT_TEXT } from '../../base/stdx/index.js';
 import { ConfigError } from './config-error.js';
 import type { Endpoints } from './endpoints.js';
 import type { ResolvedFlags } from './resolved-flags.js';
@@ -24,7 +24,8 @@ function refuse(message: string): never {
 
 /** Throws if the file cannot be read or holds anything but a size from 1 to `sizeMax`. */
 export function readSizeFile(path: string, sizeMax: number): number {
-  const text = readFileSync(path, 'utf8').trim();
+  const text = fileText(readFileSync(path))?.trim();
+  if (text === undefined) throw new Error(`${path} ${NOT_TEXT}`);
   if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= sizeMax) return Number(text);
   throw new Error(
     `${path} must hold a number from 1 to ${sizeMax}, not ${JSON.stringify(text.slice(0, 20))}`,

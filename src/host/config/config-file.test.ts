@@ -218,7 +218,7 @@ test('invalid YAML is reported with its line', () => {
   );
   assert.match(
     told('name:\n\t- a\n'),
-    /^error converting YAML to JSON: yaml: line 2: the key is indented with a tab.*\(c\.yaml:2:1\)$/,
+    /^error converting YAML to JSON: yaml: line 2: Tabs are not allowed.*\(c\.yaml:2:1\)$/,
   );
 });
 

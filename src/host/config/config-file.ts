@@ -14,6 +14,8 @@ import {
   type Pair,
   type ParsedNode,
   Parser,
+  Scalar,
+  visit,
   type YAMLMap,
 } from 'yaml';
 import type { FlagValue } from '../../base/flags/go-flags.js';
@@ -22,7 +24,6 @@ import { type FileSection, SECTIONS } from './config-file-sections.js';
 import { fileValue, jsonOf } from './config-file-value.js';
 import { KNOWN_FLAGS } from './flags/flag-aliases.js';
 import { AS_KEY, wantedForm } from './wanted-form.js';
-import { mistakeIn } from './yaml-mistakes.js';
 
 export interface PlacedKey {
   readonly key: string;
@@ -60,6 +61,12 @@ const JSON_FIELDS: ReadonlySet<string> = new Set([
 /** Without a value these count as empty, which is reported. Their defaults would leave the data unprotected. */
 const PROTECTING_FILES: ReadonlySet<string> = new Set(['root-password-file', 'backup-key-file', 'audit-log']);
 
+/**
+ * Typographic quotation marks, special spaces and invisible characters. YAML takes them as part of a key or value, so
+ * a pasted file could name another data directory, or lose its TLS settings.
+ */
+const PASTED = /^[‘‚“„«]|[\u00a0\u1680\u2000-\u200b\u202f\u205f\u2060\u3000\ufeff]|(?![\t\n\u0085])\p{Cc}/u;
+
 const ROOT_KEY = 'etcd';
 
 type FilePair = Pair<ParsedNode, ParsedNode | null>;
@@ -87,7 +94,6 @@ export function parseConfigFile(text: string, path: string): ConfigFile {
 }
 
 class ConfigFileReader {
-  readonly #text: string;
   readonly #path: string;
   readonly #lines = new LineCounter();
   readonly #document: Document.Parsed | undefined;
@@ -99,21 +105,17 @@ class ConfigFileReader {
   readonly #unknown: { readonly key: string; readonly offset: number }[] = [];
 
   constructor(text: string, path: string) {
-    this.#text = text;
     this.#path = path;
-    const [first, ...others] = documentsOf(this.#text, this.#lines);
+    const [first, ...others] = documentsOf(text, this.#lines);
     this.#document = first;
     this.#secondDocument = others.find(({ contents }) => isMap(contents));
-    this.#failByCause(false);
   }
 
   read(): ConfigFile {
     const mistake = this.#document?.errors[0];
-    if (mistake !== undefined) {
-      this.#failByCause(true);
-      throw this.#notYaml(mistake.pos[0], mistake.message);
-    }
+    if (mistake !== undefined) throw this.#notYaml(mistake.pos[0], mistake.message);
     const root = this.#document?.contents ?? null;
+    visit(root, { Scalar: (_, node) => this.#refusePasted(node as Scalar.Parsed) });
     const { kind } = jsonOf(root);
     if (isMap(root)) this.#readTop(root as YAMLMap.Parsed);
     else if (kind !== 'null') {
@@ -250,14 +252,17 @@ class ConfigFileReader {
     throw this.#notYaml(node.range[0], problem);
   }
 
-  /** Throws if the text has a known mistake that would cause a misleading error, or none at all. */
-  #failByCause(isBroken: boolean): void {
-    const mistake = mistakeIn(this.#text, isBroken);
-    if (mistake !== undefined) throw this.#notYaml(mistake.offset, mistake.cause);
+  #refusePasted(node: Scalar.Parsed): void {
+    const found = node.type === Scalar.PLAIN ? PASTED.exec(node.source)?.[0] : undefined;
+    if (found === undefined) return;
+    const code = found.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
+    this.#failAt(
+      node,
+      `U+${code} is not a space or quotation mark of YAML: replace it, or put the text in "quotes"`,
+    );
   }
 
   #fail(node: ParsedNode, problem: string, advice = ''): never {
-    this.#failByCause(true);
     throw new ConfigError(
       `error unmarshaling JSON: while decoding JSON: json: ${problem} (${this.#position(node.range[0])})${advice}`,
       1,

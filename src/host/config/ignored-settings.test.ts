@@ -90,7 +90,7 @@ test('--root-password-file beside a configuration file is refused, unless someth
 });
 
 test('a password file is decoded, and one that may be misread gets a warning', () => {
-  const from = (content: string | Buffer): [string | undefined, number] => {
+  const from = (content: string | Buffer): [unknown, number] => {
     const { password, warnings } = read([`--root-password-file=${fileWith(content)}`]);
     return [password, warnings.length];
   };
@@ -100,16 +100,13 @@ test('a password file is decoded, and one that may be misread gets a warning', (
     '\ufeffpä ss\r\n',
     'pä ss\r',
     utf16('\ufeffpä ss\r\n'),
-    utf16('pä ss').swap16(),
+    utf16('\ufeffpä ss').swap16(),
   ])
     assert.deepEqual(from(content), ['pä ss', 0]);
   for (const password of ['pass ', ' pass', 'pass\n ', 'pass\u00a0', 'pa\nss', 'pass\u200b'])
     assert.deepEqual(from(`${password}\n`), [password, 1]);
-  for (const content of [Buffer.from('päss', 'latin1'), utf16('p\0a\0'), utf16('pass').subarray(0, 7)]) {
-    const { password, warnings } = read([`--root-password-file=${fileWith(content)}`]);
-    assert.equal(password, content.toString());
-    assert.match(warnings[0]!, /neither UTF-8 nor UTF-16/);
-  }
+  for (const content of [Buffer.from('päss', 'latin1'), utf16('p\0a\0'), utf16('pass').subarray(0, 7)])
+    assert.match(String(from(content)[0]), /^ConfigError: --root-password-file: \S+ is not text/);
   assert.throws(() => from(utf16('\ufeff\r\n')), /is empty/);
   assert.match(read([], { ETCD_ROOT_PASSWORD: 'pass\n' }).warnings[0]!, /white space/);
 });

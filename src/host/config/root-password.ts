@@ -1,8 +1,7 @@
 /** The root password with which a member turns authentication on. */
 import { readFileSync } from 'node:fs';
 import type { ParsedFlags } from '../../base/flags/go-flags.js';
-import { printable } from '../../base/stdx/index.js';
-import { decodeText, TextError } from '../node/text.js';
+import { fileText, NOT_TEXT, printable } from '../../base/stdx/index.js';
 import { ConfigError } from './config-error.js';
 import {
   type ConfigNote,
@@ -17,35 +16,21 @@ import {
 const PASSWORD_BYTES_MAX = 72;
 
 type CommandLine = ParsedFlags['given'];
-type Warn = (message: string) => void;
 
 function refuse(message: string): never {
   throw new ConfigError(message, 1);
 }
 
-/** UTF-32 and binary data can pass for UTF-16, and so can a file that was cut within a character. */
-function decodePassword(content: Buffer): string {
-  const text = decodeText(content);
-  if (/[\0\p{Cs}]/u.test(text) || (content.includes(0) && content.length % 2 === 1))
-    throw new TextError('it is neither UTF-8 nor UTF-16', 1);
-  return text.replace(/\n+$/, '');
-}
-
-function readPasswordFile(path: string, warn: Warn): string {
+function readPasswordFile(path: string): string | ConfigError {
   let content: Buffer;
   try {
     content = readFileSync(path);
   } catch (error) {
     refuse(`--root-password-file: ${(error as Error).message}`);
   }
-  try {
-    return decodePassword(content);
-  } catch (error) {
-    if (!(error instanceof TextError)) throw error;
-    // Release 0.6 started with such a file. The error's text would show a byte of the password.
-    warn('the root password file is neither UTF-8 nor UTF-16, so the password may not be the intended one');
-    return content.toString('utf8').replace(/(\r?\n)+$/, '');
-  }
+  return (
+    fileText(content)?.replace(/\n+$/, '') ?? new ConfigError(`--root-password-file: ${path} ${NOT_TEXT}`, 1)
+  );
 }
 
 /**
@@ -84,7 +69,7 @@ function readRootPassword(
   flags: ResolvedFlags,
   environment: Environment,
   notes: ConfigNote[],
-): string | undefined {
+): RootConfig['rootPassword'] {
   const given = variableValue(environment, 'root-password');
   const variablePath = variableValue(environment, 'root-password-file');
   const path = (flags.value('root-password-file') as string) || variablePath;
@@ -94,9 +79,9 @@ function readRootPassword(
   if (variablePath !== undefined && variablePath !== path)
     notes.push(ignoredNote('ETCD_ROOT_PASSWORD_FILE', 'the configuration file has root-password-file'));
   const fields = path === undefined ? { variable: 'ETCD_ROOT_PASSWORD' } : { 'root-password-file': path };
-  const warn: Warn = (message) => void notes.push({ level: 'warn', message, fields });
-  const password = path === undefined ? given : readPasswordFile(path, warn);
-  if (password === undefined) return undefined;
+  const warn = (message: string): void => void notes.push({ level: 'warn', message, fields });
+  const password = path === undefined ? given : readPasswordFile(path);
+  if (typeof password !== 'string') return password;
   if (password === '') refuse(`--root-password-file: ${path} is empty`);
   if (Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
     refuse(`the root password must have at most ${PASSWORD_BYTES_MAX} bytes`);
@@ -109,7 +94,8 @@ function readRootPassword(
 }
 
 export interface RootConfig {
-  readonly rootPassword: string | undefined;
+  /** An error if the file is not text. That stops only a start that would set the password. */
+  readonly rootPassword: string | ConfigError | undefined;
   readonly resetRootPasswordAt: number;
 }
 

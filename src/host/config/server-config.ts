@@ -8,7 +8,7 @@
 import { readFileSync } from 'node:fs';
 import { FlagError, type ParsedFlags, parseFlags } from '../../base/flags/go-flags.js';
 import { flagSuggestion, similarNames } from '../../base/flags/suggestions.js';
-import { must } from '../../base/stdx/index.js';
+import { fileText, must, NOT_TEXT } from '../../base/stdx/index.js';
 import type { RateLimits } from '../../member/api/index.js';
 import {
   type AutoCompaction,
@@ -16,7 +16,6 @@ import {
   SMALL_COMMIT_INTERVAL_MS,
 } from '../../member/server/index.js';
 import type { JwtOptions } from '../node/jwt.js';
-import { decodeText, TextError } from '../node/text.js';
 import { AuthTokenError, parseAuthToken } from './auth-token.js';
 import { parseAutoCompaction } from './auto-compaction.js';
 import { type AutopilotConfig, readAutopilot } from './autopilot.js';
@@ -106,7 +105,7 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly simpleTokenTtlMs: number;
   readonly bcryptCost: number;
   /** If set, authentication is turned on before clients are served. */
-  readonly rootPassword: string | undefined;
+  readonly rootPassword: RootConfig['rootPassword'];
   /** The auth revision at which root gets `rootPassword` although authentication is on. 0 for none. */
   readonly resetRootPasswordAt: number;
   readonly enableGrpcGateway: boolean;
@@ -295,19 +294,16 @@ const FILE_PROBLEMS: Readonly<Record<string, (path: string) => string>> = {
 };
 
 function readConfigFile(path: string): string {
+  let bytes: Buffer;
   try {
-    return decodeText(readFileSync(path));
+    bytes = readFileSync(path);
   } catch (error) {
-    if (error instanceof TextError) {
-      const place = `${path}:${error.line}`;
-      throw new ConfigError(
-        `error converting YAML to JSON: yaml: line ${error.line}: ${error.message} (${place})`,
-        1,
-      );
-    }
     const { code, message } = error as NodeJS.ErrnoException;
     throw new ConfigError(FILE_PROBLEMS[code ?? '']?.(path) ?? message, 1);
   }
+  const text = fileText(bytes);
+  if (text === undefined) throw new ConfigError(`${path} ${NOT_TEXT}`, 1);
+  return text;
 }
 
 /** Like {@link readServerConfig}, but loads the YAML parser if a file may be named. */

@@ -102,6 +102,12 @@ export async function requireRootPassword(
 ): Promise<void> {
   if (password === undefined || closing.hasBegun) return;
   const { machine } = member;
+  if (typeof password !== 'string') {
+    if (!machine.auth.enabled || resetRootPasswordAt === machine.auth.revision) throw password;
+    return log.log('warn', 'authentication was already on, and root keeps its password', {
+      error: password.message,
+    });
+  }
   const hasher = passwordHasher(bcryptCost);
   let reported = '';
   while (!machine.auth.enabled) {

@@ -3,8 +3,8 @@
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { SignedLogin, TokenSigner } from '../../base/platform/index.js';
-import { pemBytes } from './text.js';
 import { threadPool } from './thread-pool.js';
+import { pemBytes } from './tls/pem.js';
 
 export const JWT_METHODS = [
   'HS256',

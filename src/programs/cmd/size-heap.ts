@@ -3,13 +3,13 @@ import { readFileSync, statSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { parseFlags } from '../../base/flags/go-flags.js';
 import { heapWantedFor } from '../../base/memory/index.js';
+import { fileText } from '../../base/stdx/index.js';
 import { KNOWN_FLAGS } from '../../host/config/flags/flag-aliases.js';
 import { parseMemoryLimit } from '../../host/config/memory-limit.js';
 import { configFileOf, variableValue } from '../../host/config/resolved-flags.js';
 import { enlargeHeap, lacksName, mayEnlargeHeap, takeName } from '../../host/node/runtime/execute-again.js';
 import { heapLimitBytes } from '../../host/node/runtime/heap-limit.js';
 import { readMemory } from '../../host/node/runtime/memory-limit.js';
-import { decodeText } from '../../host/node/text.js';
 
 const FLAG = 'memory-limit';
 
@@ -21,7 +21,7 @@ async function statedLimit(): Promise<string | undefined> {
   if (path === undefined) return String(parsed.given.get(FLAG) ?? variableValue(process.env, FLAG) ?? '');
   // A pipe can be read only once.
   if (!statSync(path).isFile()) return '';
-  const text = decodeText(readFileSync(path));
+  const text = fileText(readFileSync(path)) ?? '';
   if (!text.toLowerCase().includes(FLAG)) return '';
   const { parseConfigFile } = await import('../../host/config/config-file.js');
   return String(parseConfigFile(text, path).values.get(FLAG) ?? '');

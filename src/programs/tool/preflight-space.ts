@@ -1,7 +1,6 @@
 /** What both kinds of preflight say about the disk, and about etcd's alert on the size of the file. */
-import { quotaFitting } from '../../base/platform/index.js';
+import { bytesText, quotaFitting } from '../../base/platform/index.js';
 import type { Remark } from './preflight-report.js';
-import { humanBytes } from './size.js';
 
 /** Quoin's database can be this much larger than the part of etcd's that is in use. */
 export const DATABASE_GROWTH = 1.5;
@@ -20,7 +19,7 @@ export function repairBytes(etcdBytes: number): number {
 
 /** `quotaBytes` is 0 if it is not known, and negative if there is none. */
 export function repairRemark(etcdBytes: number, quotaBytes: number): Remark {
-  const total = (bytes: number): string => humanBytes(repairBytes(bytes) + OTHER_FILES_BYTES);
+  const total = (bytes: number): string => bytesText(repairBytes(bytes) + OTHER_FILES_BYTES);
   const full = quotaBytes > 0 ? `, and ${total(quotaBytes)} with a full quota` : '';
   return {
     code: 'disk-for-repair',
@@ -34,10 +33,10 @@ export function mayFireSizeAlert(fileBytes: number, quotaBytes: number): boolean
 
 /** `fileBytes` is the most that Quoin's file may take. */
 export function sizeAlertRemark(fileBytes: number, quotaBytes: number): Remark {
-  let outlook = `may fire if the quota is below ${humanBytes(fileBytes / ETCD_ALERT_PART)}`;
+  let outlook = `may fire if the quota is below ${bytesText(fileBytes / ETCD_ALERT_PART)}`;
   if (quotaBytes > 0) {
     outlook = mayFireSizeAlert(fileBytes, quotaBytes)
-      ? `may fire although the data fits, because Quoin's file may take ${humanBytes(fileBytes)}`
+      ? `may fire although the data fits, because Quoin's file may take ${bytesText(fileBytes)}`
       : 'should stay quiet with the present data, but may fire long before the quota is full';
   }
   return { code: 'size-alert', message: `etcd's alert etcdDatabaseQuotaLowSpace ${outlook}. ${REPLACEMENT}` };
@@ -58,7 +57,7 @@ export function smallDiskRemarks(
   return [
     {
       code: 'disk-too-small-for-quota',
-      message: `${place} has enough space for a quota of ${humanBytes(fittingBytes)}, and ${quota} is ${humanBytes(quotaBytes)}. Quoin's file can grow to 1.5 times the quota, so writes may stop sooner. Enlarge the disk, or set --quota-backend-bytes to at most ${fittingBytes}.`,
+      message: `${place} has enough space for a quota of ${bytesText(fittingBytes)}, and ${quota} is ${bytesText(quotaBytes)}. Quoin's file can grow to 1.5 times the quota, so writes may stop sooner. Enlarge the disk, or set --quota-backend-bytes to at most ${fittingBytes}.`,
     },
   ];
 }

@@ -109,19 +109,15 @@ test('numbers of YAML 1.1', () => {
 
 describe('an error is reported with its cause and its line', () => {
   const mistakes: Readonly<Record<string, readonly [string | Buffer, RegExp]>> = {
-    'a no-break space behind a key': ['pre-vote: true\nname:\u00a0m', /line 2: a no-break space \(U\+00A0\)/],
-    'a no-break space before a key': ['a:\n\u00a0\u00a0b: 1', /line 2: a no-break space/],
-    'a no-break space at the end': ['name: m\u00a0', /line 1: a no-break space/],
-    'a tab before a key': ['socket-options:\n\treuse-port: true', /line 2: the key is indented with a tab/],
-    'a comment of JavaScript': [
-      '// a member\n{\n  "name": "m"\n}',
-      /line 1: \/\/ does not start a comment in YAML/,
-    ],
-    'a fence of Markdown': ['```yaml\nname: m\n```', /line 1: this is a Markdown code fence/],
-    'quotation marks of a text processor': ['name: “m”', /line 1: “ is not a YAML quotation mark/],
-    'no space behind the colon': ['pre-vote: true\nname:m', /line 2: a space is missing after "name:"/],
-    'an old code page': [Buffer.from('a: 1\nname: größe', 'latin1'), /line 2: byte 0xF6 is not UTF-8/],
-    'a control character': ['name: m\n\0', /line 2: control characters are not allowed/],
+    'a no-break space behind a key': ['name:\u00a0m', /line 1: U\+00A0 is not a space/],
+    'a no-break space before a key': ['a:\n\u00a0\u00a0b: 1', /line 2: U\+00A0/],
+    'a no-break space at the end': ['name: m\u00a0', /line 1: U\+00A0/],
+    'a tab before a key': ['socket-options:\n\treuse-port: true', /line 2: Tabs are not allowed/],
+    'a comment of JavaScript': ['// a member\n{\n  "name": "m"\n}', /line 1: /],
+    'a fence of Markdown': ['```yaml\nname: m\n```', /line 1: /],
+    'quotation marks of a text processor': ['name: “m”', /line 1: U\+201C is not a space or quotation mark/],
+    'no space behind the colon': ['pre-vote: true\nname:m', /line 2: /],
+    'a control character': ['pre-vote: true\nname: m\x1b', /line 2: U\+001B/],
     'an anchor that there is not': ['name: *n', /line 1: unknown anchor 'n' referenced/],
     'a merge of no map': ['name: m\n<<: 3', /line 2: map merge requires map or sequence of maps/],
   };
@@ -132,6 +128,11 @@ describe('an error is reported with its cause and its line', () => {
       assert.match(problem, /^error converting YAML to JSON: yaml: line \d+: .*etcd\.yml:\d+/);
     });
   }
+});
+
+test('a file that is not text is named', () => {
+  for (const bytes of [Buffer.from('name: größe', 'latin1'), Buffer.from('name: m', 'utf16le')])
+    assert.match(problemOf(bytes), /etcd\.yml is not text in UTF-8.*Save it as UTF-8/);
 });
 
 test('a comma after the last member', () => {

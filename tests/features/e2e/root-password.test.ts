@@ -12,7 +12,7 @@ import { ctl, logs, loseDisk, prepare } from './autopilot-support.js';
 const PASSWORD = 'correct horse';
 const AS_ROOT = `--user=root:${PASSWORD}`;
 
-function fileWith(text: string): string {
+function fileWith(text: string | Buffer): string {
   const path = join(tempDir('password'), 'file');
   writeFileSync(path, text);
   return path;
@@ -68,6 +68,23 @@ test('a restart keeps a changed password, and locks a store that was opened', as
   assert.equal(await ctl(member, '--user=root:changed', 'user', 'list'), 'ann\nroot');
 });
 
+test('a password file that is not text stops only a start that would set the password', async (t) => {
+  const notText = Buffer.from('pässword', 'latin1');
+  const path = fileWith(notText);
+  const [member] = (await prepare(t, { size: 1, flags: ['--bcrypt-cost=4', `--root-password-file=${path}`] }))
+    .members;
+  member.spawn();
+  await logs(member, /"level":"fatal".*file is not text in UTF-8/);
+  await member.kill9();
+  writeFileSync(path, PASSWORD);
+  await startsLocked(member);
+  await member.kill9();
+  writeFileSync(path, notText);
+  await startsLocked(member);
+  await logs(member, /root keeps its password.*file is not text in UTF-8/);
+  await ctl(member, AS_ROOT, 'put', 'key', 'value');
+});
+
 test('a lost password is reset once, however long the flag stays', async (t) => {
   const env = { ETCD_ROOT_PASSWORD: PASSWORD };
   const [member] = (await prepare(t, { size: 1, flags: ['--bcrypt-cost=4'], env })).members;
@@ -94,7 +111,7 @@ test('a lost password is reset once, however long the flag stays', async (t) => 
 });
 
 test('the password counts beside a configuration file, and an unusable one is refused', () => {
-  const passwordOf = (words: string[], env: Record<string, string>): string | undefined => {
+  const passwordOf = (words: string[], env: Record<string, string>): unknown => {
     const command = readServerConfig(words, env, parseConfigFile);
     assert.ok(command.kind === 'run');
     return command.config.rootPassword;

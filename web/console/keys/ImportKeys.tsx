@@ -37,7 +37,7 @@ async function compare(
 ): Promise<Compared | KeyFileError> {
   let read: KeyFile;
   try {
-    read = readKeyFile(new Uint8Array(await file.arrayBuffer()), TextDecoder, isBase64);
+    read = readKeyFile(new Uint8Array(await file.arrayBuffer()), isBase64);
   } catch (error) {
     if (error instanceof KeyFileError) return error;
     throw error;

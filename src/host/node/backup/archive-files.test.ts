@@ -47,12 +47,16 @@ test('a key file is read however it was saved, and anything else is refused', ()
     hex,
     `\ufeff${hex.toUpperCase()} \r\n\r\n`,
     Buffer.from(`\ufeff${hex}\r\n`, 'utf16le'),
+    Buffer.from(`\ufeff# 上不\r\n${hex}\r\n`, 'utf16le').swap16(),
+    Buffer.from(`${hex}\r\n`, 'utf16le').swap16(),
+    Buffer.concat([Buffer.from(hex, 'utf16le'), Buffer.from('\n')]),
+    Buffer.from(`# Schlüssel\n${hex}`, 'latin1'),
     `# key\n${KEY.toString('base64')}\n`,
     KEY,
   ];
   for (const content of forms) assert.deepEqual(read(content), [KEY]);
   assert.deepEqual(read(`${hex}\n${OTHER_KEY.toString('hex')}\n`), [KEY, OTHER_KEY]);
-  for (const content of ['', 'password', hex.slice(0, 32), `${hex}00`])
+  for (const content of ['', 'password', hex.slice(0, 32), `${hex}00`, KEY.subarray(1)])
     assert.throws(() => read(content), /openssl rand/);
 });
 

@@ -1,10 +1,20 @@
 /** The file of `--backup-key-file`: one 256-bit key per line. The first encrypts, and all of them decrypt. */
 import { readFileSync } from 'node:fs';
 import { BackupError } from '../../../member/backup/index.js';
-import { decodeText } from '../text.js';
 
 const KEY_BYTES = 32;
 const ADVICE = 'create one with `openssl rand -hex 32`';
+
+/**
+ * A key that is refused locks its backups, and a misread one cannot pass for a key. So this is not as strict as `fileText`:
+ * comments may have any bytes, and UTF-16 needs neither a byte order mark nor a whole last character.
+ */
+function linesOf(content: Buffer): string[] {
+  const [first, second] = content;
+  const encoding =
+    first === 0xfe || first === 0 ? 'utf-16be' : first === 0xff || second === 0 ? 'utf-16le' : 'utf-8';
+  return new TextDecoder(encoding).decode(content, { stream: true }).split(/\r\n?|\n/);
+}
 
 /** Throws a BackupError, which never shows the file's content. */
 export function readKeyFile(path: string): Buffer[] {
@@ -16,13 +26,7 @@ export function readKeyFile(path: string): Buffer[] {
   }
   // 32 printable characters are a password or half a key, and not 32 random bytes.
   if (content.length === KEY_BYTES && !/^[\s\x20-\x7e]*$/.test(content.toString('latin1'))) return [content];
-  let lines: string[];
-  try {
-    lines = decodeText(content).split(/\r\n?|\n/);
-  } catch {
-    throw new BackupError(`the key file ${path} is neither text nor ${KEY_BYTES} bytes long; ${ADVICE}`);
-  }
-  const keys = lines.flatMap((line, i) => {
+  const keys = linesOf(content).flatMap((line, i) => {
     const text = line.replace(/#.*/, '').trim();
     if (text === '') return [];
     if (/^[0-9a-f]{64}$/i.test(text)) return Buffer.from(text, 'hex');

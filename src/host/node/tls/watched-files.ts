@@ -6,9 +6,9 @@
 import { type BigIntStats, readFileSync, statSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import type { LogSink } from '../../../base/platform/index.js';
-import { pemBytes } from '../text.js';
 import { threadPool } from '../thread-pool.js';
 import { fileErrorText } from './go-errors.js';
+import { pemBytes } from './pem.js';
 
 /** The files cannot be used. `message` is for the operator. */
 export class TlsFileError extends Error {

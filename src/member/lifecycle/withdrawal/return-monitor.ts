@@ -9,7 +9,7 @@ import {
   memoryNeededFor,
   memoryPlan,
 } from '../../../base/memory/index.js';
-import type { Clock } from '../../../base/platform/index.js';
+import { type Clock, mebibytesText } from '../../../base/platform/index.js';
 import { capacityOf, type DataSize, type MemberIncarnation, type Withdrawal } from '../../server/index.js';
 import type { MemberFiles } from '../ports.js';
 import { isServing } from '../start/member-report.js';
@@ -27,8 +27,6 @@ export interface ReturnMonitorParts {
   readonly listedUrls: readonly string[];
   readonly readMemory: () => Memory;
 }
-
-const mebibytesText = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
 
 function largestOf(sizes: readonly DataSize[]): DataSize {
   const most = (name: keyof DataSize): number => Math.max(...sizes.map((size) => size[name]));

@@ -13,7 +13,7 @@ import {
   UNLIMITED_PLAN,
   WARNING_SHARE,
 } from '../../../base/memory/index.js';
-import { bytesText, type Clock, type LogSink } from '../../../base/platform/index.js';
+import { bytesText, type Clock, type LogSink, mebibytesText } from '../../../base/platform/index.js';
 import type { Lessor } from '../../../store/lease/index.js';
 import type { Store } from '../../../store/mvcc/index.js';
 
@@ -45,8 +45,6 @@ const HOLDERS = {
 export type HolderName = keyof typeof HOLDERS;
 /** Each holder may have this share of the burst, whatever the others have. */
 const ASSURED_SHARE = 1 / 3;
-
-const mebibytesText = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
 
 /** The fields of a log line about memory. */
 export function memoryFields(dataBytes: number, plan: MemoryPlan): Record<string, string> {

@@ -1,8 +1,8 @@
 import { UsageSum } from '../../../admin/inspect/index.js';
+import { bytesText } from '../../../base/platform/index.js';
 import { Child } from '../../../rpc/wire/index.js';
 import { arrayJson, messageJson, objectJson } from '../../tool/json.js';
 import { rawBytes } from '../../tool/raw-text.js';
-import { humanBytes } from '../../tool/size.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import {
   CONSISTENCY_FLAG,
@@ -74,8 +74,8 @@ function tableOf(call: Call, sum: UsageSum, knowsHistory: boolean): string[] {
     rows.push([`(${sum.prefixCount - prefixes.length} more prefixes)`, sum.others]);
   if (direct.keys + direct.historyBytes > 0) rows.push(['(keys at this level)', direct]);
   const columns: Column<Row>[] = [
-    { title: 'SIZE', cell: ([, { bytes }]) => humanBytes(bytes) },
-    { title: 'HISTORY', cell: ([, { historyBytes }]) => (knowsHistory ? humanBytes(historyBytes) : '-') },
+    { title: 'SIZE', cell: ([, { bytes }]) => bytesText(bytes) },
+    { title: 'HISTORY', cell: ([, { historyBytes }]) => (knowsHistory ? bytesText(historyBytes) : '-') },
     { title: 'KEYS', cell: ([, { keys }]) => String(keys) },
     { title: 'PREFIX', isText: true, cell: ([name]) => name },
   ];

@@ -1,9 +1,9 @@
+import { bytesText } from '../../../base/platform/index.js';
 import { StatusResponse } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { goQuoted } from '../../tool/go-text.js';
 import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.js';
 import type { Output } from '../../tool/output.js';
-import { humanBytes } from '../../tool/size.js';
 import { type Command, option, refuseSurplus } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { field, headerFields } from '../print/fields.js';
@@ -70,7 +70,7 @@ function rowOf({ endpoint, status }: EndpointResult): string[] {
     endpoint,
     (header?.memberId ?? 0n).toString(16),
     version,
-    humanBytes(dbSize),
+    bytesText(dbSize),
     String(leader === header?.memberId),
     String(isLearner),
     String(raftTerm),

@@ -91,7 +91,7 @@ async function fileOf(call: Call): Promise<KeyFile> {
     throw new CommandError(`${path}: ${fileProblem(error)}`);
   });
   try {
-    return readKeyFile(bytes, TextDecoder, call.is('base64'));
+    return readKeyFile(bytes, call.is('base64'));
   } catch (error) {
     if (!(error instanceof KeyFileError)) throw error;
     const hint = error.problem === 'maybe-text' ? ' If it is base64, use --base64.' : '';

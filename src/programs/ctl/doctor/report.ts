@@ -19,9 +19,9 @@ import {
   showsSettings,
   voicesOf,
 } from '../../../admin/doctor/index.js';
+import { bytesText } from '../../../base/platform/index.js';
 import { printable } from '../../../base/stdx/index.js';
 import type { Output } from '../../tool/output.js';
-import { humanBytes } from '../../tool/size.js';
 import { renderTable } from '../../tool/table.js';
 import type { View } from '../print/view.js';
 
@@ -82,7 +82,7 @@ function writeReport(out: Output, { facts, findings, gaps, lineOf }: Report): vo
   writeSection(out, 'Recent automatic actions', actions);
   writeSection(out, 'Recent slow requests', recentSlowRequests(facts.members).map(slowRequestLine));
   const copies = copiesOf(facts).map(
-    ({ member, count, bytes }) => `${member}: ${count} (${humanBytes(bytes)})`,
+    ({ member, count, bytes }) => `${member}: ${count} (${bytesText(bytes)})`,
   );
   writeSection(out, 'Preserved data directories (see "quoinutl copies list")', copies);
   writeSection(out, 'Not checked', gaps);
@@ -141,10 +141,10 @@ function rowOf(facts: Facts, member: MemberFacts): string[] {
     status?.version ?? UNKNOWN,
     lag === undefined ? UNKNOWN : String(lag),
     clockAheadMs === undefined ? UNKNOWN : `${seconds > 0 ? '+' : ''}${seconds} s`,
-    status === undefined ? UNKNOWN : humanBytes(status.dbSize),
-    status === undefined ? UNKNOWN : humanBytes(status.dbSizeInUse),
-    status === undefined ? UNKNOWN : humanBytes(countedBytes(member)),
-    quotaOf(member) === 0 ? UNKNOWN : humanBytes(quotaOf(member)),
+    status === undefined ? UNKNOWN : bytesText(status.dbSize),
+    status === undefined ? UNKNOWN : bytesText(status.dbSizeInUse),
+    status === undefined ? UNKNOWN : bytesText(countedBytes(member)),
+    quotaOf(member) === 0 ? UNKNOWN : bytesText(quotaOf(member)),
     memory === undefined
       ? UNKNOWN
       : `${Math.round(memory / 2 ** 20)} MiB${memorySource === undefined ? '' : ` (${memorySource})`}`,

@@ -9,11 +9,11 @@ import {
   quotaOf,
   votersOf,
 } from '../../../admin/doctor/index.js';
+import { bytesText } from '../../../base/platform/index.js';
 import { hasQuirk, QUIRKS, releaseProblem } from '../../../store/membership/index.js';
 import { dataBytesOf, memoryRemark } from '../../tool/preflight-memory.js';
 import { type PreflightReport, type Remark, takeoverSeconds } from '../../tool/preflight-report.js';
 import { DATABASE_GROWTH } from '../../tool/preflight-space.js';
-import { humanBytes } from '../../tool/size.js';
 import { ignoredSettings, isQuoin, refusedSettings } from './settings.js';
 import { assessSpace } from './space.js';
 
@@ -70,7 +70,7 @@ function describe(facts: Facts, member: MemberFacts): string {
   const role = isLearner ? 'learner' : leaderOf(facts) === member ? 'leader' : 'follower';
   if (status === undefined) return `${nameOf(member)}: ${isLearner ? 'learner' : 'voter'}, no response`;
   const program = isQuoin(member) ? 'Quoin' : `etcd ${status.version}`;
-  return `${nameOf(member)}: ${role}, ${program}, ${humanBytes(status.dbSizeInUse)} in use`;
+  return `${nameOf(member)}: ${role}, ${program}, ${bytesText(status.dbSizeInUse)} in use`;
 }
 
 function releases(facts: Facts): Remark[] {
@@ -239,7 +239,7 @@ function needs(facts: Facts, space: readonly Remark[]): Remark[] {
   return [
     {
       code: 'disk',
-      message: `Free disk space: ${humanBytes(converted)} for an in-place migration, ${humanBytes(converted + largest.status!.dbSize)} for a member that joins.`,
+      message: `Free disk space: ${bytesText(converted)} for an in-place migration, ${bytesText(converted + largest.status!.dbSize)} for a member that joins.`,
     },
     ...space,
     memory(facts),

@@ -1,7 +1,7 @@
 /** The state of the cluster, as lines of text. */
 import { countedBytes, quotaOf, type RecentSlowRequest } from '../../../admin/doctor/index.js';
+import { bytesText } from '../../../base/platform/index.js';
 import { printable } from '../../../base/stdx/index.js';
-import { humanBytes } from '../../tool/size.js';
 import type { Busy, BusyPrefix } from './busy-prefixes.js';
 import { type Column, cut, tableLines, wrapped } from './layout.js';
 import type { ClientRates, MemberRates, Rates, RequestRates } from './rates.js';
@@ -28,13 +28,13 @@ const MEMBER_COLUMNS: readonly Column<MemberRates>[] = [
     cell: ({ sample }) => (sample.status === undefined ? UNKNOWN : msText(sample.answerMs)),
   },
   { title: 'SYNC', cell: ({ syncSeconds }) => secondsText(syncSeconds) },
-  { title: 'DB', cell: ({ sample }) => bytesText(sample.status?.dbSize) },
+  { title: 'DB', cell: ({ sample }) => sizeText(sample.status?.dbSize) },
   { title: 'WATCHERS', cell: ({ watchers }) => countText(watchers) },
   { title: 'CPU', cell: ({ processorPart }) => partText(processorPart) },
-  { title: 'MEMORY', cell: ({ memoryBytes }) => bytesText(memoryBytes) },
+  { title: 'MEMORY', cell: ({ memoryBytes }) => sizeText(memoryBytes) },
   { title: 'COMMIT', cell: ({ commitSeconds }) => secondsText(commitSeconds) },
-  { title: 'OUT/S', cell: ({ sentBytesPerSecond }) => bytesText(sentBytesPerSecond) },
-  { title: 'IN USE', cell: ({ sample }) => bytesText(sample.status?.dbSizeInUse) },
+  { title: 'OUT/S', cell: ({ sentBytesPerSecond }) => sizeText(sentBytesPerSecond) },
+  { title: 'IN USE', cell: ({ sample }) => sizeText(sample.status?.dbSizeInUse) },
   { title: 'QUOTA', cell: ({ sample }) => partText(quotaPartOf(sample)) },
   { title: 'INDEX', cell: ({ sample }) => countText(sample.status?.raftAppliedIndex) },
 ];
@@ -152,8 +152,8 @@ function rateText(value: number | undefined): string {
   return value !== undefined && value > 0 && value < 10 ? value.toFixed(1) : countText(value);
 }
 
-function bytesText(value: number | undefined): string {
-  return value === undefined ? UNKNOWN : humanBytes(Math.round(value));
+function sizeText(value: number | undefined): string {
+  return value === undefined ? UNKNOWN : bytesText(value);
 }
 
 function quotaPartOf(sample: Pick<MemberSample, 'status' | 'metrics'>): number | undefined {

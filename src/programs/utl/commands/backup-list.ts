@@ -1,6 +1,6 @@
 /** `backup list`: what an archive can restore, according to its listing. */
 
-import { timeText } from '../../../base/platform/index.js';
+import { bytesText, timeText } from '../../../base/platform/index.js';
 import {
   currentOf,
   named,
@@ -13,7 +13,6 @@ import {
   summarizeAll,
 } from '../../../member/backup/index.js';
 import { ARCHIVE_FLAGS, withArchive } from '../../tool/archive-flags.js';
-import { humanBytes } from '../../tool/size.js';
 import { renderTable } from '../../tool/table.js';
 import { badArguments, type Call, type Command } from '../command.js';
 import { checkListFormat } from '../output.js';
@@ -87,7 +86,7 @@ function linesOf(listed: Listed): string[] {
   const { id, timeline, bases, spans, bytes, isCurrent } = listed;
   const count = `${bases.length} base ${bases.length === 1 ? 'snapshot' : 'snapshots'}`;
   return [
-    `Timeline ${id} (cluster ${timeline.clusterId || 'unknown'}, ${count}${originText(listed)}): ${humanBytes(bytes)}${isCurrent ? '' : ', ended'}`,
+    `Timeline ${id} (cluster ${timeline.clusterId || 'unknown'}, ${count}${originText(listed)}): ${bytesText(bytes)}${isCurrent ? '' : ', ended'}`,
     ...spans.flatMap((span, i) => [...(i > 0 ? ['  gap'] : []), `  ${spanText(span)}`]),
   ];
 }
@@ -100,7 +99,7 @@ function tableOf(listed: readonly Listed[]): string {
       timeText(last.time),
       `${first.revision}`,
       `${last.revision}`,
-      i === 0 ? humanBytes(bytes) : '',
+      i === 0 ? bytesText(bytes) : '',
     ]),
   );
   return renderTable(['TIMELINE', 'FROM', 'TO', 'FIRST REVISION', 'LAST REVISION', 'TIMELINE SIZE'], rows);

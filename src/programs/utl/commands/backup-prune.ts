@@ -1,6 +1,6 @@
 /** `backup prune`: deletes whole timelines. Members never do that, because they cannot tell whether one is still needed. */
 
-import { timeText } from '../../../base/platform/index.js';
+import { bytesText, timeText } from '../../../base/platform/index.js';
 import {
   type Archive,
   ColdObjectError,
@@ -21,7 +21,6 @@ import {
 } from '../../../member/backup/index.js';
 import { ARCHIVE_FLAGS, timeOf, withArchive } from '../../tool/archive-flags.js';
 import { CommandError } from '../../tool/command-error.js';
-import { humanBytes } from '../../tool/size.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
 import { canAsk, isConfirmed } from '../confirm.js';
 
@@ -192,12 +191,12 @@ function successorsOf(all: readonly Summary[], earlier: Summary, now: number): S
 
 function lineOf(all: readonly Summary[], id: string, bytes: number): string {
   const summary = all.find((each) => each.id === id);
-  if (summary === undefined) return `  ${id} (${humanBytes(bytes)}): it has no base snapshot`;
+  if (summary === undefined) return `  ${id} (${bytesText(bytes)}): it has no base snapshot`;
   const isCurrent = currentOf(all).some(({ timeline }) => timeline.id === id);
   const warning = isCurrent
     ? '\n    No other timeline has taken its place. If its cluster is running, it starts a new one.'
     : '';
-  return `  ${id} (${humanBytes(bytes)}${originText(summary)}): ${spanText(summary)}${warning}`;
+  return `  ${id} (${bytesText(bytes)}${originText(summary)}): ${spanText(summary)}${warning}`;
 }
 
 function nothingText(all: readonly Summary[], endedBefore: number): string {

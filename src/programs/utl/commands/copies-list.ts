@@ -4,13 +4,13 @@
  */
 import { statSync } from 'node:fs';
 import type { Progress } from '../../../base/platform/index.js';
+import { bytesText } from '../../../base/platform/index.js';
 import { FileCopies } from '../../../host/data-dir/copies/file-copies.js';
 import { bytesOf, dataFilesOf } from '../../../host/data-dir/copies/files.js';
 import { isFileProblem } from '../../../host/data-dir/takeover/inspect.js';
 import { DataDirInUseError, DataDirLock } from '../../../host/node/fs/data-dir-lock.js';
 import type { Copy } from '../../../member/lifecycle/index.js';
 import { CommandError } from '../../tool/command-error.js';
-import { humanBytes } from '../../tool/size.js';
 import { renderTable } from '../../tool/table.js';
 import { badArguments, type Command } from '../command.js';
 import { type DataFacts, factsOf, incarnationFileOf } from '../data-dir/copy-facts.js';
@@ -84,7 +84,7 @@ function printTable(inUse: Row | undefined, copies: readonly Row[]): void {
     String(row.index ?? ''),
     String(row.revision ?? ''),
     new Date(row.wallTime).toISOString().replace(/\.\d+/, ''),
-    humanBytes(row.bytes),
+    bytesText(row.bytes),
     filesText(row),
     row.isKept ? 'yes' : '',
     row.reason ?? '',

@@ -1,4 +1,6 @@
 /** `preflight`: whether Quoin can take over the data directory of a stopped etcd member. It changes nothing. */
+
+import { bytesText } from '../../../base/platform/index.js';
 import { type Inspection, inspectTakeover } from '../../../host/data-dir/takeover/inspect.js';
 import { QUOTA_BYTES_DEFAULT } from '../../../member/server/index.js';
 import { dataBytesOf, memoryRemark } from '../../tool/preflight-memory.js';
@@ -16,7 +18,6 @@ import {
   sizeAlertRemark,
   smallDiskRemarks,
 } from '../../tool/preflight-space.js';
-import { humanBytes } from '../../tool/size.js';
 import { badArguments, type Command, flag } from '../command.js';
 import { FOLDER_FLAGS } from '../data-dir/folders.js';
 
@@ -72,7 +73,7 @@ function reportOf(inspection: Inspection, walDir: string): PreflightReport {
       .filter(({ neededBytes, freeBytes }) => neededBytes > freeBytes)
       .map(({ dirs, neededBytes, freeBytes }) => ({
         code: 'no-space',
-        message: `${dirs[0]} has ${humanBytes(freeBytes)} free, and the in-place migration may need ${humanBytes(neededBytes)}.`,
+        message: `${dirs[0]} has ${bytesText(freeBytes)} free, and the in-place migration may need ${bytesText(neededBytes)}.`,
       })),
     warnings: [
       ...etcd.warnings.map((message) => ({ code: 'v2-keys', message: `${message}.` })),
@@ -84,7 +85,7 @@ function reportOf(inspection: Inspection, walDir: string): PreflightReport {
     needs: [
       ...etcd.space.map(({ dirs, neededBytes, freeBytes }) => ({
         code: 'disk',
-        message: `Free disk space: up to ${humanBytes(neededBytes)} in ${dirs[0]}, which ${Number.isFinite(freeBytes) ? `has ${humanBytes(freeBytes)}` : 'reports no size'}.`,
+        message: `Free disk space: up to ${bytesText(neededBytes)} in ${dirs[0]}, which ${Number.isFinite(freeBytes) ? `has ${bytesText(freeBytes)}` : 'reports no size'}.`,
       })),
       repairRemark(etcd.databaseBytes, 0),
       sizeAlertRemark(DATABASE_GROWTH * etcd.databaseBytes, 0),
@@ -110,7 +111,7 @@ function repairShortage(databaseBytes: number, disk: Disk): Remark[] {
   return [
     {
       code: 'no-room-for-repair',
-      message: `${disk.dirs[0]} has ${humanBytes(disk.freeBytes)} free. A later repair may not fit with less than ${humanBytes(neededBytes)}.`,
+      message: `${disk.dirs[0]} has ${bytesText(disk.freeBytes)} free. A later repair may not fit with less than ${bytesText(neededBytes)}.`,
     },
   ];
 }

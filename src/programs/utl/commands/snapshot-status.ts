@@ -1,8 +1,8 @@
 /** `snapshot status`: what is in a file. */
 
 import type { LogSink } from '../../../base/platform/index.js';
+import { bytesText } from '../../../base/platform/index.js';
 import { readSnapshotStatus, type SnapshotStatus } from '../../../store/formats/index.js';
-import { humanBytes } from '../../tool/size.js';
 import { badArguments, type Command } from '../command.js';
 import { checkFormat, type Field, numberField, printFields } from '../output.js';
 import { checkedBoltFile, integrityError, openSnapshot } from '../snapshot-input.js';
@@ -39,7 +39,7 @@ function fieldsOf({ hash, revision, totalKeys, totalBytes, version }: SnapshotSt
     numberField('hash', 'Hash', 'HASH', hash, hash.toString(16)),
     numberField('revision', 'Revision', 'REVISION', revision),
     numberField('totalKey', 'Keys', 'TOTAL KEYS', totalKeys),
-    numberField('totalSize', 'Size', 'TOTAL SIZE', totalBytes, humanBytes(totalBytes)),
+    numberField('totalSize', 'Size', 'TOTAL SIZE', totalBytes, bytesText(totalBytes)),
   ];
   // Files from before etcd 3.6 have no version, and etcdutl then omits the field.
   if (version !== '') {
