@@ -24,8 +24,7 @@ function setUp(network: PeerNetwork = NO_NETWORK, node = new FakeNode()) {
   } as unknown as HandoverParts;
   const handovers = new Handovers(options, parts, {
     isReady: true,
-    logStalledMs: 0,
-    isBackendStalled: false,
+    stalls: { logWriteMs: 0, isBackendStalled: false, isMuchSlower: () => false },
   });
   return { node, counters, handovers, leadership: new Leadership(options, parts, handovers) };
 }

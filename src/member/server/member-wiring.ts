@@ -114,10 +114,10 @@ export class MemberWiring {
       advance(() => void given.node.step(event)),
     );
     this.locks = new AbandonedLocks(parts);
+    this.stalls = new DiskStalls(options, { ...given, ...this });
     if (options.waitsForTimeouts !== true)
-      this.failover = new Failover(options, { ...parts, writer: this.writer, locks: this.locks });
+      this.failover = new Failover(options, { ...parts, stalls: this.stalls, locks: this.locks });
     this.abandoned = new AbandonedRequests(clock, requestTimeoutFor(options.electionMs));
-    this.stalls = new DiskStalls(options.electionMs, { ...given, ...this });
     this.turningAway = this.#newTurningAway(options, given);
     this.stalledLeader = this.#newStalledLeader(options, given);
     this.ticker = this.#newTicker(options, given, member);

@@ -151,15 +151,6 @@ export class Member {
     return this.#stopped;
   }
 
-  /** How long the current write to the log has taken so far, or 0 if there is none. */
-  get logStalledMs(): number {
-    return this.stalls.logMs;
-  }
-
-  get isBackendStalled(): boolean {
-    return this.stalls.isBackendStalled;
-  }
-
   /**
    * The memory of the entries that the log keeps, of those that a leader has not applied or not appended yet, and of the records
    * that a stalled disk has left beyond their own budget.

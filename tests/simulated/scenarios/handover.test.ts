@@ -25,3 +25,17 @@ scenario('a stopping leader passes over a member that has just ended', async (cl
 scenario('a stopping leader chooses again when its successor ends', async (cluster) => {
   assert.equal(handoversOf(await stopBoth(cluster, 0)), 2);
 });
+
+scenario('a stopping leader passes over a member whose database is stalled', async (cluster) => {
+  const machines = await cluster.launch(3);
+  const leader = await cluster.leader();
+  await cluster.sleep(ELECTION_MS);
+  const favourite = leader.process!.member.handovers.successor('stop');
+  const stalled = machines.find(({ memberId }) => memberId === favourite)!;
+  stalled.devices.backend.stall();
+  await leader.client.put('key', 'v');
+  await cluster.until(() => assert.ok(stalled.process!.member.stalls.isBackendStalled));
+  await cluster.sleep(ELECTION_MS);
+  await cluster.stop(leader);
+  assert.notEqual((await cluster.leader()).name, stalled.name);
+});

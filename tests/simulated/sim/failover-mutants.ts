@@ -29,8 +29,8 @@ const ROWS: readonly Row[] = [
     'a member whose disk hangs is chosen',
     'the leader is killed while the disk of a follower hangs',
     ELECTION,
-    '< STALLED_HEARTBEATS *',
-    '< Infinity *',
+    'stalls.canSaveVote',
+    'true',
   ],
   [
     'relayed proposals wait for the member’s own',

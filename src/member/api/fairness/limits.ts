@@ -68,9 +68,6 @@ export const BUSY_SHARE = 0.4;
 export const BUSY_WINDOW_MS = { min: 50, max: 1000 } as const;
 /** Writes that make no progress have stalled after so many election timeouts. An election takes up to two. */
 export const STALL_ELECTION_TIMEOUTS = 3;
-/** They have stalled sooner if most recent writes of the log took the first time, or the current one takes the second. */
-export const SLOW_LOG_MS = 250;
-export const STUCK_LOG_MS = 800;
 /** A waiting read is refused if its client has not been served for this long. */
 export const READ_WAIT_MS_MAX = 10_000;
 export const EXPIRY_CHECK_MS = 250;

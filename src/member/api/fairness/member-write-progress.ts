@@ -1,7 +1,7 @@
 import { type CallCounters, WriteProgress } from '../../../rpc/transport/index.js';
 import { WRITE_PATHS } from '../../../rpc/wire/index.js';
 import type { Member } from '../../server/index.js';
-import { BUSY_SHARE, BUSY_WINDOW_MS, SLOW_LOG_MS, STALL_ELECTION_TIMEOUTS, STUCK_LOG_MS } from './limits.js';
+import { BUSY_SHARE, BUSY_WINDOW_MS, STALL_ELECTION_TIMEOUTS } from './limits.js';
 import type { WriteGate } from './write-gate.js';
 
 /** Tells the connections of a member whether its writes have stalled. `counters` are those of its gRPC calls. */
@@ -12,15 +12,12 @@ export function writeProgressOf(
 ): WriteProgress {
   const { clock } = member;
   const stallMs = STALL_ELECTION_TIMEOUTS * member.options.electionMs;
-  const isLogSlow = (): boolean =>
-    member.logStalledMs > STUCK_LOG_MS || member.counters.logWriteSeconds.recentSeconds * 1000 > SLOW_LOG_MS;
   const hasLongLackedLeader = (): boolean => {
     const now = clock.now();
     const period = member.times.leaderless.within(now - 2 * stallMs, now).at(-1);
     return period?.to === now && now - period.from >= stallMs;
   };
-  // Writes do not wait for a log that the other members have overtaken.
-  const isImpaired = (): boolean => (isLogSlow() && member.stalls.logLagMs === 0) || hasLongLackedLeader();
+  const isImpaired = (): boolean => member.stalls.holdsUpWrites || hasLongLackedLeader();
   const isApplying = applyingMeterOf(member);
   // A transaction that visits many keys is tried out before it reaches the gate.
   const isBusy = (waitingCount: number): boolean => isApplying() || gate.count < waitingCount / 2;

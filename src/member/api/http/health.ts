@@ -29,7 +29,7 @@ function alarmReason({ machine }: ApiContext, excluded: ReadonlySet<string>): st
  * cluster has one replica less, and must not lose another.
  */
 function checkRead({ member }: ApiContext, done: (failure: string | undefined) => void): void {
-  if (member.turningAway.isOn || member.stalls.logLagMs >= member.requestTimeoutMs) return done(DISK_STALLED);
+  if (member.turningAway.isOn || member.stalls.isLogFarBehind) return done(DISK_STALLED);
   member.readBarrier((refusal) => done(refusal?.message));
 }
 

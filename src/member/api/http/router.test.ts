@@ -19,8 +19,7 @@ class FakeMember {
   alarms: readonly { alarm: number }[] = [];
   readonly reads: ReadContinuation[] = [];
   readonly turningAway = { isOn: false };
-  readonly stalls = { logLagMs: 0 };
-  readonly requestTimeoutMs = 7000;
+  readonly stalls = { isLogFarBehind: false };
   readonly options = { memberId: 1n };
 
   readBarrier(read: ReadContinuation): void {
@@ -125,9 +124,8 @@ describe('/health', () => {
       ['/health', '/readyz', '/health?serializable=true', '/livez'].map(
         (path) => answered(ask(path, { member }))[0]!,
       );
-    member.stalls.logLagMs = 6900;
     assert.deepEqual(statuses(), [200, 200, 200, 200]);
-    member.stalls.logLagMs = 7000;
+    member.stalls.isLogFarBehind = true;
     assert.deepEqual(statuses(), [503, 503, 200, 200]);
   });
 

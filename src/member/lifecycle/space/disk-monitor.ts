@@ -6,17 +6,18 @@
 import { diskReserveFor } from '../../../base/platform/index.js';
 import type { Member as ClusterMember } from '../../../store/membership/index.js';
 import type { Backend, BackendSize } from '../../../store/mvcc/index.js';
-import type { Member } from '../../server/index.js';
+import type { Member, MemberIncarnation } from '../../server/index.js';
+import { type AbleVoter, canDoWithoutMember } from '../majority.js';
 import type { DatabaseVolume } from '../ports.js';
 import { isServing, type MemberReport } from '../start/member-report.js';
-import { quorumOf } from '../start/never-ran.js';
-import { type PeerPoller, type PeerResponses, responseOf } from '../start/peer-poller.js';
+import { type PeerPoller, type PeerResponses, responseOf, withoutForeign } from '../start/peer-poller.js';
 import { DISK_ROOM_RESERVES, NEEDLESS_GROWTH_RESERVES, PAGES_PER_RECORD_MAX } from './limits.js';
 
 export interface DiskMonitorParts {
   readonly member: Member;
   readonly backend: Pick<Backend, 'size' | 'snapshotCount'>;
   readonly volume: DatabaseVolume;
+  readonly incarnation: MemberIncarnation;
   readonly poller: PeerPoller;
   /** Lets work run until the member is closed. */
   follow(work: Promise<void>): void;
@@ -149,11 +150,11 @@ export class DiskMonitor {
 
   /** Asks once for each commit at most, so an idle member asks nobody. */
   #ask(): void {
-    const { poller, follow } = this.#parts;
+    const { incarnation, poller, follow } = this.#parts;
     if (this.#isAsking || !this.#mayAsk) return;
     [this.#isAsking, this.#mayAsk] = [true, false];
     const note = (responses: PeerResponses): void => {
-      this.#responses = responses;
+      this.#responses = withoutForeign(responses, incarnation);
       this.#isAsking = false;
     };
     follow(poller.ask(this.#otherVoters().flatMap(({ peerUrls }) => peerUrls)).then(note));
@@ -165,21 +166,22 @@ export class DiskMonitor {
   }
 
   /**
-   * A peer that responds counts unless it says that it lacks the space, which etcd and release 0.7 never do. Until the first round
+   * A peer that responds counts unless it says that it lacks the space, which etcd never does. Until the first round
    * ends, none counts, because a frozen peer looks connected. If they have had no time to respond, the connected ones count.
    */
   #hasMajorityRoom(comingBytes: number): boolean {
     const { member } = this.#parts;
     const responses = this.#responses;
-    const withRoom = this.#otherVoters().filter((voter) => {
-      if (responses === undefined) return this.#wasAskedLate && member.connectedSince(voter.id) !== undefined;
+    const withRoom = this.#otherVoters().flatMap((voter): AbleVoter[] => {
+      const id = voter.id.toString(16);
+      if (responses === undefined)
+        return this.#wasAskedLate && member.connectedSince(voter.id) !== undefined ? [{ id }] : [];
       const response = responseOf(responses, member.options.clusterId, voter);
-      if (response === undefined) return false;
+      if (response === undefined) return [];
       const { report } = response;
-      return (
-        isServing(report) && !report?.lacksDiskRoom && (report?.spareDiskBytes ?? comingBytes) >= comingBytes
-      );
+      const hasRoom = !report?.lacksDiskRoom && (report?.spareDiskBytes ?? comingBytes) >= comingBytes;
+      return isServing(report) && hasRoom ? [{ id, hears: report?.hears }] : [];
     });
-    return withRoom.length >= quorumOf(member.machine.cluster.voters().length);
+    return canDoWithoutMember(withRoom, member.machine.cluster.voters().length);
   }
 }

@@ -15,7 +15,7 @@ import { Shrinker, type ShrinkerParts } from './shrinker.js';
 
 export interface SpaceKeeperParts
   extends Omit<ShrinkerParts, 'poller' | 'backend'>,
-    Pick<DiskMonitorParts, 'backend' | 'follow'> {
+    Pick<DiskMonitorParts, 'backend' | 'follow' | 'incarnation'> {
   readonly files: MemberFiles;
   readonly closing: Closing;
   readonly random: Random;

@@ -3,17 +3,15 @@
  * (docs/decisions/0016-memory-for-data.md).
  */
 import type { Capacity } from '../../server/index.js';
+import { type AbleVoter, canDoWithoutMember } from '../majority.js';
 import { quorumOf } from '../start/never-ran.js';
 import { LARGE_FACTOR, RETURN_SHARE } from './limits.js';
 
 /** Another voter, as a member that is short of memory sees it. */
-export interface Voter {
-  readonly id: string;
+export interface Voter extends AbleVoter {
   /** An older release of Quoin does not report its limit. Undefined if the voter is not connected, or has not responded. */
   readonly limitBytes: number | 'etcd' | 'unreported' | undefined;
   readonly isServing: boolean;
-  /** The members with which it is in touch. etcd does not say. */
-  readonly hears?: readonly string[] | undefined;
 }
 
 export interface Shortage {
@@ -33,18 +31,16 @@ export interface Shortage {
 export function decideOnShortage(shortage: Shortage): 'withdraw' | 'alarm' | 'wait' {
   const { stage, isAboveCeiling, otherVoters } = shortage;
   if (stage === 'returning') return isAboveCeiling ? 'withdraw' : 'wait';
-  const quorum = quorumOf(otherVoters.length + Number(shortage.isVoter));
+  const voterCount = otherVoters.length + Number(shortage.isVoter);
   const isLarge = ({ limitBytes }: Voter): boolean =>
     limitBytes === 'etcd' ||
     (typeof limitBytes === 'number' && limitBytes >= shortage.limitBytes * LARGE_FACTOR);
   const large = otherVoters.filter((voter) => voter.isServing && isLarge(voter));
-  // This member may be the only link between them.
-  const couldLead = ({ id, hears }: Voter): boolean =>
-    large.filter((other) => other.id === id || (hears?.includes(other.id) ?? true)).length >= quorum;
   // The entries that a starting member has yet to apply may be a clean-up.
-  if (large.some(couldLead)) return stage === 'starting' && !isAboveCeiling ? 'wait' : 'withdraw';
+  if (canDoWithoutMember(large, voterCount))
+    return stage === 'starting' && !isAboveCeiling ? 'wait' : 'withdraw';
   const possible = otherVoters.filter((voter) => voter.limitBytes === undefined || isLarge(voter));
-  return possible.length >= quorum && stage !== 'sure' && !isAboveCeiling ? 'wait' : 'alarm';
+  return possible.length >= quorumOf(voterCount) && stage !== 'sure' && !isAboveCeiling ? 'wait' : 'alarm';
 }
 
 export interface Absence extends Capacity {

@@ -8,10 +8,10 @@
 import type { Clock, LogSink, Timer } from '../../../base/platform/index.js';
 import { assert, must } from '../../../base/stdx/index.js';
 import { type Message, NOBODY, type NodeId, type RaftNode } from '../../../raft/index.js';
-import type { LogWriter } from '../log/log-writer.js';
 import type { PeerNetwork } from '../peer-network.js';
+import type { DiskStalls } from '../stall/disk-stalls.js';
 import type { LeaderLostNotice } from './failover-network.js';
-import { POSTPONED_TIMEOUT_FACTOR, STALLED_HEARTBEATS, STRAGGLER_HEARTBEATS } from './limits.js';
+import { POSTPONED_TIMEOUT_FACTOR, STRAGGLER_HEARTBEATS } from './limits.js';
 
 export interface EarlyElectionOptions {
   readonly heartbeatMs: number;
@@ -23,7 +23,7 @@ export interface EarlyElectionParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly network: Pick<PeerNetwork, 'failover' | 'connectedSince'>;
-  readonly writer: Pick<LogWriter, 'stalledMs'>;
+  readonly stalls: Pick<DiskStalls, 'canSaveVote'>;
   /** Runs the work and then carries out Raft's updates, unless the member has stopped. */
   advance(work: () => void): void;
 }
@@ -141,7 +141,7 @@ export class EarlyElection {
    * broke together with the leader's, the fault is probably the network's, and only silence counts.
    */
   #electorate(): { readonly peers: readonly NodeId[]; readonly needed: number } {
-    const { node, network, writer, clock } = this.#parts;
+    const { node, network, stalls } = this.#parts;
     const { voters } = node.status().confState;
     const closedAt = this.#loss?.closedAt;
     const takesPart = (id: NodeId): boolean =>
@@ -149,9 +149,7 @@ export class EarlyElection {
       id !== this.#leader &&
       network.failover?.routeTo(id) === 'bound' &&
       (closedAt === undefined || (network.connectedSince(id) ?? closedAt) < closedAt);
-    const canVote =
-      voters.includes(node.id) &&
-      writer.stalledMs(clock.now()) < STALLED_HEARTBEATS * this.#options.heartbeatMs;
+    const canVote = voters.includes(node.id) && stalls.canSaveVote;
     const peers = canVote ? voters.filter(takesPart) : [];
     const needed = Math.max(1, Math.floor(voters.length / 2));
     assert(2 * (needed + 1) > voters.length, 'the needed voters and this one are a majority');

@@ -10,8 +10,6 @@ export const UNCOMMITTED_ELECTIONS_MAX = 0.75;
 
 /** Once a majority has lost the leader, the other voters get this many heartbeat intervals to say so. Their ticks differ by one. */
 export const STRAGGLER_HEARTBEATS = 2;
-/** A member whose log write has taken this many heartbeat intervals takes no part, because it could not save a vote. */
-export const STALLED_HEARTBEATS = 2;
 /** While an early election is possible, Raft's randomized timeout is at least this many election timeouts. */
 export const POSTPONED_TIMEOUT_FACTOR = 1.5;
 

@@ -1,7 +1,8 @@
 /** What a leader knows about the health of its followers in one term. */
 import type { NodeId, ProgressStatus } from '../../../raft/index.js';
 import type { HealthNotice } from '../failover/failover-network.js';
-import { DEFAULT_LEADER_PRIORITY, REPORT_VALID_MS, SLOW_WRITE_FACTOR, SLOW_WRITE_MS } from './limits.js';
+import type { DiskStalls } from '../stall/disk-stalls.js';
+import { DEFAULT_LEADER_PRIORITY, REPORT_VALID_MS } from './limits.js';
 import type { Obstacle } from './policy.js';
 
 export interface FollowerHealthOptions {
@@ -9,8 +10,10 @@ export interface FollowerHealthOptions {
   readonly electionMs: number;
 }
 
-/** The leader's own figures, with which it compares those of a follower. */
-export type OwnFigures = Pick<HealthNotice, 'writeMs' | 'connectedVoters'>;
+/** The leader's own state, with which it compares that of a follower. */
+export interface OwnFigures extends Pick<HealthNotice, 'connectedVoters'> {
+  readonly stalls: Pick<DiskStalls, 'isMuchSlower'>;
+}
 
 interface Follower {
   heardAt: number;
@@ -115,5 +118,5 @@ function obstacleIn(
   if (health !== 'healthy') return health;
   // Even with a majority, it would leave a member without a leader that has one now.
   if (connectedVoters < own.connectedVoters) return 'few-peers';
-  return writeMs > Math.max(SLOW_WRITE_MS, SLOW_WRITE_FACTOR * own.writeMs) ? 'slow-disk' : undefined;
+  return own.stalls.isMuchSlower(writeMs) ? 'slow-disk' : undefined;
 }

@@ -1,6 +1,6 @@
 /**
  * Gathers what `policy.ts` needs, and starts the handovers that it decides. While all known priorities are equal, only a
- * stalled backend is reported, and the successor is simply the voter with the longest log.
+ * stalled backend is reported, and the successor is the voter with the longest log among the rest.
  */
 import type { Clock, LogSink } from '../../../base/platform/index.js';
 import {
@@ -15,7 +15,8 @@ import type { HandoverNotice, HealthNotice } from '../failover/failover-network.
 import type { MemoryBudget } from '../maintenance/memory-budget.js';
 import type { MemberCounters } from '../member-counters.js';
 import { isWithinReach, type PeerNetwork } from '../peer-network.js';
-import { FollowerHealth, type FollowerHealthOptions, type OwnFigures } from './follower-health.js';
+import type { DiskStalls } from '../stall/disk-stalls.js';
+import { FollowerHealth, type FollowerHealthOptions } from './follower-health.js';
 import {
   ATTEMPT_WINDOW_MS,
   ATTEMPTS_MAX,
@@ -52,8 +53,7 @@ export interface HandoverParts {
 /** What the member knows about itself. */
 export interface OwnState {
   readonly isReady: boolean;
-  readonly logStalledMs: number;
-  readonly isBackendStalled: boolean;
+  readonly stalls: Pick<DiskStalls, 'logWriteMs' | 'isBackendStalled' | 'isMuchSlower'>;
 }
 
 export class Handovers {
@@ -181,9 +181,12 @@ export class Handovers {
       if (machine.cluster.get(id) === undefined) this.#behindAt.delete(id);
   }
 
-  /** Returns when the follower last reported that it is behind, as it does at each tick while its backend is stalled. */
-  lastBehindAt(follower: NodeId): number {
-    return this.#behindAt.get(follower) ?? Number.NEGATIVE_INFINITY;
+  /**
+   * False if the follower has reported since that time that it is behind, as it does at each tick while its backend is stalled.
+   * One that cannot report, such as etcd, may always take over.
+   */
+  mayTakeOver(follower: NodeId, since = this.#parts.clock.now() - this.#options.electionMs / 2): boolean {
+    return (this.#behindAt.get(follower) ?? Number.NEGATIVE_INFINITY) < since;
   }
 
   noteMessage(message: Message): void {
@@ -195,7 +198,7 @@ export class Handovers {
   }
 
   tick(now: number, isStarved: boolean): void {
-    if (this.#own.isBackendStalled && this.#parts.node.role === 'follower')
+    if (this.#own.stalls.isBackendStalled && this.#parts.node.role === 'follower')
       return this.#report(now, isStarved);
     if (now - this.#reviewedAt < REVIEW_MS) return;
     this.#reviewedAt = now;
@@ -215,7 +218,12 @@ export class Handovers {
     const followers = progress
       .filter(({ id }) => id !== node.id)
       .map((each) => ({ ...each, priority: priorityOf(each.id) }));
-    this.#followers.review(followers, this.#figures, commit, now);
+    this.#followers.review(
+      followers,
+      { stalls: this.#own.stalls, connectedVoters: this.#connectedVoters },
+      commit,
+      now,
+    );
     const to = transferee === NOBODY ? this.successor('priority') : NOBODY;
     if (to !== NOBODY) this.begin('priority', to);
   }
@@ -227,25 +235,23 @@ export class Handovers {
     if (node.leader === NOBODY) return;
     const envelope = { from: node.id, to: node.leader, term: node.term };
     const attempts = this.#recentAttempts.length;
-    network.failover?.notify({ kind: 'health', ...envelope, health, attempts, ...this.#figures });
+    const figures = { writeMs: this.#own.stalls.logWriteMs, connectedVoters: this.#connectedVoters };
+    network.failover?.notify({ kind: 'health', ...envelope, health, attempts, ...figures });
   }
 
   #health(now: number, isStarved: boolean): Health {
     const { machine, memory } = this.#parts;
     if (now - this.#stoppingAt < STOPPING_MS) return 'stopping';
     if (!this.#own.isReady) return 'starting';
-    if (machine.appliedIndex < this.#dueIndex || this.#own.isBackendStalled) return 'behind';
+    if (machine.appliedIndex < this.#dueIndex || this.#own.stalls.isBackendStalled) return 'behind';
     if (isStarved) return 'starved';
     return memory.isFull ? 'low-memory' : 'healthy';
   }
 
-  get #figures(): OwnFigures {
-    const { node, machine, network, counters } = this.#parts;
+  get #connectedVoters(): number {
+    const { node, machine, network } = this.#parts;
     const isConnected = (id: NodeId): boolean => id !== node.id && network.connectedSince(id) !== undefined;
-    return {
-      writeMs: Math.round(Math.max(1000 * counters.logWriteSeconds.recentSeconds, this.#own.logStalledMs)),
-      connectedVoters: machine.confState.voters.filter(isConnected).length,
-    };
+    return machine.confState.voters.filter(isConnected).length;
   }
 
   get #recentAttempts(): readonly { readonly to: NodeId; readonly ageMs: number }[] {
@@ -278,6 +284,7 @@ export class Handovers {
           match,
           priority: priorities.get(id) ?? 0,
           isConnected: network.connectedSince(id) !== undefined,
+          mayTakeOver: this.mayTakeOver(id),
         },
         ...(verdictOn(id) ?? { obstacle: 'unreachable' as const, healthyMs: 0 }),
         attemptAgesMs: attempts.filter(({ to }) => to === id).map(({ ageMs }) => ageMs),

@@ -9,9 +9,6 @@ export const LEADER_PRIORITY_MAX = 1000;
 export const REVIEW_MS = 500;
 /** A report counts for this long, and two heartbeat intervals. A quiet follower ticks less often than it reports. */
 export const REPORT_VALID_MS = 3 * REVIEW_MS;
-/** A follower's disk is slow if a log write takes this long, and so many times as long as on the leader. */
-export const SLOW_WRITE_MS = 100;
-export const SLOW_WRITE_FACTOR = 2;
 /** A member that was about to stop is no successor for this long. A stop takes less time. */
 export const STOPPING_MS = 60_000;
 

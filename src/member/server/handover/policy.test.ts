@@ -7,6 +7,7 @@ const MINUTE_MS = 60_000;
 function voter(id: number, priority: number, changes: Partial<Candidate> = {}): Candidate {
   const healthy = {
     isConnected: true,
+    mayTakeOver: true,
     match: 10,
     obstacle: undefined,
     healthyMs: MINUTE_MS,

@@ -52,6 +52,8 @@ export interface Candidate {
   /** The end of its log. */
   readonly match: number;
   readonly isConnected: boolean;
+  /** False while it cannot keep up, as with a stalled database. Unlike `obstacle`, this is also known if priorities are equal. */
+  readonly mayTakeOver: boolean;
   readonly obstacle: Obstacle | undefined;
   /** How long it has had no obstacle. */
   readonly healthyMs: number;
@@ -97,6 +99,7 @@ export function decideHandover(situation: Situation): Decision {
     (a, b) =>
       Number(b.isConnected) - Number(a.isConnected) ||
       (motive === 'damage' ? b.match - a.match : 0) ||
+      Number(b.mayTakeOver) - Number(a.mayTakeOver) ||
       compareCandidates(a, b),
   );
   return best === undefined ? { stays: undefined } : { to: best.id };

@@ -16,7 +16,7 @@ function probe(isBackendStalled = false, result = 'ok') {
       return result;
     },
   };
-  const handovers = { lastBehindAt: () => (isBackendStalled ? clock.now() : Number.NEGATIVE_INFINITY) };
+  const handovers = { mayTakeOver: () => !isBackendStalled };
   const results: unknown[] = [];
   const parts = { node, clock, handovers, schedule() {} } as unknown as LearnerProbeParts;
   probeLearner(parts, 2n, (refusal) => results.push(refusal));

@@ -32,7 +32,7 @@ export function promotionRefusal(
 export interface LearnerProbeParts {
   readonly node: RaftNode;
   readonly clock: Clock;
-  readonly handovers: Pick<Handovers, 'lastBehindAt'>;
+  readonly handovers: Pick<Handovers, 'mayTakeOver'>;
   /** Carries out Raft's updates soon. */
   schedule(): void;
 }
@@ -58,7 +58,7 @@ export function probeLearner(
     const learner = learnerOf();
     // If it has been promoted or removed meanwhile, the entry's result says so.
     if (learner === undefined) return done(node.role === 'leader' ? undefined : Reason.LEARNER_NOT_READY);
-    if (learner.match >= index && now - handovers.lastBehindAt(id) > PROMOTION_WAIT_MS / 2)
+    if (learner.match >= index && handovers.mayTakeOver(id, now - PROMOTION_WAIT_MS / 2))
       return done(undefined);
     if (now - began >= PROMOTION_WAIT_MS) return done(Reason.LEARNER_NOT_READY);
     clock.setTimer(PROMOTION_POLL_MS, look);

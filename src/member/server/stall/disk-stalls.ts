@@ -1,10 +1,26 @@
-/** What a member knows about stalls of its own disks (docs/decisions/0023-a-stalled-disk.md). */
+/** Judges whether a member's disks are slow or stalled (docs/decisions/0023-a-stalled-disk.md). No other code compares their times. */
 import type { MemoryPlan } from '../../../base/memory/index.js';
 import type { Clock } from '../../../base/platform/index.js';
 import type { RaftNode } from '../../../raft/index.js';
+import { requestTimeoutFor } from '../limits.js';
 import type { LogWriter } from '../log/log-writer.js';
 import type { StateMaintenance } from '../maintenance/state-maintenance.js';
-import { STALL_ELECTIONS } from './limits.js';
+import type { MemberCounters } from '../member-counters.js';
+import {
+  LAG_MS_MIN,
+  OVERDUE_ELECTIONS,
+  SLOW_FOLLOWER_FACTOR,
+  SLOW_FOLLOWER_MS,
+  SLOW_LOG_MS,
+  STALL_ELECTIONS,
+  STUCK_LOG_MS,
+  VOTE_HEARTBEATS,
+} from './limits.js';
+
+export interface DiskStallsOptions {
+  readonly heartbeatMs: number;
+  readonly electionMs: number;
+}
 
 export interface DiskStallsParts {
   readonly node: Pick<RaftNode, 'commitIndex' | 'stableIndex'>;
@@ -12,17 +28,20 @@ export interface DiskStallsParts {
   readonly writer: Pick<LogWriter, 'stalledMs' | 'pendingBytes'>;
   readonly maintenance: Pick<StateMaintenance, 'stalledMs' | 'undurableBytes'>;
   readonly memory: { readonly plan: Pick<MemoryPlan, 'stallBytes'> };
+  readonly counters: Pick<MemberCounters, 'logWriteSeconds'>;
 }
 
 export class DiskStalls {
   readonly #parts: DiskStallsParts;
+  readonly #options: DiskStallsOptions;
   readonly #stallMs: number;
   /** The commit index at each tick that found the log without it, oldest first. */
   readonly #missing: { readonly index: number; readonly at: number }[] = [];
 
-  constructor(electionMs: number, parts: DiskStallsParts) {
+  constructor(options: DiskStallsOptions, parts: DiskStallsParts) {
+    this.#options = options;
     this.#parts = parts;
-    this.#stallMs = electionMs * STALL_ELECTIONS;
+    this.#stallMs = options.electionMs * STALL_ELECTIONS;
   }
 
   /** How long the current write to the log has taken so far, or 0 if there is none. */
@@ -52,6 +71,48 @@ export class DiskStalls {
     const { node, clock } = this.#parts;
     const oldest = this.#missing.find(({ index }) => index > node.stableIndex);
     return oldest === undefined ? 0 : clock.now() - oldest.at;
+  }
+
+  /** How long a write to the log takes at present. */
+  get logWriteMs(): number {
+    return Math.round(Math.max(this.#recentLogMs, this.logMs));
+  }
+
+  get #recentLogMs(): number {
+    return 1000 * this.#parts.counters.logWriteSeconds.recentSeconds;
+  }
+
+  /** True if a follower whose writes take this long would be a worse leader than this member. */
+  isMuchSlower(followerWriteMs: number): boolean {
+    return followerWriteMs > Math.max(SLOW_FOLLOWER_MS, SLOW_FOLLOWER_FACTOR * this.logWriteMs);
+  }
+
+  /** True if the other members have overtaken either disk. */
+  get isLagging(): boolean {
+    return this.logLagMs >= LAG_MS_MIN || this.isBackendStalled;
+  }
+
+  get canSaveVote(): boolean {
+    return this.logMs < VOTE_HEARTBEATS * this.#options.heartbeatMs;
+  }
+
+  /** Writes do not wait for a log that the other members have overtaken. */
+  get holdsUpWrites(): boolean {
+    return (this.logMs > STUCK_LOG_MS || this.#recentLogMs > SLOW_LOG_MS) && this.logLagMs === 0;
+  }
+
+  get isLogOverdue(): boolean {
+    return this.logMs >= OVERDUE_ELECTIONS * this.#options.electionMs;
+  }
+
+  /** A write that ends within the request timeout only delays requests. One that takes longer makes them fail. */
+  get isLogHung(): boolean {
+    return this.logMs >= requestTimeoutFor(this.#options.electionMs);
+  }
+
+  /** True if the log has lacked a committed entry for the request timeout, so that the cluster has one replica less. */
+  get isLogFarBehind(): boolean {
+    return this.logLagMs >= requestTimeoutFor(this.#options.electionMs);
   }
 
   /** True if a follower has no memory left for further entries until its disk resumes. */

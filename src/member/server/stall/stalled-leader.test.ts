@@ -38,7 +38,8 @@ function setUp(
       successor: (_: string, isEligible: (each: object) => boolean) =>
         status().progress.find(isEligible)?.id ?? 0n,
       begin: (_: string, to: bigint) => handovers.push([state.now, to]),
-      lastBehindAt: (id: bigint) => state.behindAt.get(id) ?? Number.NEGATIVE_INFINITY,
+      mayTakeOver: (id: bigint, since: number) =>
+        (state.behindAt.get(id) ?? Number.NEGATIVE_INFINITY) < since,
     },
   } as unknown as StalledLeaderParts);
   /** Ticks until `endMs` of a stall that began at 0, or that begins again after each `periodMs`. */
@@ -60,9 +61,9 @@ function setUp(
       Object.assign(stalls, {
         logMs,
         backendMs,
-        logLagMs,
+        isLagging: logLagMs >= 50 || backendMs >= 500,
+        isLogOverdue: logMs >= 1000,
         isLogStalled: logMs >= 500,
-        isBackendStalled: backendMs >= 500,
       });
       leader.tick(state.now);
     }

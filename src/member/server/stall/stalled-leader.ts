@@ -10,7 +10,6 @@ import { isWithinReach, type PeerNetwork } from '../peer-network.js';
 import type { DiskStalls } from './disk-stalls.js';
 import {
   HANDOVER_BACKLOG_SHARE,
-  LAG_MS_MIN,
   LAG_RECOVERY_SHARE,
   LAGGING_MS_MAX,
   STALL_GRACE_ELECTIONS,
@@ -21,8 +20,8 @@ export interface StalledLeaderParts {
   readonly node: RaftNode;
   readonly network: PeerNetwork;
   readonly sink: LogSink;
-  readonly handovers: Pick<Handovers, 'successor' | 'begin' | 'lastBehindAt'>;
-  readonly stalls: Pick<DiskStalls, 'logMs' | 'backendMs' | 'logLagMs' | 'isLogStalled' | 'isBackendStalled'>;
+  readonly handovers: Pick<Handovers, 'successor' | 'begin' | 'mayTakeOver'>;
+  readonly stalls: Pick<DiskStalls, 'logMs' | 'backendMs' | 'isLagging' | 'isLogStalled' | 'isLogOverdue'>;
   readonly turningAway: Pick<TurningAway, 'noteHandover'>;
   readonly maintenance: { readonly backlogShare: number };
   /**
@@ -72,7 +71,7 @@ export class StalledLeader {
     const { logMs, backendMs } = stalls;
     // After a stall of all disks, the others may merely have resumed first.
     const graceMs = isLong ? 0 : electionMs * STALL_GRACE_ELECTIONS;
-    const isLogDue = isLong || logMs >= electionMs;
+    const isLogDue = isLong || stalls.isLogOverdue;
     const hasHandedOver =
       (isLogDue && this.#handOver('log', logMs, this.#withBetterLog(now - graceMs), now)) ||
       (backendMs >= commitMsMax() &&
@@ -85,7 +84,7 @@ export class StalledLeader {
     const passedMs = Math.min(now - this.#tickedAt, this.#electionMs);
     this.#tickedAt = now;
     if (!leads) this.#laggingMs = 0;
-    else if (stalls.logLagMs >= LAG_MS_MIN || stalls.isBackendStalled) this.#laggingMs += passedMs;
+    else if (stalls.isLagging) this.#laggingMs += passedMs;
     else
       this.#laggingMs = Math.max(
         0,
@@ -109,10 +108,9 @@ export class StalledLeader {
     return this.#otherVoters().filter(({ match }) => match >= mark.index);
   }
 
-  /** Followers report a stalled backend. One that cannot, such as etcd, counts as better. */
   #withBetterBackend(since: number): readonly ProgressStatus[] {
     const { node, handovers, stalls } = this.#parts;
-    const better = this.#otherVoters().filter(({ id }) => handovers.lastBehindAt(id) < since);
+    const better = this.#otherVoters().filter(({ id }) => handovers.mayTakeOver(id, since));
     // This member cannot save a vote then, so the successor has to win without it.
     const isElectable = !stalls.isLogStalled || better.length > node.status().confState.voters.length / 2;
     return isElectable ? better : [];

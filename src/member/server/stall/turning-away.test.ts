@@ -8,7 +8,7 @@ const TIMEOUT_MS = requestTimeoutFor(1000);
 /** A follower that has applied index 10, and whose log has hung since time 0. */
 function setUp() {
   const node = { role: 'follower', leader: 1n, appliedIndex: 10 };
-  const stalls = { logMs: 0, backendMs: 0, isLogStalled: true, isBudgetUsed: false };
+  const stalls = { logMs: 0, backendMs: 0, isLogStalled: true, isLogHung: false, isBudgetUsed: false };
   const state = { now: 0, isMaintained: false, refusedQueues: 0 };
   const turning = new TurningAway(1000, {
     ...{ node, stalls, sink: { log() {} }, reads: { failAll() {} } },
@@ -20,6 +20,7 @@ function setUp() {
     for (const end = state.now + ms; state.now < end; ) {
       state.now += 100;
       stalls.logMs = stalls.isLogStalled ? state.now : 0;
+      stalls.isLogHung = stalls.logMs >= 7000;
       turning.tick(state.now);
     }
     return turning.isOn;

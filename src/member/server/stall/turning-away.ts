@@ -14,7 +14,7 @@ import { RETURN_ELECTIONS } from './limits.js';
 
 export interface TurningAwayParts {
   readonly node: Pick<RaftNode, 'role' | 'leader' | 'appliedIndex'>;
-  readonly stalls: Pick<DiskStalls, 'logMs' | 'backendMs' | 'isLogStalled' | 'isBudgetUsed'>;
+  readonly stalls: Pick<DiskStalls, 'logMs' | 'backendMs' | 'isLogStalled' | 'isLogHung' | 'isBudgetUsed'>;
   readonly proposals: Pick<Proposals, 'refuseQueued'>;
   readonly reads: Pick<ReadBarrier, 'failAll'>;
   readonly counters: Pick<MemberCounters, 'refusals'>;
@@ -65,11 +65,10 @@ export class TurningAway {
     if (this.#hangsSinceHandover(now)) this.#begin(now);
   }
 
-  /** A write that ends within the request timeout only delays requests, and must not cost a client its watch or its wait for a lock. */
+  /** A shorter stall must not cost a client its watch or its wait for a lock. */
   #hangsSinceHandover(now: number): boolean {
-    return (
-      this.#parts.stalls.logMs >= Math.max(now - this.#handedOverAt, requestTimeoutFor(this.#electionMs))
-    );
+    const { stalls } = this.#parts;
+    return stalls.isLogHung && stalls.logMs >= now - this.#handedOverAt;
   }
 
   tick(now: number): void {
