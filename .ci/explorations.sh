@@ -41,7 +41,7 @@ step_long-scenarios() {
 
 step_long-netns() {
   need_system
-  run netns --timed
+  long netns --timed
 }
 
 step_long-raft() {
@@ -50,84 +50,84 @@ step_long-raft() {
 
 step_long-differential() {
   need_system
-  for seed in 200 2001 "$fresh" $((fresh + 1)); do once npm run differential -- --seed "$seed" --ops 2000; done
-  search 2000 2000 requests npm run differential -- --seed {seed} --ops {count}
+  for seed in 200 2001 "$fresh" $((fresh + 1)); do once npm run test:long -- differential --seed "$seed" --ops 2000; done
+  search 2000 2000 requests npm run test:long -- differential --seed {seed} --ops {count}
 }
 
 step_long-kill9() {
-  search 20 2 points npm run interrupted -- --seed {seed} --points {count}
-  search 100 10 rounds npm run kill9 -- --seed {seed} --rounds {count}
-  search 5 1 rounds npm run exhaustion -- --seed {seed} --rounds {count} --quiet --resource descriptors
-  search 5 1 rounds npm run exhaustion -- --seed {seed} --rounds {count} --quiet --resource threads
-  search 5 1 rounds npm run exhaustion -- --seed {seed} --rounds {count} --quiet --resource disk
-  search 5 1 rounds npm run exhaustion -- --seed {seed} --rounds {count} --quiet --resource memory
+  search 20 2 points npm run test:long -- interrupted --seed {seed} --points {count}
+  search 100 10 rounds npm run test:long -- kill9 --seed {seed} --rounds {count}
+  search 5 1 rounds npm run test:long -- exhaustion --seed {seed} --rounds {count} --quiet --resource descriptors
+  search 5 1 rounds npm run test:long -- exhaustion --seed {seed} --rounds {count} --quiet --resource threads
+  search 5 1 rounds npm run test:long -- exhaustion --seed {seed} --rounds {count} --quiet --resource disk
+  search 5 1 rounds npm run test:long -- exhaustion --seed {seed} --rounds {count} --quiet --resource memory
 }
 
 step_long-power() {
   need_system
   need_file_systems
-  once npm run power -- --seed "$fresh" --cuts 50 --controls --fs ext4,ext4-writeback,xfs,btrfs
-  search 0 1 runs npm run power -- --seed {seed} --cuts 3 --rotate
+  once npm run test:long -- power --seed "$fresh" --cuts 50 --controls --fs ext4,ext4-writeback,xfs,btrfs
+  search 0 1 runs npm run test:long -- power --seed {seed} --cuts 3 --rotate
 }
 
 step_long-overload() {
   export QUOIN_REQUIRE_ALL=1
-  once npm run overload -- --anonymous --seconds 4
-  search 600 30 seconds npm run overload -- --seed {seed} --seconds {count}
+  once npm run test:long -- overload --anonymous --seconds 4
+  search 600 30 seconds npm run test:long -- overload --seed {seed} --seconds {count}
 }
 
 step_limits() {
   need_system
   need_packages haproxy
   QUOIN_ETCD=$(get_etcd 3.7)
-  once npm run limits -- --seed "$((fresh % 100000))"
-  search 0 1 runs npm run limits -- --seed {seed} --mebibytes 256 --members 1 --kinds '^(burst|read)'
-  search 0 1 runs npm run limits -- --seed {seed} --mebibytes 256 --members 1 --kinds '^(watch|clean-up)'
-  search 0 1 runs npm run limits -- --seed {seed} --mebibytes 256 --members 1 --kinds '^fill'
-  once npm run limits -- --mebibytes 4096 --members 3 --kinds '^import'
+  once npm run test:long -- limits --seed "$((fresh % 100000))"
+  search 0 1 runs npm run test:long -- limits --seed {seed} --mebibytes 256 --members 1 --kinds '^(burst|read)'
+  search 0 1 runs npm run test:long -- limits --seed {seed} --mebibytes 256 --members 1 --kinds '^(watch|clean-up)'
+  search 0 1 runs npm run test:long -- limits --seed {seed} --mebibytes 256 --members 1 --kinds '^fill'
+  once npm run test:long -- limits --mebibytes 4096 --members 3 --kinds '^import'
 }
 
 step_long-damage() {
-  search 2000 24 trials npm run damage -- --seed {seed} --trials {count}
+  search 2000 24 trials npm run test:long -- damage --seed {seed} --trials {count}
 }
 
 step_long-mistakes() {
   need_system
-  search 200 3 schedules npm run mistakes -- --seed {seed} --schedules {count}
+  search 200 3 schedules npm run test:long -- mistakes --seed {seed} --schedules {count}
 }
 
 step_soak() {
-  search 20 7 minutes npm run soak -- --seed {seed} --minutes {count} --restart-seconds 60
+  search 20 7 minutes npm run test:long -- soak --seed {seed} --minutes {count} --restart-seconds 60
 }
 
 step_long-slopes() {
-  once npm run slopes
-  once npm run slopes -- --connections 100000
+  once npm run test:long -- slopes
+  once npm run test:long -- slopes --connections 100000
 }
 
 step_long-chaos() {
   need_system
-  search 30 5 rounds npm run chaos -- --seed {seed} --rounds {count} --size 3
-  search 30 5 rounds npm run chaos -- --seed {seed} --rounds {count} --size 5
-  search 10 3 rounds npm run chaos -- --seed {seed} --rounds {count} --program etcd --quoin-members 2
-  search 10 3 rounds npm run chaos -- --seed {seed} --rounds {count} --program etcd --quoin-members 2 --partitions --only cut
+  search 30 5 rounds npm run test:long -- chaos --seed {seed} --rounds {count} --size 3
+  search 30 5 rounds npm run test:long -- chaos --seed {seed} --rounds {count} --size 5
+  search 10 3 rounds npm run test:long -- chaos --seed {seed} --rounds {count} --program etcd --quoin-members 2
+  search 10 3 rounds npm run test:long -- chaos --seed {seed} --rounds {count} --program etcd --quoin-members 2 --partitions --only cut
 }
 
 step_long-aged() {
   need_older_etcds
-  search 200 3 histories npm run aged -- --seed {seed} --histories {count}
+  search 200 3 histories npm run test:long -- aged --seed {seed} --histories {count}
 }
 
 step_long-backup() {
   need_system
-  search 200 2 runs npm run backup:chaos -- --seed {seed} --runs {count}
-  search 200 2 runs npm run backup:chaos -- --seed {seed} --runs {count} --etcd
+  search 200 2 runs npm run test:long -- backup:chaos --seed {seed} --runs {count}
+  search 200 2 runs npm run test:long -- backup:chaos --seed {seed} --runs {count} --etcd
 }
 
 # The other steps test the clients against etcd 3.4 and 3.5 only.
 step_long-client() {
   need_system
-  search 200 8 rounds npm run client:chaos -- --seed {seed} --rounds {count} --go
+  search 200 8 rounds npm run test:long -- client:chaos --seed {seed} --rounds {count} --go
   is_short_run || need_newer_etcds
   once npm test -- tests/features/client/ tests/features/etcd3/
 }
@@ -138,10 +138,10 @@ step_long-consumers() {
   command -v mvn >/dev/null || need_packages default-jdk-headless maven
   command -v cargo >/dev/null || PATH=$PATH:$(from_conda rust cargo rust)
   need_packages haproxy nginx-light nftables iproute2
-  run consumers --etcd
-  run consumers
+  long consumers --etcd
+  long consumers
   use_plain_node
-  run consumers --latest
+  long consumers --latest
   # Node.js 26 frames HTTP responses differently, which a consumer notices only by chance.
   PATH=$(from_conda node-26 node nodejs=26):$PATH
   npm test -- src/host/node/http/
@@ -149,39 +149,39 @@ step_long-consumers() {
 
 step_long-mixed() {
   need_system
-  run states --megabytes 200
+  long states --megabytes 200
   QUOIN_MIGRATIONS=20 npm test -- --all takeover/leases.test
 }
 
 step_long-proxy() {
-  search 200 8 rounds npm run proxy:chaos -- --seed {seed} --rounds {count}
+  search 200 8 rounds npm run test:long -- proxy:chaos --seed {seed} --rounds {count}
 }
 
-step_leases() { run leases --members 3 --kill-leader; }
+step_leases() { long leases --members 3 --kill-leader; }
 
 step_distance() {
   need_system
   need_packages vde2
-  run distance --round-trip 200
+  long distance --round-trip 200
 }
 
 step_long-lab() {
   need_system
   npm test -- --all tests/features/lab/determinism
-  run bench:lab
+  run bench lab
 }
 
 step_long-fuzz() {
-  search 1000000 20000 inputs npm run fuzz -- --seed {seed} --count {count}
-  search 2000 300 inputs npm run fuzz:rpc -- --seed {seed} --count {count}
+  search 1000000 20000 inputs npm run test:long -- fuzz --seed {seed} --count {count}
+  search 2000 300 inputs npm run test:long -- fuzz:rpc --seed {seed} --count {count}
   once env QUOIN_GATEWAY_BODIES=10000 npm test -- e2e/gateway.test
 }
 
 # The CPU time per request, compared with that of the previous release.
 step_long-cost() {
   need_packages nghttp2-client
-  search 7 3 rounds npm run bench:overhead -- --base previous --ratio-max 1.25 --rounds {count} --only range
-  search 7 3 rounds npm run bench:overhead -- --base previous --ratio-max 1.25 --rounds {count} --only put
+  search 7 3 rounds npm run bench -- overhead --base previous --ratio-max 1.25 --rounds {count} --only range
+  search 7 3 rounds npm run bench -- overhead --base previous --ratio-max 1.25 --rounds {count} --only put
 }
 
 # Two builds of the last commit must be equal, although their folders, times, zones and umasks differ. lintian checks one of them.
@@ -213,5 +213,5 @@ step_kubernetes() {
   PATH=$PATH:$(from_conda helm helm kubernetes-helm=4.2.0)
   PATH=$PATH:$(from_conda kubernetes kubelet kubernetes=1.34.3 coredns=1.8.4)
   run release image --node "$(command -v node)"
-  run kubernetes
+  long kubernetes
 }

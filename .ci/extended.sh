@@ -4,7 +4,7 @@
 EXTENDED=(
   extended-tests extended-interop consumers extended-upgrade extended-console extended-package extended-mixed rpcs
   deploy extended-node20 other-nodes aged netns extended-backup slopes diagnostics extended-chaos mistakes
-  extended-power cost
+  extended-power cost bounds
 )
 
 # Slow test files that only `.ci/run extended` runs in full. tests/README.md says what the gate has in their place.
@@ -50,28 +50,28 @@ step_diagnostics() {
   for file in tests/features/diagnostics/*.test.ts; do npm test -- "$file"; done
 }
 
-# Every RPC, option and error against both servers. `npm run interop` alone adds three members and TLS.
+# Every RPC, option and error against both servers. `npm run test:long -- interop` alone adds three members and TLS.
 step_rpcs() {
   need_system
-  run interop --members 1 --security plain
+  long interop --members 1 --security plain
 }
 
 # Programs that people run on etcd, unmodified. The exploration plays all of them, and on etcd too.
-step_consumers() { run consumers kubernetes-storage patroni-4.0.7; }
+step_consumers() { long consumers kubernetes-storage patroni-4.0.7; }
 
 step_extended-power() {
   need_file_systems
-  run power --seed 1 --cuts 4 --rotate auto-tls leases users failed-write offline-defrag truncate-log snapshot-save \
+  long power --seed 1 --cuts 4 --rotate auto-tls leases users failed-write offline-defrag truncate-log snapshot-save \
     snapshot-restore standby-promote move-database move-linked-database cluster-writes \
     stall-follower stall-follower-log stall-leader stall-leader-log
 }
 
 step_mistakes() {
   need_system
-  run mistakes --schedules 3 --seed 7
+  long mistakes --schedules 3 --seed 7
 }
 
-step_slopes() { QUOIN_REQUIRE_ALL=1 run slopes --short; }
+step_slopes() { QUOIN_REQUIRE_ALL=1 long slopes --short; }
 
 # A real S3 server from conda-forge, and a backup of etcd.
 step_extended-backup() {
@@ -79,44 +79,51 @@ step_extended-backup() {
   QUOIN_S3_SERVERS=${QUOIN_S3_SERVERS:-$(from_conda s3-servers weed seaweedfs=4.18)}
   export QUOIN_S3_SERVERS
   npm test -- --all tests/features/s3/
-  run backup:chaos --runs 1 --seed 2
-  run backup:chaos --runs 1 --seed 1 --etcd
+  long backup:chaos --runs 1 --seed 2
+  long backup:chaos --runs 1 --seed 1 --etcd
 }
 
 step_cost() {
   need_system
-  run bench:guard
+  run bench guard
 }
 
 step_extended-upgrade() {
-  for release in 0.1 0.2; do run upgrade --from "$release" --rounds 2 --seed 7; done
-  for release in 0.3 0.4 0.5 0.6 0.7 0.8; do run upgrade --from "$release" --rounds 1 --seed 7; done
+  for release in 0.1 0.2; do long upgrade --from "$release" --rounds 2 --seed 7; done
+  for release in 0.3 0.4 0.5 0.6 0.7 0.8; do long upgrade --from "$release" --rounds 1 --seed 7; done
   npm test -- tests/release/upgrade/
+}
+
+# Benchmarks that fail if a lease expires, or if the console costs etcd too much.
+step_bounds() {
+  need_browser
+  run bench leases --quoin-only
+  run bench console-etcd
 }
 
 step_extended-mixed() {
   need_system
-  run mixed --ops 5000 --seed 12
-  run chaos --program etcd --quoin-members 2 --partitions --only cut --rounds 3 --seed 3004
+  long mixed --ops 5000 --seed 12
+  long chaos --program etcd --quoin-members 2 --partitions --only cut --rounds 3 --seed 3004
 }
 
 # etcd clusters with a history.
 step_aged() {
   need_older_etcds
   npm test -- tests/etcd/aged/
-  run aged --seed 1 --histories 3
+  long aged --seed 1 --histories 3
 }
 
 step_extended-chaos() {
-  run chaos --rounds 5 --size 3 --seed 3001
-  run chaos --rounds 3 --size 5 --seed 3002
+  long chaos --rounds 5 --size 3 --seed 3001
+  long chaos --rounds 3 --size 5 --seed 3002
 }
 
 step_netns() {
   need_system
-  run netns
-  run netns --quoin-members 1 --leader quoin --only 'black hole'
-  run netns --quoin-members 2 --leader etcd --only 'black hole'
+  long netns
+  long netns --quoin-members 1 --leader quoin --only 'black hole'
+  long netns --quoin-members 2 --leader etcd --only 'black hole'
 }
 
 step_extended-node20() {

@@ -50,42 +50,42 @@ step_console() { test_console screens security write-dialogs; }
 
 # In the second run the log is cut all the time, so that a start rests on the backend alone.
 step_kill9() {
-  run kill9 --rounds 20 --seed 1
-  run kill9 --rounds 3 --load-ms 300 --seed 1 --value-bytes 100000 --flag=--snapshot-count=20
+  long kill9 --rounds 20 --seed 1
+  long kill9 --rounds 3 --load-ms 300 --seed 1 --value-bytes 100000 --flag=--snapshot-count=20
 }
 
 # The controls prove that a missing fsync is noticed. The exploration has all operations, each on every file system.
 step_power() {
   need_file_systems
-  run power --seed 1 --cuts 4 --rotate --controls first-start writes log-roll defrag
+  long power --seed 1 --cuts 4 --rotate --controls first-start writes log-roll defrag
 }
 
-step_damage() { run damage --trials 24 --episodes 4 --seed 100 --parallel 2; }
+step_damage() { long damage --trials 24 --episodes 4 --seed 100 --parallel 2; }
 
-step_overload() { QUOIN_REQUIRE_ALL=1 run overload --seconds 20 --seed 1; }
+step_overload() { QUOIN_REQUIRE_ALL=1 long overload --seconds 20 --seed 1; }
 
 # A backup under faults. The other tests of backups are in the slow tier.
 step_backup() {
   need_system
-  run backup:chaos --runs 1 --seed 1
+  long backup:chaos --runs 1 --seed 1
 }
 
 # A rolling upgrade from the last release, whose first round goes halfway and back, and clusters that it runs in format 1.
 step_upgrade() {
-  run upgrade --from 0.9 --rounds 2 --seed 7
+  long upgrade --from 0.9 --rounds 2 --seed 7
   npm test -- tests/release/upgrade/format-1
 }
 
 # Clusters with members of both etcd and Quoin.
 step_mixed() {
   need_system
-  run replacement --rounds 1 --seed 11 --peer-tls
-  run chaos --program etcd --quoin-members 2 --rounds 3 --seed 3003
+  long replacement --rounds 1 --seed 11 --peer-tls
+  long chaos --program etcd --quoin-members 2 --rounds 3 --seed 3003
 }
 
 step_chaos() {
-  run chaos --rounds 3 --size 3 --seed 1 --only 'kill the leader,kill all'
-  run chaos --rounds 3 --size 3 --seed 3001
+  long chaos --rounds 3 --size 3 --seed 1 --only 'kill the leader,kill all'
+  long chaos --rounds 3 --size 3 --seed 3001
 }
 
 step_sim() {
@@ -107,8 +107,8 @@ step_sim() {
 step_mutants() { briefly tests/simulated/sim/find-mutants; }
 
 step_fuzz() {
-  run fuzz --count 20000 --seed 1000
-  run fuzz:permissions --count 300000 --seed 1000
+  long fuzz --count 20000 --seed 1000
+  long fuzz:permissions --count 300000 --seed 1000
 }
 
 step_node20() { test_on_oldest_node "${RUNTIME_TESTS[@]}"; }

@@ -17,6 +17,7 @@ if [ -d "$recorded" ]; then export QUOIN_ETCD_PEER=$recorded; fi
 fresh=$(new_seed)
 
 run() { npm run --silent "$1" -- "${@:2}"; }
+long() { run test:long "$@"; }
 # These runs are so short that V8's last compiler costs more than it saves, and a second worker would mostly repeat its work.
 briefly() { node --no-turbofan --min-semi-space-size=64 --single-threaded-gc scripts/run.mjs "dist/$1.js" "${@:2}"; }
 sim() { briefly scripts/sim --seed 1 --workers 1 --seeds "$@"; }

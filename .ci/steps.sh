@@ -36,7 +36,7 @@ step_process() {
   (
     set -e
     is_in "$1" "${ALONE[@]}" || use_less_cpu
-    is_in "$1" cost long-cost distance || use_poison
+    is_in "$1" cost bounds long-cost distance || use_poison
     "step_$1"
   )
   local status=$?

@@ -1,8 +1,8 @@
 /**
  * Puts on one member with the audit log, beside etcd and beside Quoin without it (h2load, 100 connections with 10 calls each).
- * It fails below twice etcd's rate, or if a line is dropped. `bench:api-server -- --audit` measures an ordinary load.
+ * It fails below twice etcd's rate, or if a line is dropped.
  *
- * usage: npm run bench:audit -- [--etcd PATH] [--rounds 3] [--seconds 3]
+ * usage: npm run bench -- audit [--etcd PATH] [--rounds 3] [--seconds 3]
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

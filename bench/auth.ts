@@ -2,7 +2,7 @@
  * The cost of auth: the same puts and ranges on one server, with auth off and on in turn (h2load, 100 connections with
  * 10 calls each). With auth on they are made by a user who has the role for them among others, by a simple token.
  *
- * usage: npm run bench:auth -- [--rounds 5] [--seconds 2] [--share-min 0.85] [--json FILE]
+ * usage: npm run bench -- auth [--rounds 5] [--seconds 2] [--share-min 0.85] [--json FILE]
  *
  * Throughput is what the clients saw; processor time is the server's, which depends less on who else uses the machine.
  * With `--share-min` it fails if the median throughput with auth is less than that share of the one without.
@@ -216,6 +216,6 @@ try {
     if (share < shareMin) throw new Error(`${load}: ${share.toFixed(3)} of the throughput without auth`);
   }
 } catch (error) {
-  console.error(`bench:auth: ${error instanceof Error ? error.message : String(error)}`);
+  console.error(`auth: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
 }

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:backup -- [--puts N] [--pairs N] [--kills N]`: what a continuous backup loses when all members are
+ * `npm run bench -- backup [--puts N] [--pairs N] [--kills N]`: what a continuous backup loses when all members are
  * killed, what it costs, how many requests it makes, and how fast a restore replays.
  */
 import { spawn } from 'node:child_process';

@@ -19,7 +19,7 @@ export const HEADER = ResponseHeader.create({
   raftTerm: 2,
 });
 
-export const KEY_VALUE = KeyValue.create({
+const KEY_VALUE = KeyValue.create({
   key: encodeUtf8('YOUR_KEY'),
   value: new Uint8Array(256).fill(0x76),
   createRevision: 2,

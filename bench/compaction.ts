@@ -2,7 +2,7 @@
  * How fast history goes, in real etcd and in Quoin: a store whose compactions remove less than its clients write grows for ever.
  * Each round overwrites objects and then compacts at the newest revision, beside steady puts.
  *
- * usage: npm run bench:compaction -- [--overwrites 300000] [--rounds 3] [--etcd PATH] [--quoin PATH] [--json FILE]
+ * usage: npm run bench -- compaction [--overwrites 300000] [--rounds 3] [--etcd PATH] [--quoin PATH] [--json FILE]
  */
 import { parseArgs } from 'node:util';
 import { encodeUtf8 } from '../src/base/stdx/index.js';
@@ -71,6 +71,6 @@ try {
     report(await measure(pair, [compactionOf(100), compactionOf(1024)], Number(flags.rounds)), json);
   });
 } catch (error) {
-  console.error(`bench:compaction: ${error instanceof Error ? error.message : String(error)}`);
+  console.error(`compaction: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
 }

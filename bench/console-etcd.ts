@@ -1,7 +1,7 @@
 /**
  * What the console and `quoinctl du` cost a real etcd, from /proc. The exit code is 1 if a figure is over its budget.
  *
- * usage: npm run bench:console-etcd -- [--keys 200000]
+ * usage: npm run bench -- console-etcd [--keys 200000]
  */
 import { parseArgs } from 'node:util';
 import type { Page } from 'playwright-core';

@@ -3,7 +3,7 @@
  * respond in Chromium, whether scrolling drops frames, and what a running search costs the member's clients. Then, on
  * three empty members, how soon the page reports a failure.
  *
- * usage: npm run bench:console -- [--keys 1000000] [--watchers 10000] [--rounds 12]
+ * usage: npm run bench -- console [--keys 1000000] [--watchers 10000] [--rounds 12]
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';

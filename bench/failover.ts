@@ -2,7 +2,7 @@
  * What clients notice when a member fails, real etcd and Quoin in turn. Exits with 1 if Quoin misses a requirement.
  * bench/README.md describes the method.
  *
- * usage: npm run bench:failover -- [--members 3] [--tls] [--rounds 5] [--etcd-rounds N] [--quoin-only] [--only REGEXP]
+ * usage: npm run bench -- failover [--members 3] [--tls] [--rounds 5] [--etcd-rounds N] [--quoin-only] [--only REGEXP]
  *                                  [--etcd PATH] [--quoin PATH] [--json FILE] [--plots FOLDER]
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -112,6 +112,6 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exi
 try {
   await main();
 } catch (error) {
-  console.error(`bench:failover: ${error instanceof Error ? error.message : String(error)}`);
+  console.error(`failover: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
 }

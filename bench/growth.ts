@@ -2,7 +2,7 @@
  * What becomes of one member as its database grows, half of it keys that live and half older revisions: puts at a gigabyte and at
  * the full size, a restart, the compaction of all history, and a second member that joins. One program after the other.
  *
- * usage: npm run bench:growth -- [--gigabytes 30] [--value-bytes 4096] [--seconds 10] [--only etcd|quoin] [--etcd PATH]
+ * usage: npm run bench -- growth [--gigabytes 30] [--value-bytes 4096] [--seconds 10] [--only etcd|quoin] [--etcd PATH]
  *        [--quoin PATH] [--json FILE]
  *
  * It needs room for twice the size where temporary files lie.
@@ -334,6 +334,6 @@ async function main(): Promise<void> {
 try {
   await main();
 } catch (error) {
-  console.error(`bench:growth: ${error instanceof Error ? error.message : String(error)}`);
+  console.error(`growth: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
 }

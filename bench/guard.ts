@@ -5,7 +5,7 @@
  *
  * Without etcd, the reference is a server without a store (`responder.ts`). It shares Quoin's transport, so it hides a regression there.
  *
- * usage: npm run bench:guard -- [--rounds 3] [--seconds 2] [--quoin PATH]
+ * usage: npm run bench -- guard [--rounds 3] [--seconds 2] [--quoin PATH]
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -3,10 +3,7 @@
  * HTTP status 200. It does count the bytes of the responses, so the caller compares those with a checked response.
  */
 import { execFile } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { tempDir } from '../tests/support/harness/index.js';
 
 export interface H2loadRun {
   /** `http://host:port/package.Service/Method`. */
@@ -47,13 +44,6 @@ export function grpcFrame(message: Uint8Array): Uint8Array {
   new DataView(frame.buffer).setUint32(1, message.length);
   frame.set(message, 5);
   return frame;
-}
-
-/** Long responses, one after the other, to a reader that drops them: one in Node.js takes more time than the server. */
-export function drainResponses(url: string, request: Uint8Array, requests: number): Promise<H2loadResult> {
-  const bodyPath = join(tempDir('h2load'), 'request.bin');
-  writeFileSync(bodyPath, grpcFrame(request));
-  return runH2load({ url, bodyPath, connections: 1, streams: 1, requests });
 }
 
 export function parseH2load(output: string): H2loadResult {

@@ -1,7 +1,7 @@
 /**
  * The CPU time of large values and of a wide watch over TLS, for real etcd and Quoin in turn.
  *
- * usage: node scripts/run.mjs dist/bench/heavy.js [--etcd PATH] [--quoin PATH] [--rounds 5] [--only WORD] [--json FILE]
+ * usage: npm run bench -- heavy [--etcd PATH] [--quoin PATH] [--rounds 5] [--only WORD] [--json FILE]
  */
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';

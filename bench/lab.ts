@@ -1,7 +1,7 @@
 /**
  * How smoothly the Raft Lab runs in Chromium. It fails above its limits, which are several times the goals.
  *
- * usage: npm run bench:lab
+ * usage: npm run bench -- lab
  */
 import { LabBrowser, type LabPage } from '../tests/features/lab/page.js';
 

@@ -5,7 +5,7 @@
  * Each lease is renewed three times per TTL. A second run kills the leader; if the follower wins the election, it hands over, so
  * that renewals are still forwarded. The relays hide refused connections, so the election waits for its timeout.
  *
- * usage: npm run bench:leases -- [--leases 10000] [--ttl 10] [--round-trip 40] [--seconds 60] [--tls]
+ * usage: npm run bench -- leases [--leases 10000] [--ttl 10] [--round-trip 40] [--seconds 60] [--tls]
  *                                [--only healthy|leader-killed] [--quoin-only] [--etcd PATH] [--quoin PATH]
  */
 import { parseArgs } from 'node:util';
@@ -155,7 +155,10 @@ async function main(): Promise<void> {
       // A cluster that breaks down must not cost the figures of the others.
       await withTestbeds([entrant], { members: 3, tls }, withLatency(roundTripMs), async ([testbed]) => {
         figures = await measure(testbed!, run === 'leader-killed', options);
-      }).catch((error) => console.error(`${name} failed: ${error}`));
+      }).catch((error) => {
+        console.error(`${name} failed: ${error}`);
+        if (entrant.program === 'quoin') process.exitCode = 1;
+      });
       lines.push([
         name,
         ...HEADINGS.slice(1).map(
@@ -177,6 +180,6 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exi
 try {
   await main();
 } catch (error) {
-  console.error(`bench:leases: ${error instanceof Error ? error.message : String(error)}`);
+  console.error(`leases: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
 }

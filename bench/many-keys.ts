@@ -1,7 +1,7 @@
 /**
  * A million keys in real etcd and in Quoin: puts and gets of random ones, and ranges of ten thousand.
  *
- * usage: npm run bench:keys -- [--keys 1000000] [--value-bytes 100] [--rounds 5] [--etcd PATH] [--quoin PATH] [--only WORD] [--json FILE]
+ * usage: npm run bench -- keys [--keys 1000000] [--value-bytes 100] [--rounds 5] [--etcd PATH] [--quoin PATH] [--only WORD] [--json FILE]
  *
  * All clients are in this process and use the same processors as the servers.
  */
@@ -15,9 +15,9 @@ import {
   PUT_PATH,
   RANGE_PATH,
 } from '../src/clients/bench/index.js';
+import { Status } from '../src/rpc/transport/index.js';
 import { closedLoop, fillWith } from './closed-calls.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';
-import { readRange } from './range-reader.js';
 
 const { values: flags } = parseArgs({
   options: {
@@ -39,6 +39,24 @@ const RANGE_KEYS = 10_000;
 
 const prng = new Prng(1);
 const FIRST_KEY = encodeUtf8('/registry/keys/00000000');
+
+const RANGE_TIMEOUT_MS = 120_000;
+
+/** One range; resolves with the bytes of its response. */
+function readRange(connection: LoadConnection, request: Uint8Array): Promise<number> {
+  return new Promise((resolve, reject) => {
+    connection.unary(
+      RANGE_PATH,
+      request,
+      undefined,
+      (status, text, _message, start, end) => {
+        if (status === Status.OK) resolve(end - start);
+        else reject(new Error(`a range failed: ${status} ${text}`));
+      },
+      RANGE_TIMEOUT_MS,
+    );
+  });
+}
 
 function keyOf(i: number): Uint8Array {
   const key = FIRST_KEY.slice();
@@ -88,6 +106,6 @@ try {
     report(await measure(pair, loads, Number(flags.rounds)), json);
   });
 } catch (error) {
-  console.error(`bench:keys: ${error instanceof Error ? error.message : String(error)}`);
+  console.error(`keys: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
 }

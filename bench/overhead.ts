@@ -3,7 +3,7 @@
  * same time on one core, so that they see the same machine, and each round starts new processes. For the quiet rows, the
  * processes of all rounds run at once and get their puts in rotation.
  *
- * usage: npm run bench:overhead -- [--base PATH] [--ratio-max X] [--sampling-rate N] [--members 1] [--rounds 8] [--only REGEXP]
+ * usage: npm run bench -- overhead [--base PATH] [--ratio-max X] [--sampling-rate N] [--members 1] [--rounds 8] [--only REGEXP]
  *
  * `--base` is the other build, by default this one. `--base previous` builds the previous release. With `--ratio-max`, it
  * exits with 1 if the median of a row's pairs reaches that ratio. With `--sampling-rate`, this build traces that many calls per million.
@@ -85,7 +85,7 @@ async function launch(label: string, program: string, serverFlags: readonly stri
   return contender;
 }
 
-/** Returns the CPU time of each process in microseconds, per idle second and per put, as `bench:quiet` does for two. */
+/** Returns the CPU time of each process in microseconds, per idle second and per put. */
 async function runQuietly(all: readonly Contender[]): Promise<number[][]> {
   const usedBy = async (units: number, load: () => Promise<unknown>): Promise<number[]> => {
     const before = all.map(({ pids }) => runningMs(pids));

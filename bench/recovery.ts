@@ -2,7 +2,7 @@
  * The minutes after something has happened, on real etcd and Quoin in turn. Exits with 1 if Quoin is outside a bound.
  * Each situation and its bounds are in the folder `recovery`. `names` needs root, and `cold` also cgroup v1.
  *
- * usage: npm run bench:recovery -- [SITUATION...] [--rounds 3] [--megabytes 400] [--clients 5000]
+ * usage: npm run bench -- recovery [SITUATION...] [--rounds 3] [--megabytes 400] [--clients 5000]
  *                                  [--quoin-only] [--etcd PATH] [--quoin PATH] [--json FILE]
  */
 
@@ -127,6 +127,6 @@ try {
   await main();
   process.exit(0);
 } catch (error) {
-  console.error(`bench:recovery: ${error instanceof Error ? error.message : String(error)}`);
+  console.error(`recovery: ${error instanceof Error ? error.message : String(error)}`);
   process.exit(1);
 }

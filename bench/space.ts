@@ -1,7 +1,7 @@
 /**
  * How a full store behaves. bench/README.md describes the parts.
  *
- * usage: node scripts/run.mjs dist/bench/space.js copies|alarms|disk [--rounds N] [--megabytes 1000]
+ * usage: npm run bench -- space copies|alarms|disk [--rounds N] [--megabytes 1000]
  */
 import assert from 'node:assert/strict';
 import { closeSync, openSync, readdirSync, statSync, writeSync } from 'node:fs';

@@ -14,7 +14,7 @@ import {
 import { Status } from '../src/rpc/transport/index.js';
 import { sleep } from '../tests/support/harness/index.js';
 
-export const STEADY_VALUE_BYTES = 256;
+const STEADY_VALUE_BYTES = 256;
 const STEADY_KEYS = 10_000;
 const TICK_MS = 2;
 

@@ -1,11 +1,11 @@
 /**
  * Real etcd and Quoin in the steady state: values of mixed sizes are overwritten, and the history is compacted regularly.
  *
- * usage: npm run bench:steady -- [--loads NAME,...] [--contenders etcd,quoin,NAME=CHECKOUT] [--rounds 3] [--together]
+ * usage: npm run bench -- steady [--loads NAME,...] [--contenders etcd,quoin,NAME=CHECKOUT] [--rounds 3] [--together]
  *                                [--seconds N] [--period N] [--keys N] [--etcd PATH] [--out FOLDER]
- *        npm run bench:steady -- --cloud [--loads NAME,...] [--disks volume,equal-syncs] [--flush-ms 4,10] [--round-trip-ms 2]
+ *        npm run bench -- steady --cloud [--loads NAME,...] [--disks volume,equal-syncs] [--flush-ms 4,10] [--round-trip-ms 2]
  *                                [--contenders ...] [--rounds 3] [--seconds N] [--megabytes 30] [--etcd PATH] [--out FOLDER]
- *        npm run bench:steady -- [--cloud] --report FOLDER
+ *        npm run bench -- steady [--cloud] --report FOLDER
  *
  * `--cloud` selects other loads, which run on slow disks and links with clients on all members.
  */
@@ -98,6 +98,6 @@ try {
   if (isCloud) await benchCloud();
   else report(flags.report ?? (await measure()));
 } catch (error) {
-  console.error(`bench:steady: ${error instanceof Error ? error.message : String(error)}`);
+  console.error(`steady: ${error instanceof Error ? error.message : String(error)}`);
   process.exit(1);
 }

@@ -1,7 +1,7 @@
 /**
  * One table of real etcd and Quoin. Its parts are other benchmarks, and each is saved as soon as it ends.
  *
- * usage: npm run bench:summary -- --out FOLDER [--etcd PATH] [--only PART,...] [--report] [-- FLAGS OF THE PARTS]
+ * usage: npm run bench -- summary --out FOLDER [--etcd PATH] [--only PART,...] [--report] [-- FLAGS OF THE PARTS]
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -118,6 +118,6 @@ try {
   if (!flags.report) await measure(flags.out);
   report(flags.out);
 } catch (error) {
-  console.error(`bench:summary: ${error instanceof Error ? error.message : String(error)}`);
+  console.error(`summary: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
 }

@@ -1,11 +1,10 @@
 /**
  * Real etcd and Quoin side by side on this machine, under the same load, one right after the other, round by round.
  *
- * usage: npm run bench:versus -- [--members N] [--tls] [--rounds N] [--seconds N] [--only REGEXP] [--debian] [--etcd PATH] [--json FILE]
+ * usage: npm run bench -- versus [--members N] [--tls] [--rounds N] [--seconds N] [--only REGEXP] [--etcd PATH] [--json FILE]
  *                                [--plot FILE]
  *
- * `--debian` loads this machine's package index into both first, and tells memory and start time with it. `--etcd` is
- * etcd's program or its folder (else QUOIN_ETCD, else PATH). `--seconds` is about how long a load takes against etcd.
+ * `--etcd` is etcd's program or its folder (else QUOIN_ETCD, else PATH). `--seconds` is about how long a load takes against etcd.
  *
  * Every figure is of the server alone where that is possible: processor time is read from the servers' processes
  * before the load and after a pause behind it, so that what a server puts off is charged to it. The load generators
@@ -16,8 +15,6 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { loadStanzas } from '../scripts/debian/load.js';
-import { parseStanzas, readIndex } from '../scripts/debian/stanzas.js';
 import { encodeUtf8, equalBytes } from '../src/base/stdx/index.js';
 import { call, PUT, RANGE } from '../src/clients/bench/index.js';
 import { findEtcdProgram, findInPath, findServer, TestAuthority } from '../tests/support/harness/index.js';
@@ -43,7 +40,6 @@ const { values: flags } = parseArgs({
     seconds: { type: 'string', default: '3' },
     only: { type: 'string', default: '' },
     tls: { type: 'boolean', default: false },
-    debian: { type: 'boolean', default: false },
     etcd: { type: 'string' },
     quoin: { type: 'string' },
     plot: { type: 'string' },
@@ -88,7 +84,6 @@ async function main(): Promise<void> {
     }
     const pair = [launched[0]!, launched[1]!] as const;
     const processes: ProcessFigures[] = [];
-    if (flags.debian) processes.push(...(await loadDebian(pair)));
     const samples = [...(await measure(pair, hasGo ? [...LOADS, ...GO_LOADS] : LOADS, rounds, work))];
     for (const contender of pair) processes.push(await processFigures(contender, 'after the loads'));
     samples.push(...(await measure(pair, [LARGE_PUTS], rounds, work)));
@@ -105,22 +100,6 @@ async function main(): Promise<void> {
 
 function skip(missing: string): void {
   console.log(`skipped: there is no ${missing} here`);
-}
-
-/** The package index in both, and each restarted with it. */
-async function loadDebian(pair: Pair): Promise<readonly ProcessFigures[]> {
-  const stanzas = parseStanzas(await readIndex(undefined));
-  const figures: ProcessFigures[] = [];
-  for (const contender of pair) {
-    const connection = await contender.connect();
-    await loadStanzas(connection, stanzas);
-    connection.close();
-    figures.push(await processFigures(contender, `with ${stanzas.length} Debian packages loaded`));
-    await contender.stop();
-    await contender.start();
-    figures.push(await processFigures(contender, 'restarted with them'));
-  }
-  return figures;
 }
 
 async function measure(
@@ -175,6 +154,6 @@ async function verify(contender: Contender): Promise<void> {
 try {
   await main();
 } catch (error) {
-  console.error(`bench:versus: ${error instanceof Error ? error.message : String(error)}`);
+  console.error(`versus: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
 }

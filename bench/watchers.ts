@@ -4,7 +4,7 @@
  * and the history is read, and afterwards are what counts. The reader of the history misses nothing and sees nothing
  * twice.
  *
- * usage: npm run bench:watchers -- [--watchers 1000] [--revisions 1000000] [--rate 1000] [--seconds 10]
+ * usage: npm run bench -- watchers [--watchers 1000] [--revisions 1000000] [--rate 1000] [--seconds 10]
  *   [--rounds 1] [--program etcd|quoin] [--ratio-max 2] [--json FILE]
  *
  * With `--ratio-max` it fails if the puts' 99th percentile with watchers is more than so many times that without, in the
@@ -206,6 +206,6 @@ async function main(): Promise<void> {
 try {
   await main();
 } catch (error) {
-  console.error(`bench:watchers: ${error instanceof Error ? error.message : String(error)}`);
+  console.error(`watchers: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
 }

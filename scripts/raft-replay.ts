@@ -1,5 +1,5 @@
 /**
- * Replays data-driven raft scripts: `npm run raft:replay -- DIR [--exact] [--rewrite]`.
+ * Replays data-driven raft scripts: `npm run test:long -- raft:replay DIR [--exact] [--rewrite]`.
  *
  * DIR has the folders `interaction`, `confchange` and `quorum`, of which any may be absent. Log lines are left out of the
  * comparison unless `--exact` is given. `--rewrite` writes the expectations of this run into the files: read the

@@ -1,4 +1,4 @@
-/** `bench:steady --cloud`: clusters on slow disks and links, with clients on all members. bench/README.md has the method. */
+/** `npm run bench -- steady --cloud`: clusters on slow disks and links, with clients on all members. bench/README.md has the method. */
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
  * Clients that each grant many leases and renew them on one stream, as etcd's Go client does. With a stream for each lease, as in
- * `bench:leases`, etcd's followers can forward thousands of renewals at once, and the run would measure the relays.
+ * `npm run bench -- leases`, etcd's followers can forward thousands of renewals at once, and the run would measure the relays.
  */
 import { call, type LoadStream } from '../../src/clients/bench/index.js';
 import { KEEP_ALIVE, LEASE_METHODS } from '../../src/clients/client/index.js';

@@ -1,7 +1,7 @@
 /**
  * Seeded mutation fuzzing of both halves of the engine: valid conversations, mutated, in random pieces.
  *
- * `npm run fuzz` runs it. What must hold: nothing is thrown out of the engine, what it sends is well-formed, what it
+ * `npm run test:long -- fuzz` runs it. What must hold: nothing is thrown out of the engine, what it sends is well-formed, what it
  * keeps is bounded, and when the connection is gone every call has ended and no timer is left. A second, concurrent
  * connection must be served throughout.
  */

@@ -1,4 +1,4 @@
-/** Compares permission decisions, and what the inspection service shows a user, with naive models: `npm run fuzz:permissions -- --seed N --count N`. */
+/** Compares permission decisions, and what the inspection service shows a user, with naive models: `npm run test:long -- fuzz:permissions --seed N --count N`. */
 import { parseArgs } from 'node:util';
 import { compareInspection } from '../../../tests/support/fixtures/api/inspection-model.js';
 import { comparePermissions } from '../../../tests/support/fixtures/state-machine/permissions-model.js';

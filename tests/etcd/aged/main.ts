@@ -1,7 +1,7 @@
 /**
  * Plays random histories with the etcd releases in QUOIN_ETCD. Exit code 1 if Quoin disagreed with etcd in any of them.
  *
- *   npm run aged -- [--seed N] [--histories 10] [--parallel 3] [--verbose]
+ *   npm run test:long -- aged [--seed N] [--histories 10] [--parallel 3] [--verbose]
  */
 import { parseArgs } from 'node:util';
 import { playHistory } from './history.js';
@@ -32,7 +32,8 @@ async function work(): Promise<void> {
     console.log(`seed ${seed}: ${label}`);
     const hasFailed = result === 'FAULT' || result === 'etcd failed';
     if (hasFailed || values.verbose) console.log(steps.map((step) => `  ${step}`).join('\n'));
-    if (hasFailed) console.log(`${reason}\n${logs}\nreplay: npm run aged -- --seed ${seed} --histories 1`);
+    if (hasFailed)
+      console.log(`${reason}\n${logs}\nreplay: npm run test:long -- aged --seed ${seed} --histories 1`);
   }
 }
 

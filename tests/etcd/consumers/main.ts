@@ -97,6 +97,6 @@ for (const [consumer, path] of chosen.map((each) => [each, serverFor(each)] as c
 }
 if (failed.length > 0) {
   const given = [...(flags.etcd ? ['--etcd'] : []), ...(flags.latest ? ['--latest'] : [])];
-  console.log(`Replay: npm run consumers -- ${[...given, ...failed].join(' ')}`);
+  console.log(`Replay: npm run test:long -- consumers ${[...given, ...failed].join(' ')}`);
 }
 process.exit(failed.length === 0 ? 0 : 1);

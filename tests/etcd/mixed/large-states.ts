@@ -3,7 +3,7 @@
  * first transfer is broken off, the second one goes through. Then both again with slow receivers. All must have equal hashes.
  * Exit code 0: they had.
  *
- *   npm run states -- [--megabytes 2048] [--value-bytes 32768] [--slow-megabytes-per-second 40]
+ *   npm run test:long -- states [--megabytes 2048] [--value-bytes 32768] [--slow-megabytes-per-second 40]
  */
 
 import { randomBytes } from 'node:crypto';

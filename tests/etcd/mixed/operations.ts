@@ -2,7 +2,7 @@
  * Random operations through the members of a cluster of both kinds: after every thousand all of them must have equal hashes.
  * Exit code 0: they had; 1: they differ.
  *
- *   npm run mixed -- [--ops 100000] [--seed N] [--quoin-members 1|2]
+ *   npm run test:long -- mixed [--ops 100000] [--seed N] [--quoin-members 1|2]
  *
  * Up to 3.6 a member of etcd's that is asked for a transaction refuses it for the revision of a range, and the others carry it
  * out: such transactions are asked of members of Quoin's, which look before they propose.
@@ -52,7 +52,9 @@ try {
   cluster.checkLogs();
 } catch (error) {
   console.log(`FAULT ${(error as Error).message}`);
-  console.log(`replay: npm run mixed -- --ops ${ops} --seed ${seed} --quoin-members ${quoinMembers}`);
+  console.log(
+    `replay: npm run test:long -- mixed --ops ${ops} --seed ${seed} --quoin-members ${quoinMembers}`,
+  );
   code = 1;
 }
 for (const client of clients.values()) client.close();

@@ -1,7 +1,7 @@
 /**
  * Command line of the replacement there and back. Exit code 0: all promises held; 1: faults.
  *
- *   npm run replacement -- [--rounds 1] [--seed N] [--writers 16] [--peer-tls]
+ *   npm run test:long -- replacement [--rounds 1] [--seed N] [--writers 16] [--peer-tls]
  */
 import { parseArgs } from 'node:util';
 import { replacementRounds } from './replacement-rounds.js';
@@ -30,7 +30,7 @@ console.log(
 );
 if (faults.length > 0) {
   const flags = `--rounds ${values.rounds} --seed ${seed} --writers ${values.writers}`;
-  console.log(`replay: npm run replacement -- ${flags}${values['peer-tls'] ? ' --peer-tls' : ''}`);
+  console.log(`replay: npm run test:long -- replacement ${flags}${values['peer-tls'] ? ' --peer-tls' : ''}`);
 }
 if (acknowledged === 0) console.log('FAULT no write was acknowledged: the run proved nothing');
 process.exit(faults.length === 0 && acknowledged > 0 ? 0 : 1);

@@ -5,7 +5,7 @@ import { getHeapStatistics } from 'node:v8';
 const STEP_MS_MAX = 400;
 /** All steps together may take that, and this much for each byte. */
 const MS_PER_BYTE_MAX = 0.0005;
-/** The growth of the heap and the buffers, with uncollected garbage. `npm run fuzz` therefore has the young generation of a server. */
+/** The growth of the heap and the buffers, with uncollected garbage. `npm run test:long -- fuzz` therefore has the young generation of a server. */
 const MEMORY_BYTES_MAX = 96 * 2 ** 20;
 
 function cpuMs(): number {

@@ -1,7 +1,7 @@
 /**
  * Fuzzes what parses a client's input. Each input has a seed of its own, and limits on its CPU time and its memory.
  *
- * usage: npm run fuzz -- [--count 100000] [--seed 1] [--only http2,json,hpack,http1,gzip] [--seconds N]
+ * usage: npm run test:long -- fuzz [--count 100000] [--seed 1] [--only http2,json,hpack,http1,gzip] [--seconds N]
  *
  * `--count` is the number of HTTP/2 conversations, and the costlier targets get a share of it. `--seconds` replaces it.
  */
@@ -54,7 +54,9 @@ async function play(name: string, seed: number): Promise<Cost> {
       if (tries === TRIES) throw new Error(cost.excess);
     }
   } catch (error) {
-    throw new Error(`npm run fuzz -- --only ${name} --seed ${seed} --count 1 failed`, { cause: error });
+    throw new Error(`npm run test:long -- fuzz --only ${name} --seed ${seed} --count 1 failed`, {
+      cause: error,
+    });
   }
 }
 

@@ -130,7 +130,7 @@ async function explore(name: string, command: Command): Promise<void> {
     const result = await work().catch((error: Error) => {
       console.log(`FAILED: ${name}, ${label}: ${error.message}`);
       console.log(
-        `replay: npm run interrupted -- --seed ${values.seed} --points ${values.points} --only '${name}'`,
+        `replay: npm run test:long -- interrupted --seed ${values.seed} --points ${values.points} --only '${name}'`,
       );
       process.exitCode = 1;
       return 'FAILED';

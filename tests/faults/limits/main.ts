@@ -84,7 +84,7 @@ for (const mebibytes of numbersOf('mebibytes')) {
         ];
         if (options.scale !== 1) words.push(`--scale ${options.scale}`);
         if (flags.etcd !== undefined) words.push(`--etcd ${shellWord(flags.etcd)}`);
-        replays.push(`replay: npm run limits -- ${words.join(' ')}`);
+        replays.push(`replay: npm run test:long -- limits ${words.join(' ')}`);
       }
     }
   }

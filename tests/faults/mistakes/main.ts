@@ -1,7 +1,7 @@
 /**
  * Never worse than etcd: schedules of ordinary events and mistakes against both programs. See README.md.
  *
- *   npm run mistakes -- [--schedules 200] [--seed N] [--parallel 8] [--list] [--logs]
+ *   npm run test:long -- mistakes [--schedules 200] [--seed N] [--parallel 8] [--list] [--logs]
  */
 import { parseArgs } from 'node:util';
 import { findServer } from '../../support/harness/index.js';
@@ -67,7 +67,7 @@ async function work(): Promise<void> {
     if (problems.length === 0) continue;
     failures++;
     console.log(`FAULT in seed ${seed}\n${textOf(schedule)}\n${problems.join('\n')}`);
-    console.log(`replay: npm run mistakes -- --seed ${seed} --schedules 1\n`);
+    console.log(`replay: npm run test:long -- mistakes --seed ${seed} --schedules 1\n`);
   }
 }
 

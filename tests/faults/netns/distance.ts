@@ -1,7 +1,7 @@
 /**
  * Three members, a client and a newcomer, all equally far from one another: how long what takes, and how much passes.
  *
- *   npm run distance -- [--program quoin|etcd] [--round-trip MS] [--loss PERCENT] [--tls] [--megabytes N]
+ *   npm run test:long -- distance [--program quoin|etcd] [--round-trip MS] [--loss PERCENT] [--tls] [--megabytes N]
  *
  * `--only start,outage,puts,range,watch,join` leaves steps out, `--flags '--name=value ...'` go to the members, `--log`
  * prints what they have logged. Needs root, iproute2, VDE and etcdctl. The result is a line of JSON; times are in seconds.

@@ -4,7 +4,7 @@
  * with the errors of etcd; it still answers from its own state. After the cables are whole again, everything works at
  * every member within three seconds, and nothing that was acknowledged is missing anywhere.
  *
- *   npm run netns -- [--program quoin|etcd] [--quoin-members 1|2] [--leader quoin|etcd] [--only WORDS]
+ *   npm run test:long -- netns [--program quoin|etcd] [--quoin-members 1|2] [--leader quoin|etcd] [--only WORDS]
  *
  * `--quoin-members`: the number of Quoin members in an etcd cluster. `--leader`: the kind that leads before each cut.
  *

@@ -2,8 +2,8 @@
  * Floods a member that has little memory with a seeded mix of the largest legal requests. The member must survive, and a
  * polite client must see no error. It needs the right to create a cgroup.
  *
- * usage: npm run overload -- [--seconds 600] [--mebibytes 256] [--connections 100] [--seed N] [--only REGEXP] [--verbose]
- *        npm run overload -- --anonymous [--seconds 8] [--mebibytes 256] [--keys 0] [--only REGEXP]
+ * usage: npm run test:long -- overload [--seconds 600] [--mebibytes 256] [--connections 100] [--seed N] [--only REGEXP] [--verbose]
+ *        npm run test:long -- overload --anonymous [--seconds 8] [--mebibytes 256] [--keys 0] [--only REGEXP]
  */
 import { once } from 'node:events';
 import { rmdirSync } from 'node:fs';
@@ -53,7 +53,7 @@ const MIB = 2 ** 20;
 const PUTS_PER_TXN = 100;
 const COMPACTION_MS = 3000;
 const SAMPLE_MS = 20;
-const replay = `npm run overload -- ${(['seconds', 'mebibytes', 'connections', 'seed', 'only'] as const).map((name) => `--${name} '${flags[name]}'`).join(' ')}`;
+const replay = `npm run test:long -- overload ${(['seconds', 'mebibytes', 'connections', 'seed', 'only'] as const).map((name) => `--${name} '${flags[name]}'`).join(' ')}`;
 
 async function fill(connection: LoadConnection): Promise<void> {
   const send = ({ paths, type, message }: ReturnType<typeof txn>) =>

@@ -1,4 +1,4 @@
-/** `npm run power`: power cuts below real file systems. README.md has the options. */
+/** `npm run test:long -- power`: power cuts below real file systems. README.md has the options. */
 import { mkdtempSync, rmdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

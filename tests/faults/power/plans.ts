@@ -18,7 +18,7 @@ const OPTIONS = {
 } as const;
 
 export const USAGE =
-  'npm run power -- [OPERATION...] [--seed N] [--cuts N] [--fs LIST] [--rotate] [--controls] [--without WHAT]';
+  'npm run test:long -- power [OPERATION...] [--seed N] [--cuts N] [--fs LIST] [--rotate] [--controls] [--without WHAT]';
 
 function wholeNumber(name: string, text: string, least: number): number {
   if (!/^\d{1,15}$/.test(text) || Number(text) < least)
@@ -65,5 +65,5 @@ export function obstacleOf({ operation, fileSystem }: Plan): string | undefined 
 }
 
 export function replayLineOf({ operation, fileSystem, seed, cutsMax, without }: Plan): string {
-  return `npm run power -- ${operation} --fs ${fileSystem} --seed ${seed} --cuts ${cutsMax}${without ? ` --without ${without}` : ''}`;
+  return `npm run test:long -- power ${operation} --fs ${fileSystem} --seed ${seed} --cuts ${cutsMax}${without ? ` --without ${without}` : ''}`;
 }

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { runCommand, skipUnless, skipWithoutServer } from '../../support/harness/index.js';
 import { whyNot } from './scarcity.js';
 
-/** A few rounds on every run; `npm run exhaustion -- --resource NAME --rounds 100` for the full proof. */
+/** A few rounds on every run; `npm run test:long -- exhaustion --resource NAME --rounds 100` for the full proof. */
 const ROUNDS = 1;
 const script = fileURLToPath(new URL('./exhaustion.js', import.meta.url));
 

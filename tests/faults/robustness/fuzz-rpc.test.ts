@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { skipWithoutServer } from '../../support/harness/index.js';
 import { feedBodies } from './rpc-bodies.js';
 
-/** Some on every run; `npm run fuzz:rpc` for the full proof. */
+/** Some on every run; `npm run test:long -- fuzz:rpc` for the full proof. */
 const COUNT = Number(process.env['QUOIN_RPC_BODIES'] ?? '200');
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
 
@@ -14,7 +14,7 @@ for (const proxyFlags of [undefined, [], ['--namespace=space/']]) {
     { skip: skipWithoutServer('quoin') },
     async () => {
       const { methods, faults, bystander } = await feedBodies({ count: COUNT, seed: SEED, proxyFlags });
-      assert.deepEqual(faults, [], `npm run fuzz:rpc -- --count ${COUNT} --seed ${SEED}`);
+      assert.deepEqual(faults, [], `npm run test:long -- fuzz:rpc --count ${COUNT} --seed ${SEED}`);
       assert.ok(methods.length >= 40, 'every RPC is fed');
       for (const { path, malformed } of methods) assert.ok(malformed > 0, `${path}: nothing was malformed`);
       assert.ok(bystander > 10, 'the other client made progress');

@@ -1,4 +1,4 @@
-/** Feeds every RPC random and cut-off bodies: `npm run fuzz:rpc -- [--count 10000] [--seed N] [--only WORD] [--proxy]`. */
+/** Feeds every RPC random and cut-off bodies: `npm run test:long -- fuzz:rpc [--count 10000] [--seed N] [--only WORD] [--proxy]`. */
 import { parseArgs } from 'node:util';
 import { feedBodies } from './rpc-bodies.js';
 

@@ -1,7 +1,7 @@
 /**
  * Command line of the rolling upgrade. Exit code 0: all promises held; 1: faults.
  *
- *   npm run upgrade -- [--rounds 3] [--seed N] [--from RELEASE|PATH] [--to RELEASE|PATH] [--writers 12]
+ *   npm run test:long -- upgrade [--rounds 3] [--seed N] [--from RELEASE|PATH] [--to RELEASE|PATH] [--writers 12]
  *
  * `--from` is a release such as 0.1, the default, which is built from the repository's history.
  * It can also be the path of a server, or of a built checkout.

@@ -66,7 +66,7 @@ async function work(): Promise<void> {
     failures++;
     for (const problem of problems) console.log(`FAULT ${problem}`);
     const replay = wordsOf({ ...given, seed, ...(series && { [series.countFlag]: 1 }) });
-    console.log(`replay: npm run ${name} -- ${replay.join(' ')}`);
+    console.log(`replay: npm run test:long -- ${name} ${replay.join(' ')}`);
   }
 }
 

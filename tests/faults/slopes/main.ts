@@ -1,4 +1,4 @@
-/** `npm run slopes`: checks that no kind of event leaves anything behind. README.md has the options. */
+/** `npm run test:long -- slopes`: checks that no kind of event leaves anything behind. README.md has the options. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -134,4 +134,4 @@ if (failed.length === 0) process.exit(0);
 const words = Object.entries({ ...flags, kinds: failed.join(',') }).map(([name, value]) =>
   typeof value === 'string' ? `--${name} ${shellWord(value)}` : `--${name}`,
 );
-exitWith(1, `replay: npm run slopes -- ${words.join(' ')}`);
+exitWith(1, `replay: npm run test:long -- slopes ${words.join(' ')}`);

@@ -1,4 +1,4 @@
-/** Three real members are killed, lose their majority and return. `bench:console` measures how soon the page says so. */
+/** Three real members are killed, lose their majority and return. `npm run bench -- console` measures how soon the page says so. */
 import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';

@@ -1,4 +1,4 @@
-/** Fair shares and rate limits on real members. `npm run overload` and `npm run bench:fairness` put them under load. */
+/** Fair shares and rate limits on real members. `npm run test:long -- overload` puts them under load. */
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { encodeUtf8 } from '../../../src/base/stdx/index.js';

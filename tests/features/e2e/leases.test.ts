@@ -1,4 +1,4 @@
-/** Leases on real processes. tests/simulated/scenarios checks when they expire, and `npm run leases` keeps tens of thousands alive. */
+/** Leases on real processes. tests/simulated/scenarios checks when they expire, and `npm run test:long -- leases` keeps tens of thousands alive. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '../../support/harness/clients/client.js';

@@ -1,4 +1,4 @@
-/** Members whose data outgrows their memory. They are told a small limit here; `npm run limits` uses real cgroups. */
+/** Members whose data outgrows their memory. They are told a small limit here; `npm run test:long -- limits` uses real cgroups. */
 import assert from 'node:assert/strict';
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

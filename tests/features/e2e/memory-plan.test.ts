@@ -1,4 +1,4 @@
-/** Where a member's limit comes from, how it sizes its heap, and what it refuses. `npm run limits` uses real cgroups. */
+/** Where a member's limit comes from, how it sizes its heap, and what it refuses. `npm run test:long -- limits` uses real cgroups. */
 
 import assert from 'node:assert/strict';
 import { readFileSync, readlinkSync, writeFileSync } from 'node:fs';

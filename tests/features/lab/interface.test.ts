@@ -1,4 +1,4 @@
-/** The Lab's page: its size, accessibility, width, keys and origins. `npm run bench:lab` measures its speed. */
+/** The Lab's page: its size, accessibility, width, keys and origins. `npm run bench -- lab` measures its speed. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,4 +1,4 @@
-/** Real processes: the clients of the other members do not notice that the leader fails. `npm run bench:failover` has the times. */
+/** Real processes: the clients of the other members do not notice that the leader fails. `npm run bench -- failover` has the times. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

@@ -1,4 +1,4 @@
-/** The init container of the chart's pods, with a real member's data. `npm run kubernetes` runs it in pods. */
+/** The init container of the chart's pods, with a real member's data. `npm run test:long -- kubernetes` runs it in pods. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

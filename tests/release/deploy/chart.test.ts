@@ -1,4 +1,4 @@
-/** What the Helm chart renders. `npm run kubernetes` runs it. */
+/** What the Helm chart renders. `npm run test:long -- kubernetes` runs it. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

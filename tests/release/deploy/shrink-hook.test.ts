@@ -1,4 +1,4 @@
-/** The script of the chart's hook, against stand-ins for the API server and the members. `npm run kubernetes` has the real ones. */
+/** The script of the chart's hook, against stand-ins for the API server and the members. `npm run test:long -- kubernetes` has the real ones. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

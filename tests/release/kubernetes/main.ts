@@ -1,5 +1,5 @@
 /**
- * `npm run kubernetes`: runs the scenarios on a one-node Kubernetes. This process makes the cgroups and namespaces, and
+ * `npm run test:long -- kubernetes`: runs the scenarios on a one-node Kubernetes. This process makes the cgroups and namespaces, and
  * `inside.ts` does everything else within them. README.md describes the isolation.
  */
 import { spawn } from 'node:child_process';

@@ -1,5 +1,5 @@
 /**
- * `npm run sim:mutants`: counts the seeds that the simulator needs to notice each mutant, and exits with 1 if one is missed. With
+ * `npm run test:long -- sim:mutants`: counts the seeds that the simulator needs to notice each mutant, and exits with 1 if one is missed. With
  * `--rounds N` it searches N times from different seeds and prints the median and the maximum. See README.md for the flags.
  */
 import { writeFileSync } from 'node:fs';

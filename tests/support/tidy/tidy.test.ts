@@ -61,7 +61,7 @@ function sourcesBelow(folder: string): Source[] {
         path,
         folder: folderOf(path),
         text: readFileSync(join(root, path), 'utf8'),
-        isTest: /\.(test|fuzz|bench|conformance)\.ts$/.test(entry.name),
+        isTest: /\.(test|fuzz|conformance)\.ts$/.test(entry.name),
       });
     }
   }
@@ -363,14 +363,45 @@ test('a guide names every npm script', () => {
   );
 });
 
-test('npm run bench lists every benchmark, and rejects other names', () => {
-  const bench = (...words: string[]) =>
-    spawnSync(process.execPath, [join(root, 'scripts/bench.mjs'), ...words], { encoding: 'utf8' });
-  assert.deepEqual(
-    Array.from(bench().stdout.matchAll(/^([\w-]+) {2,}\S/gm), ([, name]) => `bench:${name}`).sort(),
-    SCRIPTS.filter((name) => name.startsWith('bench:')).sort(),
+test('there are at most 20 npm scripts', () => assert.ok(SCRIPTS.length <= 20, SCRIPTS.join(' ')));
+
+const programs = (...words: string[]) =>
+  spawnSync(process.execPath, [join(root, 'scripts/programs.mjs'), ...words], { encoding: 'utf8' });
+const namesOf = (command: string): string[] =>
+  Array.from(programs(command).stdout.matchAll(/^([\w:-]+) {2,}\S/gm), ([, name]) => name!);
+
+test('each benchmark and long test has a source, and other names are rejected', () => {
+  const files = Array.from(
+    read('scripts/program-list.mjs').matchAll(/\['(\w+\/[^']+)'/g),
+    ([, file]) => `${file}.ts`,
   );
-  assert.equal(bench('nothing').status, 2);
+  assert.ok(files.includes('bench/guard.ts'));
+  assert.deepEqual(
+    files.filter((file) => !existsSync(join(root, file))),
+    [],
+  );
+  for (const command of ['bench', 'test:long']) assert.equal(programs(command, 'nothing').status, 2);
+});
+
+test('tests/README.md names every long test', () => {
+  const text = read('tests/README.md');
+  assert.deepEqual(
+    namesOf('test:long').filter((name) => !new RegExp(`test:long -- ${name}[ \`]`).test(text)),
+    [],
+  );
+});
+
+test('the steps of .ci/run name only scripts, benchmarks and long tests that exist', () => {
+  const steps = ['gate', 'extended', 'explorations'].map((name) => read(`.ci/${name}.sh`)).join('\n');
+  const code = steps.replaceAll(/^ *#.*/gm, '').replaceAll(' long ', ' run test:long ');
+  const lists: Record<string, string[]> = { bench: namesOf('bench'), 'test:long': namesOf('test:long') };
+  const wrong = [...code.matchAll(/ run ([\w:-]+)(?: --(?= ))?(?: ([\w:-]+))?/g)].filter(
+    ([, script, name]) => !SCRIPTS.includes(script!) || lists[script!]?.includes(name!) === false,
+  );
+  assert.deepEqual(
+    wrong.map(([command]) => command),
+    [],
+  );
 });
 
 test('the package, the programs and the changelog name the same version', () => {

@@ -1,5 +1,5 @@
 /**
- * `npm run interop`: every case against real etcd and against Quoin, in every setting, compared call by call. Ends with
+ * `npm run test:long -- interop`: every case against real etcd and against Quoin, in every setting, compared call by call. Ends with
  * status 1 if there is a difference that is not accepted, or a method, an option or a row of errors that no case met.
  */
 import { parseArgs } from 'node:util';

@@ -1,4 +1,4 @@
-/** `npm run backup:chaos`: a cluster backs itself up under faults, and then its archive is restored and compared. */
+/** `npm run test:long -- backup:chaos`: a cluster backs itself up under faults, and then its archive is restored and compared. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Prng } from '../../../../src/base/stdx/index.js';

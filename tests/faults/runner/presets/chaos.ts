@@ -1,4 +1,4 @@
-/** `npm run chaos`: every fault of members, and with `--partitions` of their links. */
+/** `npm run test:long -- chaos`: every fault of members, and with `--partitions` of their links. */
 import assert from 'node:assert/strict';
 import type { Program } from '../../../support/harness/index.js';
 import { FaultCluster, shortLog } from '../cluster.js';

@@ -1,4 +1,4 @@
-/** `npm run client:chaos`: the client's watches, maps, locks and queues while members, links and its own connections fail. */
+/** `npm run test:long -- client:chaos`: the client's watches, maps, locks and queues while members, links and its own connections fail. */
 
 import { decodeUtf8 } from '../../../../src/base/stdx/index.js';
 import { connect } from '../../../../src/programs/exports/client.js';

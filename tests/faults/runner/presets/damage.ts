@@ -1,5 +1,5 @@
 /**
- * `npm run damage`: each seed is an episode of tests/faults/damage. It needs a history that stands still while a member recovers, so
+ * `npm run test:long -- damage`: each seed is an episode of tests/faults/damage. It needs a history that stands still while a member recovers, so
  * it brings its own writes and an exact model in place of the runner's load.
  */
 import { runEpisode, type Trial } from '../../damage/episode.js';

@@ -1,4 +1,4 @@
-/** `npm run kill9`: one member is killed under full load, and after each restart its stored history is read again. */
+/** `npm run test:long -- kill9`: one member is killed under full load, and after each restart its stored history is read again. */
 import assert from 'node:assert/strict';
 import { Status } from '../../../../src/rpc/transport/index.js';
 import { RangeRequest } from '../../../../src/rpc/wire/index.js';

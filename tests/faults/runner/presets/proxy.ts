@@ -1,4 +1,4 @@
-/** `npm run proxy:chaos`: requests and watches through two proxies, while members and proxies are killed. */
+/** `npm run test:long -- proxy:chaos`: requests and watches through two proxies, while members and proxies are killed. */
 import { connect } from '../../../../src/programs/exports/client.js';
 import { ProxyProcess } from '../../../features/proxy/proxy-process.js';
 import { ClusterProcess, type Program, sleep } from '../../../support/harness/index.js';

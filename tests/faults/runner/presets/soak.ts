@@ -1,4 +1,4 @@
-/** `npm run soak`: a cluster with every feature under a steady load, whose use of resources must stay within bounds and level off. */
+/** `npm run test:long -- soak`: a cluster with every feature under a steady load, whose use of resources must stay within bounds and level off. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
