@@ -50,8 +50,8 @@ const ROWS: readonly Row[] = [
     'a former leader relays what it has held',
     'the leader stops',
     'member/server/request-batcher',
-    'message: judged }',
-    "message: node.role === 'leader' ? judged : { ...judged, boundTerm: undefined } }",
+    "kind: 'receive', message }",
+    "kind: 'receive', message: node.role === 'leader' ? message : { ...message, boundTerm: undefined } }",
   ],
   [
     'a leader drops proposals during a transfer',
