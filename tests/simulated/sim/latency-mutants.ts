@@ -46,7 +46,7 @@ export const LATENCY_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant('a leader whose log alone stalls stays', 'the disk of the leader stalls until its budget is used', {
     file: STALLED,
-    find: 'const isLogDue = isLong || logMs >= electionMs;',
+    find: 'const isLogDue = isLong || stalls.isLogOverdue;',
     replace: 'const isLogDue = false;',
   }),
   mutant('a leader whose backend alone stalls stays', 'the backend of the leader stalls', {
