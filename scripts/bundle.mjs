@@ -239,6 +239,8 @@ async function build(root, dir, input, output, plugins = [], treeshake = true) {
   const built = await rolldown({
     ...common,
     input,
+    // The package's main file loads its parts in a way that no bundler can follow.
+    resolve: { alias: { 'jsonc-parser': join(root, 'node_modules/jsonc-parser/lib/esm/main.js') } },
     plugins: [
       WITHOUT_PROXY_OPTIONS,
       ...(isLibrary ? [esmExternalRequirePlugin({ external: builtIn })] : plugins),

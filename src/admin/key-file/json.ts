@@ -1,118 +1,70 @@
 /** Parses JSON into nodes that know their position. `JSON.parse` gives none, rounds lease IDs and hides repeated fields. */
+import { printParseErrorCode, visit } from 'jsonc-parser';
 import { type FileProblem, KeyFileError } from './problems.js';
 
 export type JsonNode = { readonly at: number } & (
-  | { readonly kind: 'object'; readonly fields: ReadonlyMap<string, JsonNode> }
-  | { readonly kind: 'list'; readonly items: readonly JsonNode[] }
+  | { readonly kind: 'object'; readonly fields: Map<string, JsonNode> }
+  | { readonly kind: 'list'; readonly items: JsonNode[] }
   /** A literal is a number, `true`, `false` or `null`, as it is written. */
   | { readonly kind: 'string' | 'literal'; readonly text: string }
 );
 
 const DEPTH_MAX = 64;
-const LITERAL = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null/y;
-const UNFINISHED = /^(?:-|t|tr|tru|f|fa|fal|fals|n|nu|nul)$/;
-const SPACE = /[ \t\r\n]*/y;
-const PLAIN = /[ !#-[\]-\uffff]*/y;
-const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
+const STRING_ERROR = /^(?:UnexpectedEndOfString|Invalid(?:Unicode|EscapeCharacter|Character))$/;
 
 /** Throws {@link KeyFileError}. */
 export function parseJson(text: string): JsonNode {
-  return new Parser(text).document();
+  const documents: JsonNode[] = [];
+  const open: JsonNode[] = [];
+  let name = '';
+  const add = (node: JsonNode): void => {
+    const parent = open.at(-1);
+    if (open.length > DEPTH_MAX) throw new KeyFileError('too-deep', text, node.at);
+    if (parent?.kind === 'object') parent.fields.set(name, node);
+    else (parent?.kind === 'list' ? parent.items : documents).push(node);
+    if (!('text' in node)) open.push(node);
+  };
+  visit(
+    text,
+    {
+      onObjectBegin: (at) => add({ at, kind: 'object', fields: new Map() }),
+      onArrayBegin: (at) => add({ at, kind: 'list', items: [] }),
+      onObjectEnd: () => open.pop(),
+      onArrayEnd: () => open.pop(),
+      onLiteralValue: (value, at, length) =>
+        add(
+          typeof value === 'string'
+            ? { at, kind: 'string', text: value }
+            : { at, kind: 'literal', text: text.slice(at, at + length) },
+        ),
+      onObjectProperty: (property, at) => {
+        const parent = open.at(-1);
+        name = property;
+        if (parent?.kind === 'object' && parent.fields.has(name))
+          throw new KeyFileError('repeated-field', text, at, `"${name}"`);
+      },
+      onError: (code, at, length) => {
+        throw errorAt(text, at, at + length, printParseErrorCode(code));
+      },
+    },
+    { disallowComments: true },
+  );
+  return documents[0]!;
 }
 
-class Parser {
-  readonly #text: string;
-  #at = 0;
-
-  constructor(text: string) {
-    this.#text = text;
-  }
-
-  document(): JsonNode {
-    if (this.#peek() === undefined) this.#fail('empty');
-    const node = this.#value(0);
-    const next = this.#peek();
-    if (next === '{' || next === '[') this.#fail('two-results');
-    return next === undefined ? node : this.#unexpected();
-  }
-
-  #value(depth: number): JsonNode {
-    const first = this.#peek();
-    const at = this.#at;
-    if (depth > DEPTH_MAX) this.#fail('too-deep');
-    if (first === '"') return { at, kind: 'string', text: this.#string() };
-    if (first === '[') {
-      const items: JsonNode[] = [];
-      this.#sequence(']', () => items.push(this.#value(depth + 1)));
-      return { at, kind: 'list', items };
-    }
-    if (first === '{') {
-      const fields = new Map<string, JsonNode>();
-      this.#sequence('}', () => this.#field(fields, depth));
-      return { at, kind: 'object', fields };
-    }
-    if (!this.#skip(LITERAL)) this.#unexpected();
-    return { at, kind: 'literal', text: this.#text.slice(at, this.#at) };
-  }
-
-  #field(fields: Map<string, JsonNode>, depth: number): void {
-    if (this.#peek() !== '"') this.#unexpected();
-    const at = this.#at;
-    const name = this.#string();
-    if (fields.has(name)) this.#fail('repeated-field', `"${name}"`, at);
-    this.#expect(':');
-    fields.set(name, this.#value(depth + 1));
-  }
-
-  #sequence(close: string, readItem: () => void): void {
-    this.#at++;
-    while (this.#peek() !== close) {
-      readItem();
-      if (this.#peek() === close) break;
-      const comma = this.#at;
-      this.#expect(',');
-      if (this.#peek() === close) this.#fail('trailing-comma', close, comma);
-    }
-    this.#at++;
-  }
-
-  #string(): string {
-    const start = this.#at++;
-    let hasEscapes = false;
-    for (this.#skip(PLAIN); this.#text[this.#at] !== '"'; this.#skip(PLAIN)) {
-      hasEscapes = true;
-      if (this.#skip(ESCAPE)) continue;
-      this.#fail(/^(?:\\(?:u\w{0,3})?)?\s*$/.test(this.#text.slice(this.#at)) ? 'cut-off' : 'string');
-    }
-    const quoted = this.#text.slice(start, ++this.#at);
-    return hasEscapes ? JSON.parse(quoted) : quoted.slice(1, -1);
-  }
-
-  #skip(pattern: RegExp): boolean {
-    pattern.lastIndex = this.#at;
-    if (!pattern.test(this.#text)) return false;
-    this.#at = pattern.lastIndex;
-    return true;
-  }
-
-  #peek(): string | undefined {
-    if (this.#text.charCodeAt(this.#at) <= 0x20) this.#skip(SPACE);
-    return this.#text[this.#at];
-  }
-
-  #expect(character: string): void {
-    if (this.#peek() !== character) this.#unexpected();
-    this.#at++;
-  }
-
-  #unexpected(): never {
-    const found = this.#text.codePointAt(this.#at);
-    if (found === undefined || UNFINISHED.test(this.#text.slice(this.#at))) this.#fail('cut-off');
-    const code = found > 0x7e ? ` (U+${found.toString(16).toUpperCase().padStart(4, '0')})` : '';
-    this.#fail('syntax', `'${String.fromCodePoint(found)}'${code}`);
-  }
-
-  #fail(problem: FileProblem, detail = '', at = this.#at): never {
-    throw new KeyFileError(problem, this.#text, at, detail);
-  }
+/** Explains why the token from `at` to `end` was refused. */
+function errorAt(text: string, at: number, end: number, code: string): KeyFileError {
+  const error = (problem: FileProblem, detail = '', offset = at) =>
+    new KeyFileError(problem, text, offset, detail);
+  const [before, token] = [text.slice(0, at).trimEnd(), text.slice(at, end)];
+  const isAfterEnd = code === 'EndOfFileExpected';
+  if (before === '' && token === '') return error('empty');
+  if (isAfterEnd && /^[{[]$/.test(token)) return error('two-results');
+  if (/^[}\]]$/.test(token) && before.endsWith(',')) return error('trailing-comma', token, before.length - 1);
+  const isLast = text.slice(end).trim() === '';
+  if (STRING_ERROR.test(code)) return error(isLast ? 'cut-off' : 'string');
+  if (isLast && /^[-\w.]*$/.test(token) && !isAfterEnd) return error('cut-off');
+  const found = text.codePointAt(at)!;
+  const number = found > 0x7e ? ` (U+${found.toString(16).toUpperCase().padStart(4, '0')})` : '';
+  return error('syntax', `'${String.fromCodePoint(found)}'${number}`);
 }

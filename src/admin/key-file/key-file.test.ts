@@ -86,7 +86,8 @@ test('a bad file is rejected with its cause and position', () => {
     ['{"keys": [{"key": "/a", "value": "1", "ttl": "9"}]}', 'unknown-field', 1, 46],
     ['{"keys": [{"key": "/a", "value": "1", "lease": "x"}]}', 'lease', 1, 48],
     ['{"keys": [{"key": "", "value": "1"}]}', 'empty-key', 1, 11],
-    ['{"keys": [{"key": "C:\\data", "value": "1"}]}', 'string', 1, 22],
+    ['{"keys": [{"key": "C:\\data", "value": "1"}]}', 'string', 1, 19],
+    [`{"keys": [${entry}]} // all`, 'syntax', 1, 41],
     [Buffer.from('{"keys": [{"key": "é", "value": "1"}]}', 'latin1'), 'encoding', 1, 1],
     ['['.repeat(100_000), 'too-deep', 1, 66],
   ];

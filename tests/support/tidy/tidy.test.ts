@@ -13,6 +13,7 @@ import { REPOSITORY_ROOT as root } from '../harness/repository.js';
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const layers = JSON.parse(read('layers.json')) as {
   groups: Record<string, Record<string, string[]>>;
+  purePackagesOf: Record<string, string[]>;
   nodeModulesAllowedIn: string[];
   mayNameFiles: string[];
 };
@@ -115,7 +116,8 @@ test('arrows point down: a folder imports only what its row allows, through the 
     const allowed = ROWS[source.folder] ?? [];
     for (const specifier of importsOf(source.text)) {
       if (!specifier.startsWith('.')) {
-        if (!layers.nodeModulesAllowedIn.includes(source.folder)) {
+        const isPure = layers.purePackagesOf[source.folder]?.includes(specifier);
+        if (!isPure && !layers.nodeModulesAllowedIn.includes(source.folder)) {
           problems.push(
             `${source.path} imports ${specifier}: only ${layers.nodeModulesAllowedIn.join(', ')} may use modules`,
           );
