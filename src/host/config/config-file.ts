@@ -112,10 +112,10 @@ class ConfigFileReader {
   }
 
   read(): ConfigFile {
-    const mistake = this.#document?.errors[0];
-    if (mistake !== undefined) throw this.#notYaml(mistake.pos[0], mistake.message);
     const root = this.#document?.contents ?? null;
     visit(root, { Scalar: (_, node) => this.#refusePasted(node as Scalar.Parsed) });
+    const mistake = this.#document?.errors[0];
+    if (mistake !== undefined) throw this.#notYaml(mistake.pos[0], mistake.message);
     const { kind } = jsonOf(root);
     if (isMap(root)) this.#readTop(root as YAMLMap.Parsed);
     else if (kind !== 'null') {

@@ -109,7 +109,7 @@ test('numbers of YAML 1.1', () => {
 
 describe('an error is reported with its cause and its line', () => {
   const mistakes: Readonly<Record<string, readonly [string | Buffer, RegExp]>> = {
-    'a no-break space behind a key': ['name:\u00a0m', /line 1: U\+00A0 is not a space/],
+    'a no-break space behind a key': ['name:\u00a0m\npre-vote: true', /line 1: U\+00A0 is not a space/],
     'a no-break space before a key': ['a:\n\u00a0\u00a0b: 1', /line 2: U\+00A0/],
     'a no-break space at the end': ['name: m\u00a0', /line 1: U\+00A0/],
     'a tab before a key': ['socket-options:\n\treuse-port: true', /line 2: Tabs are not allowed/],
