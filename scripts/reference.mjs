@@ -1,6 +1,6 @@
 // npm run reference: writes docs/reference from the docstrings of what the package exports, the server's flags and metrics, the
 // comments in proto, and the help of the tools. It also fills the manual's tables of memory limits.
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseAst } from 'rolldown/parseAst';
@@ -128,6 +128,13 @@ function kindOf(code) {
   return KINDS[word] ?? KINDS.const;
 }
 
+/** The interfaces of `quoin/etcd3` that only repeat a message of the v3 API, which has a page of its own. */
+function etcd3Messages() {
+  const sources = join(root, 'src/clients/etcd3/messages');
+  const text = readdirSync(sources).map((file) => readFileSync(join(sources, file), 'utf8'));
+  return new Set(text.join('').match(/(?<=export interface )\w+/g));
+}
+
 function pageOf(face, declarations) {
   const name = face === 'index' ? 'quoin' : `quoin/${face}`;
   const lines = [
@@ -136,8 +143,16 @@ function pageOf(face, declarations) {
     'This page is generated from the docstrings in the source by `npm run reference`.',
     '',
   ];
+  const omitted = face === 'etcd3' ? etcd3Messages() : new Set();
+  if (omitted.size > 0) {
+    lines.push(
+      'The package also exports an interface for each message of [the v3 API](api.md), such as `IRangeRequest`.',
+      'Bytes are buffers there, and 64-bit numbers are strings.',
+      '',
+    );
+  }
   for (const kind of Object.values(KINDS)) {
-    const some = declarations.filter(({ code }) => kindOf(code) === kind);
+    const some = declarations.filter((each) => kindOf(each.code) === kind && !omitted.has(each.name));
     if (some.length === 0) continue;
     lines.push(`## ${kind}`, '');
     for (const { name: title, comment, code } of some) {
