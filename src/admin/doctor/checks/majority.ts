@@ -51,7 +51,7 @@ const NO_SURVIVOR: Advice = {
 function lost(survivor: string): Advice {
   return {
     reason: STOPPED,
-    remedy: `Start the missing members, or scale up again. Only if their disks are permanently lost, start ${survivor} once with --force-new-cluster and then remove that flag, or restore a snapshot. Both can lose the latest writes, so read docs/guides/lost-quorum.md first.`,
+    remedy: `Start the missing members, or scale up again. Only if their disks are permanently lost, follow docs/guides/lost-quorum.md to continue from ${survivor} or from a backup. Both can lose the latest writes. If you start ${survivor} once with --force-new-cluster instead, new writes get the revisions of the lost ones.`,
   };
 }
 

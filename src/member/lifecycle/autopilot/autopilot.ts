@@ -146,7 +146,7 @@ export class Autopilot {
     if (silent.length === 0) return;
     return (
       `there is no leader, and these voters are not connected: ${silent.map(labelOf).join(', ')}. Start them again, or scale up ` +
-      "again if the cluster was scaled down. If they are running, this member's data may belong to an earlier cluster. Only if their data is permanently lost, start one member once with --force-new-cluster"
+      "again if the cluster was scaled down. If they are running, this member's data may belong to an earlier cluster. Only if their data is permanently lost, follow docs/guides/lost-quorum.md"
     );
   }
 

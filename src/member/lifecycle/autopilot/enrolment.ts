@@ -74,7 +74,7 @@ interface Situation {
 }
 
 const NO_MAJORITY =
-  'the cluster has no working majority. Start the members that have data. If a majority is permanently lost, start one member that has the data once with --force-new-cluster, or restore a snapshot';
+  'the cluster has no working majority. Start the members that have data. If a majority is permanently lost, follow docs/guides/lost-quorum.md';
 
 export class Enrolment {
   readonly #intention: Intention;
