@@ -2,7 +2,7 @@
 # The steps that take too long for each commit. They run every night, and before a release.
 
 EXTENDED=(
-  extended-tests extended-interop consumers extended-upgrade extended-console extended-package extended-mixed rpcs
+  extended-tests extended-interop consumers extended-console extended-package extended-mixed rpcs
   deploy extended-node20 other-nodes aged netns extended-backup slopes diagnostics extended-chaos mistakes
   extended-power cost bounds
 )
@@ -86,19 +86,6 @@ step_extended-backup() {
 step_cost() {
   need_system
   run bench guard
-}
-
-step_extended-upgrade() {
-  for release in 0.1 0.2; do long upgrade --from "$release" --rounds 2 --seed 7; done
-  for release in 0.3 0.4 0.5 0.6 0.7 0.8; do long upgrade --from "$release" --rounds 1 --seed 7; done
-  npm test -- tests/release/upgrade/
-}
-
-# Benchmarks that fail if a lease expires, or if the console costs etcd too much.
-step_bounds() {
-  need_browser
-  run bench leases --quoin-only
-  run bench console-etcd
 }
 
 step_extended-mixed() {

@@ -70,10 +70,10 @@ step_backup() {
   long backup:chaos --runs 1 --seed 1
 }
 
-# A rolling upgrade from the last release, whose first round goes halfway and back, and clusters that it runs in format 1.
+# A rolling upgrade from the last release, whose first round goes halfway and back, and the other tests that run that release.
 step_upgrade() {
-  long upgrade --from 0.9 --rounds 2 --seed 7
-  npm test -- tests/release/upgrade/format-1
+  long upgrade --rounds 2 --seed 7
+  npm test -- tests/release/upgrade/
 }
 
 # Clusters with members of both etcd and Quoin.

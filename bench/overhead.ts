@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { encodeUtf8 } from '../src/base/stdx/index.js';
 import { call, PUT } from '../src/clients/bench/index.js';
-import { RELEASES, releasedProgram } from '../tests/faults/robustness/released-program.js';
+import { LAST_RELEASE, releasedProgram } from '../tests/faults/robustness/released-program.js';
 import { Collector } from '../tests/features/diagnostics/collector.js';
 import { findServer, sleep, tempDir } from '../tests/support/harness/index.js';
 import { Contender } from './contender.js';
@@ -122,9 +122,8 @@ if (!(ratioMax > 0 && Number(flags.rounds) >= 1 && (LOADS.length > 0 || hasQuiet
   console.error('--ratio-max must be positive, --rounds at least 1, and --only must match a load.');
   process.exit(2);
 }
-const [release, commit] = [...RELEASES].at(-1)!;
-if (flags.base === 'previous') console.log(`The base is release ${release}.`);
-const other = flags.base === 'previous' ? releasedProgram(commit) : flags.base;
+if (flags.base === 'previous') console.log(`The base is release ${LAST_RELEASE.name}.`);
+const other = flags.base === 'previous' ? releasedProgram() : flags.base;
 const collector = await Collector.start();
 const rate = flags['sampling-rate'];
 const tracing = rate === undefined ? [] : [...collector.flags, `--distributed-tracing-sampling-rate=${rate}`];

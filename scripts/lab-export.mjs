@@ -20,6 +20,7 @@ const OWN = new Set([
   'assets',
   'index.html',
   'mark.svg',
+  // An export of release 0.9 has this folder.
   'release-0.5',
 ]);
 

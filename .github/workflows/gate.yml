@@ -43,7 +43,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The upgrade tests build the earlier releases.
+          # The upgrade tests build the last release.
           fetch-depth: 0
       - uses: actions/setup-go@v5
         with:

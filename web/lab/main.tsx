@@ -6,7 +6,6 @@
  * - `session` holds the current run and its branches, and `page` arranges the parts of the page.
  * - `stage` draws the members and messages. `log`, `timeline` and `inspector` show the details.
  * - `lessons` and `gallery` have the guided lessons and the scenarios, and `i18n` has the texts.
- * - `release-0.5` is a frozen build that replays old links. Do not edit it.
  *
  * Start with `session/session.ts`.
  */

@@ -31,6 +31,7 @@ export {
   encodeSimLink,
   type LabLink,
   LinkError,
+  OutdatedLinkError,
   type RunEnd,
 } from './script/link.js';
 export { MUTANT_NAMES, type MutantName } from './script/mutant-name.js';

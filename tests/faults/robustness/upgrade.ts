@@ -1,43 +1,40 @@
 /**
  * Command line of the rolling upgrade. Exit code 0: all promises held; 1: faults.
  *
- *   npm run test:long -- upgrade [--rounds 3] [--seed N] [--from RELEASE|PATH] [--to RELEASE|PATH] [--writers 12]
+ *   npm run test:long -- upgrade [--rounds 3] [--seed N] [--from PATH] [--to PATH] [--writers 12]
  *
- * `--from` is a release such as 0.1, the default, which is built from the repository's history.
- * It can also be the path of a server, or of a built checkout.
+ * A path names a server or a built checkout. `--from` is by default the last release, built from the repository's history.
  */
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { findInPath, findServer } from '../../support/harness/index.js';
-import { RELEASES, releasedProgram } from './released-program.js';
+import { releasedProgram } from './released-program.js';
 import { upgradeRounds } from './upgrade-rounds.js';
 
 const { values } = parseArgs({
   options: {
     rounds: { type: 'string', default: '3' },
     seed: { type: 'string' },
-    from: { type: 'string', default: '0.1' },
+    from: { type: 'string' },
     to: { type: 'string' },
     writers: { type: 'string', default: '12' },
   },
 });
 
 function programOf(name: string): string {
-  const commit = RELEASES.get(name);
-  if (commit !== undefined) return releasedProgram(commit);
   const found = statSync(name, { throwIfNoEntry: false });
   if (found !== undefined) return resolve(found.isDirectory() ? join(name, 'bin', 'quoin') : name);
   const inPath = findInPath(name);
   if (inPath !== undefined) return inPath;
-  console.error(`"${name}" is neither a path nor one of the releases ${[...RELEASES.keys()].join(', ')}.`);
+  console.error(`"${name}" is neither a server nor a built checkout.`);
   process.exit(2);
 }
 
 const seed = values.seed === undefined ? Math.floor(Math.random() * 1e6) : Number(values.seed);
 console.log(`seed ${seed}`);
 const result = await upgradeRounds({
-  from: programOf(values.from),
+  from: values.from === undefined ? releasedProgram() : programOf(values.from),
   to: values.to === undefined ? findServer('quoin')! : programOf(values.to),
   rounds: Number(values.rounds),
   seed,

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { RELEASED_LINKS } from '../../support/fixtures/lab-links.js';
+import { linksOf } from '../../support/fixtures/lab-links.js';
 import { REPOSITORY_ROOT } from '../../support/harness/index.js';
 import { LabBrowser, labObstacle } from './page.js';
 
@@ -57,11 +57,11 @@ test('the exported page plays in a frame of another page, below a path', { skip 
   await lab.locator('[data-testid="caption-bar"][data-phase="ready"]').waitFor();
   await lab.getByTestId('next').click();
   await lab.locator('[data-testid="caption-bar"][data-phase="explained"]').waitFor();
-  const old = RELEASED_LINKS.get('gallery=failover')!;
-  await page.goto(`${browser.origin}/courses/raft%20lab/?embed#${old}`);
+  const [, link] = linksOf('0.9')[0]!;
+  await page.goto(`${browser.origin}/courses/raft%20lab/?embed#${link}`);
   await page.locator('[data-testid="caption-bar"][data-kind="shared"]').waitFor();
   assert.match(
-    readFileSync(join(target, 'release-0.5/THIRD-PARTY-LICENSES.txt'), 'utf8'),
+    readFileSync(join(target, 'THIRD-PARTY-LICENSES.txt'), 'utf8'),
     /solid-js .*Copyright/s,
   );
   assert.equal(run(target).status, 0, 'an earlier export can be replaced');

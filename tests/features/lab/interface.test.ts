@@ -41,7 +41,7 @@ async function makeTrouble(lab: LabPage): Promise<void> {
 test('the bundle is small', { skip }, () => {
   const folder = join(REPOSITORY_ROOT, 'dist', 'lab');
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter(
-    (entry) => entry.isFile() && !entry.parentPath.endsWith('release-0.5'),
+    (entry) => entry.isFile(),
   );
   const sizes = files.map((file) => gzipSync(readFileSync(join(file.parentPath, file.name))).length);
   const bytes = sizes.reduce((sum, size) => sum + size, 0);

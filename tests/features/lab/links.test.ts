@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import { encodeSimLink } from '../../../src/simulation/lab/index.js';
 import { simulate } from '../../../src/simulation/sim/index.js';
 import { environment } from '../../simulated/sim/environment.js';
-import { fragmentOf, payloadOf, RELEASED_LINKS } from '../../support/fixtures/lab-links.js';
+import { fragmentOf, linksOf } from '../../support/fixtures/lab-links.js';
 import { eventually, MemberProcess, skipUnless } from '../../support/harness/index.js';
 import { LabBrowser, type LabPage, type Language, labObstacle } from './page.js';
 
@@ -26,60 +26,36 @@ after(async () => {
 const open = (fragment: string, language: Language = 'en'): Promise<LabPage> =>
   browser.open({ base: `${member.clientUrl}/lab`, hash: `#${fragment}`, language });
 
-const hasLoadedFrozen = (lab: LabPage): Promise<boolean> =>
-  lab.page.evaluate(
-    `performance.getEntriesByType('resource').some(({ name }) => name.includes('release-0.5'))`,
-  );
+test('a link of the last release plays to its end', { skip }, async () => {
+  const lab = await open(linksOf('0.9')[0]![1]);
+  await lab.until('caption-bar', 'data-kind', 'shared');
+  await lab.fast();
+  await lab.until('caption-bar', 'data-ended', 'true');
+  assert.deepEqual([browser.foreign, browser.errors], [[], []]);
+  await lab.close();
+});
 
-async function closeWithoutNotice(lab: LabPage): Promise<void> {
+test('#sim= ends with its fingerprint', { skip }, async () => {
+  const { hash } = await simulate({ seed: 7, minutes: 0.02, ...environment });
+  const lab = await open(encodeSimLink(7, 0.02, 'test', { hash }));
+  const isOver = `__lab.session.run().result !== undefined && !__lab.session.busy()`;
+  await eventually(async () => assert.ok(await lab.page.evaluate(isOver)), 300_000);
+  assert.equal(await lab.page.evaluate('__lab.session.run().hash'), hash);
   assert.equal(await lab.page.getByTestId('story-notice').count(), 0);
   assert.deepEqual([browser.foreign, browser.errors], [[], []]);
   await lab.close();
-}
-
-for (const name of ['gallery=hasty', 'shared-2=1', 'gallery=failover', 'gallery=arbiter']) {
-  const fragment = RELEASED_LINKS.get(name)!;
-  const version = fragment.split('.')[0]!;
-  test(`#${version} plays to its event and fingerprint`, { skip }, async () => {
-    const lab = await open(fragment);
-    await lab.until('caption-bar', 'data-kind', 'shared');
-    await lab.fast();
-    await lab.until('caption-bar', 'data-ended', 'true');
-    const [event, hash] = payloadOf(fragment).e;
-    assert.deepEqual(await lab.foot(), { event, hash });
-    await lab.screenshot(version);
-    await closeWithoutNotice(lab);
-  });
-}
-
-test('an old and a new #sim= end with their fingerprints', { skip }, async () => {
-  const { hash } = await simulate({ seed: 7, minutes: 0.02, ...environment });
-  for (const [fragment, expected] of [
-    ['sim=1,0.1,f4694fac', '3931d803ea6c895d'],
-    [encodeSimLink(7, 0.02, 'test', { hash }), hash],
-  ] as const) {
-    const lab = await open(fragment);
-    const isOver = `__lab.session.run().result !== undefined && !__lab.session.busy()`;
-    await eventually(async () => assert.ok(await lab.page.evaluate(isOver)), 300_000);
-    assert.equal(await lab.page.evaluate('__lab.session.run().hash'), expected);
-    await closeWithoutNotice(lab);
-  }
 });
 
-test('only an old link loads the frozen build, and a lesson leaves it', { skip }, async () => {
-  const lab = await open('lesson=write');
-  assert.equal(await hasLoadedFrozen(lab), false);
-  for (const leave of [() => lab.page.evaluate('history.back()'), () => lab.click('begin-election')]) {
-    await lab.until('caption-bar', 'data-phase', 'ready');
-    await lab.page.evaluate(`location.hash = '${RELEASED_LINKS.get('gallery=failover')}'`);
-    await lab.until('caption-bar', 'data-kind', 'shared');
-    assert.equal(await hasLoadedFrozen(lab), true);
-    await Promise.all([lab.page.waitForEvent('load'), leave()]);
-    await lab.until('caption-bar', 'data-phase', 'ready');
-    assert.equal(await hasLoadedFrozen(lab), false);
+test('a link that can no longer be played says so in each language', { skip }, async () => {
+  for (const [language, text] of [
+    ['en', /earlier release.*can no longer be played/],
+    ['zh-CN', /较早版本.*已无法播放/],
+  ] as const) {
+    const lab = await open('lab=4.00000000.abc', language);
+    assert.match(await lab.text('story-notice'), text);
+    await lab.screenshot(`outdated-${language}`);
+    await lab.close();
   }
-  await lab.until('caption-bar', 'data-lesson', 'election');
-  await closeWithoutNotice(lab);
 });
 
 test('a link of another release plays to its end, under a notice in each language', { skip }, async () => {

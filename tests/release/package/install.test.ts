@@ -75,7 +75,6 @@ async function checkProgram(project: string): Promise<void> {
     await Promise.race([served(`${clients}/health`), end]);
     assert.equal(member.exitCode, null, readFileSync(join(project, 'member.log'), 'utf8'));
     assert.equal((await httpGet(`${clients}/lab/`)).status, 200, 'the Raft Lab is in the package');
-    assert.equal((await httpGet(`${clients}/lab/release-0.5/page.js`)).status, 200, 'so is its frozen build');
     assert.equal((await httpGet(`${consoleUrl}/`)).status, 200, 'the console is in the package');
     const sbom = readFileSync(join(project, 'node_modules/quoin/dist/package/sbom.cdx.json'), 'utf8');
     for (const name of ['yaml', 'solid-js']) assert.match(sbom, new RegExp(`"pkg:npm/${name}@\\d+\\.`));

@@ -1,16 +1,17 @@
 /**
- * Programs that were written for release 0.2 still compile and run. The programs are that release's own: the examples in its
+ * Programs that were written for the last release still compile and run. The programs are that release's own: the examples in its
  * documentation, and its tests of the client. They are read from the repository's history.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { startServer } from '../../../src/programs/exports/server.js';
+import { LAST_RELEASE } from '../../faults/robustness/released-program.js';
 import { freePort, REPOSITORY_ROOT, removeDir, runCommand } from '../../support/harness/index.js';
 
-const RELEASE = '06c63e9';
+const RELEASE = LAST_RELEASE.commit;
 const GIT = ['-c', 'safe.directory=*', '-C', REPOSITORY_ROOT];
 const hasHistory = spawnSync('git', [...GIT, 'cat-file', '-e', RELEASE]).status === 0;
 const options = { skip: !hasHistory && "the repository's history is not here" };
@@ -25,12 +26,6 @@ function released(path: string): string {
   return execFileSync('git', [...GIT, 'show', `${RELEASE}:${path}`], { encoding: 'utf8' });
 }
 
-/** The release had no groups in `src`. */
-function compiledFolder(name: string): string {
-  const src = join(REPOSITORY_ROOT, 'dist/src');
-  return ['.', ...readdirSync(src)].map((group) => join(src, group, name)).find(existsSync)!;
-}
-
 function write(name: string, source: string): string {
   const faceOf = (face = 'quoin') =>
     join(REPOSITORY_ROOT, 'dist/src/programs/exports', `${FACES[face as 'quoin']}.js`);
@@ -38,8 +33,8 @@ function write(name: string, source: string): string {
   mkdirSync(dirname(path), { recursive: true });
   const resolved = source
     .replace(/from 'quoin(?:\/(\w+))?'/g, (_, face?: string) => `from '${faceOf(face)}'`)
-    .replace(/'\.\.\/\.\.\/src\/([\w-]+)/g, (_, name: string) => `'${compiledFolder(name)}`)
-    .replaceAll("'../harness/", `'${REPOSITORY_ROOT}/dist/tests/support/harness/`);
+    .replaceAll("'../../../src/", `'${REPOSITORY_ROOT}/dist/src/`)
+    .replaceAll("'../../support/", `'${REPOSITORY_ROOT}/dist/tests/support/`);
   writeFileSync(path, resolved);
   return path;
 }
@@ -48,6 +43,7 @@ function write(name: string, source: string): string {
 async function outputOf(...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await runCommand(process.execPath, args, {
     cwd: folder,
+    env: { TMPDIR: folder },
     timeoutMs: 200_000,
   });
   assert.deepEqual([code, stderr], [0, ''], `${args.join(' ')}\n${stdout}`);
@@ -62,7 +58,7 @@ function blocksOf(page: string, language: string): string[] {
 
 test('its TypeScript compiles, and the examples print what they printed then', options, async () => {
   await using server = await startServer({ memory: true });
-  const examples = blocksOf('docs/CLIENT.md', 'ts');
+  const examples = blocksOf('docs/tutorials/client.md', 'ts');
   assert.ok(examples.length > 10);
   for (const [i, code] of examples.entries()) {
     const head = "import { connect } from 'quoin/client';\nawait using client = connect('127.0.0.1:2379');\n";
@@ -70,10 +66,10 @@ test('its TypeScript compiles, and the examples print what they printed then', o
     write(`example${i}.ts`, whole.replaceAll('127.0.0.1:2379', server.endpoints[0]!));
   }
   for (const name of ['admin', 'follow', 'kv', 'lease', 'list', 'lock', 'transaction', 'txn', 'watch']) {
-    write(`${name}.ts`, released(`tests/client/${name}.test.ts`));
+    write(`${name}.ts`, released(`tests/features/client/${name}.test.ts`));
   }
-  write('scenarios.ts', released('tests/client/scenarios.ts'));
-  write('simulate.ts', released('tests/simulate/simulate.test.ts'));
+  write('scenarios.ts', released('tests/features/client/scenarios.ts'));
+  write('simulate.ts', released('tests/simulated/simulate/simulate.test.ts'));
   const language = {
     target: 'ES2023',
     lib: ['ES2023', 'ESNext.Disposable'],
@@ -92,7 +88,7 @@ test('its TypeScript compiles, and the examples print what they printed then', o
 
 test('its JavaScript examples run', options, async () => {
   await using server = await startServer({ memory: true });
-  const examples = [...blocksOf('docs/EMBEDDING.md', 'js'), ...blocksOf('docs/ETCD3.md', 'js')];
+  const examples = ['embed', 'simulate', 'etcd3'].flatMap((page) => blocksOf(`docs/guides/${page}.md`, 'js'));
   for (const [i, code] of examples.entries()) {
     const placed = code
       .replaceAll('12379', String(await freePort()))

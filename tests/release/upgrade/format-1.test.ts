@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect } from '../../../src/programs/exports/client.js';
-import { RELEASES, releasedProgram } from '../../faults/robustness/released-program.js';
+import { releasedProgram } from '../../faults/robustness/released-program.js';
 import {
   ClusterProcess,
   eventually,
@@ -13,7 +13,7 @@ import {
   type MemberProcess,
 } from '../../support/harness/index.js';
 
-const OLD = releasedProgram(RELEASES.get('0.9')!);
+const OLD = releasedProgram('66bfcc1');
 const NEW = findServer('quoin')!;
 const REMEDY = /0\.9 with --peer-protocol=etcd .* or stop all members/;
 

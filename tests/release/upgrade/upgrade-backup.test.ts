@@ -1,9 +1,9 @@
-/** Members, a standby and the tools of release 0.3 beside new members, on one archive. */
+/** Members, a standby and the tools of the last release beside new members, on one archive. */
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { currentOf, summarizeAll } from '../../../src/member/backup/index.js';
-import { prepareDowngrade, RELEASES, releasedProgram } from '../../faults/robustness/released-program.js';
+import { releasedProgram } from '../../faults/robustness/released-program.js';
 import {
   archiveAt,
   archived,
@@ -22,8 +22,8 @@ import {
   tempDir,
 } from '../../support/harness/index.js';
 
-test('a backup continues through a rolling upgrade from 0.3 and back', async (t) => {
-  const released = releasedProgram(RELEASES.get('0.3')!);
+test('a backup continues through a rolling upgrade from the last release and back', async (t) => {
+  const released = releasedProgram();
   const folder = tempDir('archive');
   const archive = await archiveAt(folder);
   const flags = [
@@ -57,7 +57,6 @@ test('a backup continues through a rolling upgrade from 0.3 and back', async (t)
   for (const program of [findServer('quoin')!, released]) {
     for (const member of cluster.members) {
       await member.stop();
-      prepareDowngrade(member.dataDir, program);
       member.replaceProgram(program);
       await member.start();
       await write(5);
@@ -72,7 +71,6 @@ test('a backup continues through a rolling upgrade from 0.3 and back', async (t)
     await eventually(async () => assert.equal(await metricOf(standby, 'quoin_standby_revision'), revision));
   }
   await cluster.stop('SIGTERM');
-  // Members of 0.3 can create two timelines at their first start, but the upgrade must add none.
   assert.deepEqual(await archive.timelineIds(), ids);
   assert.equal(currentOf(await summarizeAll(archive)).length, 1);
   const verify = ['backup', 'verify', `--from=${folder}`];

@@ -48,7 +48,6 @@ test('the pages that the source and the deployed files name exist', () => {
   // Installed files of earlier releases name these.
   const released = [
     'OPERATING',
-    'TUTORIAL',
     'tutorials/three-hosts',
     'guides/upgrade',
     'guides/audit',

@@ -1,5 +1,5 @@
 /** Opens what an address asks for: a shared run, a lesson, or a scenario of the gallery. */
-import { decodeFragment, type LabLink, LinkError } from '../../../src/simulation/lab/index.js';
+import { decodeFragment, type LabLink, LinkError, OutdatedLinkError } from '../../../src/simulation/lab/index.js';
 import { SCENARIOS } from '../gallery/scenarios.js';
 import { t } from '../i18n/index.js';
 import { LESSON_IDS } from '../lessons/courses.js';
@@ -21,7 +21,8 @@ export async function openFragment(session: Session, hash: string): Promise<bool
     await openRun(session, decodeFragment(fragment));
   } catch (error) {
     if (!(error instanceof LinkError)) throw error;
-    story.setNotice(t('share.damaged', { reason: error.message }));
+    const isOutdated = error instanceof OutdatedLinkError;
+    story.setNotice(isOutdated ? t('share.outdated') : t('share.damaged', { reason: error.message }));
   }
   return true;
 }

@@ -1,17 +1,15 @@
-/** Released links keep working: runs replay in the frozen build of release 0.5, and names open today's lessons and scenarios. */
+/** Released links keep working: runs have the same actions, and names open today's lessons and scenarios. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { crc32c } from '../../../src/base/stdx/index.js';
 import * as current from '../../../src/simulation/lab/index.js';
-import { fragmentOf, payloadOf, RELEASED_LINKS } from '../../../tests/support/fixtures/lab-links.js';
+import { linksOf } from '../../../tests/support/fixtures/lab-links.js';
 import { test } from '../../../tests/support/fixtures/unhooked-test.js';
 import { REPOSITORY_ROOT } from '../../../tests/support/harness/repository.js';
 import { SCENARIOS } from '../gallery/scenarios.js';
 import { LESSON_IDS } from '../lessons/courses.js';
 import { Session } from '../session/session.js';
-import { isOldLink } from './old-link.js';
 import { loadShared } from './replay.js';
 
 const NAMES = [
@@ -20,23 +18,6 @@ const NAMES = [
     broken ? [`gallery=${id}`, `gallery=${id}!`] : [`gallery=${id}`],
   ),
 ];
-
-/** The calls below are the same in both engines. */
-const frozenEngine = (): Promise<typeof current> =>
-  import(pathToFileURL(join(REPOSITORY_ROOT, 'web/lab/release-0.5/engine.js')).href);
-
-test('every released link replays to the event and the fingerprint it names', async () => {
-  const { decodeFragment, LabRun } = await frozenEngine();
-  assert.ok(RELEASED_LINKS.size >= 76);
-  for (const [name, fragment] of RELEASED_LINKS) {
-    const link = decodeFragment(fragment);
-    assert.ok(isOldLink(`#${fragment}`) && link.kind === 'script' && link.end !== undefined, name);
-    const { script, end } = link;
-    const run = await LabRun.create(script);
-    await run.runUntil({ event: end.event });
-    assert.deepEqual({ event: run.eventCount, hash: run.hash }, end, name);
-  }
-});
 
 test('the links of "How it works" name steps and scenarios that exist', () => {
   for (const page of ['how-it-works.md', 'how-it-works.zh-CN.md']) {
@@ -50,71 +31,18 @@ test('the links of "How it works" name steps and scenarios that exist', () => {
   }
 });
 
-test('#sim= replays a seed as the release that printed the link ran it', async () => {
-  const { decodeFragment, SimRun } = await frozenEngine();
-  for (const [fragment, hash] of [
-    ['sim=1,0.1,f4694fac,0,0,etcd', 'dcf90a8604e263be'],
-    ['sim=7,0.1,f4694fac,0,0,etcd', '29f922c8cd4941c0'],
-    ['sim=14,0.1,f4694fac,0,0,etcd', 'b4daa28fcde67bdd'],
-    ['sim=1,0.1,f4694fac', '3931d803ea6c895d'],
-    ['sim=10,0.1,f4694fac', '713285e1df8a3ee9'],
-    ['sim=1,0.1,29843ae1,0,0,etcd,3', 'be459f61df296684'],
-    ['sim=7,0.2,29843ae1,0,0,etcd,3', '972cb77813b8f3c6'],
-    ['sim=14,0.2,29843ae1,3,0,etcd,3', '7debdc32099596bc'],
-    ['sim=3,0.2,29843ae1,4,2,etcd,3', '1530ac73cd27b01f'],
-    ['sim=21,0.3,29843ae1,2,0,etcd,3', '6d4f81d69a5d66ae'],
-    ['sim=10,0.1,29843ae1,2,0,legacy,3', 'f704d204775539aa'],
-    ['sim=1,0.1,ebe3b324,0,0,etcd,4', 'ea8b6b9afba58703'],
-    ['sim=4,0.1,ebe3b324,0,0,etcd,4', 'e3735d1aae9c6140'],
-    ['sim=7,0.2,ebe3b324,0,0,etcd,4', '1a617e736456cef5'],
-    ['sim=3,0.2,ebe3b324,4,2,etcd,4', '5de5fc75b21b09d9'],
-    ['sim=12,0.1,ebe3b324,2,0,etcd,4', 'd8ad4649975d9e67'],
-    ['sim=10,0.1,ebe3b324,2,0,legacy,4', '4b770016ef231940'],
-  ] as const) {
-    const link = decodeFragment(fragment);
-    assert.ok(isOldLink(`#${fragment}`) && link.kind === 'sim');
-    const run = SimRun.create(link);
-    await run.runUntil({});
-    assert.equal(run.hash, hash, fragment);
-  }
+test('links of versions 1 to 4, and seeds of the former peer protocol, are outdated and not damaged', () => {
+  const scripts = [1, 2, 3, 4].map((version) => `lab=${version}.00000000.abc`);
+  const seeds = ['', ',0,0,etcd', ',0,0,etcd,4', ',0,0,legacy,5,0.9.0,'].map((end) => `sim=1,0.1,f4694fac${end}`);
+  for (const fragment of [...scripts, ...seeds])
+    assert.throws(() => current.decodeFragment(fragment), current.OutdatedLinkError, fragment);
+  for (const fragment of ['lab=10.', 'sim=1'])
+    assert.throws(() => current.decodeFragment(fragment), /is of version/, fragment);
 });
 
-test('every released name of a lesson or scenario still exists', () => {
-  const released = [...RELEASED_LINKS.keys()].filter((name) => /^(lesson|gallery)=/.test(name));
-  assert.deepEqual(
-    released.filter((name) => !NAMES.includes(name)),
-    [],
-  );
-});
-
-test('names and new links do not open the frozen build', () => {
-  const made = [current.encodeScript(current.labScript(1, 3)), current.encodeSimLink(1, 1, 'abc')];
-  for (const fragment of ['', 'lab=10.', ...NAMES, ...made]) assert.ok(!isOldLink(`#${fragment}`), fragment);
-});
-
-test('version 5 keeps the default options and the numbers of the actions that were released', async () => {
-  const frozen = await frozenEngine();
-  for (const [name, fragment] of RELEASED_LINKS) {
-    const old = frozen.decodeFragment(fragment);
-    const link = current.decodeFragment(fragmentOf({ ...payloadOf(fragment), r: '0.6.0', e: undefined }));
-    assert.ok(old.kind === 'script' && link.kind === 'script');
-    assert.deepEqual(link.script.actions, old.script.actions, name);
-    const [options, released] = [link.script.options, old.script.options];
-    assert.deepEqual({ ...released, ...options }, { ...options, ...released }, name);
-  }
-});
-
-/** Each line has a name, a link, and the checksum of the actions that the release reads from it. */
-function linksOf(release: string): [name: string, fragment: string, checksum: string][] {
-  return readFileSync(join(REPOSITORY_ROOT, `web/lab/share/released-links-${release}.txt`), 'utf8')
-    .trimEnd()
-    .split('\n')
-    .map((line) => line.split(' ') as [string, string, string]);
-}
-
-test('the links of releases 0.7 and 0.8 open and run all their actions', async () => {
-  const links = ['0.7', '0.8'].flatMap(linksOf);
-  assert.equal(links.length, 16);
+test('the links of the last release open and run all their actions', async () => {
+  const links = linksOf('0.9');
+  assert.equal(links.length, 8);
   for (const [name, fragment] of links) {
     const link = current.decodeFragment(fragment);
     assert.ok(link.kind === 'script' && link.end !== undefined, name);
@@ -128,11 +56,11 @@ test('the links of releases 0.7 and 0.8 open and run all their actions', async (
   }
 });
 
-test('the links of releases 0.6 to 0.8 keep their names, actions and default options', () => {
+test('the links of version 5 keep their names, actions and default options', () => {
   assert.equal(linksOf('0.6').length, 38);
-  for (const [name, fragment, checksum] of ['0.6', '0.7', '0.8'].flatMap(linksOf)) {
+  for (const [name, fragment, checksum] of ['0.6', '0.9'].flatMap(linksOf)) {
     const link = current.decodeFragment(fragment);
-    assert.ok(NAMES.includes(name) && !isOldLink(`#${fragment}`) && link.kind === 'script', name);
+    assert.ok(NAMES.includes(name) && link.kind === 'script', name);
     assert.equal(crc32c(Buffer.from(JSON.stringify(link.script.actions))).toString(16), checksum, name);
   }
   const released = {

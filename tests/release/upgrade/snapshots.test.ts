@@ -1,4 +1,4 @@
-/** Release 0.6 rejects shared leaves in a peer's snapshot, and must read them in every file. */
+/** The last release reads the snapshots and backups of this one. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import type { Rpcs } from '../../../src/clients/client/index.js';
 import type { LogOutline } from '../../../src/member/server/incarnation/log-outline.js';
 import { untilEqual } from '../../etcd/mixed/equality.js';
-import { prepareDowngrade, RELEASES, releasedProgram } from '../../faults/robustness/released-program.js';
+import { releasedProgram } from '../../faults/robustness/released-program.js';
 import {
   archiveAt,
   archived,
@@ -49,8 +49,8 @@ async function outlineOf({ peerUrl }: MemberProcess, clusterId: bigint): Promise
   return ((await response.json()) as { outline: LogOutline }).outline;
 }
 
-test('a peer gets shared leaves unless it runs 0.6, also after a rollback and in a repair', async (t) => {
-  const released = releasedProgram(RELEASES.get('0.6')!);
+test('a peer of either release gets a compact snapshot, also in a repair', async (t) => {
+  const released = releasedProgram();
   const current = findServer('quoin')!;
   const flags = ['--snapshot-count=5', '--snapshot-catchup-entries=1', '--backend-batch-interval=10ms'];
   const cluster = await ClusterProcess.launch('quoin', { size: 3, flags });
@@ -82,23 +82,18 @@ test('a peer gets shared leaves unless it runs 0.6, also after a rollback and in
     await follower.stop();
     await cause();
     const before = sentBy(others);
-    prepareDowngrade(follower.dataDir, program);
     follower.replaceProgram(program);
     await follower.start();
     await untilEqual(cluster.members);
     await eventually(() => {
       const sizes = sentBy(others).flatMap((sent, i) => sent.slice(before[i]!.length));
-      const isShared = sizes[0]! < 1.5 * KEYS * VALUE_BYTES;
-      assert.ok(
-        sizes.length > 0 && isShared === (program === current),
-        `${program}, ${cause.name}: ${sizes}`,
-      );
+      assert.ok(sizes[0]! < 1.5 * KEYS * VALUE_BYTES, `${program}, ${cause.name}: ${sizes}`);
     });
   }
 });
 
-test('the tools and a standby of 0.6 read snapshot files and backups with shared leaves', async (t) => {
-  const released = releasedProgram(RELEASES.get('0.6')!);
+test('the tools and a standby of the last release read snapshot files and backups', async (t) => {
+  const released = releasedProgram();
   const oldTool = async (...args: string[]): Promise<string> => {
     const { code, stdout, stderr } = await runCommand(join(dirname(released), 'quoinutl'), args, {
       timeoutMs: 90_000,
