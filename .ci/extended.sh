@@ -88,6 +88,13 @@ step_cost() {
   run bench guard
 }
 
+# Benchmarks that fail if a lease expires, or if the console costs etcd too much.
+step_bounds() {
+  need_browser
+  run bench leases --quoin-only
+  run bench console-etcd
+}
+
 step_extended-mixed() {
   need_system
   long mixed --ops 5000 --seed 12

@@ -132,8 +132,8 @@ groups:
           description: Run "quoinctl doctor", which names the member and prints the commands. After NOSPACE, writes resume once a compaction or a larger quota has freed enough space and the alarm is disarmed.
           runbook: See "Alarms" in Quoin's operating manual.
       - alert: QuoinQuotaNearlyUsed
-        # Quoin up to 0.6 counts the pages in use, and etcd counts its file.
-        expr: max by (namespace, job) ((quoin_quota_used_bytes or (etcd_mvcc_db_total_size_in_use_in_bytes and on (namespace, job, instance) nodejs_version_info) or etcd_mvcc_db_total_size_in_bytes) / (etcd_server_quota_backend_bytes > 0)) > 0.8
+        # etcd counts its file.
+        expr: max by (namespace, job) ((quoin_quota_used_bytes or etcd_mvcc_db_total_size_in_bytes) / (etcd_server_quota_backend_bytes > 0)) > 0.8
         for: 5m
         labels:
           severity: warning

@@ -1,4 +1,4 @@
-/** What the processes say of their own condition. etcd and release 0.3 say nothing, and cause no finding. */
+/** What the processes say of their own condition. etcd says nothing, and causes no finding. */
 import type { MemberCondition } from '../../rpc/wire/index.js';
 import { conditionOf, type Facts, type MemberFacts, nameOf } from './facts.js';
 

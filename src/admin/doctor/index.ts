@@ -40,5 +40,5 @@ export type { Finding } from './finding.js';
 export { addressKey, hostOf, isLoopback } from './hosts.js';
 export type { Histogram } from './metrics/histogram.js';
 export { type Labels, Metrics } from './metrics/metrics.js';
-export { countedBytes, countsPages, quotaOf } from './quota.js';
+export { countedBytes, quotaOf } from './quota.js';
 export { type RecentSlowRequest, recentSlowRequests } from './slow-requests.js';

@@ -1,7 +1,7 @@
 /** What the members count towards their quota, and what would free some of it. */
 import { bytesText } from '../../base/platform/index.js';
 import { compaction, defragmentation } from './commands.js';
-import { type Facts, isQuoin, type MemberFacts, responding } from './facts.js';
+import { type Facts, type MemberFacts, responding } from './facts.js';
 import type { Finding } from './finding.js';
 
 const QUOTA_USED = 'quoin_quota_used_bytes';
@@ -22,15 +22,9 @@ export function quotaOf({ status, metrics }: Sizes): number {
   return status?.dbSizeQuota || (metrics?.sum('etcd_server_quota_backend_bytes') ?? 0);
 }
 
-/** What counts towards the quota. Quoin reports it, its releases up to 0.6 count the pages in use, and etcd counts the file. */
-export function countedBytes(member: Sizes): number {
-  const { status, metrics } = member;
-  return metrics?.sum(QUOTA_USED) ?? (isQuoin(member) ? status?.dbSizeInUse : status?.dbSize) ?? 0;
-}
-
-/** True for a release of Quoin up to 0.6. */
-export function countsPages(member: Sizes): boolean {
-  return isQuoin(member) && member.metrics?.sum(QUOTA_USED) === undefined;
+/** What counts towards the quota. Quoin reports it, and etcd counts the file. */
+export function countedBytes({ status, metrics }: Sizes): number {
+  return metrics?.sum(QUOTA_USED) ?? status?.dbSize ?? 0;
 }
 
 const limitOf = (member: MemberFacts): number => quotaOf(member) || QUOTA_BYTES_DEFAULT;
@@ -39,7 +33,7 @@ export function isTight(member: MemberFacts, bytes: number): boolean {
   return limitOf(member) > 0 && bytes > limitOf(member) * QUOTA_PART_MAX;
 }
 
-/** Undefined for etcd, and for Quoin up to 0.7. */
+/** Undefined for etcd. */
 function reclaimable({ metrics }: MemberFacts, by: 'compaction' | 'defragmentation'): number | undefined {
   return metrics?.sum('quoin_quota_reclaimable_bytes', { by });
 }

@@ -1,6 +1,6 @@
 /**
- * `member/db` is a symbolic link to the database, for scripts and for releases 0.7 and 0.8. Nothing here opens it. Those
- * releases look in `member/snap/quoin` instead if that exists, so it gets a link too.
+ * `member/db` is a symbolic link to the database, for scripts. Nothing here opens it. Where `member/snap/quoin` exists, the
+ * database used to be there, so it gets a link too.
  */
 import { lstatSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
@@ -50,7 +50,7 @@ export function addOldNames(folders: Folders): void {
   }
 }
 
-/** Releases 0.7 and 0.8 would take a link without a database for data in use, and abandon an interrupted restore. */
+/** The links go before the database does, so that none is left dangling. */
 export function removeOldNames(folders: Folders): void {
   for (const path of oldNamesOf(folders).filter((each) => isOldName(each, folders))) {
     rmSync(path, { force: true });

@@ -47,7 +47,7 @@ export interface MemberLimits {
 export interface BackendHooks {
   /** Called with damage before the read that met it throws. */
   readonly onDamage: (error: DamageError) => void;
-  /** True if new records may be written in a way that release 0.1 cannot read. */
+  /** True if new records may go into packs. */
   readonly mayPack: () => boolean;
 }
 

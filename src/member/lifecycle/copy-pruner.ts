@@ -16,7 +16,7 @@ import {
 import type { CancellableWait } from './start/cancellable-wait.js';
 import type { OwnReport } from './start/member-report.js';
 
-/** What a running member says of the data that it holds. etcd and release 0.3 say none of it. */
+/** What a running member says of the data that it holds. etcd says none of it. */
 export interface Holdings {
   readonly history?: string | undefined;
   readonly outline?: LogOutline | undefined;

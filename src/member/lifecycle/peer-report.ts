@@ -5,7 +5,7 @@ import { type MemberReport, parseReport, REPORT_HEADER } from './start/member-re
 /** A peer that takes longer is not waited for, because the member may have to take over its backup. */
 const ASK_MS = 1000;
 
-/** Asks a peer of a running member for its report. etcd members and those of release 0.3 have none. */
+/** Asks a peer of a running member for its report. etcd members have none. */
 export async function askPeer(
   member: Member,
   http: HttpClient,

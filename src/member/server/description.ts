@@ -1,6 +1,6 @@
 /**
  * What a running member says about itself. The header `x-quoin-member`, `/quoin/status` and `/quoin/report` are views of this,
- * each in the form that earlier releases read.
+ * each in the form that release 0.9 reads.
  */
 import type { RaftNode } from '../../raft/index.js';
 import type { StateMachine } from '../../store/state-machine/index.js';

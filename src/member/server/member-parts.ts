@@ -49,7 +49,7 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly applyPauseMs?: number | undefined;
   /** The interval of the leader's hash comparison, which runs only if there were changes. */
   readonly stateComparisonMs?: number | undefined;
-  /** Leaves failures to the timeouts, as release 0.3 did. It simulates older peers, and plain Raft in the Lab. */
+  /** Leaves failures to the timeouts, as etcd does. It simulates etcd members, and plain Raft in the Lab. */
   readonly waitsForTimeouts?: boolean;
 }
 
@@ -92,7 +92,7 @@ export interface RestoredParts {
   readonly events: MemberEvents;
   readonly protocol: ClusterProtocol;
   readonly observer?: MemberObserver | undefined;
-  /** Without it the member follows any leader, as releases up to 0.3 did. */
+  /** Without it the member follows any leader, as etcd does. */
   readonly incarnation?: MemberIncarnation | undefined;
 }
 

@@ -75,8 +75,7 @@ export function asCondition(value: unknown): MemberCondition | undefined {
       if (typeof zero === 'number') return Number.isSafeInteger(field);
       return Array.isArray(zero) ? Array.isArray(field) : typeof field === typeof zero;
     });
-  // Release 0.4 does not send the last field.
-  const condition = { memoryNeededBytes: 0, ...(value as object) } as MemberCondition;
+  const condition = value as MemberCondition;
   if (!isLike(MemberCondition.create({}), condition)) return undefined;
   const isValid =
     condition.wanted.every((each) => typeof each === 'string') &&

@@ -45,7 +45,7 @@ export interface FaultCounts {
   /** Times that all connections of a machine were reset. */
   resets: number;
   starvations: number;
-  /** Members that opened with the failover of release 0.3. */
+  /** Members that opened with the failover of etcd. */
   rollbacks: number;
   /** Members that opened without what only Quoin stores about leases. */
   conversions: number;

@@ -2,14 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { concatBytes, copyOf, encodeUtf8, Prng } from '../../base/stdx/index.js';
 import { BoltWriter } from './bolt-writer.js';
-import {
-  ArrivingFile,
-  BoltFile,
-  BoltLayout,
-  bytesSource,
-  CorruptBoltError,
-  type LeafOverflow,
-} from './index.js';
+import { ArrivingFile, BoltFile, BoltLayout, bytesSource, CorruptBoltError } from './index.js';
 
 const PAGE_BYTES = 512;
 const NAMES = ['before', 'key', 'later'].map(encodeUtf8);
@@ -22,14 +15,13 @@ function fileOf(
   prng: Prng,
   keyCount: number,
   announced: Uint8Array | 'none' = KEY,
-  overflow: LeafOverflow = 'shared',
   sizes = [0, 10, 10, 100, 480, 2000],
 ): Uint8Array {
   const newValue = () => new Uint8Array(prng.pick(sizes)).fill(prng.pick([1, 2, 3]));
   const buckets = [prng.pick([0, 30]), keyCount, 30].map((count) =>
     Array.from({ length: count }, (_, i) => [encodeUtf8(String(i).padStart(8, '0')), newValue()] as const),
   );
-  const layout = new BoltLayout(overflow, PAGE_BYTES);
+  const layout = new BoltLayout(PAGE_BYTES);
   buckets.forEach((records, i) => {
     layout.beginBucket(NAMES[i]!);
     for (const [key, value] of records) layout.add(key, value.length);
@@ -80,7 +72,7 @@ test('in chunks of any size, the announced tree is read and not stored', () => {
     const count = prng.pick([20, 21, 100, 1500]);
     // With the second sizes, the elements of a leaf fill more than a page.
     const sizes = prng.pick([undefined, [0, 0, 0, 0, 0, 0, 0, 300]]);
-    const bytes = fileOf(prng, count, KEY, prng.pick(['shared', 'shared', 'single'] as const), sizes);
+    const bytes = fileOf(prng, count, KEY, sizes);
     const { arrivedCount, stored, content } = receive(bytes, () => prng.pick([1, 7, 15, 16, 500, 512, 5000]));
     assert.deepEqual(content, contentOf(new BoltFile(bytesSource(bytes))), `seed ${seed}`);
     assert.equal(arrivedCount, count, `seed ${seed}`);

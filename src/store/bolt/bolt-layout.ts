@@ -6,7 +6,7 @@
 import { assert, compareBytes } from '../../base/stdx/index.js';
 import { BUCKET_HEADER_BYTES, type PageSpan } from './format.js';
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.js';
-import { type LeafOverflow, TreeLayout } from './tree-layout.js';
+import { TreeLayout } from './tree-layout.js';
 
 /** Two metas and the freelist. */
 export const FIRST_TREE_PAGE = 3;
@@ -19,7 +19,6 @@ export interface BucketLayout {
 
 export class BoltLayout {
   readonly pageBytes: number;
-  readonly overflow: LeafOverflow;
   readonly buckets: BucketLayout[] = [];
   /** The root page of the bucket tree, which comes last. Set by {@link finish}. */
   rootPage = 0;
@@ -28,8 +27,7 @@ export class BoltLayout {
   #nextPage = FIRST_TREE_PAGE;
   #pageCount = 0;
 
-  constructor(overflow: LeafOverflow, pageBytes = 4096) {
-    this.overflow = overflow;
+  constructor(pageBytes = 4096) {
     this.pageBytes = pageBytes;
   }
 
@@ -39,7 +37,7 @@ export class BoltLayout {
     assert(last === undefined || compareBytes(last.name, name) < 0, 'buckets are written in order');
     assert(this.#bucketName === undefined, 'one bucket at a time');
     this.#bucketName = name;
-    this.#tree = new TreeLayout(this.pageBytes, this.#nextPage, this.overflow);
+    this.#tree = new TreeLayout(this.pageBytes, this.#nextPage);
   }
 
   /** Adds the next record of the bucket; keys ascend. */
@@ -62,7 +60,7 @@ export class BoltLayout {
   }
 
   finish(): void {
-    const root = new TreeLayout(this.pageBytes, this.#nextPage, this.overflow);
+    const root = new TreeLayout(this.pageBytes, this.#nextPage);
     for (const { name, tree, isInline } of this.buckets) {
       root.add(name, isInline ? tree.inlineBytes : BUCKET_HEADER_BYTES);
     }

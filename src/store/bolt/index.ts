@@ -16,5 +16,4 @@ export { CorruptBoltError } from './errors.js';
 export { BOLT_START_BYTES, isBoltFileStart } from './format.js';
 export type { BoltSource } from './source.js';
 export { bytesSource } from './source.js';
-export type { LeafOverflow } from './tree-layout.js';
 export type { PageSink } from './tree-writer.js';

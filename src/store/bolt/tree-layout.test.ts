@@ -5,6 +5,9 @@ import { TreeLayout } from './tree-layout.js';
 
 const PAGE_BYTES = 512;
 
+/** The key and value that fill two pages, beside the page's header and the element. */
+const FULL_LEAF_BYTES = 2 * PAGE_BYTES - 32;
+
 test('each page has one parent, each branch two children, and few pages are left for the end', () => {
   for (const keyBytes of [17, 140, 700]) {
     for (let leaves = 1; leaves <= 260; leaves++) {
@@ -14,7 +17,7 @@ test('each page has one parent, each branch two children, and few pages are left
         orphans.add(id);
         pages++;
       };
-      const layout = new TreeLayout(PAGE_BYTES, 3, 'single', {
+      const layout = new TreeLayout(PAGE_BYTES, 3, {
         onLeaf: add,
         onBranch(id, run, children) {
           assert.ok(children.length >= 2 && (run === 1 || keyBytes > PAGE_BYTES));
@@ -22,7 +25,7 @@ test('each page has one parent, each branch two children, and few pages are left
           add(id);
         },
       });
-      for (let i = 0; i < leaves; i++) layout.add(new Uint8Array(keyBytes), PAGE_BYTES);
+      for (let i = 0; i < leaves; i++) layout.add(new Uint8Array(keyBytes), FULL_LEAF_BYTES - keyBytes);
       pages = 0;
       const root = layout.finish();
       assert.deepEqual([...orphans], [root], `${leaves} leaves, keys of ${keyBytes} bytes`);
@@ -37,7 +40,7 @@ test('with shared leaves a tree is hardly larger than its records, whatever thei
   const sizes = Array.from({ length: 300 }, (_, i) => Math.round(30 * 1.037 ** i));
   const mixes = Array.from({ length: 50 }, () => [prng.pick(sizes), prng.pick(sizes), 300, 2100]);
   for (const mix of [...sizes.map((size) => [size]), ...mixes]) {
-    const layout = new TreeLayout(4096, 0, 'shared', {
+    const layout = new TreeLayout(4096, 0, {
       onLeaf: (_, run) => assert.ok(run <= 33 + Math.max(...mix) / 4096, `${run} pages with ${mix}`),
       onBranch() {},
     });

@@ -15,9 +15,6 @@ const CHILDREN_MIN = 2;
  */
 const PADDING_SHARE_MAX = 1 / 32;
 
-/** With `single`, only a leaf with one record overflows. Releases 0.5 and 0.6 accept no others in a tree that has a span. */
-export type LeafOverflow = 'shared' | 'single';
-
 export interface Child {
   /** The first key in the child's subtree. */
   readonly key: Uint8Array;
@@ -42,7 +39,6 @@ const bytesOf = ({ key }: Child): number => ELEMENT_BYTES + key.length;
 
 export class TreeLayout {
   readonly #pageBytes: number;
-  readonly #overflow: LeafOverflow;
   readonly #listener: PageListener | undefined;
   /** From the leaves upwards. */
   readonly #levels: Level[] = [];
@@ -54,8 +50,7 @@ export class TreeLayout {
   /** The first page after those that are laid out. */
   nextPage: number;
 
-  constructor(pageBytes: number, firstPage: number, overflow: LeafOverflow, listener?: PageListener) {
-    this.#overflow = overflow;
+  constructor(pageBytes: number, firstPage: number, listener?: PageListener) {
     this.#pageBytes = pageBytes;
     this.nextPage = firstPage;
     this.#listener = listener;
@@ -87,7 +82,6 @@ export class TreeLayout {
   }
 
   #endsBefore(recordBytes: number): boolean {
-    if (this.#overflow === 'single') return this.#bytes + recordBytes > this.#pageBytes;
     const runBytes = Math.ceil(this.#bytes / this.#pageBytes) * this.#pageBytes;
     const paddingBytes = runBytes - this.#bytes;
     return recordBytes > paddingBytes && paddingBytes <= runBytes * PADDING_SHARE_MAX;

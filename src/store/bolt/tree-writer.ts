@@ -22,8 +22,8 @@ export class TreeWriter implements PageListener {
   /** The key length and value length of each record. */
   readonly #lengths: number[] = [];
 
-  constructor({ pageBytes, overflow }: BoltLayout, firstPage: number, elementFlags: number, sink: PageSink) {
-    this.layout = new TreeLayout(pageBytes, firstPage, overflow, this);
+  constructor({ pageBytes }: BoltLayout, firstPage: number, elementFlags: number, sink: PageSink) {
+    this.layout = new TreeLayout(pageBytes, firstPage, this);
     this.#pageBytes = pageBytes;
     this.#elementFlags = elementFlags;
     this.#sink = sink;

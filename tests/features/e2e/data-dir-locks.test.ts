@@ -101,14 +101,14 @@ test('a member that takes the place of a killed one starts at once', { skip }, a
   removeDir(dataDir);
 });
 
-/** Listens as Quoin 0.1.0 does for its lock; `isFilledUp`: as Node.js 20 writes the name. */
-function oldLock(dataDir: string, isFilledUp: boolean): Promise<{ child: ChildProcess; isTaken: boolean }> {
+/** Holds only the socket, as a member does where files cannot be locked. */
+function socketLock(dataDir: string): Promise<{ child: ChildProcess; isTaken: boolean }> {
   const { dev, ino } = statSync(dataDir, { bigint: true });
   const name = `\0quoin-data-dir:${dev}:${ino}`;
   const script = `
     const server = require('node:net').createServer();
     server.on('error', (error) => { console.log(error.code); process.exit(); });
-    server.listen(${JSON.stringify(isFilledUp ? name.padEnd(108, '\0') : name)}, () => console.log('held'));`;
+    server.listen(${JSON.stringify(name.padEnd(108, '\0'))}, () => console.log('held'));`;
   const child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
   return new Promise((resolve) => {
     child.stdout.once('data', (text: Buffer) =>
@@ -117,18 +117,17 @@ function oldLock(dataDir: string, isFilledUp: boolean): Promise<{ child: ChildPr
   });
 }
 
-test('a member of Quoin 0.1.0 keeps ours out, and is kept out', { skip: onLinux }, async () => {
-  const dataDir = tempDir('old');
-  for (const isFilledUp of [true, false]) {
-    const old = await oldLock(dataDir, isFilledUp);
-    assert.equal(old.isTaken, false);
-    await expectRefused(await MemberProcess.prepare('quoin', { dataDir }), dataDir);
-    old.child.kill('SIGKILL');
-  }
+test('a member that holds only the socket keeps ours out, and is kept out', { skip: onLinux }, async (t) => {
+  const dataDir = tempDir('socket');
+  const first = await socketLock(dataDir);
+  t.after(() => first.child.kill('SIGKILL'));
+  assert.equal(first.isTaken, false);
+  await expectRefused(await MemberProcess.prepare('quoin', { dataDir }), dataDir);
+  first.child.kill('SIGKILL');
   await besideMember({ dataDir }, async () => {
-    const old = await oldLock(dataDir, true);
-    old.child.kill('SIGKILL');
-    assert.equal(old.isTaken, true);
+    const second = await socketLock(dataDir);
+    second.child.kill('SIGKILL');
+    assert.equal(second.isTaken, true);
   });
 });
 

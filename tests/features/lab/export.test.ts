@@ -60,10 +60,7 @@ test('the exported page plays in a frame of another page, below a path', { skip 
   const [, link] = linksOf('0.9')[0]!;
   await page.goto(`${browser.origin}/courses/raft%20lab/?embed#${link}`);
   await page.locator('[data-testid="caption-bar"][data-kind="shared"]').waitFor();
-  assert.match(
-    readFileSync(join(target, 'THIRD-PARTY-LICENSES.txt'), 'utf8'),
-    /solid-js .*Copyright/s,
-  );
+  assert.match(readFileSync(join(target, 'THIRD-PARTY-LICENSES.txt'), 'utf8'), /solid-js .*Copyright/s);
   assert.equal(run(target).status, 0, 'an earlier export can be replaced');
   assert.deepEqual(browser.errors, []);
 });

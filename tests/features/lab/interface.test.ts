@@ -40,8 +40,8 @@ async function makeTrouble(lab: LabPage): Promise<void> {
 
 test('the bundle is small', { skip }, () => {
   const folder = join(REPOSITORY_ROOT, 'dist', 'lab');
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter(
-    (entry) => entry.isFile(),
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) =>
+    entry.isFile(),
   );
   const sizes = files.map((file) => gzipSync(readFileSync(join(file.parentPath, file.name))).length);
   const bytes = sizes.reduce((sum, size) => sum + size, 0);

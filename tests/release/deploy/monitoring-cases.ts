@@ -167,8 +167,6 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
   QuoinQuotaNearlyUsed: [
     quota({ quoin_quota_used_bytes: steady(90), etcd_server_quota_backend_bytes: steady(0, 100) }),
     quota({ quoin_quota_used_bytes: steady(70, 90), [PAGES]: steady(105), [FILE]: steady(150), ...NODE }),
-    // Release 0.6 counts the pages in use.
-    quota({ [PAGES]: steady(70, 90), [FILE]: steady(150), ...NODE }),
     // etcd counts its file, also beside a Quoin member.
     quota({ [PAGES]: steady(10), [FILE]: steady(70, 90), 'nodejs_version_info,instance="b"': steady(1) }),
   ],

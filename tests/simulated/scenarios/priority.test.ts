@@ -164,18 +164,15 @@ scenario('a favourite waits while it has entries that it does not apply', async 
   await assertStays(cluster, second, 'behind', 20_000);
 });
 
-scenario(
-  'nothing moves while a member of release 0.3 runs, but it does once that is down',
-  async (cluster) => {
-    const [favourite, second, old] = await withReturningFavourite(cluster);
-    await cluster.stop(old);
-    old.overrides = { waitsForTimeouts: true };
-    await cluster.start(old);
-    await assertStays(cluster, second, 'older-member', 20_000);
-    await cluster.stop(old);
-    await leadsWithin(cluster, favourite, 15_000);
-  },
-);
+scenario('nothing moves while a member like etcd runs, but it does once that is down', async (cluster) => {
+  const [favourite, second, old] = await withReturningFavourite(cluster);
+  await cluster.stop(old);
+  old.overrides = { waitsForTimeouts: true };
+  await cluster.start(old);
+  await assertStays(cluster, second, 'older-member', 20_000);
+  await cluster.stop(old);
+  await leadsWithin(cluster, favourite, 15_000);
+});
 
 scenario('a favourite that is starved as the leader gives way at once', async (cluster) => {
   const [favourite, second] = await withReturningFavourite(cluster);

@@ -8,10 +8,10 @@ const IDS = Array.from({ length: 200 }, (_, i) => BigInt(i + 1));
 const PROMPT_MS = 50;
 
 /** Returns the leader first. The leases have had their first renewal, so later ones need no log entry. */
-async function withLeases(cluster: ScenarioCluster, isLeaderOld = false): Promise<Three> {
+async function withLeases(cluster: ScenarioCluster, isLikeEtcd = false): Promise<Three> {
   const machines = cluster.prepare(['a', 'b', 'c']) as Three;
   const [leader] = machines;
-  leader.overrides = { waitsForTimeouts: isLeaderOld };
+  leader.overrides = { waitsForTimeouts: isLikeEtcd };
   await cluster.start(...machines);
   transfer(await cluster.leader(), leader);
   await cluster.sleep(1000);
@@ -28,11 +28,11 @@ async function within<T>(cluster: ScenarioCluster, ms: number, work: Promise<T>)
   return result;
 }
 
-for (const isLeaderOld of [false, true]) {
+for (const isLikeEtcd of [false, true]) {
   scenario(
-    `many clients of a follower get prompt responses from ${isLeaderOld ? 'an older' : 'a current'} leader`,
+    `many clients of a follower get prompt responses from ${isLikeEtcd ? 'a leader like etcd' : 'a Quoin leader'}`,
     async (cluster) => {
-      const [, { client }] = await withLeases(cluster, isLeaderOld);
+      const [, { client }] = await withLeases(cluster, isLikeEtcd);
       const ttls = await within(
         cluster,
         PROMPT_MS,

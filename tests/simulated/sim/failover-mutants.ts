@@ -34,7 +34,7 @@ const ROWS: readonly Row[] = [
   ],
   [
     'relayed proposals wait for the member’s own',
-    'the disk of a leader with followers of release 0.3 hangs',
+    'the disk of a leader with followers like etcd hangs',
     'member/server/request-batcher',
     '!forwarded.isEmpty && forwarded.offer(',
     "!forwarded.isEmpty && this.#parts.retries?.route() !== 'wait' && forwarded.offer(",
@@ -61,8 +61,8 @@ const ROWS: readonly Row[] = [
     'false',
   ],
   [
-    'proposals are bound for a member of release 0.3',
-    'a leader of release 0.3 is killed',
+    'proposals are bound for a member like etcd',
+    'a leader like etcd is killed',
     LINK,
     'this.#knowsFailover = features.includes(FAILOVER_FEATURE)',
     'this.#knowsFailover = true',
@@ -111,7 +111,7 @@ const ROWS: readonly Row[] = [
   ],
   [
     'an unbound write is repeated',
-    'a leader of release 0.3 freezes and thaws',
+    'a leader like etcd freezes and thaws',
     RETRIES,
     'if (batch.isBound)',
     'if (batch.isBound || (this.#unboundId = 0) === 0)',
@@ -147,7 +147,7 @@ const ROWS: readonly Row[] = [
   ],
   [
     'an unbound write to a dead leader waits for its timeout',
-    'a leader of release 0.3 is killed',
+    'a leader like etcd is killed',
     RETRIES,
     '>= this.#electionMs',
     '>= Infinity',

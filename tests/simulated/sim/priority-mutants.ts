@@ -11,7 +11,7 @@ const ROWS: readonly Row[] = [
     'connectedVoters < own.connectedVoters',
     'false',
   ],
-  ['the leadership moves beside release 0.3', 'policy', 'if (situation.hasOlderMember)', 'if (false)'],
+  ['the leadership moves beside etcd', 'policy', 'if (situation.hasOlderMember)', 'if (false)'],
   ['an arbiter is in no hurry', 'policy', 'isArbiter ? ARBITER_PROBATION_MS :', 'false ? 0 :'],
   ['move-leader ends with the former leader', 'policy', "if (reason === 'move-leader')", 'if (false)'],
   ['failed transfers are repeated without a pause', 'policy', 'pauseMs !== undefined &&', 'false &&'],

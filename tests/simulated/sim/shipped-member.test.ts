@@ -14,7 +14,7 @@ async function switchesDuring(t: TestContext, run: () => Promise<unknown>): Prom
   const supervise = t.mock.method(Supervisor.prototype, 'start');
   const result = (await run()) as Partial<SimulationResult> | undefined;
   const found: string[] = [];
-  // A rollback to release 0.3 is a simulated fault.
+  // A member that fails over like etcd is a simulated fault.
   const waits = start.mock.calls.some((call) => (call.this as Member).options.waitsForTimeouts);
   if (waits && !result?.faults?.rollbacks) found.push('waitsForTimeouts');
   assert.ok(start.mock.callCount() > 0);

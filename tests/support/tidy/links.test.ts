@@ -46,13 +46,7 @@ test('the pages that the source and the deployed files name exist', () => {
       .flatMap((path) => readFileSync(join(root, folder, path), 'utf8').match(/docs\/[\w/-]+\.md/g) ?? []),
   );
   // Installed files of earlier releases name these.
-  const released = [
-    'OPERATING',
-    'tutorials/three-hosts',
-    'guides/upgrade',
-    'guides/audit',
-    'guides/sizing',
-  ];
+  const released = ['OPERATING', 'tutorials/three-hosts', 'guides/upgrade', 'guides/audit', 'guides/sizing'];
   assert.deepEqual(
     [...named, ...released.map((page) => `docs/${page}.md`)].filter((path) => !existsSync(join(root, path))),
     [],

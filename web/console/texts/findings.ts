@@ -198,7 +198,7 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   ],
   'pages-exceed-quota': [
     '数据未超出配额，但它占用的页已超出',
-    '对于这些数据，Quoin 0.6 及更早版本的成员会触发 NOSPACE 告警，etcd 成员也可能触发。在加入这类成员或回退之前，请提高所有成员的 --quota-backend-bytes。',
+    '对于这些数据，etcd 成员可能触发 NOSPACE 告警。在加入 etcd 成员或退回 etcd 之前，请提高所有成员的 --quota-backend-bytes。',
   ],
   'quotas-differ': [
     '各成员的配额不同',
@@ -236,12 +236,12 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '领导权会在转移十分钟后自动返回。如需提前返回，请再次运行 move-leader。',
   ],
   'leader-misplaced older-member': [
-    `${MISPLACED}：有成员运行 etcd 或 Quoin 0.3，移交会丢失请求`,
-    '请替换或升级那个成员，或者运行 move-leader。',
+    `${MISPLACED}：有成员运行 etcd，移交会丢失请求`,
+    '请用 Quoin 替换那个成员，或者运行 move-leader。',
   ],
   'leader-misplaced old-leader': [
-    `${MISPLACED}：现任领导者运行 etcd 或 Quoin 0.4，不理会优先级`,
-    '请升级现任领导者，或者运行 move-leader。',
+    `${MISPLACED}：现任领导者运行 etcd，不理会优先级`,
+    '请用 Quoin 替换现任领导者，或者运行 move-leader。',
   ],
   'leader-misplaced back-off': [
     `${MISPLACED}：最近一小时内按优先级移交的次数过多`,

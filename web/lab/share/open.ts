@@ -1,5 +1,10 @@
 /** Opens what an address asks for: a shared run, a lesson, or a scenario of the gallery. */
-import { decodeFragment, type LabLink, LinkError, OutdatedLinkError } from '../../../src/simulation/lab/index.js';
+import {
+  decodeFragment,
+  type LabLink,
+  LinkError,
+  OutdatedLinkError,
+} from '../../../src/simulation/lab/index.js';
 import { SCENARIOS } from '../gallery/scenarios.js';
 import { t } from '../i18n/index.js';
 import { LESSON_IDS } from '../lessons/courses.js';

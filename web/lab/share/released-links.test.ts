@@ -33,7 +33,9 @@ test('the links of "How it works" name steps and scenarios that exist', () => {
 
 test('links of versions 1 to 4, and seeds of the former peer protocol, are outdated and not damaged', () => {
   const scripts = [1, 2, 3, 4].map((version) => `lab=${version}.00000000.abc`);
-  const seeds = ['', ',0,0,etcd', ',0,0,etcd,4', ',0,0,legacy,5,0.9.0,'].map((end) => `sim=1,0.1,f4694fac${end}`);
+  const seeds = ['', ',0,0,etcd', ',0,0,etcd,4', ',0,0,legacy,5,0.9.0,'].map(
+    (end) => `sim=1,0.1,f4694fac${end}`,
+  );
   for (const fragment of [...scripts, ...seeds])
     assert.throws(() => current.decodeFragment(fragment), current.OutdatedLinkError, fragment);
   for (const fragment of ['lab=10.', 'sim=1'])

@@ -1,7 +1,6 @@
 /**
  * The hook before an upgrade or a rollback. If the release is about to lose pods, it states the new size and waits until
- * the surplus members have left. It reads only the members' metrics port, so it needs no password and no certificate, and
- * it uses nothing that release 0.3 lacks.
+ * the surplus members have left. It reads only the members' metrics port, so it needs no password and no certificate.
  *
  * The chart passes this text as an argument, in which Kubernetes would expand a dollar sign before a parenthesis.
  */

@@ -1,6 +1,6 @@
 /** A continuous backup that cannot be restored, has fallen behind, fails, is damaged or is shared. A cluster without one is not reported. */
 import { timeText } from '../../../base/platform/index.js';
-import { type Facts, type MemberFacts, nameOf, quoinReleaseOf } from '../facts.js';
+import { type Facts, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 
 /** It takes only seconds for another member to take over the uploads and retry a few times. */
@@ -105,7 +105,7 @@ export function isBackupLearner({ members }: Facts, member: MemberFacts): boolea
   return isBacking(member) && members.filter(isBacking).every(({ isLearner }) => isLearner);
 }
 
-/** etcd and releases up to 0.6 do not report whether they encrypt. */
+/** etcd does not report whether it encrypts. */
 export function notePlainBackup({ members }: Facts): Finding[] {
   const subjects = members.filter((member) => metricOf(member, 'encrypted') === 0).map(nameOf);
   if (subjects.length === 0) return [];
@@ -177,15 +177,12 @@ function checkUploads(backing: readonly MemberFacts[], nowMs: number): Finding |
     };
   }
   if (failing.length === 0) return undefined;
-  const isOld = failing.some((member) => quoinReleaseOf(member) === undefined);
   return {
     severity: 'warning',
     code: 'backup-failing',
     subjects,
     problem: `a backup task is failing; ${progress}`,
-    reason: isOld
-      ? 'Release 0.6 and older report only in their log whether a restore "would fail".'
-      : 'The member keeps retrying. If the failure persists, the archive will have a gap.',
+    reason: 'The member keeps retrying. If the failure persists, the archive will have a gap.',
     remedy: READ_THE_LOG,
     commands: [],
   };

@@ -3,7 +3,7 @@ import { type Facts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 import { isPublic } from '../hosts.js';
 
-/** etcd and releases up to 0.6 do not report whom their peer port trusts. */
+/** etcd does not report whom its peer port trusts. */
 export function checkPeerTrust({ members }: Facts): Finding[] {
   const trusting = members.filter(({ metrics }) => metrics?.sum('quoin_certificate_authority_shared') === 1);
   if (trusting.length === 0) return [];

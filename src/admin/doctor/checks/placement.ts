@@ -12,12 +12,12 @@ const CAUSES: Readonly<Record<string, readonly [cause: string, remedy: string]>>
     'The leadership returns ten minutes after the move. To return it sooner, run move-leader again.',
   ],
   'older-member': [
-    'a member runs etcd or Quoin 0.3, and would lose requests during a leadership transfer',
-    'Replace or upgrade that member, or run move-leader.',
+    'a member runs etcd, and would lose requests during a leadership transfer',
+    'Replace that member with Quoin, or run move-leader.',
   ],
   'old-leader': [
-    'the leader runs etcd or Quoin 0.4, and ignores priorities',
-    'Upgrade it, or run move-leader.',
+    'the leader runs etcd, and ignores priorities',
+    'Replace it with Quoin, or run move-leader.',
   ],
   'back-off': [
     'leader priorities have caused too many leadership transfers in the last hour',

@@ -8,11 +8,9 @@ import {
   AUTO_COMPACTION_ADVICE,
   compactionNote,
   countedBytes,
-  countsPages,
   hasAutoCompaction,
   isMostlyHistory,
   isTight,
-  QUOTA_PART_MAX,
   quotaOf,
   relief,
   usefulCompaction,
@@ -45,22 +43,13 @@ export function noteSpace(facts: Facts): Finding[] {
   return [...unusedDatabases(facts), ...tooFullForEtcd(facts)];
 }
 
-/** A sentence to append to a reason, if an upgrade may free some of the quota on one of these members. */
-function olderReleases(tight: readonly MemberFacts[]): string {
-  const names = tight.filter(countsPages).map(nameOf).join(', ');
-  return (
-    names &&
-    ` Quoin 0.6 and earlier (${names}) count whole pages towards the quota, so an upgrade may free some of it.`
-  );
-}
-
 type Advice = Pick<Finding, 'variant' | 'subjects' | 'problem' | 'remedy' | 'commands'>;
 
 function noSpace(facts: Facts): Finding {
   const disarm = `alarm disarm${throughSoundMembers(facts)}`;
   const tight = responding(facts).filter((member) => isTight(member, countedBytes(member)));
   const advice = fullMemory(facts, disarm) ?? fullDisk(facts, disarm) ?? fullQuota(facts, tight, disarm);
-  const reason = `The cluster accepts only reads and deletes until the alarm is disarmed.${olderReleases(tight)}`;
+  const reason = 'The cluster accepts only reads and deletes until the alarm is disarmed.';
   return { severity: 'error', code: 'alarm-nospace', reason, ...advice };
 }
 
@@ -118,7 +107,7 @@ function fullQuota(facts: Facts, tight: readonly MemberFacts[], disarm: string):
       subjects: [],
       problem: `the alarm NOSPACE is still raised, although there is free space again (${bytesText(largest)} used)`,
       remedy:
-        'A running member of Quoin 0.8 or later disarms its own alarm once it has had enough free space for ten seconds. Unless someone raised this alarm on purpose to stop writes, disarm it:',
+        'A running Quoin member disarms its own alarm once it has had enough free space for ten seconds. Unless someone raised this alarm on purpose to stop writes, disarm it:',
       commands: [disarm],
     };
   }
@@ -163,7 +152,7 @@ function nearQuota(facts: Facts): Finding[] {
       code: 'quota-nearly-used',
       subjects: tight.map(nameOf),
       problem: usageOf(first),
-      reason: `When it is full, the cluster refuses writes.${olderReleases(tight)}`,
+      reason: 'When it is full, the cluster refuses writes.',
       ...advice,
       remedy: advice.remedy + (advice.commands.length === 0 ? '.' : ':'),
     },
@@ -235,8 +224,8 @@ function pagesBeyondQuota(facts: Facts): Finding[] {
       code: 'pages-exceed-quota',
       subjects: found.map(nameOf),
       problem: `the data fits the quota of ${bytesText(quotaOf(largest))}, but its pages take ${bytesText(pageBytes(largest))}`,
-      reason: 'With this data, a member of Quoin 0.6 or earlier would raise NOSPACE, and one of etcd might.',
-      remedy: `Before you add such a member or downgrade to one, restart all members with a larger quota: --quota-backend-bytes=${Math.ceil(pageBytes(largest) / QUOTA_PART_MAX)} or more for Quoin 0.6, and --quota-backend-bytes=${quotaForEtcd(countedBytes(largest))} for etcd.`,
+      reason: 'With this data, an etcd member might raise NOSPACE.',
+      remedy: `Before you add one or go back to etcd, restart all members with a larger quota: --quota-backend-bytes=${quotaForEtcd(countedBytes(largest))}.`,
       commands: [],
     },
   ];

@@ -1,7 +1,7 @@
 /**
  * One process per data directory and per log directory. On Linux a file `lock` in `member` and one in the log
  * directory are locked (docs/decisions/0005-locks-of-folders.md), and for the data directory a socket in the
- * abstract namespace is also held, because that is how Quoin 0.1 locks it. macOS and the BSDs open the file
+ * abstract namespace is also held, which is the only lock where files cannot be locked. macOS and the BSDs open the file
  * with `O_EXLOCK`; Windows has a named pipe.
  */
 import { createHash } from 'node:crypto';
@@ -58,7 +58,7 @@ type Release = () => Promise<void>;
 const O_EXLOCK = 0x20;
 const FILE_NAME = 'lock';
 const RETRY_MS = 50;
-/** The size of a socket's name, which Node.js 20 pads with zeros. */
+/** Node.js 20 pads a socket's name with zeros to this size, and later versions do not, so only a full name is the same in all. */
 const SOCKET_NAME_BYTES = 108;
 
 export class DataDirLock {
@@ -80,7 +80,7 @@ export class DataDirLock {
     for (;;) {
       try {
         const folders = foldersOf(dir, options.walDir);
-        await retireOldFile(folders, options);
+        await retireOuterFile(folders, options);
         return new DataDirLock(folders, await lockFolders(folders, options));
       } catch (error) {
         if (!(error instanceof DataDirInUseError) || performance.now() >= deadline) throw error;
@@ -116,8 +116,8 @@ function foldersOf(dataDir: string, walDir: string | undefined): Folder[] {
   return folders;
 }
 
-/** Quoin 0.2 has its file in the data directory itself. Rejects if that version is running, and otherwise removes the file. */
-async function retireOldFile(folders: readonly Folder[], options: DataDirLockOptions): Promise<void> {
+/** A process that found no `member` has its file in the data directory itself. Rejects if it still runs, and otherwise removes the file. */
+async function retireOuterFile(folders: readonly Folder[], options: DataDirLockOptions): Promise<void> {
   const { path } = folders[0]!;
   const file = join(path, FILE_NAME);
   if (!isWritable(file) || folders.some((folder) => identityOf(dirname(folder.file)) === identityOf(path)))
@@ -165,10 +165,16 @@ async function lockOnLinux(folder: Folder, file: string, options: DataDirLockOpt
     if (fd !== undefined) fs.closeSync(fd);
   };
   try {
-    const sockets = folder.kind === 'log directory' ? [] : await holdSocketOfOldVersions(folder.path);
-    if (sockets === undefined) throw new DataDirInUseError(folder, holderOf(file));
+    const releases = [unlock];
+    if (folder.kind === 'data directory') {
+      const socket = await holdName(
+        `\0quoin-data-dir:${identityOf(folder.path)}`.padEnd(SOCKET_NAME_BYTES, '\0'),
+      );
+      if (socket === undefined) throw new DataDirInUseError(folder, holderOf(file));
+      releases.push(socket);
+    }
     if (fd !== undefined && !isReader) sign(fd);
-    return [unlock, ...sockets];
+    return releases;
   } catch (error) {
     await unlock();
     throw error;
@@ -217,31 +223,6 @@ function openLocked(folder: Folder, path: string, log: LogSink | undefined): num
     } finally {
       if (!isHeld) fs.closeSync(fd);
     }
-  }
-}
-
-/**
- * Holds the socket name that Quoin 0.1 locks, in both forms: Node.js 20 pads names with zeros, later versions
- * do not. Returns undefined if either is taken.
- */
-async function holdSocketOfOldVersions(dir: string): Promise<Release[] | undefined> {
-  const name = `quoin-data-dir:${identityOf(dir)}`;
-  const filled = await holdName(`\0${name}`.padEnd(SOCKET_NAME_BYTES, '\0'));
-  if (filled === undefined) return undefined;
-  const plain = await holdName(`\0${name}`);
-  if (plain !== undefined) return [filled, plain];
-  // This Node.js pads names, so it collided with itself. It cannot bind the plain name, but can check whether
-  // it is in use.
-  if (!isSocketOpen(name)) return [filled];
-  await filled();
-  return undefined;
-}
-
-function isSocketOpen(name: string): boolean {
-  try {
-    return fs.readFileSync('/proc/net/unix', 'latin1').includes(` @${name}\n`);
-  } catch {
-    return false;
   }
 }
 

@@ -24,7 +24,7 @@ export interface Beginning {
   readonly lost?: string | undefined;
 }
 
-/** Logged with each warning, whose wording is fixed because earlier releases have it. */
+/** Logged with each warning, whose wording is fixed because operators' alerts may match it. */
 const DETAILS = {
   displaced:
     "a server that was started from a clone of a member's data directory has uploaded to the same --backup-url; stop it, or give it another --backup-url",

@@ -81,7 +81,7 @@ export async function lackOfConsent(
 }
 
 /**
- * An older release does not begin a new incarnation on `--force-new-cluster`, so a member of this member's own
+ * etcd does not begin a new incarnation on `--force-new-cluster`, so a member of this member's own
  * incarnation may still have split off.
  */
 function isKeptByMajority({ identity, members = [] }: Standing, responses: PeerResponses): boolean {

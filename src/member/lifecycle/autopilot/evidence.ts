@@ -38,7 +38,7 @@ export function listedAmong(responses: PeerResponses, wanted: MemberList, token:
 
 /**
  * True unless the cluster is known to have lost touch with the member. The leader decides, because the asker may be the one that is
- * cut off. If the leader is etcd or an older release, the other members' views remain.
+ * cut off. If the leader is etcd, the other members' views remain.
  */
 export function mayBeHeard(
   responses: PeerResponses,

@@ -9,7 +9,7 @@ const MESSAGES: Readonly<Record<Conflict['kind'], string>> = {
   twin: 'two processes use one name or ID',
 };
 
-/** Logged with each message, whose wording is fixed because earlier releases have it. */
+/** Logged with each message, whose wording is fixed because operators' alerts may match it. */
 const DETAILS: Readonly<Record<Conflict['kind'], string>> = {
   history:
     'the peer belongs to a separate cluster with the same cluster ID. This happens after a second bootstrap, a restore, or --force-new-cluster. Each cluster may have writes that the other lacks',

@@ -1,5 +1,5 @@
 /**
- * etcd and releases up to 0.3 report no cluster incarnation, so a member of the old cluster could undo a restore with
+ * etcd reports no cluster incarnation, so a member of the old cluster could undo a restore with
  * its longer log at any later time. It gives itself away: it has run in its own data, and never in the restored
  * cluster. A restored member therefore keeps out each member of the restore that has not published itself here, until
  * it has asked that peer. The old member at that address may have another ID, so IDs that no admitted member lists are

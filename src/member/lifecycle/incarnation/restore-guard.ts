@@ -31,7 +31,7 @@ export interface RestoreGuardParts {
   readonly waits: CancellableWait;
 }
 
-/** The keys of a process that reports no restored state: etcd, an older release, or a member that has joined. */
+/** The keys of a process that reports no restored state: etcd, or a member that has joined. */
 interface PeerKeys {
   readonly instance: string | undefined;
   /** Undefined while the request is in progress. */

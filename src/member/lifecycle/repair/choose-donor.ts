@@ -63,7 +63,7 @@ export function chooseDonors(
       };
     }
     if (all.length > 0 && all.every(({ kind }) => kind === 'unable')) {
-      return { kind: 'impossible', reason: 'its peers are etcd or an older release, and cannot repair it' };
+      return { kind: 'impossible', reason: 'its peers are etcd, and cannot repair it' };
     }
     return { kind: 'wait', reason: 'no peer with intact data responds', hasLeader: false };
   }
@@ -88,10 +88,10 @@ function chooseDatabaseDonors(serving: readonly Donor[], knowsIncarnation: boole
   return { kind: 'wait', reason, hasLeader: false };
 }
 
-/** A snapshot does not show which entries it covers, so its sender must have shown this before. Release 0.3 cannot, and is believed. */
+/** A snapshot does not show which entries it covers, so its sender must have shown this before. */
 export function holds({ outline }: ServingStatus, committed: LogPoint | undefined): boolean {
   return (
-    outline === undefined || committed === undefined || compareWithOutline(outline, committed) === 'holds'
+    committed === undefined || (outline !== undefined && compareWithOutline(outline, committed) === 'holds')
   );
 }
 
@@ -112,7 +112,7 @@ function chooseLeader(self: bigint, serving: readonly Donor[], statuses: Statuse
     if (newest.leader !== NOBODY && statusOf(newest.leader) === 'unable') {
       return {
         kind: 'impossible',
-        reason: 'the leader is etcd or an older release, and cannot repair a log',
+        reason: 'the leader is etcd, and cannot repair a log',
       };
     }
     return { kind: 'wait', reason: 'the other members have no leader', hasLeader: false };
@@ -120,7 +120,7 @@ function chooseLeader(self: bigint, serving: readonly Donor[], statuses: Statuse
   const { voters } = leader.status;
   const others = voters.length > VOTERS_ALL_IN_QUORUM ? voters.filter((id) => id !== self) : [];
   if (others.some((id) => statusOf(id) === 'unable')) {
-    return { kind: 'impossible', reason: 'a voter is etcd or an older release, and cannot report its term' };
+    return { kind: 'impossible', reason: 'a voter is etcd, and cannot report its term' };
   }
   const silent = others.find((id) => ['silent', 'foreign'].includes(statusOf(id)));
   if (silent === undefined) return { kind: 'ask', donors: [leader] };

@@ -1,6 +1,6 @@
 /**
  * What a Quoin member says about itself in a header of its response to `GET /members`, even before it has started.
- * etcd members and older releases neither send nor read the header.
+ * etcd members neither send nor read the header.
  */
 import { isLogOutline, type LogOutline, type Member } from '../../server/index.js';
 import type { Condition } from '../condition.js';
@@ -29,14 +29,13 @@ export interface MemberReport {
   /** The only peer URLs that may add themselves to the cluster. Undefined if every peer may. */
   readonly admits?: readonly string[] | undefined;
   readonly isDefragmenting?: boolean;
-  /** Release 0.3 reports none of the following. */
   readonly condition?: Condition;
   /** A hash of `--initial-cluster-token`. */
   readonly token?: string;
   readonly history?: SharedIncarnation | undefined;
   /** True if the member's log still begins at a restored state. */
   readonly isRestored?: boolean;
-  /** The restored state with which the member began. Release 0.4 does not report it. */
+  /** The restored state with which the member began. */
   readonly restore?: Restore | undefined;
   /** True while this member asks whether it may give the cluster its first incarnation. */
   readonly claimsHistory?: boolean;
@@ -47,15 +46,15 @@ export interface MemberReport {
   readonly outline?: LogOutline;
   readonly revision?: number;
   readonly databaseBytes?: number;
-  /** The memory that the data needs, and its limit. Release 0.4 does not report it. */
+  /** The memory that the data needs, and its limit. */
   readonly memory?: Readonly<Record<'dataBytes' | 'leaseBytes' | 'limitBytes', number>> | undefined;
-  /** True if the disk of the database is nearly full. Release 0.7 does not report it. */
+  /** True if the disk of the database is nearly full. */
   readonly lacksDiskRoom?: boolean | undefined;
-  /** How much more the database can grow before that is so. Release 0.8 does not report it. */
+  /** How much more the database can grow before that is so. */
   readonly spareDiskBytes?: number | undefined;
   /** How far the member has uploaded its backup. */
   readonly backup?: unknown;
-  /** The samples of its periodic compaction. Release 0.5 does not report them. */
+  /** The samples of its periodic compaction. */
   readonly revisionAges?: unknown;
 }
 
@@ -197,7 +196,7 @@ export class OwnReport {
   }
 }
 
-/** etcd and release 0.3 do not say, and count as serving whenever they run. */
+/** etcd does not say, and counts as serving whenever it runs. */
 export function isServing(report: MemberReport | undefined): boolean {
   return (report?.condition?.phase ?? 'serving') === 'serving';
 }

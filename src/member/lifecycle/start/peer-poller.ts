@@ -121,7 +121,7 @@ export class PeerPoller {
   /**
    * Asks the peers to connect to this process at `urls`. Resolves with true if the leader, or any peer if the leader
    * does not say, has reached `instance` at one of them, and with undefined if no peer can be asked, because they are
-   * etcd or an older release.
+   * etcd.
    */
   async isReached(
     peers: readonly RunningResponse[],

@@ -9,7 +9,7 @@ import { LARGE_FACTOR, RETURN_SHARE } from './limits.js';
 
 /** Another voter, as a member that is short of memory sees it. */
 export interface Voter extends AbleVoter {
-  /** An older release of Quoin does not report its limit. Undefined if the voter is not connected, or has not responded. */
+  /** A process whose member does not run reports no limit. Undefined if the voter is not connected, or has not responded. */
   readonly limitBytes: number | 'etcd' | 'unreported' | undefined;
   readonly isServing: boolean;
 }

@@ -12,17 +12,17 @@ import type { EtcdPeerEnvironment } from './environment.js';
 import type { IncomingRequest, PeerResponse } from './incoming-request.js';
 
 export const MIN_CLUSTER_VERSION = '3.0.0';
-/** etcd and releases up to 0.3 neither send nor read these two headers. */
+/** etcd neither sends nor reads these two headers. */
 export const INCARNATION_HEADER = 'x-quoin-history';
 export const INSTANCE_HEADER = 'x-quoin-instance';
 /** The reader of a stream lists what it understands beyond etcd's protocol. The list holds for that stream alone. */
 export const FEATURES_HEADER = 'x-quoin-features';
 export const FAILOVER_FEATURE = 'failover';
-/** The reader also understands the notices `health` and `handover`. Release 0.4 announces only `failover`. */
+/** The reader also understands the notices `health` and `handover`. */
 export const PRIORITY_FEATURE = 'priority';
 /** The reader's lock calls write a key that they find again, and it understands the notice `lock-abandoned`. */
 export const LOCKS_FEATURE = 'locks';
-/** The reader takes snapshots in which several records share a leaf with overflow pages. */
+/** The reader takes snapshots in which several records share a leaf with overflow pages. Only release 0.9 looks for this. */
 export const SHARED_LEAVES_FEATURE = 'shared-leaves';
 /** The reader applies entries while its log is stalled, and takes thousands of appends without acknowledging them. */
 export const STALLS_FEATURE = 'stalls';

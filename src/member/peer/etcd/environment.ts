@@ -19,8 +19,6 @@ export interface EtcdPeerEnvironment {
   /** The etcd version that this member reports, as `major.minor.patch`. */
   readonly version: () => string;
   readonly http: HttpCaller;
-  /** See `EtcdPeerNetworkOptions`. */
-  readonly forwardingPool?: HttpCaller | undefined;
   readonly requests: Requests;
   readonly clock: Clock;
   readonly random: Random;

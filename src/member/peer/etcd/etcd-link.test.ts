@@ -71,24 +71,3 @@ test('a stream carries only the notices that its reader has announced, also afte
   assert.deepEqual(sentWith(['failover']), ['cpu-request']);
   assert.deepEqual(sentWith([]), []);
 });
-
-test('shared leaves are only for etcd and for the reader of an open stream that has announced them', () => {
-  const link = linkOf(() => false);
-  const open = (program: 'quoin' | 'etcd', features: string[]): StreamSender => {
-    const sender = { kind: 'message', close() {} } as StreamSender;
-    link.program = program;
-    link.attach(sender, features);
-    return sender;
-  };
-  const seen = [link.readsSharedLeaves];
-  for (const step of [
-    () => open('quoin', ['failover', 'shared-leaves']),
-    () => open('quoin', ['failover', 'priority', 'locks']),
-    () => open('etcd', ['']),
-    () => link.detach(open('quoin', ['shared-leaves']), 'closed'),
-  ]) {
-    step();
-    seen.push(link.readsSharedLeaves);
-  }
-  assert.deepEqual(seen, [false, true, false, true, false]);
-});

@@ -10,7 +10,6 @@ import {
   incarnationIn,
   LOCKS_FEATURE,
   PRIORITY_FEATURE,
-  SHARED_LEAVES_FEATURE,
   STALLS_FEATURE,
 } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
@@ -63,7 +62,6 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   #knowsFailover = false;
   /** True if it also understands the notices of leader priorities. */
   #knowsPriorities = false;
-  #knowsSharedLeaves = false;
   /** Defined from the end of such a stream until the next one. Posts reach the peer if it has responded since. */
   #outage: { readonly closedAt: number; peer: 'unknown' | 'asked' | 'reached' } | undefined;
 
@@ -114,11 +112,6 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     return this.#knowsFailover && this.#senders.message !== undefined ? 'bound' : 'unbound';
   }
 
-  /** Without a stream, the peer may be a new process of any release. */
-  get readsSharedLeaves(): boolean {
-    return this.#knowsSharedLeaves && (this.#senders.message ?? this.#senders.msgapp) !== undefined;
-  }
-
   notify(notice: PeerNotice): void {
     if ((notice.kind === 'health' || notice.kind === 'handover') && !this.#knowsPriorities) return;
     if (notice.kind === 'lock-abandoned' && !this.rewritesLocks) return;
@@ -139,7 +132,6 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     const replaced = this.#senders[sender.kind];
     replaced?.close();
     this.#senders[sender.kind] = sender;
-    this.#knowsSharedLeaves = this.program === 'etcd' || features.includes(SHARED_LEAVES_FEATURE);
     this.hidesStalls = features.includes(STALLS_FEATURE);
     if (sender.kind === 'message') {
       this.#knowsFailover = features.includes(FAILOVER_FEATURE);

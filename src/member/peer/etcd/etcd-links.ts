@@ -12,7 +12,7 @@ import type {
 } from '../../server/index.js';
 import type { AddressBook } from '../address-book.js';
 import { LostPeers } from '../lost-peers.js';
-import type { Members } from './admission.js';
+import { FEATURES_HEADER, type Members, STALLS_FEATURE } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { EtcdLink, type LinkOwner } from './etcd-link.js';
 
@@ -21,6 +21,8 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
   readonly #book: AddressBook;
   readonly #links = new Map<bigint, EtcdLink>();
   readonly #lost: LostPeers;
+  /** The peers that have been reported as too old. */
+  readonly #tooOld = new Set<bigint>();
   #receiver: PeerReceiver | undefined;
   #isStopped = false;
 
@@ -107,10 +109,6 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     return this.#links.get(id)?.program;
   }
 
-  readsSharedLeaves(id: bigint): boolean {
-    return this.#links.get(id)?.readsSharedLeaves === true;
-  }
-
   incarnationOf(id: bigint): string | undefined {
     return this.#links.get(id)?.incarnation;
   }
@@ -179,11 +177,23 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     const former = header('x-etcd-release') ?? '';
     if (header('x-server-program') === 'quoin') {
       etcdPeers?.noteConnected(peer, undefined);
+      if (isRequest) this.#warnIfTooOld(peer, header(FEATURES_HEADER) ?? '');
       if (former === UNKNOWN_RELEASE || parseRelease(former) !== undefined) etcdPeers?.noteFormer(former);
     } else if (isRequest || !version.endsWith('.0')) {
-      // Quoin 0.2 identifies itself only in requests. In responses it reports patch release 0.
+      // A response with patch release 0 may come from Quoin 0.2. Taking that for etcd would change how entries are applied.
       etcdPeers?.noteConnected(peer, version);
     }
+  }
+
+  /** Release 0.9 is the first to announce `stalls`. */
+  #warnIfTooOld(peer: bigint, features: string): void {
+    if (features.split(',').includes(STALLS_FEATURE) || this.#tooOld.has(peer)) return;
+    this.#tooOld.add(peer);
+    this.#env.log.warn(`too old ${peer}`, 'a peer runs a release before Quoin 0.9, which is not supported', {
+      'peer-id': peer,
+      remedy:
+        'upgrade the cluster through 0.9: run 0.9 on every member first, or stop all members and start them with this release',
+    });
   }
 
   /** Returns the headers that distinguish a Quoin member from an etcd member. */

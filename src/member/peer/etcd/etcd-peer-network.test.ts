@@ -14,7 +14,7 @@ import {
 import { concatBytes, PieceWriter, Prng } from '../../../base/stdx/index.js';
 import type { Message, SnapshotMessage } from '../../../raft/index.js';
 import type { MemberIncarnation, PeerReceiver } from '../../server/index.js';
-import { SNAPSHOT_STALL_FACTOR } from '../limits.js';
+import { REFUSAL_LOG_MS, SNAPSHOT_STALL_FACTOR } from '../limits.js';
 import { EtcdPeerNetwork } from './etcd-peer-network.js';
 import type { ClusterView } from './request-handlers.js';
 import { writeMessage } from './write-message.js';
@@ -45,6 +45,7 @@ class Member implements PeerReceiver {
       incarnation,
       remotes: [],
       http: web,
+      forwardingPool: web,
       clock: web.clock,
       random: randomOf(Number(id)),
       log: this.log,
@@ -99,6 +100,39 @@ test('streams that have nothing to say stay open', async () => {
   assert.equal(a.network.counters.of(2n).roundTrips.seconds.count, 2);
   assert.equal(a.network.connectedSince(2n), since);
   assert.deepEqual([a.unreachables, b.unreachables], [[], []]);
+});
+
+test('a Quoin peer before 0.9 is served, and reported once', async () => {
+  const web = new HttpWeb(new ManualClock());
+  const [a, ...peers] = [1n, 2n, 3n, 4n].map((id) => new Member(web, id));
+  a!.start(...peers);
+  const quoin = (features: string) => ({ 'X-Server-Program': 'quoin', 'X-Quoin-Features': features });
+  const old = quoin('failover,priority,locks,shared-leaves');
+  const programs = [old, quoin('failover,priority,locks,shared-leaves,stalls'), {}];
+  const statuses: number[] = [];
+  for (let round = 0; round < 2; round++) {
+    for (const [i, { id }] of peers.entries()) {
+      const headers = {
+        'X-Etcd-Cluster-ID': '7',
+        'X-Server-Version': '3.5.30',
+        'X-Raft-To': '1',
+        ...programs[i],
+      };
+      const request = { method: 'GET', server: a!.url, path: `/raft/stream/message/${id}`, headers } as const;
+      web.call(
+        { ...request, body: new Uint8Array(0), sharesConnection: false },
+        { onHead: (status) => void statuses.push(status), onData() {}, onEnd() {} },
+      );
+    }
+    await web.run(2 * REFUSAL_LOG_MS);
+  }
+  assert.deepEqual(statuses, Array(6).fill(200));
+  const reports = a!.log.lines.filter(({ message }) => message.includes('before Quoin 0.9'));
+  assert.deepEqual(
+    reports.map(({ fields }) => fields['peer-id']),
+    [2n],
+  );
+  assert.match(`${reports[0]!.fields['remedy']}`, /through 0\.9/);
 });
 
 test('a stream from another incarnation ends, although a second process with that ID has the right one', async () => {

@@ -39,11 +39,8 @@ export interface EtcdPeerNetworkOptions {
   /** The peers that a joining member knows before it has a configuration. */
   readonly remotes: readonly Peer[];
   readonly http: HttpCaller;
-  /**
-   * Carries the lease requests of clients. Only the simulator omits it, for members of releases up to 0.4, which also
-   * announce no batches.
-   */
-  readonly forwardingPool?: HttpCaller | undefined;
+  /** Carries the lease requests of clients. */
+  readonly forwardingPool: HttpCaller;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: LogSink;
@@ -63,7 +60,7 @@ export class EtcdPeerNetwork {
   readonly #links: EtcdLinks;
   readonly #snapshots: SnapshotTransfers;
   readonly #handlers: RequestHandlers;
-  readonly #forwarding: LeaseForwarding | undefined;
+  readonly #forwarding: LeaseForwarding;
   #receiver: PeerReceiver | undefined;
   #isStopped = false;
 
@@ -82,10 +79,9 @@ export class EtcdPeerNetwork {
     this.failover = this.#links;
     this.#snapshots = new SnapshotTransfers(this.#env, this.#links);
     this.#handlers = new RequestHandlers(this.#env, () => (this.#isStopped ? undefined : this.#receiver));
-    const queries = new PeerRequests(this.#env, (peer) => this.#links.linkTo(peer)?.url);
-    this.#forwarding = forwardingPool && new LeaseForwarding(this.#env, this.#links, forwardingPool);
-    this.leases = this.#forwarding ?? queries.unpooledLeases();
-    this.queries = queries;
+    this.queries = new PeerRequests(this.#env, (peer) => this.#links.linkTo(peer)?.url);
+    this.#forwarding = new LeaseForwarding(this.#env, this.#links, forwardingPool);
+    this.leases = this.#forwarding;
   }
 
   start(receiver: PeerReceiver): void {
@@ -120,10 +116,6 @@ export class EtcdPeerNetwork {
     return this.#links.programOf(peer);
   }
 
-  readsSharedLeaves(peer: bigint): boolean {
-    return this.#links.readsSharedLeaves(peer);
-  }
-
   incarnationOf(peer: bigint): string | undefined {
     return this.#links.incarnationOf(peer);
   }
@@ -150,7 +142,7 @@ export class EtcdPeerNetwork {
     this.#isStopped = true;
     this.#snapshots.stop();
     this.#links.stop();
-    this.#forwarding?.stop();
+    this.#forwarding.stop();
     this.#env.requests.stop();
     this.#env.http.close();
   }

@@ -12,7 +12,7 @@ import { EtcdPeerNetwork } from './etcd-peer-network.js';
 import { RENEWALS_PATH } from './renew-batch.js';
 import { Requests } from './requests.js';
 
-const [FOLLOWER, CURRENT, OLDER] = [1n, 2n, 3n];
+const [FOLLOWER, QUOIN, ETCD] = [1n, 2n, 3n];
 /** The leaders cannot renew this lease. Any other has its ID as its TTL. */
 const FAILING = 13n;
 const VIEW = { members: () => '[]', clusterVersion: () => '', judgeAdmin: () => {} };
@@ -21,21 +21,32 @@ const urlOf = (id: bigint): string => `http://member-${id}:2380`;
 async function cluster() {
   const clock = new ManualClock();
   const [web, pool] = [new HttpWeb(clock), new HttpWeb(clock)];
-  const members = [FOLLOWER, CURRENT, OLDER].map((id) => ({ id, peerUrls: [urlOf(id)] }));
+  const members = [FOLLOWER, QUOIN, ETCD].map((id) => ({ id, peerUrls: [urlOf(id)] }));
   const [follower] = members.map(({ id, peerUrls }) => {
     const network = new EtcdPeerNetwork({
       self: { clusterId: 7n, memberId: id, peerUrls },
       version: () => '3.5.30',
       remotes: [],
       http: web,
-      forwardingPool: id === OLDER ? undefined : pool,
+      forwardingPool: pool,
       clock,
       random: randomOf(Number(id)),
       log: new RecordingLog(),
       electionMs: 1000,
     });
     for (const each of [web, pool])
-      each.listen(urlOf(id), (request, respond) => network.serve(request, respond, VIEW));
+      each.listen(urlOf(id), (request, respond) =>
+        network.serve(
+          request,
+          (response) =>
+            respond(
+              id === ETCD
+                ? { ...response, headers: { ...response.headers, 'x-quoin-features': '' } }
+                : response,
+            ),
+          VIEW,
+        ),
+      );
     network.start({
       receive() {},
       unreachable() {},
@@ -58,8 +69,8 @@ async function cluster() {
 
 test('only a leader that has announced batches gets them, and each lease has its own result', async () => {
   for (const [leader, expected] of [
-    [CURRENT, [RENEWALS_PATH]],
-    [OLDER, Array(4).fill('/leases')],
+    [QUOIN, [RENEWALS_PATH]],
+    [ETCD, Array(4).fill('/leases')],
   ] as const) {
     const { pool, results, renew, paths } = await cluster();
     renew(leader, 5n);
@@ -72,7 +83,7 @@ test('only a leader that has announced batches gets them, and each lease has its
 
 test('a full batch of the longest IDs is accepted, and the rest goes in another', async () => {
   const { pool, results, renew } = await cluster();
-  for (let i = 0; i <= RENEWALS_PER_BATCH_MAX; i++) renew(CURRENT, -5n);
+  for (let i = 0; i <= RENEWALS_PER_BATCH_MAX; i++) renew(QUOIN, -5n);
   pool.settle();
   assert.equal(pool.calls.length, 2);
   assert.deepEqual(results, Array(RENEWALS_PER_BATCH_MAX + 1).fill([-5]));
@@ -84,25 +95,25 @@ test('batches that hang stay few, do not block the next one, and end with the le
     call.isFrozen = true;
   };
   for (let ms = 0; ms < 1000; ms++) {
-    renew(CURRENT, 5n);
+    renew(QUOIN, 5n);
     await pool.run(1);
   }
   assert.ok(pool.calls.length <= 25, `${pool.calls.length} batches`);
   pool.onCall = undefined;
-  renew(CURRENT, 6n);
+  renew(QUOIN, 6n);
   await pool.run(200);
   assert.deepEqual(results.at(-1), [6]);
-  renew(OLDER, 7n);
+  renew(ETCD, 7n);
   pool.settle();
   assert.deepEqual([pool.open('/').length, results.length, results.at(-1)], [0, 1002, [7]]);
 });
 
 test('status 404 for a batch ends no lease, and later renewals go singly', async () => {
   const { pool, results, renew, paths } = await cluster();
-  pool.listen(urlOf(CURRENT), (_, respond) => respond({ status: 404, headers: {}, body: '' }));
-  renew(CURRENT, 5n);
+  pool.listen(urlOf(QUOIN), (_, respond) => respond({ status: 404, headers: {}, body: '' }));
+  renew(QUOIN, 5n);
   pool.settle();
-  renew(CURRENT, 5n);
+  renew(QUOIN, 5n);
   assert.deepEqual([results, paths()], [[undefined], [RENEWALS_PATH, '/leases']]);
 });
 
@@ -111,7 +122,7 @@ test('a bad batch gets an error that says why', async () => {
   const requests = new Requests({ http: pool, clock: pool.clock });
   const batch = (count: number) => ({ body: LeaseRenewals.toBytes({ ids: Array(count).fill(1n) }) });
   const ask = (change: Partial<OutgoingRequest>): string => {
-    const request = { server: urlOf(CURRENT), path: RENEWALS_PATH, headers: { 'X-Etcd-Cluster-ID': '7' } };
+    const request = { server: urlOf(QUOIN), path: RENEWALS_PATH, headers: { 'X-Etcd-Cluster-ID': '7' } };
     let text = '';
     requests.send(
       { method: 'POST', sharesConnection: true, ...request, ...batch(1), ...change },

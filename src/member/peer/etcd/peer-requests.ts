@@ -2,19 +2,11 @@
 
 import { decodeUtf8, EMPTY_BYTES } from '../../../base/stdx/index.js';
 import { Reason, type StateHash } from '../../../rpc/wire/index.js';
-import {
-  type EntryDigest,
-  type LeaseForwarder,
-  type MemberRequests,
-  type MemberVersions,
-  NOT_RENEWED,
-  type PromotionOutcome,
-} from '../../server/index.js';
+import type { EntryDigest, MemberRequests, MemberVersions, PromotionOutcome } from '../../server/index.js';
 import { CALL_TIMEOUT_FACTOR } from '../limits.js';
 import { incarnationHeaders } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { hashOf, hashRequest } from './hash-json.js';
-import { LeaseRequests } from './lease-requests.js';
 import { HASH_MS, PROMOTION_MS, URGENT_BEHIND_MAX } from './limits.js';
 import { ENTRY_PATH } from './request-handlers.js';
 import type { WholeResponse } from './requests.js';
@@ -23,7 +15,6 @@ const OK = 200;
 const NOT_FOUND = 404;
 const PRECONDITION_FAILED = 412;
 
-const PROTOBUF = { 'Content-Type': 'application/protobuf' };
 const JSON_TYPE = { 'Content-Type': 'application/json' };
 
 interface PendingRequest {
@@ -46,19 +37,6 @@ export class PeerRequests implements MemberRequests {
   constructor(env: EtcdPeerEnvironment, urlOf: (peer: bigint) => string | undefined) {
     this.#env = env;
     this.#urlOf = urlOf;
-  }
-
-  /** Forwards lease requests as releases up to 0.4 did: on the shared connections, and all again if one fails. */
-  unpooledLeases(): LeaseForwarder {
-    const timeoutMs = CALL_TIMEOUT_FACTOR * this.#env.electionMs;
-    const requests = new LeaseRequests((peer, path, body, done) =>
-      this.#ask(peer, { method: 'POST', path, headers: PROTOBUF, body, timeoutMs }, done),
-    );
-    return {
-      renew: (leader, ids, done) =>
-        requests.renew(leader, ids, (ttls) => done(ttls.includes(NOT_RENEWED) ? undefined : ttls)),
-      timeToLive: requests.timeToLive.bind(requests),
-    };
   }
 
   promote(

@@ -49,7 +49,7 @@ export function serveStream(
     headers: {
       ...responseHeaders(env),
       ...links.programHeaders(),
-      ...(env.forwardingPool && { [FEATURES_HEADER]: RENEWALS_FEATURE }),
+      [FEATURES_HEADER]: RENEWALS_FEATURE,
     },
     body: (writer) => {
       const sender = new StreamSender(kind === 'msgapp' ? 'msgapp' : 'message', link.peer, writer, env, () =>

@@ -41,14 +41,13 @@ export function decodeStatus(body: Uint8Array): PeerStatus {
 
 /** Throws MalformedError. */
 export function decodeRepairRequest(body: Uint8Array): RepairRequest {
-  const { member, ticket, indexMin, leaderTerm, readsSharedLeaves } = objectOf(parse(body));
+  const { member, ticket, indexMin, leaderTerm } = objectOf(parse(body));
   if (typeof ticket !== 'string' || !TICKET.test(ticket)) throw new MalformedError('expected a ticket');
   return {
     member: id(member),
     ticket,
     indexMin: count(indexMin),
     leaderTerm: leaderTerm === undefined ? undefined : count(leaderTerm),
-    ...(readsSharedLeaves === true && { readsSharedLeaves }),
   };
 }
 

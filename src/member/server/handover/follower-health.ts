@@ -81,7 +81,7 @@ export class FollowerHealth {
     for (const { id, match, priority } of followers) {
       const follower = this.#followers.get(id) ?? this.#add(id, now);
       const report = this.#reportOf(follower, now);
-      // Release 0.4 sends no reports, and always has the default priority.
+      // A follower with the default priority owes reports only once it has sent one.
       const owesReport = priority !== DEFAULT_LEADER_PRIORITY || follower.report !== undefined;
       if (!this.isHeard(id, now) || priority === undefined || (owesReport && report === undefined))
         follower.obstacle = 'unreachable';

@@ -1,6 +1,6 @@
 /** The limits of voluntary handovers, each with its reason. */
 
-/** The priority of a member that states none, such as etcd or release 0.4. */
+/** The priority of a member that states none, such as etcd. */
 export const DEFAULT_LEADER_PRIORITY = 1;
 /** A cluster has few members, so this leaves room between their priorities. */
 export const LEADER_PRIORITY_MAX = 1000;

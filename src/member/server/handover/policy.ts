@@ -63,7 +63,7 @@ export interface Candidate {
 
 /** The transfer by which the leader got its leadership. */
 export interface Arrival {
-  /** Undefined if the predecessor gave none: it runs etcd or 0.4, or all priorities are equal. */
+  /** Undefined if the predecessor gave none: it runs etcd, or all priorities are equal. */
   readonly reason: HandoverReason | undefined;
   readonly ageMs: number;
   /** True if the predecessor has been connected ever since. */

@@ -256,7 +256,7 @@ export class PeerComparison {
       this.#blame(own, verdict.others, verdict.hasMajority);
   }
 
-  /** A Quoin member gets the time to find the difference itself. Releases before 0.3 never do. */
+  /** A Quoin member gets the time to find the difference itself. */
   #blame(own: StateHash, others: readonly Report[], hasMajority: boolean): void {
     const now = this.#parts.clock.now();
     this.#blamedAt = new Map(others.map(({ id }) => [id, this.#blamedAt.get(id) ?? now]));

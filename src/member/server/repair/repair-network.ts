@@ -1,4 +1,4 @@
-/** How a damaged member and its peers talk. Only Quoin members of release 0.3 or later take part. */
+/** How a damaged member and its peers talk. etcd members take no part. */
 import type { SnapshotMessage } from '../../../raft/index.js';
 import type { SnapshotWriter } from '../peer-network.js';
 import type { RepairRequest, ServingStatus } from './repair-responder.js';
@@ -7,7 +7,7 @@ export type PeerStatus =
   | ServingStatus
   /** The peer is being repaired too, and takes no part in Raft meanwhile. */
   | { readonly kind: 'repairing'; readonly id: bigint }
-  /** The peer is etcd, or a release of Quoin that cannot help. */
+  /** The peer is etcd, which cannot help. */
   | { readonly kind: 'unable' }
   /** The peer has the same cluster ID, but belongs to another cluster incarnation. */
   | { readonly kind: 'foreign' }
@@ -16,8 +16,6 @@ export type PeerStatus =
 /** A snapshot that is sent for a repair. It never reaches Raft, so its sender need not be the leader. */
 export interface RepairSnapshotMessage extends SnapshotMessage {
   readonly ticket: string;
-  /** What the request said. It is not sent. */
-  readonly readsSharedLeaves?: boolean | undefined;
 }
 
 export interface RepairNetwork {

@@ -10,7 +10,6 @@ export interface ServingStatus {
   readonly voters: readonly bigint[];
   readonly members: readonly { readonly id: bigint; readonly peerUrls: readonly string[] }[];
   readonly removed: readonly bigint[];
-  /** Release 0.3 reports none of these. */
   readonly history?: string | undefined;
   readonly outline?: LogOutline | undefined;
   readonly databaseBytes?: number | undefined;
@@ -24,7 +23,7 @@ export interface RepairRequest {
   readonly indexMin: number;
   /** Set if the member has lost its log. Only the leader of this term may then help. */
   readonly leaderTerm?: number | undefined;
-  /** True if the member reads shared leaves in a snapshot. Releases up to 0.6 do not say so. */
+  /** Only a donor of release 0.9 reads this. Without it, that sends a snapshot of up to twice the size. */
   readonly readsSharedLeaves?: boolean | undefined;
 }
 

@@ -2,7 +2,6 @@
 
 import type { Clock } from '../../../base/platform/index.js';
 import { ByteWriter } from '../../../base/stdx/index.js';
-import type { LeafOverflow } from '../../../store/bolt/index.js';
 import { SnapshotFileWriter } from '../../../store/formats/index.js';
 import type { BackendSnapshot } from '../../../store/mvcc/index.js';
 import type { Pace } from '../maintenance/pacing.js';
@@ -28,10 +27,10 @@ export class DatabaseSource implements SnapshotSource {
   #isClosed = false;
 
   /** Takes ownership of `view`. */
-  constructor(view: BackendSnapshot, clock: Clock, pace: Pace, peerReads: LeafOverflow) {
+  constructor(view: BackendSnapshot, clock: Clock, pace: Pace) {
     this.#view = view;
     this.#clock = clock;
-    this.#writer = new SnapshotFileWriter(view, peerReads);
+    this.#writer = new SnapshotFileWriter(view, { isForPeer: true });
     this.#chunks = new PacedChunks(clock, pace, () => this.#nextPages());
   }
 

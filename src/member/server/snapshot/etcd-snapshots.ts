@@ -10,7 +10,7 @@ import { Cluster } from '../../../store/membership/index.js';
 import type { BackendReader, BackendSnapshot } from '../../../store/mvcc/index.js';
 import { Persisted } from '../../../store/state-machine/index.js';
 import type { Pace } from '../maintenance/pacing.js';
-import type { SnapshotFormat, SnapshotHeader, SnapshotSink, SnapshotSource } from '../protocol.js';
+import type { SnapshotFormat, SnapshotSink, SnapshotSource } from '../protocol.js';
 import { DatabaseSink } from './database-sink.js';
 import { DatabaseSource } from './database-source.js';
 import type { OpenSpool } from './spool.js';
@@ -34,8 +34,8 @@ export class EtcdSnapshots implements SnapshotFormat {
     return encodeUtf8(v2StoreOf(cluster, clusterVersionOf(view)));
   }
 
-  source(view: BackendSnapshot, header: SnapshotHeader, clock: Clock, pace: Pace): SnapshotSource {
-    return new DatabaseSource(view, clock, pace, header.sharesLeaves === true ? 'shared' : 'single');
+  source(view: BackendSnapshot, clock: Clock, pace: Pace): SnapshotSource {
+    return new DatabaseSource(view, clock, pace);
   }
 
   sink(parts: SnapshotIntakeParts): SnapshotSink {

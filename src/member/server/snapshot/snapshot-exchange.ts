@@ -36,7 +36,6 @@ export class SnapshotExchange {
     this.#memberId = memberId;
     this.#sender = new SnapshotSender({
       ...parts,
-      clusterId,
       followerLogBytes: () => parts.memory.plan.followerLogBytes,
       pace: parts.maintenance.pacing.newPace(),
       keptLogBytes: () => parts.maintenance.keptLogBytes,

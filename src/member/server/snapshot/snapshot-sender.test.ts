@@ -18,7 +18,6 @@ async function setUp() {
   const network = new KeptNetwork();
   const reports: [bigint, boolean][] = [];
   const sender = new SnapshotSender({
-    clusterId: fixture.member.options.clusterId,
     machine: fixture.member.machine,
     network,
     snapshots: etcdFormats().snapshots,

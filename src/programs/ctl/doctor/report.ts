@@ -151,7 +151,7 @@ function rowOf(facts: Facts, member: MemberFacts): string[] {
   ];
 }
 
-/** etcd reports none of these, and release 0.4 only the first. */
+/** etcd reports none of these. */
 function memoryOf({ metrics }: MemberFacts) {
   return {
     memory: metrics?.sum('quoin_memory_bytes'),

@@ -3,7 +3,6 @@
  * sizes are read, and no values.
  */
 import {
-  countsPages,
   type Facts,
   isQuoin,
   type MemberFacts,
@@ -30,22 +29,11 @@ export function assessSpace(facts: Facts): Pick<PreflightReport, 'warnings' | 'n
   const quotas = members.map(quotaOf);
   const limited = quotas.filter((bytes) => bytes > 0);
   const quotaBytes = Math.min(...(limited.length > 0 ? limited : quotas));
-  const warnings = [...olderReleases(facts), ...shortDisks(facts), ...members.flatMap(smallDisk)];
+  const warnings = [...shortDisks(facts), ...members.flatMap(smallDisk)];
   const needs = [repairRemark(fileBytes / DATABASE_GROWTH, quotaBytes)];
   const alerts = mayFireSizeAlert(fileBytes, quotaBytes) ? warnings : needs;
   if (quotaBytes >= 0) alerts.push(sizeAlertRemark(fileBytes, quotaBytes));
   return { warnings, needs };
-}
-
-function olderReleases({ members }: Facts): Remark[] {
-  const names = members.filter((member) => countsPages(member) && quotaOf(member) >= 0).map(nameOf);
-  if (names.length === 0) return [];
-  return [
-    {
-      code: 'quota-counts-pages',
-      message: `Quoin 0.6 and earlier count whole pages towards the quota, and can raise NOSPACE sooner than etcd. Upgrade ${names.join(', ')}.`,
-    },
-  ];
 }
 
 function shortDisks({ members }: Facts): Remark[] {

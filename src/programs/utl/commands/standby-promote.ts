@@ -18,7 +18,7 @@ import { canAsk, isConfirmed } from '../confirm.js';
 
 const POLL_MS = 100;
 
-/** A standby writes its status once a second. One of release 0.3 writes none. */
+/** A standby writes its status once a second. */
 const STATUS_TRIES = 20;
 
 export const standbyPromote: Command = {

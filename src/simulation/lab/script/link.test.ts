@@ -118,7 +118,7 @@ test('the link of a seed names its release and its fingerprint', () => {
     ['1,0,v,0,0,etcd,5,0.6.0', /no simulated time/],
     ['1,100,v,0,0,etcd,5,0.6.0', /no simulated time/],
     ['1,1,v,-1,0,etcd,5,0.6.0', /number of clients/],
-    ['1,1,v,0,0,legacy,5,0.6.0', /peer protocol that this release does not have/],
+    ['1,1,v,0,0,legacy,5,0.6.0', /can no longer be played/],
     ['1,1,v,0,0,etcd,6,0.6.0', /of version 6/],
     ['1,1,v,0,0,etcd,5', /no release/],
     ['1,1,v,0,0,etcd,5,0.6.0,0123', /incomplete/],

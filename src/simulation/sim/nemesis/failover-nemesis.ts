@@ -50,7 +50,7 @@ export class FailoverNemesis {
     this.#priorities = drawPriorities(parts);
     if (this.#priorities.length > 0) parts.counts.runsWithPriorities++;
     for (const host of parts.hosts) {
-      this.#drawRelease(host);
+      this.#drawOverrides(host);
       host.onOpened = (opened) => this.#noteOpened(host, opened);
     }
   }
@@ -78,7 +78,7 @@ export class FailoverNemesis {
     });
   }
 
-  #drawRelease(host: SimHost): void {
+  #drawOverrides(host: SimHost): void {
     host.overrides = {
       waitsForTimeouts: this.#prng.chance(this.#rollbackChance),
       leaderPriority: this.#priorities[host.address],
@@ -88,7 +88,7 @@ export class FailoverNemesis {
   #noteOpened(host: SimHost, opened: MemberProcess): void {
     const { counts, fail } = this.#parts;
     if (host.overrides.waitsForTimeouts === true) counts.rollbacks++;
-    this.#drawRelease(host);
+    this.#drawOverrides(host);
     new ProposalCheck(host.name, opened, fail, () => {
       counts.repeatedProposals++;
       this.#maybeCrash(host, 1 / 4);

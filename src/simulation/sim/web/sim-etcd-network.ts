@@ -30,8 +30,8 @@ export interface SimEtcdNetworkParts
   readonly state: () => StateMachine | undefined;
   /** Serves the requests that do not belong to the network. */
   readonly others?: { readonly serveOthers: WebProcess['serve'] } | undefined;
-  /** False for a member of a release up to 0.4. */
-  readonly hasForwardingPool: boolean;
+  /** False for a member that stands in for etcd, which takes no batches of renewals. */
+  readonly announcesBatches: boolean;
   /** Sees all messages that the member sends. */
   readonly eavesdrop: (message: Message) => void;
 }
@@ -44,6 +44,13 @@ class ServingProcess implements WebProcess {
   constructor(machine: Machine) {
     this.machine = machine;
   }
+}
+
+function withoutFeatures(respond: Respond): Respond {
+  return (response) => {
+    const { 'x-quoin-features': _, ...headers } = response.headers;
+    respond({ ...response, headers });
+  };
 }
 
 export class SimEtcdNetwork extends EtcdPeerNetwork {
@@ -59,9 +66,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
     const process = new ServingProcess(machine);
     const { clusterId, memberId, remotes, incarnation, etcdVersion: version } = self;
     const http = new SimHttpCaller(web, process);
-    const forwardingPool = options.hasForwardingPool
-      ? new SimHttpCaller(web, process, Number.POSITIVE_INFINITY)
-      : undefined;
+    const forwardingPool = new SimHttpCaller(web, process, Number.POSITIVE_INFINITY);
     super({
       ...options,
       self: { clusterId, memberId, peerUrls },
@@ -84,7 +89,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
       judgeAdmin: (_token, done) => done(undefined),
     };
     process.serve = (request, respond) => {
-      if (this.serve(request, respond, view)) return;
+      if (this.serve(request, options.announcesBatches ? respond : withoutFeatures(respond), view)) return;
       if (others === undefined) respond({ status: 404, headers: {}, body: '' });
       else others.serveOthers(request, respond);
     };

@@ -12,7 +12,7 @@ type Records = [Uint8Array, Uint8Array][];
 type Buckets = ReadonlyMap<string, Records>;
 
 function build(buckets: Buckets, pageBytes = 4096): Uint8Array {
-  const layout = new BoltLayout('shared', pageBytes);
+  const layout = new BoltLayout(pageBytes);
   for (const [name, records] of buckets) {
     layout.beginBucket(encodeUtf8(name));
     for (const [key, value] of records) layout.add(key, value.length);

@@ -4,7 +4,7 @@
  */
 
 import { AssertionError, EMPTY_BYTES } from '../../../base/stdx/index.js';
-import { BoltLayout, BoltWriter, type LeafOverflow, type PageSink } from '../../bolt/index.js';
+import { BoltLayout, BoltWriter, type PageSink } from '../../bolt/index.js';
 import { type BackendSnapshot, TABLES } from '../../mvcc/index.js';
 import { KEY_BUCKET } from './buckets.js';
 import { type BucketVisitor, ViewWalk } from './view-walk.js';
@@ -14,7 +14,7 @@ type View = Omit<BackendSnapshot, 'close'>;
 export class SnapshotFileWriter {
   readonly #view: View;
   readonly #walk: ViewWalk;
-  readonly #layout: BoltLayout;
+  readonly #layout = new BoltLayout();
   readonly #addLength = (key: Uint8Array, valueBytes: number): void => {
     this.#layout.add(key, valueBytes);
     this.#records++;
@@ -30,13 +30,9 @@ export class SnapshotFileWriter {
 
   readonly #isForPeer: boolean;
 
-  /**
-   * The view stays open, and unchanged, until the file is written. A file for a peer says where its keys are, and has the
-   * leaves that the peer reads.
-   */
-  constructor(view: View, peerReads?: LeafOverflow) {
-    this.#isForPeer = peerReads !== undefined;
-    this.#layout = new BoltLayout(peerReads ?? 'shared');
+  /** The view stays open, and unchanged, until the file is written. A file for a peer says where its keys are. */
+  constructor(view: View, { isForPeer = false } = {}) {
+    this.#isForPeer = isForPeer;
     this.#view = view;
     this.#walk = new ViewWalk(view, view.outline ?? view);
   }

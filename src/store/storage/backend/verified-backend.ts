@@ -27,7 +27,7 @@ export class VerifiedBackend implements ReplaceableBackend {
   #content: VerifiedContent;
 
   /**
-   * `mayPack` returns true while new records may go into packs, which release 0.1 cannot read. Throws DamageError, as every later
+   * `mayPack` returns true while new records may go into packs. Throws DamageError, as every later
    * read may.
    */
   constructor(inner: ReplaceableBackend, options: IntegrityOptions, mayPack: () => boolean = () => false) {
@@ -65,7 +65,7 @@ export class VerifiedBackend implements ReplaceableBackend {
   }
 
   /**
-   * Available only where packs are allowed, because after a crash release 0.1 would treat a partial commit as valid.
+   * Available only where packs are allowed, because data of format 1 has no partial commits.
    */
   get commitInParts(): ReplaceableBackend['commitInParts'] {
     if (this.#inner.commitInParts === undefined || !this.#mayPack()) return undefined;
@@ -114,18 +114,16 @@ export class VerifiedBackend implements ReplaceableBackend {
   }
 
   async stage(): Promise<StagedBackend> {
-    // Until the conversion begins, a downgrade to an older release is possible. Installing a snapshot must not change
-    // that.
-    return this.#stagedAs(await this.#inner.stage(), this.conversion === 'not-begun');
+    return this.#stagedAs(await this.#inner.stage());
   }
 
   async leftover(): Promise<StagedBackend | undefined> {
     const staged = await this.#inner.leftover();
-    return staged && this.#stagedAs(staged, false);
+    return staged && this.#stagedAs(staged);
   }
 
-  #stagedAs(staged: StagedBackend, keepsOldFormat: boolean): StagedBackend {
-    const content = new VerifiedContent(staged, this.#mayPack, { ...this.#options, keepsOldFormat });
+  #stagedAs(staged: StagedBackend): StagedBackend {
+    const content = new VerifiedContent(staged, this.#mayPack, this.#options);
     return {
       get: (table, key) => content.reader.get(table, key),
       scan: (...args) => content.reader.scan(...args),

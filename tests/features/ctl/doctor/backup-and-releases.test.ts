@@ -40,11 +40,6 @@ test('an archive without a base is given no time', () => {
   assert.match(shown(empty, empty, empty), /is failing; no member knows of a base snapshot/);
 });
 
-test('the failure of an old member may be one of restores', () => {
-  const old = { ...OLD, quoin_backup_lag_seconds: 1, quoin_backup_failing: 1 };
-  assert.match(shown(old, BACKING, BACKING), /^warning a: .* only in their log whether a restore/);
-});
-
 test('different releases are a note, which claims no more than each member tells', () => {
   const notes = (...members: Figures[]) => notesOf(clusterOf(...members)).map(({ problem }) => problem);
   const etcd = { 'etcd_server_version{server_version="3.5.30"}': 1 };

@@ -414,13 +414,12 @@ test('NOSPACE for lack of memory is not called stale, and the advice gives the m
   assert.match(findings[0]!.commands.join('; '), /^compaction .*; alarm disarm/);
 });
 
-test('after a compaction, a full etcd or older Quoin is defragmented even if it reports all pages as in use', () => {
+test('after a compaction, a full etcd is defragmented even if it reports all pages as in use', () => {
   const status = statusWith(3n, { errors: ['memberID:3 alarm:NOSPACE '], dbSize: 2e9, dbSizeInUse: 2e9 });
   const compacted = { etcd_debugging_mvcc_compact_revision: 1e9 };
   const commandsFor = (metrics: Record<string, number>): string =>
     diagnose(withC({ status, metrics: metricsWith({ ...compacted, ...metrics }) }))[0]!.commands.join('; ');
   assert.match(commandsFor({}), /^defrag .*; alarm disarm/);
-  assert.match(commandsFor({ nodejs_version_info: 1 }), /^defrag .*; alarm disarm/);
 });
 
 test('no compaction is advised if it is the watchers that take the memory', () => {

@@ -178,8 +178,6 @@ test('the wanted members that do not vote are named', () => {
 test('a page that is no condition is ignored', () => {
   const good = JSON.parse(JSON.stringify(conditionWith(1, { conflicts: [{ kind: 'twin', text: '' }] })));
   assert.deepEqual(asCondition(good), good);
-  const { memoryNeededBytes: _, ...ofRelease04 } = good;
-  assert.deepEqual(asCondition(ofRelease04), good);
   const changes = [{ name: 1 }, { copies: 0.5 }, { wanted: 'a' }, { wanted: [1] }, { conflicts: [null] }];
   for (const bad of [null, 'text', {}, ...changes.map((change) => ({ ...good, ...change }))])
     assert.equal(asCondition(bad), undefined);

@@ -8,8 +8,7 @@ import { factsOf, memberWith, metricsWith, NOW_MS, statusWith } from './healthy.
 
 const QUOTA = 1e9;
 const ETCD = {};
-const OLDER = { nodejs_version_info: 1 };
-const counting = (part: number) => ({ ...OLDER, quoin_quota_used_bytes: part * QUOTA });
+const counting = (part: number) => ({ nodejs_version_info: 1, quoin_quota_used_bytes: part * QUOTA });
 const withFree = (bytes: number) => ({ ...counting(0.5), 'quoin_disk_free_bytes{volume="data"}': bytes });
 
 /** Three equal members whose pages in use take this part of the quota. */
@@ -27,18 +26,15 @@ test('doctor warns of the quota by the figure that each program counts', () => {
   assert.deepEqual(diagnose(cluster(0.95, counting(0.7))), []);
   const [own] = diagnose(cluster(0.95, counting(0.85)));
   assert.match(`${own!.problem} ${own!.reason}`, /85% of its quota.*writes\.$/);
-  const [older] = diagnose(cluster(0.95, OLDER));
-  assert.match(`${older!.problem} ${older!.reason}`, /95% of its quota.*0\.6 and earlier \(a, b, c\)/);
-  assert.doesNotMatch(diagnose(cluster(0.95, ETCD))[0]!.reason, /0\.6/);
+  assert.match(diagnose(cluster(0.95, ETCD))[0]!.problem, /95% of its quota/);
 });
 
 test('doctor names the quota for the way back when the pages exceed the present one', () => {
   const found = diagnose(cluster(1.1, counting(0.75)));
   assert.deepEqual(codesOf(found), ['pages-exceed-quota']);
-  assert.match(found[0]!.remedy, /--quota-backend-bytes=1375000000 .*=4909432832 for etcd/);
+  assert.match(found[0]!.remedy, /--quota-backend-bytes=4909432832\./);
   const notesAt = (part: number) => codesOf(notesOf(cluster(part, counting(part))));
   assert.deepEqual([notesAt(0.4), notesAt(0.6)], [[], ['quota-too-small-for-etcd']]);
-  assert.deepEqual(codesOf(diagnose(cluster(1.1, OLDER))), ['quota-nearly-used']);
   assert.deepEqual(diagnose(cluster(1.1, { ...counting(0.75), etcd_server_quota_backend_bytes: -1 })), []);
 });
 
@@ -73,10 +69,6 @@ test("the preflight says whether etcd's alert on the file may fire, and which di
     [],
     'these pages have grown already',
   );
-});
-
-test('the preflight warns of members that still count pages', () => {
-  assert.deepEqual(codesOf(assess(cluster(0.1, OLDER), undefined).warnings), ['quota-counts-pages']);
 });
 
 const ALARM = ['memberID:1 alarm:NOSPACE '];

@@ -116,7 +116,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     elections: 1,
     slowestMs: 300,
   },
-  'the disk of a leader with followers of release 0.3 hangs': {
+  'the disk of a leader with followers like etcd hangs': {
     options: NEARBY,
     prepare({ hosts }) {
       for (const host of hosts.slice(1)) host.overrides = { waitsForTimeouts: true };
@@ -142,7 +142,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     slowestMs: 7700,
     losesPuts: true,
   },
-  'a leader of release 0.3 is killed': {
+  'a leader like etcd is killed': {
     options: NEARBY,
     prepare: rollBackOne,
     startsWithFirst: true,
@@ -168,7 +168,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     // Followers ignore a request for their vote if a heartbeat of the thawed leader has come just before it.
     secondElectionMs: 2000,
   },
-  'a leader of release 0.3 freezes and thaws': {
+  'a leader like etcd freezes and thaws': {
     prepare: rollBackOne,
     startsWithFirst: true,
     play({ cluster, leader }) {

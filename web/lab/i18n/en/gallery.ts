@@ -137,7 +137,8 @@ export const galleryTexts = {
   'share.unframed':
     'This server does not let other pages frame it. Host the Lab as files (npm run lab:export), and take the code there.',
   'share.what-if': 'Simulation: a cluster of {size} loses one member. This is not your cluster.',
-  'share.outdated': 'This link was made by an earlier release of Quoin, and can no longer be played. Open it in the Lab of that release, or make a new link.',
+  'share.outdated':
+    'This link was made by an earlier release of Quoin, and can no longer be played. Open it in the Lab of that release, or make a new link.',
   'share.damaged': 'This link cannot be opened: {reason}',
   'share.other-release':
     'This link was made by Quoin {made}. Quoin {running} runs the same actions, but the events and the outcome may differ.',

@@ -138,7 +138,8 @@ export const galleryTexts: Record<keyof typeof english, string> = {
   'share.unframed':
     '本服务器不允许其他网页嵌入。请用 npm run lab:export 导出静态文件，另行托管，再从那里复制代码。',
   'share.what-if': '模拟：{size} 个成员的集群失去一个成员。这不是你的集群。',
-  'share.outdated': '这个链接由较早版本的 Quoin 生成，已无法播放。请用那个版本的实验室打开它，或者重新生成链接。',
+  'share.outdated':
+    '这个链接由较早版本的 Quoin 生成，已无法播放。请用那个版本的实验室打开它，或者重新生成链接。',
   'share.damaged': '无法打开这个链接：{reason}',
   'share.other-release':
     '这个链接由 Quoin {made} 生成。Quoin {running} 会执行相同的操作，但事件和结果可能不同。',

@@ -240,13 +240,13 @@ test('an old database is converted between other commits, and the conversion res
   }
 });
 
-test('a snapshot keeps the old format until the conversion has begun', async () => {
-  const backend = open(new MemoryBackend(), { keepsOldFormat: true });
-  for (const expected of ['not-begun', 'complete']) {
-    const staged = await backend.stage();
-    await staged.commit((tx) => tx.put('members', Uint8Array.of(1), Uint8Array.of(2)));
-    staged.promote();
-    assert.equal(backend.conversion, expected);
-    await backend.convert(1_000_000);
-  }
+test('a snapshot completes a conversion that has not begun', async () => {
+  const inner = new MemoryBackend();
+  await inner.commit((tx) => tx.put('members', Uint8Array.of(1), Uint8Array.of(1)));
+  const backend = open(inner);
+  assert.equal(backend.conversion, 'not-begun');
+  const staged = await backend.stage();
+  await staged.commit((tx) => tx.put('members', Uint8Array.of(1), Uint8Array.of(2)));
+  staged.promote();
+  assert.equal(backend.conversion, 'complete');
 });

@@ -59,7 +59,7 @@ export class VerifiedContent {
     this.reader = new TallyReader(this.#packed.reader, checksums, committed, false);
   }
 
-  /** How much has checksums: nothing, which an older release can still open, a part, or everything. */
+  /** How much has checksums: nothing, a part, or everything. */
   get conversion(): 'not-begun' | 'begun' | 'complete' {
     const { coverage } = this.#manifest;
     return coverage.isComplete ? 'complete' : coverage === Coverage.NONE ? 'not-begun' : 'begun';
