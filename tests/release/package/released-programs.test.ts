@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { startServer } from '../../../src/programs/exports/server.js';
@@ -56,35 +56,50 @@ function blocksOf(page: string, language: string): string[] {
   );
 }
 
-test('its TypeScript compiles, and the examples print what they printed then', options, async () => {
-  await using server = await startServer({ memory: true });
-  const examples = blocksOf('docs/tutorials/client.md', 'ts');
-  assert.ok(examples.length > 10);
-  for (const [i, code] of examples.entries()) {
-    const head = "import { connect } from 'quoin/client';\nawait using client = connect('127.0.0.1:2379');\n";
-    const whole = code.includes('import { connect }') ? code : head + code;
-    write(`example${i}.ts`, whole.replaceAll('127.0.0.1:2379', server.endpoints[0]!));
-  }
-  for (const name of ['admin', 'follow', 'kv', 'lease', 'list', 'lock', 'transaction', 'txn', 'watch']) {
-    write(`${name}.ts`, released(`tests/features/client/${name}.test.ts`));
-  }
-  write('scenarios.ts', released('tests/features/client/scenarios.ts'));
-  write('simulate.ts', released('tests/simulated/simulate/simulate.test.ts'));
-  const language = {
-    target: 'ES2023',
-    lib: ['ES2023', 'ESNext.Disposable'],
-    module: 'NodeNext',
-    types: ['node'],
-  };
-  const compilerOptions = { ...language, strict: true, skipLibCheck: true, rootDir: '.', outDir: 'out' };
-  write('tsconfig.json', JSON.stringify({ compilerOptions, include: ['*.ts'] }));
-  await outputOf(join(REPOSITORY_ROOT, 'node_modules/typescript/bin/tsc'), '-p', folder);
-  for (const [i, code] of examples.entries()) {
-    const comments = [...code.matchAll(/console\.log\(.*\).*; \/\/ (.+)$/gm)].map((match) => match[1]);
-    assert.equal(await outputOf(`out/example${i}.js`), comments.join(' '));
-  }
-  await outputOf('out/simulate.js');
-});
+test(
+  'its TypeScript compiles, its names are exported, and its examples print the same',
+  options,
+  async () => {
+    await using server = await startServer({ memory: true });
+    const examples = blocksOf('docs/tutorials/client.md', 'ts');
+    assert.ok(examples.length > 10);
+    for (const [i, code] of examples.entries()) {
+      const head =
+        "import { connect } from 'quoin/client';\nawait using client = connect('127.0.0.1:2379');\n";
+      const whole = code.includes('import { connect }') ? code : head + code;
+      write(`example${i}.ts`, whole.replaceAll('127.0.0.1:2379', server.endpoints[0]!));
+    }
+    for (const name of ['admin', 'follow', 'kv', 'lease', 'list', 'lock', 'transaction', 'txn', 'watch']) {
+      write(`${name}.ts`, released(`tests/features/client/${name}.test.ts`));
+    }
+    write('scenarios.ts', released('tests/features/client/scenarios.ts'));
+    write('simulate.ts', released('tests/simulated/simulate/simulate.test.ts'));
+    for (const face of Object.keys(FACES)) {
+      const names = [...released(`docs/reference/${face}.md`).matchAll(/^### (.+)$/gm)].map(
+        (match) => match[1],
+      );
+      assert.ok(names.length > 0, face);
+      write(
+        `names-${face}.ts`,
+        `export type { ${names.join()} } from '${face === 'quoin' ? face : `quoin/${face}`}';`,
+      );
+    }
+    const language = {
+      target: 'ES2023',
+      lib: ['ES2023', 'ESNext.Disposable'],
+      module: 'NodeNext',
+      types: ['node'],
+    };
+    const compilerOptions = { ...language, strict: true, skipLibCheck: true, rootDir: '.', outDir: 'out' };
+    write('tsconfig.json', JSON.stringify({ compilerOptions, include: ['*.ts'] }));
+    await outputOf(join(REPOSITORY_ROOT, 'node_modules/typescript/bin/tsc'), '-p', folder);
+    for (const [i, code] of examples.entries()) {
+      const comments = [...code.matchAll(/console\.log\(.*\).*; \/\/ (.+)$/gm)].map((match) => match[1]);
+      assert.equal(await outputOf(`out/example${i}.js`), comments.join(' '));
+    }
+    await outputOf('out/simulate.js');
+  },
+);
 
 test('its JavaScript examples run', options, async () => {
   await using server = await startServer({ memory: true });
@@ -100,17 +115,4 @@ test('its JavaScript examples run', options, async () => {
     );
   }
   await outputOf(write('node-test.mjs', released('examples/node-test.test.mjs')));
-});
-
-test('every name in its reference is still exported', options, () => {
-  const namesIn = (page: string): string[] => [...page.matchAll(/^### (.+)$/gm)].map((match) => match[1]!);
-  for (const face of Object.keys(FACES)) {
-    const path = `docs/reference/${face}.md`;
-    const present = namesIn(readFileSync(join(REPOSITORY_ROOT, path), 'utf8'));
-    assert.deepEqual(
-      namesIn(released(path)).filter((name) => !present.includes(name)),
-      [],
-      path,
-    );
-  }
 });
