@@ -16,7 +16,7 @@ const JOB = `
   trap 'echo gently; exit 0' TERM
   (env -i sh -c "$stubborn"; true) &
   (sh -c "$stubborn" &)
-  (setsid sh -c "$stubborn" &)
+  (setsid env -i sh -c "$stubborn" &)
   wait`;
 
 function isRunning(pid: number): boolean {
@@ -71,11 +71,22 @@ test('a revoked lease ends the program at once, however long its TTL is', { skip
   assert.equal(await job.code, 1);
 });
 
-test('a signal that ends quoinctl ends the program first', { skip }, async (t) => {
-  const { job, running } = await startJob(t, await launch(t), 10);
-  const stopped = job.stop('SIGHUP');
-  await eventually(() => running().length === 0, { details: () => job.output });
-  assert.equal(await stopped, null);
+test('signals to quoinctl leave the program running, and its lock held', { skip }, async (t) => {
+  const member = await launch(t);
+  const signals = ['INT', 'INT', 'TERM', 'TERM', 'HUP', 'QUIT'].map(
+    (name) => `kill -${name} $PPID; sleep 0.2`,
+  );
+  const program = [...signals, `${QUOINCTL} --endpoints=${member.endpoint} get --prefix l/`].join('; ');
+  const job = new Running(member, 'lock', 'l', '--', 'sh', '-c', program);
+  assert.equal(await job.code, 0, job.output);
+  assert.match(job.output, /l\/[0-9a-f]+/);
+});
+
+test('a program can wait for a daemon that it has stopped', { skip }, async (t) => {
+  const program = `pid=$(sleep 100 >/dev/null & echo $!); kill $pid
+    for i in $(seq 100); do kill -0 $pid || exit 0; sleep 0.1; done; exit 9`;
+  const job = new Running(await launch(t), 'lock', 'l', '--', 'sh', '-c', program);
+  assert.equal(await job.code, 0, job.output);
 });
 
 test(

@@ -1,7 +1,7 @@
 /** What `lock` and `elect` do while they hold something. */
 import type { Lock } from '../../../clients/client/index.js';
 import { CommandError } from '../../tool/command-error.js';
-import { exitBy, type Terminal } from '../terminal.js';
+import type { Terminal } from '../terminal.js';
 import { ProcessTree } from './process-tree.js';
 
 /** Timers do not count a sleep of the machine, so the holder checks its lease at this interval. */
@@ -10,6 +10,8 @@ const CHECK_MS = 200;
 const GRACE_PART_OF_TTL = 1 / 20;
 /** The limit if the lock was taken away, because the next holder may be running already. */
 const GRACE_MS_MAX_IF_TAKEN = 500;
+/** These do not end `quoinctl` while its program runs, which would be left without the lock. A terminal sends them to the program too. */
+const IGNORED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 
 type Held = Pick<Lock, 'isHeld' | 'signal' | 'lease'>;
 
@@ -42,46 +44,30 @@ export async function holdUntil(held: Held, stop: AbortSignal, message = 'sessio
 
 /** Runs a program, and ends it with its children if the lock is lost. Otherwise its exit code is the command's. */
 export async function runHolding(terminal: Terminal, held: Lock, program: readonly string[]): Promise<void> {
-  let tree: ProcessTree | undefined;
-  const variables = { ETCD_LOCK_KEY: held.key, ETCD_LOCK_REV: String(held.fence) };
-  const running = terminal.run(program, variables, (pid) => {
-    tree = new ProcessTree(pid, `ETCD_LOCK_KEY=${held.key}`);
-  });
-  const fatal = new AbortController();
-  const removeHandlers = catchFatalSignals(fatal);
+  const tree = new ProcessTree();
+  const ignore = (): void => {};
+  const reap = (): void => tree.reap();
+  for (const signal of IGNORED_SIGNALS) process.on(signal, ignore);
+  process.on('SIGCHLD', reap);
   try {
-    const graceMs = await watch(held, Promise.race([running, aborted(fatal.signal)]));
-    if (held.isHeld && !fatal.signal.aborted) {
+    const variables = { ETCD_LOCK_KEY: held.key, ETCD_LOCK_REV: String(held.fence) };
+    const running = terminal.run(program, variables, (pid) => tree.setRoot(pid));
+    const graceMs = await watch(held, running);
+    if (held.isHeld) {
       const { problem, code } = await running;
       if (problem !== '') throw new CommandError(problem, code);
       return;
     }
-    const survivors = (await tree?.end(graceMs)) ?? [];
+    const survivors = await tree.end(graceMs);
     if (survivors.length > 0)
       terminal.note(
         `These processes could not be ended, and run on without the lock: ${survivors.join(' ')}`,
       );
-    if (fatal.signal.aborted) exitBy(fatal.signal.reason);
     throw new CommandError(
       `the lock was lost (${held.signal.reason.message}), so the program was stopped. To outlast a longer outage, raise --ttl.`,
     );
   } finally {
-    removeHandlers();
+    for (const signal of IGNORED_SIGNALS) process.off(signal, ignore);
+    process.off('SIGCHLD', reap);
   }
-}
-
-/**
- * Aborts `fatal` with a signal that would end this process, and so leave the program without its lock. The first SIGINT or
- * SIGTERM is not one of them: the lock is kept while the program cleans up. Returns a function that removes the handlers.
- */
-function catchFatalSignals(fatal: AbortController): () => void {
-  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
-  const tolerated = new Set<NodeJS.Signals>(['SIGINT', 'SIGTERM']);
-  const onSignal = (signal: NodeJS.Signals): void => {
-    if (!tolerated.delete(signal)) fatal.abort(signal);
-  };
-  for (const signal of signals) process.on(signal, onSignal);
-  return () => {
-    for (const signal of signals) process.off(signal, onSignal);
-  };
 }

@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { adoptOrphans } from '../../../host/node/orphans.js';
 
 const POLL_MS = 20;
 /** A process that waits for a disk outlives SIGKILL, and one of another user cannot be signalled. */
@@ -13,29 +14,35 @@ const KILL_WAIT_MS = 2000;
 interface Process {
   readonly pid: number;
   readonly parent: number;
-  readonly group: number;
   /** In clock ticks since the boot, or 0 if that is not known. */
   readonly startedAt: number;
+  readonly hasEnded: boolean;
 }
 
 export class ProcessTree {
-  readonly #root: number;
-  readonly #startedAt: number;
-  readonly #variable: string;
+  readonly #adoption = adoptOrphans();
+  #root = 0;
+  #startedAt = 0;
   /** The start times of the members by process ID. A member remains one after its parent has died. */
   readonly #members = new Map<number, number>();
 
-  /** `variable` is an entry `NAME=VALUE` that only this program got in its environment. */
-  constructor(pid: number, variable: string) {
+  /** The tree must have been created before the program was started. */
+  setRoot(pid: number): void {
     this.#root = pid;
     this.#startedAt = linuxProcess(pid)?.startedAt ?? 0;
-    // The environment holds it as UTF-8, in which a lone surrogate is replaced.
-    this.#variable = Buffer.from(variable).toString();
     this.#members.set(pid, this.#startedAt);
+  }
+
+  /** Reaps the adopted processes that have ended, because they would look alive to a script that waits for them. */
+  reap(): void {
+    if (this.#adoption === undefined) return;
+    for (const each of listProcesses(this.#root))
+      if (each.hasEnded && this.#isAdopted(each)) this.#adoption.reap(each.pid);
   }
 
   /** Sends SIGTERM, and SIGKILL after `graceMs`. Resolves with the IDs of the processes that could not be ended. */
   async end(graceMs: number): Promise<number[]> {
+    if (this.#root === 0) return [];
     if (process.platform === 'win32') {
       spawnSync('taskkill', ['/pid', String(this.#root), '/t', '/f']);
       return [];
@@ -58,25 +65,22 @@ export class ProcessTree {
   }
 
   #living(): number[] {
-    const all = new Map(listProcesses(this.#root).map((each) => [each.pid, each]));
-    const isMember = ({ pid, startedAt }: Process): boolean => this.#members.get(pid) === startedAt;
-    const found = [...all.values()].filter((each) => isMember(each) || this.#isOrphan(each, all));
-    const pids = new Set(found.map(({ pid }) => pid));
-    for (const pid of pids) {
-      this.#members.set(pid, all.get(pid)!.startedAt);
-      for (const each of all.values()) if (each.parent === pid) pids.add(each.pid);
+    const all = listProcesses(this.#root).filter(({ hasEnded }) => !hasEnded);
+    const found = new Set(
+      all.filter((each) => this.#members.get(each.pid) === each.startedAt || this.#isAdopted(each)),
+    );
+    for (const { pid, startedAt } of found) {
+      this.#members.set(pid, startedAt);
+      for (const each of all) if (each.parent === pid) found.add(each);
     }
-    return [...pids];
+    return [...found].map(({ pid }) => pid);
   }
 
-  /** Recognises a member whose parent had exited before the first search. This needs Linux. */
-  #isOrphan({ pid, parent, group, startedAt }: Process, all: ReadonlyMap<number, Process>): boolean {
-    if (this.#startedAt === 0 || startedAt < this.#startedAt || pid === process.pid) return false;
-    // The first process of a container adopts orphans.
-    if (parent === process.pid) return true;
-    // In a group that we lead, the rest of a pipeline is older than the program, or has its parent in the group.
-    if (group === process.pid && all.get(parent)?.group !== group) return true;
-    return readProc(pid, 'environ').split('\0').includes(this.#variable);
+  /** An older child was started by a shell that this process has replaced. */
+  #isAdopted({ pid, parent, startedAt }: Process): boolean {
+    return (
+      parent === process.pid && pid !== this.#root && this.#startedAt > 0 && startedAt >= this.#startedAt
+    );
   }
 }
 
@@ -90,19 +94,19 @@ function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
   }
 }
 
-/** Lists the processes that have not ended. Without a process table, only `root` can be found. */
+/** Without a process table, only `root` can be found. */
 function listProcesses(root: number): Process[] {
   if (linuxProcess(process.pid) !== undefined) {
     const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
     return pids.flatMap((pid) => linuxProcess(Number(pid)) ?? []);
   }
-  const { status, stdout } = spawnSync('ps', ['-A', '-o', 'pid=,ppid=,pgid=,stat='], { encoding: 'utf8' });
-  if (status !== 0) return exists(root) ? [{ pid: root, parent: 0, group: 0, startedAt: 0 }] : [];
-  return [...stdout.matchAll(/^ *(\d+) +(\d+) +(\d+) +[^Z ]/gm)].map(([, pid, parent, group]) => ({
+  const { status, stdout } = spawnSync('ps', ['-A', '-o', 'pid=,ppid=,stat='], { encoding: 'utf8' });
+  if (status !== 0) return [{ pid: root, parent: 0, startedAt: 0, hasEnded: !exists(root) }];
+  return [...stdout.matchAll(/^ *(\d+) +(\d+) +(\S)/gm)].map(([, pid, parent, state]) => ({
     pid: Number(pid),
     parent: Number(parent),
-    group: Number(group),
     startedAt: 0,
+    hasEnded: state === 'Z',
   }));
 }
 
@@ -116,17 +120,13 @@ function exists(pid: number): boolean {
 
 /** The fields are those of proc_pid_stat(5), from the third on. */
 function linuxProcess(pid: number): Process | undefined {
-  const stat = readProc(pid, 'stat');
+  let stat: string;
+  try {
+    stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+  } catch {
+    return undefined;
+  }
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const hasEnded = fields[0] === 'Z' && Number(fields[17]) <= 1;
-  if (stat === '' || hasEnded) return undefined;
-  return { pid, parent: Number(fields[1]), group: Number(fields[2]), startedAt: Number(fields[19]) };
-}
-
-function readProc(pid: number, file: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${file}`, 'utf8');
-  } catch {
-    return '';
-  }
+  return { pid, parent: Number(fields[1]), startedAt: Number(fields[19]), hasEnded };
 }
