@@ -88,6 +88,8 @@ export class AuthStore {
   #switchCount = 0;
   /** Grows whenever a permission may have changed. Unlike the revision, it also counts enabling and restoring. */
   changeCount = 0;
+  /** They are called, in the middle of applying an entry, when a user may have got another password. */
+  readonly passwordListeners = new Set<{ onPasswordChange(): void }>();
 
   /** How often auth was enabled or disabled in this process. */
   get switchCount(): number {
@@ -120,6 +122,7 @@ export class AuthStore {
     }
     for (const name of before.keys()) if (!this.#users.has(name)) this.#serials.delete(name);
     for (const role of roles) this.#roles.set(role.name, role);
+    for (const listener of this.passwordListeners) listener.onPasswordChange();
   }
 
   enable(): AuthRefusal | undefined {
@@ -194,6 +197,7 @@ export class AuthStore {
     this.#users.set(name, { ...user, passwordHash });
     this.#changed();
     if (!equalBytes(user.passwordHash, passwordHash)) this.#serials.set(name, this.changeCount);
+    for (const listener of this.passwordListeners) listener.onPasswordChange();
     return undefined;
   }
 

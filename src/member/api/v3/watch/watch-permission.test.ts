@@ -282,6 +282,20 @@ for (const [way, renew] of Object.entries(RENEWALS)) {
   });
 }
 
+test('a new password ends the quiet streams of its user, and no others', () => {
+  for (const way of ['has another password', 'was created again in a snapshot']) {
+    const { f, auth, watch } = setUp();
+    const calls = [watch(), watch('root')];
+    RENEWALS[way]!(auth);
+    f.clock.turns();
+    assert.deepEqual(
+      calls.map(({ status }) => status),
+      [[Status.UNAVAILABLE, 'etcdserver: invalid auth token'], undefined],
+    );
+    assert.equal(auth.passwordListeners.size, 1);
+  }
+});
+
 test("a stream holds its caller's token until it ends", () => {
   let holds = 0;
   const f = new WatchFixture({ holdToken: () => (holds++ >= 0 ? () => void holds-- : undefined) });

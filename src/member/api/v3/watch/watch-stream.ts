@@ -133,6 +133,13 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     this.#finish({ code: Status.UNAVAILABLE, message: NO_LEADER });
   }
 
+  /** A permission is checked at the next event, but a quiet stream should not outlive its password. */
+  onPasswordChange(): void {
+    const { auth, clock } = this.#parts;
+    if (!auth.enabled || auth.serialOf(this.#user!.name) === this.#user!.serial) return;
+    clock.defer(() => !this.#ended && this.isEachPermitted() && this.restart(LOG_IN_AGAIN));
+  }
+
   mayRead(watcher: StreamWatcher): boolean {
     return watcher.checkedAt === this.#parts.auth.changeCount || this.#checkAgain(watcher);
   }
@@ -305,6 +312,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     }
     const id = requestedId === 0n ? this.#takeId() : requestedId;
     this.#user ??= streamUserOf(this.#parts.auth, this.#parts.userOf(this.#call));
+    if (this.#user !== undefined) this.#parts.auth.passwordListeners.add(this);
     const watcher = new StreamWatcher(this, id, request, this.#parts.auth.changeCount);
     watcher.startRevision = request.startRevision || store.revision;
     this.#watchers.set(id, watcher);
@@ -435,6 +443,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     this.#releaseToken?.();
     this.#memory.release();
     this.#parts.leaderMonitor.remove(this);
+    this.#parts.auth.passwordListeners.delete(this);
     for (const { watcher } of this.#watchers.values())
       if (watcher !== undefined) this.#parts.store.cancel(watcher);
     this.#watchers.clear();
