@@ -37,8 +37,8 @@ export class QueueItems<V> {
 
   async count(options: CallOptions): Promise<number> {
     const { rpc, abilities } = this.#place.context;
-    // etcd 3.7 leaves out the leases of a list of keys, unless that is sorted by value.
-    const query = { ...this.range, keysOnly: true, sortTarget: SortTarget.VALUE };
+    // etcd 3.7 leaves out the leases, so there a semaphore of the same name is counted too. Avoiding that would read all values.
+    const query = { ...this.range, keysOnly: true };
     let count = 0;
     for await (const { kvs } of pagesOf(rpc, abilities, query, options))
       count += kvs.filter((kv) => this.#isItem(kv)).length;
