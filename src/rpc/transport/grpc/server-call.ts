@@ -108,9 +108,13 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
     return this.paused || this.compressed !== undefined;
   }
 
-  /** False for a caller that ends its side right after its requests, because that one waits for the answer. */
+  /**
+   * False for a caller that ends its side right after its requests, because that one waits for the answer, and for the gRPC
+   * libraries of other languages than JavaScript, which cancel with a reset alone.
+   */
   get mayBeCancelling(): boolean {
-    return this.head.handler?.kind === 'stream' && (this.headersSent || !this.hasMessage);
+    if (this.head.handler?.kind !== 'stream' || (this.hasMessage && !this.headersSent)) return false;
+    return !/\bgrpc-(?:c|go|java)\b/.test(this.metadata('user-agent') ?? '');
   }
 
   get path(): string {
