@@ -1,7 +1,7 @@
 /** The entry point of `quoin-bench`. It runs the load generator of `clients/bench` on Node's sockets. */
 import { withoutPasswords } from '../../base/stdx/index.js';
 import { runBench } from '../../clients/bench/index.js';
-import { hidePasswords } from '../tool/process-title.js';
+import { hidePasswords, withoutSecretWords } from '../tool/secret-words.js';
 import { connectForLoad } from './bench-connect.js';
 
 hidePasswords('quoin-bench', process.argv.slice(2));
@@ -9,6 +9,6 @@ process.exitCode = await runBench(process.argv.slice(2), {
   connect: connectForLoad,
   now: () => performance.now(),
   out: (text) => process.stdout.write(text),
-  err: (text) => process.stderr.write(withoutPasswords(text)),
+  err: (text) => process.stderr.write(withoutPasswords(withoutSecretWords(text, process.argv))),
   progress: process.stderr,
 });

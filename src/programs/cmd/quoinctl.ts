@@ -6,8 +6,8 @@ import { CATALOG } from '../ctl/catalog.js';
 import { findCommand } from '../ctl/find-command.js';
 import { runCtl } from '../ctl/run-ctl.js';
 import { Terminal } from '../ctl/terminal.js';
-import { hidePasswords } from '../tool/process-title.js';
 import { rawArguments } from '../tool/raw-text.js';
+import { hidePasswords } from '../tool/secret-words.js';
 
 quietLmdbErrors();
 // The reader, such as `head`, may close the pipe early.

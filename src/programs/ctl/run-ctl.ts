@@ -37,6 +37,7 @@ export async function runCtl(
 ): Promise<number> {
   const name = /^etcdctl\b/.test(basename(calledAs)) ? 'etcdctl' : 'quoinctl';
   const program = { name, path: calledAs };
+  terminal.commandLine = argv;
   const { problem, command, group, rest } = findCommand(name, CATALOG, argv);
   if (problem !== undefined) {
     const again = name === 'etcdctl' ? `\nError: ${problem.split('\n')[0]}` : '';

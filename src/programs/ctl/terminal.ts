@@ -7,6 +7,7 @@ import type { ReadStream } from 'node:tty';
 import type { Progress } from '../../base/platform/index.js';
 import { withoutPasswords } from '../../base/stdx/index.js';
 import { fileProblem } from '../tool/file-problem.js';
+import { withoutSecretWords } from '../tool/secret-words.js';
 import { StepProgress } from '../tool/step-progress.js';
 import { InputLines } from './input-lines.js';
 
@@ -26,6 +27,8 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export class Terminal {
   readonly environment: Environment;
   readonly output: NodeJS.WritableStream;
+  /** No diagnostic line repeats the passwords among these words. */
+  commandLine: readonly string[] = [];
   readonly #streams: Streams;
   #input: NodeJS.ReadableStream | undefined;
   #lines: InputLines | undefined;
@@ -50,7 +53,7 @@ export class Terminal {
 
   /** Writes one diagnostic line to standard error. */
   note(line: string): void {
-    this.#errors.write(`${withoutPasswords(line)}\n`);
+    this.#errors.write(`${withoutPasswords(withoutSecretWords(line, this.commandLine))}\n`);
   }
 
   /** Returns a line for the progress of long steps, if errors go to a terminal. */
@@ -156,7 +159,7 @@ export interface ProgramEnd {
 }
 
 /** Ends the process as the signal does when it has no handler. */
-export function exitBy(signal: NodeJS.Signals): never {
+function exitBy(signal: NodeJS.Signals): never {
   process.removeAllListeners(signal).kill(process.pid, signal);
   // The first process of a container is not ended by a signal without a handler.
   process.exit(128 + constants.signals[signal]);

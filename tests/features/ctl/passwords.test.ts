@@ -39,15 +39,21 @@ test('the client and quoinctl refuse a URL with any password, and show none of i
 });
 
 test('a mistyped flag and a surplus word are not repeated', async () => {
-  for (const words of [
-    ['-uroot:Xk9'],
-    ['-password=Xk9'],
-    ['---password=Xk9'],
-    ['--password', 'two', 'Xk9'],
+  for (const line of [
+    'defrag -uroot:Xk9',
+    'defrag -password=Xk9',
+    'defrag ---password=Xk9',
+    'defrag --password two Xk9',
+    '-password Xk9 defrag',
+    '--user=root: Xk9 defrag',
+    // An empty variable has taken the place of the first flag's value.
+    '--cacert --user=root:Xk9 defrag',
+    '--cacert --user root:Xk9 defrag',
+    '--dial-timeout --password=Xk9 defrag',
   ]) {
-    const { code, stderr } = await runQuoinctl(['defrag', ...words], { input: '', env: {} });
+    const { code, stderr } = await runQuoinctl(line.split(' '), { input: '', env: {} });
     assert.notEqual(code, 0);
-    assert.doesNotMatch(stderr, /Xk9/);
+    assert.doesNotMatch(stderr, /Xk9/, line);
   }
 });
 
