@@ -15,7 +15,7 @@ const RECOVERS = '问题解决后，领导权会自动移交。';
 export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: string]>> = {
   'quorum-lost': [
     '集群失去了多数派',
-    '请启动缺失的成员或重新扩容；如有成员在等待或修复，请先查看其原因。只有在它们的磁盘永久丢失时，才用 --force-new-cluster 启动一个幸存成员并随后去掉该参数，或从快照恢复；两者都可能丢失最近的写入，请先阅读 docs/guides/lost-quorum.md。',
+    '请启动缺失的成员或重新扩容；如有成员在等待或修复，请先查看其原因。只有在它们的磁盘永久丢失时，才按照 docs/guides/lost-quorum.md 从幸存成员或备份恢复；两者都可能丢失最近的写入。如果改用 --force-new-cluster 启动幸存成员，新的写入会重复使用丢失写入的修订版本号。',
   ],
   'quorum-lost cut-off': [
     '无法联系到多数成员',
