@@ -79,15 +79,12 @@ async function setAsideAsTold(member: MemberProcess, reason: string): Promise<vo
   member.spawn();
 }
 
-test('a forced start is refused beside a majority, otherwise splits off only that member, and the printed command brings it back', async (t) => {
+test('a forced start splits off only that member, and the printed command brings it back', async (t) => {
   const [a, b, c] = await started(t);
   await a.stop();
   await writes(b, 'late');
   a.addFlags('--force-new-cluster');
-  await assert.rejects(a.start(), /would create a second cluster.*Remove the flag/);
-  await c.stop();
   await a.start();
-  await c.start();
   for (const member of [a, b, c]) await logs(member, /a peer has another history/);
   await writes(c, 'later');
   await serves(a, 'real');

@@ -6,7 +6,6 @@
  */
 
 import type { LogSink, Random } from '../../../base/platform/index.js';
-import { includesUrl } from '../../../base/stdx/index.js';
 import { type ConfChangeStep, type Entry, EntryKind, type HardState, NOBODY } from '../../../raft/index.js';
 import { MemberChange } from '../../../rpc/wire/index.js';
 import { Cluster, type Member } from '../../../store/membership/index.js';
@@ -15,9 +14,6 @@ import type { RecoveredWal, Wal } from '../../../store/storage/index.js';
 import type { EntryFormat } from '../../server/index.js';
 import type { Incarnation } from '../incarnation/incarnation.js';
 import { BootstrapError } from './bootstrap-error.js';
-import type { Waiting } from './first-start.js';
-import { lists, runningIn } from './never-ran.js';
-import { withoutForeign } from './peer-poller.js';
 
 /** Returns the membership at the last committed entry, including changes that the state machine has not applied. */
 function membersAt(machine: StateMachine, entries: readonly Entry[], format: EntryFormat): Cluster {
@@ -57,45 +53,14 @@ function stepsTo(self: Member, members: readonly Member[]): Step[] {
   return self.isLearner ? [promotion, ...removals] : removals;
 }
 
-export interface ForcePorts {
-  readonly sink: LogSink;
-  readonly random: Random;
-  readonly incarnation?: Incarnation | undefined;
-  readonly waiting?: Waiting | undefined;
-  /** The advertised peer URLs of this process. */
-  readonly peerUrls?: readonly string[] | undefined;
-}
-
-/**
- * The flag has been forgotten if the other members work, and expect this one at its address. A copy at another address
- * is meant to split off, and so is a member whose data the leader has contradicted.
- */
-async function refuseBesideMajority(
-  self: Member,
-  members: readonly Member[],
-  clusterId: bigint,
-  { waiting, incarnation, peerUrls = self.peerUrls }: ForcePorts,
-): Promise<void> {
-  if (waiting === undefined || incarnation === undefined || incarnation.wasContradicted) return;
-  if (!peerUrls.some((url) => includesUrl(self.peerUrls, url))) return;
-  const others = members.flatMap((member) => (member.id === self.id ? [] : member.peerUrls));
-  const responses = withoutForeign(await waiting.poller.ask(others), incarnation);
-  const current = await waiting.poller.current(runningIn(responses, clusterId));
-  if (current === undefined || !lists(current, self.id)) return;
-  throw new BootstrapError(
-    `--force-new-cluster would create a second cluster, because the member at ${current.cluster.peerUrl} has a working majority. Remove the flag. To continue from this member's data instead, stop the other members first`,
-  );
-}
-
 /** Writes the changes to the log and returns the log's new content. */
 export async function forceNewCluster(
   wal: Wal,
   recovered: RecoveredWal,
   machine: StateMachine,
   formatOf: (committed: readonly Entry[]) => EntryFormat,
-  ports: ForcePorts,
+  { sink, random, incarnation }: { sink: LogSink; random: Random; incarnation?: Incarnation | undefined },
 ): Promise<RecoveredWal> {
-  const { sink, random, incarnation } = ports;
   const { memberId, clusterId } = recovered.metadata;
   // The new entries would get indexes that the database skips.
   if (machine.ahead !== undefined) {
@@ -128,7 +93,6 @@ export async function forceNewCluster(
     }),
   );
   if (added.length === 0) return recovered;
-  await refuseBesideMajority(self, cluster.list(), clusterId, ports);
   if (commit > known) {
     sink.log('warn', 'committing entries that may not have been acknowledged', {
       'first-index': known + 1,

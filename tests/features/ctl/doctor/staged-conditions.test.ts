@@ -38,14 +38,11 @@ test(
   { skip },
   async (t) => {
     const cluster = await prepare(t, { flags: ['--autopilot'] });
-    const [first, second, third] = cluster.members;
+    const [first, second] = cluster.members;
     await cluster.start();
     await first.stop();
-    // Beside a working majority the flag would be refused.
-    await third.stop();
     first.addFlags('--force-new-cluster');
     await first.start();
-    await third.start();
     assert.equal((await untilFound([second.endpoint], 'histories-differ')).length, 3);
     const { output } = await run('doctor', `--endpoints=${second.endpoint}`);
     assert.match(output, new RegExp(`ERROR  ${first.name}: was started with --force-new-cluster`));
