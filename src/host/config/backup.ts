@@ -1,5 +1,6 @@
 /** The settings of `backup-flags.ts`. */
 
+import { similarNames } from '../../base/flags/suggestions.js';
 import { parseTime, TimeTextError } from '../../base/platform/index.js';
 import type { BackupSettings, Target } from '../../member/backup/index.js';
 import { type Location, LocationError, parseLocation } from '../node/backup/location.js';
@@ -74,6 +75,27 @@ function refuseLostKey(flags: ResolvedFlags, environment: Environment): void {
   const empty = flags.isSet(flag) ? `--${flag}` : emptyVariable(environment, flag);
   if (empty !== undefined)
     fail(`${start} ${empty} is empty. Name the key's file, or remove the setting for a backup in plain text`);
+  const variable = Object.keys(environment).find((name) =>
+    resemblesKeySetting(/^(?:ETCD|QUOIN)_(.*)/i.exec(name)?.[1] ?? ''),
+  );
+  const placed = flags.fileKeys?.find(({ key }) =>
+    [-1, -2].some((parts) => resemblesKeySetting(key.split('.').slice(parts).join(''))),
+  );
+  const unknown = placed === undefined ? variable : `${placed.key} (${placed.position})`;
+  if (unknown === undefined) return;
+  const right = flags.isFromFile
+    ? `${flag} at the top level of the configuration file`
+    : 'ETCD_BACKUP_KEY_FILE';
+  fail(
+    `${start} ${unknown} is misspelled or misplaced. Set ${right}, or remove the setting for a backup in plain text`,
+  );
+}
+
+/** The beginning of a name counts as similar, so `backup` alone is excluded by its length. */
+function resemblesKeySetting(name: string): boolean {
+  const letters = name.replace(/[^a-z]/gi, '');
+  const spellings = ['backupkeyfile', 'backupkeypath', 'backupencryptionkeyfile'];
+  return letters.length >= 'backupkey'.length && similarNames(letters, spellings).length > 0;
 }
 
 function readSettings(flags: ResolvedFlags): BackupSettings {

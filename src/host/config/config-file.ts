@@ -8,6 +8,7 @@ import {
   type Document,
   isAlias,
   isMap,
+  isPair,
   isScalar,
   isSeq,
   LineCounter,
@@ -37,6 +38,8 @@ export interface ConfigFile {
   /** Of each value, by flag. */
   readonly positions: ReadonlyMap<string, string>;
   readonly unknown: readonly PlacedKey[];
+  /** Every key of every document, at any depth, as `section.key`. */
+  readonly keys: readonly PlacedKey[];
   /** The keys that lose against another one for the same setting or section. */
   readonly overruled: readonly PlacedKey[];
   /** The position of settings after the first document, if there are any. */
@@ -98,6 +101,7 @@ class ConfigFileReader {
   readonly #lines = new LineCounter();
   readonly #document: Document.Parsed | undefined;
   readonly #secondDocument: Document.Parsed | undefined;
+  readonly #keys: PlacedKey[] = [];
   readonly #overruled: PlacedKey[] = [];
   /** The pair that has set each flag. */
   readonly #setBy = new Map<string, FilePair>();
@@ -109,6 +113,7 @@ class ConfigFileReader {
     const [first, ...others] = documentsOf(text, this.#lines);
     this.#document = first;
     this.#secondDocument = others.find(({ contents }) => isMap(contents));
+    for (const document of [first, ...others]) this.#listKeys(document?.contents ?? null);
   }
 
   read(): ConfigFile {
@@ -129,7 +134,23 @@ class ConfigFileReader {
     const positions = new Map(
       [...this.#setBy].map(([flag, { key, value }]) => [flag, this.#position((value ?? key).range[0])]),
     );
-    return { values: this.#values, positions, unknown, overruled: this.#overruled, secondDocumentAt };
+    return {
+      values: this.#values,
+      positions,
+      unknown,
+      keys: this.#keys,
+      overruled: this.#overruled,
+      secondDocumentAt,
+    };
+  }
+
+  #listKeys(root: ParsedNode | null): void {
+    visit(root, {
+      Pair: (_, pair, ancestors) => {
+        const key = [...ancestors.filter(isPair), pair].map((each) => String(each.key)).join('.');
+        if (isScalar(pair.key)) this.#keys.push({ key, position: this.#position(pair.key.range![0]) });
+      },
+    });
   }
 
   #readTop(map: YAMLMap.Parsed): void {

@@ -59,13 +59,23 @@ test('a backup whose key is named, but ignored or empty, is refused', () => {
     [[url], { ETCD_BACKUP_KEY_FILE: '' }, 'ETCD_BACKUP_KEY_FILE is empty'],
     [[configFile('backup-url: archive\nbackup-key-file: ""\n')], {}, '--backup-key-file is empty'],
     [[configFile('backup-url: archive\nbackup-key-file:\n')], {}, '--backup-key-file is empty'],
+    [[configFile('backup-url: archive\nbackup_key_file: key\n')], {}, 'backup_key_file .*:2:1'],
+    [[configFile('backup-url: archive\nbakup-key-file: key\n')], {}, 'bakup-key-file'],
+    [[configFile('backup-url: archive\nbackup:\n  keyFile: key\n')], {}, 'backup.keyFile'],
+    [[configFile('backup-url: archive\npeer-transport-security:\n  backup-key-file: key\n')], {}, 'peer-'],
+    [[configFile('backup-url: archive\nsecrets:\n  backup-key-file: key\n')], {}, 'secrets.backup-key'],
+    [[configFile('backup-url: archive\n---\nbackup-key-file: key\n')], {}, 'backup-key-file .*:3:1'],
+    [[url], { ETCD_BACKUP_KEYFILE: 'key' }, 'ETCD_BACKUP_KEYFILE'],
+    [[url], { QUOIN_BACKUP_KEY: 'key' }, 'QUOIN_BACKUP_KEY'],
   ] as const)
     assert.throws(
       () => read(words, environment),
       new RegExp(`would not be encrypted, because ${cause}`),
       cause,
     );
-  read([url]);
+  read([url], { ETCD_BACKUP_ACCESS_KEY: 'x', ETCD_BACKUP_KEY_ID: 'x', ETCD_PEER_KEY_FILE: '' });
+  read([configFile('backup-url: archive\nbackup-keep: 3\nother:\n  key-file: key\n')]);
+  read([configFile('backup_key_file: key\n')]);
   read(['--backup-key-file=']);
   read([configFile('backup-url: archive\nbackup-key-file: key\n')], { ETCD_BACKUP_KEY_FILE: 'other' });
 });

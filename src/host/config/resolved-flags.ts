@@ -15,7 +15,7 @@ import {
 import { refusalOf } from '../../base/flags/retired-flags.js';
 import type { LogLevel } from '../../base/platform/index.js';
 import { ConfigError } from './config-error.js';
-import type { ConfigFile } from './config-file.js';
+import type { ConfigFile, PlacedKey } from './config-file.js';
 import { meansDefault } from './empty-settings.js';
 import { KNOWN_FLAGS, renameOldFlags } from './flags/flag-aliases.js';
 import { SERVER_FLAGS } from './flags/server-flags.js';
@@ -41,6 +41,8 @@ export interface ResolvedFlags {
   readonly isFromFile: boolean;
   /** The flags and environment variables that have no effect because of that file. */
   readonly ignored: readonly GivenSetting[];
+  /** All keys of that file, whether or not they have an effect. */
+  readonly fileKeys?: readonly PlacedKey[];
   readonly notes: readonly ConfigNote[];
 }
 
@@ -154,7 +156,7 @@ export function resolveFile(
     ...flags.map((flag) => ({ flag, name: `--${flag}` })),
     ...overruledVariables(file, environment),
   ];
-  return { ...resolved(file.values, true, notes), ignored };
+  return { ...resolved(file.values, true, notes), ignored, fileKeys: file.keys };
 }
 
 /** Merges the command line and the environment. Throws {@link ConfigError} if both set the same flag. */
