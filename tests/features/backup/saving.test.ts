@@ -88,3 +88,26 @@ test('without a majority a save with a password fails, and names the rescue', as
     ),
   );
 });
+
+test('a save from a member that has restarted without a majority fails, and names the rescue', async (t) => {
+  const { leader, follower, other } = await launch(t);
+  const proxy = await ProxyProcess.launch('grpc-proxy', [`--endpoints=${leader.endpoint}`]);
+  t.after(() => proxy.stop());
+  await Promise.all([leader, follower, other].map((member) => member.kill9()));
+  leader.spawn();
+  await Promise.all(
+    [leader, proxy].map(({ endpoint }) =>
+      fails(/quoinutl export/, 'quoinctl', [`--endpoints=${endpoint}`, 'snapshot', 'save', newFile()]),
+    ),
+  );
+});
+
+test('a save with a password from a learner does not blame the majority', async (t) => {
+  const { cluster, leader, rpc } = await launch(t);
+  const learner = await cluster.add(leader, { isLearner: true });
+  await learner.start();
+  await enableAuth(rpc, 'secret');
+  const words = [`--endpoints=${learner.endpoint}`, '--user=root:secret', 'snapshot', 'save', newFile()];
+  const { stderr } = await fails(/use a voting member/, 'quoinctl', words);
+  assert.doesNotMatch(stderr, /majority/);
+});

@@ -15,13 +15,19 @@ const FAILED = 5;
 const PAGE_BYTES_MIN = 512;
 const HASH_BYTES = 32;
 
-/** The login fails first, so the member's own advice never arrives. */
-const LOGIN_ADVICE =
-  'A login needs a majority of the members. If the cluster has lost it, stop this member, and save its data with "quoinutl export".';
+const EXPORT_ADVICE = 'stop this member, and save its data with "quoinutl export".';
 
-function lacksMajority(error: unknown): boolean {
+/** For failures that come before the request, so that the member's own advice never arrives. */
+function adviceFor(error: unknown, hasPassword: boolean): string | undefined {
   const cause = error instanceof CommandError ? error.cause : undefined;
-  return isEtcdError(cause) && (cause.code === Status.DEADLINE_EXCEEDED || cause.code === Status.UNAVAILABLE);
+  if (!isEtcdError(cause)) return undefined;
+  if (cause.reason === 'NOT_FOR_LEARNER') return 'A learner accepts no password, so use a voting member.';
+  if (cause.reason === 'UNREACHABLE') {
+    return `The member does not answer. If it runs, it may have started without a majority of the members. If the cluster has lost that, ${EXPORT_ADVICE}`;
+  }
+  if (!hasPassword || (cause.code !== Status.DEADLINE_EXCEEDED && cause.code !== Status.UNAVAILABLE))
+    return undefined;
+  return `A login needs a majority of the members. If the cluster has lost it, ${EXPORT_ADVICE}`;
 }
 
 export const snapshotSave: Command = {
@@ -53,7 +59,8 @@ export const snapshotSave: Command = {
     const metadata = consistency === 's' ? { [CONSISTENCY_METADATA]: 'serializable' } : undefined;
     await save(client, path, { timeoutMs, metadata }, progress)
       .catch((error: unknown) => {
-        if (call.text('user') !== '' && lacksMajority(error)) call.terminal.note(LOGIN_ADVICE);
+        const advice = adviceFor(error, call.text('user') !== '');
+        if (advice !== undefined) call.terminal.note(advice);
         throw error;
       })
       .finally(() => progress?.clear());

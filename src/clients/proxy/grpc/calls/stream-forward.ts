@@ -25,6 +25,15 @@ export interface ForwardedStream {
 /** A request is held here and in the transport to the member, and each of the two leaves a copy as garbage. */
 const REQUEST_COPIES = 4;
 
+const SNAPSHOT_PATH = '/etcdserverpb.Maintenance/Snapshot';
+
+/** Clients retry UNAVAILABLE, and set no time limit for a snapshot, so a backup job would hang instead of failing. */
+const NO_SNAPSHOT = {
+  code: Status.FAILED_PRECONDITION,
+  message:
+    'grpcproxy: no member answers. If the cluster has lost its majority, stop a member, and save its data with "quoinutl export"',
+};
+
 export class StreamForward {
   readonly #upstream: Upstream;
   readonly #caller: StreamCall;
@@ -68,7 +77,8 @@ export class StreamForward {
     this.#giveUp = this.#upstream.reach((link) => {
       const connection = link?.connection;
       if (link === undefined || connection === undefined) {
-        this.#finish(this.#upstream.unreachable);
+        const isFinal = path === SNAPSHOT_PATH && !this.#upstream.isClosed;
+        this.#finish(isFinal ? NO_SNAPSHOT : this.#upstream.unreachable);
         return;
       }
       const wire = connection.stream(path, metadata, undefined, true);
@@ -114,7 +124,7 @@ export class StreamForward {
     this.#giveUp = () => timer.cancel();
   }
 
-  #finish({ code, message }: Outcome): void {
+  #finish({ code, message }: Pick<Outcome, 'code' | 'message'>): void {
     this.#caller.finish(code, message);
   }
 }
