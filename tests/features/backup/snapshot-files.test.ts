@@ -81,26 +81,53 @@ test('--restore-from adds a billion and compacts, unless it is told to keep the 
   assert.equal((await kept.rpc.kv.range(old)).count, 1);
 });
 
-test("another cluster's snapshot stays foreign to an archive, also for a member that has joined since", async (t) => {
-  const folder = tempDir('archive');
-  await saved(t, folder);
-  const file = await saved(t);
-  const flags = [...FAST_ELECTIONS, `--backup-url=${folder}`, '--backup-interval=50ms'];
-  const cluster = await ClusterProcess.prepare('quoin', { size: 3, flags });
+/** Restores two of three members. The third gets its data from them, leads, and is the only one with a backup. */
+async function ledByJoiner(t: TestContext, file: string, url: string, ...flags: string[]) {
+  const cluster = await ClusterProcess.prepare('quoin', { size: 3, flags: FAST_ELECTIONS });
   t.after(() => cluster.stop());
   const [a, b, joiner] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
   for (const member of [a, b]) {
     const identity = member
       .flags()
       .filter((flag) => /^--(name|data-dir|initial-(cluster=|cluster-token|advertise))/.test(flag));
-    await succeeds('quoinutl', ['snapshot', 'restore', file, ...identity]);
+    await succeeds('quoinutl', ['snapshot', 'restore', file, ...identity, ...flags]);
   }
   await Promise.all([a.start(), b.start()]);
+  const backupFlags = [`--backup-url=${url}`, '--backup-interval=50ms'];
+  joiner.addFlags(...backupFlags);
   await joiner.start();
   const client = clientOf([joiner]);
-  const { header } = await client.rpc.maintenance.status({}).finally(() => client.close());
+  t.after(() => client.close());
+  const { header } = await client.rpc.maintenance.status({});
   const endpoints = `--endpoints=${cluster.members.map(({ endpoint }) => endpoint)}`;
   await succeeds('quoinctl', [endpoints, 'move-leader', header!.memberId.toString(16)]);
+  return { a, joiner, backupFlags, rpc: client.rpc };
+}
+
+test('a member that has joined since a restore continues an archive once a restored member has', async (t) => {
+  const folder = tempDir('archive');
+  const bump = [`--bump-revision=${BILLION}`, '--mark-compacted'];
+  const { a, joiner, backupFlags, rpc } = await ledByJoiner(t, await saved(t, folder), folder, ...bump);
+  await logs(joiner, /a member that has restored the file itself/);
+  await a.stop();
+  a.addFlags(...backupFlags);
+  await a.start();
+  const put = async () => (await rpc.kv.put({ key: bytes('key') })).header!.revision;
+  const archive = await archiveAt(folder);
+  await archived(archive, await put());
+  await put();
+  await logs(joiner, /found the timeline of the backup/);
+  await a.stop();
+  await archived(archive, await put());
+  assert.equal((await archive.allTimelineIds()).length, 2);
+});
+
+test("another cluster's snapshot stays foreign to an archive, also for a member that has joined since", async (t) => {
+  const folder = tempDir('archive');
+  await saved(t, folder);
+  const file = await saved(t);
+  await logs((await restored(t, file, folder)).member, FOREIGN);
+  const { a, joiner } = await ledByJoiner(t, file, folder);
   await logs(joiner, FOREIGN);
 
   // The revision of a cluster that was once restored is no evidence either.

@@ -33,10 +33,10 @@ export async function importFile(
   );
   for (const bucket of unknownBuckets)
     log.log('warn', 'a bucket that is not of etcd was left out', { bucket });
-  // Without this note, an archive would take the raised revision for evidence that the file came from it.
-  if (!bump && compactRevision >= REVISION_STEP) {
-    await new FileLocalState(folders.memberDir).saveLineage({ fileRevision: revisionBefore });
-  }
+  // An archive takes only a chosen revision for evidence that the file came from it. `restore --output` writes a round one.
+  const chosenRevision = bump ? revision : revisionBefore % REVISION_STEP === 0 ? revisionBefore : 0;
+  if (chosenRevision >= REVISION_STEP)
+    await new FileLocalState(folders.memberDir).saveLineage({ chosenRevision });
   if (bumpRevision === 0) {
     log.log('warn', 'the revision goes back to that of the snapshot, so running watchers will miss changes', {
       revision,

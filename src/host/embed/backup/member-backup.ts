@@ -11,7 +11,7 @@ import { openArchive } from '../../node/backup/open-archive.js';
 import { systemRandom } from '../../node/random.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import { peerPolls } from '../peer-network.js';
-import { askFileRevision, askLeader, askPeers, type PeerReport } from './peer-reports.js';
+import { askLeader, askPeers, type PeerReport } from './peer-reports.js';
 import { verifyInProcess } from './verify-process.js';
 
 export interface BackupParts {
@@ -53,13 +53,8 @@ export async function openBackup(
     history: () => report.incarnation?.id,
     askLeader: () => askLeader(member, peerClient),
     askPeers: () => askPeers(member, peerClient),
-    askFileRevision: () => askFileRevision(member, peerClient),
   });
-  report.backup = (): PeerReport => ({
-    timeline: uploader.timeline,
-    upload: uploader.report(),
-    fileRevision: local.lineage.fileRevision,
-  });
+  report.backup = (): PeerReport => ({ timeline: uploader.timeline, upload: uploader.report() });
   closing.add(async () => {
     await uploader.stop();
     stopping.abort();

@@ -8,7 +8,6 @@ import type { Member } from '../../../member/server/index.js';
 export interface PeerReport {
   readonly timeline?: string | undefined;
   readonly upload?: UploadReport | undefined;
-  readonly fileRevision?: number | undefined;
 }
 
 async function ask(member: Member, http: HttpClient, id: bigint): Promise<PeerReport | undefined> {
@@ -21,15 +20,8 @@ export async function askLeader(member: Member, http: HttpClient): Promise<Uploa
   return numbers.every(Number.isSafeInteger) ? (upload as UploadReport) : undefined;
 }
 
-function askOthers(member: Member, http: HttpClient): Promise<(PeerReport | undefined)[]> {
-  const others = member.machine.cluster.list().filter(({ id }) => id !== member.options.memberId);
-  return Promise.all(others.map(({ id }) => ask(member, http, id)));
-}
-
 export async function askPeers(member: Member, http: HttpClient): Promise<string[]> {
-  return (await askOthers(member, http)).flatMap((report) => report?.timeline ?? []);
-}
-
-export async function askFileRevision(member: Member, http: HttpClient): Promise<number | undefined> {
-  return (await askOthers(member, http)).map((report) => report?.fileRevision).find(Number.isSafeInteger);
+  const others = member.machine.cluster.list().filter(({ id }) => id !== member.options.memberId);
+  const reports = await Promise.all(others.map(({ id }) => ask(member, http, id)));
+  return reports.flatMap((report) => report?.timeline ?? []);
 }

@@ -38,7 +38,6 @@ export interface MonitorParts extends TimelineParts {
   readonly askLeader?: (() => Promise<UploadReport | undefined>) | undefined;
   /** Resolves with the timelines of the other members that respond. It does not reject. */
   readonly askPeers?: (() => Promise<readonly string[]>) | undefined;
-  readonly askFileRevision?: (() => Promise<number | undefined>) | undefined;
 }
 
 /** In both kinds of state, times are on the monotonic clock, and `wait` is the wait for another member to act. */
@@ -288,7 +287,6 @@ export class ArchiveMonitor {
       leaders: this.#leadersTimeline,
       pins: this.#parts.pins(),
       askPeers: this.#parts.askPeers ?? (async () => []),
-      askFileRevision: this.#parts.askFileRevision ?? (async () => undefined),
     });
   }
 

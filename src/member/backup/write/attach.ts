@@ -24,8 +24,6 @@ export interface Clues {
   readonly pins: readonly Pin[];
   /** Resolves with the timelines that the other members have found to be their own. */
   readonly askPeers: () => Promise<readonly string[]>;
-  /** Resolves with the `fileRevision` that another member has in its lineage. */
-  readonly askFileRevision: () => Promise<number | undefined>;
 }
 
 export type Attachment =
@@ -163,7 +161,7 @@ async function planTimeline(
       isUncertain,
     };
   }
-  const restored = await restoredFrom(parts, timelines, clues);
+  const restored = await restoredFrom(parts, timelines);
   const hasOffspring = timelines.some(
     ({ parent, follows = {} }) => lost !== undefined && (parent?.timeline === lost || lost in follows),
   );
@@ -188,33 +186,26 @@ function foreignArchive({ archive, source }: TimelineParts, owner: string): Back
   const isNamesake = owner === source.member.options.clusterId.toString(16);
   return new BackupError(
     `${archive.store.url} is the archive of ${isNamesake ? 'another cluster with the same ID' : 'another cluster'} (${owner}), so nothing is written to it: ` +
-      'set --backup-url to an empty directory or prefix. If this cluster was restored from a snapshot of that one, you can instead restore it with the number from "quoinutl backup bump"',
+      'set --backup-url to an empty directory or prefix. If this cluster was restored from a snapshot of that one, you can instead restore it with the number from "quoinutl backup bump", and give --backup-url to a member that has restored the file itself',
     { cause: 'foreign', detail: '' },
   );
 }
 
 /**
- * A snapshot file does not name its timeline, so the revision is the only evidence. It counts if it was chosen for this
- * archive, by `quoinutl restore --output` or by the operator's bump. The default bump of any file proves nothing.
+ * A snapshot file does not name its timeline, so the only evidence is a revision that was chosen for this archive. The
+ * data cannot show that, because the default bump raises any file. So only a member that has restored the file itself
+ * begins the timeline, and the others then recognize it.
  */
 async function restoredFrom(
-  { archive, source, local }: TimelineParts,
+  { archive, local }: TimelineParts,
   timelines: readonly Timeline[],
-  clues: Clues,
 ): Promise<Parent | undefined> {
-  const { parent, timeline } = local.lineage;
+  const { parent, timeline, chosenRevision } = local.lineage;
   if (parent !== undefined && timelines.some(({ id }) => id === parent.timeline)) return parent;
-  const { revision, compactedRevision } = source.member.machine.store;
-  if (parent !== undefined || timeline !== undefined || compactedRevision < REVISION_STEP) return undefined;
-  // A member that has joined since the restore has only the word of its peers, and keeps it for those that join later.
-  const fileRevision = local.lineage.fileRevision ?? (await clues.askFileRevision());
-  if (fileRevision !== local.lineage.fileRevision)
-    await local.saveLineage({ ...local.lineage, fileRevision });
+  if (parent !== undefined || timeline !== undefined || chosenRevision === undefined) return undefined;
   const summaries = await summarize(archive, timelines);
   const start = restoredRevision(summaries);
-  const isChosen =
-    fileRevision === undefined
-      ? compactedRevision >= start && revision < start + REVISION_STEP
-      : fileRevision === start;
-  return summaries.length > 0 && isChosen ? { timeline: currentOf(summaries)[0]!.timeline.id } : undefined;
+  if (summaries.length === 0 || chosenRevision < start || chosenRevision >= start + REVISION_STEP)
+    return undefined;
+  return { timeline: currentOf(summaries)[0]!.timeline.id };
 }
