@@ -24,7 +24,7 @@ groups:
           runbook: See "A member is down or has no leader" in Quoin's operating manual.
       # A member that is cut off reports all others as down, so its reports count only if nobody has a leader.
       # etcd keeps reporting a removed member as down, so a member counts only if it is still known, or nobody lists them.
-      # etcd and Quoin 0.3 report no names, so the text falls back to the ID.
+      # etcd reports no names, so the text falls back to the ID.
       - alert: QuoinMemberDown
         expr: |-
           count by (namespace, job, Remote) (
