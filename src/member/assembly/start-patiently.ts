@@ -6,7 +6,7 @@ import { type Member, OLD_PROTOCOL_REMEDY } from '../server/index.js';
 
 const WAITS_FOR_SWITCH =
   'the log has the format of Quoin 0.1, so this member serves only after the cluster has switched to the current one';
-const SWITCH_DETAIL = `the switch is automatic once enough members run this release, and may need all of them; if older members are running, ${OLD_PROTOCOL_REMEDY}`;
+const SWITCH_DETAIL = `the switch is automatic once enough members run this release, and may need all of them; if a member is lost and another is far behind, let that one catch up on 0.9 first; if older members are running, ${OLD_PROTOCOL_REMEDY}`;
 
 /** Resolves when the member is ready, or when closing begins before that. */
 export async function startPatiently(

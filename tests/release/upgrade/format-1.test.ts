@@ -1,6 +1,6 @@
 /** This release meets clusters that 0.9 runs with the peer protocol of 0.1. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect } from '../../../src/programs/exports/client.js';
@@ -115,6 +115,34 @@ test('a member without data does not join an old cluster, and joins once that ha
   await Promise.all(old.map((member) => member.start()));
   await newcomer.start();
   await check();
+});
+
+test('an initial member that has never run does not start beside old members', async (t) => {
+  const cluster = await ClusterProcess.prepare('quoin', { flags: ['--peer-protocol=quoin'] });
+  t.after(() => cluster.stop());
+  const [late, ...old] = cluster.members as [MemberProcess, ...MemberProcess[]];
+  for (const member of old) member.replaceProgram(OLD);
+  await Promise.all(old.map((member) => member.start()));
+  replace(late, NEW);
+  late.spawn();
+  await logsRemedy(late);
+  assert.equal((await late.waitExit()).code, 1);
+  late.replaceProgram(OLD);
+  late.addFlags('--peer-protocol=quoin');
+  await late.start();
+  await cluster.agree();
+});
+
+test('the autopilot proposes nothing to old members after a disk was lost', async (t) => {
+  const { cluster, write } = await oldCluster(t);
+  const [wiped, ...old] = cluster.members as [MemberProcess, ...MemberProcess[]];
+  await wiped.kill9();
+  rmSync(wiped.dataDir, { recursive: true });
+  replace(wiped, NEW);
+  wiped.addFlags('--autopilot');
+  wiped.spawn();
+  await logsRemedy(wiped);
+  await write(old);
 });
 
 test('the old value of the flag is refused with the remedy', async (t) => {

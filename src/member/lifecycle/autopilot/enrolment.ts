@@ -14,10 +14,9 @@ import { MemberChange } from '../../../rpc/wire/index.js';
 import { EtcdEntries } from '../../../store/formats/index.js';
 import type { Member as ClusterMember } from '../../../store/membership/index.js';
 import type { AutomaticActions } from '../../server/index.js';
-import { OLD_PROTOCOL_REMEDY } from '../../server/index.js';
 import type { CopyPruner } from '../copy-pruner.js';
 import { BootstrapError } from '../start/bootstrap-error.js';
-import { type FirstStart, joiningOf, unlistedName } from '../start/first-start.js';
+import { type FirstStart, incompatibilityOf, joiningOf, unlistedName } from '../start/first-start.js';
 import { hasHistory, type Identity, judgeId, quorumOf, type Verdict, votersOf } from '../start/never-ran.js';
 import {
   isRunning,
@@ -327,6 +326,8 @@ export class Enrolment {
       CHANGE_PAUSE_ELECTIONS_MAX * this.#settings.electionMs,
     );
     if (what === last.what && clock.now() - last.at < pauseMs) return what;
+    const incompatibility = await waiting.waits.until(incompatibilityOf(live, this.#parts));
+    if (incompatibility !== undefined) return incompatibility;
     const attempts = what === last.what ? last.attempts + 1 : 1;
     this.#proposed = { what, at: clock.now(), attempts };
     const step = stepOf();
@@ -345,8 +346,7 @@ export class Enrolment {
       memberId: id,
     };
     const problem = await waiting.waits.within(PROPOSAL_RETRY_MS, sendProposal(target, from, entry));
-    if (problem === undefined) return what;
-    return `${what} failed at ${target.url}: ${problem}; if the cluster still uses the peer protocol of Quoin 0.1, ${OLD_PROTOCOL_REMEDY}`;
+    return problem === undefined ? what : `${what} failed at ${target.url}: ${problem}`;
   }
 
   async #take(
