@@ -10,6 +10,7 @@ export type JsonNode = { readonly at: number } & (
 );
 
 const DEPTH_MAX = 64;
+const LITERALS = ['true', 'false', 'null'];
 const STRING_ERROR = /^(?:UnexpectedEndOfString|Invalid(?:Unicode|EscapeCharacter|Character))$/;
 
 /** Throws {@link KeyFileError}. */
@@ -31,12 +32,12 @@ export function parseJson(text: string): JsonNode {
       onArrayBegin: (at) => add({ at, kind: 'list', items: [] }),
       onObjectEnd: () => open.pop(),
       onArrayEnd: () => open.pop(),
-      onLiteralValue: (value, at, length) =>
-        add(
-          typeof value === 'string'
-            ? { at, kind: 'string', text: value }
-            : { at, kind: 'literal', text: text.slice(at, at + length) },
-        ),
+      onLiteralValue: (value, at, length) => {
+        const token = text.slice(at, at + length);
+        // The library's string keeps a piece for each escape, which takes several times the memory.
+        if (typeof value === 'string') add({ at, kind: 'string', text: JSON.parse(token) });
+        else add({ at, kind: 'literal', text: token });
+      },
       onObjectProperty: (property, at) => {
         const parent = open.at(-1);
         name = property;
@@ -63,7 +64,8 @@ function errorAt(text: string, at: number, end: number, code: string): KeyFileEr
   if (/^[}\]]$/.test(token) && before.endsWith(',')) return error('trailing-comma', token, before.length - 1);
   const isLast = text.slice(end).trim() === '';
   if (STRING_ERROR.test(code)) return error(isLast ? 'cut-off' : 'string');
-  if (isLast && /^[-\w.]*$/.test(token) && !isAfterEnd) return error('cut-off');
+  const mayBeValue = /^[-\d.eE+]*$/.test(token) || LITERALS.some((word) => word.startsWith(token));
+  if (isLast && mayBeValue && !isAfterEnd) return error('cut-off');
   const found = text.codePointAt(at)!;
   const number = found > 0x7e ? ` (U+${found.toString(16).toUpperCase().padStart(4, '0')})` : '';
   return error('syntax', `'${String.fromCodePoint(found)}'${number}`);

@@ -76,6 +76,7 @@ test('a bad file is rejected with its cause and position', () => {
     ['[app]\nlimit = 1\n', 'other-form', 1, 1],
     [`${entry}\n${entry}\n`, 'other-form', 1, 1],
     [Buffer.from('1f8b0800ffff', 'hex'), 'encoding', 1, 1],
+    ['{"keys": [] abc', 'syntax', 1, 13],
     ['{"header": {}, "kvs": [{"key": "L2E=", "version": 1}]}', 'keys-only', 1, 24],
     ['{"kvs": [{"key": "/app/timeout", "value": "true"}]}', 'maybe-text', 1, 18],
     ['{"header": {}, "kvs": [{"key": "L2E=", "value": "true"}]}', 'maybe-text', 1, 49],

@@ -51,7 +51,8 @@ export class KeyFileError extends Error {
     const column = offset - lineStart + 1;
     const isLong = found.length > DETAIL_CHARACTERS_MAX;
     const detail = printable(isLong ? `${found.slice(0, DETAIL_CHARACTERS_MAX)}…` : found);
-    super(`line ${line}, column ${column}: ${FILE_PROBLEMS[problem].replace('{detail}', () => detail)}`);
+    const position = problem === 'encoding' ? '' : `line ${line}, column ${column}: `;
+    super(`${position}${FILE_PROBLEMS[problem].replace('{detail}', () => detail)}`);
     this.problem = problem;
     this.line = line;
     this.column = column;

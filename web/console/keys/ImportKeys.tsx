@@ -124,7 +124,9 @@ export function ImportKeys(): JSX.Element {
 
 function BadFile(props: { readonly error: KeyFileError; readonly onBase64: () => void }): JSX.Element {
   const position = () =>
-    t('file.position', { line: count(props.error.line), column: count(props.error.column) });
+    props.error.problem === 'encoding'
+      ? ''
+      : t('file.position', { line: count(props.error.line), column: count(props.error.column) });
   return (
     <>
       <p class="notice bad" role="alert">
