@@ -109,10 +109,6 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   /** The auth revision at which root gets `rootPassword` although authentication is on. 0 for none. */
   readonly resetRootPasswordAt: number;
   readonly enableGrpcGateway: boolean;
-  /**
-   * The protocol of a new cluster, etcd's by default. A running cluster switches once all its members have this
-   * setting.
-   */
   readonly peerVersion?: string;
   /** Serves the Raft Lab. */
   readonly enableLab: boolean;

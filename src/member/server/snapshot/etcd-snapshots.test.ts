@@ -109,6 +109,8 @@ test('a damaged snapshot, or one that differs from its metadata, is rejected and
     assert.equal(await follower.backend.leftover(), undefined, reason.source);
     assert.equal(spools.at(-1)!.read(0, 1).length, 0, reason.source);
     assert.equal(follower.digest(), before, reason.source);
+    const isRefused = reason.source === 'aborted' || (await follower.deliver(message, chunks)) === false;
+    assert.ok(isRefused, `another snapshot is refused for a while: ${reason.source}`);
     follower.clock.advance(SNAPSHOT_REST_MS_MAX);
   }
   await follower.finish(follower.deliver(message, chunks));
