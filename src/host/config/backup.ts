@@ -91,11 +91,12 @@ function refuseLostKey(flags: ResolvedFlags, environment: Environment): void {
   );
 }
 
-/** The beginning of a name counts as similar, so `backup` alone is excluded by its length. */
+/** A similar name must have about the same length, because backup scripts have settings such as `BACKUP_S3_KEY_FILE`. */
 function resemblesKeySetting(name: string): boolean {
-  const letters = name.replace(/[^a-z]/gi, '');
-  const spellings = ['backupkeyfile', 'backupkeypath', 'backupencryptionkeyfile'];
-  return letters.length >= 'backupkey'.length && similarNames(letters, spellings).length > 0;
+  const plain = name.toLowerCase().replace(/[^a-z0-9]/g, '');
+  const right = 'backupkeyfile';
+  if (/backup(?:encryption)?key(?:file|path|$)/.test(plain)) return true;
+  return Math.abs(plain.length - right.length) <= 1 && similarNames(plain, [right]).length > 0;
 }
 
 function readSettings(flags: ResolvedFlags): BackupSettings {

@@ -66,6 +66,8 @@ test('a backup whose key is named, but ignored or empty, is refused', () => {
     [[configFile('backup-url: archive\nsecrets:\n  backup-key-file: key\n')], {}, 'secrets.backup-key'],
     [[configFile('backup-url: archive\n---\nbackup-key-file: key\n')], {}, 'backup-key-file .*:3:1'],
     [[url], { ETCD_BACKUP_KEYFILE: 'key' }, 'ETCD_BACKUP_KEYFILE'],
+    [[url], { ETCD_BACKUP_KEY_FILE_PATH: 'key' }, 'ETCD_BACKUP_KEY_FILE_PATH'],
+    [[configFile('backup-url: archive\nETCD_BACKUP_KEY_FILE: key\n')], {}, 'ETCD_BACKUP_KEY_FILE .*:2:1'],
     [[url], { QUOIN_BACKUP_KEY: 'key' }, 'QUOIN_BACKUP_KEY'],
   ] as const)
     assert.throws(
@@ -76,6 +78,7 @@ test('a backup whose key is named, but ignored or empty, is refused', () => {
   read([url], { ETCD_BACKUP_ACCESS_KEY: 'x', ETCD_BACKUP_KEY_ID: 'x', ETCD_PEER_KEY_FILE: '' });
   read([configFile('backup-url: archive\nbackup-keep: 3\nother:\n  key-file: key\n')]);
   read([configFile('backup_key_file: key\n')]);
+  read([url], { ETCD_BACKUP_S3_KEY_FILE: 'login', ETCD_BACKUP_ENCRYPT: 'false' });
   read(['--backup-key-file=']);
   read([configFile('backup-url: archive\nbackup-key-file: key\n')], { ETCD_BACKUP_KEY_FILE: 'other' });
 });
