@@ -137,6 +137,23 @@ test("another cluster's snapshot stays foreign to an archive, also for a member 
   assert.equal((await (await archiveAt(folder)).allTimelineIds()).length, 1);
 });
 
+test('the bump of data that was set aside lets no later cluster continue an archive', async (t) => {
+  const folder = tempDir('archive');
+  await saved(t, folder);
+  const file = await saved(t);
+  for (const flags of [[], [`--restore-from=${file}`]]) {
+    const { member } = await restored(t, file, '', `--bump-revision=${BILLION}`, '--mark-compacted');
+    await member.stop();
+    await succeeds('quoinutl', ['copies', 'set-aside', `--data-dir=${member.dataDir}`]);
+    member.addFlags(...flags);
+    await member.start();
+    await member.stop();
+    member.addFlags(`--backup-url=${folder}`);
+    await member.start();
+    await logs(member, FOREIGN);
+  }
+});
+
 test('the printed bump continues an archive, at each restore of one file', async (t) => {
   const folder = tempDir('archive');
   const [file, archive] = [await saved(t, folder), await archiveAt(folder)];

@@ -2,26 +2,29 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, renameSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { archiveAt, archived } from '../../features/backup/support.js';
 import { ctl, listedBy, prepare } from '../../features/e2e/autopilot-support.js';
 import { eventually, freePort, REPOSITORY_ROOT, runCommand, tempDir } from '../../support/harness/index.js';
 
-test('a survivor becomes the only member once, and never beside a working majority', async (t) => {
+/** Stops a cluster of two that has a backup. The survivor's pod is then given `url`, or else that archive. */
+async function lostCluster(t: TestContext, url?: string) {
   const archive = tempDir('archive');
   const { members } = await prepare(t, { size: 2, flags: [`--backup-url=${archive}`] });
   const [survivor] = members;
   await Promise.all(members.map((member) => member.start()));
   await ctl(survivor, 'put', 'key', 'kept');
   await archived(await archiveAt(archive), 2);
+  const notes = join(survivor.dataDir, 'member/backup.json');
+  await eventually(() => readFileSync(notes, 'utf8').includes('timeline'));
   for (const member of members) await member.stop();
 
-  let status = 200;
-  const peer = createServer((_, response) => response.writeHead(status).end());
+  const other = { status: 503 };
+  const peer = createServer((_, response) => response.writeHead(other.status).end());
   await once(peer.listen(0, '127.0.0.1'), 'listening');
   t.after(() => peer.close());
   const folder = tempDir('pod');
@@ -36,12 +39,12 @@ test('a survivor becomes the only member once, and never beside a working majori
     ETCD_LISTEN_PEER_URLS: survivor.peerUrl,
     ETCD_INITIAL_ADVERTISE_PEER_URLS: survivor.peerUrl,
     ETCD_INITIAL_CLUSTER_STATE: 'existing',
-    ETCD_BACKUP_URL: archive,
+    ETCD_BACKUP_URL: url ?? archive,
     ETCD_LISTEN_METRICS_URLS: `http://127.0.0.1:${await freePort()}`,
   };
   const startPod = async (index: number): Promise<string> => {
-    const other = `http://127.0.0.1:${(peer.address() as AddressInfo).port}`;
-    const settings = { members: { other }, hold: ['other'], survivor: 'own', index };
+    const address = `http://127.0.0.1:${(peer.address() as AddressInfo).port}`;
+    const settings = { members: { other: address }, hold: ['other'], survivor: 'own', index };
     writeFileSync(join(folder, 'settings.json'), JSON.stringify(settings));
     const { code, stdout, stderr } = await runCommand(
       process.execPath,
@@ -51,10 +54,15 @@ test('a survivor becomes the only member once, and never beside a working majori
     assert.equal(code, 0, stderr);
     return stdout;
   };
-
-  assert.match(await startPod(1), /ignored.*other has a working majority/);
-  status = 503;
   const index = Number(/ignored.*at index (\d+), not at 1/.exec(await startPod(1))![1]);
+  return { archive, survivor, other, index, startPod };
+}
+
+test('a survivor becomes the only member once, and never beside a working majority', async (t) => {
+  const { archive, survivor, other, index, startPod } = await lostCluster(t);
+  other.status = 200;
+  assert.match(await startPod(index), /ignored.*other has a working majority/);
+  other.status = 503;
   // The first attempt ends after the data has been set aside, because the member finds its port taken.
   const squatter = createServer();
   await once(squatter.listen(survivor.clientPort, '127.0.0.1'), 'listening');
@@ -67,6 +75,15 @@ test('a survivor becomes the only member once, and never beside a working majori
   assert.equal((await listedBy(survivor)).length, 1);
   assert.equal(await ctl(survivor, 'get', 'key', '--print-value-only'), 'kept');
   await archived(await archiveAt(archive), 1_000_000_002);
+});
+
+test("a survivor does not continue another cluster's archive", async (t) => {
+  const { archive } = await lostCluster(t);
+  const { survivor, index, startPod } = await lostCluster(t, archive);
+  assert.match(await startPod(index), /needs another backup URL.*now the only member/s);
+  survivor.addFlags(`--backup-url=${archive}`);
+  await survivor.start();
+  await eventually(() => assert.match(survivor.log, /is the archive of another cluster/));
 });
 
 test('a held pod with data is not released beside a survivor, unless that value is left over', async (t) => {

@@ -31,7 +31,6 @@ const PAUSE_MS = 250;
 const REQUEST_MS = 2000;
 /** A peer that is only slow must not be taken for lost. */
 const BEFORE_RECOVERY_MS = 10_000;
-const BUMP = '1000000000';
 
 const [, script, command, file] = process.argv;
 const { env } = process;
@@ -111,14 +110,21 @@ async function reasonNotToRecover(index) {
   }
 }
 
-/** An explicit bump lets the new cluster continue its backup. */
+/** An explicit bump lets the new cluster continue the archive, so it is given only if that has the survivor's own timeline. */
 function bumpFor(file) {
+  if (!env.ETCD_BACKUP_URL) return undefined;
   try {
-    return env.ETCD_BACKUP_URL ? utl('backup', 'bump', file).trim() : BUMP;
+    const { timeline } = JSON.parse(readFileSync(join(env.ETCD_DATA_DIR, 'member/backup.json'), 'utf8'));
+    const listed = JSON.parse(utl('backup', 'list', '--write-out=json'));
+    if (listed.some((each) => each.timeline.split('+')[0] === timeline))
+      return utl('backup', 'bump', file).trim();
   } catch {
-    console.log(`The backup cannot tell how far to raise the revision, so it is raised by ${BUMP}.`);
-    return BUMP;
+    // The member's log and doctor will say what is wrong with the archive.
   }
+  console.log(
+    'The archive is not known to be of this cluster, so the recovered cluster needs another backup URL.',
+  );
+  return undefined;
 }
 
 /**

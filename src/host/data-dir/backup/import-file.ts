@@ -35,8 +35,10 @@ export async function importFile(
     log.log('warn', 'a bucket that is not of etcd was left out', { bucket });
   // An archive takes only a chosen revision for evidence that the file came from it. `restore --output` writes a round one.
   const chosenRevision = bump ? revision : revisionBefore % REVISION_STEP === 0 ? revisionBefore : 0;
-  if (chosenRevision >= REVISION_STEP)
-    await new FileLocalState(folders.memberDir).saveLineage({ chosenRevision });
+  // This also replaces the notes about any data that was set aside.
+  await new FileLocalState(folders.memberDir).saveLineage({
+    chosen: { revision: chosenRevision, clusterId: start.metadata.clusterId.toString(16) },
+  });
   if (bumpRevision === 0) {
     log.log('warn', 'the revision goes back to that of the snapshot, so running watchers will miss changes', {
       revision,

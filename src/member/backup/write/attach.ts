@@ -197,15 +197,19 @@ function foreignArchive({ archive, source }: TimelineParts, owner: string): Back
  * begins the timeline, and the others then recognize it.
  */
 async function restoredFrom(
-  { archive, local }: TimelineParts,
+  { archive, source, local }: TimelineParts,
   timelines: readonly Timeline[],
 ): Promise<Parent | undefined> {
-  const { parent, timeline, chosenRevision } = local.lineage;
+  const { parent, timeline, chosen } = local.lineage;
   if (parent !== undefined && timelines.some(({ id }) => id === parent.timeline)) return parent;
-  if (parent !== undefined || timeline !== undefined || chosenRevision === undefined) return undefined;
+  const { options, machine } = source.member;
+  // The note outlives data that is set aside, so it must fit the data in use.
+  const isCurrent =
+    chosen?.clusterId === options.clusterId.toString(16) &&
+    machine.store.compactedRevision >= chosen.revision;
+  if (parent !== undefined || timeline !== undefined || !isCurrent || chosen.revision === 0) return undefined;
   const summaries = await summarize(archive, timelines);
   const start = restoredRevision(summaries);
-  if (summaries.length === 0 || chosenRevision < start || chosenRevision >= start + REVISION_STEP)
-    return undefined;
-  return { timeline: currentOf(summaries)[0]!.timeline.id };
+  const isInRange = chosen.revision >= start && chosen.revision < start + REVISION_STEP;
+  return summaries.length > 0 && isInRange ? { timeline: currentOf(summaries)[0]!.timeline.id } : undefined;
 }

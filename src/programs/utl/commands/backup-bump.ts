@@ -17,7 +17,7 @@ export const backupBump: Command = {
     const start = restoredRevision(await withArchive(call, process.env, summarizeAll));
     if (revision >= start) {
       throw new CommandError(
-        `${path} is already above every revision in the archive, so restore it without --bump-revision. Unless "quoinutl restore --output" has written it, give the members a new --backup-url`,
+        `${path} is already above every revision in the archive, so restore it without --bump-revision. Unless "quoinutl restore --output" has written it without a bump of your own, give the members a new --backup-url`,
       );
     }
     console.log(start - Math.floor(revision / REVISION_STEP) * REVISION_STEP);
