@@ -2,6 +2,7 @@
  * Where a command reads and writes: the process's own streams, or a test's. What only some commands need of Node.js is
  * loaded when they do.
  */
+import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import type { ReadStream } from 'node:tty';
 import type { Progress } from '../../base/platform/index.js';
@@ -109,10 +110,13 @@ export class Terminal {
     const [name, ...args] = program;
     const outputs = [this.output, this.#errors];
     const fds = outputs.map((stream) => (stream as { fd?: number }).fd ?? ('pipe' as const));
-    const child = spawn(name!, args, {
-      env: { ...this.environment, ...environment },
-      stdio: ['ignore', ...fds],
-    });
+    let child: ChildProcess;
+    try {
+      child = spawn(name!, args, { env: { ...this.environment, ...environment }, stdio: ['ignore', ...fds] });
+    } catch (error) {
+      // Node.js throws some errors, and emits the others.
+      return { code: 1, problem: startProblem(name!, error as Error) };
+    }
     if (child.pid !== undefined) onStart?.(child.pid);
     child.stdout?.on('data', (piece) => this.output.write(piece));
     child.stderr?.on('data', (piece) => this.#errors.write(piece));

@@ -82,6 +82,22 @@ test('signals to quoinctl leave the program running, and its lock held', { skip 
   assert.match(job.output, /l\/[0-9a-f]+/);
 });
 
+test('a program that leaves a stream of orphans keeps its lock', { skip }, async (t) => {
+  const program = `for i in $(seq 600); do sleep 20 >/dev/null 2>&1 & pids="$pids $!"; done
+    end=$(($(date +%s) + 8)); while [ $(date +%s) -lt $end ]; do (true &); done; kill $pids`;
+  const job = new Running(await launch(t), 'lock', 'l', '--ttl=6', '--', 'sh', '-c', program);
+  assert.equal(await job.code, 0, job.output);
+});
+
+test('a program that cannot be started gives an error without a stack', { skip }, async (t) => {
+  const member = await launch(t);
+  for (const name of ['', '/etc/passwd/x']) {
+    const job = new Running(member, 'lock', 'l', '--', name);
+    assert.equal(await job.code, 1);
+    assert.match(job.output, /^Error: [^\n]*exec[^\n]*\n$/);
+  }
+});
+
 test('a program can wait for a daemon that it has stopped', { skip }, async (t) => {
   const program = `pid=$(sleep 100 >/dev/null & echo $!); kill $pid
     for i in $(seq 100); do kill -0 $pid || exit 0; sleep 0.1; done; exit 9`;

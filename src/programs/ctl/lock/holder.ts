@@ -11,7 +11,7 @@ const GRACE_PART_OF_TTL = 1 / 20;
 /** The limit if the lock was taken away, because the next holder may be running already. */
 const GRACE_MS_MAX_IF_TAKEN = 500;
 /** These do not end `quoinctl` while its program runs, which would be left without the lock. A terminal sends them to the program too. */
-const IGNORED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
+const IGNORED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2', 'SIGALRM'] as const;
 
 type Held = Pick<Lock, 'isHeld' | 'signal' | 'lease'>;
 
@@ -46,7 +46,14 @@ export async function holdUntil(held: Held, stop: AbortSignal, message = 'sessio
 export async function runHolding(terminal: Terminal, held: Lock, program: readonly string[]): Promise<void> {
   const tree = new ProcessTree();
   const ignore = (): void => {};
-  const reap = (): void => tree.reap();
+  // A search for each SIGCHLD could leave no time to renew the lease.
+  let reaping: NodeJS.Timeout | undefined;
+  const reap = (): void => {
+    reaping ??= setTimeout(() => {
+      reaping = undefined;
+      tree.reap();
+    }, CHECK_MS);
+  };
   for (const signal of IGNORED_SIGNALS) process.on(signal, ignore);
   process.on('SIGCHLD', reap);
   try {
@@ -69,5 +76,6 @@ export async function runHolding(terminal: Terminal, held: Lock, program: readon
   } finally {
     for (const signal of IGNORED_SIGNALS) process.off(signal, ignore);
     process.off('SIGCHLD', reap);
+    clearTimeout(reaping);
   }
 }
