@@ -88,8 +88,8 @@ export class AuthStore {
   #switchCount = 0;
   /** Grows whenever a permission may have changed. Unlike the revision, it also counts enabling and restoring. */
   changeCount = 0;
-  /** They are called, in the middle of applying an entry, when a user may have got another password. */
-  readonly passwordListeners = new Set<{ onPasswordChange(): void }>();
+  /** They are called, in the middle of applying an entry, when a user or a role has changed. */
+  readonly listeners = new Set<{ onAuthChange(): void }>();
 
   /** How often auth was enabled or disabled in this process. */
   get switchCount(): number {
@@ -122,7 +122,7 @@ export class AuthStore {
     }
     for (const name of before.keys()) if (!this.#users.has(name)) this.#serials.delete(name);
     for (const role of roles) this.#roles.set(role.name, role);
-    for (const listener of this.passwordListeners) listener.onPasswordChange();
+    for (const listener of this.listeners) listener.onAuthChange();
   }
 
   enable(): AuthRefusal | undefined {
@@ -195,9 +195,8 @@ export class AuthStore {
     const user = this.#users.get(name);
     if (user === undefined) return 'user-not-found';
     this.#users.set(name, { ...user, passwordHash });
+    if (!equalBytes(user.passwordHash, passwordHash)) this.#serials.set(name, ++this.changeCount);
     this.#changed();
-    if (!equalBytes(user.passwordHash, passwordHash)) this.#serials.set(name, this.changeCount);
-    for (const listener of this.passwordListeners) listener.onPasswordChange();
     return undefined;
   }
 
@@ -359,5 +358,6 @@ export class AuthStore {
     this.#revision++;
     this.changeCount++;
     this.#granted.clear();
+    for (const listener of this.listeners) listener.onAuthChange();
   }
 }

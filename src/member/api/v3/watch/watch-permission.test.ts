@@ -283,16 +283,16 @@ for (const [way, renew] of Object.entries(RENEWALS)) {
 }
 
 test('a new password ends the quiet streams of its user, and no others', () => {
-  for (const way of ['has another password', 'was created again in a snapshot']) {
+  for (const renew of Object.values(RENEWALS)) {
     const { f, auth, watch } = setUp();
     const calls = [watch(), watch('root')];
-    RENEWALS[way]!(auth);
+    renew(auth);
     f.clock.turns();
     assert.deepEqual(
       calls.map(({ status }) => status),
       [[Status.UNAVAILABLE, 'etcdserver: invalid auth token'], undefined],
     );
-    assert.equal(auth.passwordListeners.size, 1);
+    assert.equal(auth.listeners.size, 1);
   }
 });
 

@@ -134,7 +134,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
   }
 
   /** A permission is checked at the next event, but a quiet stream should not outlive its password. */
-  onPasswordChange(): void {
+  onAuthChange(): void {
     const { auth, clock } = this.#parts;
     if (!auth.enabled || auth.serialOf(this.#user!.name) === this.#user!.serial) return;
     clock.defer(() => !this.#ended && this.isEachPermitted() && this.restart(LOG_IN_AGAIN));
@@ -312,7 +312,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     }
     const id = requestedId === 0n ? this.#takeId() : requestedId;
     this.#user ??= streamUserOf(this.#parts.auth, this.#parts.userOf(this.#call));
-    if (this.#user !== undefined) this.#parts.auth.passwordListeners.add(this);
+    if (this.#user !== undefined) this.#parts.auth.listeners.add(this);
     const watcher = new StreamWatcher(this, id, request, this.#parts.auth.changeCount);
     watcher.startRevision = request.startRevision || store.revision;
     this.#watchers.set(id, watcher);
@@ -443,7 +443,7 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
     this.#releaseToken?.();
     this.#memory.release();
     this.#parts.leaderMonitor.remove(this);
-    this.#parts.auth.passwordListeners.delete(this);
+    this.#parts.auth.listeners.delete(this);
     for (const { watcher } of this.#watchers.values())
       if (watcher !== undefined) this.#parts.store.cancel(watcher);
     this.#watchers.clear();
