@@ -13,6 +13,8 @@ const MINOR_MAX = 7;
 /** The minor version of a new cluster that has not decided on one yet. */
 const UNDECIDED_MINOR = 0;
 
+export const PEERS_ARE_SILENT = 'no running member has said which release and peer protocol it uses';
+
 const VERSION = /^3\.(\d{1,4})\.\d+/;
 
 /** Rejects with the reason if this member does not support the version of the cluster of `others`. */
@@ -41,10 +43,11 @@ export async function fetchVersions(
   };
 }
 
-/** Names a member that runs a release which this one cannot match, among those that respond in time. */
+/** Names a member that runs a release which this one cannot match, among those that respond in time. If none does, the result is `ifSilent`. */
 export async function oldPeerAmong(
   others: readonly ClusterMember[],
   http: HttpClient,
+  ifSilent?: string,
 ): Promise<string | undefined> {
   const asked = others.flatMap(({ id, name, peerUrls }) =>
     peerUrls.map(async (url) => {
@@ -60,8 +63,9 @@ export async function oldPeerAmong(
         : undefined;
     }),
   );
-  const problems = await Promise.all(asked.map((response) => response.catch(() => undefined)));
-  return problems.find((problem) => problem !== undefined);
+  const responses = (await Promise.allSettled(asked)).filter((each) => each.status === 'fulfilled');
+  if (asked.length > 0 && responses.length === 0) return ifSilent;
+  return responses.find(({ value }) => value !== undefined)?.value;
 }
 
 /** The minor versions that a member reports for itself and for the cluster. */

@@ -143,6 +143,7 @@ test('a joiner starts with the given IDs and an empty log, and asks again until 
       get: async (url) => {
         if (url.endsWith('/downgrade/enabled')) return { status: 200, body: 'false', header };
         if (url.endsWith('/version')) return { status: 200, body: VERSIONS, header };
+        if (url.endsWith('/raft/probing')) return { status: 200, body: '', header };
         asked++;
         return { status: 200, body: json(), header };
       },
