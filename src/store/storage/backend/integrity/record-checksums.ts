@@ -15,7 +15,7 @@ export interface IntegrityOptions {
   readonly checksum: Checksum;
   /** The database file, for messages. */
   readonly path: string;
-  /** Makes an empty database start without checksums until it is converted. Only tests and the simulator set it. */
+  /** Makes an empty database start without checksums until it is converted. Only a test sets it. */
   readonly keepsOldFormat?: boolean;
   /** Called before the error is thrown, so that the member stops whoever catches it. */
   readonly onDamage?: ((error: DamageError) => void) | undefined;
