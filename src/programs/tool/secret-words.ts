@@ -17,7 +17,7 @@ function shownWords(words: readonly string[], hasLogins: boolean): string[] {
     const previous = words[i - 1] ?? '';
     const before = /^--?(?!-|no-)([^=]+)$/.exec(previous)?.[1] ?? '';
     if (SECRET_FLAG.test(before)) return shownValue(before, word);
-    if (/user=[^:]*:$/.test(previous)) return HIDDEN;
+    if (/user[= ][^: ]*:$/.test(`${words[i - 2]} ${previous}`)) return HIDDEN;
     const [, dashes, flag, value] = /^(--?)([^=]+)=(.*)/s.exec(word) ?? [];
     if (flag !== undefined) return `${dashes}${flag}=${shownValue(flag, value!)}`;
     return hasLogins ? nameOnly(word) : withoutPassword(word);

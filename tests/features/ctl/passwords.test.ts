@@ -46,6 +46,7 @@ test('a mistyped flag and a surplus word are not repeated', async () => {
     'defrag --password two Xk9',
     '-password Xk9 defrag',
     '--user=root: Xk9 defrag',
+    '--user root: Xk9 defrag',
     // An empty variable has taken the place of the first flag's value.
     '--cacert --user=root:Xk9 defrag',
     '--cacert --user root:Xk9 defrag',

@@ -37,7 +37,7 @@ export class QueueItems<V> {
 
   async count(options: CallOptions): Promise<number> {
     const { rpc, abilities } = this.#place.context;
-    // etcd 3.7 leaves out the leases, so there a semaphore of the same name is counted too. Avoiding that would read all values.
+    // etcd 3.7 leaves out the leases, but to get them it would have to read all values.
     const query = { ...this.range, keysOnly: true };
     let count = 0;
     for await (const { kvs } of pagesOf(rpc, abilities, query, options))

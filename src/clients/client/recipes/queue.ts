@@ -95,7 +95,7 @@ export class Queue<Out, In = Out> {
     return this.#take(options, false);
   }
 
-  /** The number of items in the queue, including those that cannot be decoded. */
+  /** The number of items in the queue, including those that cannot be decoded. On etcd 3.7, a semaphore of the same name is counted too. */
   async size(options?: CallOptions): Promise<number> {
     CALL_OPTIONS.check('size', options, this.#place.context.engine.ports.warn);
     return await this.#items.count(options ?? {});
