@@ -154,6 +154,29 @@ test('the bump of data that was set aside lets no later cluster continue an arch
   }
 });
 
+test('a restore from an archive that was set aside lets no later cluster continue it', async (t) => {
+  const folder = tempDir('archive');
+  await saved(t, folder);
+  for (const [flags, puts] of [
+    [[], 0],
+    [['--initial-cluster-token=other'], 5],
+  ] as const) {
+    const member = await MemberProcess.prepare('quoin');
+    t.after(() => member.kill9());
+    await succeeds('quoinutl', ['restore', `--from=${folder}`, ...restoreFlagsOf(member)]);
+    await succeeds('quoinutl', ['copies', 'set-aside', `--data-dir=${member.dataDir}`]);
+    member.addFlags(...flags);
+    await member.start();
+    const client = clientOf([member]);
+    for (let i = 0; i < puts; i++) await client.rpc.kv.put({ key: bytes('key') });
+    client.close();
+    await member.stop();
+    member.addFlags(`--backup-url=${folder}`);
+    await member.start();
+    await logs(member, FOREIGN);
+  }
+});
+
 test('the printed bump continues an archive, at each restore of one file', async (t) => {
   const folder = tempDir('archive');
   const [file, archive] = [await saved(t, folder), await archiveAt(folder)];

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -69,6 +69,8 @@ test('a survivor becomes the only member once, and never beside a working majori
   await assert
     .rejects(startPod(index), /has failed. The old data is preserved/)
     .finally(() => squatter.close());
+  // An attempt that fails later leaves no notes on the backup.
+  rmSync(join(survivor.dataDir, 'member/backup.json'));
   assert.match(await startPod(index), /now the only member/);
   assert.match(await startPod(index), /ignored.*already been recovered/);
   await survivor.start();

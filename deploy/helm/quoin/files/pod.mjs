@@ -12,6 +12,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
+  copyFileSync,
   createReadStream,
   createWriteStream,
   existsSync,
@@ -110,11 +111,14 @@ async function reasonNotToRecover(index) {
   }
 }
 
+/** A copy of the survivor's notes on its backup, which a restore replaces even if it fails. */
+const notesFile = (file) => `${file}.notes`;
+
 /** An explicit bump lets the new cluster continue the archive, so it is given only if that has the survivor's own timeline. */
 function bumpFor(file) {
   if (!env.ETCD_BACKUP_URL) return undefined;
   try {
-    const { timeline } = JSON.parse(readFileSync(join(env.ETCD_DATA_DIR, 'member/backup.json'), 'utf8'));
+    const { timeline } = JSON.parse(readFileSync(notesFile(file), 'utf8'));
     const listed = JSON.parse(utl('backup', 'list', '--write-out=json'));
     if (listed.some((each) => each.timeline.split('+')[0] === timeline))
       return utl('backup', 'bump', file).trim();
@@ -135,6 +139,8 @@ async function recover(index) {
   const file = survivorFile(index);
   if (hasLog()) {
     utl('export', file, '--newest-log', ...folderFlags());
+    const notes = join(env.ETCD_DATA_DIR, 'member/backup.json');
+    if (existsSync(notes)) copyFileSync(notes, notesFile(file));
     utl('copies', 'set-aside', ...folderFlags());
   }
   const kept = Object.entries(env).filter(([name]) => !/^ETCD_(AUTOPILOT|BACKUP|RESTORE)/.test(name));

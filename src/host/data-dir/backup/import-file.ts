@@ -34,11 +34,10 @@ export async function importFile(
   for (const bucket of unknownBuckets)
     log.log('warn', 'a bucket that is not of etcd was left out', { bucket });
   // An archive takes only a chosen revision for evidence that the file came from it. `restore --output` writes a round one.
-  const chosenRevision = bump ? revision : revisionBefore % REVISION_STEP === 0 ? revisionBefore : 0;
+  const round = revisionBefore % REVISION_STEP === 0 ? revisionBefore : undefined;
+  const chosenRevision = bump ? revision : round;
   // This also replaces the notes about any data that was set aside.
-  await new FileLocalState(folders.memberDir).saveLineage({
-    chosen: { revision: chosenRevision, clusterId: start.metadata.clusterId.toString(16) },
-  });
+  await new FileLocalState(folders.memberDir, start.metadata.clusterId).saveLineage({ chosenRevision });
   if (bumpRevision === 0) {
     log.log('warn', 'the revision goes back to that of the snapshot, so running watchers will miss changes', {
       revision,

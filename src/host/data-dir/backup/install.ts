@@ -34,6 +34,8 @@ export async function installState(
       await backend.close();
     }
   }
-  await new FileLocalState(folders.memberDir).saveLineage({ parent: { timeline, revision, flags } });
+  await new FileLocalState(folders.memberDir, start.metadata.clusterId).saveLineage({
+    parent: { timeline, revision, flags },
+  });
   await installRestored(folders, databasePath, start);
 }

@@ -38,7 +38,7 @@ export async function openBackup(
   { member, report, peerTls, log, closing }: BackupParts,
 ): Promise<MemberBackup> {
   const archive = await openArchive(config.location, config.keyFile, { isPatient: false });
-  const local = new FileLocalState(memberDir);
+  const local = new FileLocalState(memberDir, member.options.clusterId);
   const stopping = new AbortController();
   const peerClient = peerPolls(peerTls);
   const uploader = new Uploader({

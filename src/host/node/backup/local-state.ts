@@ -21,22 +21,27 @@ export function writeNote(path: string, note: object): Promise<void> {
 
 export class FileLocalState implements LocalState {
   readonly #memberDir: string | undefined;
+  readonly #clusterId: string;
   #isSaving = false;
   #unsaved: Progress | undefined;
   lineage: Lineage = {};
   readonly progress: Progress | undefined;
 
   /** Without a directory the notes last as long as the process. */
-  constructor(memberDir: string | undefined) {
+  constructor(memberDir: string | undefined, clusterId: bigint) {
     this.#memberDir = memberDir;
+    this.#clusterId = clusterId.toString(16);
     if (memberDir === undefined) return;
-    this.lineage = readNote(join(memberDir, 'backup.json')) ?? {};
+    const note = readNote<Lineage & { clusterId?: string }>(join(memberDir, 'backup.json')) ?? {};
+    // The notes outlive data that is set aside. Those of 0.9 name no cluster.
+    if ((note.clusterId ?? this.#clusterId) === this.#clusterId) this.lineage = note;
     const progress = readNote<Progress>(join(memberDir, 'backup.times'));
     if (Array.isArray(progress?.marks)) this.progress = progress;
   }
 
   async saveLineage(lineage: Lineage): Promise<void> {
-    if (this.#memberDir !== undefined) await writeNote(join(this.#memberDir, 'backup.json'), lineage);
+    const note = { ...lineage, clusterId: this.#clusterId };
+    if (this.#memberDir !== undefined) await writeNote(join(this.#memberDir, 'backup.json'), note);
     this.lineage = lineage;
   }
 

@@ -200,16 +200,16 @@ async function restoredFrom(
   { archive, source, local }: TimelineParts,
   timelines: readonly Timeline[],
 ): Promise<Parent | undefined> {
-  const { parent, timeline, chosen } = local.lineage;
-  if (parent !== undefined && timelines.some(({ id }) => id === parent.timeline)) return parent;
-  const { options, machine } = source.member;
-  // The note outlives data that is set aside, so it must fit the data in use.
-  const isCurrent =
-    chosen?.clusterId === options.clusterId.toString(16) &&
-    machine.store.compactedRevision >= chosen.revision;
-  if (parent !== undefined || timeline !== undefined || !isCurrent || chosen.revision === 0) return undefined;
+  const { parent, timeline, chosenRevision: chosen } = local.lineage;
+  const { revision, compactedRevision } = source.member.machine.store;
+  // The notes outlive data that is set aside, and an empty cluster can have the same ID. So they must fit the data in use.
+  if (parent !== undefined) {
+    const isKnown = timelines.some(({ id }) => id === parent.timeline);
+    return isKnown && revision >= (parent.revision ?? 0) ? parent : undefined;
+  }
+  if (timeline !== undefined || chosen === undefined || compactedRevision < chosen) return undefined;
   const summaries = await summarize(archive, timelines);
   const start = restoredRevision(summaries);
-  const isInRange = chosen.revision >= start && chosen.revision < start + REVISION_STEP;
-  return summaries.length > 0 && isInRange ? { timeline: currentOf(summaries)[0]!.timeline.id } : undefined;
+  if (summaries.length === 0 || chosen < start || chosen >= start + REVISION_STEP) return undefined;
+  return { timeline: currentOf(summaries)[0]!.timeline.id };
 }

@@ -15,8 +15,8 @@ export interface Lineage {
   readonly retentionMs?: number | undefined;
   /** Set by a restore. */
   readonly parent?: Parent | undefined;
-  /** Set by the restore of a snapshot file. The revision is 0 unless its operator or `quoinutl restore --output` has chosen one. */
-  readonly chosen?: { readonly revision: number; readonly clusterId: string } | undefined;
+  /** Set by the restore of a snapshot file, if its operator or `quoinutl restore --output` has chosen a revision. */
+  readonly chosenRevision?: number | undefined;
   /** Timelines with this cluster's ID that the member has found to belong to another incarnation. */
   readonly foreign?: readonly string[] | undefined;
 }
