@@ -95,7 +95,7 @@ function refuseLostKey(flags: ResolvedFlags, environment: Environment): void {
 function resemblesKeySetting(name: string): boolean {
   const plain = name.toLowerCase().replace(/[^a-z0-9]/g, '');
   const right = 'backupkeyfile';
-  if (/backup(?:encryption)?key(?:file|path|$)/.test(plain)) return true;
+  if (/^(?:etcd|quoin)?backup(?:encryption)?key(?:file|path|$)/.test(plain)) return true;
   return Math.abs(plain.length - right.length) <= 1 && similarNames(plain, [right]).length > 0;
 }
 

@@ -49,10 +49,11 @@ export async function oldPeerAmong(
   http: HttpClient,
   ifSilent?: string,
 ): Promise<string | undefined> {
+  const timeoutMs = ifSilent === undefined ? ASK_ABOUT_RELEASE_MS : ASK_TO_JOIN_MS;
   const asked = others.flatMap(({ id, name, peerUrls }) =>
     peerUrls.map(async (url) => {
-      const version = await http.get(`${url}/version`, ASK_ABOUT_RELEASE_MS);
-      const probe = await http.get(`${url}/raft/probing`, ASK_ABOUT_RELEASE_MS);
+      const version = await http.get(`${url}/version`, timeoutMs);
+      const probe = await http.get(`${url}/raft/probing`, timeoutMs);
       const member = `member ${name || id.toString(16)}`;
       const problem = releaseProblem((JSON.parse(version.body) as { etcdserver: string }).etcdserver.trim());
       if (probe.status === 404)
