@@ -4,7 +4,7 @@ import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { summarizeAll } from '../../../src/member/backup/index.js';
-import { archiveAt, archived, bytes, clientOf, succeeds } from '../../features/backup/support.js';
+import { archiveAt, archived, bytes, clientOf, fails, succeeds } from '../../features/backup/support.js';
 import {
   decode,
   encode,
@@ -175,10 +175,13 @@ for (const release of RELEASES) {
       members.push(await MemberProcess.prepare('quoin', { name, dataDir, ...(peerPort && { peerPort }) }));
     }
     const logged = (text: string): Promise<boolean> =>
-      eventually(() => members.every(({ log }) => log.includes(text)));
+      eventually(() => members.every(({ log }) => log.includes(text)), {
+        details: () => members.map(({ log }) => log).join('\n'),
+      });
     if (release.isCurrent !== true) {
       for (const member of members) member.spawn();
-      await logged('converting the database');
+      // A member that lags may get a snapshot instead, which needs no conversion.
+      await logged('the current format');
       await Promise.all(members.map(nextWriteOf));
       await Promise.all(members.map((member) => member.kill9()));
     }
@@ -230,6 +233,11 @@ for (const { fixture, revision, members: ports, archive: expected } of RELEASES)
     assert.match(await succeeds('quoinutl', ['backup', 'verify', ...from]), /intact[\s\S]*recorded gaps: 0/);
   });
 }
+
+test('one member with a log in format 1 is not exported for etcd without its peers', async () => {
+  const from = `--data-dir=${join(unpackReleased('0.1-three-members'), 'a')}`;
+  await fails(/3 voting members/, 'quoinutl', ['export-data-dir', join(tempDir('refused'), 'data'), from]);
+});
 
 test('the copy that a member of release 0.4 kept is listed', async () => {
   const listed = await succeeds('quoinutl', [

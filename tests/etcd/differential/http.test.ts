@@ -79,7 +79,9 @@ const PATHS = [
 describe("HTTP/1.1 responses equal etcd's", { skip }, () => {
   let members: MemberProcess[];
   before(async () => {
-    members = [await MemberProcess.launch('etcd'), await MemberProcess.launch(program)];
+    // That is etcd's default. Quoin's differs, as compatibility.md says.
+    const flags = ['--cors=*'];
+    members = [await MemberProcess.launch('etcd'), await MemberProcess.launch(program, { flags })];
   });
   after(async () => {
     for (const member of members) await member.stop('SIGKILL');

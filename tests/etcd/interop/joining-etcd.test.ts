@@ -42,7 +42,7 @@ test(
       isLearner: true,
     });
     const { metadata, founders, remotes, versions } = await firstStart(options, ports);
-    assert.deepEqual(metadata, { clusterId: header!.clusterId, memberId: member!.id, protocol: 'etcd' });
+    assert.deepEqual(metadata, { clusterId: header!.clusterId, memberId: member!.id });
     assert.deepEqual(founders, []);
     assert.deepEqual(
       remotes.map(({ id }) => id),

@@ -31,6 +31,7 @@ export const ACCEPTED: ReadonlyMap<string, string> = new Map([
   ['txn < \n\nget key1\n', 'the input may end after a complete line of the third section'],
   ...['txn < ', 'txn < \n', 'txn -i < \n\n'].map((line) => [line, 'the error says what is missing'] as const),
   ['user passwd nobody --interactive=false', 'an empty password is refused'],
+  ['snapshot save x --command-timeout=300ms', 'the error names the rescue without a majority'],
   ['get conflict', 'the error is a sentence, not a line of a log'],
   ['get conflict -w=fields', 'the error is a sentence, not a line of a log'],
   ['get a --cacert=$CA', 'the error is a sentence, not a line of a log'],

@@ -12,7 +12,7 @@ const RESTORE_FLAGS = [
     'bump-revision',
     'uint',
     0,
-    'Amount by which to increase the latest revision; if not set, a billion (as etcdctl, 0)',
+    "Amount by which to increase the latest revision; if not set, a billion, or 0 under the name of etcd's tool",
   ),
   option('mark-compacted', 'bool', false, 'Mark the bumped revision as compacted'),
   option(

@@ -51,7 +51,7 @@ export const snapshotRestore: Command = {
       'bump-revision',
       'uint',
       0,
-      'How much to raise the revision; if not set, by a billion (as etcdutl, not at all); 0 keeps the revision and the history',
+      "How much to raise the revision; if not set, a billion, or 0 under the name of etcd's tool; 0 keeps the revision and the history",
     ),
     flag('data-dir', 'string', '', "Path of the data directory to create ('${name}.etcd' if none given)"),
     flag(

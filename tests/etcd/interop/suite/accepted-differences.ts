@@ -54,7 +54,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ),
   },
   {
-    row: 'An open watch or `Observe` whose user loses the permission, or that began before auth was enabled',
+    row: 'An open watch or `Observe` whose user loses the permission or gets another password, or that began before auth was enabled',
     accepts: ({ name, etcd, quoin }) =>
       name.endsWith('a running watch loses the rights to it') &&
       etcd.includes('"events"') &&

@@ -126,10 +126,6 @@ describe('etcd starts on what quoinutl export-data-dir makes', { skip }, () => {
     );
     positions.sort((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex);
     const from = ['--data-dir', positions[0]!.dataDir];
-    await assert.rejects(
-      utl('export-data-dir', join(tempDir('refused'), 'data'), ...from),
-      /3 voting members/,
-    );
     const members: MemberProcess[] = [];
     for (const { name, peerPort, clientPort, initialCluster } of cluster.members) {
       const dataDir = join(tempDir('exported'), 'data');
