@@ -101,7 +101,7 @@ function settingsOf(random: Prng, url: string) {
   const password = random.chance(0.5) ? 'secret' : undefined;
   const backupFlags = [
     `--backup-url=${url}`,
-    `--backup-key-file=${keyFile}`,
+    ...(keyFile === '' ? [] : [`--backup-key-file=${keyFile}`]),
     '--backup-interval=200ms',
     `--backup-base-interval=${random.chance(0.5) ? '1500ms' : '1h'}`,
     `--snapshot-count=${random.chance(0.3) ? 40 : 10_000}`,
