@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { crc32c, type Prng } from '../../../src/base/stdx/index.js';
 import { gunzip } from '../../../src/host/node/gunzip.js';
+import { RESET_WAIT_MS } from '../../../src/rpc/transport/grpc/limits.js';
 import { Intake, type MethodHandler, type ServerCall } from '../../../src/rpc/transport/index.js';
 import { ManualClock } from '../../support/fixtures/manual-clock.js';
 import { grpcMessage } from '../../support/fixtures/transport/raw-peer.js';
@@ -125,6 +126,7 @@ export function fuzzGzip(prng: Prng, cost: Cost): void {
     cost.step(() => fixture.serverEnd.handlers.onData(pieces.shift()!));
     if (prng.chance(0.5)) settle();
   }
+  clock.advance(RESET_WAIT_MS);
   const isBroken = prng.chance(0.1);
   if (isBroken) prng.pick(fixtures).breakConnection();
   for (settle(); kept.size > 0; settle()) {
