@@ -82,12 +82,12 @@ export class Opening {
   /** Returns the ports for a start that may have no data. The caller closes `client`. */
   startPorts(
     client: PeerClient,
-    { findToken, findBackup }: Pick<FoundingParts & Waiting, 'findToken' | 'findBackup'> = {},
+    { findToken, ...checks }: Pick<FoundingParts & Waiting, 'findToken' | 'findBackup' | 'checkPeers'> = {},
   ): StartPorts {
     const { incarnation, intention, files } = this.#shared;
     this.#client = client;
     this.#stopAtClosing();
-    const waiting = { waits: this.#waits, poller: this.#newCursor(), report: this.report, findBackup };
+    const waiting = { waits: this.#waits, poller: this.#newCursor(), report: this.report, ...checks };
     const ports = { events: this.events, incarnation, waiting };
     if (intention === undefined) return ports;
     const enrolment = new Enrolment(intention, {

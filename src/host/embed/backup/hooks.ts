@@ -1,8 +1,10 @@
 /** The points at which a server's start uses an archive. A server without these flags loads no other backup code. */
+
 import { existsSync } from 'node:fs';
 import type { LogSink } from '../../../base/platform/index.js';
 import type { Closing, Opening } from '../../../member/lifecycle/index.js';
 import { BootstrapError } from '../../../member/lifecycle/index.js';
+import { oldPeerAmong, PEERS_ARE_SILENT } from '../../../member/server/index.js';
 import { holdsState } from '../../../store/state-machine/index.js';
 import type { ServerConfig } from '../../config/server-config.js';
 import {
@@ -63,7 +65,10 @@ export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts
   const isTold = restore !== undefined && !restore.isStandby && !folders.hasWal;
   const portsWith = (archive: Parameters<Opening['startPorts']>[1]): OpeningPorts => ({
     http: peerQueries(parts.peerTls),
-    ...parts.opening.startPorts(parts.peerClient, archive),
+    ...parts.opening.startPorts(parts.peerClient, {
+      ...archive,
+      checkPeers: (running) => oldPeerAmong(running, parts.peerClient, PEERS_ARE_SILENT),
+    }),
   });
   if (isTold && !(await hasLostLog(parts.storage))) {
     return (await import('./first-start.js')).startFromArchive(parts, restore, (findToken) =>

@@ -16,7 +16,7 @@ import type { Member as ClusterMember } from '../../../store/membership/index.js
 import type { AutomaticActions } from '../../server/index.js';
 import type { CopyPruner } from '../copy-pruner.js';
 import { BootstrapError } from '../start/bootstrap-error.js';
-import { type FirstStart, incompatibilityOf, joiningOf, unlistedName } from '../start/first-start.js';
+import { type FirstStart, joiningOf, unlistedName } from '../start/first-start.js';
 import { hasHistory, type Identity, judgeId, quorumOf, type Verdict, votersOf } from '../start/never-ran.js';
 import {
   isRunning,
@@ -326,7 +326,7 @@ export class Enrolment {
       CHANGE_PAUSE_ELECTIONS_MAX * this.#settings.electionMs,
     );
     if (what === last.what && clock.now() - last.at < pauseMs) return what;
-    const incompatibility = await waiting.waits.until(incompatibilityOf(live, this.#parts));
+    const incompatibility = waiting.checkPeers && (await waiting.waits.until(waiting.checkPeers(live)));
     if (incompatibility !== undefined) return incompatibility;
     const attempts = what === last.what ? last.attempts + 1 : 1;
     this.#proposed = { what, at: clock.now(), attempts };
