@@ -137,5 +137,5 @@ test('without a leader, quoinctl still reads what one member knows', { skip }, a
   assert.match(await ok(`${at} lease list`), /found 1 leases/);
   for (const line of ['member list --consistency=s', 'endpoint status', 'endpoint hashkv', 'defrag'])
     await ok(`${at} ${line}`);
-  await ok(`${at} snapshot save ${join(last!.dataDir, 'backup.db')}`);
+  await ok(`${at} snapshot save --consistency=s ${join(last!.dataDir, 'backup.db')}`);
 });
