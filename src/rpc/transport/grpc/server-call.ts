@@ -109,12 +109,12 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   }
 
   /**
-   * False for a caller that ends its side right after its requests, because that one waits for the answer, and for the gRPC
-   * libraries of other languages than JavaScript, which cancel with a reset alone.
+   * False for a caller that ends its side right after its requests, because that one waits for the answer, and for our own
+   * client and gRPC's libraries for C, Go and Java, which cancel with a reset alone.
    */
   get mayBeCancelling(): boolean {
     if (this.head.handler?.kind !== 'stream' || (this.hasMessage && !this.headersSent)) return false;
-    return !/\bgrpc-(?:c|go|java)\b/.test(this.metadata('user-agent') ?? '');
+    return !/\b(?:quoin|grpc-(?:c|go|java))\b/.test(this.metadata('user-agent') ?? '');
   }
 
   get path(): string {

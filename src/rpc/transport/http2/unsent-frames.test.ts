@@ -79,12 +79,14 @@ test('the answer to an empty last frame waits a moment for a reset in another re
   );
 });
 
-test("the empty last frame of Python's client is answered at once", () => {
-  const { f, calls } = streaming();
-  f.send(f.peer.request(1, undefined, [['user-agent', 'grpc-python/1.76.0 grpc-c/51.0.0 (linux; chttp2)']]));
-  calls[0]!.send(HELLO, 0, HELLO.length);
-  f.frames();
-  assert.equal(f.send(f.peer.data(1, new Uint8Array(0), true)).length, 1);
+test("the empty last frame of Python's client and of ours is answered at once", () => {
+  for (const agent of ['grpc-python/1.76.0 grpc-c/51.0.0 (linux; chttp2)', 'quoin']) {
+    const { f, calls } = streaming();
+    f.send(f.peer.request(1, undefined, [['user-agent', agent]]));
+    calls[0]!.send(HELLO, 0, HELLO.length);
+    f.frames();
+    assert.equal(f.send(f.peer.data(1, new Uint8Array(0), true)).length, 1);
+  }
 });
 
 test('a stream that ends silently is freed after its last message', () => {
