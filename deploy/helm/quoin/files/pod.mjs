@@ -122,8 +122,8 @@ function bumpFor(file) {
     const listed = JSON.parse(utl('backup', 'list', '--write-out=json'));
     if (listed.some((each) => each.timeline.split('+')[0] === timeline))
       return utl('backup', 'bump', file).trim();
-  } catch {
-    // The member's log and doctor will say what is wrong with the archive.
+  } catch (error) {
+    console.log(`The survivor cannot be compared with the archive: ${error.message}`);
   }
   console.log(
     'The archive is not known to be of this cluster, so the recovered cluster needs another backup URL.',
