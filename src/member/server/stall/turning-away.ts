@@ -44,8 +44,13 @@ export class TurningAway {
     this.#parts = parts;
   }
 
+  /** Why the member sends its clients away. Undefined while it serves. */
+  get cause(): 'disk' | 'cut-off' | undefined {
+    return this.#since === undefined ? undefined : 'disk';
+  }
+
   get isOn(): boolean {
-    return this.#since !== undefined;
+    return this.cause !== undefined;
   }
 
   /** Counts a call that is turned away, and returns its error. Nothing of the call may have been proposed. */
