@@ -1,7 +1,7 @@
 /** Everything that can happen to a raft node. Time is a tick; nothing else moves it. */
 import type { ConfChange } from './conf-change.js';
 import type { NodeId } from './entry.js';
-import type { Message, ProposedEntry } from './message.js';
+import type { BatchSerial, Message, ProposedEntry } from './message.js';
 import type { AppendWork } from './update.js';
 
 export type RaftEvent =
@@ -13,7 +13,12 @@ export type RaftEvent =
    * Appends the batch at the leader, or forwards it to the leader. The arrays and bytes must not change afterwards. With
    * `isBound` it is appended in the current term or never, provided that the leader knows this rule.
    */
-  | { readonly kind: 'propose'; readonly entries: readonly ProposedEntry[]; readonly isBound?: boolean }
+  | {
+      readonly kind: 'propose';
+      readonly entries: readonly ProposedEntry[];
+      readonly isBound?: boolean;
+      readonly serial?: BatchSerial | undefined;
+    }
   /**
    * Proposes a conf change: as V1 (exactly one change, `auto`) if old readers must understand it, otherwise
    * as V2.

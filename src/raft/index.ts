@@ -28,6 +28,7 @@ export type { LogStorage } from './log/storage.js';
 export type {
   AppendMessage,
   AppendResponseMessage,
+  BatchSerial,
   HeartbeatMessage,
   HeartbeatResponseMessage,
   Message,

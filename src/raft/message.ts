@@ -117,12 +117,21 @@ export interface TimeoutNowMessage extends Envelope {
   readonly term: number;
 }
 
+/** Lets a leader recognize a batch that it has received before. Raft only carries it. */
+export interface BatchSerial {
+  /** A random number that names the proposer's process. */
+  readonly run: number;
+  /** It ascends from 1 within the run. */
+  readonly number: number;
+}
+
 /** Proposals that a follower forwards to the leader. */
 export interface ProposeMessage extends Envelope {
   readonly kind: 'propose';
   readonly entries: readonly ProposedEntry[];
   /** If set, only the leader of this term may append the entries, and no node may relay them. */
   readonly boundTerm?: number;
+  readonly serial?: BatchSerial;
 }
 
 /** A follower's request for a read index (thesis 6.4). */

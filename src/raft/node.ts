@@ -147,6 +147,11 @@ export class RaftNode {
     return this.#raft.tracker.get(follower)?.inflights.full === true;
   }
 
+  /** The last entry that the follower has acknowledged to this leader. */
+  matchOf(follower: NodeId): number {
+    return this.#raft.tracker.get(follower)?.match ?? 0;
+  }
+
   /** True once this leader has committed an entry of its term, and so knows all that is committed. */
   get committedInTerm(): boolean {
     return this.#raft.committedInTerm;
@@ -158,7 +163,7 @@ export class RaftNode {
       case 'receive':
         return this.#receive(event.message);
       case 'propose':
-        return propose(raft, event.entries, event.isBound);
+        return propose(raft, event.entries, event.isBound, event.serial);
       case 'propose-conf-change':
         return this.#proposeConfChange(event.change, event.v1);
       case 'read-index':

@@ -43,6 +43,9 @@ export interface HttpCall {
   endBody(): void;
   /** Bytes of the body that the system has not taken yet. */
   readonly bufferedBytes: number;
+  /** Stops reading the response, and goes on. What has been read already is still delivered. */
+  pause(): void;
+  resume(): void;
   /** Closes the connection; no handler is called any more. */
   destroy(): void;
 }

@@ -12,19 +12,20 @@ import {
   SlowRequests,
 } from '../../member/api/index.js';
 import type { Closing, Condition } from '../../member/lifecycle/index.js';
+import type { Routes } from '../../member/peer/index.js';
 import type { AutomaticActions } from '../../member/server/index.js';
 import type { MethodHandler } from '../../rpc/transport/index.js';
 import type { MemberView } from '../../rpc/wire/index.js';
-import { NodeHttpCaller } from '../node/http/http-caller.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import type { Audit } from './audit.js';
 import type { MemberBackup } from './backup/member-backup.js';
 import type { OpenMember } from './open-member.js';
-import { dialTo } from './peer-network.js';
+import { peerCaller } from './peer-network.js';
 
 export interface InspectionSetup {
   readonly actions: AutomaticActions;
   readonly peerTls: ReloadingFiles;
+  readonly routes: Routes;
   readonly consoleUrl: string | undefined;
   readonly backup: MemberBackup | undefined;
   readonly audit: Audit | undefined;
@@ -48,9 +49,9 @@ export interface OpenInspection {
 export function openInspection(
   { context, member, backend, network, watchable }: OpenMember,
   writeMetrics: (out: Exposition) => void,
-  { actions, peerTls, consoleUrl, closing, fatal, condition, refreshHost }: InspectionSetup,
+  { actions, peerTls, routes, consoleUrl, closing, fatal, condition, refreshHost }: InspectionSetup,
 ): OpenInspection {
-  const http = new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, peerTls, signal, onAccepted));
+  const http = routes.follow(peerCaller(peerTls));
   closing.add(() => http.close());
   const startSeconds = Math.round(Date.now() / 1000 - process.uptime());
   const consoleMetric = consoleUrl === undefined ? '' : `quoin_console_info{url="${consoleUrl}"} 1\n`;

@@ -312,6 +312,7 @@ export class Server {
     const setup = {
       actions: this.actions,
       peerTls,
+      routes: listeners.routes,
       consoleUrl,
       backup,
       audit,

@@ -3,13 +3,14 @@
  * form one cluster. It carries Raft messages, snapshots, and requests such as forwarded lease renewals.
  *
  * Start with `etcd/etcd-peer-network.ts`. `etcd/admission.ts` decides which requests are accepted, and
- * `etcd/etcd-link.ts` manages the connection to one peer. The files outside `etcd/`, such as the address book and the
+ * `etcd/etcd-link.ts` manages the connection to one peer. `etcd/detour` goes around a broken link. The files outside `etcd/`, such as the address book and the
  * counters, do not depend on that protocol.
  */
 
 export { AddressBook } from './address-book.js';
+export { Routes } from './etcd/detour/routes.js';
 export { EtcdPeerNetwork, type EtcdPeerNetworkOptions } from './etcd/etcd-peer-network.js';
-export type { IncomingRequest, PeerResponse, Respond } from './etcd/incoming-request.js';
+export type { IncomingRequest, PeerResponse, PeerWriter, Respond } from './etcd/incoming-request.js';
 export { DIAL_MS } from './etcd/limits.js';
 export { OutsideClient } from './etcd/outside-client.js';
 export { RepairPeerNetwork } from './etcd/repair-peer-network.js';

@@ -32,6 +32,8 @@ export interface MemberDescription {
   readonly heardFrom: readonly bigint[];
   /** The members with which this one is in touch. */
   readonly hears: readonly bigint[];
+  /** Those of them that it reaches only through a relay, each with that relay. */
+  readonly detours: readonly { readonly to: bigint; readonly via: bigint }[];
   /** How many committed entries each member lacks. Only a leader knows. */
   readonly followers: readonly { readonly id: bigint; readonly behind: number }[];
 }
@@ -39,7 +41,7 @@ export interface MemberDescription {
 export interface DescribedParts extends Pick<MemberParts, 'backend' | 'incarnation' | 'memory'> {
   readonly node: RaftNode;
   readonly machine: StateMachine;
-  readonly network: Pick<PeerNetwork, 'connectedSince'>;
+  readonly network: Pick<PeerNetwork, 'connectedSince' | 'relayTo'>;
   isStopped(): boolean;
 }
 
@@ -74,6 +76,10 @@ export function describeMember(parts: DescribedParts, heardFrom: Iterable<bigint
     isRestored,
     heardFrom: [...heardFrom],
     hears: members.map(({ id }) => id).filter(isHeard),
+    detours: members.flatMap(({ id }) => {
+      const via = network.relayTo?.(id);
+      return via === undefined ? [] : [{ to: id, via }];
+    }),
     followers: progress.map(({ id, match }) => ({ id, behind: Math.max(0, commit - match) })),
   };
 }

@@ -116,7 +116,12 @@ export class MemberWiring {
     this.locks = new AbandonedLocks(parts);
     this.stalls = new DiskStalls(options, { ...given, ...this });
     if (options.waitsForTimeouts !== true)
-      this.failover = new Failover(options, { ...parts, stalls: this.stalls, locks: this.locks });
+      this.failover = new Failover(options, {
+        ...parts,
+        stalls: this.stalls,
+        locks: this.locks,
+        reads: this.reads,
+      });
     this.abandoned = new AbandonedRequests(clock, requestTimeoutFor(options.electionMs));
     this.turningAway = this.#newTurningAway(options, given);
     this.stalledLeader = this.#newStalledLeader(options, given);

@@ -152,7 +152,7 @@ export class Member {
   }
 
   /**
-   * The memory of the entries that the log keeps, of those that a leader has not applied or not appended yet, and of the records
+   * The memory of the entries that the log keeps, of those that a leader has not applied or not appended yet, of relayed requests, and of the records
    * that a stalled disk has left beyond their own budget.
    */
   get logBytes(): number {
@@ -162,6 +162,7 @@ export class Member {
       maintenance.keptLogBytes +
       batcher.unappliedBytes +
       forwarded.bytes +
+      (this.#parts.network.relayedBytes ?? 0) +
       (this.stalls.isStalled ? recordBytes : 0)
     );
   }

@@ -75,6 +75,11 @@ export class Proposals {
     assert(baseId >= 0 && baseId <= entries.requestIds / 2, 'half of the request ids are left for this run');
   }
 
+  /** A random number that tells this run from the member's earlier ones. */
+  get run(): number {
+    return this.#baseId;
+  }
+
   get queuedCount(): number {
     return this.#queue.length - this.#queueHead;
   }
@@ -247,6 +252,13 @@ export class Proposals {
 
   isAwaited(requestId: number): boolean {
     return this.#waiting.get(requestId) !== undefined;
+  }
+
+  /** True if the request has a caller that still wants it at `now`. */
+  isWanted(requestId: number, abandoned: AbandonedRequests, now: number): boolean {
+    const waiter = this.#waiting.get(requestId);
+    if (waiter === undefined || (waiter.staleAt ?? Number.POSITIVE_INFINITY) <= now) return false;
+    return abandoned.refusalOf(waiter.call ?? waiter, now) === undefined;
   }
 
   /** See {@link Waiter.staleAt}. */

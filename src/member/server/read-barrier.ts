@@ -64,6 +64,16 @@ export class ReadBarrier {
     return this.#waiting.length > 0;
   }
 
+  /** True if reads wait for entries to be applied. */
+  get awaitsEntries(): boolean {
+    return this.#confirmed.length > 0;
+  }
+
+  /** Retries the outstanding request, which may have been lost with a connection. */
+  askAgain(): void {
+    this.#request = undefined;
+  }
+
   /** Returns the context for a new read index request, if reads are waiting and no request is outstanding. */
   nextContext(now: number): bigint | undefined {
     if (this.#request !== undefined || (this.#waiting.length === 0 && this.#asked.length === 0)) {

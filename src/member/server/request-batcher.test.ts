@@ -7,9 +7,10 @@ import { ForwardedProposals } from './forwarded-proposals.js';
 import { TURN_SHARE } from './limits.js';
 import { RequestBatcher, type RequestBatcherParts } from './request-batcher.js';
 
-test('a follower that is behind gets one more turn, and the next when it has caught up', () => {
+function leaderOfSlowFollower() {
   const turnBytes = 100_000;
-  const state = { isWindowFull: true, appended: 0 };
+  const clock = new ManualClock();
+  const state = { isWindowFull: true, match: 0, appended: 0 };
   const node = {
     ...{
       role: 'leader',
@@ -20,6 +21,7 @@ test('a follower that is behind gets one more turn, and the next when it has cau
       hasUpdate: () => false,
     },
     isWindowFull: () => state.isWindowFull,
+    matchOf: () => state.match,
     step(): string {
       state.appended++;
       return 'ok';
@@ -27,8 +29,9 @@ test('a follower that is behind gets one more turn, and the next when it has cau
   };
   const forwarded = new ForwardedProposals({} as Refusals, () => Number.POSITIVE_INFINITY);
   const batcher = new RequestBatcher({
-    ...{ node, forwarded, clock: new ManualClock(), proposals: { queuedCount: 0 }, reads: { isIdle: true } },
+    ...{ node, forwarded, clock, proposals: { queuedCount: 0 }, reads: { isIdle: true } },
     machine: { protocol: { usesEtcdFormat: true } },
+    stalls: { isStalledAfter: (ms: number) => ms >= 500 },
     maintenance: { holdsProposals: () => false },
     memory: { plan: { queueBytes: turnBytes / TURN_SHARE } },
   } as unknown as RequestBatcherParts);
@@ -41,6 +44,11 @@ test('a follower that is behind gets one more turn, and the next when it has cau
     batcher.flush();
     return state.appended;
   };
+  return { clock, state, batcher, appendedAfterOneMore };
+}
+
+test('a follower that is behind gets one more turn, and the next when it has caught up', () => {
+  const { state, batcher, appendedAfterOneMore } = leaderOfSlowFollower();
   assert.deepEqual([1, 2, 3, 4].map(appendedAfterOneMore), [1, 2, 2, 2]);
   state.isWindowFull = false;
   assert.equal(appendedAfterOneMore(), 4);
@@ -51,4 +59,16 @@ test('a follower that is behind gets one more turn, and the next when it has cau
   batcher.flush();
   state.isWindowFull = true;
   assert.equal(appendedAfterOneMore(), 7, 'it has a new turn, although it forwarded nothing meanwhile');
+});
+
+test('the writes of a follower are held while it makes progress, but not once its disk is stalled', () => {
+  const { clock, state, appendedAfterOneMore } = leaderOfSlowFollower();
+  assert.deepEqual([1, 2, 3].map(appendedAfterOneMore), [1, 2, 2]);
+  clock.advance(499);
+  state.match++;
+  assert.equal(appendedAfterOneMore(), 2);
+  clock.advance(499);
+  assert.equal(appendedAfterOneMore(), 2);
+  clock.advance(1);
+  assert.equal(appendedAfterOneMore(), 4);
 });

@@ -2,7 +2,7 @@ import type { RaftCore } from '../core.js';
 import { NOBODY } from '../entry.js';
 import type { StepResult } from '../event.js';
 import { proposeAsLeader } from '../leader/proposals.js';
-import type { ProposedEntry, ProposeMessage } from '../message.js';
+import type { BatchSerial, ProposedEntry, ProposeMessage } from '../message.js';
 
 function drop(raft: RaftCore, reason: 'no-leader' | 'forwarding-disabled'): StepResult {
   raft.trace?.({ kind: 'proposal-dropped', id: raft.id, term: raft.term, reason });
@@ -13,14 +13,20 @@ function drop(raft: RaftCore, reason: 'no-leader' | 'forwarding-disabled'): Step
  * Takes proposals of this node or of a follower to the leader. A forwarded one may be lost on the way: its proposer
  * must have a time-out of its own.
  */
-export function propose(raft: RaftCore, entries: readonly ProposedEntry[], isBound = false): StepResult {
+export function propose(
+  raft: RaftCore,
+  entries: readonly ProposedEntry[],
+  isBound = false,
+  serial?: BatchSerial,
+): StepResult {
   if (entries.length === 0) return 'ok';
   if (raft.isLeader) return proposeAsLeader(raft, entries);
   if (raft.role !== 'follower' || raft.leader === NOBODY) return drop(raft, 'no-leader');
   if (raft.config.disableProposalForwarding) return drop(raft, 'forwarding-disabled');
   const { id: from, leader: to, term } = raft;
-  if (isBound) raft.send({ kind: 'propose', from, to, entries, boundTerm: term });
-  else raft.send({ kind: 'propose', from, to, entries });
+  if (!isBound) raft.send({ kind: 'propose', from, to, entries });
+  else if (serial === undefined) raft.send({ kind: 'propose', from, to, entries, boundTerm: term });
+  else raft.send({ kind: 'propose', from, to, entries, boundTerm: term, serial });
   return 'ok';
 }
 

@@ -24,6 +24,7 @@ export {
   type ConnectedForMs,
   HEALTHY_AFTER_MS,
   mayAdd,
+  mayLoseRelay,
   mayPromote,
   mayRemove,
   type StrictProblem,

@@ -4,6 +4,7 @@ import type { LogSink } from '../../../base/platform/index.js';
 import type { Exposition } from '../../../member/api/index.js';
 import { type BackupStatus, Source, Uploader } from '../../../member/backup/index.js';
 import type { Closing, OwnReport } from '../../../member/lifecycle/index.js';
+import type { Routes } from '../../../member/peer/index.js';
 import type { Member } from '../../../member/server/index.js';
 import type { BackupConfig } from '../../config/backup.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
@@ -18,6 +19,7 @@ export interface BackupParts {
   readonly member: Member;
   readonly report: OwnReport;
   readonly peerTls: ReloadingFiles;
+  readonly routes: Routes;
   readonly log: LogSink;
   readonly closing: Closing;
 }
@@ -35,12 +37,12 @@ export interface MemberBackup {
 export async function openBackup(
   config: NonNullable<BackupConfig['backup']>,
   memberDir: string | undefined,
-  { member, report, peerTls, log, closing }: BackupParts,
+  { member, report, peerTls, routes, log, closing }: BackupParts,
 ): Promise<MemberBackup> {
   const archive = await openArchive(config.location, config.keyFile, { isPatient: false });
   const local = new FileLocalState(memberDir, member.options.clusterId);
   const stopping = new AbortController();
-  const peerClient = peerPolls(peerTls);
+  const peerClient = peerPolls(peerTls, routes);
   const uploader = new Uploader({
     archive,
     source: new Source(member, local.progress),

@@ -21,6 +21,8 @@ class FakeSocket extends EventEmitter {
     this.path = String(bytes).split(' ')[1]!;
   }
 
+  resume(): void {}
+
   destroy(): void {
     this.destroyed = true;
   }

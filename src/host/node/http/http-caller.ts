@@ -111,6 +111,7 @@ class NodeHttpCall implements HttpCall {
   readonly #request: ClientRequest;
   readonly #handlers: HttpCallHandlers;
   readonly #abortDial: () => void;
+  #response: IncomingMessage | undefined;
   #isOver = false;
 
   constructor(request: ClientRequest, handlers: HttpCallHandlers, abortDial: () => void) {
@@ -130,6 +131,7 @@ class NodeHttpCall implements HttpCall {
 
   #read(response: IncomingMessage): void {
     const { headers, statusCode } = response;
+    this.#response = response;
     response.on('error', (error) => this.#end(error.message));
     response.on('end', () => this.#end(undefined));
     if (this.#isOver) return;
@@ -164,6 +166,14 @@ class NodeHttpCall implements HttpCall {
   endWith(body: Uint8Array): void {
     if (body.length > 0) this.#request.end(body);
     else this.#request.end();
+  }
+
+  pause(): void {
+    this.#response?.pause();
+  }
+
+  resume(): void {
+    this.#response?.resume();
   }
 
   destroy(): void {

@@ -13,6 +13,8 @@ export class PooledCall implements HttpCall {
   onOver: (isReusable: boolean) => void = () => {};
   readonly #handlers: HttpCallHandlers;
   #response: ResponseReader | undefined;
+  /** Defined while the connection serves this call. */
+  #socket: Socket | undefined;
   #staysOpen = true;
   #isOver = false;
 
@@ -24,6 +26,7 @@ export class PooledCall implements HttpCall {
 
   begin(socket: Socket, isNew: boolean): void {
     const { request } = this;
+    this.#socket = socket;
     this.#response = new ResponseReader({
       onHead: (status, header) => {
         this.#staysOpen = !/\bclose\b/i.test(header('connection') ?? '');
@@ -57,6 +60,14 @@ export class PooledCall implements HttpCall {
     if (this.#finish(false)) this.#handlers.onEnd(problem);
   }
 
+  pause(): void {
+    this.#socket?.pause();
+  }
+
+  resume(): void {
+    this.#socket?.resume();
+  }
+
   destroy(): void {
     this.#finish(false);
   }
@@ -70,6 +81,8 @@ export class PooledCall implements HttpCall {
   #finish(isReusable: boolean): boolean {
     if (this.#isOver) return false;
     this.#isOver = true;
+    this.resume();
+    this.#socket = undefined;
     this.onOver(isReusable);
     return true;
   }

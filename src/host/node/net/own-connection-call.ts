@@ -82,6 +82,14 @@ export class OwnConnectionCall implements HttpCall {
     if (!this.#isOver) this.#socket?.write(LAST_CHUNK);
   }
 
+  pause(): void {
+    this.#socket?.pause();
+  }
+
+  resume(): void {
+    this.#socket?.resume();
+  }
+
   destroy(): void {
     this.#isOver = true;
     this.#givenUp.abort();

@@ -9,7 +9,7 @@ import type { Backend, BackendSize } from '../../../store/mvcc/index.js';
 import type { Member, MemberIncarnation } from '../../server/index.js';
 import { type AbleVoter, canDoWithoutMember } from '../majority.js';
 import type { DatabaseVolume } from '../ports.js';
-import { isServing, type MemberReport } from '../start/member-report.js';
+import { hearsWithout, isServing, type MemberReport } from '../start/member-report.js';
 import { type PeerPoller, type PeerResponses, responseOf, withoutForeign } from '../start/peer-poller.js';
 import { DISK_ROOM_RESERVES, NEEDLESS_GROWTH_RESERVES, PAGES_PER_RECORD_MAX } from './limits.js';
 
@@ -180,7 +180,9 @@ export class DiskMonitor {
       if (response === undefined) return [];
       const { report } = response;
       const hasRoom = !report?.lacksDiskRoom && (report?.spareDiskBytes ?? comingBytes) >= comingBytes;
-      return isServing(report) && hasRoom ? [{ id, hears: report?.hears }] : [];
+      return isServing(report) && hasRoom
+        ? [{ id, hears: hearsWithout(report, member.options.memberId) }]
+        : [];
     });
     return canDoWithoutMember(withRoom, member.machine.cluster.voters().length);
   }

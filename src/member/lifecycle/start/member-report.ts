@@ -43,6 +43,8 @@ export interface MemberReport {
   readonly leader?: string;
   /** The members with which this one is in touch. */
   readonly hears?: readonly string[];
+  /** The relay of each of them that it cannot reach directly. */
+  readonly relays?: Readonly<Record<string, string>> | undefined;
   readonly outline?: LogOutline;
   readonly revision?: number;
   readonly databaseBytes?: number;
@@ -167,8 +169,10 @@ export class OwnReport {
     const { token, wanted, trusted } = this.settings;
     const always = { instance, token, condition: this.condition() };
     if (member === undefined) return { ...always, founds: this.founds?.toString(16) };
+    const described = member.describe();
     const { id, leader, hasHistory, heardFrom, hears, isRestored, outline, revision, databaseBytes, memory } =
-      member.describe();
+      described;
+    const relays = described.detours.map(({ to, via }) => [to.toString(16), via.toString(16)]);
     const list = wanted();
     return {
       ...always,
@@ -185,6 +189,7 @@ export class OwnReport {
       claimsHistory: this.claimsHistory,
       leader: leader.toString(16),
       hears: hears.map((each) => each.toString(16)),
+      relays: relays.length > 0 ? Object.fromEntries(relays) : undefined,
       outline,
       revision,
       databaseBytes,
@@ -199,6 +204,14 @@ export class OwnReport {
 /** etcd does not say, and counts as serving whenever it runs. */
 export function isServing(report: MemberReport | undefined): boolean {
   return (report?.condition?.phase ?? 'serving') === 'serving';
+}
+
+/** Returns the members with which the reporter would stay in touch if `spared` stopped. etcd does not say. */
+export function hearsWithout(
+  report: MemberReport | undefined,
+  spared: bigint,
+): readonly string[] | undefined {
+  return report?.hears?.filter((id) => report.relays?.[id] !== spared.toString(16));
 }
 
 /** Returns undefined if the header is missing or malformed. */

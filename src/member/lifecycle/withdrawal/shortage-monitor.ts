@@ -15,7 +15,7 @@ import {
   type ShortageJudge,
   WithdrawalError,
 } from '../../server/index.js';
-import { isServing } from '../start/member-report.js';
+import { hearsWithout, isServing } from '../start/member-report.js';
 import {
   isRunning,
   type PeerPoller,
@@ -170,7 +170,12 @@ export class ShortageMonitor implements ShortageJudge {
     const { report } = response;
     const isEtcd = report === undefined && member.machine.etcdPeers.has(voter.id);
     const limitBytes = isEtcd ? 'etcd' : (report?.memory?.limitBytes ?? 'unreported');
-    return { id, limitBytes, isServing: isServing(report), hears: report?.hears };
+    return {
+      id,
+      limitBytes,
+      isServing: isServing(report),
+      hears: hearsWithout(report, member.options.memberId),
+    };
   }
 
   /** An alarm in this member's name would stop the others for good, because nobody else disarms it. */

@@ -26,6 +26,10 @@ export const LOCKS_FEATURE = 'locks';
 export const SHARED_LEAVES_FEATURE = 'shared-leaves';
 /** The reader applies entries while its log is stalled, and takes thousands of appends without acknowledging them. */
 export const STALLS_FEATURE = 'stalls';
+/** The member drops repeated proposals, answers large probes, and relays. It also says so in the response to a request for a stream. */
+export const DETOURS_FEATURE = 'detours';
+/** Marks a probe with large packets, and says whether it is `routine` or part of a `search`. */
+export const PROBE_HEADER = 'x-quoin-probe';
 /** The leader priority of a stream's reader. It is left out if it is the default. */
 export const PRIORITY_HEADER = 'x-quoin-leader-priority';
 export const INCARNATION_MISMATCH = 'history mismatch';

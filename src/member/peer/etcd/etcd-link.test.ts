@@ -21,7 +21,11 @@ function linkOf(differsFrom: (other: string | undefined) => boolean, onForeign =
   };
   return new EtcdLink(
     2n,
-    { incarnation: { differsFrom }, counters: new PeerCounterTable() } as EtcdPeerEnvironment,
+    {
+      incarnation: { differsFrom },
+      counters: new PeerCounterTable(),
+      random: { bytes: () => new Uint8Array(16) },
+    } as unknown as EtcdPeerEnvironment,
     owner as LinkOwner,
   );
 }

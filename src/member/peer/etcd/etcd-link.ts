@@ -2,9 +2,11 @@
  * The connections to one peer. The reader of a stream opens it, so this member opens two streams to read and writes to
  * the two that the peer opens. Until then, and for guests, each message is posted separately.
  */
+import { toHex } from '../../../base/stdx/index.js';
 import type { Message, MessageKind } from '../../../raft/index.js';
 import type { FailoverReceiver, PeerNotice, ProposalRoute } from '../../server/index.js';
 import {
+  DETOURS_FEATURE,
   FAILOVER_FEATURE,
   FEATURES_HEADER,
   incarnationIn,
@@ -15,11 +17,12 @@ import {
 import type { EtcdPeerEnvironment } from './environment.js';
 import { REOPEN_MS } from './limits.js';
 import { PostLane, type PostLaneOwner } from './post-lane.js';
-import { Prober } from './prober.js';
+import { type ProbedLink, Prober } from './prober.js';
 import { RENEWALS_FEATURE } from './renew-batch.js';
 import { type ListenerOwner, StreamListener } from './stream-listener.js';
 import type { StreamKind, StreamSender } from './stream-sender.js';
 
+const KEY_BYTES = 16;
 const PASSED_ON: readonly MessageKind[] = ['propose', 'read-index', 'transfer-leader'];
 
 export interface LinkOwner {
@@ -36,7 +39,7 @@ export interface LinkOwner {
   onForeign(peer: bigint): void;
 }
 
-export class EtcdLink implements ListenerOwner, PostLaneOwner {
+export class EtcdLink implements ListenerOwner, PostLaneOwner, ProbedLink {
   readonly peer: bigint;
   /** The program that the peer ran when it last opened a stream. */
   program: 'quoin' | 'etcd' | undefined;
@@ -50,6 +53,21 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   takesBatches = false;
   rewritesLocks = false;
   hidesStalls = false;
+  /** Undefined until a stream has opened in either direction. */
+  knowsDetours: boolean | undefined;
+  /** The link to the member through which this one's requests reach the peer. */
+  relay: EtcdLink | undefined;
+  /** The member through which the peer last opened a stream. */
+  peerRelay: bigint | undefined;
+  /** The keys with which the peer may use this member as a relay, and this member the peer. */
+  readonly ownKey: string;
+  peerKey: string | undefined;
+  /** True if something other than silence suggests that the route is broken, until a search begins. */
+  isSuspected = false;
+  /** True if the last direct connection failed for a certificate. A detour must not get around that. */
+  isDistrusted = false;
+  /** The recent time of a round trip on the direct link, without outliers. */
+  roundTripMs = 0;
   readonly #env: EtcdPeerEnvironment;
   readonly #owner: LinkOwner;
   readonly #posts: PostLane;
@@ -62,6 +80,8 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   #knowsFailover = false;
   /** True if it also understands the notices of leader priorities. */
   #knowsPriorities = false;
+  /** True if it also drops the proposals that it has already. */
+  #takesRepeats = false;
   /** Defined from the end of such a stream until the next one. Posts reach the peer if it has responded since. */
   #outage: { readonly closedAt: number; peer: 'unknown' | 'asked' | 'reached' } | undefined;
 
@@ -70,11 +90,12 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     this.#env = env;
     this.#owner = owner;
     this.#posts = new PostLane(env, this);
+    this.ownKey = toHex(env.random.bytes(KEY_BYTES));
   }
 
   /** Opens the peer's streams. This is done for members, but not for guests. */
   listen(): void {
-    this.#prober ??= new Prober(this.peer, this.#env, () => this.url);
+    this.#prober ??= new Prober(this.#env, this);
     this.#listeners ??= {
       message: new StreamListener('message', this.peer, this.#env, this),
       msgapp: new StreamListener('msgapp', this.peer, this.#env, this),
@@ -86,6 +107,73 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     const heard = this.#listeners?.message.openSince;
     const spoken = this.#senders.message?.openSince;
     return heard === undefined || spoken === undefined ? undefined : Math.max(heard, spoken);
+  }
+
+  get hasOpenStream(): boolean {
+    return (this.#listeners?.message.openSince ?? this.#listeners?.msgapp.openSince) !== undefined;
+  }
+
+  /** True if both streams from the peer have brought something since then. */
+  isHeardSince(time: number): boolean {
+    return this.#listeners!.message.isHeardSince(time) && this.#listeners!.msgapp.isHeardSince(time);
+  }
+
+  /** See {@link StreamListener.missedSince}. */
+  missedSince(dueSince: Readonly<Record<StreamKind, number>>): number {
+    const { message, msgapp } = this.#listeners!;
+    return Math.min(message.missedSince(dueSince.message), msgapp.missedSince(dueSince.msgapp));
+  }
+
+  /** A peer that has not connected yet may, because its relay knows what it runs. */
+  get mayTakeDetours(): boolean {
+    return this.#listeners !== undefined && this.knowsDetours !== false;
+  }
+
+  /** True if the link can be one half of a detour: it is direct, connected, and to an address in the member list. */
+  get takesPartInDetours(): boolean {
+    const isDirect = this.relay === undefined && this.peerRelay === undefined;
+    return (
+      this.knowsDetours === true &&
+      isDirect &&
+      this.connectedSince !== undefined &&
+      this.#owner.isVouchedFor(this.peer, this.url ?? '')
+    );
+  }
+
+  /** The member on which the link depends, in either direction. */
+  get relayId(): bigint | undefined {
+    return this.relay?.peer ?? (this.#senders.message && this.peerRelay);
+  }
+
+  /** Anybody can announce a URL, so only one from the member list gets the key. */
+  keyFor(url: string): string | undefined {
+    const mayHaveKey =
+      this.wantsFailover && this.relay === undefined && this.#owner.isVouchedFor(this.peer, url);
+    return mayHaveKey ? this.ownKey : undefined;
+  }
+
+  /** Opens new streams, directly at `url` or through a relay. */
+  reroute(url: string, relay: EtcdLink | undefined): void {
+    this.relay = relay;
+    this.#listeners?.message.reopen(url);
+    this.#listeners?.msgapp.reopen(url);
+    this.#url = url;
+  }
+
+  /** The peer doubts its streams, so it gets a keepalive on each. */
+  showStreams(): void {
+    for (const sender of Object.values(this.#senders)) sender.signOfLife();
+  }
+
+  /** `problem` is undefined if a direct connection has worked. */
+  noteDirectOutcome(problem: string | undefined): void {
+    this.isDistrusted = problem !== undefined && /certificate|x509/i.test(problem);
+  }
+
+  onProbed(ms: number | undefined): void {
+    this.isSuspected = ms === undefined;
+    if (ms !== undefined && this.relay === undefined)
+      this.roundTripMs = Math.min(ms, 2 * this.roundTripMs || ms);
   }
 
   /** The URL at which the peer was last reached, or else its first URL. */
@@ -112,6 +200,10 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     return this.#knowsFailover && this.#senders.message !== undefined ? 'bound' : 'unbound';
   }
 
+  get takesRepeats(): boolean {
+    return this.#takesRepeats && this.route === 'bound';
+  }
+
   notify(notice: PeerNotice): void {
     if ((notice.kind === 'health' || notice.kind === 'handover') && !this.#knowsPriorities) return;
     if (notice.kind === 'lock-abandoned' && !this.rewritesLocks) return;
@@ -133,12 +225,14 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     replaced?.close();
     this.#senders[sender.kind] = sender;
     this.hidesStalls = features.includes(STALLS_FEATURE);
+    this.knowsDetours = features.includes(DETOURS_FEATURE);
     if (sender.kind === 'message') {
+      this.#takesRepeats = this.knowsDetours;
       this.#knowsFailover = features.includes(FAILOVER_FEATURE);
       this.#knowsPriorities = features.includes(PRIORITY_FEATURE);
       this.rewritesLocks = features.includes(LOCKS_FEATURE);
-      if (this.#outage !== undefined) this.#owner.failover?.rerouted();
       this.#outage = undefined;
+      this.#owner.failover?.reopened(this.peer, 'to');
     }
     if (replaced !== undefined) this.#owner.onUnreachable(this.peer);
     this.wake();
@@ -189,7 +283,11 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     this.#owner.onConnected(this.peer, header, false);
     this.incarnation = incarnationIn(header);
     this.#url = url;
-    this.takesBatches = (header(FEATURES_HEADER) ?? '').split(',').includes(RENEWALS_FEATURE);
+    const features = (header(FEATURES_HEADER) ?? '').split(',');
+    this.takesBatches = features.includes(RENEWALS_FEATURE);
+    this.knowsDetours = features.includes(DETOURS_FEATURE);
+    if (this.relay === undefined) this.noteDirectOutcome(undefined);
+    if (this.knowsDetours) this.#owner.failover?.reopened(this.peer, 'from');
     this.wake();
     this.#noteActivity('');
   }
@@ -198,6 +296,8 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     if (!wasOpen) {
       const fields = { 'peer-id': this.peer, 'peer-urls': this.urls(), error: reason };
       this.#env.log.warn(`connect ${this.peer}`, 'cannot connect to a peer', fields);
+      if (this.relay !== undefined) return;
+      this.noteDirectOutcome(reason);
       if (reason.includes('ECONNREFUSED')) this.#noteRefused();
       return;
     }
@@ -231,9 +331,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
 
   /** Only a peer that knows failover has an outage. An etcd leader that was deposed early would go on renewing leases. */
   #noteRefused(): void {
-    const { message, msgapp } = this.#listeners!;
-    const isOpen = (message.openSince ?? msgapp.openSince ?? this.#senders.msgapp) !== undefined;
-    if (this.#outage === undefined || isOpen) return;
+    if (this.#outage === undefined || this.hasOpenStream || this.#senders.msgapp !== undefined) return;
     const { closedAt } = this.#outage;
     this.#outage = { closedAt, peer: 'unknown' };
     this.#owner.failover?.refused(this.peer, closedAt);
@@ -242,7 +340,9 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   /** A message proves nothing, because the last ones of a dead peer may arrive long after its stream has closed. */
   #askIfAlive(): void {
     const outage = this.#outage!;
-    if (this.#prober === undefined || this.#env.clock.now() - outage.closedAt < REOPEN_MS) return;
+    // A posted write would overtake the lost ones, and could not be repeated itself.
+    const waitMs = this.#takesRepeats ? this.#env.electionMs : REOPEN_MS;
+    if (this.#prober === undefined || this.#env.clock.now() - outage.closedAt < waitMs) return;
     outage.peer = 'asked';
     this.#prober.probe((hasResponded) => {
       outage.peer = hasResponded ? 'reached' : 'unknown';

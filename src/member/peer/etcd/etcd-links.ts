@@ -16,17 +16,25 @@ import { FEATURES_HEADER, type Members, STALLS_FEATURE } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { EtcdLink, type LinkOwner } from './etcd-link.js';
 
+/** Whoever keeps the links on routes that work. */
+export interface LinkWatcher {
+  tick(member: FailoverReceiver, lateMs: number): void;
+  forget(link: EtcdLink): void;
+}
+
 export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
   readonly #env: EtcdPeerEnvironment;
   readonly #book: AddressBook;
   readonly #links = new Map<bigint, EtcdLink>();
   readonly #lost: LostPeers;
+  readonly #watcher: LinkWatcher;
   /** The peers that have been reported as too old. */
   readonly #tooOld = new Set<bigint>();
   #receiver: PeerReceiver | undefined;
   #isStopped = false;
 
-  constructor(env: EtcdPeerEnvironment, book: AddressBook) {
+  constructor(env: EtcdPeerEnvironment, book: AddressBook, watcher: LinkWatcher) {
+    this.#watcher = watcher;
     this.#env = env;
     this.#book = book;
     this.#lost = new LostPeers(env.clock, (peer) => {
@@ -79,6 +87,23 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     return this.#links.get(peer)?.route ?? 'unbound';
   }
 
+  takesRepeats(peer: bigint): boolean {
+    return this.#links.get(peer)?.takesRepeats === true;
+  }
+
+  checkLinks(lateMs: number): void {
+    if (this.failover !== undefined) this.#watcher.tick(this.failover, lateMs);
+  }
+
+  all(): Iterable<EtcdLink> {
+    return this.#links.values();
+  }
+
+  /** Unlike {@link linkTo}, this creates no link. */
+  find(id: bigint | undefined): EtcdLink | undefined {
+    return id === undefined ? undefined : this.#links.get(id);
+  }
+
   priorityOf(peer: bigint): number | undefined {
     return this.#links.get(peer)?.peerPriority;
   }
@@ -121,13 +146,13 @@ export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
     const link = this.#links.get(id);
     if (link === undefined) return;
     this.#links.delete(id);
+    this.#watcher.forget(link);
     link.stop();
   }
 
   stop(): void {
     this.#isStopped = true;
-    for (const link of this.#links.values()) link.stop();
-    this.#links.clear();
+    for (const id of this.#links.keys()) this.disconnect(id);
   }
 
   isRemoved(id: bigint): boolean {

@@ -20,12 +20,16 @@ import type {
 import { AddressBook } from '../address-book.js';
 import { PeerCounterTable } from '../peer-counters.js';
 import { PeerLog } from '../peer-log.js';
-import { refusal } from './admission.js';
+import { idOf, refusal } from './admission.js';
+import { Detours } from './detour/detours.js';
+import { FOR_HEADER, RELAY_PATH } from './detour/relayed-requests.js';
+import { Routes } from './detour/routes.js';
 import type { EtcdPeerEnvironment, EtcdSelf } from './environment.js';
 import { EtcdLinks } from './etcd-links.js';
 import type { IncomingRequest, Respond } from './incoming-request.js';
 import { LeaseForwarding } from './lease-forwarding.js';
 import { PeerRequests } from './peer-requests.js';
+import { PROBE_PATH } from './prober.js';
 import { serveMessage, serveProbe, serveStream } from './raft-endpoints.js';
 import { type ClusterView, RequestHandlers } from './request-handlers.js';
 import { Requests } from './requests.js';
@@ -41,6 +45,8 @@ export interface EtcdPeerNetworkOptions {
   readonly http: HttpCaller;
   /** Carries the lease requests of clients. */
   readonly forwardingPool: HttpCaller;
+  /** Learns the network's detours, for the requests that others in the process send to the peers. */
+  readonly routes?: Routes | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: LogSink;
@@ -58,6 +64,8 @@ export class EtcdPeerNetwork {
   readonly #env: EtcdPeerEnvironment;
   readonly #book = new AddressBook();
   readonly #links: EtcdLinks;
+  readonly #detours: Detours;
+  readonly #routes: Routes;
   readonly #snapshots: SnapshotTransfers;
   readonly #handlers: RequestHandlers;
   readonly #forwarding: LeaseForwarding;
@@ -65,22 +73,33 @@ export class EtcdPeerNetwork {
   #isStopped = false;
 
   constructor(options: EtcdPeerNetworkOptions) {
-    const { clock, log, remotes, forwardingPool } = options;
+    const { clock, log, remotes, forwardingPool, routes = new Routes() } = options;
+    const http = routes.follow(options.http);
     this.version = options.version;
     this.#env = {
       ...options,
-      requests: new Requests(options),
+      http,
+      requests: new Requests({ http, clock }),
       log: new PeerLog(clock, log),
       counters: this.counters,
       flushQueue: new FlushQueue(clock),
     };
     this.#book.setRemotes(remotes);
-    this.#links = new EtcdLinks(this.#env, this.#book);
+    this.#detours = new Detours({
+      env: { ...this.#env, http: options.http },
+      forwardingPool,
+      links: () => this.#links.all(),
+      onMoved: () => this.#forwarding.reconnect('the route to a peer has changed'),
+      onDeadRoute: (peer) => this.#snapshots.endWith(peer),
+    });
+    routes.links = this.#detours;
+    this.#routes = routes;
+    this.#links = new EtcdLinks(this.#env, this.#book, this.#detours);
     this.failover = this.#links;
     this.#snapshots = new SnapshotTransfers(this.#env, this.#links);
     this.#handlers = new RequestHandlers(this.#env, () => (this.#isStopped ? undefined : this.#receiver));
     this.queries = new PeerRequests(this.#env, (peer) => this.#links.linkTo(peer)?.url);
-    this.#forwarding = new LeaseForwarding(this.#env, this.#links, forwardingPool);
+    this.#forwarding = new LeaseForwarding(this.#env, this.#links, routes.follow(forwardingPool));
     this.leases = this.#forwarding;
   }
 
@@ -124,12 +143,29 @@ export class EtcdPeerNetwork {
     return this.#links.connectedSince(peer);
   }
 
+  relayTo(peer: bigint): bigint | undefined {
+    return this.#links.find(peer)?.relayId;
+  }
+
+  relaysFor(peer: bigint): boolean {
+    return this.#detours.relay.isNeededBy(peer);
+  }
+
+  get relayedBytes(): number {
+    return this.#detours.relay.bytes;
+  }
+
   /** Serves a request on the peer port. Returns false if the path does not belong to the network. */
   serve(request: IncomingRequest, respond: Respond, view: ClusterView): boolean {
     const { path } = request;
     // A message accepted now would be lost silently.
     if (this.#isStopped) respond(refusal(this.#env, 503, 'the member has stopped'));
-    else if (path === '/raft/probing') serveProbe(this.#env, respond);
+    else if (this.#links.find(idOf(request.header(FOR_HEADER)))?.isDistrusted === true)
+      respond(
+        refusal(this.#env, 412, 'a certificate is refused on the direct link, so no detour is accepted'),
+      );
+    else if (path === PROBE_PATH) serveProbe(this.#env, this.#links, request, respond);
+    else if (path.startsWith(RELAY_PATH)) this.#detours.relay.serve(request, respond);
     else if (path === '/raft') serveMessage(this.#env, this.#links, request, respond);
     else if (path === '/raft/snapshot') this.#snapshots.serve(request, respond);
     else if (path.startsWith('/raft/stream/')) serveStream(this.#env, this.#links, request, respond);
@@ -142,6 +178,8 @@ export class EtcdPeerNetwork {
     this.#isStopped = true;
     this.#snapshots.stop();
     this.#links.stop();
+    this.#detours.relay.stop();
+    if (this.#routes.links === this.#detours) this.#routes.links = undefined;
     this.#forwarding.stop();
     this.#env.requests.stop();
     this.#env.http.close();

@@ -11,6 +11,7 @@ const ENTRIES = [{ kind: EntryKind.NORMAL, data: Uint8Array.of(1, 2, 3) }];
 const MESSAGES: Message[] = [
   { kind: 'propose', ...ENVELOPE, entries: ENTRIES, boundTerm: 7 },
   { kind: 'propose', ...ENVELOPE, entries: ENTRIES },
+  { kind: 'propose', ...ENVELOPE, entries: ENTRIES, boundTerm: 7, serial: { run: 2 ** 47, number: 9 } },
 ];
 const NOTICES: PeerNotice[] = [
   { kind: 'leader-lost', ...ENVELOPE, term: 7, lastIndex: 2 ** 40, lastTerm: 6 },
@@ -28,9 +29,9 @@ test('a stream carries notices between its messages, and the term of a bound pro
   const pieces = new PieceWriter();
   writeMessage(pieces, MESSAGES[0]!, true);
   for (const notice of NOTICES) writeNotice(pieces, notice);
-  writeMessage(pieces, MESSAGES[1]!, true);
+  for (const message of MESSAGES.slice(1)) writeMessage(pieces, message, true);
   const read: unknown[] = [];
   const note = (each: unknown): void => void read.push(each);
   new MessageStreamReader(note, note).push(concatBytes(pieces.take()));
-  assert.deepEqual(read, [MESSAGES[0], ...NOTICES, MESSAGES[1]]);
+  assert.deepEqual(read, [MESSAGES[0], ...NOTICES, ...MESSAGES.slice(1)]);
 });

@@ -1,10 +1,12 @@
 /** The parts of peer port requests and responses that the network needs. */
-import type { BytesWriter, HttpRequest, HttpResponse } from '../../../base/platform/index.js';
+import type { BodyWriter, BytesWriter, HttpRequest, HttpResponse } from '../../../base/platform/index.js';
 import { concatBytes } from '../../../base/stdx/index.js';
 
 export type IncomingRequest = Pick<HttpRequest, 'method' | 'path' | 'header' | 'readBody' | 'onGone'>;
 
-export type PeerResponse = HttpResponse<BytesWriter>;
+export type PeerWriter = BytesWriter & Pick<BodyWriter, 'write' | 'onDrain'>;
+
+export type PeerResponse = HttpResponse<PeerWriter>;
 
 export type Respond = (response: PeerResponse) => void;
 

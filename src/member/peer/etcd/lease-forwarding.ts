@@ -56,12 +56,17 @@ export class LeaseForwarding implements LeaseForwarder {
     this.#pool.close();
   }
 
+  /** Fails the requests in progress, which their callers repeat, and closes the connections. */
+  reconnect(reason: string): void {
+    this.#requests.failAll(reason);
+    this.#pool.close();
+  }
+
   /** Requests that hang on a former leader must not keep the descriptors that the new one needs. */
   #follow(leader: bigint): void {
     if (leader === this.#leader) return;
     this.#leader = leader;
-    this.#requests.failAll('the leader has changed');
-    this.#pool.close();
+    this.reconnect('the leader has changed');
   }
 
   #sendBatch(leader: bigint, ids: readonly bigint[], done: Renewed): void {

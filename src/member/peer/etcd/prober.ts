@@ -1,19 +1,42 @@
 /** Periodically measures a peer's response time. */
-import { setAlignedTimer, type Timer } from '../../../base/platform/index.js';
+import { type OutgoingRequest, setAlignedTimer, type Timer } from '../../../base/platform/index.js';
 import { EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { PROBE_HEADER, requestHeaders } from './admission.js';
+import { PROBE_BYTES } from './detour/limits.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { PROBE_MS } from './limits.js';
 
+export const PROBE_PATH = '/raft/probing';
+export const PROBE_BODY = new Uint8Array(PROBE_BYTES);
+
+/** Returns a probe with large packets, for a peer that takes detours. */
+export function probeRequest(
+  env: EtcdPeerEnvironment,
+  peer: bigint,
+  server: string,
+  purpose: 'routine' | 'search',
+): OutgoingRequest {
+  const headers = { ...requestHeaders(env), 'X-Raft-To': peer.toString(16), [PROBE_HEADER]: purpose };
+  const sharesConnection = purpose === 'routine';
+  return { method: 'POST', server, path: PROBE_PATH, headers, body: PROBE_BODY, sharesConnection };
+}
+
+export interface ProbedLink {
+  readonly peer: bigint;
+  readonly url: string | undefined;
+  readonly knowsDetours: boolean | undefined;
+  /** Gets the response time of each periodic probe, or undefined if it has failed. */
+  onProbed(ms: number | undefined): void;
+}
+
 export class Prober {
   readonly #env: EtcdPeerEnvironment;
-  readonly #peer: bigint;
-  readonly #urlOf: () => string | undefined;
+  readonly #link: ProbedLink;
   #timer: Timer;
 
-  constructor(peer: bigint, env: EtcdPeerEnvironment, urlOf: () => string | undefined) {
-    this.#peer = peer;
+  constructor(env: EtcdPeerEnvironment, link: ProbedLink) {
     this.#env = env;
-    this.#urlOf = urlOf;
+    this.#link = link;
     this.#timer = this.#wait();
   }
 
@@ -27,19 +50,22 @@ export class Prober {
       const { clock, counters } = this.#env;
       const began = clock.now();
       this.probe((hasResponded) => {
-        const { roundTrips } = counters.of(this.#peer);
+        const { roundTrips } = counters.of(this.#link.peer);
         const now = clock.now();
         if (hasResponded) roundTrips.noteResponse(now - began, now);
         else roundTrips.noteFailure(now);
-      });
+        this.#link.onProbed(hasResponded ? now - began : undefined);
+      }, this.#link.knowsDetours);
     });
   }
 
-  probe(done: (hasResponded: boolean) => void): void {
-    const server = this.#urlOf();
+  probe(done: (hasResponded: boolean) => void, isLarge = false): void {
+    const { peer, url: server } = this.#link;
     if (server === undefined) return done(false);
-    const request = { method: 'GET', server, path: '/raft/probing', headers: {}, body: EMPTY_BYTES } as const;
-    this.#env.requests.send({ ...request, sharesConnection: true }, PROBE_MS, (response) =>
+    const request: OutgoingRequest = isLarge
+      ? probeRequest(this.#env, peer, server, 'routine')
+      : { method: 'GET', server, path: PROBE_PATH, headers: {}, body: EMPTY_BYTES, sharesConnection: true };
+    this.#env.requests.send(request, PROBE_MS, (response) =>
       done(typeof response !== 'string' && response.status === 200),
     );
   }

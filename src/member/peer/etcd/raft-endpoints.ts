@@ -3,20 +3,24 @@ import { ByteReader, MalformedError } from '../../../base/stdx/index.js';
 import {
   announcedUrls,
   clusterRefusal,
+  DETOURS_FEATURE,
   FEATURES_HEADER,
   INSTANCE_HEADER,
   idOf,
   messageRefusal,
+  PROBE_HEADER,
   priorityIn,
   refusal,
   responseHeaders,
   streamRefusal,
   wrongMethod,
 } from './admission.js';
+import { KEY_HEADER, VIA_HEADER } from './detour/relayed-requests.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import type { EtcdLinks } from './etcd-links.js';
 import { type IncomingRequest, type Respond, readWhole } from './incoming-request.js';
 import { POSTED_BYTES_MAX } from './limits.js';
+import { PROBE_BODY } from './prober.js';
 import { readMessage } from './read-message.js';
 import { RENEWALS_FEATURE } from './renew-batch.js';
 import { StreamSender } from './stream-sender.js';
@@ -43,13 +47,18 @@ export function serveStream(
   link.program = request.header('x-server-program') === 'quoin' ? 'quoin' : 'etcd';
   link.peerPriority = priorityIn(request);
   link.streamUrls = announcedUrls(request);
+  link.peerKey = request.header(KEY_HEADER);
+  link.peerRelay = idOf(request.header(VIA_HEADER));
+  // The peer has found the link broken, perhaps by a packet that is too large for it.
+  if (link.peerRelay !== undefined && link.relay === undefined) link.isSuspected = true;
   links.onConnected(link.peer, (name) => request.header(name), true);
   respond({
     status: 200,
     headers: {
       ...responseHeaders(env),
       ...links.programHeaders(),
-      [FEATURES_HEADER]: RENEWALS_FEATURE,
+      [FEATURES_HEADER]:
+        links.failover === undefined ? RENEWALS_FEATURE : `${RENEWALS_FEATURE},${DETOURS_FEATURE}`,
     },
     body: (writer) => {
       const sender = new StreamSender(kind === 'msgapp' ? 'msgapp' : 'message', link.peer, writer, env, () =>
@@ -88,8 +97,35 @@ export function serveMessage(
   });
 }
 
+/** POST `/raft/probing`. It is admitted as a stream is, so that a route which passes it can also carry the streams. */
+function serveLargeProbe(
+  env: EtcdPeerEnvironment,
+  links: EtcdLinks,
+  request: IncomingRequest,
+  respond: Respond,
+): void {
+  const from = idOf(request.header('x-server-from'));
+  const denial = clusterRefusal(env, request) ?? streamRefusal(env, links, request, from);
+  if (denial !== undefined) return respond(denial);
+  const onEnd = (): void => {
+    if (request.header(PROBE_HEADER) === 'search') {
+      links.find(from)?.showStreams();
+      // A quiet follower ticks rarely, and would notice the same fault much later.
+      links.checkLinks(0);
+    }
+    respond({ status: 200, headers: responseHeaders(env), body: PROBE_BODY });
+  };
+  request.readBody({ onChunk: () => {}, onEnd });
+}
+
 /** GET `/raft/probing` */
-export function serveProbe(env: EtcdPeerEnvironment, respond: Respond): void {
+export function serveProbe(
+  env: EtcdPeerEnvironment,
+  links: EtcdLinks,
+  request: IncomingRequest,
+  respond: Respond,
+): void {
+  if (request.header(PROBE_HEADER) !== undefined) return serveLargeProbe(env, links, request, respond);
   const headers = { ...responseHeaders(env), 'Content-Type': 'text/plain; charset=utf-8' };
   respond({ status: 200, headers, body: `{"OK":true,"Now":"${utcTime(env.clock.wallTime())}"}\n` });
 }

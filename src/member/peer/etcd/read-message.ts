@@ -89,10 +89,11 @@ function heartbeatResponse({ from, to, term, context }: Fields): Message {
   return { kind, from, to, term, readRound: echo <= MAX_SAFE ? Number(echo) : 0, echo };
 }
 
-function proposal({ from, to, term, entries: placed }: Fields): Message {
+function proposal({ from, to, term, logTerm, index, entries: placed }: Fields): Message {
   const entries = placed.map(({ kind, data }) => ({ kind, data }));
   if (term === 0) return { kind: 'propose', from, to, entries };
-  return { kind: 'propose', from, to, entries, boundTerm: term };
+  if (index === 0) return { kind: 'propose', from, to, entries, boundTerm: term };
+  return { kind: 'propose', from, to, entries, boundTerm: term, serial: { run: logTerm, number: index } };
 }
 
 function noticeOf(fields: Fields): PeerNotice | undefined {

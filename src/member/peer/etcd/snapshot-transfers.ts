@@ -77,6 +77,13 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
     this.#env.counters.of(snapshot.from).noteSnapshotReceived(ok, snapshot.receivedBytes, tookMs);
   }
 
+  /** Ends the transfers to and from a peer whose route has broken, so that the next can begin on the new one. */
+  endWith(peer: bigint): void {
+    const reason = 'the route to the peer has broken';
+    for (const snapshot of [...this.#outgoing]) if (snapshot.peer === peer) snapshot.cancel(reason);
+    for (const snapshot of [...this.#incoming]) if (snapshot.from === peer) snapshot.end(503, reason);
+  }
+
   endRemoved(): void {
     for (const snapshot of [...this.#outgoing]) {
       if (this.#members.isRemoved(snapshot.peer)) snapshot.cancel('the peer was removed');

@@ -9,6 +9,7 @@ import { DEFAULT_LEADER_PRIORITY, type PeerNotice } from '../../server/index.js'
 import { REFUSED_RETRY_MS } from '../limits.js';
 import { ReconnectDelay } from '../reconnect-delay.js';
 import {
+  DETOURS_FEATURE,
   FAILOVER_FEATURE,
   FEATURES_HEADER,
   ID_IN_USE,
@@ -25,8 +26,9 @@ import {
   STALLS_FEATURE,
 } from './admission.js';
 import { AppendStreamReader } from './append-stream.js';
+import { KEY_HEADER } from './detour/relayed-requests.js';
 import type { EtcdPeerEnvironment } from './environment.js';
-import { DIAL_MS, DOUBT_MS, RESPONSE_MS, SILENCE_MS } from './limits.js';
+import { DIAL_MS, DOUBT_MS, KEEPALIVE_INTERVAL_MS, RESPONSE_MS, SILENCE_MS } from './limits.js';
 import { MessageStreamReader } from './message-stream.js';
 import { RefusalText } from './refusal-text.js';
 import type { StreamKind } from './stream-sender.js';
@@ -39,6 +41,8 @@ export interface ListenerOwner {
   readonly wantsFailover: boolean;
   /** This member's leader priority. */
   readonly ownPriority?: number | undefined;
+  /** Returns the key with which the process at the URL may use this member as a relay, if it may. */
+  keyFor?(url: string): string | undefined;
   onNotice(notice: PeerNotice): void;
   /** `header` reads the response. */
   onOpen(url: string, header: (name: string) => string | undefined): void;
@@ -52,6 +56,14 @@ export interface ListenerOwner {
 const SILENT = 'the peer sent nothing for too long';
 const NOT_YET: readonly number[] = [404, 503];
 const GONE = 410;
+const FEATURES = [
+  FAILOVER_FEATURE,
+  PRIORITY_FEATURE,
+  LOCKS_FEATURE,
+  SHARED_LEAVES_FEATURE,
+  STALLS_FEATURE,
+  DETOURS_FEATURE,
+].join(',');
 
 export class StreamListener {
   readonly #kind: StreamKind;
@@ -63,6 +75,7 @@ export class StreamListener {
   #call: HttpCall | undefined;
   #openSince: number | undefined;
   #heardAt = 0;
+  #closedAt: number;
   #urlIndex = 0;
   #timer: Timer | undefined;
   #mayWake = false;
@@ -74,11 +87,31 @@ export class StreamListener {
     this.#env = env;
     this.#owner = owner;
     this.#backOff = new ReconnectDelay(env.random, env.electionMs / 2);
+    this.#closedAt = env.clock.now();
     this.#ask();
   }
 
   get openSince(): number | undefined {
     return this.#openSince;
+  }
+
+  isHeardSince(time: number): boolean {
+    return this.#openSince !== undefined && this.#heardAt >= time;
+  }
+
+  /** Returns since when the stream has failed to bring something, if more than a keepalive has been due since `dueSince`. */
+  missedSince(dueSince: number): number {
+    if (this.#openSince === undefined) return this.#closedAt;
+    return Math.max(this.#heardAt, Math.min(dueSince, this.#heardAt + KEEPALIVE_INTERVAL_MS));
+  }
+
+  /** Gives up the stream or the attempt, and asks at `url` at once. */
+  reopen(url: string): void {
+    if (this.#call !== undefined) this.#lose(this.#call, 'the route to the peer has changed');
+    this.#closedAt = this.#env.clock.now();
+    this.#urlIndex = Math.max(0, this.#owner.urls().indexOf(url));
+    this.#backOff.reset();
+    this.#ask();
   }
 
   /** The peer is known to be up, so a pending retry runs immediately. */
@@ -108,6 +141,7 @@ export class StreamListener {
     }
     const { self, http, incarnation, electionMs } = this.#env;
     const priority = this.#owner.ownPriority ?? DEFAULT_LEADER_PRIORITY;
+    const key = this.#owner.keyFor?.(url);
     let instance: string | undefined;
     const onMessage = (message: Message): void => this.#owner.onMessage(message, instance);
     const stream = new StreamResponse(
@@ -124,9 +158,8 @@ export class StreamListener {
           ...requestHeaders(this.#env),
           'X-Raft-To': this.#peer.toString(16),
           'X-Server-Program': 'quoin',
-          ...(this.#owner.wantsFailover && {
-            [FEATURES_HEADER]: `${FAILOVER_FEATURE},${PRIORITY_FEATURE},${LOCKS_FEATURE},${SHARED_LEAVES_FEATURE},${STALLS_FEATURE}`,
-          }),
+          ...(this.#owner.wantsFailover && { [FEATURES_HEADER]: FEATURES }),
+          ...(key !== undefined && { [KEY_HEADER]: key }),
           ...(priority !== DEFAULT_LEADER_PRIORITY && { [PRIORITY_HEADER]: `${priority}` }),
         },
         body: new Uint8Array(0),
@@ -243,6 +276,7 @@ export class StreamListener {
     this.#timer?.cancel();
     call.destroy();
     if (since === undefined) this.#urlIndex++;
+    else this.#closedAt = this.#env.clock.now();
     if (since !== undefined && this.#env.clock.now() - since >= this.#env.electionMs) this.#backOff.reset();
     // A stream that opened and then broke does not skip its backoff.
     this.#mayWake = retryMs === undefined && since === undefined;

@@ -53,7 +53,7 @@ export class StreamSender implements Flushable {
     this.#leftAt = this.openSince;
     this.#notifier = new CommitNotifier(env.clock, (message) => this.#writeAppend(message));
     this.#timer = setAlignedTimer(env.clock, KEEPALIVE_INTERVAL_MS, () => this.#look());
-    this.#signOfLife();
+    this.signOfLife();
   }
 
   /** Queues a message. Returns false if the queue is full. */
@@ -143,7 +143,8 @@ export class StreamSender implements Flushable {
     this.#writer.writeAll(pieces);
   }
 
-  #signOfLife(): void {
+  /** Writes a keepalive. */
+  signOfLife(): void {
     this.#write([this.kind === 'msgapp' ? APPEND_SIGN_OF_LIFE : MESSAGE_KEEPALIVE]);
   }
 
@@ -160,7 +161,7 @@ export class StreamSender implements Flushable {
       this.#onStalled(this);
       return;
     }
-    this.#signOfLife();
+    this.signOfLife();
     this.#timer = setAlignedTimer(this.#env.clock, KEEPALIVE_INTERVAL_MS, () => this.#look());
   }
 }

@@ -112,6 +112,7 @@ function writeFields(message: Message): readonly ProposedEntry[] {
       return NO_ENTRIES;
     case 'propose':
       writeEnvelope(Type.PROP, to, from, message.boundTerm ?? 0);
+      if (message.serial !== undefined) writeLogPosition(message.serial.run, message.serial.number);
       return message.entries;
     case 'read-index':
       writeEnvelope(Type.READ_INDEX, to, from, 0);

@@ -71,6 +71,10 @@ export type ProposalRoute = 'bound' | 'unbound' | 'wait';
 export interface FailoverNetwork {
   /** Bound proposals and notices reach a peer only while this returns `bound`. Otherwise they are dropped. */
   routeTo(peer: bigint): ProposalRoute;
+  /** True if the peer drops the batches that it has received before, so that a lost one may be sent again. */
+  takesRepeats?(peer: bigint): boolean;
+  /** Called at each tick, `lateMs` after its time. The network looks for broken links then. */
+  checkLinks?(lateMs: number): void;
   notify(notice: PeerNotice): void;
   /** The leader priority that the peer had when it last connected, if it has. */
   priorityOf(peer: bigint): number | undefined;
@@ -83,7 +87,12 @@ export interface FailoverNetwork {
 export interface FailoverReceiver {
   /** This member's leader priority, which the network tells the peers. */
   readonly priority: number;
+  readonly heartbeatMs: number;
+  /** What this member waits for from the peer. With `entries` it also waits for heartbeats, and a leader for the responses to them. */
+  dueFrom(peer: bigint): 'nothing' | 'heartbeats' | 'entries';
   notice(notice: PeerNotice): void;
+  /** A stream to or from the peer has opened. The last messages of the one before may be lost. */
+  reopened(peer: bigint, direction: 'to' | 'from'): void;
   /** All streams to and from the peer closed at about `closedAt`, and a new connection was refused. */
   refused(peer: bigint, closedAt: number): void;
   /** The route to a peer may have changed from `wait`. */

@@ -3,9 +3,11 @@ import type { Message } from '../../../raft/index.js';
 import type { AbandonedLocks } from '../abandoned-locks.js';
 import type { Handovers } from '../handover/handovers.js';
 import type { MemberOptions, MemberParts } from '../member-parts.js';
+import type { ReadBarrier } from '../read-barrier.js';
 import { EarlyElection, type EarlyElectionParts } from './early-election.js';
 import type { FailoverReceiver, PeerNotice } from './failover-network.js';
 import { ProposalRetries, type ProposalRetriesParts } from './proposal-retries.js';
+import { SeenBatches } from './seen-batches.js';
 import { StarvedLeader } from './starved-leader.js';
 
 export type FailoverParts = EarlyElectionParts &
@@ -13,10 +15,13 @@ export type FailoverParts = EarlyElectionParts &
   Pick<MemberParts, 'processor' | 'machine'> & {
     readonly handovers: Handovers;
     readonly locks: AbandonedLocks;
+    readonly reads: Pick<ReadBarrier, 'awaitsEntries' | 'askAgain'>;
   };
 
 export class Failover implements FailoverReceiver {
   readonly retries: ProposalRetries;
+  readonly seen = new SeenBatches();
+  readonly heartbeatMs: number;
   readonly #parts: FailoverParts;
   readonly #election: EarlyElection | undefined;
   readonly #starved: StarvedLeader | undefined;
@@ -24,6 +29,7 @@ export class Failover implements FailoverReceiver {
   constructor(options: MemberOptions, parts: FailoverParts) {
     const { processor } = parts;
     this.#parts = parts;
+    this.heartbeatMs = options.heartbeatMs;
     this.retries = new ProposalRetries(options.electionMs, parts);
     // Without pre-vote, a needless campaign would depose the leader.
     this.#election = options.preVote === true ? new EarlyElection(options, parts) : undefined;
@@ -49,6 +55,7 @@ export class Failover implements FailoverReceiver {
   /** Called after Raft has taken `count` ticks, `lateMs` after they were due. */
   tick(now: number, count: number, lateMs: number): void {
     this.retries.tick(now);
+    this.#parts.network.failover?.checkLinks?.(lateMs);
     this.#election?.tick(count);
     if (this.#parts.machine.confState.voters.length > 1) this.#starved?.tick(lateMs);
     this.#parts.handovers.tick(now, this.#starved?.wasStarvedRecently === true);
@@ -75,6 +82,21 @@ export class Failover implements FailoverReceiver {
       if (peer === this.#parts.node.leader) this.retries.noteLeaderRefused();
       this.#election?.noteRefused(peer, closedAt);
     });
+  }
+
+  dueFrom(peer: bigint): 'nothing' | 'heartbeats' | 'entries' {
+    const { node, reads } = this.#parts;
+    if (node.role === 'leader') return 'heartbeats';
+    if (peer !== node.leader) return 'nothing';
+    return reads.awaitsEntries || this.retries.hasSent ? 'entries' : 'heartbeats';
+  }
+
+  reopened(peer: bigint, direction: 'to' | 'from'): void {
+    const { node, reads, schedule } = this.#parts;
+    if (peer !== node.leader) return;
+    if (direction === 'to') this.retries.noteLoss();
+    reads.askAgain();
+    schedule();
   }
 
   rerouted(): void {

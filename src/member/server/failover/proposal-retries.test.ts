@@ -1,11 +1,15 @@
 /** The rules that the simulator's clients do not reach. tests/simulated/sim/failover has the others. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ManualClock } from '../../../../tests/support/fixtures/manual-clock.js';
 import { etcdEntries } from '../../../../tests/support/fixtures/server/entry-format.js';
 import { EMPTY_BYTES } from '../../../base/stdx/index.js';
+import type { BatchSerial } from '../../../raft/index.js';
 import { Reason, RequestKind } from '../../../rpc/wire/index.js';
+import { AbandonedRequests } from '../abandoned-requests.js';
 import { Proposals } from '../proposals.js';
-import { ProposalRetries } from './proposal-retries.js';
+import { ProposalRetries, type ProposalRetriesParts } from './proposal-retries.js';
+import { SeenBatches } from './seen-batches.js';
 
 /** A leader of term 2 proposes what `add` queues, and then applies an entry of term 3 as a follower. */
 function loseWithLeader(
@@ -14,7 +18,7 @@ function loseWithLeader(
   isTransfer = true,
 ) {
   const proposals = new Proposals(0, etcdEntries());
-  const node = { role: 'leader' as const, leader: 1n, term: 2 };
+  const node = { role: 'leader' as const, leader: 1n, term: 2, step: () => 'ok' as const };
   const machine = { appliedTerm: 2 };
   let now = 0;
   const retries = new ProposalRetries(1000, {
@@ -76,5 +80,95 @@ test('a request waits for a new leader only until it is stale', () => {
   assert.deepEqual(
     proposals.takeBatch().map(({ requestId }) => requestId),
     [2],
+  );
+});
+
+/** A follower of a leader that stays. `resent` gives the serial number and the request IDs of each batch that it sends again. */
+function followerWithBrokenLink() {
+  const clock = new ManualClock();
+  const proposals = new Proposals(0, etcdEntries());
+  const link = { takesRepeats: () => true };
+  let batches: number[][] = [];
+  const step = ({ entries, serial }: { entries: { requestId: number }[]; serial: BatchSerial }): void => {
+    if (entries.length > 0) batches.push([serial.number, ...entries.map(({ requestId }) => requestId)]);
+  };
+  const node = { role: 'follower', leader: 2n, term: 2, step };
+  const parts = { node, clock, proposals, network: { failover: link, connectedSince: () => 0 } };
+  const retries = new ProposalRetries(1000, parts as unknown as ProposalRetriesParts);
+  const send = (count: number, isBound = true) => {
+    const waiters = Array.from({ length: count }, () => ({ reply() {}, finish() {}, finished: false }));
+    for (const waiter of waiters) proposals.add(RequestKind.PUT, EMPTY_BYTES, 0, 0, waiter);
+    retries.noteSent(proposals.takeBatch(), isBound, isBound ? retries.nextSerial() : undefined);
+    return waiters;
+  };
+  const resent = (): number[][] => {
+    batches = [];
+    retries.resend(new AbandonedRequests(clock, 7000), clock.now());
+    return batches;
+  };
+  return { clock, node, link, send, resent };
+}
+
+test('batches that were lost with a link are sent again in order, without the writes whose clients have left', () => {
+  const { clock, node, send, resent } = followerWithBrokenLink();
+  const [first] = send(2);
+  clock.advance(1000);
+  send(1);
+  assert.deepEqual(resent(), [
+    [1, 1, 2],
+    [2, 3],
+  ]);
+  first!.finished = true;
+  assert.deepEqual(resent(), [
+    [1, 2],
+    [2, 3],
+  ]);
+  clock.advance(2000);
+  assert.deepEqual(resent(), [[2, 3]], 'the first is three election timeouts old');
+  node.term++;
+  assert.deepEqual(resent(), []);
+});
+
+test('nothing is sent again after a later write was posted, or to a leader that would append it twice', () => {
+  const { link, send, resent } = followerWithBrokenLink();
+  send(1);
+  send(1, false);
+  assert.deepEqual(resent(), []);
+  link.takesRepeats = () => false;
+  send(1);
+  link.takesRepeats = () => true;
+  assert.deepEqual(resent(), []);
+});
+
+test('a leader admits each batch of each run once, and none after a later one', () => {
+  const seen = new SeenBatches();
+  const admits = ([run, number, boundTerm = 2, term = 2]: number[]): boolean =>
+    seen.admits(
+      { kind: 'propose', from: 2n, to: 1n, entries: [], boundTerm, serial: { run: run!, number: number! } },
+      term,
+    );
+  assert.deepEqual(
+    [
+      [7, 1],
+      [7, 1],
+      [7, 3],
+      [7, 2],
+    ].map(admits),
+    [true, false, true, false],
+  );
+  assert.deepEqual(
+    [
+      [8, 1],
+      [7, 3],
+      [8, 1],
+    ].map(admits),
+    [true, false, false],
+  );
+  assert.deepEqual(
+    [
+      [7, 4, 2, 3],
+      [7, 1, 3, 3],
+    ].map(admits),
+    [false, true],
   );
 });

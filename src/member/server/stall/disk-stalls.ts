@@ -54,6 +54,11 @@ export class DiskStalls {
     return this.#parts.maintenance.stalledMs(this.#parts.clock.now());
   }
 
+  /** True if another member's write that has taken so long counts as stalled. */
+  isStalledAfter(ms: number): boolean {
+    return ms >= this.#stallMs;
+  }
+
   get isLogStalled(): boolean {
     return this.logMs >= this.#stallMs;
   }

@@ -53,7 +53,15 @@ function twoMachines() {
       unreachable: () => {},
       removed: () => {},
       failover: hasFailover
-        ? { priority: 1, notice: keep, refused: () => {}, rerouted: () => {} }
+        ? {
+            priority: 1,
+            notice: keep,
+            refused: () => {},
+            rerouted: () => {},
+            reopened: () => {},
+            heartbeatMs: 100,
+            dueFrom: () => 'nothing',
+          }
         : undefined,
     });
     return end;

@@ -1,8 +1,8 @@
 /** The server's end of a request, and its response. */
 
-import type { BodyFlow, BodyReader, BytesWriter, OutgoingRequest } from '../../../base/platform/index.js';
+import type { BodyFlow, BodyReader, OutgoingRequest } from '../../../base/platform/index.js';
 import { concatBytes, encodeUtf8 } from '../../../base/stdx/index.js';
-import type { IncomingRequest, PeerResponse } from '../../../member/peer/index.js';
+import type { IncomingRequest, PeerResponse, PeerWriter } from '../../../member/peer/index.js';
 import type { Connection } from './connection.js';
 
 /** The client's end, which receives the response. */
@@ -16,8 +16,9 @@ const HEAD_BYTES = 300;
 /** The chance that pieces written together are split, with the second part arriving later. */
 const SPLIT_CHANCE = 0.02;
 
-export class ServedRequest implements IncomingRequest, BytesWriter {
+export class ServedRequest implements IncomingRequest, PeerWriter {
   onGone: (() => void) | undefined;
+  onDrain: (() => void) | undefined;
   readonly #request: OutgoingRequest;
   readonly #connection: Connection;
   readonly #client: ResponseReader;
@@ -106,6 +107,12 @@ export class ServedRequest implements IncomingRequest, BytesWriter {
     if (cut > 0) this.#send(cut, () => this.#client.data(bytes.subarray(0, cut)));
     this.#send(bytes.length - cut, () => this.#client.data(bytes.subarray(cut)));
     return this.#connection.down.hasRoom;
+  }
+
+  write(content: string | Uint8Array): boolean {
+    if (this.writeAll([typeof content === 'string' ? encodeUtf8(content) : content])) return true;
+    this.#connection.down.onDrain = () => this.onDrain?.();
+    return false;
   }
 
   end(): void {

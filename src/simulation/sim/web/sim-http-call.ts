@@ -59,6 +59,7 @@ export class SimHttpCall implements HttpCall, ResponseReader {
   end(problem: string | undefined): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    this.resume();
     this.#onOver(this.#connection, problem === undefined && this.#isSent);
     this.#handlers.onEnd(problem);
   }
@@ -89,6 +90,14 @@ export class SimHttpCall implements HttpCall, ResponseReader {
     if (this.#isOver || connection === undefined) return;
     this.#isSent = true;
     connection.send(connection.client, 0, () => this.#server!.endOfBody());
+  }
+
+  pause(): void {
+    if (!this.#isOver) this.#connection?.down.pause();
+  }
+
+  resume(): void {
+    this.#connection?.down.resume();
   }
 
   destroy(): void {

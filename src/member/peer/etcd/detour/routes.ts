@@ -1,0 +1,66 @@
+/** Sends each request to a peer by that peer's route: directly, or through its relay. */
+import type {
+  HttpCall,
+  HttpCaller,
+  HttpCallHandlers,
+  OutgoingRequest,
+} from '../../../../base/platform/index.js';
+import { incarnationHeaders } from '../admission.js';
+import type { EtcdPeerEnvironment } from '../environment.js';
+import type { EtcdLink } from '../etcd-link.js';
+import { KEY_HEADER, RELAY_PATH, relayedKindOf, VIA_HEADER } from './relayed-requests.js';
+
+/** Returns a caller whose requests reach `peer` through the member at the other end of `relay`. */
+export function through(
+  relay: EtcdLink,
+  peer: bigint,
+  env: Pick<EtcdPeerEnvironment, 'http' | 'incarnation'>,
+): HttpCaller {
+  const call = (request: OutgoingRequest, handlers: HttpCallHandlers): HttpCall => {
+    const relayed = {
+      ...request,
+      server: relay.url ?? '',
+      path: `${RELAY_PATH}${peer.toString(16)}${request.path}`,
+      headers: { ...request.headers, ...incarnationHeaders(env), [KEY_HEADER]: relay.peerKey ?? '' },
+      // A request that hangs must not take one of the few connections that are kept for the relay itself.
+      sharesConnection: relayedKindOf(request.path) === 'lease',
+    };
+    // The relay's own response says nothing about the peer, so the caller sees only a failed connection.
+    let refusal: string | undefined;
+    return env.http.call(relayed, {
+      ...handlers,
+      onHead(status, header) {
+        if (header(VIA_HEADER) !== undefined) handlers.onHead(status, header);
+        else refusal = `member ${relay.peer.toString(16)} did not pass the request on (status ${status})`;
+      },
+      onData: (chunk) => (refusal === undefined ? handlers.onData(chunk) : undefined),
+      onEnd: (problem) => handlers.onEnd(refusal ?? problem),
+    });
+  };
+  return { call, close: () => {} };
+}
+
+export interface RoutedLinks {
+  readonly incarnation: EtcdPeerEnvironment['incarnation'];
+  /** Returns the member at the URL and the link to its relay, if it is on a detour. */
+  detourTo(url: string): { readonly peer: bigint; readonly relay: EtcdLink } | undefined;
+}
+
+/** It exists before the network does, because a process also asks its peers before it is a member. */
+export class Routes {
+  links: RoutedLinks | undefined;
+
+  /** Returns a caller whose requests take the detours. */
+  follow(http: HttpCaller): HttpCaller {
+    const call = (request: OutgoingRequest, handlers: HttpCallHandlers): HttpCall => {
+      const detour = this.links?.detourTo(request.server);
+      if (detour === undefined || relayedKindOf(request.path) === undefined)
+        return http.call(request, handlers);
+      return through(detour.relay, detour.peer, { http, incarnation: this.links?.incarnation }).call(
+        request,
+        handlers,
+      );
+    };
+    return { call, close: () => http.close() };
+  }
+}

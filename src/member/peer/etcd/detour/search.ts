@@ -1,0 +1,104 @@
+/**
+ * Probes all routes to a suspected peer at once, and decides whether its link is at fault. A peer that gets such a probe writes
+ * to its streams, so streams that stay silent are broken, while a peer that was only slow or paused is heard again.
+ */
+import type { Timer } from '../../../../base/platform/index.js';
+import type { EtcdPeerEnvironment } from '../environment.js';
+import type { EtcdLink } from '../etcd-link.js';
+import { probeRequest } from '../prober.js';
+import { Requests } from '../requests.js';
+import { through } from './routes.js';
+
+/** A way to reach a peer. Without a relay, it is the direct link to `url`. */
+export interface Route {
+  readonly url: string;
+  readonly relay: EtcdLink | undefined;
+}
+
+export function isSameRoute(a: Route, b: Route): boolean {
+  return a.relay === b.relay && (a.relay !== undefined || a.url === b.url);
+}
+
+/** Probes a route on a new connection. `env.http` must not follow detours. Returns a function that gives up without a result. */
+export function probeRoute(
+  env: EtcdPeerEnvironment,
+  link: EtcdLink,
+  { url, relay }: Route,
+  timeoutMs: number,
+  done: (hasResponded: boolean) => void,
+): () => void {
+  const http = relay === undefined ? env.http : through(relay, link.peer, env);
+  const requests = new Requests({ http, clock: env.clock }, { isStrict: true });
+  requests.send(probeRequest(env, link.peer, url, 'search'), timeoutMs, (response) => {
+    if (relay === undefined) link.noteDirectOutcome(typeof response === 'string' ? response : undefined);
+    done(typeof response !== 'string' && response.status === 200);
+  });
+  return () => requests.stop();
+}
+
+export interface SearchParts {
+  readonly env: EtcdPeerEnvironment;
+  readonly link: EtcdLink;
+  readonly current: Route;
+  /** After the first response, the others and the streams get this long to follow. */
+  readonly graceMs: number;
+  /** True if a stream is overdue again. */
+  isOverdue(): boolean;
+  /** Gets `sound` if the current route works, or else the routes that have responded, the quickest first. */
+  done(result: 'sound' | readonly Route[]): void;
+}
+
+export class Search {
+  readonly #parts: SearchParts;
+  readonly #began: number;
+  readonly #responded: Route[] = [];
+  readonly #probes: (() => void)[];
+  #failures = 0;
+  #timer: Timer;
+
+  constructor(routes: readonly Route[], parts: SearchParts) {
+    const { env, link } = parts;
+    this.#parts = parts;
+    this.#began = env.clock.now();
+    this.#timer = env.clock.setTimer(env.electionMs, () => this.#finish([]));
+    // The search ends its probes itself, so that none times out just before another responds.
+    this.#probes = routes.map((route) =>
+      probeRoute(env, link, route, 4 * env.electionMs, (hasResponded) => this.#note(route, hasResponded)),
+    );
+  }
+
+  stop(): void {
+    this.#timer.cancel();
+    for (const giveUp of this.#probes) giveUp();
+  }
+
+  #note(route: Route, hasResponded: boolean): void {
+    const { clock, electionMs } = this.#parts.env;
+    if (!hasResponded) {
+      if (++this.#failures === this.#probes.length) this.#finish([]);
+    } else if (this.#responded.push(route) === 1) {
+      this.#timer.cancel();
+      this.#decideSoon(clock.now() + electionMs);
+    }
+  }
+
+  #decideSoon(deadline: number): void {
+    this.#timer = this.#parts.env.clock.setTimer(this.#parts.graceMs, () => this.#decide(deadline));
+  }
+
+  #decide(deadline: number): void {
+    const { env, link, current, isOverdue } = this.#parts;
+    if (!link.isHeardSince(this.#began) || isOverdue()) return this.#finish(this.#responded);
+    const hasReopened = (link.connectedSince ?? 0) > this.#began;
+    if (hasReopened || this.#responded.some((route) => isSameRoute(route, current)))
+      return this.#finish('sound');
+    // The streams work, so the probe may only be waiting for a busy peer to accept its connection.
+    if (env.clock.now() < deadline) this.#decideSoon(deadline);
+    else this.#finish(this.#responded);
+  }
+
+  #finish(result: 'sound' | readonly Route[]): void {
+    this.stop();
+    this.#parts.done(result);
+  }
+}
