@@ -20,6 +20,9 @@ export const OVERDUE_ELECTIONS = 1;
 /** A stalled leader waits for this many election timeouts after the other disks have worked, in case its own resumes too. */
 export const STALL_GRACE_ELECTIONS = 1 / 4;
 
+/** Followers report a stalled backend only to their leader, so a new one waits this many election timeouts for their reports. */
+export const REPORTS_ELECTIONS = 1 / 2;
+
 /** A leader hands over at this share of its backlog, so that it is usually gone before it has to hold proposals back. */
 export const HANDOVER_BACKLOG_SHARE = 3 / 4;
 

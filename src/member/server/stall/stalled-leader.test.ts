@@ -26,8 +26,9 @@ function setUp(
     progress: state.matches.map((match, at) => ({ id: BigInt(at + 1), match, recentActive: true })),
   });
   const stalls = {};
+  const node = { id: 1n, role: 'leader', status };
   const leader = new StalledLeader(1000, {
-    node: { id: 1n, role: 'leader', status },
+    node,
     sink: { log() {} },
     stalls,
     maintenance: state,
@@ -72,7 +73,7 @@ function setUp(
     state.lastIndex++;
     for (const member of stored) state.matches[member - 1] = state.lastIndex;
   };
-  return { state, handovers, stall, write };
+  return { state, node, handovers, stall, write };
 }
 
 test('a leader that hides a hang of its log hands over within a minute', () => {
@@ -157,4 +158,14 @@ test('if its log is stalled too, those voters must be a majority', () => {
   assert.deepEqual(handovers, []);
   stall(['log', 'backend'], 4500);
   assert.deepEqual(handovers, [[4100, 2n]]);
+});
+
+test('a new leader waits for the reports of the other backends', () => {
+  const { state, node, handovers, stall } = setUp({ backlogShare: 1 });
+  node.role = 'follower';
+  stall(['backend'], 3000);
+  node.role = 'leader';
+  stall(['backend'], 3200);
+  stall(['backend'], 4000, () => state.behindAt.set(2n, state.now));
+  assert.deepEqual(handovers, [[3500, 3n]]);
 });

@@ -12,6 +12,7 @@ import {
   HANDOVER_BACKLOG_SHARE,
   LAG_RECOVERY_SHARE,
   LAGGING_MS_MAX,
+  REPORTS_ELECTIONS,
   STALL_GRACE_ELECTIONS,
 } from './limits.js';
 import type { TurningAway } from './turning-away.js';
@@ -53,6 +54,8 @@ export class StalledLeader {
   /** How long the disk has lagged during this leadership, less a share of the time in which it has not. */
   #laggingMs = 0;
   #tickedAt = 0;
+  /** The last tick at which this member did not lead. */
+  #followedAt = Number.NEGATIVE_INFINITY;
 
   constructor(electionMs: number, parts: StalledLeaderParts) {
     this.#electionMs = electionMs;
@@ -63,6 +66,7 @@ export class StalledLeader {
     const { node, stalls, maintenance, turningAway, isBlocked, commitMsMax } = this.#parts;
     const electionMs = this.#electionMs;
     const leads = node.role === 'leader';
+    if (!leads) this.#followedAt = now;
     const isLong = this.#countLag(now, leads) >= LAGGING_MS_MAX;
     const isUrgent = leads && (maintenance.backlogShare > HANDOVER_BACKLOG_SHARE || isBlocked());
     if (isLong || (isUrgent && stalls.isLogStalled)) this.#followOthers(now);
@@ -72,9 +76,11 @@ export class StalledLeader {
     // After a stall of all disks, the others may merely have resumed first.
     const graceMs = isLong ? 0 : electionMs * STALL_GRACE_ELECTIONS;
     const isLogDue = isLong || stalls.isLogOverdue;
+    const hasReports = now - this.#followedAt >= electionMs * REPORTS_ELECTIONS;
     const hasHandedOver =
       (isLogDue && this.#handOver('log', logMs, this.#withBetterLog(now - graceMs), now)) ||
       (backendMs >= commitMsMax() &&
+        hasReports &&
         this.#handOver('backend', backendMs, this.#withBetterBackend(now - backendMs / 2), now));
     if (hasHandedOver) turningAway.noteHandover(now);
   }
