@@ -20,7 +20,7 @@ import { restoreFolder, standbyFolder } from './backup/folders.js';
 import type { Folders } from './copies/files.js';
 import * as files from './copies/files.js';
 import { quoted } from './folder-flags.js';
-import { isOldName, oldNamesOf, replaceByOldName } from './old-name.js';
+import { holdsTextOfLink, isOldName, oldNamesOf, readLink, replaceByOldName } from './old-name.js';
 import { holdsRecords, isOnOwnDisk } from './takeover/contents.js';
 import { DATABASE_DIR_IN_SNAP, homeOf, isBoltFile, isPresent, NOTE_NAME } from './takeover/layout.js';
 
@@ -31,18 +31,33 @@ const MAY_BE_HIDDEN =
 /** What lies beside the old path, and is not needed again. */
 const LEFTOVER = /^(db(\.staged|\.copy)?-lock|db\.copy|index(\.new)?|received|adopted\.tmp)$/;
 
-/** The file that holds the database until {@link settleLayout} has run. Changes nothing. Rejects with DataDirError if two differ. */
+/** The file that holds the database until {@link settleLayout} has run. Changes nothing. Rejects with DataDirError if two differ, or if a copy has lost it. */
 export async function findDatabase(folders: Folders): Promise<string> {
   let found = folders.backendPath;
   for (const old of oldNamesOf(folders).reverse())
     if (isFile(old, folders) && (await supersedes(old, found, folders))) found = old;
+  if (found === folders.backendPath) refuseMisplacedLink(folders);
   return found;
+}
+
+/**
+ * In a backup of release 0.6 to 0.8, both names are hard links to one file. `cp -a` over a newer directory writes that file through
+ * the link `member/db`, and then replaces it by a second name of that link.
+ */
+function refuseMisplacedLink(folders: Folders): void {
+  const { backendPath: path, memberDir } = folders;
+  const old = join(memberDir, 'db');
+  if (fs.existsSync(path) || !isOldName(old, folders) || readLink(path) !== readLink(old)) return;
+  throw new DataDirError(
+    `the database is missing, because ${path} is a symbolic link that leads nowhere. "cp -a" does that when it copies a backup of an earlier release over a data directory. ` +
+      `The backup is unharmed. Copy it again, into an empty directory or after you have run: rm ${quoted(old)} ${quoted(path)}`,
+  );
 }
 
 const isFile = (old: string, folders: Folders): boolean => fs.existsSync(old) && !isOldName(old, folders);
 
 async function supersedes(old: string, other: string, folders: Folders): Promise<boolean> {
-  if (isUnbegun(old)) return false;
+  if (isUnbegun(old) || holdsTextOfLink(old, folders)) return false;
   if (!fs.existsSync(other) || isBoltFile(other) || (await areEqual(old, other))) return true;
   const log = await recoverWal(new NodeDisk(), folders.walDir, NODE_CRC32).catch(() => undefined);
   if (isReplaced(old, other, log?.replay)) return true;
@@ -208,14 +223,18 @@ function refusalOf(
       ? 'cannot be read'
       : `continues a database that ends between the entries ${log.marker.index} and ${log.lastIndex}`;
   const isIgnored = homeOf(path) !== dirname(old);
-  const hint = isIgnored
+  const usual = isIgnored
     ? 'usually the second, because no release has used the first beside member/snap/quoin'
     : 'the first if an earlier release last ran here or the whole directory was copied, and the second if only member/snap and member/wal were restored';
+  const [isOldSound, isOtherSound] = [old, other].map((file) => read(file, () => true) === true);
+  const advice =
+    isOldSound === isOtherSound
+      ? `Use the file that came with the log: ${usual}.`
+      : `Only the ${isOldSound ? 'first' : 'second'} can be read. Use it if it came with the log, and otherwise copy the directory again.`;
   const choice = (used: string, unused: string): string =>
     `To use ${used}, run: mv ${quoted(unused)} ${quoted(files.unusedPath(`${path}.unused`))}`;
   return new DataDirError(
     `there are two different database files, and nothing was changed. ${describe(old)} ${describe(other)} The log in ${walDir} ${fit}. ` +
-      `Use the file that came with the log: ${hint}. ` +
-      `${choice(old, other)} . ${choice(other, old)}`,
+      `${advice} ${choice(old, other)} . ${choice(other, old)}`,
   );
 }

@@ -2,7 +2,7 @@
  * `member/db` is a symbolic link to the database, for scripts. Nothing here opens it. Where `member/snap/quoin` exists, the
  * database used to be there, so it gets a link too.
  */
-import { lstatSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { lstatSync, readFileSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { adopt } from '../node/fs/owner.js';
 import { syncDirOf } from '../node/fs/publish.js';
@@ -16,7 +16,7 @@ export function oldNamesOf({ backendPath, memberDir }: Folders): string[] {
 
 const targetOf = (path: string, { backendPath }: Folders): string => relative(dirname(path), backendPath);
 
-function readLink(path: string): string | undefined {
+export function readLink(path: string): string | undefined {
   return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true
     ? readlinkSync(path)
     : undefined;
@@ -26,6 +26,12 @@ function readLink(path: string): string | undefined {
 export function isOldName(path: string, folders: Folders): boolean {
   const target = readLink(path);
   return target === targetOf(path, folders) || target?.endsWith(join(sep, 'snap', 'db')) === true;
+}
+
+/** A tool that knows no links may store one as a file that holds its target. */
+export function holdsTextOfLink(path: string, folders: Folders): boolean {
+  const target = targetOf(path, folders);
+  return lstatSync(path).size === target.length && readFileSync(path, 'latin1') === target;
 }
 
 /** Replaces what is at `path` by the link, in one step. Where links cannot be made, it is only removed. */

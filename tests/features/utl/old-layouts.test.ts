@@ -68,6 +68,7 @@ const STATES = {
   'killed while a repair filled a new database': 'mv db snap && cp ../blank db',
   'copied by kubectl cp': 'mv db snap && : > db',
   'copied without member/db': 'mv db snap',
+  'copied by a tool that stores a link as text': 'mv db snap && printf snap/db >db',
   'copied with an absolute link to another database':
     'mv db snap && mkdir ../snap && cp ../older ../snap/db && ln -s "$PWD/../snap/db" db',
   'killed in a defragmentation': 'cp db snap/db && truncate -s +4096 snap/db && : > db.copy-lock',
@@ -149,6 +150,21 @@ test('a preserved directory that has only the link can be completed as the warni
 test('two links that lead to each other tell of a database below a mount point', async () => {
   const dir = directoryAfter('rm db && ln -s snap/db db && ln -s ../db snap/db');
   assert.match(await warningsIn(dir), /hidden below that mount point/);
+});
+
+test('a copy that "cp -a" has left without a database is refused, and the advice works', async () => {
+  const backup = directoryAfter('ln db snap/db');
+  // What cp leaves if it copies member/db first, which depends on the order of the directory.
+  const dir = directoryAfter('rm db && ln -s snap/db db && ln -P db snap/db');
+  const refusal = await settle(dir).then(() => '', String);
+  assert.match(refusal, /the database is missing.*cp -a/);
+  sh(`${refusal.split('run: ')[1]} && cp -a ${backup}/. .`, dir);
+  await assertSettles(dir);
+});
+
+test('the refusal for two files does not recommend a damaged one', async () => {
+  const dir = directoryAfter('mv db snap && head -c 20000 /dev/urandom >db');
+  await assert.rejects(settle(dir), /member\/db \(.*\) is damaged.*Only the second can be read/);
 });
 
 test('member/snap/quoin never exists without its link', async () => {
