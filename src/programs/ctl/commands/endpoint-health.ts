@@ -1,4 +1,5 @@
 import { goDuration } from '../../../base/platform/index.js';
+import type { EtcdError } from '../../../clients/client/index.js';
 import type { RpcClient } from '../../../host/node/client/rpc-client.js';
 import { AlarmType } from '../../../rpc/wire/index.js';
 import { CommandError } from '../../tool/command-error.js';
@@ -74,7 +75,8 @@ async function healthOf(call: Call, client: RpcClient, endpoint: string): Promis
   } catch (error) {
     if (!isEtcdError(error)) throw error;
     // A permission error still shows that the member responds.
-    if (error.reason !== 'PERMISSION_DENIED') problem = messageOf(error);
+    if (error.reason !== 'PERMISSION_DENIED')
+      problem = messageOf(error) + hintFor(error, 'its disk is stalled, or it is cut off from the leader');
   }
   const took = goDuration(performance.now() - start);
   return { endpoint, took, problem: problem === '' ? await alarmsAt(call, client, endpoint) : problem };
@@ -88,6 +90,11 @@ async function alarmsAt(call: Call, client: RpcClient, endpoint: string): Promis
     return `Active Alarm(s): ${names.join('')}`;
   } catch (error) {
     if (!isEtcdError(error)) throw error;
-    return 'Unable to fetch the alarm list';
+    return `Unable to fetch the alarm list${hintFor(error, 'its disk is stalled')}`;
   }
+}
+
+/** The text of the error that sends a client elsewhere is chosen for etcd's client, and does not name the cause. */
+function hintFor({ reason }: EtcdError, cause: string): string {
+  return reason === 'DISK_STALLED' ? ` (the member refuses the call, because ${cause})` : '';
 }

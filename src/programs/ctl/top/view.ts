@@ -124,8 +124,11 @@ function quorumLines({ members, problem }: Sample): string[] {
 }
 
 function alarmLines({ members }: Sample): string[] {
-  const errors = new Set(members.flatMap(({ status }) => status?.errors ?? []));
-  return [...errors].map((error) => `!! ${error.trim()}`);
+  // All members list the same alarms, but any other error is about the member that reports it.
+  const lines = members.flatMap(({ name, status }) =>
+    (status?.errors ?? []).map((error) => `!! ${error.includes('alarm:') ? '' : `${name}: `}${error.trim()}`),
+  );
+  return [...new Set(lines)];
 }
 
 function busyLines(busy: Busy | undefined, width: number): string[] {

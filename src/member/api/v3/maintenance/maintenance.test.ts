@@ -28,6 +28,7 @@ import {
   MoveLeaderRequest,
   MoveLeaderResponse,
   Reason,
+  type Refusal,
   RequestKind,
   ServingStatus,
   StatusRequest,
@@ -227,7 +228,7 @@ test('a learner serves Status and rejects the other maintenance calls', () => {
   );
 });
 
-test('the health service knows the whole server only', () => {
+test('the health service serves the empty name, and lists only that', () => {
   const fixture = new ServiceFixture(healthService);
   const check = (service: string) =>
     fixture.call('/grpc.health.v1.Health/Check', HealthCheckRequest, { service });
@@ -254,4 +255,71 @@ test('a health watch sends the current status and stays open', () => {
   }
   const malformed = fixture.callBytes('/grpc.health.v1.Health/Watch', Uint8Array.of(0x0a, 0x7f));
   assert.match(malformed.status!, /^13 grpc: failed to unmarshal the received message: /);
+});
+
+test('the status reports a stalled or cut-off member, and a hidden stall fails the list of alarms', () => {
+  const fixture = maintenance();
+  const errors = () =>
+    fixture.call('/etcdserverpb.Maintenance/Status', StatusRequest, {}).answer(StatusResponse).errors.join();
+  fixture.member.stalls.isLogFarBehind = true;
+  assert.match(errors(), /^the disk of this member is stalled/);
+  const alarms = fixture.call('/etcdserverpb.Maintenance/Alarm', AlarmRequest, {});
+  assert.equal(alarms.status, '14 there is no connection available');
+  fixture.member.stalls.isLogFarBehind = fixture.member.hasLeader = false;
+  Object.assign(fixture.member.turningAway, { isOn: true, cause: 'cut-off' });
+  assert.match(errors(), /^etcdserver: no leader,this member is cut off/);
+});
+
+test('the health name readyz follows /readyz, and the empty name does not', () => {
+  const fixture = new ServiceFixture(healthService);
+  const { member } = fixture;
+  const statusOf = (service: string, refusal?: Refusal) => {
+    const call = fixture.call('/grpc.health.v1.Health/Check', HealthCheckRequest, { service });
+    member.reads.pop()?.(refusal);
+    return call.answer(HealthCheckResponse).status;
+  };
+  assert.equal(statusOf('readyz'), ServingStatus.SERVING);
+  assert.equal(statusOf('readyz', Reason.TIMEOUT), ServingStatus.NOT_SERVING);
+  member.turningAway.isOn = true;
+  assert.deepEqual([statusOf('readyz'), statusOf('')], [ServingStatus.NOT_SERVING, ServingStatus.SERVING]);
+  member.turningAway.isOn = false;
+  member.isLearner = true;
+  fixture.state.cluster.add({ ...SELF, isLearner: true });
+  assert.equal(statusOf('readyz'), ServingStatus.NOT_SERVING);
+  assert.match(fixture.call('/grpc.health.v1.Health/Check', HealthCheckRequest, {}).status!, /learner/);
+});
+
+test('watches of readyz get each change, share their checks, and leave no timer behind', () => {
+  const fixture = new ServiceFixture(healthService);
+  const { member } = fixture;
+  const timers: (() => void)[] = [];
+  Object.assign(member.clock, { setTimer: (_ms: number, fire: () => void) => timers.push(fire) });
+  const calls = [1, 2].map(() =>
+    fixture.call('/grpc.health.v1.Health/Watch', HealthCheckRequest, { service: 'readyz' }),
+  );
+  const { SERVING, NOT_SERVING } = ServingStatus;
+  const assertSent = (...statuses: ServingStatus[]): void => {
+    for (const { messages } of calls)
+      assert.deepEqual(
+        messages.map((message) => HealthCheckResponse.decode(message).status),
+        statuses,
+      );
+  };
+  const tick = (): void => timers.pop()!();
+  member.reads.pop()!(undefined);
+  tick();
+  tick();
+  assert.deepEqual([timers.length, member.reads.length], [1, 1]);
+  member.turningAway.isOn = true;
+  tick();
+  assertSent(SERVING, NOT_SERVING);
+  member.reads.pop()!(undefined);
+  assertSent(SERVING, NOT_SERVING);
+  member.turningAway.isOn = false;
+  tick();
+  member.reads.pop()!(undefined);
+  assertSent(SERVING, NOT_SERVING, SERVING);
+  for (const call of calls) call.onCancel!();
+  tick();
+  assert.deepEqual([timers.length, member.reads.length], [0, 0]);
 });

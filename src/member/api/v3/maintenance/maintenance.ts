@@ -27,6 +27,7 @@ import { type ApiContext, refuse } from '../context.js';
 import { replyWith, unaryMethod } from '../unary.js';
 import { BackendHash } from './backend-hash.js';
 import { downgradeMethod } from './downgrade.js';
+import { knownFault } from './readiness.js';
 
 /** The records hashed between two yields. They take a millisecond or two. */
 const HASH_RECORDS_PER_TURN = 2000;
@@ -43,13 +44,15 @@ export function headerOf({ member, machine }: ApiContext): ResponseHeader {
 }
 
 /** Formats alarms as etcd 3.5 and 3.6 do, without a member id of 0 and with a trailing space. */
-function errorsOf({ member, machine }: ApiContext): string[] {
+function errorsOf(context: ApiContext): string[] {
+  const { member, machine } = context;
   const alarms = machine.alarms
     .list()
     .map(
       ({ memberId, alarm }) => `${memberId === 0n ? '' : `memberID:${memberId} `}alarm:${alarmName(alarm)} `,
     );
-  return member.hasLeader ? alarms : [Reason.NO_LEADER.message, ...alarms];
+  const faults = [member.hasLeader ? undefined : Reason.NO_LEADER.message, knownFault(context)];
+  return [...faults.filter((fault) => fault !== undefined), ...alarms];
 }
 
 export function statusOf(context: ApiContext, backend: Pick<Backend, 'size'>): StatusResponse {
@@ -90,16 +93,21 @@ function moveLeaderMethod(context: ApiContext): MethodHandler {
   return unaryMethod(context, MoveLeaderRequest, move, { needs: 'root' });
 }
 
-/** Listing alarms is a linearizable read. Every other action goes through the log. */
+/**
+ * Listing alarms is a linearizable read. Every other action goes through the log. `etcdctl endpoint health` makes only a read and
+ * lists the alarms, so a member that hides a long stall must refuse the list to be reported as unhealthy.
+ */
 function alarmMethod(context: ApiContext): MethodHandler {
   const { member, machine } = context;
-  const ask = (call: ServerCall, { alarm }: AlarmRequest): void =>
+  const ask = (call: ServerCall, { alarm }: AlarmRequest): void => {
+    if (member.stalls.isLogFarBehind) return refuse(call, Reason.DISK_STALLED);
     member.readBarrier((refusal) => {
       if (call.finished) return;
       if (refusal !== undefined) return refuse(call, refusal);
       const alarms = machine.alarms.list(alarm);
       replyWith(context, call, AlarmResponse, { header: headerOf(context), alarms });
     }, call);
+  };
   const change = (call: ServerCall, request: AlarmRequest): void => {
     const body = AlarmRequest.toBytes(request);
     member.propose(RequestKind.ALARM, body, 0, body.length, call);
