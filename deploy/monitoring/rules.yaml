@@ -57,6 +57,21 @@ groups:
           summary: The member {{ $labels.member }} of {{ $labels.job }} runs, but is not scraped.
           description: No alert covers its disk, memory or certificates. Add it to the targets of this job, and check that Prometheus reaches its metrics port.
           runbook: See "A member is down or has no leader" in Quoin's operating manual.
+      # A detour hides the broken link from the clients and from QuoinMemberDown. Each end that uses one fires.
+      - alert: QuoinLinkBroken
+        expr: |-
+          quoin_network_peer_detour
+          * on (namespace, job, instance, To) group_left (member) label_replace(quoin_peer_info, "To", "$1", "Remote", "(.*)")
+          * on (namespace, job, instance, Via) group_left (relay) label_replace(
+            label_replace(quoin_peer_info, "Via", "$1", "Remote", "(.*)"), "relay", "$1", "member", "(.*)"
+          )
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: The member {{ $labels.instance }} reaches {{ $labels.member }} only through {{ $labels.relay }}.
+          description: Do not stop or restart the relay, because the cluster may lose its majority. Check the firewalls, proxies and MTU between the other two.
+          runbook: See "A link is broken" in Quoin's operating manual.
       - alert: QuoinLeaderChanges
         expr: max by (namespace, job) (increase(etcd_server_leader_changes_seen_total[15m])) > 4
         for: 5m

@@ -13,7 +13,7 @@ import { LEASE_READS, LEASE_WRITES } from './lease-calls.js';
 import { OBSERVATION_IDLE_MS, OVERVIEW_WAIT_MS_MAX } from './limits.js';
 import { Masks } from './masks.js';
 import { Monitor } from './monitor.js';
-import { backupOf, isBlind, isStalled, type Picture, revisionOf, rowOf } from './picture.js';
+import { backupOf, isBlind, type Picture, revisionOf, rowOf } from './picture.js';
 import type { Overview } from './protocol.js';
 import { type Session, type SessionOptions, Sessions } from './sessions.js';
 import type { Source } from './source.js';
@@ -173,7 +173,6 @@ export class Console {
       return {
         ...row,
         lastSeenMs,
-        isStalled: isStalled(picture.findings, member),
         consoleUrl: monitor.identity.consoleUrlOf(member, picture),
         watchers: isRoot ? row.watchers : undefined,
         isAddressable: source.optionsFor(member) !== undefined,

@@ -2,11 +2,13 @@
 import {
   alarmed,
   countedBytes,
+  detoursOf,
   diagnose,
   type Facts,
   type Finding,
   idlePhaseOf,
   isAlive,
+  isIndispensableRelay,
   isQuoin,
   leaderOf,
   type MemberFacts,
@@ -20,7 +22,9 @@ import {
   rejectionOf,
   restoreFaultOf,
   shownPriorityOf,
+  storingVotersOf,
   votersOf,
+  votersWithout,
 } from '../doctor/index.js';
 import type { BackupState, ClusterState, MemberRow } from './protocol.js';
 import type { Observation } from './source.js';
@@ -49,7 +53,7 @@ export function pictureOf(observation: Observation): Picture {
   const leader = named && isAlive(facts, named) && aliveVoters >= quorumOf(facts) ? named : undefined;
   // The page explains a rejection once, and not for each member.
   const findings = diagnose(facts).filter(({ code }) => !rejection || code.startsWith('certificate-'));
-  const storingVoters = alive.filter((member) => !isStalled(findings, member)).length;
+  const storingVoters = storingVotersOf(facts).length;
   const alarms = (['CORRUPT', 'NOSPACE'] as const).filter((kind) => alarmed(facts, kind).length > 0);
   const [newest] = facts.members.filter(({ status }) => status).sort((a, b) => revisionOf(b) - revisionOf(a));
   const own = facts.members.find(({ id }) => id === self);
@@ -71,10 +75,6 @@ export function pictureOf(observation: Observation): Picture {
     findings,
     staleSource,
   };
-}
-
-export function isStalled(findings: readonly Finding[], member: MemberFacts): boolean {
-  return findings.some(({ code, subjects }) => code === 'disk-stalled' && subjects.includes(nameOf(member)));
 }
 
 export function revisionOf(member: MemberFacts | undefined): number {
@@ -100,6 +100,8 @@ function stateOf(
   if (leader === undefined) return 'electing';
   if (alarms.length > 0) return 'alarm';
   if (storingVoters === quorumOf(facts) && storingVoters < votersOf(facts).length) return 'at-risk';
+  const detours = detoursOf(facts);
+  if (facts.members.some((member) => isIndispensableRelay(facts, detours, member))) return 'at-risk';
   return findings.some(({ variant }) => variant !== 'past') ? 'attention' : 'healthy';
 }
 
@@ -122,9 +124,18 @@ export function rowOf(picture: Picture, member: MemberFacts): Omit<MemberRow, 'i
   const medianSeconds = metrics?.histogram('etcd_disk_wal_fsync_duration_seconds').quantile(0.5);
   const syncSeconds = recentSyncSeconds(member) ?? medianSeconds;
   const isOpaque = metrics === undefined && member.seenByPeer !== undefined;
+  const detours = detoursOf(picture.facts);
   return {
     ...{ id: id.toString(16), name: nameOf(member), state: memberStateOf(picture, member) },
     ...{ isLearner, clientUrls, peerUrls },
+    votersWithout: votersWithout(picture.facts, detours, member),
+    isRelay: detours.some(({ relays }) => relays.includes(member)),
+    detours: detours
+      .filter(({ ends }) => ends.includes(member))
+      .map(({ ends, relays }) => ({
+        to: nameOf(ends.find((end) => end !== member)!),
+        via: relays.map(nameOf),
+      })),
     program: isQuoin(member) ? 'quoin' : metrics !== undefined || isOpaque ? 'etcd' : undefined,
     version: status?.version,
     release: quoinReleaseOf(member),

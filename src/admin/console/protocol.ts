@@ -178,7 +178,12 @@ export interface MemberRow {
     | 'refused'
     | 'down';
   readonly isLearner: boolean;
-  readonly isStalled?: boolean;
+  /** The voters that would still store writes together if this member stopped. */
+  readonly votersWithout: number;
+  /** True if it passes messages between members that cannot reach each other. */
+  readonly isRelay: boolean;
+  /** The members that it cannot reach directly, and their relays, by name. */
+  readonly detours: readonly { readonly to: string; readonly via: readonly string[] }[];
   readonly program?: 'quoin' | 'etcd' | undefined;
   /** Quoin's release. 0.6 and older do not report it. */
   readonly release?: string | undefined;

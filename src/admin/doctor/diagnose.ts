@@ -10,11 +10,13 @@ import { checkExposure, checkPeerTrust } from './checks/exposure.js';
 import { checkCorruption, checkHashes } from './checks/hashes.js';
 import { checkIncarnations, isSplit } from './checks/incarnations.js';
 import { checkLimits } from './checks/limits.js';
+import { checkLinks } from './checks/links.js';
 import { checkEndpoints, checkMembers } from './checks/members.js';
 import { checkAnonymousMemory } from './checks/memory.js';
 import { checkPlacement } from './checks/placement.js';
 import { checkProgress } from './checks/progress.js';
 import { checkQuorum } from './checks/quorum.js';
+import { checkReads } from './checks/reads.js';
 import { checkRecoveries } from './checks/recoveries.js';
 import { checkRefusals, noteRefusals } from './checks/refusals.js';
 import { checkSettings } from './checks/settings.js';
@@ -33,6 +35,8 @@ const CHECKS: readonly Check[] = [
   checkAnonymousMemory,
   checkEndpoints,
   checkMembers,
+  checkReads,
+  checkLinks,
   checkAutopilot,
   checkRecoveries,
   checkHashes,

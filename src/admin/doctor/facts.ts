@@ -29,7 +29,7 @@ export interface EndpointFacts {
   readonly problem: string;
   readonly certificate: CertificateFacts | undefined;
   readonly status: StatusResponse | undefined;
-  /** Read only from a leaderless endpoint, because metrics need no authentication. */
+  /** Read only if the status has timed out or was turned away, because metrics need no authentication. */
   readonly metrics?: Metrics | undefined;
   /** What the process reports without authentication. */
   readonly condition?: MemberCondition | undefined;
@@ -62,9 +62,17 @@ export interface MemberFacts {
   readonly condition?: MemberCondition | undefined;
   /** The flags on its command line; undefined if it does not report them. */
   readonly flags: ReadonlyMap<string, string> | undefined;
+  /** A linearizable read through it, if one was tried. */
+  readonly read?: ReadFacts | undefined;
   readonly hash: HashFacts | undefined;
   /** True if the user may not ask for the hash. */
   readonly isHashDenied?: boolean;
+}
+
+export interface ReadFacts {
+  readonly ms: number;
+  /** '' if it has succeeded. */
+  readonly problem: string;
 }
 
 export interface HashFacts {
@@ -105,6 +113,16 @@ export function conditionOf(member: MemberFacts): MemberCondition | undefined {
       (each.memberId === member.id.toString(16) ||
         (each.phase !== 'serving' && [each.name, ''].includes(member.name))),
   );
+}
+
+/** An endpoint that gives no status, although its condition shows that the member is there. */
+export function muteEndpointOf({
+  id,
+  status,
+  endpoints,
+}: Pick<MemberFacts, 'id' | 'status' | 'endpoints'>): EndpointFacts | undefined {
+  if (status !== undefined) return undefined;
+  return endpoints.find(({ condition }) => condition?.memberId === id.toString(16));
 }
 
 /** Undefined unless the member is known to run without serving clients. */

@@ -7,11 +7,14 @@
  */
 export { type RecentAction, recentActions } from './actions.js';
 export { restoreFaultOf } from './checks/backup.js';
-export { recentSyncSeconds, repairShortage } from './checks/disks.js';
+export { isDiskStalled, recentSyncSeconds, repairShortage } from './checks/disks.js';
 export { checkHashes } from './checks/hashes.js';
+export { checkLinks } from './checks/links.js';
+export { SLOW_READ_MS } from './checks/reads.js';
 export { showsSettings } from './checks/settings.js';
 export { respondingAt } from './commands.js';
 export { voicesOf } from './conditions.js';
+export { detoursOf, isIndispensableRelay, storingVotersOf, votersWithout } from './detours.js';
 export { diagnose, notesOf } from './diagnose.js';
 export { mayOverfillEtcd, quotaForEtcd } from './etcd-quota.js';
 export { isCertificateProblem, mayBeCutOff, type Rejection, rejectionBy, rejectionOf } from './evidence.js';
@@ -27,9 +30,11 @@ export {
   isSkipped,
   leaderOf,
   type MemberFacts,
+  muteEndpointOf,
   nameOf,
   quoinReleaseOf,
   quorumOf,
+  type ReadFacts,
   releaseOf,
   reportedFacts,
   shownPriorityOf,

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
+import type { Overview } from '../../../src/admin/console/protocol.js';
 import { connect } from '../../../src/programs/exports/client.js';
 import {
   ClusterProcess,
@@ -129,4 +130,27 @@ describe('an outage', { skip: skipWithoutBrowser }, () => {
       },
     );
   }
+
+  test('a broken link is drawn, and its relay must not be stopped', async (t) => {
+    const cluster = await launch(t, 'quoin', CONSOLE_FLAG);
+    const page = await browser.open(await linkOf(cluster.members[0]!));
+    await page.route('**/overview', async (route) => {
+      const overview: Overview = await (await route.fetch()).json();
+      const [a, b, c] = overview.members;
+      const members = [
+        { ...a, detours: [{ to: b.name, via: [c.name] }] },
+        { ...b, detours: [{ to: a.name, via: [c.name] }] },
+        { ...c, isRelay: true, votersWithout: 1 },
+      ];
+      await route.fulfill({ json: { ...overview, members } });
+    });
+    await page.locator('.ring-link.detour').waitFor({ state: 'attached' });
+    assert.equal(await page.locator('.ring-link.broken').count(), 1);
+    assert.doesNotMatch(await page.getByTestId('subline').innerText(), /survives/);
+    await visit(page, '#/members');
+    const [, b, c] = cluster.members.map(({ name }) => name).sort();
+    await sees(page, `To ${b}, relayed by ${c}`);
+    await sees(page, `Do not stop ${c}: it relays`);
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
+  });
 });

@@ -120,3 +120,23 @@ test('a held pod with data is not released beside a survivor, unless that value 
   assert.equal((await runCommand(join(REPOSITORY_ROOT, 'bin/quoinutl'), setAside)).code, 0);
   assert.deepEqual(await pod.exited, [0, null]);
 });
+
+test('a pod delays its stop while it relays for others', async (t) => {
+  const folder = tempDir('pod');
+  copyFileSync(join(REPOSITORY_ROOT, 'deploy/helm/quoin/files/pod.mjs'), join(folder, 'pod.mjs'));
+  const relays = ['3c', '3c', '4d', 'not asked'];
+  const server = createServer(({ url }, response) => {
+    if (url !== '/other/metrics') return void response.end('etcd_server_id{server_id="3c"} 1\n');
+    response.end(
+      `process_start_time_seconds 1\nquoin_network_peer_detour{To="2b",Via="${relays.shift()}"} 1\n`,
+    );
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const settings = { members: { other: `${address}/other` }, lingerMs: 60_000 };
+  writeFileSync(join(folder, 'settings.json'), JSON.stringify(settings));
+  const env = { POD_NAME: 'own', ETCD_LISTEN_METRICS_URLS: address };
+  const { code } = await runCommand(process.execPath, [join(folder, 'pod.mjs'), 'linger'], { env });
+  assert.deepEqual([code, relays], [0, ['not asked']]);
+});

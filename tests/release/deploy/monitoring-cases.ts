@@ -99,6 +99,19 @@ export const CASES: Readonly<Record<string, readonly AlertCase[]>> = {
       'The member c of quoin runs, but is not scraped.',
     ),
   ],
+  QuoinLinkBroken: [
+    // A detour of a minute is not reported.
+    one(
+      {
+        'quoin_network_peer_detour,To="2b",Via="3c"': ['_x29 1 1 stale', '_x20 1x19'],
+        'quoin_peer_info,Remote="2b",member="b"': steady(1),
+        'quoin_peer_info,Remote="3c",member="c"': steady(1),
+        'quoin_peer_info,instance="c",Remote="3c",member="c"': steady(1),
+      },
+      { ...A, To: '2b', Via: '3c', member: 'b', relay: 'c' },
+      'The member a reaches b only through c.',
+    ),
+  ],
   QuoinLeaderChanges: [
     one(
       { etcd_server_leader_changes_seen_total: ['0x20 3x19', '0+1x40'] },

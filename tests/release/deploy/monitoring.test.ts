@@ -146,6 +146,9 @@ function labelsIn(text: string): string[] {
   return [...text.matchAll(uses)].flatMap((match) => match.slice(1).join('').match(/\w+/g) ?? []);
 }
 
+/** No member of the live cluster has this metric. The reference, which is generated from the source, gives its labels. */
+const ONLY_IN_A_FAULT = 'quoin_network_peer_detour';
+
 /** Each metric in the rules, their cases and the panels is exported, and each label belongs to a metric that it is used with. */
 async function checkNames(query: Query): Promise<void> {
   const texts = [
@@ -153,18 +156,21 @@ async function checkNames(query: Query): Promise<void> {
     ...Object.values(CASES).flatMap((cases) => cases.flatMap(({ series }) => Object.keys(series))),
     ...targets.map(({ expr, legendFormat }) => `${expr} ${legendFormat}`),
   ];
+  const reference = read('docs/reference/metrics.md');
+  const labelsOf = async (name: string): Promise<string[]> =>
+    name === ONLY_IN_A_FAULT
+      ? reference.split(`| \`${name}\` |`)[1].split('|')[1].match(/\w+/g)!
+      : (await query(`last_over_time(${name}[10m])`)).flatMap(Object.keys);
   for (const text of texts) {
-    const known = new Set(['namespace']);
-    for (const name of text.match(METRIC)!)
-      for (const series of await query(`last_over_time(${name}[10m])`))
-        for (const label of Object.keys(series)) known.add(label);
+    const replaced = [...text.matchAll(/"(\w+)", "\$1"/g)].map(([, label]) => label);
+    const known = new Set(['namespace', ...replaced]);
+    for (const name of text.match(METRIC)!) for (const label of await labelsOf(name)) known.add(label);
     assert.deepEqual(
       labelsIn(text).filter((label) => !known.has(label)),
       [],
       text,
     );
   }
-  const reference = read('docs/reference/metrics.md');
   const live = await query('count by (__name__) ({__name__=~"(etcd|quoin|grpc)_.+"})');
   const names = live.map(({ __name__ }) => __name__!.replace(/_(bucket|sum|count)$/, ''));
   assert.deepEqual(

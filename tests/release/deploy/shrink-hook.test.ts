@@ -19,6 +19,7 @@ interface Pod {
   readonly isReady: boolean;
   readonly members: number;
   readonly wanted?: number;
+  readonly moreMetrics?: string;
 }
 
 interface Scene {
@@ -78,7 +79,7 @@ async function play(t: TestContext, { replicas, isOrphaned, size, timeoutMs = 60
     const found = pod(Number(number), stated.at(-1) ?? replicas!, () => child.kill());
     if (found === undefined) return void request.destroy();
     response.statusCode = path === 'readyz' && !found.isReady ? 503 : 200;
-    response.end(path === 'readyz' ? '' : metricsOf(found));
+    response.end(path === 'readyz' ? '' : metricsOf(found) + (found.moreMetrics ?? ''));
   });
   const memberUrl = `http://127.0.0.1:${await portOf(t, members)}/#`;
   const env = {
@@ -159,4 +160,19 @@ test('the hook also protects pods whose StatefulSet has been deleted', async (t)
   const pod = (number: number, stated: number): Pod | undefined =>
     number < stated ? { isReady: true, members: stated } : undefined;
   assert.deepEqual((await play(t, { replicas: 3, isOrphaned: true, size: 1, pod })).outcome, [0, 1]);
+});
+
+test('the hook removes no pod that relays between two that stay', async (t) => {
+  const withDetour =
+    (to: number, via: number): Scene['pod'] =>
+    (number, stated) => {
+      const detour = number === 0 ? `quoin_network_peer_detour{To="a${to}",Via="a${via}"} 1\n` : '';
+      const moreMetrics = `etcd_server_id{server_id="a${number}"} 1\n${detour}`;
+      return number < stated ? { isReady: true, members: stated, moreMetrics } : undefined;
+    };
+  const { outcome, errors } = await play(t, { replicas: 5, size: 3, pod: withDetour(1, 4) });
+  assert.deepEqual(outcome, [1]);
+  assert.match(errors, /db-0 reaches db-1 only through db-4/);
+  for (const pod of [withDetour(1, 2), withDetour(3, 4)])
+    assert.deepEqual((await play(t, { replicas: 5, size: 3, pod })).outcome, [0, 3]);
 });

@@ -53,6 +53,8 @@ function whatIf(member: MemberRow): { text: string; isBad: boolean } {
   };
   if (!isUp(member) && isBlind()) return { text: t('what-if.unknown'), isBad: false };
   if (!isUp(member)) return { text: t('what-if.down'), isBad: false };
+  if (member.isRelay)
+    return { text: t(outcome.spare < 0 ? 'what-if.only-relay' : 'what-if.relay', values), isBad: true };
   if (member.isLearner) return { text: t('what-if.learner', values), isBad: false };
   if (cluster().aliveVoters < cluster().quorum) return { text: t('what-if.survivor', values), isBad: true };
   if (outcome.spare < 0) return { text: t('what-if.stops', values), isBad: true };
@@ -67,7 +69,8 @@ function MemberCard(props: { readonly member: MemberRow }): JSX.Element {
     cluster().aliveVoters === cluster().voters &&
     cluster().voters >= LAB_SIZE_MIN &&
     cluster().voters <= LAB_SIZE_MAX &&
-    !member.isLearner;
+    !member.isLearner &&
+    !cluster().members.some(({ isRelay }) => isRelay);
   const facts = () => [
     ['ID', member.id],
     [t('members.clients'), safe(member.clientUrls.join(', ')) || '–'],
@@ -75,6 +78,10 @@ function MemberCard(props: { readonly member: MemberRow }): JSX.Element {
     [t('members.file'), member.fileBytes === undefined ? '–' : bytes(member.fileBytes)],
     [t('table.behind'), member.behind === undefined ? '–' : count(member.behind)],
     ...(member.priority === undefined ? [] : [[t('members.priority'), count(member.priority)]]),
+    ...member.detours.map(({ to, via }) => [
+      t('members.detour'),
+      t('members.detour-to', { name: safe(to), relay: safe(via.join(', ')) }),
+    ]),
   ];
   return (
     <section class="card stack" data-testid={`member-${member.name}`}>

@@ -20,18 +20,15 @@ export function isUp({ state }: Pick<MemberRow, 'state'>): boolean {
   return !['down', 'refused', 'unstarted', 'waiting', 'repairing'].includes(state);
 }
 
-export function ifStopped(
-  { voters, storingVoters }: Counts,
-  member: Pick<MemberRow, 'state' | 'isLearner' | 'isStalled'>,
-): Outcome {
-  return outcome(storingVoters - Number(isUp(member) && !member.isLearner && !member.isStalled), voters);
+export function ifStopped({ voters }: Counts, member: Pick<MemberRow, 'votersWithout'>): Outcome {
+  return outcome(member.votersWithout, voters);
 }
 
 export function ifRemoved(
-  counts: Counts,
-  member: Pick<MemberRow, 'state' | 'isLearner' | 'isStalled'>,
+  { voters }: Counts,
+  member: Pick<MemberRow, 'votersWithout' | 'isLearner'>,
 ): Outcome {
-  return outcome(ifStopped(counts, member).alive, counts.voters - Number(!member.isLearner));
+  return outcome(member.votersWithout, voters - Number(!member.isLearner));
 }
 
 export function ifPromoted({ voters, storingVoters }: Counts): Outcome {

@@ -1,4 +1,4 @@
-/** The members in a ring, drawn as in the Lab. A line joins the leader to each member that follows it. */
+/** The members in a ring, drawn as in the Lab. A line joins the leader to each member that follows it, and a dotted one marks a broken link. */
 import { For, type JSX, Show } from 'solid-js';
 import type { MemberRow } from '../../../src/admin/console/protocol.js';
 import { MemberBody } from '../../kit/MemberBody.js';
@@ -25,6 +25,8 @@ export function Ring(): JSX.Element {
     return [1.2 * radius() * Math.cos(angle), radius() * Math.sin(angle)];
   };
   const leader = () => cluster().members.findIndex(({ state }) => state === 'leader');
+  const indexOf = (name: string) => cluster().members.findIndex((member) => member.name === name);
+  const isDetoured = ({ detours }: MemberRow) => detours.some(({ to }) => indexOf(to) === leader());
   const box = (): string => {
     const ys = cluster().members.map((_, index) => placeOf(index)[1]);
     const [half, top] = [1.2 * Math.max(92, radius()) + 60, Math.min(...ys) - 62];
@@ -41,13 +43,28 @@ export function Ring(): JSX.Element {
     >
       <For each={cluster().members}>
         {(member, index) => (
-          <Show when={leader() >= 0 && index() !== leader()}>
+          <Show when={leader() >= 0 && index() !== leader() && !isDetoured(member)}>
             <path
               class="ring-link"
               classList={{ broken: member.state !== 'follower' }}
               d={`M${placeOf(leader())}L${placeOf(index())}`}
             />
           </Show>
+        )}
+      </For>
+      <For each={cluster().members}>
+        {(member, index) => (
+          <For each={member.detours.filter(({ to }) => indexOf(to) > index())}>
+            {({ to, via }) => {
+              const path = (...stops: number[]) => `M${stops.map(placeOf).join('L')}`;
+              return (
+                <>
+                  <path class="ring-link broken" d={path(index(), indexOf(to))} />
+                  <path class="ring-link detour" d={path(index(), indexOf(via[0]!), indexOf(to))} />
+                </>
+              );
+            }}
+          </For>
         )}
       </For>
       <For each={cluster().members}>

@@ -30,7 +30,10 @@ export function subline(): string {
     return `${t('state.no-service')} ${view}`;
   }
   if (voters === 1) return t('state.single', { name: safe(leader.name) });
-  const spare = storingVoters - quorum;
+  // With a broken link it matters which members fail, and only the effect of one failure is known.
+  const spare = members.some(({ isRelay }) => isRelay)
+    ? Number(members.every(({ votersWithout }) => votersWithout >= quorum))
+    : storingVoters - quorum;
   const margin = spare <= 0 ? '' : t(spare === 1 ? 'state.spare-one' : 'state.spare', { n: spare });
   return `${t('state.counts', { alive: aliveVoters, voters, name: safe(leader.name) })} ${margin}`;
 }

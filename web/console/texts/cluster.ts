@@ -221,6 +221,8 @@ export const CLUSTER_TEXTS = {
   'members.clients': ['Clients', '客户端地址'],
   'members.peers': ['Peers', '对等地址'],
   'members.priority': ['Leader priority', '领导者优先级'],
+  'members.detour': ['Broken link', '链路中断'],
+  'members.detour-to': ['To {name}, relayed by {relay}', '到 {name}，由 {relay} 中转'],
   'members.file': ['Database file', '数据库文件'],
   'what-if.leader': [
     'If {name} stops, {alive} of {voters} keep running. Writes wait {low} to {high} s for an election, unless it transfers the leadership first.',
@@ -233,6 +235,14 @@ export const CLUSTER_TEXTS = {
   'what-if.stops': [
     'Do not stop {name}: {alive} of {voters} would remain, and the cluster needs {quorum}.',
     '不要停止 {name}：{voters} 个成员将只剩 {alive} 个，而集群需要 {quorum} 个。',
+  ],
+  'what-if.only-relay': [
+    'Do not stop {name}: it relays between members that cannot reach each other, and the cluster would lose its majority.',
+    '不要停止 {name}：它在无法互相连通的成员之间中转消息，停止后集群将失去多数派。',
+  ],
+  'what-if.relay': [
+    '{name} relays between members that cannot reach each other. Repair their link before you stop it.',
+    '{name} 在无法互相连通的成员之间中转消息。请先修复它们之间的链路，再停止它。',
   ],
   'what-if.survivor': [
     'Keep {name} running. The cluster needs it to regain its majority.',

@@ -9,6 +9,9 @@ const UNKNOWN = '从这里无法检查它，它可能仍在正常工作。请先
 const DISK = '每次写入都要等待磁盘。请把数据移到更快的或专用的磁盘上。';
 const MISPLACED = '优先级最高，但不是领导者';
 const SAVE_SNAPSHOTS = '问题解决之前，请保存快照。';
+const READS = '请检查它的 CPU 和磁盘，再检查它与领导者之间的网络是否丢包、带宽不足或 MTU 有误。';
+const LINK =
+  '请从两个方向检查它们之间的防火墙、代理和 MTU。链路修复之前，请勿停止或重启中转成员；“成员”页面会标出它。';
 const WAIT = '无需处理。';
 const RECOVERS = '问题解决后，领导权会自动移交。';
 
@@ -117,6 +120,16 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   ],
   'member-unstarted': ['已添加但从未启动', '请用添加时给出的参数启动它，或将它移除：'],
   'member-lags': ['落后于领导者', '它返回的数据可能已过时。请检查它的磁盘、CPU 和网络。'],
+  'read-fails': ['正在运行，但无法完成线性一致读', `它的客户端请求会失败。${READS}`],
+  'read-slow': ['线性一致读很慢', `它的客户端请求可能超时。${READS}`],
+  'link-broken': [
+    '它们之间的链路中断，消息经由另一个成员中转',
+    `客户端不受影响，但集群的容错能力可能下降。${LINK}`,
+  ],
+  'link-broken quorum': [
+    '它们之间的链路中断，消息经由另一个成员中转',
+    `客户端不受影响，但中转成员一旦停止，集群就会失去多数派。${LINK}`,
+  ],
   'member-flaps': ['连接反复中断', '请检查它的日志中是否有重启记录，并检查它的网络。'],
   'learner-lags': [
     '学习者落后于领导者',

@@ -180,12 +180,15 @@ async function prepare() {
   if (hasLog()) rmSync(survivorFile(index), { force: true });
 }
 
-/** DNS may return a restarted pod's old address for a while. A disruption budget does not wait for that. */
+/** DNS may return a restarted pod's old address for a while. A disruption budget waits neither for that, nor for the end of a detour through this member. */
 async function linger() {
   const { lingerMs } = settings();
+  const id = /^etcd_server_id\{server_id="(\w+)"/m.exec((await get(`${ownUrl()}/metrics`)) ?? '')?.[1];
   const isSettled = async ([, url]) => {
-    const started = /^process_start_time_seconds (\S+)/m.exec((await get(`${url}/metrics`)) ?? '');
-    return started !== null && Date.now() - 1000 * Number(started[1]) >= lingerMs;
+    const metrics = (await get(`${url}/metrics`)) ?? '';
+    const started = /^process_start_time_seconds (\S+)/m.exec(metrics);
+    const isRelayed = new RegExp(`^quoin_network_peer_detour\\{.*Via="${id}"`, 'm').test(metrics);
+    return !isRelayed && started !== null && Date.now() - 1000 * Number(started[1]) >= lingerMs;
   };
   const deadline = performance.now() + lingerMs;
   while (performance.now() < deadline && (await isReady(ownUrl()))) {

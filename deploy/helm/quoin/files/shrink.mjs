@@ -61,7 +61,9 @@ async function look(number) {
     const members = 1 + (text.match(/^etcd_network_active_peers\{/gm) ?? []).length;
     const wanted = Number(/^quoin_members_wanted (\d+)/m.exec(text)?.[1] ?? 0);
     const news = readiness.isOk ? `counts ${members} members` : `is not ready: ${readiness.text.trim()}`;
-    return { isReady: readiness.isOk, members, wanted, text: `${pod} ${news}` };
+    const id = /^etcd_server_id\{server_id="(\w+)"/m.exec(text)?.[1];
+    const detours = [...text.matchAll(/^quoin_network_peer_detour\{To="(\w+)",Via="(\w+)"/gm)];
+    return { pod, id, detours, isReady: readiness.isOk, members, wanted, text: `${pod} ${news}` };
   } catch (error) {
     return { isReady: false, wanted: 0, text: `${pod} does not respond: ${(error.cause ?? error).message}` };
   }
@@ -78,6 +80,20 @@ function haveLeft(pods) {
     staying.every(({ members }) => members <= size) &&
     pods.slice(size).every(({ isReady, wanted }) => !isReady && wanted <= size)
   );
+}
+
+/** A pod that is to go may be all that connects two that stay. */
+function refuseLossOfRelay(pods) {
+  const [staying, surplus] = [pods.slice(0, size), pods.slice(size)];
+  for (const { pod, detours = [] } of staying) {
+    for (const [, to, via] of detours) {
+      const [peer, relay] = [staying.find(({ id }) => id === to), surplus.find(({ id }) => id === via)];
+      if (peer !== undefined && relay !== undefined)
+        throw new Error(
+          `${pod} reaches ${peer.pod} only through ${relay.pod}, which would be removed. Repair the network between them first.`,
+        );
+    }
+  }
 }
 
 async function waitUntilLeft(replicas) {
@@ -121,6 +137,7 @@ async function shrink() {
       `No member can leave while the cluster is down. Repair it with replicaCount=${replicas}, or skip this check with --no-hooks.${textOf(pods)}`,
     );
   }
+  refuseLossOfRelay(pods);
   const stopped = new Promise((_, reject) => {
     process.once('SIGTERM', () => reject(new Error('The hook was stopped.')));
   });

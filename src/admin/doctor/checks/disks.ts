@@ -144,6 +144,10 @@ function stalledSeconds({ metrics }: MemberFacts, metric: string): number | unde
   return seconds >= STALLED_SECONDS_MIN ? seconds : undefined;
 }
 
+export function isDiskStalled(member: MemberFacts): boolean {
+  return stalled(member) !== undefined;
+}
+
 function stalled(member: MemberFacts): Finding | undefined {
   const stall = STALLS.find(({ metric }) => stalledSeconds(member, metric) !== undefined);
   if (stall === undefined) return undefined;

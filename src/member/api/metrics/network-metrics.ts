@@ -6,6 +6,7 @@ import type { Exposition, Labels } from './exposition.js';
 export interface MeasuredNetwork {
   readonly counters: { all(): Iterable<readonly [bigint, PeerCounters]> };
   connectedSince(peer: bigint): number | undefined;
+  relayTo?(peer: bigint): bigint | undefined;
 }
 
 const idText = (id: bigint): string => id.toString(16);
@@ -28,6 +29,14 @@ export function writeNetworkMetrics(
     'gauge',
     '1 for each other member that is connected, else 0.',
     peers.map((peer) => [toEach(peer), network.connectedSince(peer) === undefined ? 0 : 1]),
+  );
+  out.series(
+    'quoin_network_peer_detour',
+    'gauge',
+    '1 for each member that this one cannot reach directly, with the member that relays between them.',
+    peers
+      .filter((peer) => network.relayTo?.(peer) !== undefined)
+      .map((peer) => [{ To: idText(peer), Via: idText(network.relayTo!(peer)!) }, 1]),
   );
   const all = [...network.counters.all()];
   out.series(

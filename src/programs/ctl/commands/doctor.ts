@@ -19,7 +19,7 @@ export const doctor: Command = {
     refuseSurplus(call, 0);
     const hashes = call.is('hashes');
     const endpoints = await call.endpoints(false);
-    const facts = await gather(await openProbe(call), { endpoints, hashes, disks: true });
+    const facts = await gather(await openProbe(call), { endpoints, hashes, timings: true });
     const findings = diagnose(facts);
     const gaps = gapsOf(facts, hashes);
     const view = reportView({ facts, findings, gaps, lineOf: (command) => call.lineOf(command) });

@@ -6,6 +6,7 @@ import {
   type Facts,
   type HashFacts,
   type MemberFacts,
+  muteEndpointOf,
   reportedFacts,
 } from '../../../admin/doctor/index.js';
 import type { MemberListResponse, StatusResponse } from '../../../rpc/wire/index.js';
@@ -18,12 +19,12 @@ export interface GatherOptions {
   readonly endpoints: readonly string[];
   /** Whether to compare the members' data, which makes each of them read all of it. */
   readonly hashes: boolean;
-  /** Whether to measure the current disk latency of etcd members, which takes two seconds. */
-  readonly disks?: boolean;
+  /** Whether to time a read through each member, and the disks of etcd members, which takes two seconds. */
+  readonly timings?: boolean;
 }
 
 /** The member list, the state of each, and last the facts that must be of one moment for all. */
-export async function gather(probe: Probe, { endpoints, hashes, disks }: GatherOptions): Promise<Facts> {
+export async function gather(probe: Probe, { endpoints, hashes, timings }: GatherOptions): Promise<Facts> {
   const given = await Promise.all(endpoints.map((endpoint) => probe.look(endpoint)));
   const answering = given.filter(({ status }) => status !== undefined);
   const clusterId = answering[0]?.status?.header?.clusterId;
@@ -46,13 +47,16 @@ export async function gather(probe: Probe, { endpoints, hashes, disks }: GatherO
   const members = await Promise.all(
     found.map(async (member): Promise<MemberFacts> => {
       const at = member.endpoints.find(({ status }) => status === member.status)?.endpoint;
-      if (member.status === undefined || at === undefined) return { ...member, ...UNKNOWN };
-      const [later, page, hashed] = await Promise.all([
+      if (member.status === undefined || at === undefined)
+        return { ...member, ...UNKNOWN, metrics: muteEndpointOf(member)?.metrics };
+      const mayRead = !member.status.isLearner && member.status.leader !== 0n;
+      const [later, page, hashed, read] = await Promise.all([
         probe.status(at),
-        disks === true ? pagesTwice(probe, at) : probe.pages(at),
+        timings === true ? pagesTwice(probe, at) : probe.pages(at),
         hashes ? probe.hash(at, revision) : { hash: undefined },
+        timings === true && mayRead ? probe.read(at) : undefined,
       ]);
-      return { ...member, ...page, lag: lagOf(leaderIndex, later), ...hashed };
+      return { ...member, ...page, lag: lagOf(leaderIndex, later), ...hashed, read };
     }),
   );
   const hasLeader = members.some(({ status }) => status !== undefined && status.leader !== 0n);

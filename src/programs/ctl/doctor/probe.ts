@@ -7,6 +7,8 @@ import {
   type EndpointFacts,
   type MemberFacts,
   Metrics,
+  type ReadFacts,
+  SLOW_READ_MS,
 } from '../../../admin/doctor/index.js';
 import type { HttpClient } from '../../../base/platform/index.js';
 import type { EtcdError } from '../../../clients/client/index.js';
@@ -83,14 +85,38 @@ export class Probe {
       // A status needs no leader, so a member that has none and still serves its metrics must have failed to
       // authenticate the client.
       const metrics = await this.metrics(endpoint);
-      return metrics?.sum('etcd_server_has_leader') === 0
-        ? { ...failed, state: 'leaderless', metrics }
-        : failed;
+      return {
+        ...failed,
+        state: metrics?.sum('etcd_server_has_leader') === 0 ? 'leaderless' : state,
+        metrics,
+      };
     }
   }
 
   async status(endpoint: string): Promise<StatusResponse | undefined> {
     return orUndefined(this.#status(endpoint));
+  }
+
+  /** Times a linearizable read. A slow one is repeated, because a single one may have met an election or a pause. */
+  async read(endpoint: string): Promise<ReadFacts> {
+    const first = await this.#read(endpoint);
+    return first.problem === '' && first.ms >= SLOW_READ_MS ? this.#read(endpoint) : first;
+  }
+
+  async #read(endpoint: string): Promise<ReadFacts> {
+    const start = performance.now();
+    let problem = '';
+    try {
+      await this.#options.client.rpc.kv.range(
+        { key: Buffer.from('health'), countOnly: true },
+        this.#only(endpoint),
+      );
+    } catch (error) {
+      if (!isEtcdError(error)) throw error;
+      // A user who may not read the key learns nothing bad about the member.
+      if (stateOf(error) !== 'denied') problem = error.message;
+    }
+    return { ms: performance.now() - start, problem };
   }
 
   /** Reads the member's local list, so that it also works without a leader. */

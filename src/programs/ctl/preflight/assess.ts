@@ -2,6 +2,7 @@
 
 import {
   checkHashes,
+  checkLinks,
   type Facts,
   leaderOf,
   type MemberFacts,
@@ -39,6 +40,7 @@ export function assess(facts: Facts, v2KeyCount: number | undefined): PreflightR
     ...availability(facts),
     ...alarms(facts),
     ...differences(facts),
+    ...brokenLinks(facts),
     ...refusedSettings(facts),
   ];
   const space = assessSpace(facts);
@@ -140,6 +142,14 @@ function differences(facts: Facts): Remark[] {
   return checkHashes(facts).map(({ subjects, problem }) => ({
     code: 'hashes-differ',
     message: `${subjects.join(', ')}: ${problem}. First replace the member whose data is wrong.`,
+  }));
+}
+
+/** A migration stops one member after another, and may stop the relay. */
+function brokenLinks(facts: Facts): Remark[] {
+  return checkLinks(facts).map(({ code, subjects, problem, remedy }) => ({
+    code,
+    message: `${subjects.join(', ')}: ${problem}. ${remedy}`,
   }));
 }
 

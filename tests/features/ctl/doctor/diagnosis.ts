@@ -39,6 +39,7 @@ const OF_THE_MACHINE = [
   'disk-commit-slow',
   'leader-changes',
   'member-flaps',
+  'read-slow',
   'clocks-apart',
 ];
 

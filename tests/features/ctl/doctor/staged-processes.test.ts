@@ -12,7 +12,7 @@ import {
   parseMetrics,
   skipWithoutServer,
 } from '../../../support/harness/index.js';
-import { falsifyValue, run, untilFound } from './diagnosis.js';
+import { doctor, falsifyValue, run, untilFound } from './diagnosis.js';
 
 const skip = skipWithoutServer('quoin');
 
@@ -85,4 +85,16 @@ test('clients that use up the descriptors', { skip: skip || process.platform !==
     await new Promise((resolve) => socket.once('connect', resolve));
   }
   await untilFound([member.endpoint], 'descriptors-nearly-used');
+});
+
+test('a member that has a leader, but cannot read through it', async (t) => {
+  const cluster = await ClusterProcess.launch('quoin', { flags: ['--election-timeout=5000'] });
+  t.after(() => cluster.stop('SIGKILL'));
+  const followers = await cluster.followers();
+  (await cluster.leader()).pause();
+  const { findings } = await doctor([followers[0]!.endpoint], '--command-timeout=1s');
+  assert.deepEqual(
+    findings.filter(({ code }) => code === 'read-fails').flatMap(({ subjects }) => subjects),
+    followers.map(({ name }) => name).sort(),
+  );
 });
