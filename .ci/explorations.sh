@@ -209,7 +209,7 @@ step_reproducible() {
 step_kubernetes() {
   use_plain_node
   need_system
-  need_packages binutils busybox-static containerd containernetworking-plugins nftables runc
+  need_packages binutils busybox-static containerd containernetworking-plugins nftables runc strace
   PATH=$PATH:$(from_conda helm helm kubernetes-helm=4.2.0)
   PATH=$PATH:$(from_conda kubernetes kubelet kubernetes=1.34.3 coredns=1.8.4)
   run release image --node "$(command -v node)"

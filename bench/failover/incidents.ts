@@ -19,7 +19,7 @@ interface Incident {
   readonly client?: 'leader';
   /** Default: the leader. */
   readonly victim?: 'own member';
-  strike(testbed: Testbed, victim: MemberProcess): unknown;
+  strike(testbed: Testbed, victim: MemberProcess, own: MemberProcess): unknown;
   /** The load ends after this time, if no new leader has served a put by then. */
   readonly limitMs: number;
   /** Otherwise it goes on for this time. */
@@ -53,7 +53,7 @@ async function play(testbed: Testbed, incident: Incident): Promise<Round> {
     await sleep(WARM_UP_MS + Math.random() * HEARTBEAT_MS);
     if (client.term !== term) throw new Error('the leader was not stable before the fault');
     from = performance.now();
-    await incident.strike(testbed, incident.victim === undefined ? leader : own);
+    await incident.strike(testbed, incident.victim === undefined ? leader : own, own);
     if (
       await eventually(() => client.term > term, { timeoutMs: incident.limitMs, pollMs: 10 }).catch(
         () => false,
@@ -129,6 +129,21 @@ function isolate(testbed: Testbed, victim: MemberProcess): void {
   for (const other of testbed.members) if (other !== victim) testbed.cut(victim, other);
 }
 
+/** `strike` gets the leader and the client's follower. */
+function brokenLink(name: string, strike: Incident['strike']): Row {
+  const incident: Incident = {
+    strike(testbed, leader, own) {
+      strike(testbed, leader, own);
+      // A detour outlasts its fault, and would hide the next one.
+      testbed.onRepair(() => own.kill9());
+    },
+    limitMs: STALL_MS,
+    keepsLeader: true,
+  };
+  const rest = { wiring: { hasNamespaces: true }, whyNot: whyNoNetwork };
+  return row(name, { ...noFailureWithin(ELECTION_TIMEOUT_MS), [NEW_TERMS]: 0 }, incident, rest);
+}
+
 export const INCIDENT_ROWS: readonly Row[] = [
   row(
     'leader/killed',
@@ -149,6 +164,9 @@ export const INCIDENT_ROWS: readonly Row[] = [
     NOT_NOTICED,
     outage((_, leader) => leader.stop('SIGTERM')),
   ),
+  brokenLink('link/cut', (testbed, leader, own) => testbed.cut(leader, own)),
+  brokenLink('link/to-follower', (testbed, leader, own) => testbed.cutOneWay(leader, own)),
+  brokenLink('link/to-leader', (testbed, leader, own) => testbed.cutOneWay(own, leader)),
   slowDisk('disk/leader-slow', SLOW_SYNC_MS),
   slowDisk('disk/leader-hangs', HANGING_SYNC_MS),
   slowDisk('disk/own-slow', SLOW_SYNC_MS, { victim: 'own member' }),

@@ -1,14 +1,13 @@
 /** Conditions in which a change of leader would not help. Each row counts the terms that begin. */
 import { callUnary, encodePut, PUT_PATH } from '../../src/clients/bench/index.js';
-import { whyNoNetwork } from '../../tests/faults/netns/network.js';
 import { sleep, type Valve, type Valves } from '../../tests/support/harness/index.js';
 import { starveByQuota, whyNoQuota } from './faults.js';
 import type { Round, Row } from './row.js';
 import { countFailed, medianPutMs, SteadyClient } from './steady-client.js';
-import type { Roles, Testbed } from './testbed.js';
+import type { Testbed } from './testbed.js';
 
 /** Brings the condition about. It ends when the testbed is repaired. */
-type Condition = (testbed: Testbed, roles: Roles) => void | Promise<void>;
+type Condition = (testbed: Testbed) => void | Promise<void>;
 
 /** One long run, because a starved leader needs seconds to hand over, and a restart would reset its search. */
 const RUN_MS_PER_ROUND = 3000;
@@ -22,7 +21,7 @@ const WRITERS_PER_MEMBER = 500;
 async function endure(testbed: Testbed, condition: Condition | undefined): Promise<Round> {
   const before = await testbed.roles();
   const connection = await testbed.connect(before.followers[0]!);
-  await condition?.(testbed, before);
+  await condition?.(testbed);
   const client = new SteadyClient(connection);
   await sleep(Math.max(RUN_MS_MIN, RUN_MS_PER_ROUND * testbed.entrant.rounds));
   const ending = client.stop();
@@ -79,11 +78,6 @@ function resetConnections(testbed: Testbed): void {
   testbed.onRepair(() => clearTimeout(timer));
 }
 
-/** The client uses the first follower. */
-function cutLastFollower(testbed: Testbed, { leader, followers }: Roles): void {
-  testbed.cut(leader, followers.at(-1)!);
-}
-
 function row(name: string, condition: Condition | undefined, rest: Partial<Row> = {}): Row {
   const run = (testbed: Testbed): Promise<Round> => endure(testbed, condition);
   return { name, isOneRun: true, must: { 'new terms': 0 }, run, ...rest };
@@ -94,9 +88,4 @@ export const STABILITY_ROWS: readonly Row[] = [
   row('stable/saturated', saturate),
   row('stable/far-links', undefined, { wiring: { valves: farValves } }),
   row('stable/resets', resetConnections, { wiring: { valves: () => ({}) } }),
-  row('stable/one-link-cut', cutLastFollower, {
-    wiring: { hasNamespaces: true },
-    whyNot: whyNoNetwork,
-    must: { 'new terms': 0, 'failed requests': 0 },
-  }),
 ];

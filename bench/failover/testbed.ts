@@ -121,9 +121,14 @@ export class Testbed {
 
   /** Drops all packets between the two until the next repair. */
   cut(a: MemberProcess, b: MemberProcess): void {
+    this.cutOneWay(a, b);
+    this.cutOneWay(b, a);
+  }
+
+  cutOneWay(sender: MemberProcess, receiver: MemberProcess): void {
     const network = this.#site.network!;
-    const [from, to] = [a, b].map((member) => this.#firstNode + this.members.indexOf(member));
-    network.cutBoth(from!, to!);
+    const [from, to] = [sender, receiver].map((member) => this.#firstNode + this.members.indexOf(member));
+    network.cut(from!, to!);
     this.onRepair(() => network.healBoth(from!, to!));
   }
 

@@ -13,6 +13,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { parseArgs } from 'node:util';
+import { HEALTHY_AFTER_MS } from '../../../src/store/membership/index.js';
 import {
   eventually,
   type Program,
@@ -139,6 +140,21 @@ async function assertMinority(context: Diagnostics, member: NetnsMember, hearsOt
     `${member.name}: write ${write!.code} ${write!.message} after ${write!.tookMs.toFixed(0)} ms, ` +
       `read ${read!.code} ${read!.message} after ${read!.tookMs.toFixed(0)} ms`,
   );
+}
+
+/** The far member serves through the bridge, which therefore cannot be removed. The values fill the relay's sockets. */
+async function assertDetour(first: NetnsMember, far: NetnsMember, bridge: NetnsMember): Promise<void> {
+  const large = Array.from({ length: 30 }, () => far.put('large', 'x'.repeat(1e6)));
+  for (const refusal of await Promise.all([...large, put(far), far.read('any')]))
+    assert.equal(refusal?.message, undefined);
+  const { id } = await far.client.lease.grant({ ttl: 60 });
+  assert.equal((await far.client.lease.timeToLive({ id })).grantedTtl, 60);
+  assert.equal(await far.metric('quoin_network_peer_detour'), 1);
+  // Until then, the young connections alone would prevent the removal.
+  await sleep(HEALTHY_AFTER_MS);
+  const relay = await bridge.status();
+  for (const member of [first, far, bridge])
+    await assert.rejects(member.client.cluster.memberRemove({ id: relay.id }), /unhealthy cluster/);
 }
 
 /** The cables are whole again: everything works at every member soon. */
@@ -276,7 +292,7 @@ describe(`partitions of three members of ${quoinMembers > 0 ? 'both kinds' : pro
       term,
       'who lost the leader must not depose it for those who have it',
     );
-    await assertMinority(context, far);
+    await (program === 'quoin' ? assertDetour(first, far, bridge) : assertMinority(context, far));
     await healAndCheck(context);
   });
 

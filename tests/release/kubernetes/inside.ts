@@ -7,6 +7,7 @@ import { moveStoreBack, moveStoreToQuoin } from './kubeadm-store.js';
 import { startNode } from './node.js';
 import { fromSnapshot, fullVolume, lostMajority, lostPassword, lostVolumes } from './recovery.js';
 import { furnishSandbox, SCENARIOS, type Setup } from './sandbox.js';
+import { stalledPod } from './stalled-pod.js';
 
 /** The scenarios mostly wait for DNS and the kubelet. */
 const AT_A_TIME = 3;
@@ -20,6 +21,7 @@ const PLAYS: Record<(typeof SCENARIOS)[number], (folder: string) => Promise<void
   snapshot: fromSnapshot,
   full: fullVolume,
   password: lostPassword,
+  stall: stalledPod,
 };
 
 const setup = JSON.parse(process.argv[2]) as Setup;

@@ -28,6 +28,7 @@ const PROGRAMS = [
   'nft',
   'ip',
   'busybox',
+  'strace',
 ];
 
 /** The whole node would otherwise get as much CPU time as one other process. */

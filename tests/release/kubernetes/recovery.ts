@@ -36,7 +36,7 @@ async function logIn(release: Release): Promise<void> {
 }
 
 /** The release has the key `old`. */
-async function install(...values: string[]): Promise<Release> {
+export async function install(...values: string[]): Promise<Release> {
   const release = new Release('quoin');
   await helm('install', 'quoin', CHART, ...['minReadySeconds=0', ...values].map((each) => `--set=${each}`));
   await logIn(release);

@@ -14,7 +14,7 @@ interface Pod {
 export class Release {
   /** The name of the StatefulSet and of the Service. */
   readonly name: string;
-  options: Pick<ClientOptions, 'user' | 'tls'> = {};
+  options: Partial<Pick<ClientOptions, 'user' | 'tls' | 'endpoints'>> = {};
 
   constructor(name: string) {
     this.name = name;

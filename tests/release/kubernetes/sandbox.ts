@@ -26,6 +26,7 @@ export const SCENARIOS = [
   'backup',
   'full',
   'password',
+  'stall',
 ] as const;
 
 export const NODE_NAME = 'node';
