@@ -107,7 +107,9 @@ export class StreamListener {
 
   /** Gives up the stream or the attempt, and asks at `url` at once. */
   reopen(url: string): void {
-    if (this.#call !== undefined) this.#lose(this.#call, 'the route to the peer has changed');
+    if (this.#openSince !== undefined) this.#lose(this.#call!, 'the route to the peer has changed');
+    this.#call?.destroy();
+    this.#call = undefined;
     this.#closedAt = this.#env.clock.now();
     this.#urlIndex = Math.max(0, this.#owner.urls().indexOf(url));
     this.#backOff.reset();

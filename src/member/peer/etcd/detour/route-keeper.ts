@@ -50,7 +50,7 @@ export class RouteKeeper {
     const link = this.#link;
     if (this.#search !== undefined) return;
     if (link.relay !== undefined) this.#considerReturn(now);
-    if (now < this.#searchAt || !(link.isSuspected || this.#parts.isOverdue())) return;
+    if (!link.isSuspected && (now < this.#searchAt || !this.#parts.isOverdue())) return;
     link.isSuspected = false;
     this.#beginSearch(now);
   }
