@@ -211,7 +211,7 @@ podManagementPolicy: Parallel
 # Set this to false for a release of version 8 of Bitnami's chart. It is needed only if the chart is rendered without access to the cluster.
 # selectByComponent: true
 
-# Each takes `enabled` and the timing fields of a probe. The startup and liveness probes get /livez, and the readiness probe /readyz.
+# Each takes `enabled` and the timing fields of a probe. The startup and liveness probes get /livez, and the readiness probe /readyz?direct.
 startupProbe: {}
 livenessProbe: {}
 readinessProbe: {}

@@ -150,6 +150,11 @@ async function assertDetour(first: NetnsMember, far: NetnsMember, bridge: NetnsM
   const { id } = await far.client.lease.grant({ ttl: 60 });
   assert.equal((await far.client.lease.timeToLive({ id })).grantedTtl, 60);
   assert.equal(await far.metric('quoin_network_peer_detour'), 1);
+  const probed = [first, far].map(({ endpoint }) => fetch(`http://${endpoint}/readyz?direct`));
+  assert.deepEqual(
+    (await Promise.all(probed)).map(({ status }) => status),
+    [200, 503],
+  );
   // Until then, the young connections alone would prevent the removal.
   await sleep(HEALTHY_AFTER_MS);
   const relay = await bridge.status();

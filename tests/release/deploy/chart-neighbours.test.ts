@@ -64,7 +64,7 @@ describe('the chart as a dependency', { skip: skipWithout('helm'), concurrency: 
       assert.notEqual(metadata.labels['app.kubernetes.io/name'], 'etcd', 'it would count as a member');
     const { image, readinessProbe } = podOf(objects).containers[0];
     assert.equal(image, `registry.example.com/quoin:${QUOIN_VERSION}`);
-    assert.deepEqual([readinessProbe.periodSeconds, readinessProbe.httpGet.path], [20, '/readyz']);
+    assert.deepEqual([readinessProbe.periodSeconds, readinessProbe.httpGet.path], [20, '/readyz?direct']);
     assert.equal(configOf(objects).rootPassword, undefined);
   });
 });

@@ -114,7 +114,7 @@ because `helm upgrade --reuse-values` does not add the defaults of values that t
 {{- if $custom }}
 {{ $probe }}: {{- include "quoin.rendered" (list $ $custom) | nindent 2 }}
 {{- else if dig "enabled" true $given }}
-{{- $request := dict "path" (ternary "/readyz" "/livez" (eq $probe "readinessProbe")) "port" "metrics" }}
+{{- $request := dict "path" (ternary "/readyz?direct" "/livez" (eq $probe "readinessProbe")) "port" "metrics" }}
 {{ $probe }}: {{- merge (dict "httpGet" $request) (omit $given "enabled") $default | toYaml | nindent 2 }}
 {{- end }}
 {{- end }}

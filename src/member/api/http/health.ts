@@ -67,6 +67,7 @@ function serveChecks(
   if (request.method !== 'GET') return respond(METHOD_NOT_ALLOWED);
   const excluded = new Set(request.query.getAll('exclude'));
   const wanted = names.filter((name) => !excluded.has(name));
+  if (type === 'readyz' && request.query.has('direct')) wanted.push('direct_links');
   runChecks(context, wanted, (results) => {
     for (const { name, failure } of results) counters.noteCheck(type, name, failure === undefined);
     const details = results

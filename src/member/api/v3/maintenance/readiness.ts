@@ -18,7 +18,14 @@ export function knownFault({ member: { turningAway, stalls } }: ApiContext): str
 /** Calls back with undefined when healthy, else with what is wrong. */
 type Check = (context: ApiContext, done: (failure: string | undefined) => void) => void;
 
-/** By etcd's names, in the order of `/readyz`. */
+/** Only one end of a broken link fails, and never the leader, so that the other stays in a load balancer. */
+function brokenLink({ member }: ApiContext): string | undefined {
+  const { id, leader, detours } = member.describe();
+  const detour = detours.find(({ to }) => to === leader || (id !== leader && to < id));
+  return detour && `this member reaches ${detour.to.toString(16)} only through ${detour.via.toString(16)}`;
+}
+
+/** By etcd's names, in the order of `/readyz`. The last is Quoin's own, and runs only on request. */
 export const CHECKS = {
   data_corruption: ({ machine }, done) =>
     done(machine.alarms.list(AlarmType.CORRUPT).length > 0 ? 'alarm activated: CORRUPT' : undefined),
@@ -30,11 +37,12 @@ export const CHECKS = {
   },
   non_learner: ({ member, machine }, done) =>
     done(machine.cluster.get(member.options.memberId)?.isLearner ? 'not supported for learner' : undefined),
+  direct_links: (context, done) => done(brokenLink(context)),
 } satisfies Record<string, Check>;
 
 export type CheckName = keyof typeof CHECKS;
 
-export const READYZ = Object.keys(CHECKS) as readonly CheckName[];
+export const READYZ = Object.keys(CHECKS).filter((name) => name !== 'direct_links') as readonly CheckName[];
 
 export interface CheckResult {
   readonly name: CheckName;
