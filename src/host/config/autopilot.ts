@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { areSameUrls, canonicalUrl, fileText, NOT_TEXT } from '../../base/stdx/index.js';
 import { ConfigError } from './config-error.js';
-import type { Endpoints } from './endpoints.js';
+import type { ConfigFile } from './config-file.js';
+import { type Endpoints, parseInitialCluster } from './endpoints.js';
 import type { ResolvedFlags } from './resolved-flags.js';
 import { parseMemberUrl } from './urls.js';
 
@@ -13,6 +14,8 @@ export interface AutopilotConfig {
   readonly size: number | undefined;
   /** The file that has the size from then on, or '' for none. */
   readonly sizeFile: string;
+  /** The configuration file, if the list comes from there. `parse` throws unless its content has a valid list for this member. */
+  readonly listFile?: { readonly path: string; parse(bytes: Uint8Array): AutopilotConfig['candidates'] };
 }
 
 /** The most members under a DNS name. More than seven voters only slow a cluster down. */
@@ -63,6 +66,21 @@ function candidatesOf(flags: ResolvedFlags, endpoints: Endpoints): AutopilotConf
     );
   }
   return candidates;
+}
+
+/** Returns the list in a changed configuration file. Everything else stays as the member has read it at its start. */
+export function changedCandidates(
+  started: ResolvedFlags,
+  endpoints: Endpoints,
+  values: ConfigFile['values'],
+): AutopilotConfig['candidates'] {
+  const text = String(values.get('initial-cluster') ?? '');
+  if (text === '') refuse('it has no initial-cluster');
+  const other = ['name', 'initial-cluster-token'].find(
+    (key) => values.has(key) && values.get(key) !== started.value(key),
+  );
+  if (other !== undefined) refuse(`it has another ${other}, so it is not for this member`);
+  return candidatesOf(started, { ...endpoints, initialCluster: parseInitialCluster(text) });
 }
 
 /** Undefined if the autopilot is off. Throws {@link ConfigError}. */

@@ -18,7 +18,7 @@ import {
 import type { JwtOptions } from '../node/jwt.js';
 import { AuthTokenError, parseAuthToken } from './auth-token.js';
 import { parseAutoCompaction } from './auto-compaction.js';
-import { type AutopilotConfig, readAutopilot } from './autopilot.js';
+import { type AutopilotConfig, changedCandidates, readAutopilot } from './autopilot.js';
 import { type BackupConfig, readBackup } from './backup.js';
 import { ConfigError, SettingError } from './config-error.js';
 import type { ConfigFile, parseConfigFile } from './config-file.js';
@@ -297,6 +297,10 @@ function readConfigFile(path: string): string {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new ConfigError(FILE_PROBLEMS[code ?? '']?.(path) ?? message, 1);
   }
+  return configTextOf(bytes, path);
+}
+
+function configTextOf(bytes: Uint8Array, path: string): string {
   const text = fileText(bytes);
   if (text === undefined) throw new ConfigError(`${path} ${NOT_TEXT}`, 1);
   return text;
@@ -346,7 +350,7 @@ export function readServerConfig(
   try {
     const common = { ...toConfig(flags), ...readBackup(flags, environment) };
     const { notes: passwordNotes, ...root } = readRootConfig(flags, environment, parsed.given);
-    const config = { ...common, ...root };
+    const config = withListFile({ ...common, ...root }, flags, path, parseFile);
     const ignored = [...passwordNotes, ...ignoredSettingNotes(config, flags, environment)];
     return { kind: 'run', config, flags: { ...flags, notes: [...flags.notes, ...ignored] } };
   } catch (error) {
@@ -356,6 +360,20 @@ export function readServerConfig(
     }
     throw error instanceof ConfigError ? explained(error, file, environment) : error;
   }
+}
+
+/** Lets the autopilot follow the list in the configuration file. */
+function withListFile(
+  config: ServerConfig,
+  flags: ResolvedFlags,
+  path: string | undefined,
+  parseFile: typeof parseConfigFile | undefined,
+): ServerConfig {
+  if (config.autopilot === undefined || path === undefined || flags.value('initial-cluster') === '')
+    return config;
+  const parse = (bytes: Uint8Array): AutopilotConfig['candidates'] =>
+    changedCandidates(flags, config, parseFile!(configTextOf(bytes, path), path).values);
+  return { ...config, autopilot: { ...config.autopilot, listFile: { path, parse } } };
 }
 
 /** A name is wrong in a URL to listen on, and right in the same URL to advertise, so `listen-` keys come first. */

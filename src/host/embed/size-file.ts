@@ -11,6 +11,7 @@ const REREAD_MS = 250;
 export function followSize(
   { size, sizeFile, candidates }: AutopilotConfig,
   log: LogSink,
+  sizeMax = (): number => candidates.size,
 ): (() => number) | undefined {
   if (size === undefined) return undefined;
   let current = size;
@@ -20,7 +21,7 @@ export function followSize(
     if (sizeFile === '' || systemClock.now() - readAt < REREAD_MS) return current;
     readAt = systemClock.now();
     try {
-      const read = readSizeFile(sizeFile, candidates.size);
+      const read = readSizeFile(sizeFile, sizeMax());
       if (read !== current)
         log.log('info', 'the wanted cluster size has changed', { from: current, to: read });
       [current, problem] = [read, ''];

@@ -13,6 +13,7 @@
  */
 
 export type { ProposalTarget, SendProposal } from './autopilot/enrolment.js';
+export { JOIN_MARK_NAME, joinMarkText } from './autopilot/join-mark.js';
 export type { AutopilotSettings } from './autopilot/settings.js';
 export { Closing } from './closing.js';
 export type { Condition, Conflict } from './condition.js';
@@ -39,6 +40,6 @@ export {
 export { BootstrapError } from './start/bootstrap-error.js';
 export { AbandonedError } from './start/cancellable-wait.js';
 export { type FirstStart, firstStart, type Waiting } from './start/first-start.js';
-export { type OwnReport, parseReport, REPORT_HEADER } from './start/member-report.js';
+export { type OwnReport, parseReport, REPORT_HEADER, tokenHash } from './start/member-report.js';
 export { type ServerEnd, Supervisor, type SupervisorPorts, type SupervisorSettings } from './supervisor.js';
 export { foreignLogText } from './ways-out.js';

@@ -7,6 +7,7 @@ import { ASK_BEFORE_NEW_MS, ContradictionError, type Member, type MemberEvents }
 import { Autopilot } from './autopilot/autopilot.js';
 import { Enrolment } from './autopilot/enrolment.js';
 import type { FoundingParts } from './autopilot/founding.js';
+import { JoinMark } from './autopilot/join-mark.js';
 import { hasUrlIn, labelOf } from './autopilot/settings.js';
 import type { Closing } from './closing.js';
 import { seekIncarnation } from './incarnation/incarnation-seeker.js';
@@ -97,11 +98,12 @@ export class Opening {
       http: client,
       sendProposal: client.sendProposal,
       folderFlags: files.folderFlags,
+      mark: intention.hasList ? undefined : new JoinMark(files, intention.settings.token),
     });
     return {
       ...ports,
       enrol: (emptyLog) => enrolment.run(emptyLog),
-      listedUrls: intention.settings.candidates,
+      listedUrls: intention.hasList ? intention.candidates : undefined,
     };
   }
 

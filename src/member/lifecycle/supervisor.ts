@@ -3,7 +3,7 @@
  * with the cause, and opens it again. The server and the simulator both run it.
  */
 
-import { assert, DamageError, encodeUtf8, toHex } from '../../base/stdx/index.js';
+import { assert, DamageError, includesUrl, toHex } from '../../base/stdx/index.js';
 import { AutomaticActions, ContradictionError, WithdrawalError } from '../server/index.js';
 import { Intention } from './autopilot/intention.js';
 import { type AutopilotSettings, type MemberList, urlsOf } from './autopilot/settings.js';
@@ -18,7 +18,7 @@ import type { Environment, IdlePorts, MemberFiles, Shared } from './ports.js';
 import { Recovery } from './recovery.js';
 import { clearDamageMark, readDamageMark, writeDamageMark } from './repair/damage-mark.js';
 import { AbandonedError } from './start/cancellable-wait.js';
-import { OwnReport } from './start/member-report.js';
+import { OwnReport, tokenHash } from './start/member-report.js';
 import { choiceText } from './ways-out.js';
 import {
   clearWithdrawalMark,
@@ -95,10 +95,10 @@ export class Supervisor<Files extends MemberFiles> {
     this.report = new OwnReport({
       instance: toHex(random.bytes(12)),
       name: settings.name,
-      token: toHex(sha1(encodeUtf8(`token ${settings.token}`)).subarray(0, 8)),
+      token: tokenHash(sha1, settings.token),
       isForced: settings.forceNewCluster,
       conflicts: new Conflicts(clock, sink),
-      wanted: () => intention?.wanted,
+      wanted: () => (intention?.hasList === true ? intention.wanted : undefined),
       trusted: () =>
         settings.authenticatesPeers ? undefined : urlsOf(intention?.wanted ?? settings.initialCluster),
       recoveries: () => this.#recoveries.count,
@@ -194,9 +194,11 @@ export class Supervisor<Files extends MemberFiles> {
       intention: this.#intention,
       isForced: this.#isForced,
       isReturning: this.#isReturning,
-      listedUrls: [...(autopilot?.candidates ?? initialCluster)].flatMap(([each, urls]) =>
-        each === name ? [] : urls,
-      ),
+      listedUrls:
+        autopilot?.knownUrls?.filter((url) => !includesUrl(autopilot.peerUrls, url)) ??
+        [...(this.#intention?.candidates ?? initialCluster)].flatMap(([each, urls]) =>
+          each === name ? [] : urls,
+        ),
     };
   }
 

@@ -8,6 +8,7 @@
  */
 
 export { AddressBook } from './address-book.js';
+export { announcedUrls } from './etcd/admission.js';
 export { Routes } from './etcd/detour/routes.js';
 export { EtcdPeerNetwork, type EtcdPeerNetworkOptions } from './etcd/etcd-peer-network.js';
 export type { IncomingRequest, PeerResponse, PeerWriter, Respond } from './etcd/incoming-request.js';

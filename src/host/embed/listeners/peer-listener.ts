@@ -1,6 +1,8 @@
 /** The peer port, which serves the other members' streams and HTTP requests. */
 import type { Server } from 'node:http';
 import type { HttpResponse, LogSink } from '../../../base/platform/index.js';
+import type { OwnReport } from '../../../member/lifecycle/index.js';
+import { announcedUrls } from '../../../member/peer/index.js';
 import type { MemberUrl } from '../../config/urls.js';
 import { createHttpServer } from '../../node/http/http-server.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
@@ -29,7 +31,7 @@ export class PeerListeners {
     tls: ReloadingFiles | undefined,
     log: LogSink,
     connections?: OpenConnections,
-    reportHeaders?: () => Readonly<Record<string, string>>,
+    report?: Pick<OwnReport, 'headers' | 'noteDialer'>,
   ) {
     this.#listeners = new HeldListeners({
       urls: config.listenPeerUrls,
@@ -44,8 +46,10 @@ export class PeerListeners {
     });
     this.#listeners.respondEarly(
       createHttpServer(
-        (_request, respond) =>
-          respond({ ...NOT_STARTED, headers: { ...NOT_STARTED.headers, ...reportHeaders?.() } }),
+        (request, respond) => {
+          report?.noteDialer(announcedUrls(request));
+          respond({ ...NOT_STARTED, headers: { ...NOT_STARTED.headers, ...report?.headers() } });
+        },
         { closesIdle: true },
       ),
     );

@@ -5,7 +5,7 @@
  */
 
 import type { LogSink } from '../../../base/platform/index.js';
-import { areSameUrls } from '../../../base/stdx/index.js';
+import { areSameUrls, includesUrl } from '../../../base/stdx/index.js';
 import { AlarmType, type Refusal } from '../../../rpc/wire/index.js';
 import type { Member as ClusterMember, Sha1 } from '../../../store/membership/index.js';
 import type { AutomaticActions, Member, MemberIncarnation } from '../../server/index.js';
@@ -97,25 +97,28 @@ export class Autopilot {
     const { wanted } = this.#intention;
     if (!protocol.usesEtcdFormat) return;
     if (member.hasLeader) this.#leaderSeenAt = member.clock.now();
-    if (!member.hasLeader || this.#isSaidRemoved) return this.#checkMembership(wanted);
+    if (!member.hasLeader || this.#isSaidRemoved) return this.#checkMembership();
     const self = cluster.get(member.options.memberId);
     if (!member.isReady || self === undefined || (self.isLearner && !isMarked(sha1, self.id))) return;
     // A typo in the name or in the URL does not take a member off the list.
     const isSurplus = !isWanted(wanted, { ...self, ...this.#settings });
     if (self.isLearner) {
       if (!isSurplus) return this.#promote(self);
-      if (this.#intention.confirms(wanted)) await this.#leave(self);
-      return;
+      const obstacle = this.#intention.isReloaded ? this.#objection(await this.#askMembers()) : undefined;
+      if (obstacle === undefined && this.#intention.confirms(wanted)) await this.#leave(self);
+      return obstacle;
     }
     // A list of one is the default, and says nothing about a larger cluster or about this member's address in it.
-    const isDefault = this.#settings.candidates.size === 1 && cluster.voters().length > 1;
+    const { hasList, candidates } = this.#intention;
+    const isDefault = hasList && candidates.size === 1 && cluster.voters().length > 1;
     if (!isDefault && !areSameUrls(self.peerUrls, this.#settings.peerUrls)) return this.#move(self);
+    if (!hasList) return;
     await this.#askMissing(wanted);
     return this.#shrink(wanted, self, isSurplus);
   }
 
   /** A learner that was removed before it had received the member list has no peer that could tell it, so every member asks. */
-  async #checkMembership(wanted: MemberList): Promise<Obstacle> {
+  async #checkMembership(): Promise<Obstacle> {
     const { member, incarnation, poller, report, onRemoved } = this.#parts;
     const { cluster, appliedIndex: index, appliedTerm: term } = member.machine;
     const isSaidRemoved = this.#isSaidRemoved;
@@ -133,8 +136,8 @@ export class Autopilot {
     };
     const lack = await lackOfConsent(standing, {
       poller,
-      wanted,
-      token: report.settings.token,
+      intention: this.#intention,
+      report,
       needsRemoval: true,
     });
     if (lack === undefined) return void onRemoved();
@@ -217,7 +220,7 @@ export class Autopilot {
   /** Asks the members at their stored URLs, and at those in the list. */
   async #askMembers(): Promise<PeerResponses> {
     const { member, incarnation, poller } = this.#parts;
-    const { candidates } = this.#settings;
+    const { candidates } = this.#intention;
     const urls = member.machine.cluster
       .list()
       .flatMap(({ name, peerUrls }) => [...peerUrls, ...(candidates.get(name) ?? [])]);
@@ -256,10 +259,26 @@ export class Autopilot {
       const text = `removed member ${labelOf(gone)}, because it does not respond and no member's settings list it`;
       await this.#change('remove-member', gone, text, (done) => member.reconfiguration.remove(gone.id, done));
     } else if (isSurplus && cluster.voters().every((voter) => this.#responds(seen, voter))) {
+      const objection = this.#intention.isReloaded ? this.#objection(seen) : undefined;
+      if (objection !== undefined) return objection;
       // If all voters are running, any number of them can leave at the same time.
       await this.#leave(self);
     }
     return undefined;
+  }
+
+  /** A file can change by accident, so a member leaves for a new list only if the other voters agree. */
+  #objection(responses: PeerResponses): Obstacle {
+    const { machine, options } = this.#parts.member;
+    const keeping = machine.cluster.voters().filter((voter) => {
+      const list = responseOf(responses, options.clusterId, voter)?.report?.wanted;
+      return (
+        voter.id !== options.memberId &&
+        (list === undefined || this.#settings.peerUrls.some((url) => includesUrl(list, url)))
+      );
+    });
+    if (keeping.length === 0) return undefined;
+    return `the changed list omits this member, but it leaves only when the lists of these voters do too: ${keeping.map(labelOf).join(', ')}`;
   }
 
   #responds(responses: PeerResponses, voter: ClusterMember): boolean {

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { chooseCluster } from './choose-cluster.js';
 import { lackOfConsent } from './consent.js';
 import { isSilent } from './evidence.js';
+import { Intention } from './intention.js';
 
 const memberOf = (n) => ({
   id: BigInt(n),
@@ -35,7 +36,9 @@ function lackFor(id, entries, hasQuorum = true, onUnconfirmed = undefined) {
     isJoining: false,
     committed: { index: 40, term: 2 },
   };
-  return lackOfConsent(standing, { poller, wanted: WANTED, token: 't', needsRemoval: true, onUnconfirmed });
+  const intention = new Intention({ candidates: WANTED }, { now: () => 0 });
+  const report = { settings: { token: 't' }, dialers: [] };
+  return lackOfConsent(standing, { poller, intention, report, needsRemoval: true, onUnconfirmed });
 }
 
 test('a member of the same history with a quorum confirms a removal', async () => {

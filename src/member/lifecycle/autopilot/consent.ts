@@ -5,6 +5,7 @@
 import type { Member as ClusterMember } from '../../../store/membership/index.js';
 import type { Identity } from '../../../store/state-machine/index.js';
 import { compareWithOutline, type LogPoint, type MemberIncarnation } from '../../server/index.js';
+import type { OwnReport } from '../start/member-report.js';
 import { hasHistory, lists, quorumOf, runningIn } from '../start/never-ran.js';
 import {
   type PeerPoller,
@@ -14,7 +15,8 @@ import {
   withoutForeign,
 } from '../start/peer-poller.js';
 import { listedAmong } from './evidence.js';
-import { type MemberList, urlsOf } from './settings.js';
+import type { Intention } from './intention.js';
+import type { MemberList } from './settings.js';
 
 /** What the member's data says about its cluster. */
 export interface Standing {
@@ -31,14 +33,17 @@ export interface Standing {
 
 export interface ConsentRequest {
   readonly poller: PeerPoller;
-  readonly wanted: MemberList;
-  /** The hash of this member's token. */
-  readonly token: string;
+  readonly intention: Intention;
+  readonly report: Pick<OwnReport, 'settings' | 'dialers'>;
   /** True if the cluster must confirm that it has removed the member, and not merely that it works without it. */
   readonly needsRemoval: boolean;
+  /** True if the member would join again, which the cluster must want. */
+  readonly isToRejoin?: boolean;
   /** Called if neither the member's own log nor a majority of the voters that it last knew confirms what the leader says. */
   onUnconfirmed?(): void;
 }
+
+export const NOT_DESIRED = 'the cluster has removed this member, and no running voter lists it';
 
 /** Resolves with undefined if the member may give up its data, and otherwise with the reason why not. */
 export async function lackOfConsent(
@@ -46,15 +51,16 @@ export async function lackOfConsent(
   request: ConsentRequest,
 ): Promise<string | undefined> {
   const { identity, incarnation, members = [], committed } = standing;
-  const { poller, wanted, token, needsRemoval } = request;
-  const urls = [...urlsOf(wanted), ...members.flatMap(({ peerUrls }) => peerUrls)];
+  const { poller, intention, report, needsRemoval } = request;
+  const urls = [...intention.urlsToAsk(report.dialers), ...members.flatMap(({ peerUrls }) => peerUrls)];
   const responses = withoutForeign(await poller.explore(urls), incarnation);
+  const wanted = intention.expectedAmong(responses);
   const agrees = (response: RunningResponse): boolean =>
     !incarnation.differsFrom(response.report?.history?.id) &&
     !(needsRemoval && identity && lists(response, identity.memberId));
   const running =
     identity === undefined
-      ? listedAmong(responses, wanted, token).known
+      ? listedAmong(responses, wanted, report.settings.token).known
       : runningIn(responses, identity.clusterId);
   const view = await poller.current(running.filter(hasHistory).filter(agrees));
   if (view === undefined || !agrees(view))
@@ -65,6 +71,8 @@ export async function lackOfConsent(
   if (identity !== undefined && view.report?.history?.splitOff.includes(identity.memberId.toString(16))) {
     return 'the other members follow a member that was started with --force-new-cluster, and may lack writes that this member has';
   }
+  const isRemoved = identity !== undefined && !lists(view, identity.memberId);
+  if (request.isToRejoin === true && isRemoved && !intention.isDesiredBy(view, responses)) return NOT_DESIRED;
   const isOwn = incarnation.id !== undefined && view.report?.history?.id === incarnation.id;
   const majority = standing.isJoining ? 'original' : agreeingMajority(standing, wanted, responses, view);
   // A successor has none of its predecessor's data, so it lets the member join, but proves nothing about the data

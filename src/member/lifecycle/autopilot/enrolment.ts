@@ -4,7 +4,9 @@
  *
  * It sends these changes to a voter's peer port, as the proposals that a follower would forward. They are the entries
  * of etcd's MemberRemove and MemberAdd, so they need neither a user nor a Quoin member on the other side. Each round
- * starts from what the peers say and stores nothing, so the process may be killed at any step.
+ * starts from what the peers say, so the process may be killed at any step.
+ *
+ * A cluster without a list has nobody who desires this member. It then adds itself only if it has the mark of `join-mark.ts`.
  */
 
 import type { Random } from '../../../base/platform/index.js';
@@ -30,6 +32,7 @@ import { Durations } from './durations.js';
 import { isSilent, mayBeHeard } from './evidence.js';
 import { Founding, type FoundingParts } from './founding.js';
 import type { Intention } from './intention.js';
+import type { JoinMark } from './join-mark.js';
 import {
   CHANGE_PAUSE_ELECTIONS_MAX,
   DEFAULT_TOKEN,
@@ -58,6 +61,8 @@ export interface EnrolmentParts extends FoundingParts {
   readonly actions: AutomaticActions;
   readonly sendProposal: SendProposal;
   readonly pruner?: CopyPruner | undefined;
+  /** Defined if the cluster has no list. */
+  readonly mark?: JoinMark | undefined;
 }
 
 /** Either the member can start, or it waits for this reason. */
@@ -111,14 +116,16 @@ export class Enrolment {
   async #round(emptyLog: Identity | undefined): Promise<Outcome> {
     const { name, peerUrls } = this.#settings;
     const { poller, report } = this.#parts.waiting;
-    const { wanted } = this.#intention;
+    const listed = this.#intention.wanted;
     if (!this.#settings.candidates.has(name)) throw unlistedName(name);
-    if (!wanted.has(name)) {
+    if (!listed.has(name)) {
       report.founds = undefined;
-      return `${name} is not among the desired members, which are ${[...wanted.keys()].join(', ')}`;
+      return `${name} is not among the desired members, which are ${[...listed.keys()].join(', ')}`;
     }
-    const founding = this.#founding.offer(wanted);
-    const all = await poller.explore(urlsOf(wanted));
+    const founding = this.#founding.offer(listed);
+    const marked = this.#parts.mark && (await this.#parts.mark.read());
+    const all = await poller.explore([...this.#intention.urlsToAsk(report.dialers), ...(marked ?? [])]);
+    const wanted = this.#intention.expectedAmong(all);
     const own = responseAt(all, peerUrls);
     if ((own?.report ?? own?.cluster) !== undefined && own?.report?.instance !== report.instance) {
       return this.#twin(`another process responds at this member's peer URL ${peerUrls.join()}`);
@@ -183,7 +190,10 @@ export class Enrolment {
     const ownEntry = members.find((member) => hasUrlIn(member, peerUrls));
     this.#former = ownEntry ?? this.#former;
     const namesake = members.find((member) => member.name === name && member !== ownEntry);
-    if (namesake !== undefined) {
+    if (!this.#intention.hasList) {
+      if (ownEntry === undefined)
+        return (await this.#refusalWithoutList(situation, namesake)) ?? this.#add(situation);
+    } else if (namesake !== undefined) {
       if (!this.#isGone(namesake)) {
         const text = `another member is named ${name}, and this member replaces it only after it has been unreachable for some time at ${namesake.peerUrls.join()}`;
         if (isSilent(answers, view, namesake)) return text;
@@ -208,6 +218,22 @@ export class Enrolment {
     if (mayBeHeard(answers, view, ownEntry))
       return `the cluster is still in touch with member ${labelOf(ownEntry)}, which has this member's peer URL`;
     return this.#remove(situation, ownEntry, 'it has started without data');
+  }
+
+  /** Resolves with why this member must not add itself to a cluster without a list, if so. */
+  async #refusalWithoutList(
+    { answers, view }: Situation,
+    namesake: ClusterMember | undefined,
+  ): Promise<string | undefined> {
+    if ((await this.#parts.mark?.read()) === undefined)
+      return 'this host is not a member of the cluster. If it has been removed, disable it. To add it, run "quoin join"';
+    if (namesake !== undefined)
+      return `member ${labelOf(namesake)} at ${namesake.peerUrls.join()} has the same name; remove it, or give this member another name`;
+    // One more voter beside a dead one tolerates no further failure. A member that replaces itself adds none.
+    const silent =
+      this.#former === undefined && votersOf(view).find((voter) => isSilent(answers, view, voter));
+    if (!silent) return undefined;
+    return `the voter ${labelOf(silent)} does not respond. Start it, or remove it with "quoinctl member remove ${silent.name || silent.id.toString(16)}"`;
   }
 
   #observe(responses: PeerResponses, view: RunningResponse): void {
@@ -283,6 +309,9 @@ export class Enrolment {
   async #remove(situation: Situation, member: ClusterMember, reason: string): Promise<string> {
     const obstacle = await this.#obstacle(situation);
     if (obstacle !== undefined) return obstacle;
+    // Once its entry is gone, the mark is all that tells this member from one that an operator has removed.
+    if (this.#parts.mark !== undefined && member === this.#former)
+      await this.#parts.mark.write(situation.live.flatMap(({ peerUrls }) => peerUrls));
     this.#removals.set(member.id, `removed member ${labelOf(member)}, because ${reason}`);
     return this.#propose(situation, `removing member ${labelOf(member)}`, () => ({
       type: 'remove',
@@ -370,7 +399,9 @@ export class Enrolment {
         `added ${this.#settings.name} (${memberId.toString(16)}) as ${role}`,
       );
     }
-    if (typeof outcome === 'object') return { ...outcome, history: report?.history };
-    return outcome ?? 'the peers do not report their versions';
+    if (typeof outcome !== 'object') return outcome ?? 'the peers do not report their versions';
+    // The member list has this address now. A later removal is an operator's, and must last.
+    if (this.#parts.mark !== undefined) await this.#parts.mark.remove();
+    return { ...outcome, history: report?.history };
   }
 }

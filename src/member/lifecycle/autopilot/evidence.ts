@@ -3,7 +3,7 @@ import type { Member as ClusterMember } from '../../../store/membership/index.js
 import { isRunning, type PeerResponses, type RunningResponse, responseOf } from '../start/peer-poller.js';
 import type { MemberList } from './settings.js';
 
-function nameOf({ cluster, report }: RunningResponse): string | undefined {
+export function nameOf({ cluster, report }: RunningResponse): string | undefined {
   const isResponder = ({ id, peerUrls }: ClusterMember): boolean =>
     report === undefined ? peerUrls.includes(cluster.peerUrl) : id.toString(16) === report.memberId;
   return report?.condition?.name ?? cluster.members.find(isResponder)?.name;
@@ -29,7 +29,7 @@ export function listedAmong(responses: PeerResponses, wanted: MemberList, token:
           `the member at ${peerUrl} is ${theirs ? `named ${theirs}` : 'unnamed'}, but this member's settings name it ${name}`,
         );
       else if (token !== undefined && (response.report?.token ?? token) !== token)
-        strangers.push(`the member at ${peerUrl} has another --initial-cluster-token`);
+        strangers.push(`the member at ${peerUrl} has another --initial-cluster-token or cluster file`);
       else known.push(response);
     }
   }

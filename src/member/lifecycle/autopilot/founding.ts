@@ -61,6 +61,8 @@ export class Founding {
   #refusal(): string | undefined {
     const { waiting, folderFlags } = this.#parts;
     const start = 'no member of the cluster is running, and this member creates no new cluster, because';
+    if (this.#settings.knownUrls !== undefined)
+      return 'this member has no data, and no member of its cluster responds. Start a member that has the data, or mount the volumes. If a majority is lost for good, restore the cluster with "quoin init --restore-from"';
     if (!this.#settings.mayFound) {
       return `${start} --initial-cluster-state is "existing". Start a member that has the data, mount the volumes, or restore a snapshot`;
     }

@@ -2,6 +2,8 @@
  * What a Quoin member says about itself in a header of its response to `GET /members`, even before it has started.
  * etcd members neither send nor read the header.
  */
+import { encodeUtf8, toHex } from '../../../base/stdx/index.js';
+import type { Sha1 } from '../../../store/membership/index.js';
 import { isLogOutline, type LogOutline, type Member } from '../../server/index.js';
 import type { Condition } from '../condition.js';
 import type { Conflicts } from '../incarnation/conflicts.js';
@@ -60,6 +62,14 @@ export interface MemberReport {
   readonly revisionAges?: unknown;
 }
 
+/** Far more than a cluster has. */
+const DIALERS_MAX = 32;
+
+/** Returns {@link MemberReport.token}. */
+export function tokenHash(sha1: Sha1, token: string): string {
+  return toHex(sha1(encodeUtf8(`token ${token}`)).subarray(0, 8));
+}
+
 export interface ReportSettings {
   readonly instance: string;
   readonly name: string;
@@ -90,6 +100,8 @@ export class OwnReport {
   memoryNeededBytes: number | undefined;
   claimsDefragmentation = false;
   claimsHistory = false;
+  /** The peer URLs of the members that have dialled this process while it had no member, the latest last. */
+  readonly dialers = new Set<string>();
   #openings = 0;
   #phase: Condition['phase'] = 'starting';
   #reason = '';
@@ -115,6 +127,11 @@ export class OwnReport {
     this.memoryNeededBytes = undefined;
     this.claimsDefragmentation = false;
     this.claimsHistory = false;
+  }
+
+  noteDialer(peerUrls: readonly string[]): void {
+    for (const url of peerUrls) this.dialers.add(url);
+    for (const oldest of this.dialers) if (this.dialers.size > DIALERS_MAX) this.dialers.delete(oldest);
   }
 
   note(phase: Condition['phase'], reason = ''): void {

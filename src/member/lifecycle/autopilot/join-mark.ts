@@ -1,0 +1,39 @@
+/**
+ * The file `joining` in the data directory, without which a member of a cluster without a list never adds itself. It has the
+ * cluster's token, and then the peer URLs at which the cluster was last seen, one on each line.
+ */
+import type { MemberFiles } from '../ports.js';
+import { readSmallFile, removeSmallFile, writeSmallFile } from '../small-file.js';
+
+export const JOIN_MARK_NAME = 'joining';
+
+export function joinMarkText(token: string, peerUrls: readonly string[]): string {
+  return [token, ...peerUrls, ''].join('\n');
+}
+
+export class JoinMark {
+  readonly #files: Pick<MemberFiles, 'disk' | 'folders'>;
+  readonly #token: string;
+
+  constructor(files: Pick<MemberFiles, 'disk' | 'folders'>, token: string) {
+    this.#files = files;
+    this.#token = token;
+  }
+
+  /** Resolves with the peer URLs, or with undefined if there is no mark for this cluster. */
+  async read(): Promise<string[] | undefined> {
+    const text = await readSmallFile(this.#files.disk, this.#files.folders.path, JOIN_MARK_NAME);
+    // A long list is cut, possibly within a line.
+    const [token, ...peerUrls] = text?.split('\n').slice(0, -1) ?? [];
+    return token === this.#token ? peerUrls : undefined;
+  }
+
+  write(peerUrls: readonly string[]): Promise<void> {
+    const { disk, folders } = this.#files;
+    return writeSmallFile(disk, folders.path, JOIN_MARK_NAME, joinMarkText(this.#token, peerUrls));
+  }
+
+  remove(): Promise<void> {
+    return removeSmallFile(this.#files.disk, this.#files.folders.path, JOIN_MARK_NAME);
+  }
+}
