@@ -88,12 +88,14 @@ export class Search {
 
   #decide(deadline: number): void {
     const { env, link, current, isOverdue } = this.#parts;
-    if (!link.isHeardSince(this.#began) || isOverdue()) return this.#finish(this.#responded);
-    const hasReopened = (link.connectedSince ?? 0) > this.#began;
-    if (hasReopened || this.#responded.some((route) => isSameRoute(route, current)))
-      return this.#finish('sound');
-    // The streams work, so the probe may only be waiting for a busy peer to accept its connection.
-    if (env.clock.now() < deadline) this.#decideSoon(deadline);
+    if (!link.isHeardSince(this.#began)) return this.#finish(this.#responded);
+    // A starved peer may be silent again by now, but it has shown that the route works.
+    if (this.#responded.some((route) => isSameRoute(route, current))) return this.#finish('sound');
+    if (isOverdue()) return this.#finish(this.#responded);
+    if ((link.connectedSince ?? 0) > this.#began) return this.#finish('sound');
+    // The streams work, so the probe may only be waiting for a busy peer. One that has left the link has found it broken.
+    const hasPeerLeft = current.relay === undefined && link.peerRelay !== undefined;
+    if (env.clock.now() < deadline && !hasPeerLeft) this.#decideSoon(deadline);
     else this.#finish(this.#responded);
   }
 
