@@ -248,9 +248,11 @@ export class Handovers {
     return memory.isFull ? 'low-memory' : 'healthy';
   }
 
+  /** A detour does not count, because a leader that needs one fails with its relay. */
   get #connectedVoters(): number {
     const { node, machine, network } = this.#parts;
-    const isConnected = (id: NodeId): boolean => id !== node.id && network.connectedSince(id) !== undefined;
+    const isConnected = (id: NodeId): boolean =>
+      id !== node.id && network.connectedSince(id) !== undefined && network.relayTo?.(id) === undefined;
     return machine.confState.voters.filter(isConnected).length;
   }
 
