@@ -55,6 +55,9 @@ export interface FaultCounts {
   /** Runs whose members have leader priorities, and the handovers for them. */
   runsWithPriorities: number;
   priorityHandovers: number;
+  /** Single links that broke, and the detours that members have logged. */
+  brokenLinks: number;
+  detours: number;
   partitions: number;
   clogs: number;
   flaps: number;
@@ -118,6 +121,8 @@ export function noFaults(): FaultCounts {
     repeatedProposals: 0,
     runsWithPriorities: 0,
     priorityHandovers: 0,
+    brokenLinks: 0,
+    detours: 0,
     partitions: 0,
     clogs: 0,
     flaps: 0,

@@ -9,6 +9,7 @@ export function hostSink(hostName: string, lines: string[], { counts, queue }: S
     log: (level, message, fields = {}) => {
       if (message.startsWith('an unfinished write was cut')) counts.tornTails++;
       if (message.startsWith('the disk is full')) counts.diskFullRetries++;
+      if (message.startsWith('the link to a peer is broken')) counts.detours++;
       const words = Object.entries(fields).map(([name, value]) => `${name}=${String(value)}`);
       lines.push(`${queue.now.toFixed(1)} ${hostName} ${level} ${message} ${words.join(' ')}`);
       if (lines.length > LOG_LINES_KEPT) lines.shift();

@@ -43,6 +43,14 @@ export class Client {
     return this.#call('KV/Put', wire.PutRequest, wire.PutResponse, fields);
   }
 
+  /** Begins a put, and returns the function with which its client leaves. */
+  beginPut(key: string): () => void {
+    const request = wire.PutRequest.toBytes(wire.PutRequest.create({ key: encodeUtf8(key) }));
+    const listener = { message: () => true, end: () => {}, lost: () => {} };
+    const call = this.#host.call('/etcdserverpb.KV/Put', request, listener);
+    return () => call.cancel();
+  }
+
   /** Puts empty values in one transaction. */
   putAll(keys: readonly string[]) {
     const success = keys.map((key) =>

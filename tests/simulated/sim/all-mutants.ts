@@ -8,6 +8,7 @@ import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { FAILOVER_MUTANTS } from './failover-mutants.js';
 import { LATENCY_MUTANTS } from './latency-mutants.js';
 import { LIMIT_MUTANTS } from './limit-mutants.js';
+import { LINK_MUTANTS } from './link-mutants.js';
 import { LOCK_MUTANTS } from './lock-mutants.js';
 import { MISTAKE_MUTANTS } from './mistake-mutants.js';
 import { MUTANTS } from './mutants.js';
@@ -33,6 +34,7 @@ export const PATCHING_MUTANTS: readonly ClusterMutant[] = [
   ...MISTAKE_MUTANTS,
   ...BACKUP_MUTANTS,
   ...FAILOVER_MUTANTS,
+  ...LINK_MUTANTS,
   ...LATENCY_MUTANTS,
   ...PRIORITY_MUTANTS,
   ...RENEWAL_MUTANTS,

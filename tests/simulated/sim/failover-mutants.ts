@@ -78,7 +78,7 @@ const ROWS: readonly Row[] = [
     'proposals wait for a stream for ever',
     'the leader cannot connect to a follower',
     LINK,
-    '< REOPEN_MS',
+    '< waitMs',
     '< Infinity',
   ],
   [
@@ -192,7 +192,7 @@ const ROWS: readonly Row[] = [
     'a refused connection alone counts as a crash',
     'the proxy of the leader restarts',
     LINK,
-    'if (this.#outage === undefined || isOpen)',
+    'if (this.#outage === undefined || this.hasOpenStream || this.#senders.msgapp !== undefined)',
     'this.#owner.failover?.refused(this.peer, this.#env.clock.now()); if (true)',
   ],
   [
@@ -246,15 +246,15 @@ const ROWS: readonly Row[] = [
   ],
 ];
 
+/** Makes the search for a mutant play only this incident. */
+export function inIncident(incident: string): Pick<ClusterMutant, 'clients' | 'seed'> {
+  if (!INCIDENT_NAMES.includes(incident)) throw new Error(`there is no incident "${incident}"`);
+  return { clients: { failover: true }, seed: INCIDENT_NAMES.length + INCIDENT_NAMES.indexOf(incident) };
+}
+
 function mutantOf([name, incident, file, find, replace]: Row): ClusterMutant {
   const mutant = { name: `failover: ${name}`, patches: [{ file, find, replace }] };
-  if (incident === undefined) return mutant;
-  if (!INCIDENT_NAMES.includes(incident)) throw new Error(`there is no incident "${incident}"`);
-  return {
-    ...mutant,
-    clients: { failover: true },
-    seed: INCIDENT_NAMES.length + INCIDENT_NAMES.indexOf(incident),
-  };
+  return incident === undefined ? mutant : { ...mutant, ...inIncident(incident) };
 }
 
 export const FAILOVER_MUTANTS: readonly ClusterMutant[] = ROWS.map(mutantOf);

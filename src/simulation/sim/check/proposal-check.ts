@@ -1,11 +1,17 @@
 /**
  * Checks the rules for proposing a request, on one member: only while its client waits, and within the request timeout. It is
- * proposed again only in a later term, and if that keeps the member's writes in order. `applied-log.ts` checks that no request
- * is applied twice.
+ * proposed again only in a later term or with the same serial number, and if that keeps the member's writes in order.
+ * `applied-log.ts` checks that no request is applied twice.
  */
 
 import type { Waiter } from '../../../member/server/index.js';
-import { EntryKind, type ProposedEntry, type RaftEvent, type StepResult } from '../../../raft/index.js';
+import {
+  type BatchSerial,
+  EntryKind,
+  type ProposedEntry,
+  type RaftEvent,
+  type StepResult,
+} from '../../../raft/index.js';
 import type { MemberProcess } from '../member-process.js';
 import { Violation } from '../violation.js';
 import { identityOf } from './digest.js';
@@ -14,6 +20,8 @@ interface Proposal {
   /** Its place among this member's proposals. */
   readonly order: number;
   term: number;
+  /** The serial number of its batch in that term, if it had one. */
+  serial: number | undefined;
   /** True if it was repeated with a term. Without one it may be overtaken on its way, like any proposal. */
   mustKeepOrder: boolean;
 }
@@ -63,24 +71,27 @@ export class ProposalCheck {
     if (event.kind !== 'propose' || result !== 'ok') return;
     // Entries without an ID are no client's.
     for (const entry of event.entries)
-      if ('requestId' in entry) this.#noteProposed(entry, event.isBound === true);
+      if ('requestId' in entry) this.#noteProposed(entry, event.isBound === true, event.serial);
   }
 
-  #noteProposed(entry: ProposedEntry, isBound: boolean): void {
+  #noteProposed(entry: ProposedEntry, isBound: boolean, batch: BatchSerial | undefined): void {
     const { kind, data } = entry;
     if (kind !== EntryKind.NORMAL) return;
     this.#checkWanted(entry);
     const { term } = this.#node;
+    const serial = batch?.number;
     const identity = identityOf(data);
     const known = this.#proposals.get(identity);
     if (known === undefined) {
       // The entry of a lease may pass the writes of clients.
       const order = 'term' in entry ? -1 : this.#proposals.size;
-      this.#proposals.set(identity, { order, term, mustKeepOrder: false });
+      this.#proposals.set(identity, { order, term, serial, mustKeepOrder: false });
       return;
     }
-    if (known.term === term) this.#violate('proposed a request twice in one term');
+    if (known.term === term && (serial === undefined || serial !== known.serial))
+      this.#violate('proposed a request twice in one term, and the leader cannot tell');
     known.term = term;
+    known.serial = serial;
     known.mustKeepOrder = isBound;
     this.#onRepeated();
   }

@@ -1,11 +1,12 @@
 import type { AssemblyPorts } from '../../../member/assembly/index.js';
 import type { StartPorts } from '../../../member/lifecycle/index.js';
+import type { Routes } from '../../../member/peer/index.js';
 import type { WebProcess } from '../web/connection-end.js';
 
 /** What a program adds to the ports of the machine when it opens the member. */
 export interface OpeningPorts {
   readonly start: StartPorts &
     Pick<AssemblyPorts<never, never>, 'http' | 'closing' | 'actions' | 'closePeerPort'>;
-  /** Serves the requests on the peer port that do not belong to the member's network. */
-  readonly others?: { readonly serveOthers: WebProcess['serve'] } | undefined;
+  /** Serves the requests on the peer port that do not belong to the member's network, and makes requests of its own. */
+  readonly others?: { readonly serveOthers: WebProcess['serve']; readonly routes: Routes } | undefined;
 }

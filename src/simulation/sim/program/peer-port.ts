@@ -1,6 +1,6 @@
 /** The peer port of a process during one opening of its member or one recovery, and its requests to other peer ports. */
 import type { Closing, Opening, OwnReport } from '../../../member/lifecycle/index.js';
-import { type IncomingRequest, OutsideClient, type Respond } from '../../../member/peer/index.js';
+import { type IncomingRequest, OutsideClient, type Respond, Routes } from '../../../member/peer/index.js';
 import { toJson } from '../network/sim-http.js';
 import type { ConnectionEnd, WebProcess } from '../web/connection-end.js';
 import { SimHttpCaller } from '../web/sim-http-caller.js';
@@ -11,6 +11,8 @@ import type { ProgramHost } from './program-host.js';
 export class PeerPort implements WebProcess {
   readonly machine: ProgramHost;
   readonly ends = new Set<ConnectionEnd>();
+  /** Makes the client's requests take the detours of the member's network. */
+  readonly routes = new Routes();
   readonly client: OutsideClient;
   opening: Opening | undefined;
   /** Takes all requests during a repair. */
@@ -22,7 +24,7 @@ export class PeerPort implements WebProcess {
     this.machine = machine;
     this.#web = web;
     this.#report = report;
-    this.client = new OutsideClient({ http: this.newCaller(), clock: machine.clock });
+    this.client = new OutsideClient({ http: this.routes.follow(this.newCaller()), clock: machine.clock });
     web.listen(this);
     closing.add(() => {
       this.client.stop();

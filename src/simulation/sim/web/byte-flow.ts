@@ -22,6 +22,8 @@ export interface FlowOwner {
   readonly network: SimNetwork;
   /** True if data can currently reach `to`. */
   isPassable(from: ConnectionEnd, to: ConnectionEnd): boolean;
+  /** True if a broken link loses a piece of this size. */
+  loses(from: ConnectionEnd, to: ConnectionEnd, bytes: number): boolean;
   /** Something has reached the machine of an end that is closed, or never was open. */
   onUnexpected(from: ConnectionEnd): void;
 }
@@ -101,7 +103,7 @@ export class ByteFlow {
     if (next === undefined) return;
     const { network } = this.#owner;
     if (next.arrivesAt > network.queue.now) return this.#schedule();
-    if (!this.#owner.isPassable(this.#from, this.#to)) return this.#retry(next);
+    if (this.#isLost(next) || !this.#owner.isPassable(this.#from, this.#to)) return this.#retry(next);
     this.#retryMs = RETRY_MS_MIN;
     const { process } = this.#to;
     if (process === undefined || this.#to.isClosed) {
@@ -116,6 +118,10 @@ export class ByteFlow {
     });
   }
 
+  #isLost({ bytes }: Parcel): boolean {
+    return this.#owner.loses(this.#from, this.#to, bytes);
+  }
+
   #retry(next: Parcel): void {
     const { network } = this.#owner;
     next.arrivesAt = network.queue.now + this.#retryMs;
@@ -127,6 +133,7 @@ export class ByteFlow {
     const { now } = this.#owner.network.queue;
     const parcels = this.#parcels;
     while (parcels.length > 0 && parcels[0]!.arrivesAt <= now && !this.#isPaused && !this.#to.isClosed) {
+      if (this.#isLost(parcels[0]!)) break;
       const { bytes, arrive } = parcels.shift()!;
       this.#unreadBytes -= bytes;
       arrive();

@@ -14,6 +14,7 @@ export interface WebProcess {
 
 export interface ConnectionEnd {
   readonly address: number;
+  readonly peerAddress: number;
   /** Undefined until a server has accepted the connection. */
   process: WebProcess | undefined;
   /** True if the process closed it, or knows that the connection is lost. */
@@ -21,6 +22,8 @@ export interface ConnectionEnd {
   onLost: ((problem: string) => void) | undefined;
   /** Resets the whole connection. */
   reset(): void;
+  /** Nothing passes any more, and neither end is told. */
+  hang(): void;
   /** Called when the process dies. Its kernel closes this end, unless the power has failed. */
   abandon(hasPower: boolean): void;
 }

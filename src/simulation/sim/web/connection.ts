@@ -5,6 +5,7 @@
 import type { SimNetwork } from '../network/sim-network.js';
 import { ByteFlow, type FlowOwner } from './byte-flow.js';
 import type { ConnectionEnd, WebProcess } from './connection-end.js';
+import type { BrokenLinks } from './link-faults.js';
 
 /** How long the ends take to notice that it was cut. */
 const NOTICE_MS_MAX = 100;
@@ -20,6 +21,7 @@ const REPEAT_MS_MAX = 400;
 /** The machines that a connection may reach. */
 export interface Machines {
   readonly network: SimNetwork;
+  readonly brokenLinks: BrokenLinks;
   /** True without power. */
   isDark(address: number): boolean;
   /** The process that accepts connections there. */
@@ -34,24 +36,28 @@ export class Connection implements FlowOwner {
   readonly up: ByteFlow;
   readonly down: ByteFlow;
   readonly #machines: Machines;
+  /** The error with which a broken link has rejected the connection. */
+  #rejection: string | undefined;
 
   constructor(machines: Machines, client: WebProcess, server: number) {
     this.#machines = machines;
     this.network = machines.network;
-    this.client = this.#end(client.machine.address, client);
-    this.server = this.#end(server, undefined);
+    this.client = this.#end(client.machine.address, server, client);
+    this.server = this.#end(server, client.machine.address, undefined);
     this.up = new ByteFlow(this, this.client, this.server);
     this.down = new ByteFlow(this, this.server, this.client);
     client.ends.add(this.client);
   }
 
-  #end(address: number, process: WebProcess | undefined): ConnectionEnd {
+  #end(address: number, peerAddress: number, process: WebProcess | undefined): ConnectionEnd {
     const end: ConnectionEnd = {
       address,
+      peerAddress,
       process,
       isClosed: false,
       onLost: undefined,
       reset: () => this.#reset(),
+      hang: () => this.#hang(),
       abandon: (hasPower) => {
         if (hasPower) return this.close(end);
         this.#leave(end);
@@ -91,6 +97,12 @@ export class Connection implements FlowOwner {
     this.down.break();
     for (const end of [this.client, this.server])
       end.process?.machine.later(0, 'reset', () => this.lose(end, 'ECONNRESET'));
+  }
+
+  #hang(): void {
+    this.up.break();
+    this.down.break();
+    for (const end of [this.client, this.server]) this.#loseLate(end);
   }
 
   /** TCP keepalive detects the loss, if the process has not by then. */
@@ -141,14 +153,20 @@ export class Connection implements FlowOwner {
     if (network.isCut(from.address, to.address) || this.#machines.isDark(to.address)) return false;
     if (to.process !== undefined) return true;
     // Establishing a connection needs both directions.
-    if (network.isCut(to.address, from.address)) return false;
+    if (network.isCut(to.address, from.address) || this.loses(to, from, 0)) return false;
+    this.#rejection = this.#machines.brokenLinks.rejection(from.address, to.address);
+    if (this.#rejection !== undefined) return true;
     to.process = this.#machines.processAt(to.address);
     to.process?.ends.add(to);
     return true;
   }
 
+  loses(from: ConnectionEnd, to: ConnectionEnd, bytes: number): boolean {
+    return this.#machines.brokenLinks.loses(from.address, to.address, bytes);
+  }
+
   onUnexpected(from: ConnectionEnd): void {
-    const problem = this.server.process === undefined ? 'ECONNREFUSED' : 'ECONNRESET';
+    const problem = this.#rejection ?? (this.server.process === undefined ? 'ECONNREFUSED' : 'ECONNRESET');
     const ms = this.network.transitMs(this.#otherThan(from).address, from.address, 0);
     from.process?.machine.later(ms, 'reset', () => this.lose(from, problem));
   }

@@ -7,6 +7,7 @@ import {
   type EtcdPeerNetworkOptions,
   type IncomingRequest,
   type Respond,
+  type Routes,
 } from '../../../member/peer/index.js';
 import type { PeerReceiver, SnapshotReader } from '../../../member/server/index.js';
 import type { Message, SnapshotMessage } from '../../../raft/index.js';
@@ -28,8 +29,8 @@ export interface SimEtcdNetworkParts
   readonly peerUrls: readonly string[];
   /** Used to respond to requests about the cluster; undefined before the member participates. */
   readonly state: () => StateMachine | undefined;
-  /** Serves the requests that do not belong to the network. */
-  readonly others?: { readonly serveOthers: WebProcess['serve'] } | undefined;
+  /** Serves the requests that do not belong to the network, and makes requests of its own. */
+  readonly others?: { readonly serveOthers: WebProcess['serve']; readonly routes: Routes } | undefined;
   /** False for a member that stands in for etcd, which takes no batches of renewals. */
   readonly announcesBatches: boolean;
   /** Sees all messages that the member sends. */
@@ -75,6 +76,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
       version,
       http,
       forwardingPool,
+      routes: others?.routes,
     });
     this.#web = web;
     this.#memberId = memberId;

@@ -3,11 +3,13 @@ import { Deliveries } from '../check/deliveries.js';
 import type { SimNetwork } from '../network/sim-network.js';
 import { Connection, type Machines } from './connection.js';
 import type { WebProcess } from './connection-end.js';
+import { BrokenLinks, type LinkFault } from './link-faults.js';
 import { ShownMessages } from './shown-messages.js';
 
 export class SimWeb implements Machines {
   readonly network: SimNetwork;
   readonly deliveries = new Deliveries();
+  readonly brokenLinks = new BrokenLinks();
   readonly shown: ShownMessages;
   readonly #processes = new Map<number, WebProcess>();
   /** Machines without power: they do not even refuse. */
@@ -44,6 +46,18 @@ export class SimWeb implements Machines {
   /** Resets the connections of a machine, as a proxy in front of it would. */
   reset(address: number): void {
     for (const end of [...(this.#processes.get(address)?.ends ?? [])]) end.reset();
+  }
+
+  /** Breaks the link between two machines, and returns the function that mends it. */
+  breakLink(from: number, to: number, fault: LinkFault): () => void {
+    const ends = [from, to].flatMap((address) => [...(this.#processes.get(address)?.ends ?? [])]);
+    for (const end of ends) {
+      if (end.peerAddress !== (end.address === from ? to : from)) continue;
+      if (fault === 'reset' || fault === 'refuse') end.reset();
+      else if (fault === 'forget') end.hang();
+    }
+    this.network.counts.brokenLinks++;
+    return this.brokenLinks.add({ fault, from, to });
   }
 
   /** Called when a process dies. Its kernel closes its connections, unless the power has failed. */

@@ -7,7 +7,8 @@ import { demand } from '../../../../src/simulation/sim/violation.js';
 import { environment } from '../environment.js';
 import { FailoverCluster } from './cluster.js';
 import { transfer } from './faults.js';
-import { INCIDENTS, type Incident } from './incidents.js';
+import type { Incident } from './incident.js';
+import { INCIDENTS } from './incidents.js';
 import { Load, type Request } from './load.js';
 
 export const INCIDENT_NAMES = Object.keys(INCIDENTS);
@@ -40,7 +41,7 @@ async function play(cluster: FailoverCluster, incident: Incident, loads: Load[])
   const leader = cluster.leader!;
   const followers = hosts.filter((host) => host !== leader);
   const served = incident.hasVictim === true ? [followers[0]!] : [followers[0]!, followers.at(-1)!];
-  for (const host of served) loads.push(new Load(cluster, host));
+  for (const host of served) loads.push(new Load(cluster, host, incident.hasLargeValues === true));
   await Promise.all(loads.map((load) => load.start()));
   await cluster.sleep(200 + 500 * prng.float());
   const { term } = leader.process!.member;
@@ -54,6 +55,10 @@ async function play(cluster: FailoverCluster, incident: Incident, loads: Load[])
   demand(
     elections === (incident.elections ?? elections),
     () => `there were ${elections} new terms instead of ${incident.elections}`,
+  );
+  demand(
+    incident.mayTakeDetours === true || cluster.counts.detours === 0,
+    () => 'a member took a detour although no link was broken',
   );
   const slowestMs = incident.slowestMs + (elections > 1 ? (incident.secondElectionMs ?? 0) : 0);
   checkRequests(cluster, { ...incident, slowestMs }, requests, end);

@@ -4,6 +4,7 @@ import { PutRequest, RequestKind } from '../../../../src/rpc/wire/index.js';
 import type { SimHost } from '../../../../src/simulation/sim/index.js';
 import { starve } from '../../../../src/simulation/sim/nemesis/starve.js';
 import { demand } from '../../../../src/simulation/sim/violation.js';
+import { LINK_FAULTS } from '../../../../src/simulation/sim/web/link-faults.js';
 import type { FailoverCluster } from './cluster.js';
 
 export interface Scene {
@@ -25,6 +26,17 @@ export function starveFor(
 ): void {
   const end = queue.now + ms;
   queue.after(prng.float() * periodMs, 'starve', () => starve(queue, host, periodMs, () => queue.now < end));
+}
+
+/** Returns the function that mends the link. A fault of one direction gets either. */
+export function breakLink(
+  { web, prng }: FailoverCluster,
+  a: SimHost,
+  b: SimHost,
+  fault = prng.pick(LINK_FAULTS),
+): () => void {
+  const [from, to] = prng.chance(0.5) ? [a, b] : [b, a];
+  return web.breakLink(from.address, to.address, fault);
 }
 
 export function transfer(from: SimHost, to: SimHost): void {

@@ -3,7 +3,6 @@ import type { RaftEvent } from '../../../../src/raft/index.js';
 import { urlOf } from '../../../../src/simulation/sim/mistakes/site.js';
 import { demand } from '../../../../src/simulation/sim/violation.js';
 import { Client } from '../../scenarios/client.js';
-import type { ClusterOptions, FailoverCluster } from './cluster.js';
 import {
   abandonPutsAt,
   deafen,
@@ -14,32 +13,13 @@ import {
   putAt,
   refuseBriefly,
   rollBackOne,
-  type Scene,
   starveFor,
   stayStarved,
   transfer,
   withholdEntries,
 } from './faults.js';
-
-export interface Incident {
-  readonly options?: Partial<ClusterOptions>;
-  /** Called before the members start. */
-  prepare?(cluster: FailoverCluster): void;
-  /** True if the first host must be the leader. */
-  readonly startsWithFirst?: true;
-  /** True if the last follower is affected, and has no client. */
-  readonly hasVictim?: true;
-  /** The load goes on until it resolves. */
-  play(scene: Scene): Promise<void>;
-  /** The number of new terms. By default there may be any. */
-  readonly elections?: number;
-  /** No request takes longer, apart from a few round trips. */
-  readonly slowestMs: number;
-  /** Requests may take this much longer if a second election was needed. */
-  readonly secondElectionMs?: number;
-  /** Puts may fail, but not those of the last half second. */
-  readonly losesPuts?: true;
-}
+import type { Incident } from './incident.js';
+import { LINK_INCIDENTS } from './link-incidents.js';
 
 const FOR_EVER = Number.POSITIVE_INFINITY;
 /** The election timeout, a tick, and the wait for a voter that does not report. */
@@ -180,12 +160,14 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     losesPuts: true,
   },
   'the leader hears a follower only by posts, which arrive late': {
+    mayTakeDetours: true,
     play: delayPostsPastTerm,
     options: NEARBY,
     slowestMs: 7700,
     losesPuts: true,
   },
   'the leader and a follower are cut off with a write each, and return': {
+    mayTakeDetours: true,
     hasVictim: true,
     async play({ cluster, leader, followers }) {
       let isApplied = false;
@@ -326,6 +308,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     slowestMs: 50,
   },
   'one follower loses its link to the leader': {
+    mayTakeDetours: true,
     hasVictim: true,
     play({ cluster, leader, followers }) {
       cluster.cut(leader, followers.at(-1)!);
@@ -335,6 +318,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     slowestMs: 50,
   },
   'the leader keeps only its link to one follower, which reaches all others': {
+    mayTakeDetours: true,
     options: { ...NEARBY, size: 5 },
     hasVictim: true,
     play({ cluster, followers: [hub] }) {
@@ -346,6 +330,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     losesPuts: true,
   },
   'proxies reset all connections again and again': {
+    mayTakeDetours: true,
     async play({ cluster }) {
       for (let i = 0; i < 3; i++) {
         for (const { address } of cluster.hosts) cluster.web.reset(address);
@@ -358,12 +343,14 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     losesPuts: true,
   },
   'the proxy of the leader restarts': {
+    mayTakeDetours: true,
     play: (scene) => refuseBriefly(scene, [scene.leader]),
     options: NEARBY,
     elections: 0,
     slowestMs: 700,
   },
   'all proxies restart': {
+    mayTakeDetours: true,
     play: (scene) => refuseBriefly(scene, scene.cluster.hosts),
     options: NEARBY,
     elections: 0,
@@ -371,6 +358,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     losesPuts: true,
   },
   'the leader cannot connect to a follower': {
+    mayTakeDetours: true,
     async play({ cluster, followers: [first] }) {
       cluster.web.refusing.add(first!.address);
       cluster.web.resetIncoming(first!.address);
@@ -378,7 +366,8 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     },
     options: NEARBY,
     elections: 0,
-    slowestMs: 700,
+    // No relay reaches the follower either. Its writes wait an election timeout for a stream, and are then posted.
+    slowestMs: 1300,
     losesPuts: true,
   },
   'a follower misses its own writes, and catches up with a snapshot': {
@@ -388,6 +377,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     losesPuts: true,
   },
   'a follower is cut off after its last writes, and catches up with a snapshot': {
+    mayTakeDetours: true,
     options: { ...NEARBY, hasShortLog: true },
     async play({ cluster, leader, followers, stopFirstClient }) {
       const [a, b] = [leader.address, followers[0]!.address];
@@ -433,4 +423,5 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     elections: 1,
     slowestMs: 320,
   },
+  ...LINK_INCIDENTS,
 };

@@ -12,6 +12,7 @@ import type { SimHost } from '../../../../src/simulation/sim/index.js';
 import type { FailoverCluster } from './cluster.js';
 
 const INTERVAL_MS = 30;
+const LARGE_VALUE_BYTES = 2000;
 const LEASE_SECONDS = 5;
 
 export interface Request {
@@ -27,9 +28,11 @@ export class Load {
   readonly #cluster: FailoverCluster;
   readonly #host: SimHost;
   readonly #lease: bigint;
+  readonly #valueBytes: number;
   #isOver = false;
 
-  constructor(cluster: FailoverCluster, host: SimHost) {
+  constructor(cluster: FailoverCluster, host: SimHost, hasLargeValues = false) {
+    this.#valueBytes = hasLargeValues ? LARGE_VALUE_BYTES : 0;
     this.#cluster = cluster;
     this.#host = host;
     this.#lease = BigInt(host.address + 1);
@@ -51,7 +54,7 @@ export class Load {
     if (this.#isOver) return;
     const { queue, prng } = this.#cluster;
     const key = encodeUtf8(this.#host.name);
-    const value = encodeUtf8(`value number ${this.requests.length}`);
+    const value = encodeUtf8(`value number ${this.requests.length}`.padEnd(this.#valueBytes));
     const kind = prng.pick(['put', 'put', 'put', 'range', 'renewal'] as const);
     if (kind === 'put') this.#send(kind, 'KV/Put', PutRequest.toBytes(PutRequest.create({ key, value })));
     else if (kind === 'range')

@@ -1,0 +1,140 @@
+/** What passes through a relay while the link between the leader and a follower is broken, and who may be one. */
+import assert from 'node:assert/strict';
+import { transfer } from '../sim/failover/faults.js';
+import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
+
+const DETOUR = /the link to a peer is broken/;
+
+/** Returns the leader, the follower whose link is to break, and the third member. */
+async function launch(cluster: ScenarioCluster, likeEtcd?: number): Promise<Three> {
+  const machines = cluster.prepare(['a', 'b', 'c']) as Three;
+  for (const [i, each] of machines.entries()) {
+    each.overrides = { waitsForTimeouts: i === likeEtcd };
+    each.extras = { settings: { strictReconfigCheck: true } };
+  }
+  await cluster.start(...machines);
+  transfer(await cluster.leader(), machines[0]);
+  await cluster.sleep(1000);
+  assert.ok((await cluster.leader()) === machines[0]);
+  return machines;
+}
+
+function drop(a: Machine, b: Machine): () => void {
+  return a.parts.web!.breakLink(a.address, b.address, 'drop');
+}
+
+function relayOf(from: Machine, to: Machine): bigint | undefined {
+  return from.process!.network!.relayTo!(to.memberId!);
+}
+
+/** Returns a list that grows by the path of each request that a relay passes on to the machine's process. */
+function relayedTo({ parts, address }: Machine): string[] {
+  const paths: string[] = [];
+  const process = parts.web!.processAt(address)!;
+  const { serve } = process;
+  process.serve = (request, respond) => {
+    if (request.header('x-quoin-via') !== undefined) paths.push(request.path);
+    serve.call(process, request, respond);
+  };
+  return paths;
+}
+
+function startObserved(machine: Machine): Promise<string[]> {
+  machine.start();
+  return new Promise((resolve) => {
+    machine.onOpened = () => resolve(relayedTo(machine));
+  });
+}
+
+scenario(
+  'a member that restarts behind a broken link gets its snapshot through the relay',
+  async (cluster) => {
+    const [leader, follower, relay] = await launch(cluster);
+    await cluster.stop(follower);
+    drop(leader, follower);
+    // The leader keeps its log for a follower that it has just heard from.
+    await cluster.sleep(6000);
+    for (let i = 0; i < 30; i++) await leader.client.put(`${i}`, 'x'.repeat(10_000));
+    await cluster.sleep(500);
+    const paths = await startObserved(follower);
+    await cluster.agree([leader, follower, relay]);
+    assert.ok(paths.includes('/raft/snapshot'));
+    assert.equal(await follower.client.count(), 30);
+  },
+  { snapshotCount: 5 },
+);
+
+scenario(
+  'a lease is renewed through the relay, and the detour ends after the link has healed',
+  async (cluster) => {
+    const [leader, follower, relay] = await launch(cluster);
+    const { term } = leader.process!.member;
+    await follower.client.grant(1n, 2);
+    const { ttls } = follower.client.keepAlive([1n], 600);
+    const mend = drop(leader, follower);
+    await cluster.sleep(6100);
+    assert.deepEqual(ttls, Array(10).fill(2));
+    assert.equal(relayOf(follower, leader), relay.memberId);
+    mend();
+    await cluster.sleep(13_000);
+    assert.deepEqual([relayOf(follower, leader), relayOf(leader, follower)], [undefined, undefined]);
+    assert.ok(ttls.length === 31 && ttls.every((ttl) => ttl === 2), `${ttls}`);
+    assert.equal(leader.process!.member.term, term);
+  },
+);
+
+scenario('no member removes the relay until the link has healed', async (cluster) => {
+  const machines = await launch(cluster);
+  const [leader, follower, relay] = machines;
+  const id = relay.memberId!;
+  const mend = drop(leader, follower);
+  // Younger connections would be a reason of their own.
+  await cluster.sleep(7000);
+  for (const { client } of machines) await assert.rejects(client.remove(id), /unhealthy cluster/);
+  mend();
+  await cluster.until(() => follower.client.remove(id));
+  await cluster.settled([leader, follower]);
+  await follower.client.put('key', 'value');
+});
+
+scenario('a write is not sent again after its client has left', async (cluster) => {
+  const [leader, follower] = await launch(cluster);
+  drop(leader, follower);
+  const leave = follower.client.beginPut('left');
+  const waiting = follower.client.put('waiting', 'value');
+  await cluster.sleep(100);
+  leave();
+  await waiting;
+  assert.equal(await leader.client.get('left'), undefined);
+});
+
+for (const [likeEtcd, role] of ['leader', 'follower', 'third member'].entries()) {
+  scenario(`a broken link heals without a detour if the ${role} is like etcd`, async (cluster) => {
+    const machines = await launch(cluster, likeEtcd);
+    const [leader, follower, third] = machines;
+    const { term } = leader.process!.member;
+    const relayed = machines.map(relayedTo);
+    const mend = drop(leader, follower);
+    await cluster.sleep(6000);
+    await third.client.put('key', 'value');
+    mend();
+    await cluster.agree(machines);
+    await follower.client.put('key', 'other');
+    assert.deepEqual(relayed.flat(), []);
+    for (const { output } of machines) assert.doesNotMatch(output, DETOUR);
+    assert.equal(leader.process!.member.term, term);
+  });
+}
+
+scenario('a relay passes nothing on to a member that has begun another incarnation', async (cluster) => {
+  const [leader, forced, third] = await launch(cluster);
+  await cluster.stop(forced);
+  forced.flags = { ...forced.flags, forceNewCluster: true };
+  const paths = await startObserved(forced);
+  await cluster.sleep(5000);
+  await forced.client.put('key', 'forced');
+  await third.client.put('key', 'original');
+  assert.deepEqual(paths, []);
+  assert.equal(await leader.client.get('key'), 'original');
+  assert.equal(await forced.client.get('key'), 'forced');
+});
