@@ -72,6 +72,10 @@ export const REFUSAL_REASONS = {
     cause: 'the disk of the member is stalled, so it sends its clients to other members',
     remedy: 'Check whether the disk is slow, failing or full. Give the clients the endpoints of all members.',
   },
+  'cut-off': {
+    cause: 'the member reaches no leader, so it sends its clients to other members',
+    remedy: 'Start the missing members, and check the network between the members.',
+  },
   'no-leader': {
     cause: 'requests have waited too long in a queue while the member had no leader',
     remedy: 'Start the missing members, and check the network between the members.',

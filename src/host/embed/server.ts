@@ -131,12 +131,16 @@ function serveClients(
     onHandlerError: (error: unknown) => fatal(error as Error),
   };
   const isAuthEnabled = (): boolean => context.machine.auth.enabled;
+  const { turningAway } = context.member;
+  const isSendingAway = (): boolean => turningAway.isOn;
+  turningAway.onBegin.push(() => clients.goAway());
   const http = clientHttp(config, {
     gateway: {
       ...shared,
       counters: monitoring.calls,
       clock: serverClock,
       isAuthEnabled,
+      isSendingAway,
       txnItemsMax: () => context.traffic.txnItemsMax,
     },
     clusterVersion: () => context.machine.version.orOf(API_VERSION),
@@ -154,6 +158,7 @@ function serveClients(
     http: http.server,
     handleShort: http.handleShort,
     onHttpCall: http.onHttpCall,
+    isSendingAway,
   });
 }
 

@@ -68,6 +68,6 @@ export { snapshotService } from './v3/maintenance/snapshot.js';
 export type { Digest } from './v3/maintenance/snapshot-stream.js';
 export { isOpenEnded, OpenEndedCalls } from './v3/open-ended-calls.js';
 export { StandbyServices } from './v3/standby.js';
-export { turningAway } from './v3/turning-away.js';
+export { endCallsWhenTurningAway, turningAway } from './v3/turning-away.js';
 export { type WatchServiceOptions, watchService } from './v3/watch/watch.js';
 export { WatchTimes } from './v3/watch/watch-times.js';

@@ -8,7 +8,14 @@ import { NOBODY } from '../../raft/index.js';
 import type { ServiceTable } from '../../rpc/transport/index.js';
 import { API_VERSION } from '../../rpc/wire/index.js';
 import { type ReplaceableBackend, WatchableStore } from '../../store/mvcc/index.js';
-import { type ApiContext, OpenEndedCalls, Traffic, turningAway, WatchTimes } from '../api/index.js';
+import {
+  type ApiContext,
+  endCallsWhenTurningAway,
+  OpenEndedCalls,
+  Traffic,
+  turningAway,
+  WatchTimes,
+} from '../api/index.js';
 import { type Bootstrapped, bootstrapMember } from '../lifecycle/index.js';
 import {
   BackgroundWork,
@@ -125,10 +132,7 @@ function withServices<B extends ReplaceableBackend, N extends PeerNetwork>(
 ): AssembledMember<B, N> {
   const { member, watchable } = parts;
   const { closing, sink, random, newSha256 } = ports;
-  member.turningAway.onBegin = () => {
-    watchable.announceProgress();
-    openEnded.endWaiting(() => member.turningAway.refusal());
-  };
+  endCallsWhenTurningAway(parts.context, openEnded, () => watchable.announceProgress());
   return {
     ...parts,
     services: turningAway(

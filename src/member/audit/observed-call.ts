@@ -87,6 +87,10 @@ export class ObservedCall implements StreamCall {
     this.#call.finishSilently?.();
   }
 
+  markUnprocessed(): void {
+    this.#call.markUnprocessed?.();
+  }
+
   notePut(lease: bigint): void {
     this.#observer.onPut(lease);
   }

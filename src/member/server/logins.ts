@@ -49,12 +49,12 @@ export interface LoginOptions {
   readonly tokenBytesMax?: () => number;
 }
 
-type LoginMember = Pick<Member, 'machine' | 'clock' | 'propose' | 'readBarrier'> &
-  Partial<Pick<Member, 'turningAway'>> & {
-    readonly counters: Pick<Member['counters'], 'refusals'>;
-  };
+type LoginMember = Pick<Member, 'machine' | 'clock' | 'propose' | 'readBarrier'> & {
+  readonly counters: Pick<Member['counters'], 'refusals'>;
+};
 
-export type IdentifyContinuation = (caller: Credentials | undefined) => void;
+/** `doubt` is set if the member could not catch up, so that the token may be valid. */
+export type IdentifyContinuation = (caller: Credentials | undefined, doubt?: Refusal) => void;
 
 /** A signed token that was verified before. */
 interface KnownLogin extends Credentials {
@@ -143,11 +143,18 @@ export class Logins implements LoginListener {
     const known = this.known(token);
     if (known !== undefined) return done(known);
     if (this.#options.signer !== undefined) return void this.#verify(this.#options.signer, token, done);
-    const index = tokenIndex(token);
-    if (index === undefined || index < this.#member.machine.appliedIndex) return done(undefined);
-    if (this.#member.turningAway?.isOn === true) return done(undefined);
-    // Another member may have issued the token in an entry that is not applied here yet, so catch up first.
-    this.#member.readBarrier((refusal) => done(refusal === undefined ? this.known(token) : undefined));
+    if (!this.isAhead(token)) return done(undefined);
+    this.#member.readBarrier((refusal) => {
+      const caller = this.known(token);
+      done(caller, caller === undefined ? refusal : undefined);
+    });
+  }
+
+  /** True if another member may have issued the unknown token in an entry that is not applied here yet. */
+  isAhead(token: string): boolean {
+    return (
+      this.#options.signer === undefined && (tokenIndex(token) ?? -1) >= this.#member.machine.appliedIndex
+    );
   }
 
   async #verify(signer: TokenSigner, token: string, done: IdentifyContinuation): Promise<void> {

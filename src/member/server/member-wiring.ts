@@ -4,6 +4,8 @@ import type { NodeId } from '../../raft/index.js';
 import { AbandonedLocks } from './abandoned-locks.js';
 import { AbandonedRequests } from './abandoned-requests.js';
 import { Applier } from './applier.js';
+import { LeaderContact } from './away/leader-contact.js';
+import { TurningAway } from './away/turning-away.js';
 import { BatchTimes } from './batch-times.js';
 import { Failover } from './failover/failover.js';
 import { ForwardedProposals } from './forwarded-proposals.js';
@@ -26,7 +28,6 @@ import { RequestBatcher } from './request-batcher.js';
 import { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 import { DiskStalls } from './stall/disk-stalls.js';
 import { StalledLeader } from './stall/stalled-leader.js';
-import { TurningAway } from './stall/turning-away.js';
 import { Ticker } from './ticker.js';
 import { UpdateHandler } from './update-handler.js';
 
@@ -68,6 +69,7 @@ export class MemberWiring {
   readonly failover: Failover | undefined;
   readonly abandoned: AbandonedRequests;
   readonly stalls: DiskStalls;
+  readonly contact: LeaderContact;
   readonly turningAway: TurningAway;
   readonly stalledLeader: StalledLeader;
   readonly ticker: Ticker;
@@ -123,6 +125,11 @@ export class MemberWiring {
         reads: this.reads,
       });
     this.abandoned = new AbandonedRequests(clock, requestTimeoutFor(options.electionMs));
+    this.contact = new LeaderContact(options, {
+      ...parts,
+      reads: this.reads,
+      sleptTicks: () => this.ticker.sleptTicks,
+    });
     this.turningAway = this.#newTurningAway(options, given);
     this.stalledLeader = this.#newStalledLeader(options, given);
     this.ticker = this.#newTicker(options, given, member);

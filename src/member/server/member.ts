@@ -19,6 +19,7 @@ import type { Credentials } from '../../store/auth/index.js';
 import type { HeaderWriter, StateMachine } from '../../store/state-machine/index.js';
 import type { AbandonedLocks } from './abandoned-locks.js';
 import type { AbandonedRequests } from './abandoned-requests.js';
+import type { TurningAway } from './away/turning-away.js';
 import type { BatchTimes } from './batch-times.js';
 import type { MemberDescription } from './description.js';
 import type { Handovers } from './handover/handovers.js';
@@ -40,7 +41,6 @@ import { isTooLarge } from './request-limit.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 import { holdsNewestState, isSoleVoter } from './sole-voter.js';
 import type { DiskStalls } from './stall/disk-stalls.js';
-import type { TurningAway } from './stall/turning-away.js';
 import type { Waiter } from './waiter.js';
 
 export type { MemberOptions, MemberParts } from './member-parts.js';
@@ -375,6 +375,7 @@ export class Member {
     forwarded.expire(now - (this.isLeader ? this.requestTimeoutMs : 2 * this.options.electionMs));
     reads.expire(now, this.requestTimeoutMs);
     reads.reask(now - READ_RETRY_MS);
+    this.#parts.contact.tick(count);
     this.stalls.tick(now);
     this.#parts.stalledLeader.tick(now);
     this.turningAway.tick(now);
@@ -410,6 +411,7 @@ export class Member {
   #noteLeader(leader: NodeId): void {
     const now = this.clock.now();
     this.#parts.ticker.endRest();
+    this.#parts.contact.noteLeader(leader);
     this.times.noteLeader(leader, this.options.memberId, this.#parts.ticker.heartbeatAt);
     // The leader that was asked for a read index may be gone.
     if (this.#parts.leadership.note(leader, now)) this.#parts.reads.reask(now);

@@ -13,7 +13,7 @@ function stepsOf(message: object, more: object): string[] {
   const parts = {
     node: { step: () => steps.push('step') },
     forwarded: { add: () => steps.push('queue') },
-    ...{ stalls: {}, turningAway: { noteLeaderCommit() {} } },
+    ...{ stalls: {}, contact: { noteMessage() {} }, turningAway: { noteLeaderCommit() {} } },
     isStopped: () => false,
     failOnThrow: (work: () => void) => work(),
     schedule: () => steps.push('schedule'),

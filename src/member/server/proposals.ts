@@ -13,7 +13,7 @@ import { BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.js';
 import { MemberCounters } from './member-counters.js';
 import { overloaded } from './overload.js';
 import type { EntryFormat } from './protocol.js';
-import type { Waiter } from './waiter.js';
+import type { Requester, Waiter } from './waiter.js';
 
 /** A request that has not been passed to Raft yet. */
 export interface QueuedProposal extends ProposedEntry {
@@ -189,12 +189,23 @@ export class Proposals {
     for (const { requestId } of stale) this.fail(requestId, Reason.TIMEOUT_LEADER_FAILED);
   }
 
-  /** Fails the queued requests of clients. Changes of the membership stay, because an earlier attempt may have been proposed. */
-  refuseQueued(refusal: () => Refusal): void {
-    const refused = this.#takeOut(
-      ({ kind, requestId }) => kind === EntryKind.NORMAL && this.#waiting.get(requestId)?.call !== undefined,
-    );
-    for (const { requestId } of refused) this.fail(requestId, refusal());
+  /** Fails the queued requests of clients that have a refusal. Changes of the membership stay, because an earlier attempt may have been proposed. */
+  refuseQueued(refusalOf: (call: Requester) => Refusal | undefined): void {
+    const refusals = new Map<number, Refusal>();
+    this.#takeOut(({ kind, requestId }) => {
+      const call = kind === EntryKind.NORMAL ? this.#waiting.get(requestId)?.call : undefined;
+      const refusal = call && refusalOf(call);
+      if (refusal !== undefined) refusals.set(requestId, refusal);
+      return refusal !== undefined;
+    });
+    for (const [requestId, refusal] of refusals) this.fail(requestId, refusal);
+  }
+
+  /** Fails the requests that have left the queue. Their outcome is unknown. */
+  failSent(refusal: Refusal): void {
+    const queued = new Set(this.#queue.slice(this.#queueHead).map(({ requestId }) => requestId));
+    for (const [requestId] of this.#waiting.entries())
+      if (!queued.has(requestId)) this.fail(requestId, refusal);
   }
 
   #takeOut(isTaken: (entry: QueuedProposal) => boolean): QueuedProposal[] {

@@ -92,6 +92,11 @@ export class ReadBarrier {
     return context;
   }
 
+  /** Returns the context for a request that no read needs. */
+  spareContext(): bigint {
+    return ++this.#context;
+  }
+
   /** Handles the leader's response, even to a request that has been retried since. */
   confirm(context: bigint, index: number): void {
     // This request was made before a restart. Each run starts from a random context.
@@ -166,12 +171,17 @@ export class ReadBarrier {
     for (const { read } of expired) read(Reason.TIMEOUT);
   }
 
+  /** The calls whose reads wait. */
+  callers(): PhaseRecorder[] {
+    return this.#all().flatMap(({ phases }) => phases ?? []);
+  }
+
+  #all(): WaitingRead[] {
+    return [...this.#confirmed, ...this.#asked].flatMap((round) => round.reads).concat(this.#waiting);
+  }
+
   failAll(refusal: Refusal): void {
-    const reads = [
-      ...this.#confirmed.flatMap((round) => round.reads),
-      ...this.#asked.flatMap((round) => round.reads),
-      ...this.#waiting,
-    ];
+    const reads = this.#all();
     this.#confirmed = [];
     this.#asked = [];
     this.#request = undefined;

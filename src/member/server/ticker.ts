@@ -61,6 +61,12 @@ export class Ticker {
     return this.#heartbeatAt;
   }
 
+  /** The intervals since that heartbeat while a follower rests, and otherwise 0. */
+  get sleptTicks(): number {
+    if (this.#dueTicks === 1) return 0;
+    return Math.floor((this.#parts.clock.now() - this.#heartbeatAt) / this.#heartbeatMs);
+  }
+
   noteHeartbeat(): void {
     this.#heartbeatAt = this.#parts.clock.now();
   }

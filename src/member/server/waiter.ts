@@ -10,6 +10,7 @@ export interface Requester {
   readonly timeoutMs?: number;
   /** True if an HTTP/1.1 client has sent a FIN, which finishes its call although it may not have left. */
   readonly isHalfClosed?: boolean;
+  metadata?(name: string): string | undefined;
 }
 
 /**

@@ -113,7 +113,7 @@ export const Reason = {
     message: 'etcdserver: cluster has a downgrade job in progress',
   },
   NOT_FOR_LEARNER: { code: Status.FAILED_PRECONDITION, message: 'etcdserver: rpc not supported for learner' },
-  /** etcd's Go client makes up this text itself, and repeats even a write after it. */
+  /** etcd's Go client makes up this text itself, and repeats even a write after it. A member that is cut off uses it too. */
   DISK_STALLED: { code: Status.UNAVAILABLE, message: 'there is no connection available' },
   BAD_TRANSFEREE: { code: Status.FAILED_PRECONDITION, message: 'etcdserver: bad leader transferee' },
   TIMEOUT_LEADER_FAILED: {

@@ -11,6 +11,9 @@ export interface SimCallListener {
   lost(): void;
 }
 
+/** The metadata of etcd's Go client, which a member can send elsewhere. */
+export const GO_CLIENT = { 'client-api-version': '3.7' };
+
 export class SimCall implements StreamCall {
   readonly path: string;
   readonly timeoutMs = Number.POSITIVE_INFINITY;
@@ -19,6 +22,8 @@ export class SimCall implements StreamCall {
   finished = false;
   /** When it reached its handler, on the member's clock. */
   arrivedAt: number | undefined;
+  /** Further metadata, which the caller sets before the call arrives. */
+  fields: Readonly<Record<string, string>> = {};
   readonly hasRoom = true;
   onCancel: (() => void) | undefined;
   onMessage: ((message: Uint8Array, start: number, end: number) => void) | undefined;
@@ -35,9 +40,9 @@ export class SimCall implements StreamCall {
     this.#listener = listener;
   }
 
-  /** The only metadata is the caller's name, which serves as its token. */
+  /** The caller's name serves as its token. */
   metadata(name: string): string | undefined {
-    return name === 'token' ? this.#user : undefined;
+    return name === 'token' ? this.#user : this.fields[name];
   }
 
   reply(message: Uint8Array, start: number, end: number): void {

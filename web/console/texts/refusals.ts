@@ -44,6 +44,7 @@ export const REFUSAL_TEXTS: Readonly<Record<RefusalReason, readonly [cause: stri
     '成员的磁盘停顿，因此它让客户端改用其他成员',
     '请检查磁盘是否变慢、故障或已满。请为客户端配置所有成员的端点。',
   ],
+  'cut-off': ['成员联系不上领导者，因此它让客户端改用其他成员', '请启动缺失的成员，并检查成员之间的网络。'],
   'no-leader': ['请求排队期间成员没有领导者', '请启动缺失的成员，并检查成员之间的网络。'],
   logins: ['等待校验密码的登录过多', '请让客户端复用令牌，或降低 --bcrypt-cost 后重新设置密码。'],
   'membership-changes': ['待处理的成员变更过多', '请一次只做一项变更。'],

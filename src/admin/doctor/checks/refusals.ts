@@ -6,7 +6,7 @@ import type { Finding } from '../finding.js';
 const WARNING_SECONDS = 5 * 60;
 const NOTE_SECONDS = 24 * 3600;
 /** These say nothing about the member's capacity, or have findings of their own while they last. */
-const ONLY_NOTED = ['rate-limit', 'flood', 'no-leader'];
+const ONLY_NOTED = ['rate-limit', 'flood', 'no-leader', 'cut-off'];
 
 export function checkRefusals(facts: Facts): Finding[] {
   return refusalsOf(facts).filter(({ severity }) => severity === 'warning');

@@ -21,11 +21,16 @@ export interface LinkOptions {
   readonly pingIntervalMs?: number | undefined;
   /** The connection is closed if a ping gets no response in this time. Default: 2.5 seconds. */
   readonly pingTimeoutMs?: number | undefined;
+  /** The name of the program. The client adds `quoin`, by which a member knows that it can send the client elsewhere. */
   readonly userAgent?: string | undefined;
   /** Also ping when no call is open. The server must allow that. Default: false. */
   readonly pingsWhenIdle?: boolean | undefined;
   /** The largest response that the client accepts. Default: no limit. */
   readonly maxRecvMessageBytes?: number | undefined;
+}
+
+function withOwnName(userAgent: string): string {
+  return /^quoin(?:-grpc-proxy)?$/.test(userAgent) ? userAgent : `${userAgent} quoin`;
 }
 
 export class Link {
@@ -43,6 +48,8 @@ export class Link {
   /** Called when a connection is made or lost, and when an attempt has failed. */
   readonly #onChange: () => void;
   #connection: ClientConnection | undefined;
+  /** The connections that take no new calls after a GOAWAY, but may have open ones. */
+  #draining: ClientConnection[] = [];
   /** The attempt to connect that is in progress. */
   #attempt: AbortController | undefined;
   #failures = 0;
@@ -143,7 +150,7 @@ export class Link {
         intervalMs: pingIntervalMs ?? PING_INTERVAL_MS,
         timeoutMs: pingTimeoutMs ?? PING_TIMEOUT_MS,
       },
-      ...(userAgent === undefined ? {} : { userAgent }),
+      ...(userAgent === undefined ? {} : { userAgent: withOwnName(userAgent) }),
       ...(maxRecvMessageBytes === undefined ? {} : { maxRecvMessageBytes }),
       onReady,
       onClose: (reason) => {
@@ -161,6 +168,8 @@ export class Link {
     }
     this.#failures = 0;
     this.restsUntil = 0;
+    if (this.#connection !== undefined) this.#draining.push(this.#connection);
+    this.#draining = this.#draining.filter(({ closed }) => !closed);
     this.#connection = connection;
     this.#onChange();
   }
@@ -186,6 +195,7 @@ export class Link {
     this.#attempt?.abort(new Error('the connection is no longer needed'));
     this.#redial?.cancel();
     this.#redial = undefined;
+    for (const connection of this.#draining.splice(0)) connection.close();
     this.#connection?.close();
     this.#connection = undefined;
   }

@@ -4,7 +4,7 @@
  */
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
-import type { ByteStream, LogSink } from '../../../base/platform/index.js';
+import type { ByteStream, LogSink, Timer } from '../../../base/platform/index.js';
 import { must } from '../../../base/stdx/index.js';
 import { isOpenEnded } from '../../../member/api/index.js';
 import {
@@ -80,6 +80,8 @@ export interface Serving {
   readonly handleShort?: ShortRequestsOwner['handle'] | undefined;
   /** Serves non-gRPC requests over HTTP/2 with TLS. As in etcd, plaintext HTTP/2 is always gRPC. */
   readonly onHttpCall?: HttpCallHandler;
+  /** True while clients should connect to another member. */
+  readonly isSendingAway?: () => boolean;
 }
 
 /**
@@ -87,6 +89,9 @@ export interface Serving {
  * Its client has probably given up, and will otherwise reconnect.
  */
 export const HELD_MAX = 1000;
+
+/** A load balancer notices late that a member is not ready. A client that it has sent here meanwhile is asked again after this time. */
+const GO_AWAY_AGAIN_MS = 2000;
 
 interface HeldConnection {
   begin(): void;
@@ -258,13 +263,18 @@ export class HeldListeners {
     for (const connection of held) connection.begin();
   }
 
+  /** Asks the clients to make new calls on a new connection, which a load balancer may send elsewhere. Open calls go on. */
+  goAway(): void {
+    for (const connection of this.#connections) connection.goAway();
+  }
+
   /**
    * Stops accepting, lets calls finish for at most `graceMs`, and then closes the rest. `onGoodbye` is called once all
    * clients have been asked to reconnect elsewhere, so calls that end then are not retried here.
    */
   async close(graceMs: number, onGoodbye?: () => void): Promise<void> {
     const closing = this.#listeners.map((listener) => listener.close());
-    for (const connection of this.#connections) connection.goAway();
+    this.goAway();
     onGoodbye?.();
     if (graceMs > 0) await this.#responded(graceMs);
     for (const connection of this.#connections) connection.close();
@@ -304,6 +314,7 @@ export class HeldListeners {
     const { services } = this.#serving.options;
     const { reserve, refusals } = this.#options.connections ?? {};
     const input = clientInputOf(socket);
+    const goAwayTimer = this.#goAwayLater(() => connection.goAwaySoon());
     const connection: ServerConnection = new ServerConnection(stream, {
       ...this.#serving.options,
       services: reserve?.has(socket)
@@ -329,6 +340,7 @@ export class HeldListeners {
         ? { onDistrusted: (reason) => this.#noteDistrust(stream, reason) }
         : {}),
       onConnectionClose: () => {
+        goAwayTimer?.cancel();
         this.#connections.delete(connection);
         if (this.#connections.size === 0) this.#onEmpty?.();
       },
@@ -343,6 +355,12 @@ export class HeldListeners {
       drain: () => connection.goAway(),
     });
     stream.resume();
+  }
+
+  #goAwayLater(goAway: () => void): Timer | undefined {
+    const isSendingAway = this.#serving?.isSendingAway;
+    if (isSendingAway?.() !== true) return undefined;
+    return serverClock.setTimer(GO_AWAY_AGAIN_MS, () => isSendingAway() && goAway());
   }
 
   #onHttp1(socket: Socket): void {

@@ -48,7 +48,8 @@ function headOf({ status, headers }: HttpResponse, framing: string): string {
   if (second !== date.second) date = { second, text: new Date().toUTCString() };
   let head = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\n`;
   for (const name in headers) head += `${name}: ${headers[name]}\r\n`;
-  return `${head}${framing}\r\nDate: ${date.text}\r\nConnection: keep-alive\r\n\r\n`;
+  const connection = headers.Connection === undefined ? 'Connection: keep-alive\r\n' : '';
+  return `${head}${framing}\r\nDate: ${date.text}\r\n${connection}\r\n`;
 }
 
 class ShortRequest implements HttpRequest {
@@ -214,7 +215,7 @@ export class ShortRequests {
     const whole = Buffer.allocUnsafe(head.length + bytes.length);
     whole.set(bytes, whole.write(head, 'latin1'));
     this.#writer.write(whole);
-    this.#finish();
+    this.#finish(response);
   }
 
   #beginChunks(response: HttpResponse): BodyWriter {
@@ -232,7 +233,7 @@ export class ShortRequests {
       end: () => {
         if (this.#body !== body) return;
         this.#writer.write(LAST_CHUNK);
-        this.#finish();
+        this.#finish(response);
       },
       destroy: () => void socket.destroy(),
     };
@@ -240,7 +241,8 @@ export class ShortRequests {
     return body;
   }
 
-  #finish(): void {
+  #finish(response?: HttpResponse): void {
+    if (response?.headers.Connection === 'close') this.#socket.destroySoon();
     this.#request = undefined;
     this.#body = undefined;
     this.#owner.onBusy(false);

@@ -28,6 +28,8 @@ export interface GatewayOptions extends RequestLimits {
   readonly unsent?: UnsentBytes;
   readonly slowCalls?: SlowCalls;
   readonly isAuthEnabled: () => boolean;
+  /** True while clients should connect to another member. */
+  readonly isSendingAway?: () => boolean;
   readonly onHandlerError: (error: unknown, path: string) => void;
 }
 

@@ -16,12 +16,23 @@ const LINE: Envelope = ['{"result":', '}\n'];
 
 const JSON_HEADERS = { 'Content-Type': 'application/json' };
 
+const CLOSING_HEADERS = { ...JSON_HEADERS, Connection: 'close' };
+
 /** The headers of a service's response, which include its own gRPC content type. */
 const RESPONSE_HEADERS = { ...JSON_HEADERS, 'Grpc-Metadata-Content-Type': 'application/grpc' };
 
 /** Sends an error for a unary call, or for a request that has not become a call. */
-export function respondStatus(respond: Respond, code: number, message: string): void {
-  respond({ status: httpStatusOf(code), headers: JSON_HEADERS, body: statusJson(code, message) });
+export function respondStatus(respond: Respond, code: number, message: string, headers = JSON_HEADERS): void {
+  respond({ status: httpStatusOf(code), headers, body: statusJson(code, message) });
+}
+
+interface ResponseParts extends BodyParts {
+  readonly isSendingAway?: () => boolean;
+}
+
+/** A load balancer can send a client elsewhere only when it connects again. */
+function errorHeaders(code: number, { isSendingAway }: ResponseParts): typeof JSON_HEADERS {
+  return code === Status.UNAVAILABLE && isSendingAway?.() === true ? CLOSING_HEADERS : JSON_HEADERS;
 }
 
 function copied(bytes: Uint8Array, start: number, end: number): Piece[] {
@@ -32,12 +43,12 @@ export class UnaryResponse implements CallResponse {
   readonly bufferedBytes = 0;
   readonly #type: MessageType<unknown>;
   readonly #respond: Respond;
-  readonly #parts: BodyParts;
+  readonly #parts: ResponseParts;
   /** The JSON of a short response, or the pieces of a long one. */
   #response: Uint8Array | readonly Piece[] = EMPTY_BYTES;
   #body: JsonBody | undefined;
 
-  constructor(type: MessageType<unknown>, respond: Respond, parts: BodyParts) {
+  constructor(type: MessageType<unknown>, respond: Respond, parts: ResponseParts) {
     this.#type = type;
     this.#respond = respond;
     this.#parts = parts;
@@ -62,7 +73,8 @@ export class UnaryResponse implements CallResponse {
     const response = this.#response;
     // The request keeps this object for as long as the response is sent.
     this.#response = EMPTY_BYTES;
-    if (code !== Status.OK) return respondStatus(this.#respond, code, message);
+    if (code !== Status.OK)
+      return respondStatus(this.#respond, code, message, errorHeaders(code, this.#parts));
     if (response instanceof Uint8Array)
       return this.#respond({ status: 200, headers: RESPONSE_HEADERS, body: response });
     this.#respond({
@@ -81,10 +93,10 @@ export class StreamResponse implements CallResponse {
   onDrain: (() => void) | undefined;
   readonly #type: MessageType<unknown>;
   readonly #respond: Respond;
-  readonly #parts: BodyParts;
+  readonly #parts: ResponseParts;
   #body: JsonBody | undefined;
 
-  constructor(type: MessageType<unknown>, respond: Respond, parts: BodyParts) {
+  constructor(type: MessageType<unknown>, respond: Respond, parts: ResponseParts) {
     this.#type = type;
     this.#respond = respond;
     this.#parts = parts;
@@ -114,7 +126,7 @@ export class StreamResponse implements CallResponse {
 
   end(code: number, message: string): void {
     // A stream without messages has no content type either.
-    const body = this.#open(httpStatusOf(code), code === Status.OK ? {} : JSON_HEADERS);
+    const body = this.#open(httpStatusOf(code), code === Status.OK ? {} : errorHeaders(code, this.#parts));
     body?.end(code === Status.OK ? '' : streamErrorLine(code, message));
   }
 

@@ -58,7 +58,7 @@ function writeStallMetrics(out: Exposition, { stalls, turningAway }: Member): vo
   out.gauge(
     'quoin_disk_stall_refusing_clients',
     'Whether a stalled disk makes this member send its clients to other members.',
-    turningAway.isOn ? 1 : 0,
+    turningAway.cause === 'disk' ? 1 : 0,
   );
 }
 

@@ -17,17 +17,18 @@ import { Reason, type Refusal, RPC_METHODS } from '../../../rpc/wire/index.js';
 import { overloaded } from '../../server/index.js';
 import { refuse } from './context.js';
 
-const KEEP_ALIVE = '/etcdserverpb.Lease/LeaseKeepAlive';
-const WATCH = '/etcdserverpb.Watch/Watch';
-const HEALTH_WATCH = '/grpc.health.v1.Health/Watch';
+export const KEEP_ALIVE = '/etcdserverpb.Lease/LeaseKeepAlive';
+export const WATCH = '/etcdserverpb.Watch/Watch';
+export const OBSERVE = '/v3electionpb.Election/Observe';
+/** These put a key, and then wait for its turn. */
+export const WAITS: readonly string[] = ['/v3lockpb.Lock/Lock', '/v3electionpb.Election/Campaign'];
 
 export const OPEN_ENDED_METHODS: readonly string[] = [
   WATCH,
   KEEP_ALIVE,
-  '/v3lockpb.Lock/Lock',
-  '/v3electionpb.Election/Campaign',
-  '/v3electionpb.Election/Observe',
-  HEALTH_WATCH,
+  ...WAITS,
+  OBSERVE,
+  '/grpc.health.v1.Health/Watch',
 ];
 
 /** The ends of the gateway's paths, which may begin with `/v3` or `/v3beta`. */
@@ -49,8 +50,7 @@ const RECOUNTED_MAX = 2000;
 const RECOUNT_EACH = 16;
 
 export class OpenEndedCalls {
-  /** The calls, with the paths of their methods. */
-  readonly #calls = new Map<ServerCall, string>();
+  readonly #calls = new Set<ServerCall>();
   /** The keep-alive call that each connection may have whatever the memory. */
   readonly #assured = new WeakMap<object, ServerCall>();
   #forgetAt = FORGET_AT_MIN;
@@ -90,15 +90,9 @@ export class OpenEndedCalls {
     this.#end([...this.#calls.keys()], () => Reason.STOPPED);
   }
 
-  /**
-   * Ends the calls that wait for new entries. A watch gets the given error. The others have proposed something, so they time
-   * out.
-   */
-  endWaiting(watchRefusal: () => Refusal): void {
-    for (const [call, path] of [...this.#calls]) {
-      if (path !== KEEP_ALIVE && path !== HEALTH_WATCH)
-        this.#end([call], path === WATCH ? watchRefusal : () => Reason.TIMEOUT);
-    }
+  /** Ends the open calls that match. */
+  endEach(matches: (call: ServerCall) => boolean, refusal: () => Refusal): void {
+    this.#end([...this.#calls].filter(matches), refusal);
   }
 
   /** Forgets some of the calls that have finished. */
@@ -160,7 +154,7 @@ export class OpenEndedCalls {
       refuse(call, this.#isOver ? Reason.STOPPED : this.#overloaded());
       return false;
     }
-    this.#calls.set(call, path);
+    this.#calls.add(call);
     return true;
   }
 

@@ -135,16 +135,18 @@ function waitForTurn(
   cost: number,
 ): void {
   const run = (): void => {
+    member.turningAway.waiting.delete(call);
     const waiter = writes.pass(call, share, cost);
     // Unlike a timeout, this error tells the client that the write is safe to repeat.
     if (member.hasLeader && member.abandoned.refusalOf(call, member.clock.now()) === Reason.TIMEOUT) {
       const { code, message } = overloaded(refusals, 'write-queue');
       shares.noteRefused(share);
       waiter.finish(code, message);
-    } else if (member.turningAway.isOn) {
+    } else if (member.turningAway.refuses(call)) {
       const { code, message } = member.turningAway.refusal();
       waiter.finish(code, message);
     } else member.propose(kind, buf, start, end, waiter, caller);
   };
+  member.turningAway.waiting.add(call);
   writes.wait(share, { call, requestBytes: end - start, deadline: member.abandoned.deadlineOf(call), run });
 }

@@ -1,38 +1,116 @@
 /**
- * Refuses the calls that a member with a stalled disk cannot serve, so that their clients try another member. Clients repeat even
- * a write after this error, so a call gets it only before anything of it is proposed.
+ * Refuses the calls that a member cannot serve while its disk is stalled or it is cut off, so that their clients try another member.
+ * Clients repeat even a write after this error, so a call gets it only before anything of it is proposed.
  */
-import type { MethodHandler, ServerCall, ServiceTable } from '../../../rpc/transport/index.js';
-import { type ReadContext, refuse } from './context.js';
+import type { MethodHandler, ServerCall, ServiceTable, StreamCall } from '../../../rpc/transport/index.js';
+import { Reason } from '../../../rpc/wire/index.js';
+import { isOwnClient, movesOn, movesStreams } from '../../server/index.js';
+import { type ApiContext, type ReadContext, refuse } from './context.js';
+import { REFUSAL_DELAY_MS_MAX, REFUSAL_DELAY_SHARE, STREAM_REFUSAL_DELAY_MS } from './limits.js';
+import { KEEP_ALIVE, OBSERVE, type OpenEndedCalls, WAITS, WATCH } from './open-ended-calls.js';
 
 /**
  * Every call of these needs new entries. The services for keys and leases, and the list of members, also have calls that go on, and
  * check each one themselves.
  */
 const DEPENDENT =
-  /^\/(etcdserverpb\.(Auth\/|Watch\/|Cluster\/Member(?!List)|Maintenance\/(Alarm|Downgrade))|v3lockpb\.|v3electionpb\.)/;
+  /^\/(etcdserverpb\.(Auth\/|Cluster\/Member(?!List)|Maintenance\/(Alarm|Downgrade))|v3lockpb\.|v3electionpb\.)/;
 
-/** Returns true if the call has been refused. */
-export function isTurnedAway({ member: { turningAway } }: ReadContext, call: ServerCall): boolean {
-  if (turningAway?.isOn !== true) return false;
-  refuse(call, turningAway.refusal());
+/** Clients open these again by themselves, if at all. */
+const STREAMS = [WATCH, OBSERVE, KEEP_ALIVE];
+
+const requiresLeader = (call: ServerCall): boolean => call.metadata('hasleader') === 'true';
+
+function refuseAfter({ member }: ReadContext, call: ServerCall, delayMs: number, before?: () => void): void {
+  const refusal = member.turningAway!.refusal();
+  if (delayMs === 0) return refuse(call, refusal);
+  member.clock.setTimer(Math.ceil(Math.min(delayMs, call.timeoutMs * REFUSAL_DELAY_SHARE)), () => {
+    before?.();
+    refuse(call, refusal);
+  });
+}
+
+/** Returns true if the unary call, which needs new entries, has been refused or will be. */
+export function isTurnedAway(context: ReadContext, call: ServerCall): boolean {
+  const { turningAway } = context.member;
+  if (turningAway?.refuses(call) !== true) return false;
+  // No other member may serve either, and etcd's Go client limits its attempts. Ours only has a deadline.
+  const isDelayed = turningAway.isCutOff && movesOn(call) && !isOwnClient(call);
+  if (turningAway.isCutOff && requiresLeader(call)) refuse(call, Reason.NO_LEADER);
+  else refuseAfter(context, call, isDelayed ? REFUSAL_DELAY_MS_MAX : 0);
   return true;
 }
 
-/** Returns the same services, with that check before the methods that always need it. */
-export function turningAway(context: ReadContext, services: ServiceTable): ServiceTable {
-  const guard = (handler: MethodHandler): MethodHandler => {
+/** Refuses a new stream, after a delay, because some clients open the next one without a pause. */
+export function turnStreamAway(context: ReadContext, call: StreamCall): void {
+  const { member } = context;
+  // etcd's Go client logs in before each stream, and with two endpoints the stream's turn is then always this member. After
+  // REFUSED_STREAM, gRPC itself tries the next endpoint.
+  const hasLoggedIn =
+    call.metadata('token') !== undefined && call.metadata('user-agent')?.includes('grpc-go/');
+  const isRepeated = hasLoggedIn === true && movesOn(call);
+  if (member.turningAway?.isLongCutOff && requiresLeader(call) && !(isRepeated && call.path === KEEP_ALIVE))
+    return refuse(call, Reason.NO_LEADER);
+  const delayMs = movesStreams(call) ? STREAM_REFUSAL_DELAY_MS : REFUSAL_DELAY_MS_MAX;
+  refuseAfter(context, call, delayMs, () => isRepeated && call.markUnprocessed?.());
+}
+
+/** Any other stream stays open, because its client would come back at once, or never. */
+function endsStream({ member: { turningAway } }: ApiContext, call: ServerCall): boolean {
+  if (turningAway.isCutOff && movesStreams(call)) return true;
+  return (
+    turningAway.cause === 'disk' && call.path !== KEEP_ALIVE && (movesStreams(call) || requiresLeader(call))
+  );
+}
+
+/** `no leader` would end a stream for good, although the member may be about to find that it is cut off. */
+function refusesStream(context: ApiContext, call: ServerCall): boolean {
+  const { hasLeader, expectsLeader, isLearner, turningAway } = context.member;
+  if (isLearner) return false;
+  const isTooEarly = !hasLeader && !expectsLeader && turningAway.mayBeCutOff;
+  return endsStream(context, call) || (isTooEarly && requiresLeader(call) && movesStreams(call));
+}
+
+/** Returns the same services, with the checks before the methods that always need them. */
+export function turningAway(context: ApiContext, services: ServiceTable): ServiceTable {
+  const guard = (path: string, handler: MethodHandler): MethodHandler => {
     if (handler.kind === 'stream') {
       const { kind, handle } = handler;
-      return { kind, handle: (call) => isTurnedAway(context, call) || handle(call) };
+      if (!STREAMS.includes(path)) return handler;
+      return {
+        kind,
+        handle: (call) => (refusesStream(context, call) ? turnStreamAway(context, call) : handle(call)),
+      };
     }
     const { kind, handle } = handler;
+    if (!DEPENDENT.test(path)) return handler;
     return {
       kind,
       handle: (call, buf, start, end) => isTurnedAway(context, call) || handle(call, buf, start, end),
     };
   };
-  return new Map(
-    [...services].map(([path, handler]) => [path, DEPENDENT.test(path) ? guard(handler) : handler]),
-  );
+  return new Map([...services].map(([path, handler]) => [path, guard(path, handler)]));
+}
+
+/** Ends the open calls when the member begins to turn clients away. `beforeEnd` tells watches where to resume. */
+export function endCallsWhenTurningAway(
+  context: ApiContext,
+  open: OpenEndedCalls,
+  beforeEnd: () => void,
+): void {
+  const { turningAway } = context.member;
+  const refusal = () => turningAway.refusal();
+  turningAway.onBegin.push(() => {
+    beforeEnd();
+    open.endEach((call) => STREAMS.includes(call.path) && endsStream(context, call), refusal);
+    if (!turningAway.isCutOff) return;
+    // A wait for a lock goes on, because nothing could delete its key.
+    for (const call of turningAway.waitingCalls() as ServerCall[])
+      if (!call.finished && movesOn(call) && !WAITS.includes(call.path)) refuse(call, refusal());
+  });
+  turningAway.onStranded = () =>
+    open.endEach(
+      (call) => WAITS.includes(call.path),
+      () => Reason.TIMEOUT,
+    );
 }

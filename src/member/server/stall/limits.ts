@@ -31,8 +31,5 @@ export const LAGGING_MS_MAX = 55_000;
 /** Time without a lag takes back this share of itself, so that a disk which lags for more than a third of the time gives way. */
 export const LAG_RECOVERY_SHARE = 1 / 2;
 
-/** A member that turns clients away serves them again after it has kept up for this many election timeouts. */
-export const RETURN_ELECTIONS = 2;
-
 /** The appends in flight to a follower that hides stalls. The limit on their bytes still applies, and each takes 256 more. */
 export const HIDING_INFLIGHT_MESSAGES_MAX = 32_768;

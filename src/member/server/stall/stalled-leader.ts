@@ -5,6 +5,7 @@
  */
 import type { LogSink } from '../../../base/platform/index.js';
 import { NOBODY, type NodeId, type ProgressStatus, type RaftNode } from '../../../raft/index.js';
+import type { TurningAway } from '../away/turning-away.js';
 import type { Handovers } from '../handover/handovers.js';
 import { isWithinReach, type PeerNetwork } from '../peer-network.js';
 import type { DiskStalls } from './disk-stalls.js';
@@ -15,7 +16,6 @@ import {
   REPORTS_ELECTIONS,
   STALL_GRACE_ELECTIONS,
 } from './limits.js';
-import type { TurningAway } from './turning-away.js';
 
 export interface StalledLeaderParts {
   readonly node: RaftNode;

@@ -106,6 +106,8 @@ export interface StreamCall extends ServerCall {
   noteKept?(bytes: number): void;
   /** Frees a call whose caller has ended its side, and does not tell the caller, for which it stays open. */
   finishSilently?(): void;
+  /** Lets a call that has sent nothing end with REFUSED_STREAM instead of its status, so that gRPC itself repeats it. */
+  markUnprocessed?(): void;
   /** Stops and resumes reading the caller's messages (flow control holds the caller back). */
   pause(): void;
   resume(): void;

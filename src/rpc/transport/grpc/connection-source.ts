@@ -15,6 +15,8 @@ import { WriteBacklog } from './write-backlog.js';
 const REPORTED_BYTES_MIN = 16_384;
 
 export class ConnectionSource implements CallSource, Outlet {
+  /** Called when a call begins. */
+  onCall: (() => void) | undefined;
   readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
   readonly #limit: StreamLimit;
   readonly #options: ServerOptions;
@@ -42,6 +44,7 @@ export class ConnectionSource implements CallSource, Outlet {
     this.#connection.addStream(call);
     if (call.head.isOpenEnded) this.markOpenEnded(call);
     this.#backlog?.noteOpened();
+    this.onCall?.();
   }
 
   /** The call no longer counts towards the stream limit. */

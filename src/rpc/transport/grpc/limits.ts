@@ -73,3 +73,6 @@ export const CACHED_PATHS_MAX = 256;
  * such an end this much later, so that its answer does not cross the reset (see `unsent-frames.ts`).
  */
 export const RESET_WAIT_MS = 10;
+
+/** A GOAWAY that waits for the next call is sent after this time at the latest. */
+export const GOAWAY_WAIT_MS_MAX = 250;

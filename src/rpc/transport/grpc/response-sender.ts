@@ -116,6 +116,10 @@ export class ResponseSender {
 
   trailers(call: GrpcServerCall): void {
     if (call.gone) return;
+    if (call.isUnprocessed) {
+      this.#connection.reset(call, ErrorCode.REFUSED_STREAM);
+      return call.owner.onReset(call);
+    }
     if (call.isSilent) {
       // The caller still counts the stream, so the announced limit must keep a place for it.
       call.isOpenEnded = false;

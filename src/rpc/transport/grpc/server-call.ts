@@ -72,6 +72,7 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   #isCountedInService = false;
   /** It ends without trailers. */
   isSilent = false;
+  isUnprocessed = false;
   endCode = 0;
   endMessage = '';
   onCancel: (() => void) | undefined = undefined;
@@ -202,6 +203,10 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
     if (this.finished) return;
     this.isSilent = true;
     this.finish(0, '');
+  }
+
+  markUnprocessed(): void {
+    this.isUnprocessed = !this.headersSent;
   }
 
   pause(): void {

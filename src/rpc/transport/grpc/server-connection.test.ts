@@ -376,3 +376,15 @@ test('streams above the limit are refused, and only they', () => {
   f.log.later[0]!.reply(HELLO, 0, 2);
   assert.deepEqual(lines(f.send(f.peer.call(7, HELLO)), 7), OK);
 });
+
+test('a GOAWAY that can wait follows the next call, or else comes soon', () => {
+  for (const isIdle of [false, true]) {
+    const f = new ServerFixture().open();
+    f.server.goAwaySoon();
+    assert.deepEqual(f.frames(), []);
+    if (isIdle) f.clock.advance(250);
+    const frames = isIdle ? f.frames() : f.send(f.peer.call(1, HELLO));
+    assert.deepEqual(goAwayCodes(frames), [0]);
+    if (!isIdle) assert.deepEqual(lines(frames, 1), OK);
+  }
+});

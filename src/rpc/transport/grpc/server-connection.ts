@@ -10,7 +10,7 @@ import { Keepalive } from '../http2/keepalive.js';
 import { WINDOW_BYTES_LIMIT } from '../http2/limits.js';
 import { PingPolicy } from '../http2/ping-policy.js';
 import { StreamLimit } from '../http2/stream-limit.js';
-import { GOAWAY_GRACE_MS, HANDSHAKE_MS_MAX } from './limits.js';
+import { GOAWAY_GRACE_MS, GOAWAY_WAIT_MS_MAX, HANDSHAKE_MS_MAX } from './limits.js';
 import type { RequestHead } from './request-head.js';
 import type { GrpcServerCall } from './server-call.js';
 import { ServerHost } from './server-host.js';
@@ -26,6 +26,7 @@ export class ServerConnection {
   readonly #host: ServerHost;
   #draining = false;
   #goAwayTimer: Timer | undefined;
+  #soonTimer: Timer | undefined;
 
   constructor(stream: ByteStream, options: ServerOptions) {
     this.#options = options;
@@ -38,6 +39,7 @@ export class ServerConnection {
           handshake.cancel();
           options.intake?.windows.close();
           this.#goAwayTimer?.cancel();
+          this.#soonTimer?.cancel();
           options.onConnectionClose?.();
         },
       },
@@ -104,6 +106,13 @@ export class ServerConnection {
     this.#connection.sendGoAway(WINDOW_BYTES_LIMIT, ErrorCode.NO_ERROR, '');
     this.#connection.sendPing(GOAWAY_PING);
     this.#goAwayTimer = this.#options.clock.setTimer(GOAWAY_GRACE_MS, () => this.#settleGoAway());
+  }
+
+  /** Calls {@link goAway} when a call has just begun, because the next one is then least likely to cross the GOAWAY. */
+  goAwaySoon(): void {
+    if (this.#connection.closed) return;
+    this.#host.source.onCall = () => this.goAway();
+    this.#soonTimer ??= this.#options.clock.setTimer(GOAWAY_WAIT_MS_MAX, () => this.goAway());
   }
 
   /** Closes at once; running calls are cancelled. */

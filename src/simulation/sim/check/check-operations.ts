@@ -7,6 +7,7 @@
 import { decodeLatin1, equalBytes } from '../../../base/stdx/index.js';
 import { Status } from '../../../rpc/transport/index.js';
 import type { RangeRequest, TxnRequest } from '../../../rpc/wire/index.js';
+import { Reason } from '../../../rpc/wire/index.js';
 import { demand, Violation } from '../violation.js';
 import { isLockKey } from './check-locks.js';
 import { comparable } from './comparable-response.js';
@@ -142,6 +143,8 @@ export class OperationCheck {
 
   #checkRefusal(operation: Operation, code: number, message: string): void {
     const { request, floor, compactedCeiling } = operation;
+    // Clients repeat such a write, so it must explain no revision.
+    if (message === Reason.DISK_STALLED.message) return;
     if (code !== Status.INVALID_ARGUMENT && code !== Status.NOT_FOUND && code !== Status.OUT_OF_RANGE) {
       demand(code !== INTERNAL, () => `${describe(operation)} failed: ${message}`);
       this.#unknown.push(operation);

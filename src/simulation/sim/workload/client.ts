@@ -8,7 +8,7 @@ import { isSerializable, type KvRequest } from '../check/model.js';
 import type { Operation, Outcome } from '../check/record.js';
 import type { EventHash } from '../event-hash.js';
 import type { EventQueue } from '../event-queue.js';
-import type { SimCallListener } from '../sim-call.js';
+import { GO_CLIENT, type SimCallListener } from '../sim-call.js';
 import type { SimHost } from '../sim-host.js';
 import { demand } from '../violation.js';
 import { bytesOf, KV_METHODS } from './kv-call.js';
@@ -75,6 +75,7 @@ export function send(parts: ClientParts, attempt: Attempt, done: (operation: Ope
     lost: () => settle({ kind: 'lost' }),
   };
   const call = host.call(KV_METHODS[request.kind], bytesOf(request), listener, attempt.user);
+  if (operation.id % 2 === 0) call.fields = GO_CLIENT;
   if (timeoutMs === Number.POSITIVE_INFINITY) return;
   queue.after(timeoutMs, 'client-timeout', () => {
     if (call.finished) return;

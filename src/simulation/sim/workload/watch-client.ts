@@ -13,7 +13,7 @@ import {
   WatchResponse,
 } from '../../../rpc/wire/index.js';
 import type { WatchRecord } from '../check/record.js';
-import type { SimCall } from '../sim-call.js';
+import { GO_CLIENT, type SimCall } from '../sim-call.js';
 import { demand } from '../violation.js';
 import { type ClientParts, pickServing } from './client.js';
 
@@ -118,6 +118,7 @@ export class WatchClient {
         },
       },
     );
+    call.fields = GO_CLIENT;
     this.#call = call;
   }
 

@@ -8,8 +8,9 @@ import { type ServerCall, Status, type StreamCall } from '../../../../rpc/transp
 import { Reason, type Refusal } from '../../../../rpc/wire/index.js';
 import type { AuthRefusal, AuthStore, Credentials } from '../../../../store/auth/index.js';
 import { authReason } from '../../../../store/state-machine/index.js';
+import type { IdentifyContinuation } from '../../../server/index.js';
 import { type ApiContext, type ReadContext, refuse } from '../context.js';
-import { isTurnedAway } from '../turning-away.js';
+import { isTurnedAway, turnStreamAway } from '../turning-away.js';
 
 const BEARER = 'Bearer ';
 
@@ -46,8 +47,8 @@ export function judgeAdmin(
   const { auth, permissions } = context.machine;
   if (!auth.enabled) return done(undefined);
   if (token === undefined) return done(authReason(permissions.admin(undefined)));
-  context.logins.identify(token, (caller) => {
-    done(caller === undefined ? Reason.INVALID_AUTH_TOKEN : authReason(permissions.admin(caller)));
+  context.logins.identify(token, (caller, doubt) => {
+    done(caller === undefined ? (doubt ?? Reason.INVALID_AUTH_TOKEN) : authReason(permissions.admin(caller)));
   });
 }
 
@@ -74,13 +75,21 @@ export function identify(
   if (token === undefined) return next(certifiedCaller(context, call));
   const known = context.logins.known(token);
   if (known !== undefined) return call.finished ? undefined : next(known);
+  if (context.logins.isAhead(token) && isTurnedAway(context, call)) return;
   call.enter?.('auth');
-  context.logins.identify(token, (caller) => {
+  resolve(context, call, token, (caller, doubt) => {
     call.enter?.('handle');
-    if (call.finished) return;
     if (caller !== undefined) next(caller);
-    // A member that is behind does not know the tokens that others have issued since.
-    else if (!isTurnedAway(context, call)) refuse(call, Reason.INVALID_AUTH_TOKEN);
+    else refuse(call, doubt ?? Reason.INVALID_AUTH_TOKEN);
+  });
+}
+
+/** Continues unless the call ends while the member catches up. */
+function resolve(context: ReadContext, call: ServerCall, token: string, next: IdentifyContinuation): void {
+  const waiting = context.member.turningAway?.waiting.add(call);
+  context.logins.identify(token, (caller, doubt) => {
+    waiting?.delete(call);
+    if (!call.finished) next(caller, doubt);
   });
 }
 
@@ -170,15 +179,17 @@ export function refusalOfOpenStream(
 
 /**
  * Holds back a stream's messages until its token is resolved, which may take a moment on a member that has not seen it
- * yet. `open` then takes over the stream and receives them. If the token is unknown, each request is rejected
+ * yet. `open` then takes over the stream and receives them. If the token is invalid, each request is rejected
  * separately.
  */
 export function whenTokenKnown(context: ApiContext, call: StreamCall, open: () => void): void {
   const token = context.machine.auth.enabled ? tokenOf(call) : undefined;
   if (token === undefined || context.logins.known(token) !== undefined) return open();
+  if (context.logins.isAhead(token) && context.member.turningAway.refuses(call))
+    return turnStreamAway(context, call);
   call.pause();
-  context.logins.identify(token, () => {
-    if (call.finished) return;
+  resolve(context, call, token, (_caller, doubt) => {
+    if (doubt !== undefined) return refuse(call, doubt);
     open();
     call.resume();
   });

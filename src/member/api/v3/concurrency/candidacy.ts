@@ -107,12 +107,15 @@ export class Candidacy {
     const deletion = deleteIfUnchanged(key, modRevision);
     const { keys, isLeaseNew } = this.#candidate;
     if (isLeaseNew) return this.#kv.cleanUp(deletion);
+    const { locks, turningAway } = this.#kv.context.member;
+    const isCreator = modRevision === this.createRevision;
+    // A member with a stalled disk would never learn that the key has become the first.
+    if (isCreator && turningAway.cause === 'disk') locks.release(key, modRevision);
     const compare = [noneOlderThan(keys, this.createRevision)];
     this.#kv.cleanUp(
       { compare, success: [], failure: [RequestOp.create({ requestTxn: deletion })] },
       ({ succeeded: isFirst }) => {
-        if (isFirst && modRevision === this.createRevision)
-          this.#kv.context.member.locks.release(key, modRevision);
+        if (isFirst && isCreator) locks.release(key, modRevision);
       },
     );
   }

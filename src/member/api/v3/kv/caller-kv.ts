@@ -3,7 +3,7 @@
  * gives no access to keys that its caller could not reach directly.
  *
  * An error ends the call with etcd's text but with code 2. In etcd these services are clients of their own server, and
- * client errors have lost their code (except for deadlines).
+ * client errors have lost their code (except for deadlines). The error that sends a client elsewhere keeps its code too.
  */
 
 import type { Phase } from '../../../../base/platform/index.js';
@@ -61,7 +61,8 @@ export class CallerKv {
 
   fail(refusal: Refusal): void {
     const { code, message } = refusal;
-    this.call.finish(code === Status.DEADLINE_EXCEEDED ? code : Status.UNKNOWN, message);
+    const keepsCode = code === Status.DEADLINE_EXCEEDED || message === Reason.DISK_STALLED.message;
+    this.call.finish(keepsCode ? code : Status.UNKNOWN, message);
   }
 
   /** A transaction; one that only reads is linearizable. `done` is called even if the call has ended meanwhile. */
@@ -160,8 +161,8 @@ export class CallerKv {
     const { machine, logins } = this.context;
     if (!machine.auth.enabled) return next(undefined);
     if (this.#token === undefined) return next(certifiedCaller(this.context, this.call));
-    logins.identify(this.#token, (caller) => {
-      if (caller === undefined) refused(Reason.INVALID_AUTH_TOKEN);
+    logins.identify(this.#token, (caller, doubt) => {
+      if (caller === undefined) refused(doubt ?? Reason.INVALID_AUTH_TOKEN);
       else next(caller);
     });
   }

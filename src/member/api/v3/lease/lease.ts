@@ -14,6 +14,7 @@ import {
 } from '../../../../rpc/wire/index.js';
 import type { Credentials } from '../../../../store/auth/index.js';
 import { authReason, LEASE_GRANT_COST } from '../../../../store/state-machine/index.js';
+import { movesOn } from '../../../server/index.js';
 import { READ_COST, SMALL_RESPONSE_BYTES } from '../../fairness/limits.js';
 import { identify, refusalNow, whenTokenKnown } from '../auth/credentials.js';
 import { type ApiContext, admit, emptyScratch, refuse, tooLongFor } from '../context.js';
@@ -21,6 +22,7 @@ import { withinQuota } from '../kv/within-quota.js';
 import { LeaderMonitor } from '../leader-monitor.js';
 import { headerOf } from '../maintenance/maintenance.js';
 import { propose } from '../propose.js';
+import { isTurnedAway } from '../turning-away.js';
 import { replyWith, unaryMethod } from '../unary.js';
 import { KeepAliveStream } from './lease-keep-alive.js';
 import { detachOrphans } from './orphans.js';
@@ -90,6 +92,9 @@ export function leaseService(context: ApiContext): [string, MethodHandler][] {
   );
   const timeToLive = unaryMethod(context, LeaseTimeToLiveRequest, (call, { id, keys }) => {
     identify(context, call, (caller) => {
+      // The leader responds, so a stalled disk is no obstacle.
+      if (member.turningAway.isCutOff && isTurnedAway(context, call)) return;
+      if (movesOn(call)) member.turningAway.waiting.add(call);
       if (keys) {
         const { rangeBytesMax } = context.traffic;
         const bytes = Math.min((machine.lessor.get(id)?.items.size ?? 0) * KEY_BYTES, rangeBytesMax);

@@ -1,6 +1,7 @@
 /**
- * Decides when a member that can no longer hide a stall of its disk sends its clients to other members, and when it serves them
- * again (docs/decisions/0023-a-stalled-disk.md). `api/v3/turning-away.ts` refuses the calls.
+ * Decides when a member sends its clients to other members, and when it serves them again. It does so when it can no longer hide a
+ * stall of its disk (docs/decisions/0023-a-stalled-disk.md), and when it is cut off (docs/decisions/0025-a-broken-link.md).
+ * `api/v3/turning-away.ts` refuses the calls.
  */
 import { durationText, type LogSink } from '../../../base/platform/index.js';
 import { NOBODY, type RaftNode } from '../../../raft/index.js';
@@ -9,14 +10,18 @@ import { requestTimeoutFor } from '../limits.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { Proposals } from '../proposals.js';
 import type { ReadBarrier } from '../read-barrier.js';
-import type { DiskStalls } from './disk-stalls.js';
+import type { DiskStalls } from '../stall/disk-stalls.js';
+import type { Requester } from '../waiter.js';
+import type { LeaderContact } from './leader-contact.js';
 import { RETURN_ELECTIONS } from './limits.js';
+import { movesOn } from './moving-clients.js';
 
 export interface TurningAwayParts {
   readonly node: Pick<RaftNode, 'role' | 'leader' | 'appliedIndex'>;
   readonly stalls: Pick<DiskStalls, 'logMs' | 'backendMs' | 'isLogStalled' | 'isLogHung' | 'isBudgetUsed'>;
-  readonly proposals: Pick<Proposals, 'refuseQueued'>;
-  readonly reads: Pick<ReadBarrier, 'failAll'>;
+  readonly proposals: Pick<Proposals, 'refuseQueued' | 'failSent'>;
+  readonly reads: Pick<ReadBarrier, 'failAll' | 'callers'>;
+  readonly contact: Pick<LeaderContact, 'isOverdue' | 'isCutOff' | 'isLongCutOff' | 'isCounting'>;
   readonly counters: Pick<MemberCounters, 'refusals'>;
   readonly sink: LogSink;
   /** True while a snapshot or a defragmentation keeps the backend from committing. */
@@ -24,11 +29,17 @@ export interface TurningAwayParts {
 }
 
 export class TurningAway {
-  /** Ends the calls that would wait for ever. */
-  onBegin: (() => void) | undefined;
+  /** Called whenever a cause begins. */
+  readonly onBegin: (() => void)[] = [];
+  /** Called once during a stall, when the member can apply nothing more, but its proposals still reach a leader. */
+  onStranded: (() => void) | undefined;
+  /** The calls that wait for the leader outside the read barrier, and have proposed nothing. A finished one is removed. */
+  readonly waiting = new Set<Requester>();
   readonly #electionMs: number;
   readonly #parts: TurningAwayParts;
-  /** When it began, or when this leader last tried to hand over. Undefined while the member serves. */
+  #wasCutOff = false;
+  #isStranded = false;
+  /** When it began for the disk, or when this leader last tried to hand over. Undefined while the disk is no cause. */
   #since: number | undefined;
   /** When this member last began to hand over for its disk. */
   #handedOverAt = Number.NEGATIVE_INFINITY;
@@ -44,19 +55,45 @@ export class TurningAway {
     this.#parts = parts;
   }
 
-  /** Why the member sends its clients away. Undefined while it serves. */
+  /** Why the member sends its clients away. A stalled disk comes first. Undefined while it serves. */
   get cause(): 'disk' | 'cut-off' | undefined {
-    return this.#since === undefined ? undefined : 'disk';
+    if (this.#since !== undefined) return 'disk';
+    return this.isCutOff ? 'cut-off' : undefined;
   }
 
   get isOn(): boolean {
     return this.cause !== undefined;
   }
 
+  get isCutOff(): boolean {
+    return this.#parts.contact.isCutOff;
+  }
+
+  /** See {@link LeaderContact.isLongCutOff}. */
+  get isLongCutOff(): boolean {
+    return this.#parts.contact.isLongCutOff;
+  }
+
+  /** False if the member never sends clients away for lack of a leader. */
+  get mayBeCutOff(): boolean {
+    return this.#parts.contact.isCounting;
+  }
+
+  /** True if a call that needs new entries is refused now. After a cut, the contact may return at any moment, so other clients wait. */
+  refuses(call: Requester): boolean {
+    return this.#since !== undefined || (this.isCutOff && movesOn(call));
+  }
+
   /** Counts a call that is turned away, and returns its error. Nothing of the call may have been proposed. */
   refusal(): Refusal {
-    this.#parts.counters.refusals.note('stalled-disk', 'sent a client to another member');
+    const reason = this.cause === 'disk' ? 'stalled-disk' : 'cut-off';
+    this.#parts.counters.refusals.note(reason, 'sent a client to another member');
     return Reason.DISK_STALLED;
+  }
+
+  /** The calls that wait for the leader, other than in the queue of proposals. */
+  waitingCalls(): object[] {
+    return [...this.#parts.reads.callers(), ...this.waiting];
   }
 
   /** An append names the leader's commit index, even if it has no entries or is ignored. */
@@ -77,6 +114,41 @@ export class TurningAway {
   }
 
   tick(now: number): void {
+    for (const call of this.waiting) if (call.finished === true) this.waiting.delete(call);
+    this.#followContact();
+    this.#followDisk(now);
+    this.#strand();
+  }
+
+  #followContact(): void {
+    const { isCutOff } = this;
+    const { sink } = this.#parts;
+    if (isCutOff === this.#wasCutOff) return;
+    this.#wasCutOff = isCutOff;
+    if (!isCutOff) return sink.log('info', 'this member has a leader again', {});
+    sink.log('warn', 'this member reaches no leader; sending clients to other members', {
+      detail: 'clients that are not known to try another member wait',
+      remedy: 'start the missing members, and check the network between the members',
+    });
+    this.#sendAway();
+  }
+
+  #sendAway(): void {
+    this.#parts.proposals.refuseQueued((call) => (this.refuses(call) ? this.refusal() : undefined));
+    for (const listener of this.onBegin) listener();
+  }
+
+  /** The writes that it has sent would get no response, and the deletion of a waiter's key would have to wait behind them. */
+  #strand(): void {
+    const { node, contact, proposals } = this.#parts;
+    if (this.#since === undefined || this.#isStranded) return;
+    if (node.role === 'leader' || node.leader === NOBODY || contact.isOverdue) return;
+    this.#isStranded = true;
+    proposals.failSent(Reason.TIMEOUT);
+    this.onStranded?.();
+  }
+
+  #followDisk(now: number): void {
     const { node, stalls, reads } = this.#parts;
     if (this.#due === undefined || this.#due.index <= node.appliedIndex)
       this.#due = this.#leaderCommit > node.appliedIndex ? { index: this.#leaderCommit, at: now } : undefined;
@@ -94,17 +166,17 @@ export class TurningAway {
   }
 
   #begin(now: number): void {
-    const { stalls, proposals, sink } = this.#parts;
-    const wasOn = this.isOn;
+    const { stalls, sink } = this.#parts;
+    const wasOn = this.#since !== undefined;
     this.#since = this.#unfitAt = now;
     if (wasOn) return;
     sink.log('warn', 'the disk is stalled; sending clients to other members', {
       'stalled-for': durationText(Math.max(stalls.logMs, stalls.backendMs)),
-      detail: 'writes, linearizable reads and watches are refused until the disk works again',
+      detail: 'writes, linearizable reads and most watches are refused until the disk works again',
       remedy: 'check whether the disk is slow, failing or full',
     });
-    proposals.refuseQueued(() => this.refusal());
-    this.onBegin?.();
+    this.#isStranded = false;
+    this.#sendAway();
   }
 
   /** A leader whose handover has failed can still serve. Any other member needs a disk that works, and must have caught up. */

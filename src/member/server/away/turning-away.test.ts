@@ -9,10 +9,11 @@ const TIMEOUT_MS = requestTimeoutFor(1000);
 function setUp() {
   const node = { role: 'follower', leader: 1n, appliedIndex: 10 };
   const stalls = { logMs: 0, backendMs: 0, isLogStalled: true, isLogHung: false, isBudgetUsed: false };
-  const state = { now: 0, isMaintained: false, refusedQueues: 0 };
+  const state = { now: 0, isMaintained: false, refusedQueues: 0, steps: [] as string[] };
+  const contact = { isOverdue: false, isCutOff: false };
   const turning = new TurningAway(1000, {
-    ...{ node, stalls, sink: { log() {} }, reads: { failAll() {} } },
-    proposals: { refuseQueued: () => state.refusedQueues++ },
+    ...{ node, stalls, contact, sink: { log() {} }, reads: { failAll() {} } },
+    proposals: { refuseQueued: () => state.refusedQueues++, failSent: () => state.steps.push('fail') },
     isMaintained: () => state.isMaintained,
   } as unknown as TurningAwayParts);
   /** Ticks for that long, and returns whether the member then turns clients away. */
@@ -25,7 +26,7 @@ function setUp() {
     }
     return turning.isOn;
   };
-  return { node, stalls, state, turning, after };
+  return { node, stalls, contact, state, turning, after };
 }
 
 test('a stalled follower turns clients away once it has not applied a committed entry for the request timeout', () => {
@@ -92,4 +93,20 @@ test('after an earlier handover, it does so only if the same write lasts for the
     stalls.isLogStalled = !resumes;
     assert.equal(after(100), !resumes);
   }
+});
+
+test('waits for locks end once, after the sent writes have failed, and only while a leader can delete their keys', () => {
+  const { node, contact, state, turning, after } = setUp();
+  turning.onStranded = () => state.steps.push('end');
+  node.role = 'leader';
+  after(TIMEOUT_MS);
+  turning.noteHandover(state.now);
+  after(500);
+  node.role = 'follower';
+  contact.isOverdue = true;
+  after(500);
+  assert.deepEqual(state.steps, []);
+  contact.isOverdue = false;
+  after(500);
+  assert.deepEqual(state.steps, ['fail', 'end']);
 });

@@ -1,0 +1,187 @@
+/** A member that is cut off, or whose disk is stalled, sends those clients elsewhere that move on. */
+import assert from 'node:assert/strict';
+import { encodeUtf8 } from '../../../src/base/stdx/index.js';
+import * as wire from '../../../src/rpc/wire/index.js';
+import { GO_CLIENT } from '../../../src/simulation/sim/sim-call.js';
+import { type Machine, type ScenarioCluster, scenario } from './cluster.js';
+
+const AWAY = wire.Reason.DISK_STALLED.message;
+const NO_LEADER = wire.Reason.NO_LEADER.message;
+const OTHER = { 'user-agent': 'grpc-python/1.60' };
+const JETCD = { 'user-agent': 'grpc-java-netty/1.82.0' };
+const LEADER = { hasleader: 'true' };
+const key = encodeUtf8('k');
+
+type Request = readonly [path: string, body: Uint8Array];
+
+const put = (name: string): Request => [
+  '/etcdserverpb.KV/Put',
+  wire.PutRequest.toBytes(wire.PutRequest.create({ key: encodeUtf8(name) })),
+];
+const range = (serializable: boolean): Request => [
+  '/etcdserverpb.KV/Range',
+  wire.RangeRequest.toBytes(wire.RangeRequest.create({ key, serializable })),
+];
+const lock = (lease: bigint): Request => [
+  '/v3lockpb.Lock/Lock',
+  wire.LockRequest.toBytes({ name: key, lease }),
+];
+const createRequest = wire.WatchCreateRequest.create({ key });
+const WATCH: Request = [
+  '/etcdserverpb.Watch/Watch',
+  wire.WatchRequest.toBytes(wire.WatchRequest.create({ createRequest })),
+];
+const RENEW: Request = ['/etcdserverpb.Lease/LeaseKeepAlive', wire.LeaseKeepAliveRequest.toBytes({ id: 1n })];
+const TIME_TO_LIVE: Request = [
+  '/etcdserverpb.Lease/LeaseTimeToLive',
+  wire.LeaseTimeToLiveRequest.toBytes({ id: 1n, keys: false }),
+];
+
+/** The state is `open`, `ok`, or the text of the error. */
+function send(machine: Machine, [path, body]: Request, fields: Record<string, string>) {
+  const seen = { state: 'open' };
+  const end = (_code: number, text: string): void => {
+    seen.state = text || 'ok';
+  };
+  machine.call(path, body, { message: () => true, end, lost() {} }).fields = fields;
+  return seen;
+}
+
+const statesOf = (calls: readonly { state: string }[]): string[] => calls.map(({ state }) => state);
+
+async function launch(cluster: ScenarioCluster) {
+  const machines = await cluster.launch(3);
+  const leader = await cluster.leader();
+  for (const id of [1n, 2n]) await leader.client.grant(id, 3600);
+  await cluster.sleep(1000);
+  const [follower, other] = machines.filter((each) => each !== leader) as [Machine, Machine];
+  const { network } = leader.parts;
+  const cutOff = ({ address }: Machine): void => {
+    for (const each of machines) {
+      network.cut(address, each.address);
+      network.cut(each.address, address);
+    }
+  };
+  return { leader, follower, other, cutOff, heal: () => network.heal() };
+}
+
+for (const role of ['follower', 'leader'] as const) {
+  scenario(`a ${role} that is cut off sends away only the clients that move on`, async (cluster) => {
+    const members = await launch(cluster);
+    const member = members[role];
+    const streams = (fields: Record<string, string>) =>
+      [WATCH, RENEW].map((each) => send(member, each, fields));
+    const unary = (name: string, fields: Record<string, string>) =>
+      [put(name), range(false), TIME_TO_LIVE].map((each) => send(member, each, fields));
+    const moving = [...streams(GO_CLIENT), ...streams({ 'user-agent': 'app/1 quoin', ...LEADER })];
+    moving.push(...streams(JETCD));
+    const staying = streams(OTHER);
+    await cluster.sleep(100);
+    members.cutOff(member);
+    await cluster.sleep(500);
+    moving.push(...unary('held', GO_CLIENT), ...unary('held', { 'user-agent': 'quoin-grpc-proxy' }));
+    const waiting = unary('early', JETCD);
+    await cluster.sleep(1300);
+    assert.deepEqual(new Set(statesOf(moving)), new Set(['open']));
+    await cluster.sleep(600);
+    assert.deepEqual(new Set(statesOf(moving)), new Set([AWAY]));
+
+    const late = [...unary('refused', GO_CLIENT), ...streams(GO_CLIENT)];
+    const local = send(member, range(true), GO_CLIENT);
+    waiting.push(...unary('late', OTHER));
+    await cluster.sleep(50);
+    assert.deepEqual([local.state, ...new Set(statesOf(late))], ['ok', 'open'], 'refusals are delayed');
+    await cluster.sleep(500);
+    assert.deepEqual(new Set(statesOf(late)), new Set([AWAY]));
+
+    members.heal();
+    await cluster.until(() => !statesOf(waiting).includes('open'));
+    assert.deepEqual(new Set(statesOf(waiting)), new Set(['ok']));
+    assert.deepEqual(statesOf(staying), ['open', 'open']);
+    assert.equal(await member.client.count(), 2, 'no refused write is applied');
+  });
+}
+
+scenario(
+  'a watch that requires a leader is sent away at first, and then told that there is none',
+  async (cluster) => {
+    const { follower, cutOff } = await launch(cluster);
+    const stateOfNew = async (fields: Record<string, string>): Promise<string> => {
+      const watch = send(follower, WATCH, { ...fields, ...LEADER });
+      await cluster.sleep(150);
+      return watch.state;
+    };
+    cutOff(follower);
+    await cluster.until(() => !follower.process!.member.hasLeader);
+    assert.equal(await stateOfNew(GO_CLIENT), AWAY);
+    assert.equal(await stateOfNew(OTHER), NO_LEADER);
+    await cluster.sleep(1000);
+    assert.equal(await stateOfNew(GO_CLIENT), AWAY);
+    await cluster.sleep(2000);
+    assert.equal(await stateOfNew(GO_CLIENT), NO_LEADER);
+  },
+);
+
+scenario('a member that was only paused sends nobody away', async (cluster) => {
+  const { follower } = await launch(cluster);
+  const watch = send(follower, WATCH, GO_CLIENT);
+  await cluster.sleep(100);
+  follower.pause(5000);
+  await cluster.sleep(6000);
+  assert.equal(watch.state, 'open');
+});
+
+/** A follower cannot apply a change of the membership that its log lacks. */
+async function stall(
+  cluster: ScenarioCluster,
+  follower: Machine,
+  leader: Machine,
+  meanwhile = async () => {},
+) {
+  await cluster.sleep(200);
+  follower.devices.log.stall();
+  await leader.client.update(leader.memberId!, [leader.url]);
+  await meanwhile();
+  await cluster.until(() => follower.process!.member.turningAway.isOn);
+  await cluster.sleep(1000);
+}
+
+scenario('a stalled disk ends only the watches that move on or require a leader', async (cluster) => {
+  const { leader, follower } = await launch(cluster);
+  const open = () => [
+    ...[GO_CLIENT, { ...OTHER, ...LEADER }, OTHER].map((fields) => send(follower, WATCH, fields)),
+    send(follower, RENEW, GO_CLIENT),
+  ];
+  const before = open();
+  await stall(cluster, follower, leader);
+  const after = open();
+  await cluster.sleep(1000);
+  for (const calls of [before, after]) assert.deepEqual(statesOf(calls), [AWAY, AWAY, 'open', 'open']);
+});
+
+scenario(
+  'a wait for a lock that a stalled disk ends leaves no key, even if that has become the first',
+  async (cluster) => {
+    const { leader, follower } = await launch(cluster);
+    send(leader, lock(1n), OTHER);
+    await cluster.sleep(200);
+    const waiter = send(follower, lock(2n), OTHER);
+    await stall(cluster, follower, leader, async () => void (await leader.client.revoke(1n)));
+    assert.equal(waiter.state, wire.Reason.TIMEOUT.message);
+    assert.equal(await leader.client.count(), 0);
+  },
+);
+
+scenario('a wait for a lock outlasts a cut, during which its key could not be deleted', async (cluster) => {
+  const { leader, follower, cutOff, heal } = await launch(cluster);
+  send(leader, lock(1n), OTHER);
+  await cluster.sleep(200);
+  const waiter = send(follower, lock(2n), GO_CLIENT);
+  await cluster.sleep(200);
+  cutOff(follower);
+  await cluster.sleep(5000);
+  await leader.client.revoke(1n);
+  heal();
+  await cluster.until(() => waiter.state !== 'open');
+  assert.equal(waiter.state, 'ok');
+});
