@@ -1,5 +1,12 @@
 /** TLS settings of one side of a member, the clients' or the peers'. */
 
+/** A certificate, its key and the certificate of its CA, in PEM. They exist only in memory. */
+export interface IssuedTls {
+  readonly cert: string;
+  readonly key: string;
+  readonly authority: string;
+}
+
 export interface TlsSettings {
   /** PEM files; '' for none. */
   readonly certFile: string;
