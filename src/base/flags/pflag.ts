@@ -5,12 +5,15 @@
 import { INTEGER_MAX, parseDuration, parseInteger } from './go-flags.js';
 import { flagSuggestion } from './suggestions.js';
 
-/** A parsed value: a duration is milliseconds, `strings` are the items of comma lists, which may be given repeatedly. */
+/**
+ * A parsed value. A duration is in milliseconds. `strings` and `stringArray` may be given repeatedly, and only `strings`
+ * are split at commas.
+ */
 export type ToolFlagValue = string | boolean | number | readonly string[];
 
 export interface ToolFlag {
   readonly name: string;
-  readonly kind: 'string' | 'bool' | 'uint' | 'int' | 'duration' | 'strings';
+  readonly kind: 'string' | 'bool' | 'uint' | 'int' | 'duration' | 'strings' | 'stringArray';
   /** One letter, or '' for none. */
   readonly short: string;
   readonly default: ToolFlagValue;
@@ -48,6 +51,8 @@ export function parseToolValue(flag: ToolFlag, text: string): ToolFlagValue {
   switch (flag.kind) {
     case 'string':
       return text;
+    case 'stringArray':
+      return [text];
     case 'bool':
       if (TRUE.has(text)) return true;
       if (FALSE.has(text)) return false;
@@ -99,9 +104,9 @@ export function parseToolFlags(flags: readonly ToolFlag[], argv: readonly string
   let help = false;
   const set = (flag: ToolFlag, text: string): void => {
     const value = parseToolValue(flag, text);
-    const isMore = flag.kind === 'strings' && given.has(flag.name);
+    const isMore = Array.isArray(value) && given.has(flag.name);
     const before = isMore ? (values.get(flag.name) as readonly string[]) : [];
-    values.set(flag.name, flag.kind === 'strings' ? [...before, ...(value as readonly string[])] : value);
+    values.set(flag.name, Array.isArray(value) ? [...before, ...value] : value);
     given.add(flag.name);
   };
   for (let at = 0; at < argv.length; at++) {

@@ -3,6 +3,7 @@
 import { similarNames } from '../../base/flags/suggestions.js';
 import { parseTime, TimeTextError } from '../../base/platform/index.js';
 import type { BackupSettings, Target } from '../../member/backup/index.js';
+import type { ClusterFile } from '../cluster-file/index.js';
 import { type Location, LocationError, parseLocation } from '../node/backup/location.js';
 import { ConfigError, SettingError } from './config-error.js';
 import { SERVER_FLAGS } from './flags/server-flags.js';
@@ -12,8 +13,10 @@ import { NANOSECONDS_PER_MS, wantedForm } from './wanted-form.js';
 export interface ArchiveConfig {
   readonly url: string;
   readonly location: Location;
-  /** Empty if the archive is not encrypted. */
+  /** Empty for none. */
   readonly keyFile: string;
+  /** Its keys follow those of `keyFile`. Without either, the archive is not encrypted. */
+  readonly clusterFile?: ClusterFile | undefined;
 }
 
 export interface RestoreConfig extends ArchiveConfig {
@@ -39,23 +42,28 @@ function fail(message: string): never {
   throw new ConfigError(message, 1);
 }
 
-export function readBackup(flags: ResolvedFlags, environment: Environment): BackupConfig {
-  const archiveOf = (flag: string): ArchiveConfig | undefined => {
-    const url = flags.value(flag) as string;
+export function readBackup(
+  flags: ResolvedFlags,
+  environment: Environment,
+  clusterFile?: ClusterFile,
+): BackupConfig {
+  const archiveOf = (flag: string, fallback = ''): ArchiveConfig | undefined => {
+    const url = flags.isSet(flag) ? (flags.value(flag) as string) : fallback;
     if (url === '') return undefined;
     try {
       return {
         url,
         location: parseLocation(url, environment),
         keyFile: flags.value('backup-key-file') as string,
+        ...(clusterFile && { clusterFile }),
       };
     } catch (error) {
       if (!(error instanceof LocationError)) throw error;
       return fail(`--${flag} ${error.message}`);
     }
   };
-  const backup = archiveOf('backup-url');
-  if (backup?.keyFile === '') refuseLostKey(flags, environment);
+  const backup = archiveOf('backup-url', clusterFile?.backupUrl);
+  if (backup?.keyFile === '' && clusterFile === undefined) refuseLostKey(flags, environment);
   return {
     backup: backup && { ...backup, ...readSettings(flags) },
     restore: readRestore(flags, archiveOf('restore-from')),

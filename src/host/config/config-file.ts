@@ -62,7 +62,12 @@ const JSON_FIELDS: ReadonlySet<string> = new Set([
 ]);
 
 /** Without a value these count as empty, which is reported. Their defaults would leave the data unprotected. */
-const PROTECTING_FILES: ReadonlySet<string> = new Set(['root-password-file', 'backup-key-file', 'audit-log']);
+const PROTECTING_FILES: ReadonlySet<string> = new Set([
+  'cluster-file',
+  'root-password-file',
+  'backup-key-file',
+  'audit-log',
+]);
 
 /**
  * Typographic quotation marks, special spaces and invisible characters. YAML takes them as part of a key or value, so

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { ParsedFlags } from '../../base/flags/go-flags.js';
 import { fileText, NOT_TEXT, printable } from '../../base/stdx/index.js';
+import { type ClusterFile, rootPasswordOf } from '../cluster-file/index.js';
 import { ConfigError } from './config-error.js';
 import {
   type ConfigNote,
@@ -104,9 +105,11 @@ export function readRootConfig(
   flags: ResolvedFlags,
   environment: Environment,
   commandLine: CommandLine,
+  clusterFile: ClusterFile | undefined,
 ): RootConfig & { readonly notes: readonly ConfigNote[] } {
   const notes: ConfigNote[] = [];
-  const rootPassword = readRootPassword(flags, environment, notes);
+  const rootPassword =
+    readRootPassword(flags, environment, notes) ?? (clusterFile && rootPasswordOf(clusterFile));
   if (rootPassword === undefined) refuseMissingPassword(flags, environment, commandLine);
   const resetRootPasswordAt = flags.value('reset-root-password-at') as number;
   if (rootPassword === undefined && resetRootPasswordAt !== 0) {

@@ -15,11 +15,13 @@ import {
   OLD_PROTOCOL_REMEDY,
   SMALL_COMMIT_INTERVAL_MS,
 } from '../../member/server/index.js';
+import type { ClusterFile } from '../cluster-file/index.js';
 import type { JwtOptions } from '../node/jwt.js';
 import { AuthTokenError, parseAuthToken } from './auth-token.js';
 import { parseAutoCompaction } from './auto-compaction.js';
 import { type AutopilotConfig, changedCandidates, readAutopilot } from './autopilot.js';
 import { type BackupConfig, readBackup } from './backup.js';
+import { readClusterSetting, withIssuedTls } from './cluster-file.js';
 import { ConfigError, SettingError } from './config-error.js';
 import type { ConfigFile, parseConfigFile } from './config-file.js';
 import { notesOf } from './config-notes.js';
@@ -56,6 +58,8 @@ const BCRYPT_COST_DEFAULT = 10;
 
 export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints, TlsConfig, Logging {
   readonly name: string;
+  /** It holds the secret, and must never be shown. */
+  readonly clusterFile: ClusterFile | undefined;
   readonly dataDir: string;
   /** '' for `<data-dir>/member/wal`. */
   readonly walDir: string;
@@ -209,14 +213,16 @@ function readDefragmentation(
   };
 }
 
-function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig | keyof RootConfig> {
+type CommonConfig = Omit<ServerConfig, keyof BackupConfig | keyof RootConfig | 'clusterFile'>;
+
+function toConfig(flags: ResolvedFlags, file: ClusterFile | undefined): CommonConfig {
   const text = (name: string): string => flags.value(name) as string;
   const number = (name: string): number => flags.value(name) as number;
   const list = (name: string): readonly string[] => flags.value(name) as readonly string[];
   const positiveOr = (fallback: number, name: string): number => (number(name) > 0 ? number(name) : fallback);
   const logging = readLogging(flags);
   const discovery = readDiscovery(flags);
-  const endpoints = readEndpoints(flags);
+  const endpoints = { ...readEndpoints(flags), ...(file && { initialClusterToken: file.token }) };
   const heartbeatMs = number('heartbeat-interval');
   const electionMs = number('election-timeout');
   checkTimes(heartbeatMs, electionMs);
@@ -225,7 +231,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
   const featureGates = readFeatureGates(flags);
   checkPeerProtocol(text('peer-protocol'));
   checkCompactHashTime(number('compact-hash-check-time'));
-  const tls = readTls(flags);
+  const tls = file === undefined ? readTls(flags) : withIssuedTls(readTls(flags), endpoints);
   checkSecureUrls(endpoints, tls);
   return {
     name: text('name'),
@@ -348,8 +354,13 @@ export function readServerConfig(
   const flags =
     file === undefined ? resolveFlags(parsed, environment) : resolveFile(path!, file, parsed, environment);
   try {
-    const common = { ...toConfig(flags), ...readBackup(flags, environment) };
-    const { notes: passwordNotes, ...root } = readRootConfig(flags, environment, parsed.given);
+    const clusterFile = readClusterSetting(flags, environment);
+    const common = {
+      ...toConfig(flags, clusterFile),
+      ...readBackup(flags, environment, clusterFile),
+      clusterFile,
+    };
+    const { notes: passwordNotes, ...root } = readRootConfig(flags, environment, parsed.given, clusterFile);
     const config = withListFile({ ...common, ...root }, flags, path, parseFile);
     const ignored = [...passwordNotes, ...ignoredSettingNotes(config, flags, environment)];
     return { kind: 'run', config, flags: { ...flags, notes: [...flags.notes, ...ignored] } };

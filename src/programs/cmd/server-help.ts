@@ -25,7 +25,15 @@ export const FLAG_GROUPS: readonly HelpGroup[] = [
     'tls-*',
   ],
   ['Peer TLS', 'peer-*'],
-  ['Authentication and access', 'root-password-file', 'auth-*', 'bcrypt-cost', 'cors', 'host-whitelist'],
+  [
+    'Authentication and access',
+    'cluster-file',
+    'root-password-file',
+    'auth-*',
+    'bcrypt-cost',
+    'cors',
+    'host-whitelist',
+  ],
   [
     'Storage and compaction',
     ...['wal-dir', 'quota-*', '*compaction-*', 'snapshot-*', 'backend-*', 'bootstrap-*', 'corrupt-*'],

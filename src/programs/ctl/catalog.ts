@@ -81,6 +81,11 @@ export const CATALOG: readonly Listed[] = [
     async () => (await import('./commands/member-list.js')).memberList,
   ),
   listed(
+    'cluster-file',
+    "Prints the cluster file with the members' current addresses",
+    async () => (await import('./commands/cluster-file.js')).clusterFile,
+  ),
+  listed(
     'member promote',
     'Promotes a learner to a voting member',
     async () => (await import('./commands/member-promote.js')).memberPromote,

@@ -8,6 +8,7 @@ import { Connection, userOf } from './connection.js';
 import { findCommand, type Listed } from './find-command.js';
 import { GLOBAL_FLAGS, withEnvironment } from './global-flags.js';
 import type { Terminal } from './terminal.js';
+import { withClusterFile } from './with-cluster-file.js';
 
 const FORMATS = ['fields', 'json', 'protobuf', 'simple', 'table'];
 const VALUES = new Map([
@@ -58,7 +59,10 @@ async function keysFor(
   if (command === undefined || !KEY_COMMANDS.includes(command.path[0]!)) return [];
   const parsed = parseToolFlags([...GLOBAL_FLAGS, ...((await command.load()).flags ?? [])], rest);
   if (parsed.args.length > 0) return [];
-  const { values, given } = withEnvironment(parsed, terminal.environment, () => {}, []);
+  const settled = withEnvironment(parsed, terminal.environment, () => {}, []);
+  // Reading standard input would block the shell.
+  if (settled.values.get('cluster-file') === '-') return [];
+  const { values, given } = await withClusterFile(settled);
   const neverPrompt = () => Promise.reject(new Error('a password is needed'));
   const user = await userOf(values.get('user') as string, values.get('password') as string, neverPrompt);
   const connection = new Connection(new Map([...values, ['command-timeout', TIMEOUT_MS]]), given, terminal);

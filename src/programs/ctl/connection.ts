@@ -1,11 +1,11 @@
 /** The client that a command uses. It is built from the global flags on first use. */
 import { accessSync, constants } from 'node:fs';
-import type { ToolFlagValue } from '../../base/flags/pflag.js';
+import type { ParsedCommand, ToolFlagValue } from '../../base/flags/pflag.js';
 import type { HttpClient } from '../../base/platform/index.js';
 import { type Client, mayFollow, parseEndpoint, parseEndpoints } from '../../clients/client/index.js';
 import type { ClientOptions } from '../../host/node/client/client-options.js';
 import { connectRpc, type RpcClient } from '../../host/node/client/rpc-client.js';
-import type { ReloadingFiles } from '../../host/node/tls/reloading-files.js';
+import type { TlsSource } from '../../host/node/tls/reloading-files.js';
 import { CommandError } from '../tool/command-error.js';
 import { fileProblem } from '../tool/file-problem.js';
 import { checkFormat } from './print/view.js';
@@ -15,6 +15,17 @@ export type Settings = ReadonlyMap<string, ToolFlagValue>;
 
 /** gRPC for Go never pings more often, whatever `--keepalive-time` says; etcd closes connections that do. */
 const PING_INTERVAL_MS_MIN = 10_000;
+
+/** The setting with the PEM of the cluster file's CA. No flag sets it. */
+export const DERIVED_CA = 'derived-ca';
+
+/** True if the command logs in with the password that the cluster file gives. */
+export function usesDerivedPassword({ given }: Pick<ParsedCommand, 'given'>): boolean {
+  return (
+    given.has('cluster-file') &&
+    !['user', 'password', 'auth-jwt-token', 'cert'].some((flag) => given.has(flag))
+  );
+}
 
 export class Connection {
   readonly #settings: Settings;
@@ -92,11 +103,17 @@ export class Connection {
 
 type Tls = NonNullable<ClientOptions['tls']>;
 
-async function openFiles(tls: Tls): Promise<ReloadingFiles> {
+async function openFiles(tls: Tls): Promise<TlsSource> {
   const { ReloadingFiles } = await import('../../host/node/tls/reloading-files.js');
   const { settingsToConnect } = await import('../../host/node/tls/settings.js');
   const { caFile = '', certFile = '', keyFile = '', skipVerify = false } = tls;
-  return new ReloadingFiles(settingsToConnect({ caFile, certFile, keyFile, skipVerify }), { log: () => {} });
+  const files = new ReloadingFiles(settingsToConnect({ caFile, certFile, keyFile, skipVerify }), {
+    log: () => {},
+  });
+  // The files have been checked, but a CA in memory needs another source.
+  return tls.ca === undefined
+    ? files
+    : (await import('../../host/node/client/tls-options.js')).sourceOf(tls)();
 }
 
 /** Reports errors in the TLS files immediately, because retrying the connection would not fix them. */
@@ -190,13 +207,15 @@ function tlsOptions(settings: Settings, given: ReadonlySet<string>): ClientOptio
   // Members that DNS names must then have the domain in their certificates.
   const domain =
     settings.get('insecure-discovery') === false ? (settings.get('discovery-srv') as string) : '';
+  const ca = settings.get(DERIVED_CA) as string | undefined;
   const isAsked =
+    ca !== undefined ||
     skipVerify ||
     domain !== '' ||
     settings.get('insecure-transport') === false ||
     Object.values(files).some((file) => file !== '');
   if (!isAsked) return undefined;
-  return { ...tlsOf(files, skipVerify), ...(domain === '' ? {} : { serverName: domain }) };
+  return { ...tlsOf(files, skipVerify), ...(ca && { ca }), ...(domain === '' ? {} : { serverName: domain }) };
 }
 
 /** Looks at the files first, so that a wrong path is an error of its own. */

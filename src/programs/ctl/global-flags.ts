@@ -13,6 +13,12 @@ const flag = (
 
 export const GLOBAL_FLAGS: readonly ToolFlag[] = [
   flag('endpoints', 'strings', ['127.0.0.1:2379'], 'Comma-separated endpoints of the members'),
+  flag(
+    'cluster-file',
+    'string',
+    '',
+    "Cluster file with the endpoints, the CA, root's password and the backup; - is standard input",
+  ),
   flag('write-out', 'string', 'simple', 'Output format: fields, json, protobuf, simple or table', 'w'),
   flag('hex', 'bool', false, 'Print byte strings in hexadecimal'),
   flag('user', 'string', '', 'User, as NAME or NAME:PASSWORD; prompts for a missing password'),
@@ -89,6 +95,7 @@ export function withEnvironment(
 
 /** The flags that another command needs to reach the same cluster. It inherits the environment anyway. */
 const CONNECTION_FLAGS = [
+  'cluster-file',
   'endpoints',
   'cacert',
   'cert',

@@ -9,12 +9,19 @@ const COMMAND_GROUPS: readonly HelpGroup[] = [
   ['Keys', 'get', 'put', 'del', 'ls', 'find', 'du', 'txn', 'watch', 'history', 'undo', 'export', 'import'],
   ['Health', 'doctor', 'top', 'console', 'endpoint *', 'alarm *', 'check *'],
   ['Leases, locks and elections', 'lease *', 'lock', 'elect'],
-  ['Members', 'member *', 'move-leader', 'preflight', 'downgrade *'],
+  ['Members', 'member *', 'cluster-file', 'move-leader', 'preflight', 'downgrade *'],
   ['Snapshots and maintenance', 'snapshot *', 'compaction', 'defrag', 'make-mirror'],
   ['Users and roles', 'auth *', 'user *', 'role *'],
 ];
 
-const COMMON_OPTIONS: HelpGroup = ['Common options', 'endpoints', 'write-out', 'user', 'command-timeout'];
+const COMMON_OPTIONS: HelpGroup = [
+  'Common options',
+  'endpoints',
+  'cluster-file',
+  'write-out',
+  'user',
+  'command-timeout',
+];
 
 const OPTION_GROUPS: readonly HelpGroup[] = [
   COMMON_OPTIONS,

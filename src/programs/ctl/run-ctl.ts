@@ -10,7 +10,7 @@ import { goDuration } from '../../base/platform/index.js';
 import { CommandError } from '../tool/command-error.js';
 import { CATALOG } from './catalog.js';
 import { Call, type Command, type Program } from './command.js';
-import { Connection } from './connection.js';
+import { Connection, usesDerivedPassword } from './connection.js';
 import { isEtcdError, messageOf } from './failures.js';
 import { findCommand, type Listed } from './find-command.js';
 import { connectionWords, GLOBAL_FLAGS, variableOf, withEnvironment } from './global-flags.js';
@@ -83,12 +83,15 @@ async function runParsed(
   terminal: Terminal,
 ): Promise<number> {
   let connection: Connection | undefined;
+  let settled = parsed;
   try {
     // In etcdctl `--cluster` belongs to the group `endpoint`, and so has an environment variable, like the global
     // flags.
     const inherited = path[0] === 'endpoint' ? command.flags?.filter(({ name }) => name === 'cluster') : [];
     const warn = (line: string): void => terminal.note(`warning: ${line}`);
-    const settled = withEnvironment(parsed, terminal.environment, warn, inherited);
+    settled = withEnvironment(parsed, terminal.environment, warn, inherited);
+    if (settled.given.has('cluster-file'))
+      settled = await (await import('./with-cluster-file.js')).withClusterFile(settled);
     if (settled.values.get('debug') === true) noteSettings(program.name, settled, terminal);
     connection = new Connection(settled.values, settled.given, terminal);
     await command.run(
@@ -100,6 +103,11 @@ async function runParsed(
     if (lacksLeader && INSPECTING.includes(path[0]!) && parsed.values.get('consistency') === 'l')
       terminal.note(
         "Without a leader, add --consistency=s to read one member's local replica, which may be stale.",
+      );
+    const origin = error instanceof CommandError ? error.cause : error;
+    if (isEtcdError(origin) && origin.reason === 'AUTH_FAILED' && usesDerivedPassword(settled))
+      terminal.note(
+        "Root's password is not the one of the cluster file. Add --user=root to be asked for it.",
       );
     return report(error, terminal);
   } finally {

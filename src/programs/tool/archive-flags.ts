@@ -3,9 +3,11 @@
 import type { Arguments } from '../../base/flags/arguments.js';
 import type { ToolFlag } from '../../base/flags/pflag.js';
 import { parseTime, TimeTextError } from '../../base/platform/index.js';
+import { backupKeysOf } from '../../host/cluster-file/index.js';
 import { type Environment, LocationError, parseLocation } from '../../host/node/backup/location.js';
 import { openArchive } from '../../host/node/backup/open-archive.js';
 import { type Archive, BackupError, type Target } from '../../member/backup/index.js';
+import { clusterFileOf } from './cluster-file-flag.js';
 import { CommandError } from './command-error.js';
 import { isDiskFailure } from './file-problem.js';
 
@@ -20,7 +22,10 @@ const text = (name: string, usage: string): ToolFlag => ({
 });
 
 export const ARCHIVE_FLAGS: readonly ToolFlag[] = [
-  text('from', 'Directory or s3://BUCKET/PREFIX of the archive (default $ETCD_BACKUP_URL)'),
+  text(
+    'from',
+    'Directory or s3://BUCKET/PREFIX of the archive (default from --cluster-file, or $ETCD_BACKUP_URL)',
+  ),
   text('backup-key-file', "File with the archive's key (default $ETCD_BACKUP_KEY_FILE)"),
   text('timeline', 'Timeline to use, as `quoinutl backup list` shows it'),
 ];
@@ -56,9 +61,10 @@ export function targetOf(given: Arguments): Target {
   return { kind: 'revision', revision: given.number('to-revision') };
 }
 
-/** Returns the URL of the archive, or an empty string. The server's environment variables are the defaults. */
+/** Returns the URL of the archive, or an empty string. The cluster file, and then the server's variable, is the default. */
 export function archiveUrlOf(given: Arguments, environment: Environment): string {
-  return given.isGiven('from') ? given.text('from') : (environment['ETCD_BACKUP_URL'] ?? '');
+  if (given.isGiven('from')) return given.text('from');
+  return clusterFileOf(given, environment)?.backupUrl ?? environment['ETCD_BACKUP_URL'] ?? '';
 }
 
 /** Runs `work` with the archive that the flags name. Its expected failures become CommandErrors. */
@@ -73,6 +79,8 @@ export async function withArchive<T>(
   const keyFile = given.isGiven('backup-key-file')
     ? given.text('backup-key-file')
     : environment['ETCD_BACKUP_KEY_FILE'];
+  const clusterFile = clusterFileOf(given, environment);
+  const keys = clusterFile && backupKeysOf(clusterFile);
   let archive: Archive | undefined;
   let hasWarned = false;
   const onRetry = (message: string): void => {
@@ -81,7 +89,7 @@ export async function withArchive<T>(
     hasWarned = true;
   };
   try {
-    archive = await openArchive(parseLocation(url, environment), keyFile ?? '', { onRetry });
+    archive = await openArchive(parseLocation(url, environment), keyFile ?? '', { onRetry, keys });
     return await work(archive);
   } catch (error) {
     if (error instanceof LocationError) throw new CommandError(`--from ${error.message}`, BAD_ARGUMENTS);

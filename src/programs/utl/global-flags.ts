@@ -4,6 +4,12 @@ import { flag } from './command.js';
 /** The flags that every command takes. */
 export const GLOBAL_FLAGS: readonly ToolFlag[] = [
   flag(
+    'cluster-file',
+    'string',
+    '',
+    "Cluster file with the backup's URL and keys, or - for standard input (default $QUOINCTL_CLUSTER_FILE)",
+  ),
+  flag(
     'timeout',
     'duration',
     10_000,

@@ -204,6 +204,13 @@ const ROWS: readonly Row[] = [
   ['bcrypt-cost', 'uint', '10', 'works', 'Cost of bcrypt password hashes.'],
   ['auth-token-ttl', 'uint', '300', 'works', 'Lifetime of a simple token in seconds.'],
   [
+    'cluster-file',
+    'string',
+    '',
+    'works',
+    "File with the cluster's secret, as quoin init and quoin join write it. The member derives its certificates, the root password and the backup's key from it, unless other settings give them. Quoin only.",
+  ],
+  [
     'root-password-file',
     'string',
     '',

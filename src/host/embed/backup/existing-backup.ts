@@ -1,14 +1,16 @@
 /** An archive that holds a timeline shows that members without data are not those of a new cluster. */
 import type { Closing } from '../../../member/lifecycle/index.js';
+import { backupKeysOf } from '../../cluster-file/index.js';
 import type { BackupConfig } from '../../config/backup.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 
 /** Resolves with the reason to create no cluster, or with undefined if the archive is empty. */
 export async function findBackup(
-  { location, keyFile }: NonNullable<BackupConfig['backup']>,
+  { location, keyFile, clusterFile }: NonNullable<BackupConfig['backup']>,
   closing: Closing,
 ): Promise<string | undefined> {
-  const archive = await openArchive(location, keyFile, { isPatient: false });
+  const keys = clusterFile && backupKeysOf(clusterFile);
+  const archive = await openArchive(location, keyFile, { isPatient: false, keys });
   const { url } = archive.store;
   const start = 'no member has data, and this member creates no empty cluster, because';
   const forget = closing.add(() => archive.store.close());

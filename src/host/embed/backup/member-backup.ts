@@ -6,6 +6,7 @@ import { type BackupStatus, Source, Uploader } from '../../../member/backup/inde
 import type { Closing, OwnReport } from '../../../member/lifecycle/index.js';
 import type { Routes } from '../../../member/peer/index.js';
 import type { Member } from '../../../member/server/index.js';
+import { backupKeysOf } from '../../cluster-file/index.js';
 import type { BackupConfig } from '../../config/backup.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
 import { openArchive } from '../../node/backup/open-archive.js';
@@ -39,7 +40,8 @@ export async function openBackup(
   memberDir: string | undefined,
   { member, report, peerTls, routes, log, closing }: BackupParts,
 ): Promise<MemberBackup> {
-  const archive = await openArchive(config.location, config.keyFile, { isPatient: false });
+  const keys = config.clusterFile && backupKeysOf(config.clusterFile);
+  const archive = await openArchive(config.location, config.keyFile, { isPatient: false, keys });
   const local = new FileLocalState(memberDir, member.options.clusterId);
   const stopping = new AbortController();
   const peerClient = peerPolls(peerTls, routes);
@@ -71,7 +73,7 @@ export async function openBackup(
 export function writeBackupMetrics(
   out: Exposition,
   status: BackupStatus,
-  { intervalMs, keyFile }: NonNullable<BackupConfig['backup']>,
+  { intervalMs, keyFile, clusterFile }: NonNullable<BackupConfig['backup']>,
 ): void {
   const gauge = (name: string, help: string, value: number | boolean): void =>
     out.gauge(`quoin_backup_${name}`, help, Number(value));
@@ -84,7 +86,7 @@ export function writeBackupMetrics(
     lagSeconds,
   );
   gauge('interval_seconds', 'How often new changes are uploaded.', intervalMs / 1000);
-  gauge('encrypted', 'Whether this member encrypts what it uploads.', keyFile !== '');
+  gauge('encrypted', 'Whether this member encrypts what it uploads.', Boolean(keyFile || clusterFile));
   gauge('uploader', 'Whether this member is the one that uploads.', status.isUploader);
   gauge('failing', "Whether this member's last attempt at a backup task has failed.", status.errors.size > 0);
   const { restoreFault, isRestorable } = status;

@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bytesText } from '../../../base/platform/index.js';
 import { BackupError, type Skipped, type Verified } from '../../../member/backup/index.js';
+import { clusterFileText } from '../../cluster-file/index.js';
 import type { ArchiveConfig } from '../../config/backup.js';
 import { adopt } from '../../node/fs/owner.js';
 import { boundMemory, type MemberMemory, mayFit } from './verifier-memory.js';
@@ -32,7 +33,7 @@ function toolPath(): string {
 
 /** Resolves with the damage. The temporary files are in `memberDir`, if there is one. */
 export async function verifyInProcess(
-  { url, keyFile }: ArchiveConfig,
+  { url, keyFile, clusterFile }: ArchiveConfig,
   timeline: string,
   memberDir: string | undefined,
   memory: MemberMemory,
@@ -45,6 +46,7 @@ export async function verifyInProcess(
     'backup',
     'verify',
     ...Object.entries(options).map(([name, value]) => `--${name}=${value}`),
+    ...(clusterFile === undefined ? [] : ['--cluster-file=-']),
   ];
   const folder = join(
     memberDir ?? tmpdir(),
@@ -56,7 +58,13 @@ export async function verifyInProcess(
   await mkdir(folder, 0o700);
   adopt(folder);
   // A verifier that is killed leaves its decrypted files behind.
-  const results = await run(args, folder, memory, signal).finally(removeFolder);
+  const results = await run(
+    args,
+    clusterFile && clusterFileText(clusterFile),
+    folder,
+    memory,
+    signal,
+  ).finally(removeFolder);
   if (results === undefined) return tooLarge(memory);
   const damage = results.flatMap((each) => each.damage).slice(0, DAMAGE_SHOWN_MAX);
   const reason = results.find(({ cold }) => cold?.needed !== undefined)?.cold?.needed;
@@ -71,11 +79,13 @@ function tooLarge({ memoryBytes }: MemberMemory): Skipped {
 /** Resolves with undefined if the verifier has run out of memory. */
 function run(
   args: readonly string[],
+  input: string | undefined,
   folder: string,
   memory: MemberMemory,
   signal: AbortSignal,
 ): Promise<Verified[] | undefined> {
-  const options = { env: { ...process.env, TMPDIR: folder }, signal, maxBuffer: OUTPUT_BYTES_MAX };
+  const env = { ...process.env, TMPDIR: folder, QUOINCTL_CLUSTER_FILE: '' };
+  const options = { env, signal, maxBuffer: OUTPUT_BYTES_MAX };
   return new Promise((resolve, reject) => {
     const child = execFile(process.execPath, args, options, (error, output, errors) => {
       try {
@@ -87,6 +97,8 @@ function run(
       }
     });
     if (child.pid === undefined) return;
+    // A child that ends before it has read this is reported by its exit.
+    child.stdin?.on('error', () => {}).end(input);
     yieldToMember(child.pid);
     boundMemory(child, memory);
   });

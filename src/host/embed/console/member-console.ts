@@ -16,6 +16,7 @@ import { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import type { Audit } from '../audit.js';
 import type { OpenInspection } from '../inspection.js';
 import { HeldListeners } from '../listeners/held-listeners.js';
+import { withCertificate } from '../listeners/issued-tls.js';
 import { memberSource } from './member-source.js';
 
 /** Browsers have no client certificate. */
@@ -69,8 +70,9 @@ export class MemberConsole {
   async bind(connections: OpenConnections, closing: Closing): Promise<void> {
     const log = this.#log;
     const urls = this.#urls;
+    const settings = { ...this.#config.clientTls, ...WITHOUT_CLIENT_CERTIFICATES };
     const tls = urls.some(isSecure)
-      ? new ReloadingFiles({ ...this.#config.clientTls, ...WITHOUT_CLIENT_CERTIFICATES }, log)
+      ? new ReloadingFiles(await withCertificate(settings, this.#config), log)
       : undefined;
     const keepalive = { minTimeMs: 0, permitWithoutStream: false, intervalMs: 0, timeoutMs: 0 };
     const listeners = new HeldListeners({

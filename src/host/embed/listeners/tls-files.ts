@@ -7,6 +7,7 @@ import { isSecure, type MemberUrl, serverNameOf } from '../../config/urls.js';
 import { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import { selfSignedPair } from '../../node/tls/self-signed.js';
 import { asksForCertificate, hasCertificate, type TlsSettings } from '../../node/tls/settings.js';
+import { withCertificate } from './issued-tls.js';
 
 export interface MemberTls {
   /** Undefined if only peers are served by TLS. */
@@ -27,7 +28,7 @@ async function settingsOf(
   dataDir: string,
   log: LogSink,
 ): Promise<TlsSettings> {
-  if (!side.isAuto) return side.settings;
+  if (!side.isAuto) return withCertificate(side.settings, config);
   if (hasCertificate(side.settings)) {
     log.log('warn', `ignoring ${side.name} auto TLS since certs given`);
     return side.settings;
@@ -70,7 +71,7 @@ function noteIgnored(side: Side, log: LogSink): void {
   for (const url of side.urls) {
     if (isSecure(url)) continue;
     const field = { [`${side.name}-url`]: url.text };
-    if (hasCertificate(side.settings)) {
+    if (side.settings.certFile !== '') {
       const text = `scheme is ${scheme} while key and cert files are present; ignoring key and cert files`;
       log.log('warn', text, field);
     }
@@ -95,7 +96,9 @@ export async function openPeerTls(config: ServerConfig, dataDir: string, log: Lo
     urls: config.listenPeerUrls,
   };
   const settings = await settingsOf(side, config, dataDir, log);
-  if (hasCertificate(settings)) {
+  if (settings.issuer !== undefined) {
+    log.log('info', 'starting with peer TLS', { 'tls-info': 'issued with the cluster file' });
+  } else if (hasCertificate(settings)) {
     log.log('info', 'starting with peer TLS', {
       'tls-info': `cert = ${settings.certFile}, key = ${settings.keyFile}, client-cert=${settings.clientCertFile}, client-key=${settings.clientKeyFile}, trusted-ca = ${settings.trustedCaFile}, client-cert-auth = ${settings.clientCertAuth}, crl-file = ${settings.crlFile}`,
     });

@@ -107,18 +107,24 @@ export class NodeEnvelope implements Envelope {
         : new BackupError(ofArchive, { cause: 'key', detail: '' });
     if (this.#keys.length === 0) {
       if (!startsWith(MAGIC)) return stored;
-      throw mismatch('the archive is encrypted: give its key with --backup-key-file', 'is encrypted');
+      throw mismatch(
+        'the archive is encrypted: give its key with --backup-key-file or --cluster-file',
+        'is encrypted',
+      );
     }
     if (startsWith(GZIP_MAGIC)) {
-      throw mismatch('the archive is not encrypted, but --backup-key-file is set', 'is not encrypted');
+      throw mismatch(
+        'the archive is not encrypted, but --backup-key-file is set, or a cluster file',
+        'is not encrypted',
+      );
     }
     if (!startsWith(MAGIC) || stored.length < HEADER_BYTES)
       throw new ArchiveDamageError(name, 'is damaged: it has no header');
     const found = this.#keys.find(({ id }) => id.equals(stored.subarray(MAGIC.length, ID_END)));
     if (found === undefined) {
       throw mismatch(
-        'wrong key: the archive was encrypted with a key that is not in --backup-key-file',
-        'is damaged, or was encrypted with a key that is not in --backup-key-file',
+        'wrong key: the archive was encrypted with a key that is not in --backup-key-file or the cluster file',
+        'is damaged, or was encrypted with a key that is not in --backup-key-file or the cluster file',
       );
     }
     try {

@@ -6,13 +6,16 @@ import { readKeyFile } from './key-file.js';
 import type { Location } from './location.js';
 import type { RetryOptions } from './s3-retries.js';
 
-/** Makes no request yet. `keyFile` is empty for an archive that is not encrypted. Rejects with a BackupError. */
+/**
+ * Makes no request yet. The keys are those of `keyFile`, unless that is empty, and then `keys`. The first encrypts, and
+ * without any the archive is not encrypted. Rejects with a BackupError.
+ */
 export async function openArchive(
   location: Location,
   keyFile: string,
-  options: RetryOptions = {},
+  { keys = [], ...options }: RetryOptions & { readonly keys?: readonly Buffer[] | undefined } = {},
 ): Promise<Archive> {
-  const envelope = new NodeEnvelope(keyFile === '' ? [] : readKeyFile(keyFile));
+  const envelope = new NodeEnvelope([...(keyFile === '' ? [] : readKeyFile(keyFile)), ...keys]);
   const store =
     location.kind === 'folder'
       ? new FolderStore(location.path)

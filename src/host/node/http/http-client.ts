@@ -9,16 +9,16 @@ import type { HttpClient, HttpClientResponse } from '../../../base/platform/inde
 import { systemClock } from '../clock.js';
 import { dial } from '../net/dial.js';
 import { secure } from '../tls/connector.js';
-import type { ReloadingFiles } from '../tls/reloading-files.js';
+import type { TlsSource } from '../tls/reloading-files.js';
 
 /** A member's metrics take much less. */
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
 
 /** `tls` is required for `https:` URLs. */
 export class NodeHttpClient implements HttpClient {
-  readonly #tls: ReloadingFiles | undefined;
+  readonly #tls: TlsSource | undefined;
 
-  constructor(tls?: ReloadingFiles) {
+  constructor(tls?: TlsSource) {
     this.#tls = tls;
   }
 

@@ -12,7 +12,7 @@ import { FILES_WAIT_MS_MAX } from './limits.js';
 import { type PairFile, pairProblem } from './pair-problem.js';
 import { certificateBlocks } from './pem.js';
 import { RevocationList } from './revocation-list.js';
-import { asksForCertificate, hasCertificate, type TlsSettings } from './settings.js';
+import { asksForCertificate, hasCertificate, type IssuedTls, type TlsSettings } from './settings.js';
 import { SharedCheck } from './shared-check.js';
 import { NO_CERTIFICATE_COMPRESSION } from './shown-certificates.js';
 import { systemAuthorities } from './system-authorities.js';
@@ -43,6 +43,9 @@ const SECURE_OPTIONS = constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_T
 /** Sessions of one side are not resumed at the other; OpenSSL wants a name for that wherever certificates are asked for. */
 const SESSION_CONTEXT = 'quoin';
 
+/** Stands for the path of what exists only in memory. */
+const ISSUED = 'the cluster file';
+
 /** Where the material comes from. */
 export interface TlsSource {
   readonly settings: TlsSettings;
@@ -69,15 +72,21 @@ export class ReloadingFiles implements TlsSource {
   #material: TlsMaterial;
 
   /** Throws {@link TlsFileError} if the files cannot be used. `problemOf` also judges each renewed certificate. */
-  constructor(settings: TlsSettings, log: LogSink, problemOf?: CertificateCheck) {
-    const { certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile } = settings;
+  constructor(
+    settings: TlsSettings & { readonly issued?: IssuedTls },
+    log: LogSink,
+    problemOf?: CertificateCheck,
+  ) {
+    const { issued, certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile } = settings;
     const crlFile = asksForCertificate(settings) ? settings.crlFile : '';
     this.settings = settings;
-    this.#trusted = new WatchedFiles([trustedCaFile], log, (load) =>
-      trustedCaFile === '' ? undefined : readAuthorities(trustedCaFile, load),
-    );
+    this.#trusted = new WatchedFiles([trustedCaFile], log, (load) => {
+      if (issued && settings.issuer === 'peer')
+        return readAuthorities(ISSUED, () => Buffer.from(issued.authority));
+      return trustedCaFile === '' ? undefined : readAuthorities(trustedCaFile, load);
+    });
     this.#pairs = new WatchedFiles([certFile, keyFile, clientCertFile, clientKeyFile], log, (load) =>
-      readPairs(settings, load, problemOf),
+      issued ? issuedPairs(issued) : readPairs(settings, load, problemOf),
     );
     this.#revoked = new WatchedFiles([crlFile], log, (load) =>
       crlFile === '' ? undefined : readRevoked(crlFile, load),
@@ -113,8 +122,10 @@ export class ReloadingFiles implements TlsSource {
     const options = optionsOf(this.settings, trusted);
     let client: SecureContext | undefined;
     let validities: readonly Validity[] | undefined;
+    // What the member has issued never expires.
+    const { issuer } = this.settings;
     const blocksOf = (each: Pair | undefined) =>
-      each === undefined ? [] : certificateBlocks(each.cert.content);
+      each === undefined || issuer !== undefined ? [] : certificateBlocks(each.cert.content);
     return {
       server: pairs.server && contextOf(options, pairs.server),
       client: () => (client ??= contextOf(options, pairs.client)),
@@ -124,7 +135,7 @@ export class ReloadingFiles implements TlsSource {
         (validities ??= [
           earliestValidity('cert-file', blocksOf(pairs.server)),
           earliestValidity('client-cert-file', pairs.client === pairs.server ? [] : blocksOf(pairs.client)),
-          earliestValidity('trusted-ca-file', trusted?.blocks ?? []),
+          earliestValidity('trusted-ca-file', issuer === 'peer' ? [] : (trusted?.blocks ?? [])),
         ].filter((each) => each !== undefined)),
     };
   }
@@ -154,6 +165,14 @@ function readRevoked(path: string, load: Load): RevocationList {
 interface Pair {
   readonly cert: PairFile;
   readonly key: PairFile;
+}
+
+function issuedPairs({ cert, key }: IssuedTls): Pairs {
+  const pair = {
+    cert: { path: ISSUED, content: Buffer.from(cert) },
+    key: { path: ISSUED, content: Buffer.from(key) },
+  };
+  return { server: pair, client: pair };
 }
 
 function readPairs(settings: TlsSettings, load: Load, problemOf?: CertificateCheck): Pairs {

@@ -26,6 +26,8 @@ export interface TlsSettings {
   /** Clients do not check the server's certificate: no authority vouches for those that members made themselves. */
   readonly isSelfSigned: boolean;
   readonly versions: TlsVersions;
+  /** The CA of the cluster file that issues the certificate, if no file has one. The peers' CA is also the trusted one. */
+  readonly issuer?: 'server' | 'peer';
 }
 
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3';
@@ -62,7 +64,7 @@ export function settingsToConnect(files: {
 
 /** The opposite of etcd's `Empty`: true if a certificate or key is configured. */
 export function hasCertificate(settings: TlsSettings): boolean {
-  return settings.certFile !== '' || settings.keyFile !== '';
+  return settings.certFile !== '' || settings.keyFile !== '' || settings.issuer !== undefined;
 }
 
 /** Clients must show a certificate. */

@@ -90,12 +90,14 @@ async function sourceOf(call: Call): Promise<Source> {
  * password.
  */
 async function connectionSettings(call: Call): Promise<Record<string, string | undefined>> {
-  const files = ['cacert', 'cert', 'key'].filter((flag) => call.text(flag) !== '');
+  const files = ['cluster-file', 'cacert', 'cert', 'key'].filter(
+    (flag) => !['', '-'].includes(call.text(flag)),
+  );
   const switches = ['insecure-transport', 'insecure-skip-tls-verify'].filter((flag) => call.isGiven(flag));
   return {
     endpoints: (await call.endpoints(false)).join(','),
     ...Object.fromEntries(files.map((flag) => [flag, resolve(call.text(flag))])),
     ...Object.fromEntries(switches.map((flag) => [flag, String(call.is(flag))])),
-    user: userOf(call),
+    user: call.isGiven('user') || call.isGiven('password') ? userOf(call) : undefined,
   };
 }

@@ -1,16 +1,17 @@
-import { MemberRemoveResponse } from '../../../rpc/wire/index.js';
+import { type Member, MemberRemoveResponse } from '../../../rpc/wire/index.js';
 import { badArguments, type Command } from '../command.js';
 import { parseMemberId } from '../numbers.js';
 import { idInSentence, membersView } from '../print/member-views.js';
 
 export const memberRemove: Command = {
-  operands: '<member>',
+  operands: '<ID or name>',
   example: 'member remove 8e9e05c52164694d',
   async run(call) {
     const [text] = call.args;
     if (text === undefined || call.args.length > 1) throw badArguments('member ID is not provided');
-    const id = parseMemberId(text);
     const client = await call.connect();
+    const { members } = await client.rpc.cluster.memberList({ linearizable: false });
+    const id = idOf(text, members);
     const response = await client.rpc.cluster.memberRemove({ id });
     call.print(
       membersView(MemberRemoveResponse, response, (out) =>
@@ -21,3 +22,14 @@ export const memberRemove: Command = {
     );
   },
 };
+
+/** An ID takes precedence, because a name such as `c` is also a number. A member that has never started has no name. */
+function idOf(text: string, members: readonly Member[]): bigint {
+  const isId = /^[\da-f]+$/i.test(text) && members.some(({ id }) => id === BigInt(`0x${text}`));
+  const named = isId || text === '' ? [] : members.filter(({ name }) => name === text);
+  if (named.length > 1) {
+    const ids = named.map(({ id }) => id.toString(16)).join(', ');
+    throw badArguments(`several members are named ${text}, so give one of their IDs: ${ids}`);
+  }
+  return named[0]?.id ?? parseMemberId(text);
+}

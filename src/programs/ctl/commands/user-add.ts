@@ -1,4 +1,5 @@
 import { AuthUserAddResponse } from '../../../rpc/wire/index.js';
+import { addApplicationUser, permissionsOf } from '../application-user.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { newPassword } from '../new-password.js';
 import { doneView } from '../print/done-view.js';
@@ -10,6 +11,13 @@ export const userAdd: Command = {
     option('interactive', 'bool', true, 'Prompt for the password; if false, read it from standard input'),
     option('new-user-password', 'string', '', 'The password'),
     option('no-password', 'bool', false, 'Create a user who can authenticate only with a certificate'),
+    option(
+      'read',
+      'stringArray',
+      [],
+      'Also create a role that may read the keys with this prefix; may be repeated',
+    ),
+    option('readwrite', 'stringArray', [], 'Like --read, but the role may also write'),
   ],
   async run(call) {
     const [given] = call.args;
@@ -17,7 +25,15 @@ export const userAdd: Command = {
       throw badArguments('user add command requires user name as its argument');
     }
     const noPassword = call.is('no-password');
+    const hasRole = permissionsOf(call).length > 0;
+    const hasPassword =
+      noPassword ||
+      given.includes(':') ||
+      call.text('new-user-password') !== '' ||
+      call.isGiven('interactive');
+    if (hasRole && !hasPassword) return addApplicationUser(call, given, undefined);
     const { name, password } = await credentialsOf(call, given);
+    if (hasRole) return addApplicationUser(call, name, password);
     const client = await call.connect();
     const response = await client.rpc.auth.userAdd({ name, password, options: { noPassword } });
     call.print(doneView(AuthUserAddResponse, response, `User ${name} created`));

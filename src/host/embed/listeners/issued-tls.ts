@@ -1,0 +1,22 @@
+/** The certificates that a member issues for itself with the CAs of its cluster file. */
+import { must } from '../../../base/stdx/index.js';
+import { issueTls } from '../../cluster-file/index.js';
+import type { ServerConfig } from '../../config/server-config.js';
+import { parseMemberUrl, serverNameOf } from '../../config/urls.js';
+import type { IssuedTls, TlsSettings } from '../../node/tls/settings.js';
+
+/** Adds the certificate to settings that name an issuer. It is valid for all names and addresses of the member. */
+export async function withCertificate(
+  settings: TlsSettings,
+  config: ServerConfig,
+): Promise<TlsSettings & { readonly issued?: IssuedTls }> {
+  if (settings.issuer === undefined) return settings;
+  const urls = [
+    ...[...config.advertiseClientUrls, ...config.advertisePeerUrls].map(parseMemberUrl),
+    ...[...config.listenClientUrls, ...config.listenClientHttpUrls, ...config.listenPeerUrls],
+    ...[...config.listenMetricsUrls, ...config.console.urls],
+  ];
+  const file = must(config.clusterFile, 'only a cluster file has issuers');
+  const hosts = [...urls.map(serverNameOf), ...config.console.hosts];
+  return { ...settings, issued: await issueTls(file, settings.issuer, hosts) };
+}
