@@ -1,5 +1,6 @@
 /** What passes through a relay while the link between the leader and a follower is broken, and who may be one. */
 import assert from 'node:assert/strict';
+import { GO_CLIENT } from '../../../src/simulation/sim/sim-call.js';
 import { transfer } from '../sim/failover/faults.js';
 import { type Machine, type ScenarioCluster, scenario, type Three } from './cluster.js';
 
@@ -96,6 +97,26 @@ scenario('no member removes the relay until the link has healed', async (cluster
   await cluster.settled([leader, follower]);
   await follower.client.put('key', 'value');
 });
+
+scenario(
+  'a member on a detour sends its clients away only while it has lost its relay too',
+  async (cluster) => {
+    const [leader, follower, relay] = await launch(cluster);
+    let isOpen = true;
+    const listener = { message: () => true, end: () => void (isOpen = false), lost() {} };
+    follower.call('/etcdserverpb.Watch/Watch', undefined, listener).fields = GO_CLIENT;
+    drop(leader, follower);
+    await cluster.sleep(5000);
+    assert.equal(isOpen, true);
+    const mend = drop(relay, follower);
+    await cluster.sleep(2500);
+    assert.equal(isOpen, false);
+    mend();
+    await follower.client.put('key', 'value');
+    await cluster.until(() => !follower.process!.member.turningAway.isOn);
+    assert.equal(relayOf(follower, leader), relay.memberId);
+  },
+);
 
 scenario('a write is not sent again after its client has left', async (cluster) => {
   const [leader, follower] = await launch(cluster);

@@ -22,8 +22,8 @@ const ROWS: readonly Row[] = [
     'a late message proves that the leader is alive',
     'the leader is killed, and its last entries arrive late',
     LINK,
-    "hasResponded ? 'reached' : 'unknown'",
-    "'reached'",
+    'this.#askIfAlive();',
+    "{ this.#outage.peer = 'reached'; this.#owner.failover?.rerouted(); }",
   ],
   [
     'a member whose disk hangs is chosen',
@@ -97,7 +97,7 @@ const ROWS: readonly Row[] = [
   ],
   [
     'a write that was overtaken is repeated',
-    'proxies reset all connections again and again',
+    'the leader loses a few forwarded writes',
     RETRIES,
     'isOver && keepsOrder &&',
     '',

@@ -75,7 +75,10 @@ export async function killAndAwaitTimeout({ cluster, leader, followers }: Scene,
   const { term } = leader.process!.member;
   leader.die('kill');
   await cluster.sleep(750);
-  demand(followers[0]!.process!.member.term === term, () => 'an election began before the timeout');
+  demand(
+    followers.every(({ process }) => process!.member.term === term),
+    () => 'an election began before the timeout',
+  );
   await cluster.sleep(ms);
 }
 
@@ -106,7 +109,8 @@ export async function delayPostsPastTerm({ cluster, leader, followers }: Scene):
   await cluster.sleep(200);
   cluster.web.refusing.add(first.address);
   cluster.web.resetIncoming(first.address);
-  await cluster.sleep(500);
+  // It posts only after an election timeout.
+  await cluster.sleep(1400);
   cluster.web.refusing.clear();
   await cluster.sleep(600);
   transfer(leader, successor);

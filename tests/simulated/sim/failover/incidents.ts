@@ -340,7 +340,6 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     options: { roundTripMs: 10 },
     elections: 0,
     slowestMs: 700,
-    losesPuts: true,
   },
   'the proxy of the leader restarts': {
     mayTakeDetours: true,
@@ -355,7 +354,6 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     options: NEARBY,
     elections: 0,
     slowestMs: 1000,
-    losesPuts: true,
   },
   'the leader cannot connect to a follower': {
     mayTakeDetours: true,
@@ -368,6 +366,18 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     elections: 0,
     // No relay reaches the follower either. Its writes wait an election timeout for a stream, and are then posted.
     slowestMs: 1300,
+    losesPuts: true,
+  },
+  'the leader loses a few forwarded writes': {
+    async play({ cluster, leader }) {
+      const hear = deafen(leader, 'propose');
+      await cluster.sleep(100);
+      hear();
+      await cluster.sleep(1500);
+    },
+    options: NEARBY,
+    elections: 0,
+    slowestMs: 700,
     losesPuts: true,
   },
   'a follower misses its own writes, and catches up with a snapshot': {

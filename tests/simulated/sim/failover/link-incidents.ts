@@ -6,6 +6,8 @@ import type { Incident } from './incident.js';
 
 /** Three heartbeat intervals of silence, one until the next tick, and one for the search. */
 const DETOUR_MS = 700;
+/** A member that still hears its peer searches only after that peer has. */
+const ONE_WAY_MS = DETOUR_MS + 200;
 
 const LINK: Readonly<Record<LinkFault, string>> = {
   drop: 'drops all packets',
@@ -28,7 +30,7 @@ function brokenLink(fault: LinkFault): Incident {
     hasLargeValues: fault === 'mtu',
     mayTakeDetours: true,
     elections: 0,
-    slowestMs: DETOUR_MS,
+    slowestMs: fault === 'one-way' ? ONE_WAY_MS : DETOUR_MS,
   };
 }
 
@@ -47,7 +49,7 @@ export const LINK_INCIDENTS: Readonly<Record<string, Incident>> = {
     },
     mayTakeDetours: true,
     elections: 0,
-    slowestMs: DETOUR_MS,
+    slowestMs: ONE_WAY_MS,
   },
   'the link between two followers breaks, and one of them takes over': {
     async play({ cluster, leader, followers }) {
