@@ -8,6 +8,7 @@ export const ACCEPTED: ReadonlyMap<string, string> = new Map([
   ['del d1 d3', 'the warning has other words, and names undo'],
   ['member add x --peer-urls=http://$PEER3 --learner -w json --hex', '--hex holds here too, as since 3.7'],
   ['member remove $LEARNER -w json --hex', '--hex holds here too, as since 3.7'],
+  ['member remove zz', 'a member may be given by its name'],
   ['endpoint status -w json', 'has the fields that servers answer since 3.6'],
   ['endpoint status -w fields', 'prints RaftTerm twice, as etcdctl 3.5.30 does'],
   ['endpoint hashkv -w json', 'has the fields that servers answer since 3.6'],

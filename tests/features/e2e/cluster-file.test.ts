@@ -161,6 +161,7 @@ async function checkTools(): Promise<void> {
   await eventually(() => ctl('member', 'remove', 'c'));
   assert.doesNotMatch(await ctl('member', 'list'), /, c, /);
   assert.match(await refusal('member', 'remove', 'c'), /member not found/);
+  assert.match(await refusal('member', 'remove', ''), /no member has the ID or the name/);
   await output('quoinctl', [FLAG, 'user', 'passwd', 'root', '--interactive=false'], { input: 'changed\n' });
   assert.match(await refusal('get', 'a'), /Add --user=root/);
   await ctl('--password=changed', 'get', 'a');

@@ -25,11 +25,15 @@ export const memberRemove: Command = {
 
 /** An ID takes precedence, because a name such as `c` is also a number. A member that has never started has no name. */
 function idOf(text: string, members: readonly Member[]): bigint {
-  const isId = /^[\da-f]+$/i.test(text) && members.some(({ id }) => id === BigInt(`0x${text}`));
+  const isNumber = /^[\da-f]+$/i.test(text);
+  const isId = isNumber && members.some(({ id }) => id === BigInt(`0x${text}`));
   const named = isId || text === '' ? [] : members.filter(({ name }) => name === text);
   if (named.length > 1) {
     const ids = named.map(({ id }) => id.toString(16)).join(', ');
     throw badArguments(`several members are named ${text}, so give one of their IDs: ${ids}`);
+  }
+  if (named.length === 0 && !isNumber) {
+    throw badArguments(`no member has the ID or the name ${JSON.stringify(text)}; "member list" shows them`);
   }
   return named[0]?.id ?? parseMemberId(text);
 }
