@@ -159,7 +159,7 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant(
     'a read context is used again',
-    { file: 'member/server/read-barrier', find: '++this.#context', replace: 'this.#context' },
+    { file: 'member/server/read-barrier', find: '= ++this.#context', replace: '= this.#context' },
     {
       file: 'raft/reads/read-queue',
       find: "assert(context > this.#lastContext, 'read contexts ascend');",

@@ -25,12 +25,7 @@ export const LOCK_MUTANTS: readonly ClusterMutant[] = [
     'const isFirst = ',
     'const isFirst = found !== undefined || ',
   ),
-  mutant(
-    'a caller that gave up keeps the first key',
-    'candidacy',
-    'if (isFirst && modRevision ===',
-    'if (false && modRevision ===',
-  ),
+  mutant('a caller that gave up keeps the first key', 'candidacy', 'if (isFirst && isCreator)', 'if (false)'),
   mutant(
     'the leader deletes a key that a recipe has found',
     'store/state-machine/state-machine',
