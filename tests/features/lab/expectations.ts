@@ -159,19 +159,19 @@ const CRASH: Record<string, Expectation> = {
 };
 
 const PARTITION: Record<string, Expectation> = {
-  'partition.split': (seen, memory) => {
-    assert.equal(leaders(seen).length, 2);
-    memory.formerLeader = memory.leader;
-    const leader = newestLeader(seen);
-    assert.ok(leader.term > memory.term);
-    ({ member: memory.leader, term: memory.term } = leader);
-  },
   'partition.minority': (seen, memory) => {
+    memory.formerLeader = memory.leader;
     const former = seen.members.find(({ member }) => member === memory.formerLeader)!;
     memory.index = former.last;
     assertDashed(seen, memory.formerLeader, former.last);
     assert.ok(former.commit < former.last);
     return assertOperations(seen, 'open');
+  },
+  'partition.split': (seen, memory) => {
+    assert.equal(leaders(seen).length, 2);
+    const leader = newestLeader(seen);
+    assert.ok(leader.term > memory.term);
+    ({ member: memory.leader, term: memory.term } = leader);
   },
   'partition.majority': (seen, memory) => {
     assertFilled(seen, memory.leader, newestLeader(seen).last);

@@ -12,36 +12,30 @@ const nextOperation = (view: LabView): number => view.operations.length + 1;
 const minorityIn = (notes: Notes): number => numberIn(notes, 'minorityIndex');
 
 const SIDES: readonly Card[] = [
-  card({
-    id: 'split',
-    paper: '5.2',
-    thesis: '3.4',
-    speed: TIMER_SPEED,
-    limitMs: 15_000,
-    enter: (view) => {
-      const leader = leaderOf(view);
-      const companion = followersOf(view, leader?.id ?? 0)[0];
-      return { oldLeader: leader?.id ?? 0, oldTerm: leader?.term ?? 0, companion: companion?.id ?? 0 };
-    },
-    actions: (view, notes) => {
-      const two = [numberIn(notes, 'oldLeader'), numberIn(notes, 'companion')];
-      const three = view.members.map(({ id }) => id).filter((id) => !two.includes(id));
-      return [{ kind: 'partition', groups: [two, three] }];
-    },
-    reached: (view, notes) => {
-      const [former, leader] = [memberOf(view, numberIn(notes, 'oldLeader')), leaderOf(view)];
-      if (former?.role !== 'leader' || leader === undefined || leader.id === former.id) return null;
-      return { newLeader: leader.id, newTerm: leader.term };
-    },
-    look: (notes) => numberIn(notes, 'newLeader'),
-  }),
+  // The write comes first, because a leader holds new writes once it has missed its majority for a few heartbeats.
   card({
     id: 'minority',
     paper: '5.3',
     thesis: '3.5',
     speed: 0.2,
-    enter: (view) => ({ operation: nextOperation(view) }),
-    actions: (_, notes) => [{ kind: 'put', via: numberIn(notes, 'oldLeader'), key: 'side', value: 'two' }],
+    enter: (view) => {
+      const leader = leaderOf(view);
+      const companion = followersOf(view, leader?.id ?? 0)[0];
+      return {
+        oldLeader: leader?.id ?? 0,
+        oldTerm: leader?.term ?? 0,
+        companion: companion?.id ?? 0,
+        operation: nextOperation(view),
+      };
+    },
+    actions: (view, notes) => {
+      const two = [numberIn(notes, 'oldLeader'), numberIn(notes, 'companion')];
+      const three = view.members.map(({ id }) => id).filter((id) => !two.includes(id));
+      return [
+        { kind: 'partition', groups: [two, three] },
+        { kind: 'put', via: numberIn(notes, 'oldLeader'), key: 'side', value: 'two' },
+      ];
+    },
     reached: (view, notes) => {
       const put = operationOf(view, numberIn(notes, 'operation'));
       const companion = memberOf(view, numberIn(notes, 'companion'));
@@ -51,6 +45,19 @@ const SIDES: readonly Card[] = [
     },
     look: (notes) => numberIn(notes, 'oldLeader'),
     entry: minorityIn,
+  }),
+  card({
+    id: 'split',
+    paper: '5.2',
+    thesis: '3.4',
+    speed: TIMER_SPEED,
+    limitMs: 15_000,
+    reached: (view, notes) => {
+      const [former, leader] = [memberOf(view, numberIn(notes, 'oldLeader')), leaderOf(view)];
+      if (former?.role !== 'leader' || leader === undefined || leader.id === former.id) return null;
+      return { newLeader: leader.id, newTerm: leader.term };
+    },
+    look: (notes) => numberIn(notes, 'newLeader'),
   }),
   card({
     id: 'majority',

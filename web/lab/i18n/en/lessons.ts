@@ -114,12 +114,13 @@ export const lessonTexts = {
   'lesson.partition.intro': 'Two leaders at once: can the data go wrong?',
   'lesson.partition.panel':
     'Why can only one of two leaders commit? A commit takes three of five, and the three who elected the new leader have left the old term: they refuse the old leader’s entries. The network may lie about who leads; it cannot make two majorities without a common member.',
-  'lesson.partition.split.caption': 'The network splits, two and three. The three elect *their own leader*.',
-  'lesson.partition.split.why':
-    'Two leaders: {oldLeader} of term {oldTerm} and {newLeader} of term {newTerm}. The old one has not heard of the new term. Watch which of them can commit.',
-  'lesson.partition.minority.caption': 'A write to the old leader: two of five *cannot commit*.',
+  'lesson.partition.minority.caption':
+    'The network splits. The leader’s two of five *cannot commit* a write.',
   'lesson.partition.minority.why':
     'Entry {minorityIndex} stays dashed on both, and the client waits. Nothing was promised.',
+  'lesson.partition.split.caption': 'The other three elect *their own leader*.',
+  'lesson.partition.split.why':
+    'Two leaders: {oldLeader} of term {oldTerm} and {newLeader} of term {newTerm}. The old one has not heard of the new term. Watch which of them can commit.',
   'lesson.partition.majority.caption': 'A write to the new leader: *three of five* commit it.',
   'lesson.partition.majority.why':
     'The other side can never commit something else in its place: it would need one of these three.',

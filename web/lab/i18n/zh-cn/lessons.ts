@@ -105,12 +105,12 @@ export const lessonTexts: Record<keyof typeof english, string> = {
   'lesson.partition.intro': '同时有两个领导者，数据会出错吗？',
   'lesson.partition.panel':
     '两个领导者，为什么只有一个能提交？提交需要五个中的三个，而选出新领导者的三个成员已离开旧任期，会拒绝旧领导者的条目。网络可以让人看错谁是领导者，但造不出两个没有共同成员的多数派。',
-  'lesson.partition.split.caption': '网络分成两边：两个和三个。三个的一边*另选领导者*。',
-  'lesson.partition.split.why':
-    '出现两个领导者：任期 {oldTerm} 的成员 {oldLeader}，任期 {newTerm} 的成员 {newLeader}。旧的还不知道新任期。看看谁能提交。',
-  'lesson.partition.minority.caption': '向旧领导者写入：五个中只有两个，*无法提交*。',
+  'lesson.partition.minority.caption': '网络分成两边。领导者一边只有五个中的两个，写入*无法提交*。',
   'lesson.partition.minority.why':
     '条目 {minorityIndex} 在这两个成员上始终是虚线框，客户端一直等待。没有作出任何承诺。',
+  'lesson.partition.split.caption': '另一边的三个成员*另选领导者*。',
+  'lesson.partition.split.why':
+    '出现两个领导者：任期 {oldTerm} 的成员 {oldLeader}，任期 {newTerm} 的成员 {newLeader}。旧的还不知道新任期。看看谁能提交。',
   'lesson.partition.majority.caption': '向新领导者写入：五个中有*三个*，提交成功。',
   'lesson.partition.majority.why': '另一边绝不可能在同一位置提交别的内容：那需要这三个成员之一。',
   'lesson.partition.heal.caption': '网络恢复。旧领导者*退位*，它的虚线框条目被覆盖。',
