@@ -84,9 +84,16 @@ export function changedCandidates(
 }
 
 /** Undefined if the autopilot is off. Throws {@link ConfigError}. */
-export function readAutopilot(flags: ResolvedFlags, endpoints: Endpoints): AutopilotConfig | undefined {
+export function readAutopilot(
+  flags: ResolvedFlags,
+  endpoints: Endpoints,
+  hasClusterFile = false,
+): AutopilotConfig | undefined {
+  // Without the autopilot, a member that has lost its disk would found a second cluster.
+  if (hasClusterFile && flags.isSet('autopilot') && flags.value('autopilot') !== true)
+    refuse('--cluster-file needs the autopilot. Remove the setting autopilot');
   const sizeFile = flags.value('autopilot-size-file') as string;
-  if (flags.value('autopilot') !== true) {
+  if (flags.value('autopilot') !== true && !hasClusterFile) {
     const given = ['autopilot-dns', 'autopilot-size', 'autopilot-size-file'].find((name) =>
       flags.isSet(name),
     );

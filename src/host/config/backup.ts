@@ -4,6 +4,7 @@ import { similarNames } from '../../base/flags/suggestions.js';
 import { parseTime, TimeTextError } from '../../base/platform/index.js';
 import type { BackupSettings, Target } from '../../member/backup/index.js';
 import type { ClusterFile } from '../cluster-file/index.js';
+import { CredentialsError, useBackupCredentials } from '../node/backup/credentials-file.js';
 import { type Location, LocationError, parseLocation } from '../node/backup/location.js';
 import { ConfigError, SettingError } from './config-error.js';
 import { SERVER_FLAGS } from './flags/server-flags.js';
@@ -42,18 +43,28 @@ function fail(message: string): never {
   throw new ConfigError(message, 1);
 }
 
+function withCredentials(environment: Environment, path: string): Environment {
+  try {
+    return path === '' ? environment : { ...environment, ...useBackupCredentials(path) };
+  } catch (error) {
+    if (!(error instanceof CredentialsError)) throw error;
+    return fail(error.message);
+  }
+}
+
 export function readBackup(
   flags: ResolvedFlags,
   environment: Environment,
   clusterFile?: ClusterFile,
 ): BackupConfig {
+  const variables = withCredentials(environment, flags.value('backup-credentials') as string);
   const archiveOf = (flag: string, fallback = ''): ArchiveConfig | undefined => {
     const url = flags.isSet(flag) ? (flags.value(flag) as string) : fallback;
     if (url === '') return undefined;
     try {
       return {
         url,
-        location: parseLocation(url, environment),
+        location: parseLocation(url, variables),
         keyFile: flags.value('backup-key-file') as string,
         ...(clusterFile && { clusterFile }),
       };

@@ -122,6 +122,11 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   readonly hostWhitelist: readonly string[];
   /** Undefined: the first members are listed. */
   readonly discovery: Discovery | undefined;
+  /**
+   * Defined while `quoin init` creates the data. The member then serves no client, uploads no backup, and gives root the
+   * configured password. `checkFormerMembers` rejects if a state whose members had these peer URLs must not be restored.
+   */
+  readonly setup?: { checkFormerMembers(peerUrls: readonly string[]): Promise<void> };
   /** Undefined if the autopilot is off. */
   readonly autopilot: AutopilotConfig | undefined;
   readonly featureGates: FeatureGates['gates'];
@@ -281,7 +286,7 @@ function toConfig(flags: ResolvedFlags, file: ClusterFile | undefined): CommonCo
     ...diagnostics,
     ...logging,
     discovery,
-    autopilot: readAutopilot(flags, endpoints),
+    autopilot: readAutopilot(flags, endpoints, file !== undefined),
     featureGates: featureGates.gates,
     settings: shownSettings(flags),
     notes: [...featureGates.notes, ...notesOf(flags, endpoints)],
@@ -340,7 +345,7 @@ export function readServerConfig(
   if (parsed.help) return { kind: 'help' };
   const [word] = parsed.rest;
   if (word !== undefined) {
-    const [command] = similarNames(word, ['gateway', 'grpc-proxy']);
+    const [command] = similarNames(word, ['init', 'join', 'gateway', 'grpc-proxy']);
     const suggestion =
       command === undefined
         ? flagSuggestion(word, ['help', ...KNOWN_FLAGS.keys()])

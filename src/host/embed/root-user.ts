@@ -8,6 +8,7 @@ import { encodeBase64 } from '../../base/stdx/index.js';
 import type { Closing } from '../../member/lifecycle/index.js';
 import type { Member } from '../../member/server/index.js';
 import {
+  AuthDisableRequest,
   AuthEnableRequest,
   AuthRoleAddRequest,
   AuthUserAddRequest,
@@ -95,7 +96,7 @@ async function resetPassword(
 
 /** If there is a root password, resolves when authentication is on or the member has stopped. The member must be ready. */
 export async function requireRootPassword(
-  { rootPassword: password, resetRootPasswordAt, bcryptCost }: ServerConfig,
+  { rootPassword: password, resetRootPasswordAt, bcryptCost, setup }: ServerConfig,
   member: Member,
   log: LogSink,
   closing: Closing,
@@ -109,6 +110,12 @@ export async function requireRootPassword(
     });
   }
   const hasher = passwordHasher(bcryptCost);
+  // No client is served meanwhile, and the steps below also replace a root that has no password.
+  if (setup !== undefined && machine.auth.enabled && !(await hasPassword(machine.auth, password, hasher))) {
+    const request = requestOf(RequestKind.AUTH_DISABLE, AuthDisableRequest, {});
+    const error = await propose(member, request, { user: ROOT, revision: machine.auth.revision });
+    if (error !== undefined) throw new Error(`the password of root cannot be set: ${error}`);
+  }
   let reported = '';
   while (!machine.auth.enabled) {
     const request = await nextRequest(machine.auth, password, hasher);

@@ -339,7 +339,7 @@ export class Server {
     this.#console?.serve(api, fatal, closing);
     await open.start();
     await requireRootPassword(config, member, log, closing);
-    if (closing.hasBegun || member.hasFailed) return;
+    if (closing.hasBegun || member.hasFailed || config.setup !== undefined) return;
     api.inspection.start();
     backup?.start();
     open.serve((endOpenCalls) => {

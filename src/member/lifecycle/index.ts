@@ -13,6 +13,7 @@
  */
 
 export type { ProposalTarget, SendProposal } from './autopilot/enrolment.js';
+export { isSilent } from './autopilot/evidence.js';
 export { JOIN_MARK_NAME, joinMarkText } from './autopilot/join-mark.js';
 export type { AutopilotSettings } from './autopilot/settings.js';
 export { Closing } from './closing.js';
@@ -38,8 +39,15 @@ export {
   type RaftChoices,
 } from './start/bootstrap.js';
 export { BootstrapError } from './start/bootstrap-error.js';
-export { AbandonedError } from './start/cancellable-wait.js';
+export { AbandonedError, CancellableWait } from './start/cancellable-wait.js';
 export { type FirstStart, firstStart, type Waiting } from './start/first-start.js';
 export { type OwnReport, parseReport, REPORT_HEADER, tokenHash } from './start/member-report.js';
+export {
+  isRunning,
+  PeerPoller,
+  type PeerResponse,
+  type PeerResponses,
+  type RunningResponse,
+} from './start/peer-poller.js';
 export { type ServerEnd, Supervisor, type SupervisorPorts, type SupervisorSettings } from './supervisor.js';
 export { foreignLogText } from './ways-out.js';

@@ -98,7 +98,9 @@ export class Opening {
       http: client,
       sendProposal: client.sendProposal,
       folderFlags: files.folderFlags,
-      mark: intention.hasList ? undefined : new JoinMark(files, intention.settings.token),
+      mark: intention.hasList
+        ? undefined
+        : new JoinMark(files.disk, files.folders.path, intention.settings.token),
     });
     return {
       ...ports,

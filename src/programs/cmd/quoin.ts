@@ -1,6 +1,6 @@
 /**
  * The entry point of `quoin`, the server program. It runs a member (`run-member.ts`, then `run-server.ts`) or a proxy
- * (`proxy/run-proxy.ts`). `quoin --version` loads neither. This folder also has the entry points of the other programs,
+ * (`proxy/run-proxy.ts`), or sets a host up (`setup/run-setup.ts`). `quoin --version` loads none of them. This folder also has the entry points of the other programs,
  * and the server's help text, signal handling and heap sizing.
  */
 import { printVersion } from './print-version.js';
@@ -11,4 +11,6 @@ const words = process.argv.slice(2);
 if (words.length === 1 && words[0] === '--version') printVersion();
 else if (PROXIES.includes(words[0] ?? ''))
   void import('./proxy/run-proxy.js').then(({ runProxy }) => runProxy(words));
+else if (words[0] === 'init' || words[0] === 'join')
+  void import('./setup/run-setup.js').then(({ runSetup }) => runSetup(words));
 else void import('./run-member.js').then(({ runMember }) => runMember());

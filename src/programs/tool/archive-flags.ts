@@ -4,6 +4,7 @@ import type { Arguments } from '../../base/flags/arguments.js';
 import type { ToolFlag } from '../../base/flags/pflag.js';
 import { parseTime, TimeTextError } from '../../base/platform/index.js';
 import { backupKeysOf } from '../../host/cluster-file/index.js';
+import { CredentialsError, useBackupCredentials } from '../../host/node/backup/credentials-file.js';
 import { type Environment, LocationError, parseLocation } from '../../host/node/backup/location.js';
 import { openArchive } from '../../host/node/backup/open-archive.js';
 import { type Archive, BackupError, type Target } from '../../member/backup/index.js';
@@ -27,6 +28,7 @@ export const ARCHIVE_FLAGS: readonly ToolFlag[] = [
     'Directory or s3://BUCKET/PREFIX of the archive (default from --cluster-file, or $ETCD_BACKUP_URL)',
   ),
   text('backup-key-file', "File with the archive's key (default $ETCD_BACKUP_KEY_FILE)"),
+  text('backup-credentials', 'File with the AWS_ variables that give access to the bucket'),
   text('timeline', 'Timeline to use, as `quoinutl backup list` shows it'),
 ];
 
@@ -89,11 +91,18 @@ export async function withArchive<T>(
     hasWarned = true;
   };
   try {
-    archive = await openArchive(parseLocation(url, environment), keyFile ?? '', { onRetry, keys });
+    const credentials = given.isGiven('backup-credentials')
+      ? useBackupCredentials(given.text('backup-credentials'))
+      : {};
+    archive = await openArchive(parseLocation(url, { ...environment, ...credentials }), keyFile ?? '', {
+      onRetry,
+      keys,
+    });
     return await work(archive);
   } catch (error) {
     if (error instanceof LocationError) throw new CommandError(`--from ${error.message}`, BAD_ARGUMENTS);
-    if (!(error instanceof BackupError || isDiskFailure(error))) throw error;
+    if (!(error instanceof BackupError || error instanceof CredentialsError || isDiskFailure(error)))
+      throw error;
     throw Object.assign(new CommandError(error.message), { cause: error });
   } finally {
     archive?.store.close();

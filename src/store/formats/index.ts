@@ -10,7 +10,12 @@
 export { refuseContestedTail } from './data-dir/contested-tail.js';
 export { EtcdDataError } from './data-dir/errors.js';
 export { countContents, type StoreCounts } from './data-dir/etcd-contents.js';
-export { type EtcdDatabase, readEtcdDatabase, writeAgreement } from './data-dir/etcd-database.js';
+export {
+  type EtcdDatabase,
+  readCluster,
+  readEtcdDatabase,
+  writeAgreement,
+} from './data-dir/etcd-database.js';
 export { changedConfState } from './data-dir/membership.js';
 export {
   matchParts,

@@ -9,6 +9,12 @@ export const BACKUP_FLAGS: readonly (readonly [
 ])[] = [
   ['backup-url', 'string', '', 'Directory or s3://BUCKET/PREFIX in which to keep a continuous backup.'],
   [
+    'backup-credentials',
+    'string',
+    '',
+    'File with the AWS_ variables that give access to the bucket, in place of the environment.',
+  ],
+  [
     'backup-key-file',
     'string',
     '',

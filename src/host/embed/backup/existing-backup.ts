@@ -1,16 +1,22 @@
 /** An archive that holds a timeline shows that members without data are not those of a new cluster. */
+import type { Archive } from '../../../member/backup/index.js';
 import type { Closing } from '../../../member/lifecycle/index.js';
 import { backupKeysOf } from '../../cluster-file/index.js';
-import type { BackupConfig } from '../../config/backup.js';
+import type { ArchiveConfig } from '../../config/backup.js';
 import { openArchive } from '../../node/backup/open-archive.js';
+import type { RetryOptions } from '../../node/backup/s3-retries.js';
+
+/** Opens an archive of the member's settings with all its keys. */
+export function openConfigured(
+  { location, keyFile, clusterFile }: ArchiveConfig,
+  options: RetryOptions = {},
+): Promise<Archive> {
+  return openArchive(location, keyFile, { ...options, keys: clusterFile && backupKeysOf(clusterFile) });
+}
 
 /** Resolves with the reason to create no cluster, or with undefined if the archive is empty. */
-export async function findBackup(
-  { location, keyFile, clusterFile }: NonNullable<BackupConfig['backup']>,
-  closing: Closing,
-): Promise<string | undefined> {
-  const keys = clusterFile && backupKeysOf(clusterFile);
-  const archive = await openArchive(location, keyFile, { isPatient: false, keys });
+export async function findBackup(backup: ArchiveConfig, closing: Closing): Promise<string | undefined> {
+  const archive = await openConfigured(backup, { isPatient: false });
   const { url } = archive.store;
   const start = 'no member has data, and this member creates no empty cluster, because';
   const forget = closing.add(() => archive.store.close());

@@ -31,14 +31,14 @@ import {
   restoreFolder,
 } from '../../data-dir/backup/folders.js';
 import { installState } from '../../data-dir/backup/install.js';
-import { openArchive } from '../../node/backup/open-archive.js';
 import { NodeWorkspace } from '../../node/backup/workspace.js';
 import { systemClock } from '../../node/clock.js';
 import { resolveHost } from '../../node/net/host-resolver.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import type { MemberStorage } from '../storage.js';
+import { openConfigured } from './existing-backup.js';
 import { sha1 } from './founding.js';
-import { checkSnapshotFile, installSnapshotFile } from './snapshot-file.js';
+import { checkSnapshotFile, installSnapshotFile, peerUrlsOfSnapshot } from './snapshot-file.js';
 
 /** While the initial members wait for each other, the archive is read again this often, in case it has grown. */
 const ORIGIN_AGE_MS_MAX = 3000;
@@ -81,11 +81,11 @@ export async function startFromArchive(
   restore: RestoreConfig,
   portsWith: PortsWith,
 ): Promise<OpeningPorts> {
-  const { location, keyFile } = restore;
+  const { location } = restore;
   const source =
     location.kind === 'folder' && statSync(location.path, { throwIfNoEntry: false })?.isFile()
       ? snapshotSource(parts, location.path, restore.bumpRevision)
-      : new ArchiveSource(parts, restore, await openArchive(location, keyFile));
+      : new ArchiveSource(parts, restore, await openConfigured(restore));
   parts.closing.add(() => source.close());
   try {
     return await startFrom(source, parts, portsWith);
@@ -146,6 +146,7 @@ function snapshotSource(
       return `${config.initialClusterToken} restored from ${hash}${bump === 0 ? '' : ` raised by ${bump ?? REVISION_STEP}`}`;
     },
     async install(start) {
+      await config.setup?.checkFormerMembers(peerUrlsOfSnapshot(path));
       log.log('info', 'restoring from the snapshot file', { path });
       const revision = await installSnapshotFile(path, storage, start, bump, log);
       log.log('info', 'restored from the snapshot file', { revision });
@@ -180,7 +181,7 @@ class ArchiveSource implements Source {
     if (this.#found === undefined || systemClock.now() - this.#found.foundAt > ORIGIN_AGE_MS_MAX) {
       const { backup } = this.#parts.config;
       const isOther = backup !== undefined && backup.url !== this.#restore.url;
-      const archive = isOther ? await openArchive(backup.location, backup.keyFile) : undefined;
+      const archive = isOther ? await openConfigured(backup) : undefined;
       const own = backup && { url: backup.url, archive };
       const request = { ...this.#restore, own, now: Date.now(), warn: this.#warn };
       const chosen = await chooseOrigin(this.#archive, request).finally(() => archive?.store.close());
@@ -215,6 +216,7 @@ class ArchiveSource implements Source {
     const replica = await replayTo(parts, summary, { kind: 'index', index: origin.index });
     await replica.settle();
     await replica.backend.close();
+    await this.#parts.config.setup?.checkFormerMembers([...replica.peerUrls.values()].flat());
     await installState(storage.folders, join(workspace.path, replica.name, 'db'), origin, start);
     log.log('info', 'restored from the archive', {
       restored: pointText(replica.point),

@@ -50,10 +50,11 @@ export async function standBy(parts: ArchiveStartParts): Promise<boolean> {
 }
 
 export async function backupOf(
-  { backup }: ServerConfig,
+  { backup, setup }: ServerConfig,
   storage: MemberStorage,
   parts: BackupParts,
 ): Promise<MemberBackup | undefined> {
+  if (setup !== undefined) return undefined;
   const memberDir = isOnDisk(storage) ? storage.folders.memberDir : undefined;
   return backup && (await import('./member-backup.js')).openBackup(backup, memberDir, parts);
 }

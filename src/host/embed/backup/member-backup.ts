@@ -6,13 +6,12 @@ import { type BackupStatus, Source, Uploader } from '../../../member/backup/inde
 import type { Closing, OwnReport } from '../../../member/lifecycle/index.js';
 import type { Routes } from '../../../member/peer/index.js';
 import type { Member } from '../../../member/server/index.js';
-import { backupKeysOf } from '../../cluster-file/index.js';
 import type { BackupConfig } from '../../config/backup.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
-import { openArchive } from '../../node/backup/open-archive.js';
 import { systemRandom } from '../../node/random.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import { peerPolls } from '../peer-network.js';
+import { openConfigured } from './existing-backup.js';
 import { askLeader, askPeers, type PeerReport } from './peer-reports.js';
 import { verifyInProcess } from './verify-process.js';
 
@@ -40,8 +39,7 @@ export async function openBackup(
   memberDir: string | undefined,
   { member, report, peerTls, routes, log, closing }: BackupParts,
 ): Promise<MemberBackup> {
-  const keys = config.clusterFile && backupKeysOf(config.clusterFile);
-  const archive = await openArchive(config.location, config.keyFile, { isPatient: false, keys });
+  const archive = await openConfigured(config, { isPatient: false });
   const local = new FileLocalState(memberDir, member.options.clusterId);
   const stopping = new AbortController();
   const peerClient = peerPolls(peerTls, routes);

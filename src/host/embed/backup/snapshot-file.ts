@@ -6,14 +6,15 @@ import type { LogSink } from '../../../base/platform/index.js';
 import { BackupError, pointText, readOwnArchive } from '../../../member/backup/index.js';
 import type { FirstStart } from '../../../member/lifecycle/index.js';
 import { BoltFile } from '../../../store/bolt/index.js';
+import { readCluster } from '../../../store/formats/index.js';
 import type { ServerConfig } from '../../config/server-config.js';
 import { restoreFolder } from '../../data-dir/backup/folders.js';
 import { importFile } from '../../data-dir/backup/import-file.js';
 import { openDatabase } from '../../data-dir/database.js';
 import { installRestored } from '../../data-dir/restored-log.js';
-import { openArchive } from '../../node/backup/open-archive.js';
 import { FileBoltSource } from '../../node/fs/bolt-source.js';
 import type { MemberStorage } from '../storage.js';
+import { openConfigured } from './existing-backup.js';
 
 const HASH_BYTES = 32;
 
@@ -25,7 +26,7 @@ export async function checkSnapshotFile(path: string, { restore, backup }: Serve
     );
   }
   // A snapshot has no time to compare, and the flag may be left from an earlier restore.
-  const archive = backup && (await openArchive(backup.location, backup.keyFile));
+  const archive = backup && (await openConfigured(backup));
   const [own] =
     archive === undefined ? [] : await readOwnArchive(archive).finally(() => archive.store.close());
   if (own !== undefined) {
@@ -49,6 +50,17 @@ export async function checkSnapshotFile(path: string, { restore, backup }: Serve
   throw new BackupError(
     `${path} does not end with its hash, so it is damaged, incomplete or not a snapshot. To restore a copy of a database file, use "quoinutl snapshot restore --skip-hash-check"`,
   );
+}
+
+export function peerUrlsOfSnapshot(path: string): string[] {
+  const source = new FileBoltSource(path);
+  try {
+    return readCluster(new BoltFile(source))
+      .list()
+      .flatMap(({ peerUrls }) => peerUrls);
+  } finally {
+    source.close();
+  }
 }
 
 /** Builds the database in the restore directory, which must exist. The log is created last. */

@@ -4,8 +4,8 @@
  */
 
 import { assert, equalBytes, MalformedError } from '../../../base/stdx/index.js';
-import { EntryKind } from '../../../raft/index.js';
-import { HeaderEncoder, ReplicatedRequestView } from '../../../rpc/wire/index.js';
+import { type Entry, EntryKind } from '../../../raft/index.js';
+import { HeaderEncoder, MemberChange, ReplicatedRequestView } from '../../../rpc/wire/index.js';
 import { BoltFile, CorruptBoltError } from '../../../store/bolt/index.js';
 import {
   EtcdDataError,
@@ -60,6 +60,8 @@ export class Replica {
   time: number;
   /** The link of the last applied entry. It is empty if it is unknown. */
   link = '';
+  /** The peer URLs of the members of the archive's cluster, by ID. A change that the cluster has refused counts too. */
+  readonly peerUrls: Map<bigint, readonly string[]>;
   readonly #scratch: ScratchBackend;
   readonly #workspace: Workspace;
   #format: { readonly rules: string; readonly entries: EtcdEntries } | undefined;
@@ -76,6 +78,7 @@ export class Replica {
     this.header = new HeaderEncoder(BigInt(`0x0${timeline.clusterId}`), 0n);
     this.machine = new StateMachine(store, new Cluster(), this.header);
     this.machine.restore(this.backend);
+    this.peerUrls = new Map(this.machine.cluster.list().map(({ id, peerUrls }) => [id, peerUrls]));
   }
 
   /** Downloads a base snapshot. Rejects with an ArchiveDamageError. */
@@ -159,7 +162,8 @@ export class Replica {
         if (entry.index <= machine.appliedIndex) continue;
         if (isBeyond(entry, block)) return true;
         this.time = entry.time;
-        // A restored cluster has members of its own, so membership changes are skipped.
+        // A restored cluster has members of its own, so membership changes are only noted.
+        if (entry.kind === EntryKind.CONF_CHANGE) this.#noteChange(entries, entry);
         if (
           entry.kind !== EntryKind.NORMAL ||
           entry.data.length === 0 ||
@@ -178,6 +182,20 @@ export class Replica {
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       throw new ArchiveDamageError(name, `does not continue the log before it: ${error.message}`);
+    }
+  }
+
+  /** A change that cannot be read must not prevent a restore. */
+  #noteChange(entries: EtcdEntries, entry: Entry): void {
+    try {
+      const { changes, context } = entries.decodeChange(entry);
+      const { peerUrls } = MemberChange.decode(context);
+      for (const { type, nodeId } of changes) {
+        if (type === 'remove') this.peerUrls.delete(nodeId);
+        else if (peerUrls.length > 0) this.peerUrls.set(nodeId, peerUrls);
+      }
+    } catch (error) {
+      if (!(error instanceof MalformedError)) throw error;
     }
   }
 

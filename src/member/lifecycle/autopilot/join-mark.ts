@@ -2,7 +2,7 @@
  * The file `joining` in the data directory, without which a member of a cluster without a list never adds itself. It has the
  * cluster's token, and then the peer URLs at which the cluster was last seen, one on each line.
  */
-import type { MemberFiles } from '../ports.js';
+import type { Disk } from '../../../base/platform/index.js';
 import { readSmallFile, removeSmallFile, writeSmallFile } from '../small-file.js';
 
 export const JOIN_MARK_NAME = 'joining';
@@ -12,28 +12,29 @@ export function joinMarkText(token: string, peerUrls: readonly string[]): string
 }
 
 export class JoinMark {
-  readonly #files: Pick<MemberFiles, 'disk' | 'folders'>;
+  readonly #disk: Disk;
+  readonly #dataDir: string;
   readonly #token: string;
 
-  constructor(files: Pick<MemberFiles, 'disk' | 'folders'>, token: string) {
-    this.#files = files;
+  constructor(disk: Disk, dataDir: string, token: string) {
+    this.#disk = disk;
+    this.#dataDir = dataDir;
     this.#token = token;
   }
 
   /** Resolves with the peer URLs, or with undefined if there is no mark for this cluster. */
   async read(): Promise<string[] | undefined> {
-    const text = await readSmallFile(this.#files.disk, this.#files.folders.path, JOIN_MARK_NAME);
+    const text = await readSmallFile(this.#disk, this.#dataDir, JOIN_MARK_NAME);
     // A long list is cut, possibly within a line.
     const [token, ...peerUrls] = text?.split('\n').slice(0, -1) ?? [];
     return token === this.#token ? peerUrls : undefined;
   }
 
   write(peerUrls: readonly string[]): Promise<void> {
-    const { disk, folders } = this.#files;
-    return writeSmallFile(disk, folders.path, JOIN_MARK_NAME, joinMarkText(this.#token, peerUrls));
+    return writeSmallFile(this.#disk, this.#dataDir, JOIN_MARK_NAME, joinMarkText(this.#token, peerUrls));
   }
 
   remove(): Promise<void> {
-    return removeSmallFile(this.#files.disk, this.#files.folders.path, JOIN_MARK_NAME);
+    return removeSmallFile(this.#disk, this.#dataDir, JOIN_MARK_NAME);
   }
 }

@@ -94,7 +94,7 @@ export function writeAgreement(
   state.write(tx);
 }
 
-function readCluster(file: BoltFile): Cluster {
+export function readCluster(file: BoltFile): Cluster {
   const cluster = new Cluster();
   for (const [id, json] of recordsOf(file, 'members')) {
     cluster.add(memberOf(idOfText(encodeUtf8(id)), parseMemberJson(json)));

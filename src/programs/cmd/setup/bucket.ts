@@ -1,0 +1,72 @@
+/** What `init` and `join` need to know about an archive. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { backupKeysOf, type ClusterFile } from '../../../host/cluster-file/index.js';
+import { type Location, LocationError, parseLocation } from '../../../host/node/backup/location.js';
+import { openArchive } from '../../../host/node/backup/open-archive.js';
+import { type Archive, BackupError, isRecent, summarizeAll } from '../../../member/backup/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import type { Host } from './host.js';
+
+/** A busy cluster uploads every second. */
+const GROWTH_MS = 4000;
+
+export function locationOf(url: string, flag: string): Location {
+  try {
+    return parseLocation(url, process.env);
+  } catch (error) {
+    throw error instanceof LocationError ? new CommandError(`--${flag} ${error.message}`) : error;
+  }
+}
+
+async function withArchive<T>(
+  location: Location,
+  file: ClusterFile,
+  work: (archive: Archive) => Promise<T>,
+): Promise<T> {
+  const archive = await openArchive(location, '', { isPatient: false, keys: backupKeysOf(file) });
+  return work(archive).finally(() => archive.store.close());
+}
+
+/** Lists the archive and writes to it, as the member's user. Resolves with true if it holds a backup. */
+export async function tryBackup(file: ClusterFile, { service }: Host): Promise<boolean> {
+  if (file.backupUrl === undefined) return false;
+  const trial = async (archive: Archive): Promise<boolean> => {
+    const name = `write-test-${crypto.randomUUID()}`;
+    await archive.store.put(name, new Uint8Array(1));
+    // A bucket may forbid deleting, and then keeps its backups for ever.
+    await archive.store
+      .delete(name)
+      .catch((error: Error) => console.error(`warning: old backups cannot be deleted: ${error.message}`));
+    return (await archive.timelineIds()).length > 0;
+  };
+  const location = locationOf(file.backupUrl, 'backup-url');
+  return withArchive(
+    location,
+    file,
+    (archive) => service?.asItsUser(() => trial(archive)) ?? trial(archive),
+  ).catch((error: unknown) => {
+    if (!(error instanceof BackupError)) throw error;
+    const user = service === undefined ? '' : ' by the user quoin';
+    const remedy =
+      location.kind === 's3'
+        ? 'Check the URL and --backup-credentials'
+        : 'Check that the directory is writable';
+    throw new CommandError(`the backup cannot be written${user}: ${error.message}. ${remedy}`);
+  });
+}
+
+export async function refuseGrowingArchive(location: Location, file: ClusterFile): Promise<void> {
+  await withArchive(location, file, async (archive) => {
+    const ends = async () =>
+      (await summarizeAll(archive))
+        .filter((each) => isRecent(each, Date.now()))
+        .map(({ id, last }) => `${id} ${last.index}`);
+    const before = await ends();
+    if (before.length === 0) return;
+    await sleep(GROWTH_MS);
+    if ((await ends()).some((end) => !before.includes(end)))
+      throw new CommandError(
+        `${archive.store.url} still grows, so the old cluster is running, and nothing is restored. Stop all its members first`,
+      );
+  });
+}

@@ -1,0 +1,268 @@
+/** This host as `init` and `join` find it, and the files that they write. */
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from 'node:fs';
+import { homedir, hostname } from 'node:os';
+import { join, resolve } from 'node:path';
+import { stringify } from 'yaml';
+import type { Arguments } from '../../../base/flags/arguments.js';
+import { ToolFlagError } from '../../../base/flags/index.js';
+import { shellWord } from '../../../base/stdx/index.js';
+import {
+  authorityPem,
+  backupKeysOf,
+  type ClusterFile,
+  clusterFileText,
+  readClusterFile,
+} from '../../../host/cluster-file/index.js';
+import { parseConfigFile } from '../../../host/config/config-file.js';
+import { useBackupCredentials } from '../../../host/node/backup/credentials-file.js';
+import { publish, publishContent, syncParents } from '../../../host/node/fs/publish.js';
+import { INCARNATION_NAME } from '../../../member/lifecycle/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import { type Address, listeningFor, METRICS, PEER, parseAddress, urlOf } from './addresses.js';
+import { CONFIG_DIR, DATA_DIR, Service } from './service.js';
+
+const PUBLIC = 0o644;
+
+const originLine = (origin: string): string => `# Written by ${JSON.stringify(origin)}.\n`;
+
+/** True if the cluster file at `path` was written by this command, so that running it again is a repetition. */
+export function hasOrigin(path: string, origin: string): boolean {
+  return existsSync(path) && readFileSync(path, 'utf8').startsWith(originLine(origin));
+}
+
+function directoriesOf(given: Arguments): { configDir: string; dataDir: string } {
+  const isRoot = process.getuid?.() === 0;
+  const { XDG_CONFIG_HOME, XDG_DATA_HOME } = process.env;
+  const configDir = isRoot ? CONFIG_DIR : join(XDG_CONFIG_HOME || join(homedir(), '.config'), 'quoin');
+  const dataDir = isRoot ? DATA_DIR : join(XDG_DATA_HOME || join(homedir(), '.local/share'), 'quoin');
+  return {
+    configDir: resolve(given.text('config-dir') || configDir),
+    dataDir: resolve(given.text('data-dir') || dataDir),
+  };
+}
+
+/** True if `later` is the file of the same cluster, or of one that was restored from it. */
+export function descendsFrom(later: ClusterFile, earlier: ClusterFile): boolean {
+  const [key] = backupKeysOf(earlier);
+  return backupKeysOf(later).some((each) => each.equals(key!));
+}
+
+export class Host {
+  readonly configDir: string;
+  readonly dataDir: string;
+  readonly addresses: readonly Address[];
+  readonly listening: readonly Address[];
+  readonly peerUrl: string;
+  readonly clientUrls: readonly string[];
+  /** Undefined without the Debian package. */
+  readonly service: Service | undefined;
+  /** The cluster file that an earlier command has committed, and the settings beside it. */
+  readonly present: ClusterFile | undefined;
+  readonly presentSettings: ReadonlyMap<string, unknown> | undefined;
+  name: string;
+  readonly #given: Arguments;
+  readonly #credentials: Buffer | undefined;
+
+  static async find(given: Arguments): Promise<Host> {
+    const [first, ...others] = given.list('address');
+    if (first === undefined)
+      throw new ToolFlagError('--address is required: the address at which the other hosts reach this one');
+    const address = parseAddress(first, 'address');
+    const addresses = [address, ...others.map((text) => parseAddress(text, 'address', address.port))];
+    if (addresses.some(({ port }) => port !== address.port))
+      throw new CommandError('all addresses must have the same port');
+    return new Host(given, addresses, await listeningFor(addresses));
+  }
+
+  private constructor(given: Arguments, addresses: readonly Address[], listening: readonly Address[]) {
+    ({ configDir: this.configDir, dataDir: this.dataDir } = directoriesOf(given));
+    this.#given = given;
+    this.addresses = addresses;
+    this.listening = listening;
+    this.peerUrl = urlOf(addresses[0]!, PEER);
+    this.clientUrls = [...new Set(addresses.map((each) => urlOf(each)))];
+    this.service = Service.find(this.configDir);
+    this.present = existsSync(this.clusterPath) ? readClusterFile(this.clusterPath) : undefined;
+    this.presentSettings = existsSync(this.configPath)
+      ? parseConfigFile(readFileSync(this.configPath, 'utf8'), this.configPath).values
+      : undefined;
+    this.name =
+      given.text('name') ||
+      String((this.present && this.presentSettings?.get('name')) ?? hostname().split('.')[0]);
+    if (!/^[^\s,=]+$/.test(this.name))
+      throw new CommandError('--name must not contain a space, a comma or "="');
+    const credentials = given.text('backup-credentials');
+    this.#credentials = credentials === '' ? undefined : readFileSync(credentials);
+  }
+
+  get configPath(): string {
+    return join(this.configDir, 'quoin.yml');
+  }
+
+  get clusterPath(): string {
+    return join(this.configDir, 'cluster.quoin');
+  }
+
+  /** The cluster file has this name until the command commits. */
+  get draftPath(): string {
+    return `${this.clusterPath}.draft`;
+  }
+
+  get #credentialsPath(): string {
+    return join(this.configDir, 'backup.env');
+  }
+
+  /** True if a member has run on the data directory, even if its log is lost. One that has only waited leaves neither file. */
+  get hasData(): boolean {
+    const walDir = join(this.dataDir, 'member/wal');
+    const hasLog = existsSync(walDir) && readdirSync(walDir).some((name) => name.endsWith('.wal'));
+    return hasLog || existsSync(join(this.dataDir, 'member', INCARNATION_NAME));
+  }
+
+  /** True if the present settings agree with the flags, so that what the operator has added to them can stay. */
+  get keepsSettings(): boolean {
+    const wanted = { name: this.name, 'data-dir': this.dataDir, 'initial-advertise-peer-urls': this.peerUrl };
+    return Object.entries(wanted).every(([key, value]) => String(this.presentSettings?.get(key)) === value);
+  }
+
+  /** Refuses to replace data, or any files but those of the cluster from which `file` descends. */
+  refuseOccupied(file: ClusterFile | undefined): void {
+    if (this.hasData) throw this.setAside(`${this.dataDir} already has the data of a member`, file);
+    if (this.present === undefined && this.presentSettings !== undefined && !existsSync(this.draftPath))
+      throw this.setAside(`${this.configPath} exists already`, file);
+    if (this.present !== undefined && !(file && descendsFrom(file, this.present)))
+      throw this.setAside(`${this.configDir} has the files of another cluster`, file);
+  }
+
+  /** Returns an error that names the commands after which this one would work. They delete nothing. */
+  setAside(problem: string, file: ClusterFile | undefined): CommandError {
+    const sudo = process.getuid?.() === 0 ? 'sudo ' : '';
+    const isOwn =
+      this.present === undefined
+        ? this.presentSettings === undefined
+        : file && descendsFrom(file, this.present);
+    const stamp = new Date().toISOString().replace(/\D/g, '').slice(0, 14);
+    const commands = [
+      ...(this.service === undefined ? [] : ['systemctl stop quoin']),
+      ...(this.hasData ? [`quoinutl copies set-aside --data-dir ${shellWord(this.dataDir)}`] : []),
+      ...(isOwn ? [] : [`mv ${shellWord(this.configDir)} ${shellWord(`${this.configDir}.old-${stamp}`)}`]),
+    ];
+    const stop = this.service === undefined ? ', stop its member, run this' : ', run this';
+    return new CommandError(
+      `${problem}, and nothing was changed. To set that aside${stop}, and repeat the command:\n${commands.map((each) => `  ${sudo}${each}`).join('\n')}`,
+    );
+  }
+
+  /** Gives this process the bucket's credentials that the member will have. */
+  useCredentials(): void {
+    if (this.service !== undefined) this.service.useEnvironment();
+    const path = this.#given.text('backup-credentials') || this.#credentialsPath;
+    if (existsSync(path)) useBackupCredentials(path);
+  }
+
+  /** The settings that do not depend on files of the configuration directory. */
+  settings(): Record<string, string> {
+    const listen = (offset: number, scheme?: string): string =>
+      this.listening.map((each) => urlOf(each, offset, scheme)).join();
+    return {
+      name: this.name,
+      'data-dir': this.dataDir,
+      'listen-client-urls': listen(0),
+      'advertise-client-urls': this.clientUrls.join(),
+      'listen-peer-urls': listen(PEER),
+      'initial-advertise-peer-urls': this.peerUrl,
+      'listen-metrics-urls': listen(METRICS, 'http'),
+    };
+  }
+
+  /** Creates the directories, and writes the cluster file under its temporary name. `origin` names the command. */
+  async begin(file: ClusterFile, origin: string): Promise<void> {
+    for (const [path, mode] of [
+      [this.configDir, 0o755],
+      [this.dataDir, 0o700],
+    ] as const) {
+      mkdirSync(join(path, '..'), { recursive: true });
+      if (mkdirSync(path, { recursive: true }) !== undefined) chmodSync(path, mode);
+      syncParents(path);
+    }
+    this.giveToService(this.dataDir);
+    await this.#writePrivate(this.draftPath, originLine(origin) + clusterFileText(file));
+  }
+
+  /** Writes the other files, and then gives the cluster file its name. */
+  async commit(file: ClusterFile): Promise<void> {
+    await this.installCredentials();
+    if (this.present === undefined || !this.keepsSettings || this.present.backupUrl !== file.backupUrl) {
+      const text = this.#configText(file);
+      if (
+        this.present !== undefined &&
+        this.presentSettings !== undefined &&
+        readFileSync(this.configPath, 'utf8') !== text
+      ) {
+        renameSync(this.configPath, `${this.configPath}.old`);
+        console.log(`The former settings are in ${this.configPath}.old. Copy your own changes from there.`);
+      }
+      await this.#writePublic(this.configPath, text);
+    }
+    await this.#writePublic(join(this.configDir, 'ca.crt'), await authorityPem(file));
+    if (this.present !== undefined && !this.present.secret.equals(file.secret))
+      await this.#writePrivate(`${this.clusterPath}.old`, clusterFileText(this.present));
+    publish(this.draftPath, this.clusterPath);
+  }
+
+  abandon(): void {
+    rmSync(this.draftPath, { force: true });
+  }
+
+  async installCredentials(): Promise<void> {
+    if (this.#credentials !== undefined) await this.#writePrivate(this.#credentialsPath, this.#credentials);
+  }
+
+  giveToService(path: string): void {
+    if (this.service !== undefined) chownSync(path, this.service.uid, this.service.gid);
+  }
+
+  #configText({ backupUrl }: ClusterFile): string {
+    const backup = {
+      'backup-url': backupUrl,
+      ...(existsSync(this.#credentialsPath) && { 'backup-credentials': this.#credentialsPath }),
+      'backup-verify-interval': '24h',
+    };
+    const sections = [
+      ['You can change these settings. "quoin --help" describes them.', this.settings()],
+      [
+        'This turns on TLS for both ports and authentication, and lets the member heal a lost disk.',
+        { 'cluster-file': this.clusterPath },
+      ],
+      [
+        'Old revisions are kept for a day. Without compaction they would fill the quota.',
+        { 'auto-compaction-retention': '24h' },
+      ],
+      ...(backupUrl === undefined
+        ? []
+        : [['Changes are uploaded every second, encrypted, and kept for a week.', backup] as const]),
+    ] as const;
+    return sections
+      .map(([comment, values]) => `# ${comment}\n${stringify(values, { lineWidth: 0, version: '1.1' })}`)
+      .join('\n');
+  }
+
+  async #writePrivate(path: string, content: string | Buffer): Promise<void> {
+    await publishContent(path, content);
+    this.giveToService(path);
+  }
+
+  async #writePublic(path: string, content: string): Promise<void> {
+    await publishContent(path, content);
+    chmodSync(path, PUBLIC);
+  }
+}

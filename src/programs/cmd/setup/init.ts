@@ -1,0 +1,229 @@
+/** `quoin init` draws the secret, and creates the first member's data by running it once, without clients. */
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Arguments } from '../../../base/flags/arguments.js';
+import { ToolFlagError } from '../../../base/flags/index.js';
+import type { LogSink } from '../../../base/platform/index.js';
+import { must, shellWord } from '../../../base/stdx/index.js';
+import {
+  backupKeysOf,
+  type ClusterFile,
+  newClusterFile,
+  newToken,
+  readClusterFile,
+} from '../../../host/cluster-file/index.js';
+import type { RestoreConfig } from '../../../host/config/backup.js';
+import { readServerConfig } from '../../../host/config/server-config.js';
+import { clearRestore, removeRestoreFolders, restoreFolder } from '../../../host/data-dir/backup/folders.js';
+import { Server } from '../../../host/embed/server.js';
+import { isRunning } from '../../../member/lifecycle/index.js';
+import { targetOf } from '../../tool/archive-flags.js';
+import { CommandError } from '../../tool/command-error.js';
+import { StepProgress } from '../../tool/step-progress.js';
+import { refuseForeignAddress, refuseUsedPorts } from './addresses.js';
+import { locationOf, refuseGrowingArchive, tryBackup } from './bucket.js';
+import { descendsFrom, Host, hasOrigin } from './host.js';
+import { Peers } from './peers.js';
+import { startMember } from './start.js';
+
+const RESTORE_FLAGS = ['cluster-file', 'new-secret', 'timeline', 'to-time', 'to-revision'];
+
+/** A directory is stored by its absolute path, because the member runs elsewhere. */
+function absoluteUrl(url: string, flag: string): string {
+  const location = locationOf(url, flag);
+  return location.kind === 'folder' ? location.path : url.trim();
+}
+
+function newFileOf(given: Arguments, host: Host, old: ClusterFile | undefined): ClusterFile {
+  const url = given.isGiven('backup-url') ? given.text('backup-url') : old?.backupUrl;
+  const places = {
+    endpoints: host.clientUrls,
+    peerUrls: [host.peerUrl],
+    backupUrl: url ? absoluteUrl(url, 'backup-url') : undefined,
+  };
+  if (old !== undefined && !given.is('new-secret')) return { ...old, ...places, token: newToken() };
+  return newClusterFile({ ...places, oldBackupKeys: old === undefined ? [] : backupKeysOf(old) });
+}
+
+function restoreOf(given: Arguments, file: ClusterFile): RestoreConfig | undefined {
+  if (!given.isGiven('restore-from')) return undefined;
+  const url = absoluteUrl(given.text('restore-from'), 'restore-from');
+  const location = locationOf(url, 'restore-from');
+  if (location.kind === 'folder' && !existsSync(url))
+    throw new CommandError(`--restore-from: ${url} does not exist`);
+  // Without the old file there is no key, and an archive can be read only if it is not encrypted.
+  const clusterFile = given.isGiven('cluster-file') ? file : undefined;
+  const choice = { target: targetOf(given), timelineId: given.text('timeline') };
+  return { url, location, keyFile: '', clusterFile, ...choice, isStandby: false, bumpRevision: undefined };
+}
+
+/** Two clusters with the same CA and passwords would both serve the applications. */
+async function refuseLeader(old: ClusterFile, host: Host, urls: readonly string[]): Promise<void> {
+  const peers = await Peers.open(old, host);
+  const view = await peers.poller.current([...(await peers.explore(urls)).values()].filter(isRunning));
+  if (view === undefined) return;
+  throw new CommandError(
+    `the member at ${view.cluster.peerUrl} has a leader, so nothing is restored. To add this host to that cluster, run "quoin join". To replace the cluster, stop all its members first`,
+  );
+}
+
+/** Shows the server's progress and warnings, and none of its other lines. */
+function sinkOf(progress: StepProgress): LogSink {
+  return {
+    log(level, message, fields = {}) {
+      if (/restoring from/.test(message))
+        progress.show(
+          'restoring the data',
+          'percent' in fields ? Number(fields['percent']) / 100 : undefined,
+        );
+      else if (level === 'warn' && /restore|backup|archive|timeline/.test(message)) progress.warn(message);
+    },
+  };
+}
+
+/** Resolves with the other peer URLs of the restored state. A second run completes the data of one that was interrupted. */
+async function createData(
+  host: Host,
+  restore: RestoreConfig | undefined,
+  old: ClusterFile | undefined,
+): Promise<readonly string[]> {
+  const settings = { ...host.settings(), 'cluster-file': host.draftPath };
+  const command = readServerConfig(
+    Object.entries(settings).map(([name, value]) => `--${name}=${value}`),
+    {},
+  );
+  const config = must(command.kind === 'run' ? command.config : undefined, 'settings make a member run');
+  let former: readonly string[] = [];
+  const checkFormerMembers = async (peerUrls: readonly string[]): Promise<void> => {
+    former = [...new Set(peerUrls)].filter((url) => url !== host.peerUrl);
+    if (old !== undefined) await refuseLeader(old, host, former);
+  };
+  const progress = new StepProgress();
+  const server = new Server({
+    config: {
+      ...config,
+      autopilot: undefined,
+      backup: restore && config.backup,
+      restore,
+      setup: { checkFormerMembers },
+    },
+    log: sinkOf(progress),
+  });
+  try {
+    await server.start();
+  } catch (error) {
+    const { folders } = server;
+    // Only the database of an unfinished restore may be deleted.
+    if (folders !== undefined && !host.hasData && existsSync(restoreFolder(folders))) {
+      clearRestore(folders);
+      removeRestoreFolders(folders);
+    }
+    throw new CommandError(
+      (error as Error).message.replaceAll(/start the members with/g, 'repeat this command with'),
+    );
+  } finally {
+    progress.clear();
+    await server.close();
+  }
+  return former;
+}
+
+/** Checks what can be checked before anything is written. */
+async function check(
+  host: Host,
+  file: ClusterFile,
+  restore: RestoreConfig | undefined,
+  old: ClusterFile | undefined,
+): Promise<void> {
+  if (old !== undefined) await refuseLeader(old, host, old.peerUrls);
+  if ((await tryBackup(file, host)) && restore === undefined) {
+    throw new CommandError(
+      `${file.backupUrl} holds a backup, so this would be a second cluster. To add this host to the first, run "quoin join". To restore it, use --restore-from and --cluster-file. For a new cluster, choose another --backup-url`,
+    );
+  }
+  const isArchive =
+    restore !== undefined && (restore.location.kind === 's3' || statSync(restore.url).isDirectory());
+  if (isArchive && old !== undefined) await refuseGrowingArchive(restore.location, file);
+  host.service?.stop();
+  await refuseUsedPorts(host.listening);
+  await refuseForeignAddress(host.addresses[0]!, host.listening);
+}
+
+/** Resolves with the file of the cluster, whether this command or an earlier one has created it. */
+async function create(given: Arguments, host: Host, old: ClusterFile | undefined): Promise<ClusterFile> {
+  const fresh = newFileOf(given, host, old);
+  const source = ['restore-from', 'timeline', 'to-time', 'to-revision'].filter((flag) => given.isGiven(flag));
+  const origin = ['quoin init', ...source.map((flag) => `--${flag} ${given.text(flag)}`)].join(' ');
+  const isSame = (file: ClusterFile): boolean =>
+    file.peerUrls.includes(host.peerUrl) &&
+    file.backupUrl === fresh.backupUrl &&
+    (old === undefined || (file.token !== old.token && descendsFrom(file, old)));
+  const draft =
+    host.hasData && hasOrigin(host.draftPath, origin) ? readClusterFile(host.draftPath) : undefined;
+  if (
+    draft === undefined &&
+    host.present !== undefined &&
+    isSame(host.present) &&
+    host.keepsSettings &&
+    hasOrigin(host.clusterPath, origin)
+  ) {
+    if (host.hasData) {
+      console.log('This host has been set up by the same command, and keeps its data.');
+      await host.installCredentials();
+      return host.present;
+    }
+    throw host.setAside(
+      'this host has lost the data of its cluster. Start its member, which heals itself if a majority runs. Otherwise restore the cluster with --restore-from and its present --cluster-file. A new cluster would replace its files',
+      undefined,
+    );
+  }
+  const file = draft !== undefined && isSame(draft) ? draft : fresh;
+  const restore = restoreOf(given, file);
+  if (file === fresh) {
+    host.refuseOccupied(old && file);
+    await check(host, file, restore, old);
+    await host.begin(file, origin);
+  }
+  const former = await createData(host, restore, old).catch((error: unknown) => {
+    if (!host.hasData) host.abandon();
+    throw error;
+  });
+  await host.commit(file);
+  console.log(
+    restore === undefined
+      ? 'The cluster has been created.'
+      : `The cluster has been restored from ${restore.url}.`,
+  );
+  if (old !== undefined && former.length > 0) {
+    console.log(
+      `Keep the old members stopped until they join again, or they could serve old data: ${former.join(', ')}`,
+    );
+  }
+  return file;
+}
+
+export async function init(given: Arguments): Promise<void> {
+  const needless = RESTORE_FLAGS.find((flag) => given.isGiven(flag));
+  if (needless !== undefined && !given.isGiven('restore-from'))
+    throw new ToolFlagError(
+      `--${needless} needs --restore-from. To add this host to a cluster, run "quoin join"`,
+    );
+  if (given.is('new-secret') && !given.isGiven('cluster-file'))
+    throw new ToolFlagError('--new-secret needs the old --cluster-file');
+  const old = given.isGiven('cluster-file') ? readClusterFile(given.text('cluster-file')) : undefined;
+  const host = await Host.find(given);
+  host.useCredentials();
+  const file = await create(given, host, old);
+  if ((await startMember(file, host)) !== undefined)
+    console.log(`The member ${host.name} serves at ${host.clientUrls.join(', ')}.`);
+  const credentials = given.isGiven('backup-credentials') ? ' --backup-credentials FILE' : '';
+  const isNewAuthority = old !== undefined && given.is('new-secret');
+  console.log(
+    [
+      `\nThe cluster file is ${shellWord(host.clusterPath)}. Keep a copy in a safe place${file.backupUrl === undefined ? '' : ', because the backup cannot be read without it'}.`,
+      'Whoever has that file owns the cluster and its backups, also a host that is removed later.',
+      `Applications need only ${isNewAuthority ? 'the new ' : ''}${shellWord(join(host.configDir, 'ca.crt'))} and a password.`,
+      `\nTo add a host, copy the cluster file to it, and run there:\n  quoin join --address ADDRESS --cluster-file cluster.quoin${credentials}`,
+    ].join('\n'),
+  );
+}

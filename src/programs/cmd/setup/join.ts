@@ -1,0 +1,134 @@
+/** `quoin join` checks that this host can join, and writes its files and the mark. The member then adds itself. */
+import { existsSync } from 'node:fs';
+import { join as joinPath } from 'node:path';
+import type { Arguments } from '../../../base/flags/arguments.js';
+import { ToolFlagError } from '../../../base/flags/index.js';
+import { includesUrl } from '../../../base/stdx/index.js';
+import { type ClusterFile, readClusterFile } from '../../../host/cluster-file/index.js';
+import { SYSTEM } from '../../../host/embed/supervision.js';
+import { publishContent } from '../../../host/node/fs/publish.js';
+import {
+  isRunning,
+  isSilent,
+  JOIN_MARK_NAME,
+  joinMarkText,
+  type PeerResponses,
+  type RunningResponse,
+  tokenHash,
+} from '../../../member/lifecycle/index.js';
+import type { Member } from '../../../store/membership/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import { PEER, parseAddress, refuseUsedPorts, urlOf } from './addresses.js';
+import { tryBackup } from './bucket.js';
+import { Host } from './host.js';
+import { Peers } from './peers.js';
+import { startMember } from './start.js';
+
+interface Found {
+  readonly responses: PeerResponses;
+  readonly running: readonly RunningResponse[];
+  /** It includes all committed changes. */
+  readonly view: RunningResponse;
+}
+
+async function findCluster(peers: Peers, urls: readonly string[], { token }: ClusterFile): Promise<Found> {
+  const responses = await peers.explore(urls);
+  const all = [...responses.values()].filter(isRunning);
+  const running = all.filter(({ report }) => report?.token === tokenHash(SYSTEM.sha1, token));
+  if (running.length === 0 && all.length > 0) {
+    throw new CommandError(
+      `the member at ${all[0]!.cluster.peerUrl} has another token, so either it or this cluster file is from before a restore. Use the file that the last "quoin init" has written`,
+    );
+  }
+  if (running.length === 0) {
+    const cause = (url: string): string =>
+      responses.has(url)
+        ? 'its member does not run yet'
+        : (peers.problems.get(url) ?? 'it does not respond, as behind a firewall');
+    throw new CommandError(
+      `no member can be reached:\n${urls.map((url) => `  ${url}: ${cause(url)}`).join('\n')}\nStart the member and open that port, or name another member with --endpoints`,
+    );
+  }
+  const view = await peers.poller.current(running);
+  if (view !== undefined) return { responses, running, view };
+  throw new CommandError(
+    'the cluster has no working majority. Start the members that have data. If a majority is lost for good, restore the cluster with "quoin init --restore-from"',
+  );
+}
+
+/** `others` are the members at other addresses. */
+function refuseConflicts({ responses, view }: Found, others: readonly Member[], host: Host): void {
+  const own = view.cluster.members.find((member) => !others.includes(member));
+  const silent = others.find((member) => !member.isLearner && isSilent(responses, view, member));
+  if (silent !== undefined && own === undefined) {
+    throw new CommandError(
+      `the voter ${silent.name} at ${silent.peerUrls.join()} does not respond, and a cluster should not grow beside it. Start it, or remove it with "quoinctl --cluster-file FILE member remove ${silent.name || silent.id.toString(16)}"`,
+    );
+  }
+  if (own !== undefined && !isSilent(responses, view, own))
+    throw new CommandError(`the member ${own.name} runs at ${host.peerUrl}. Correct --address`);
+  const namesake = others.find(({ name }) => name === host.name);
+  if (namesake !== undefined)
+    throw new CommandError(
+      `the member at ${namesake.peerUrls.join()} has the name ${host.name}. Choose another with --name`,
+    );
+}
+
+/** Resolves with the number of voters that the cluster will have. */
+async function prepare(given: Arguments, file: ClusterFile, host: Host): Promise<number> {
+  const isRepeated = host.present?.token === file.token && host.keepsSettings;
+  if (!isRepeated) host.refuseOccupied(file);
+  const named = given.list('endpoints').map((text) => urlOf(parseAddress(text, 'endpoints'), PEER));
+  const known = [...file.peerUrls, ...(isRepeated ? host.present!.peerUrls : [])];
+  const peers = await Peers.open(file, host);
+  const found = await findCluster(peers, named.length > 0 ? named : [...new Set(known)], file);
+  const others = found.view.cluster.members.filter(({ peerUrls }) => !includesUrl(peerUrls, host.peerUrl));
+  const voters = others.filter(({ isLearner }) => !isLearner).length + 1;
+  const isListed = others.length < found.view.cluster.members.length;
+  if (host.hasData && !isListed) throw host.setAside('this member has been removed from the cluster', file);
+  host.useCredentials();
+  await tryBackup(file, host);
+  const markPath = joinPath(host.dataDir, JOIN_MARK_NAME);
+  if (isRepeated && (isListed || existsSync(markPath))) {
+    await host.installCredentials();
+    return voters;
+  }
+  // Cloned machines and containers often have the same name.
+  if (!given.isGiven('name') && others.some(({ name }) => name === host.name))
+    host.name = host.addresses[0]!.host;
+  refuseConflicts(found, others, host);
+  // A member that was removed may be waiting with these very files. It checks its address itself.
+  if (!isRepeated) {
+    host.service?.stop();
+    await refuseUsedPorts(host.listening);
+    if (!(await peers.reach(found.running, host)))
+      throw new CommandError(
+        `the cluster does not reach this host at ${host.peerUrl}. Correct --address, or open that port in the firewall`,
+      );
+  }
+  const peerUrls = [...others.flatMap((member) => member.peerUrls), host.peerUrl];
+  const own = {
+    ...file,
+    peerUrls,
+    endpoints: [...others.flatMap(({ clientUrls }) => clientUrls), ...host.clientUrls],
+  };
+  await host.begin(own, 'quoin join');
+  await publishContent(markPath, joinMarkText(file.token, peerUrls));
+  host.giveToService(markPath);
+  await host.commit(own);
+  return voters;
+}
+
+export async function join(given: Arguments): Promise<void> {
+  if (!given.isGiven('cluster-file'))
+    throw new ToolFlagError('--cluster-file is required: the file cluster.quoin of any member');
+  const file = readClusterFile(given.text('cluster-file'));
+  const host = await Host.find(given);
+  const expected = await prepare(given, file, host);
+  const voters = await startMember(file, host);
+  if (voters === undefined)
+    console.log(`It then joins by itself as ${host.name}, and is one of ${expected} voters.`);
+  else console.log(`${host.name} is one of ${voters} voters.`);
+  if ((voters ?? expected) === 2)
+    console.log('With two voters, no failure is tolerated yet. Add a third host.');
+}

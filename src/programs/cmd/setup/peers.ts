@@ -1,0 +1,96 @@
+/** Asks members at their peer ports, with a certificate from the cluster file. That needs no password. */
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { createServer, get } from 'node:https';
+import { text } from 'node:stream/consumers';
+import type { HttpClient } from '../../../base/platform/index.js';
+import { type ClusterFile, type IssuedTls, issueTls } from '../../../host/cluster-file/index.js';
+import { systemClock } from '../../../host/node/clock.js';
+import {
+  CancellableWait,
+  PeerPoller,
+  REPORT_HEADER,
+  type RunningResponse,
+} from '../../../member/lifecycle/index.js';
+import { listenAt, PEER } from './addresses.js';
+import type { Host } from './host.js';
+
+export class Peers implements HttpClient {
+  readonly poller = new PeerPoller(this, new CancellableWait(systemClock, { log() {} }));
+  /** Why each URL has last failed. */
+  readonly problems = new Map<string, string>();
+  readonly #tls: IssuedTls;
+
+  static async open(file: ClusterFile, host: Host): Promise<Peers> {
+    return new Peers(await issueTls(file, 'peer', [host.addresses[0]!.host]));
+  }
+
+  private constructor(tls: IssuedTls) {
+    this.#tls = tls;
+  }
+
+  async get(url: string, timeoutMs: number): ReturnType<HttpClient['get']> {
+    const { cert, key, authority: ca } = this.#tls;
+    try {
+      // Only members have a certificate of this CA, so its names add nothing.
+      const options = {
+        cert,
+        key,
+        ca,
+        agent: false,
+        checkServerIdentity: () => undefined,
+        signal: AbortSignal.timeout(timeoutMs),
+      };
+      const [response] = (await once(
+        get(url, options).on('error', () => {}),
+        'response',
+      )) as [IncomingMessage];
+      return {
+        status: response.statusCode!,
+        body: await text(response),
+        header: (name) => response.headers[name]?.toString(),
+      };
+    } catch (error) {
+      this.problems.set(new URL(url).origin, causeOf(error as NodeJS.ErrnoException));
+      throw error;
+    }
+  }
+
+  /** Asks the URLs and the members that they name. Unlike the poller alone, it waits for those that are slow. */
+  async explore(urls: readonly string[]): ReturnType<PeerPoller['explore']> {
+    const first = await this.poller.explore(urls);
+    const named = [...first.values()].flatMap(
+      ({ cluster }) => cluster?.members.flatMap(({ peerUrls }) => peerUrls) ?? [],
+    );
+    const isOpen = (url: string): boolean => !first.has(url) && !this.problems.has(url);
+    if (![...urls, ...named].some(isOpen)) return first;
+    await new Promise((resolve) => setTimeout(resolve, SLOW_MS));
+    return new Map([...first, ...(await this.poller.explore(urls))]);
+  }
+
+  /** Listens on the host's peer port, and resolves with whether the members reach it there. */
+  async reach(running: readonly RunningResponse[], host: Host): Promise<boolean> {
+    const instance = crypto.randomUUID();
+    const report = encodeURIComponent(
+      JSON.stringify({ instance, condition: { name: host.name, conflicts: [] } }),
+    );
+    const { cert, key } = this.#tls;
+    const listen = () =>
+      createServer({ cert, key }, (_request, response) =>
+        response.writeHead(503, { [REPORT_HEADER]: report }).end(),
+      );
+    const servers = await Promise.all(host.listening.map((address) => listenAt(listen(), address, PEER)));
+    const isReached = await this.poller.isReached(running, [host.peerUrl], instance);
+    for (const server of servers) server.close().closeAllConnections();
+    return isReached !== false;
+  }
+}
+
+const SLOW_MS = 2000;
+
+function causeOf({ code = '', message }: NodeJS.ErrnoException): string {
+  if (code === 'ECONNREFUSED') return 'nothing listens on that port';
+  if (/CERT|UNABLE_TO_/.test(code))
+    return 'its certificate is of another cluster, so the cluster file or the address is wrong';
+  return code === 'EPROTO' ? 'it does not use TLS, so it is no member of such a cluster' : message;
+}

@@ -1,0 +1,87 @@
+/** The service of the Debian package. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { parseEnv } from 'node:util';
+import { publishContent } from '../../../host/node/fs/publish.js';
+import { CommandError } from '../../tool/command-error.js';
+
+export const CONFIG_DIR = '/etc/quoin';
+export const DATA_DIR = '/var/lib/quoin';
+const VARIABLES = '/etc/default/quoin';
+const DROP_IN = '/etc/systemd/system/quoin.service.d/directories.conf';
+/** The unit lets the service write only below these. */
+const WRITABLE = /^\/var\/(lib|backups)\/quoin(\/|$)/;
+
+const idOf = (option: string): number =>
+  Number.parseInt(spawnSync('id', [option, 'quoin'], { encoding: 'utf8' }).stdout, 10);
+
+export class Service {
+  readonly uid = idOf('-u');
+  readonly gid = idOf('-g');
+
+  /** Returns undefined unless root sets up the member that the package's service runs. */
+  static find(configDir: string): Service | undefined {
+    if (process.getuid?.() !== 0 || configDir !== CONFIG_DIR || !existsSync(VARIABLES)) return undefined;
+    const service = new Service();
+    return Number.isNaN(service.uid) ? undefined : service;
+  }
+
+  /** Replaces root's own access to AWS by what the service has. */
+  useEnvironment(): void {
+    for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) delete process.env[name];
+    const variables = Object.entries(parseEnv(readFileSync(VARIABLES, 'utf8'))).filter(([name]) =>
+      /^AWS_|_PROXY$/i.test(name),
+    );
+    Object.assign(process.env, Object.fromEntries(variables), { HOME: DATA_DIR });
+  }
+
+  async asItsUser<T>(work: () => Promise<T>): Promise<T> {
+    process.setegid!(this.gid);
+    process.seteuid!(this.uid);
+    try {
+      return await work();
+    } finally {
+      process.seteuid!(0);
+      process.setegid!(0);
+    }
+  }
+
+  /** A member without data may be waiting on the ports. */
+  stop(): void {
+    spawnSync('systemctl', ['stop', 'quoin']);
+  }
+
+  /** Points the service at the configuration file, and starts it now and at each boot. Resolves with false if systemd does not run. */
+  async start(configPath: string, directories: readonly string[]): Promise<boolean> {
+    const line = `ETCD_CONFIG_FILE=${configPath}\n`;
+    const before = readFileSync(VARIABLES, 'utf8');
+    if (!before.includes(`\n${line}`)) {
+      // The file has all the settings, and the member would warn of each variable that it ignores.
+      const text = `${before.replace(/^(?=(ETCD|QUOIN)_)/gm, '#')}\n# The member takes all its settings from this file.\n${line}`;
+      await publishContent(VARIABLES, text, { mode: statSync(VARIABLES).mode & 0o777 });
+    }
+    const others = directories.filter((path) => !WRITABLE.test(path));
+    if (others.length > 0) {
+      mkdirSync(dirname(DROP_IN), { recursive: true });
+      const paths = others.map((path) => JSON.stringify(path.replaceAll('%', '%%'))).join(' ');
+      await publishContent(DROP_IN, `[Service]\nReadWritePaths=${paths}\n`, { mode: 0o644 });
+      spawnSync('systemctl', ['daemon-reload']);
+    }
+    for (const words of [
+      ['enable', 'quoin'],
+      ['start', '--no-block', 'quoin'],
+    ]) {
+      const { status, stderr } = spawnSync('systemctl', words, {
+        encoding: 'utf8',
+        stdio: ['ignore', 'ignore', 'pipe'],
+      });
+      if (status === 0) continue;
+      if (!existsSync('/run/systemd/system')) return false;
+      throw new CommandError(
+        `"systemctl ${words.join(' ')}" has failed: ${stderr.trim()}. Correct that, and repeat this command`,
+      );
+    }
+    return true;
+  }
+}
