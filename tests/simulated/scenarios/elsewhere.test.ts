@@ -122,6 +122,17 @@ scenario(
   },
 );
 
+scenario('writes that wait for admission are sent away too', async (cluster) => {
+  const { follower, cutOff } = await launch(cluster);
+  cutOff(follower);
+  await cluster.sleep(500);
+  const writes = Array.from({ length: 12_000 }, () => send(follower, put('k'), GO_CLIENT));
+  await cluster.sleep(1000);
+  assert.ok(follower.process!.member.turningAway.waiting.size > 0);
+  await cluster.sleep(1000);
+  assert.deepEqual(new Set(statesOf(writes)), new Set([AWAY]));
+});
+
 scenario('a member that was only paused sends nobody away', async (cluster) => {
   const { follower } = await launch(cluster);
   const watch = send(follower, WATCH, GO_CLIENT);
