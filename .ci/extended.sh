@@ -15,7 +15,7 @@ EXTENDED_TESTS=(
   ctl/{as-typed,beside-etcd,discovery,plain-urls,processes,doctor/remedies,doctor/staged-conditions,doctor/staged-processes}.test
   features/backup/{archive,cluster,docs,forks}.test features/bench/ features/utl/{copies,salvage}.test
   features/etcd3/{process,same-outcomes}.test audit/seeded.test embed/docs.test
-  robustness/exhaustion.test presets/soak.test takeover/switch.test
+  setup/kills.test robustness/exhaustion.test presets/soak.test takeover/switch.test
 )
 EXTENDED_INTEROP=(
   interop/{etcd-versions,etcdctl-auth,malformed,proxies,quota-sweep,quota-way-back,range-stream,snapshot-file,stream-shapes}.test

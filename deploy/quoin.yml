@@ -3,7 +3,7 @@
 # environment variables are then ignored, except ETCD_ROOT_PASSWORD and ETCD_ROOT_PASSWORD_FILE.
 # Each key is a flag of `quoin --help`. As in etcd, a flag of the type duration takes nanoseconds here. The durations of
 # the backup may also have a unit.
-# tutorials/three-hosts.md in the manual creates the files that are named here.
+# It is for your own CA, which guides/tls.md in the manual creates. "quoin init" writes a shorter file that needs none.
 
 # These differ on each host. The certificate must name the advertised addresses.
 name: a

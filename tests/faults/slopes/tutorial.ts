@@ -1,4 +1,4 @@
-/** Many TLS connections to the cluster of docs/tutorials/three-hosts.md. */
+/** Many TLS connections to a cluster with the settings of deploy/quoin.yml. */
 import assert from 'node:assert/strict';
 import { contextOf, visit } from './chains.js';
 import { repeat } from './kind.js';

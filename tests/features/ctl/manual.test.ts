@@ -3,7 +3,7 @@
  * runs in this process, until it has accepted its arguments, variables and files and is about to send its first request.
  */
 import assert from 'node:assert/strict';
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { test } from 'node:test';
@@ -64,7 +64,9 @@ quoinctl() {
 }`;
 
 async function expand(lines: readonly string[], home: string) {
-  const settings = /^cat > settings <<'END'\n(.*?)^END$/ms.exec(read('tutorials/three-hosts.md'))![1]!;
+  const settings = `
+export ETCDCTL_ENDPOINTS=https://a:2379,https://b:2379,https://c:2379
+export ETCDCTL_CACERT=~/ca.crt ETCDCTL_USER=root:secret`;
   const script = [settings, RECORDER, 'NAME=a', ...lines.map((line, i) => `LINE=${i}\n${line}`)].join('\n');
   const clean = ['-i', `HOME=${home}`, `PATH=${process.env['PATH']}`];
   const { code, stdout, stderr } = await runCommand('env', [...clean, 'bash', '-euc', `cd\n${script}`]);
@@ -81,11 +83,9 @@ async function expand(lines: readonly string[], home: string) {
 
 const skip = skipUnless(findInPath('bash') !== undefined, 'bash is not installed');
 
-test("the manual's commands work in the tutorial's shell", { skip }, async (t) => {
+test("the manual's commands work with the variables of its index", { skip }, async (t) => {
   const home = tempDir('manual');
-  mkdirSync(join(home, 'quoin-admin'));
-  writeFileSync(join(home, 'quoin-admin/root-password'), 'secret\n');
-  copyFileSync((await TestAuthority.make('manual')).ca, join(home, 'quoin-admin/ca.crt'));
+  copyFileSync((await TestAuthority.make('manual')).ca, join(home, 'ca.crt'));
   const lines = [...new Set(PAGES.flatMap(commandsOf))].map((line) => line.replace(/ ID$/, ' 1a2b'));
   const calls = await expand(lines, home);
   assert.ok(lines.length > 30);

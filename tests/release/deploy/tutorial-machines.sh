@@ -1,5 +1,5 @@
 #!/bin/bash
-# Builds the tutorial's machines inside new network, mount and PID namespaces: the hosts 10.0.0.1 to 10.0.0.3, and the admin
+# Builds the tutorial's machines inside new network, mount and PID namespaces: the hosts 10.0.0.1 to 10.0.0.4, and the admin
 # machine 10.0.0.10, which is this process. Their writes to the system's folders stay in memory, and they reach no other
 # network. Everything ends when standard input is closed.
 #
@@ -29,8 +29,9 @@ export state
 ip link add name lan type bridge
 ip address add 10.0.0.10/24 dev lan
 ip link set lan up
-for n in 1 2 3; do
-  read -r pid < <(unshare --net --mount bash -ec "own_files 10.0.0.$n; echo \$\$; exec sleep infinity")
+names=(- a b c d)
+for n in 1 2 3 4; do
+  read -r pid < <(unshare --net --mount --uts bash -ec "own_files 10.0.0.$n; hostname ${names[n]}; echo \$\$; exec sleep infinity")
   echo "$pid" > "$state/10.0.0.$n/pid"
   ip link add name "host$n" type veth peer name eth0 netns "$pid"
   ip link set "host$n" master lan up

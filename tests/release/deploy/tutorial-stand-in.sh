@@ -25,8 +25,8 @@ stop_quoin() {
 
 case "$(basename "$0") $*" in
   'sudo '*) exec "$@" ;;
-  'ssh '*) exec nsenter --target "$(cat "$state/$1/pid")" --net --mount env -i -C "$state/$1/home" HOME="$state/$1/home" PATH="$PATH" sh -c "${*:2}" ;;
-  'scp '*:) exec cp "$1" "$state/${2%:}/home" ;;
+  'ssh '*) exec nsenter --target "$(cat "$state/$1/pid")" --net --mount --uts env -i -C "$state/$1/home" HOME="$state/$1/home" PATH="$PATH" sh -c "${*:2}" ;;
+  'scp '*:) host=${!#} && exec cp "${@:1:$#-1}" "$state/${host%:}/home" ;;
   'dpkg --print-architecture') echo amd64 ;;
   'npm run release -- deb --arch amd64') mkdir -p dist/release && echo package > dist/release/quoin_0.0.0_amd64.deb ;;
   'apt-get install --yes ./'*)
@@ -35,10 +35,10 @@ case "$(basename "$0") $*" in
     cp "$checkout/deploy/debian/quoin.env" /etc/default/quoin
     sh "$checkout/deploy/debian/postinst" configure
     ;;
+  'apt-get install --yes --reinstall ./'*) stop_quoin; start_quoin ;;
   'apt-get install '*' prometheus') mkdir -p /etc/prometheus ;;
   'apt-get update' | 'apt-get install '* | 'systemctl enable quoin') ;;
   'systemctl start --no-block quoin') is_running || start_quoin ;;
-  'systemctl restart --no-block quoin') stop_quoin; start_quoin ;;
   'systemctl start quoin')
     : > "$HOME/quoin.log"
     start_quoin

@@ -1,7 +1,7 @@
 /**
  * Runs the commands of tutorials/three-hosts.md, and compares their output with the page. The machines are namespaces with the page's
- * addresses, paths and users. Only the bucket's URL and Prometheus' intervals are changed, and the programs of
- * tutorial-stand-in.sh are replaced.
+ * addresses, paths and users. The commands run as printed, but the programs of tutorial-stand-in.sh are
+ * replaced.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -21,8 +21,8 @@ import { skipWithout } from './release-files.js';
 
 const BLOCK_TIMEOUT_MS = 180_000;
 /** A reader would repeat these if the cluster had not settled yet. */
-const REPEATABLE = /^quoinctl doctor$|^if ! quoinctl doctor|^quoinutl backup list /m;
-const CONTINUE = 'cd ~/quoin-admin; source settings';
+const REPEATABLE = /^quoinctl doctor$|^quoinutl .* backup verify /m;
+const CONTINUE = 'cd ~/quoin-admin; export QUOINCTL_CLUSTER_FILE=~/quoin-admin/cluster.quoin';
 
 const page = readFileSync(join(REPOSITORY_ROOT, 'docs/tutorials/three-hosts.md'), 'utf8');
 const blocks = [...page.matchAll(/```sh\n([^`]+)```(?:\n\n```text\n([^`]+)```)?/g)];
@@ -92,78 +92,72 @@ async function startMachines(t: TestContext): Promise<Machines | string> {
   };
 }
 
-/** A reader's shell goes on after a command that fails. */
-async function failDrill({ run }: Machines): Promise<void> {
-  const start = `${CONTINUE}; set +e; BACKUP_URL='s3://typo?endpoint=http://localhost:1'`;
-  const emergency = blocks.find(([, commands]) => commands!.includes('restore-from: '))![1]!;
-  const paste = (standIns: string): Promise<string> =>
-    run(`${start}; quoinctl() { :; }; ssh() { echo TOUCHED; false; }; ${standIns}\n${emergency}`);
-  const warned = await paste('quoinctl() { false; }');
-  assert.match(warned, /^STOP: fix what doctor has found/m);
-  const halted = await paste('mkdir drill; quoinutl() { mkdir drill; }');
-  assert.match(halted, /^TOUCHED\nSTOP: put the old data back/);
-  const stopped = await paste('');
-  assert.match(stopped, /^STOP: the backup cannot be restored/m);
-  assert.doesNotMatch(warned + stopped, /TOUCHED/);
-  // The archive fails only after the trial on the admin machine.
-  const late = `${start}; quoinutl() { mkdir drill; }; quoinctl() { :; }\n${emergency.replace('timeout 300', 'timeout 1')}`;
-  assert.match(await run(late), /^STOP: put the old data back/m);
-  // A second paste must keep the name of the old data.
-  assert.match(await paste('quoinutl() { mkdir drill; }'), /^STOP: put the old data back/m);
-  await run(`${CONTINUE}\n${/```sh on failure\n([^`]+)```/.exec(page)![1]}`);
-  assert.match(await run(`${CONTINUE}; quoinctl get /app/greeting`), /still here/);
-}
-
 /** The blocks of the manual that depend on the shell. features/ctl/manual.test.ts checks the arguments of all commands. */
 async function followManual({ run }: Machines): Promise<void> {
   const blockWith = (path: string, text: string): string =>
     readFileSync(join(REPOSITORY_ROOT, 'docs', path), 'utf8')
       .split(/^ *```\w*$/m)
       .find((part, i) => i % 2 === 1 && part.includes(text))!;
-  assert.match(await run(CONTINUE + blockWith('guides/upgrade.md', 'snapshot save')), /Snapshot saved/);
+  const shell = `${CONTINUE}; export ETCDCTL_ENDPOINTS=https://10.0.0.2:2379,https://10.0.0.3:2379`;
+  assert.match(await run(shell + blockWith('guides/upgrade.md', 'snapshot save')), /Snapshot saved/);
   const compaction = blockWith('guides/disk-space.md', 'compact --physical $REV').match(/(?<=^\$ ).*/gm)!;
-  const output = await run(`${CONTINUE}; quoinctl put /app/a 1\n${compaction.join('\n')}`);
+  const output = await run(`${shell}; quoinctl put /app/a 1\n${compaction.join('\n')}`);
   assert.match(output, /compacted revision \d+/);
 }
 
-const skip = skipWithout('unshare', 'nsenter', 'setpriv', 'ip', 'openssl', 'curl', 'prometheus');
+const skip = skipWithout('unshare', 'nsenter', 'setpriv', 'ip', 'curl', 'prometheus');
 
 test('the tutorial works from its first command to its last', { skip }, async (t) => {
   const machines = await startMachines(t);
   if (typeof machines === 'string') return t.skip(`this machine allows no scratch root: ${machines}`);
   assert.ok(page.includes(CONTINUE));
-  const starts = ['cd ~/quoin', 'cd ~/quoin-admin'];
-  for (const [i, [, commands, shown]] of blocks.entries()) {
-    const script = commands!
-      .replace('?region=us-east-1', `?endpoint=${machines.bucketEndpoint}`)
-      .replaceAll('_interval: 5s', '_interval: 1s');
+  const credentials = /```text\n(AWS_[^`]+)```/.exec(page)![1];
+  await machines.run(`echo '${credentials}AWS_ENDPOINT_URL=${machines.bucketEndpoint}' > ~/aws.env`);
+  const firstExport = blocks.findIndex(([, commands]) => commands!.startsWith('export '));
+  for (const [i, [, script, shown]] of blocks.entries()) {
+    const start = i === 0 ? 'cd ~/quoin' : i <= firstExport ? 'cd ~/quoin-admin' : CONTINUE;
     const step = async (): Promise<void> => {
-      const output = await machines.run(`${starts[i] ?? CONTINUE}\n${script}`);
+      const output = await machines.run(`${start}\n${script}`);
       if (shown !== undefined) assert.match(output, patternOf(shown), `${script}\n${output}`);
     };
-    // A reader's first attempt may name a bucket that cannot be reached.
-    if (script.includes('backup-url: '))
-      await machines.run(`${CONTINUE}; BACKUP_URL='s3://typo?endpoint=http://localhost:1'\n${script}`);
-    await (REPEATABLE.test(script) ? eventually(step) : step());
+    // A reader's first attempt may name a bucket that cannot be reached, or the wrong host.
+    if (script!.includes('--backup-url')) {
+      const attempt = (from: string, to: string) =>
+        machines.run(`${start}; set +e\n${script!.replace(from, to)}true`);
+      assert.match(
+        await attempt('backups/quoin', 'backups/quoin?endpoint=http://localhost:1'),
+        /cannot be written by the user quoin/,
+      );
+      assert.match(
+        await attempt('--address 10.0.0.1', '--address 10.0.0.2'),
+        /10.0.0.2 is not an address of this host/,
+      );
+    }
+    if (script!.includes('join --address 10.0.0.2')) {
+      const wrong = script!.split('\n')[0]!.replace('--address 10.0.0.2', '--address 10.0.0.4');
+      assert.match(
+        await machines.run(`${start}; ${wrong} || true`),
+        /does not reach this host at https:..10.0.0.4:2380/,
+      );
+    }
+    await (REPEATABLE.test(script!) ? eventually(step) : step());
+    if (script!.includes('--backup-url'))
+      assert.match(await machines.run(`${start}\n${script}`), /keeps its data/);
   }
-
-  await failDrill(machines);
   await followManual(machines);
 
-  const attempt = (command: string): Promise<string> => machines.run(`${CONTINUE}; ${command} || true`);
-  assert.match(await attempt('ETCDCTL_USER= quoinctl get /app/greeting'), /user name is empty/);
-  assert.match(await attempt('curl -sS --cacert ca.crt https://10.0.0.1:2380/members'), /^curl: \(\d+\)/);
-  // The renewal that the page describes, which the alerts must see without a restart.
-  const expiry = 'curl -s http://10.0.0.1:2381/metrics | grep "^quoin_certificate_expiry.*peer-cert-file"';
-  const before = await machines.run(expiry);
-  await machines.run(`${CONTINUE}\n${blocks.find(([, commands]) => commands!.includes('-days 365 '))![1]}`);
-  assert.notEqual(await machines.run(expiry), before);
-
-  const secrets = `${CONTINUE}; cat root-password app-password backup.key ca.key ca.crt`;
-  const kept = await machines.run(secrets);
-  for (const [, commands] of blocks.filter(([, each]) => /openssl rand|-keyout ca\.key/.test(each!)))
-    await machines.run(`${CONTINUE}; set +e\n${commands}\ntrue`);
-  assert.equal(await machines.run(secrets), kept, 'a repeated step must not replace a secret');
+  const attempt = (command: string): Promise<string> => machines.run(`cd ~/quoin-admin; ${command} || true`);
+  assert.match(
+    await attempt('quoinctl --endpoints https://10.0.0.2:2379 --cacert ca.crt get /app/greeting'),
+    /user name is empty/,
+  );
+  assert.match(await attempt('curl -sS --insecure https://10.0.0.2:2380/members'), /^curl: \(\d+\)/);
+  assert.equal(
+    await attempt(
+      'ssh 10.0.0.2 find /var/lib/quoin /etc/quoin/cluster.quoin /etc/quoin/backup.env ! -user quoin',
+    ),
+    '',
+  );
 });
 
 test('the sample configuration has no unknown key, and describes a secure member', () => {

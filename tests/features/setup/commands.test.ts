@@ -1,0 +1,99 @@
+/** What `quoin init` and `quoin join` refuse, and how they restore. */
+import assert from 'node:assert/strict';
+import { appendFileSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { readClusterFile } from '../../../src/host/cluster-file/index.js';
+import { eventually, tempDir } from '../../support/harness/index.js';
+import { output, run, SetupHost } from './hosts.js';
+
+type Four = [SetupHost, SetupHost, SetupHost, SetupHost];
+
+test('a mistake gets its cause, and changes nothing', async (t) => {
+  const [a, b, other, unused] = (await SetupHost.prepare(t, 'abou')) as Four;
+  const backup = `--backup-url=${tempDir('archive')}`;
+  await Promise.all([a.init(backup), other.init()]);
+  assert.equal(statSync(a.file).mode & 0o777, 0o600);
+  const file = `--cluster-file=${a.file}`;
+  const notes = join(a.folder, 'notes');
+  writeFileSync(notes, 'nothing\n');
+  await eventually(() => output('quoinutl', [file, 'backup', 'verify']));
+  const mistakes: [RegExp, 'init' | 'join', ...string[]][] = [
+    [/--address must be the IP address or the name of one host/, 'init', '--address=0.0.0.0'],
+    [/--backup-url is empty/, 'init', '--backup-url='],
+    [/holds a backup, so this would be a second cluster/, 'init', backup],
+    [/the backup cannot be written/, 'init', `--backup-url=${notes}/below`],
+    [/must have lines such as AWS_ACCESS_KEY_ID/, 'init', `--backup-credentials=${notes}`],
+    [/--cluster-file needs --restore-from/, 'init', file],
+    [/EADDRINUSE.*Stop what listens there/, 'init', `--address=${a.address}`],
+    [/is not a cluster file/, 'join', `--cluster-file=${notes}`],
+    [/nothing listens on that port/, 'join', file, `--endpoints=${unused.address}`],
+    [/its certificate is of another cluster/, 'join', file, `--endpoints=${other.address}`],
+    [/has the name a\. Choose another/, 'join', file, '--name=a'],
+    [/the member a runs at/, 'join', file, `--address=${a.address}`],
+  ];
+  for (const [cause, ...words] of mistakes) assert.match(await b.refusal(...words), cause);
+  assert.deepEqual(readdirSync(b.folder), []);
+  assert.match(await other.refusal('join', file), /already has the data of a member.*\n.*set-aside.*\n.*mv /);
+  const before = readFileSync(a.file, 'utf8');
+  assert.match(await output('quoin', a.words('init', backup)), /keeps its data/);
+  assert.equal(readFileSync(a.file, 'utf8'), before);
+  await a.voters('a');
+});
+
+test('a restore waits for the old cluster to end, keeps or replaces the secret, and continues the backup', async (t) => {
+  const [a, b, c, n] = (await SetupHost.prepare(t, 'abcn')) as Four;
+  const archive = tempDir('archive');
+  await a.init(`--backup-url=${archive}`);
+  await eventually(() => output('quoinutl', [`--cluster-file=${a.file}`, 'backup', 'verify']));
+  await Promise.all([b.join(a), c.join(a)]);
+  await a.voters('abc');
+  await a.ctl('user', 'add', 'app:secret', '--readwrite=/app/');
+  await a.ctl('put', '/app/key', 'kept');
+  const list = () => output('quoinutl', [`--cluster-file=${a.file}`, 'backup', 'list']);
+  await eventually(async () => assert.match(await list(), /to revision 2 /));
+
+  // The file names only the host that is gone, and the others are idle.
+  await a.kill();
+  await b.voters('abc');
+  const restore = [`--restore-from=${archive}`, `--cluster-file=${a.file}`];
+  assert.match(await n.refusal('init', ...restore), /has a leader|still grows/);
+  await Promise.all([b.kill(), c.kill()]);
+  await n.init(...restore);
+  const asApp = [
+    `--endpoints=https://${n.address}`,
+    `--cacert=${a.folder}/etc/ca.crt`,
+    '--user=app:secret',
+    'get',
+    '/app/key',
+  ];
+  assert.match(await output('quoinctl', asApp), /kept/);
+  assert.match(
+    await c.refusal('join', `--cluster-file=${a.file}`, `--endpoints=${n.address}`),
+    /has another token/,
+  );
+  rmSync(c.dataDir, { recursive: true });
+  await c.join(n);
+  await n.voters('cn');
+  await eventually(async () => assert.match(await list(), /continues revision 2/));
+
+  await Promise.all([n.kill(), c.kill()]);
+  await output('quoinutl', ['copies', 'set-aside', `--data-dir=${n.dataDir}`]);
+  appendFileSync(join(n.folder, 'etc/quoin.yml'), 'quota-backend-bytes: 5000000000\n');
+  await n.init(`--restore-from=${archive}`, `--cluster-file=${n.file}`, '--new-secret');
+  assert.match(readFileSync(join(n.folder, 'etc/quoin.yml'), 'utf8'), /quota-backend-bytes/);
+  assert.match(await n.ctl('get', '/app/key'), /kept/);
+  assert.match(
+    (await run('quoinctl', [...asApp, '--dial-timeout=1s', '--command-timeout=1s'])).stderr,
+    /certificate/,
+  );
+  await output('quoinutl', [`--cluster-file=${n.file}`, 'backup', 'verify']);
+
+  const snapshot = join(n.folder, 'snapshot.db');
+  await n.ctl('snapshot', 'save', snapshot);
+  for (const folder of readdirSync(b.folder)) rmSync(join(b.folder, folder), { recursive: true });
+  await b.init(`--restore-from=${snapshot}`);
+  const [copy, original] = [readClusterFile(b.file), readClusterFile(n.file)];
+  assert.deepEqual([copy.backupUrl, copy.secret.equals(original.secret)], [undefined, false]);
+  assert.match(await b.ctl('get', '/app/key'), /kept/);
+});
