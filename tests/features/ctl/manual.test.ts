@@ -31,7 +31,7 @@ const read = (page: string): string => readFileSync(join(DOCS, page), 'utf8');
 
 /** A sentence may name these commands without their operands. */
 const NAMES_ONLY =
-  /^quoinctl (history|undo|import|lock|watch|member add( --learner)?|member remove|lease timetolive|snapshot save)$/;
+  /^quoinctl (cluster-file|history|undo|import|lock|watch|member add( --learner)?|member remove|lease timetolive|snapshot save)$/;
 
 /** In a container, a command has the container's variables. */
 const IN_CONTAINER = /^(docker|kubectl) exec /;

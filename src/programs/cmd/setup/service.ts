@@ -33,10 +33,12 @@ export class Service {
     const variables = Object.entries(parseEnv(readFileSync(VARIABLES, 'utf8'))).filter(([name]) =>
       /^AWS_|_PROXY$/i.test(name),
     );
-    Object.assign(process.env, Object.fromEntries(variables), { HOME: DATA_DIR });
+    Object.assign(process.env, Object.fromEntries(variables));
   }
 
   async asItsUser<T>(work: () => Promise<T>): Promise<T> {
+    const { HOME = '/root' } = process.env;
+    process.env['HOME'] = DATA_DIR;
     process.setegid!(this.gid);
     process.seteuid!(this.uid);
     try {
@@ -44,6 +46,7 @@ export class Service {
     } finally {
       process.seteuid!(0);
       process.setegid!(0);
+      process.env['HOME'] = HOME;
     }
   }
 

@@ -26,7 +26,7 @@ const KINDS: readonly (readonly [RelayedKind, RegExp])[] = [
   ['lease', /^\/(leases|leases\/internal|quoin\/renewals)$/],
   ['upload', /^\/raft(\/snapshot)?$/],
   ['query', /^\/raft\/(probing|stream\/(msgapp|message)\/[0-9a-f]{1,16})$/],
-  ['query', /^\/(version|members|members\/hashkv|members\/promote\/\d{1,20})$/],
+  ['query', /^\/(version|downgrade\/enabled|members|members\/hashkv|members\/promote\/\d{1,20})$/],
   ['query', /^\/quoin\/(report|entry\/\d{1,20})$/],
 ];
 
