@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { bcryptHasher, Turns } from './password-hash.js';
+import { bcryptHasher, remembering, Turns } from './password-hash.js';
 
 test('a password matches its hash and no other', async () => {
   const hasher = bcryptHasher(4);
@@ -10,6 +10,36 @@ test('a password matches its hash and no other', async () => {
     [true, false, false],
   );
   assert.equal(await hasher.matches('secret', new TextEncoder().encode('no hash')), false);
+});
+
+test('a correct password is compared once while it is remembered, and a wrong one each time', async () => {
+  let count = 0;
+  const matches = remembering(async (password, stored) => {
+    count++;
+    return password === String(stored[0]);
+  }, 2);
+  const check = (password: string, stored: number) => matches(password, Uint8Array.of(stored));
+  assert.deepEqual([...(await Promise.all([check('1', 1), check('1', 1)])), count], [true, true, 1]);
+  assert.deepEqual([await check('1', 1), count], [true, 1]);
+  assert.deepEqual([await check('2', 1), await check('2', 1), count], [false, false, 3]);
+  assert.deepEqual([await check('1', 2), count], [false, 4], 'the password has changed');
+  for (const each of [2, 1, 3, 1]) await check(String(each), each);
+  assert.equal(count, 6);
+  assert.deepEqual([await check('2', 2), count], [true, 7], 'the least recently used one is forgotten');
+});
+
+test('a shared comparison is dropped only if all its callers have left, and nobody joins it then', async () => {
+  const asks: (() => boolean)[] = [];
+  const matches = remembering((_password, _stored, hasLeft) => new Promise(() => asks.push(hasLeft!)));
+  const stored = Uint8Array.of(1);
+  let hasSecondLeft = false;
+  void matches('a', stored, () => true);
+  void matches('a', stored, () => hasSecondLeft);
+  assert.deepEqual([asks.length, asks[0]!()], [1, false]);
+  hasSecondLeft = true;
+  assert.equal(asks[0]!(), true);
+  void matches('a', stored);
+  assert.equal(asks.length, 2);
 });
 
 test('so much work runs at once, the oldest first and then the newest, whether it succeeds or not', async () => {

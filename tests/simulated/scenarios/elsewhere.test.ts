@@ -32,18 +32,24 @@ const WATCH: Request = [
   wire.WatchRequest.toBytes(wire.WatchRequest.create({ createRequest })),
 ];
 const RENEW: Request = ['/etcdserverpb.Lease/LeaseKeepAlive', wire.LeaseKeepAliveRequest.toBytes({ id: 1n })];
+const OBSERVE: Request = ['/v3electionpb.Election/Observe', wire.LeaderRequest.toBytes({ name: key })];
+const LOG_IN: Request = [
+  '/etcdserverpb.Auth/Authenticate',
+  wire.AuthenticateRequest.toBytes({ name: 'u', password: 'p' }),
+];
 const TIME_TO_LIVE: Request = [
   '/etcdserverpb.Lease/LeaseTimeToLive',
   wire.LeaseTimeToLiveRequest.toBytes({ id: 1n, keys: false }),
 ];
 
 /** The state is `open`, `ok`, or the text of the error. */
-function send(machine: Machine, [path, body]: Request, fields: Record<string, string>) {
+function send(machine: Machine, [path, body]: Request, fields: Record<string, string>, timeoutMs?: number) {
   const seen = { state: 'open' };
   const end = (_code: number, text: string): void => {
     seen.state = text || 'ok';
   };
-  machine.call(path, body, { message: () => true, end, lost() {} }).fields = fields;
+  const call = machine.call(path, body, { message: () => true, end, lost() {} });
+  Object.assign(call, { fields }, timeoutMs !== undefined && { timeoutMs });
   return seen;
 }
 
@@ -74,8 +80,9 @@ for (const role of ['follower', 'leader'] as const) {
     const unary = (name: string, fields: Record<string, string>) =>
       [put(name), range(false), TIME_TO_LIVE].map((each) => send(member, each, fields));
     const moving = [...streams(GO_CLIENT), ...streams({ 'user-agent': 'app/1 quoin', ...LEADER })];
-    moving.push(...streams(JETCD));
-    const staying = streams(OTHER);
+    moving.push(send(member, WATCH, JETCD));
+    const staying = [...streams(OTHER), send(member, RENEW, JETCD)];
+    for (const fields of [JETCD, GO_CLIENT]) staying.push(send(member, OBSERVE, fields));
     await cluster.sleep(100);
     members.cutOff(member);
     await cluster.sleep(500);
@@ -88,6 +95,7 @@ for (const role of ['follower', 'leader'] as const) {
 
     const late = [...unary('refused', GO_CLIENT), ...streams(GO_CLIENT)];
     const local = send(member, range(true), GO_CLIENT);
+    staying.push(send(member, OBSERVE, GO_CLIENT));
     waiting.push(...unary('late', OTHER));
     await cluster.sleep(50);
     assert.deepEqual([local.state, ...new Set(statesOf(late))], ['ok', 'open'], 'refusals are delayed');
@@ -97,7 +105,7 @@ for (const role of ['follower', 'leader'] as const) {
     members.heal();
     await cluster.until(() => !statesOf(waiting).includes('open'));
     assert.deepEqual(new Set(statesOf(waiting)), new Set(['ok']));
-    assert.deepEqual(statesOf(staying), ['open', 'open']);
+    assert.deepEqual(new Set(statesOf(staying)), new Set(['open']));
     assert.equal(await member.client.count(), 2, 'no refused write is applied');
   });
 }
@@ -119,6 +127,44 @@ scenario(
     assert.equal(await stateOfNew(GO_CLIENT), AWAY);
     await cluster.sleep(2000);
     assert.equal(await stateOfNew(GO_CLIENT), NO_LEADER);
+  },
+);
+
+scenario('the login before such a watch is sent away for as long as the watch', async (cluster) => {
+  const { follower, cutOff } = await launch(cluster);
+  cutOff(follower);
+  await cluster.until(() => !follower.process!.member.hasLeader);
+  for (const [expected, pauseMs] of [
+    [AWAY, 450],
+    [AWAY, 1500],
+    [NO_LEADER, 0],
+  ] as const) {
+    const login = send(follower, LOG_IN, { ...GO_CLIENT, ...LEADER });
+    await cluster.sleep(550);
+    assert.equal(login.state, expected);
+    await cluster.sleep(pauseMs);
+  }
+});
+
+scenario(
+  '100 attempts of a call last almost until its deadline, and new calls still move on soon',
+  async (cluster) => {
+    const { follower, cutOff } = await launch(cluster);
+    cutOff(follower);
+    await cluster.sleep(3000);
+    const { clock } = follower.process!.member;
+    const attempt = async (timeoutMs: number): Promise<number> => {
+      const begin = clock.now();
+      const read = send(follower, range(false), GO_CLIENT, timeoutMs);
+      while (read.state === 'open') await cluster.sleep(20);
+      assert.equal(read.state, AWAY);
+      return clock.now() - begin;
+    };
+    const deadline = clock.now() + 120_000;
+    for (let i = 0; i < 100; i++) await attempt(deadline - clock.now());
+    assert.ok(deadline - clock.now() < 5000, `${deadline - clock.now()} ms are left`);
+    for (const timeoutMs of [120_000, Number.POSITIVE_INFINITY])
+      for (let i = 0; i < 10; i++) assert.ok((await attempt(timeoutMs)) < 600);
   },
 );
 

@@ -92,6 +92,8 @@ export const HELD_MAX = 1000;
 
 /** A load balancer notices late that a member is not ready. A client that it has sent here meanwhile is asked again after this time. */
 const GO_AWAY_AGAIN_MS = 2000;
+/** With many connections it takes this long for each, so that their handshakes do not compete with an election. */
+const GO_AWAY_MS_PER_CONNECTION = 20;
 
 interface HeldConnection {
   begin(): void;
@@ -360,7 +362,8 @@ export class HeldListeners {
   #goAwayLater(goAway: () => void): Timer | undefined {
     const isSendingAway = this.#serving?.isSendingAway;
     if (isSendingAway?.() !== true) return undefined;
-    return serverClock.setTimer(GO_AWAY_AGAIN_MS, () => isSendingAway() && goAway());
+    const delayMs = Math.max(GO_AWAY_AGAIN_MS, this.#connections.size * GO_AWAY_MS_PER_CONNECTION);
+    return serverClock.setTimer(delayMs, () => isSendingAway() && goAway());
   }
 
   #onHttp1(socket: Socket): void {

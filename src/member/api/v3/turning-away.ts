@@ -4,10 +4,16 @@
  */
 import type { MethodHandler, ServerCall, ServiceTable, StreamCall } from '../../../rpc/transport/index.js';
 import { Reason } from '../../../rpc/wire/index.js';
-import { isOwnClient, movesOn, movesStreams } from '../../server/index.js';
+import { isOwnClient, movesOn, movesWatches } from '../../server/index.js';
 import { type ApiContext, type ReadContext, refuse } from './context.js';
-import { REFUSAL_DELAY_MS_MAX, REFUSAL_DELAY_SHARE, STREAM_REFUSAL_DELAY_MS } from './limits.js';
+import {
+  REFUSAL_DELAY_MS_MAX,
+  REFUSAL_DELAY_SHARE,
+  REPEATED_REFUSAL_DELAY_MS_MAX,
+  STREAM_REFUSAL_DELAY_MS,
+} from './limits.js';
 import { KEEP_ALIVE, OBSERVE, type OpenEndedCalls, WAITS, WATCH } from './open-ended-calls.js';
+import { RepeatedCalls } from './repeated-calls.js';
 
 /**
  * Every call of these needs new entries. The services for keys and leases, and the list of members, also have calls that go on, and
@@ -16,10 +22,38 @@ import { KEEP_ALIVE, OBSERVE, type OpenEndedCalls, WAITS, WATCH } from './open-e
 const DEPENDENT =
   /^\/(etcdserverpb\.(Auth\/|Cluster\/Member(?!List)|Maintenance\/(Alarm|Downgrade))|v3lockpb\.|v3electionpb\.)/;
 
+const AUTHENTICATE = '/etcdserverpb.Auth/Authenticate';
+
 /** Clients open these again by themselves, if at all. */
 const STREAMS = [WATCH, OBSERVE, KEEP_ALIVE];
 
 const requiresLeader = (call: ServerCall): boolean => call.metadata('hasleader') === 'true';
+const isGoClient = (call: ServerCall): boolean => movesOn(call) && !isOwnClient(call);
+
+/** True if the client opens this stream again at another member. No client is known to do that for an election's observer. */
+const isResumed = (call: ServerCall): boolean =>
+  call.path === WATCH ? movesWatches(call) : call.path === KEEP_ALIVE && movesOn(call);
+
+/** True if the member has lost its leader, and may be about to find that it is cut off. */
+const isLeaderless = ({ member }: ReadContext): boolean =>
+  !member.hasLeader && !member.expectsLeader && member.turningAway?.mayBeCutOff === true;
+
+/** The calls that each member has refused. */
+const refusedCalls = new WeakMap<object, RepeatedCalls>();
+
+/** No other member may serve either, and etcd's Go client limits its attempts. Ours only has a deadline. */
+function cutOffDelayOf({ member }: ReadContext, call: ServerCall): number {
+  if (!isGoClient(call)) return 0;
+  const calls = refusedCalls.get(member) ?? new RepeatedCalls();
+  refusedCalls.set(member, calls);
+  return calls.note(call, member.clock.now()) ? REPEATED_REFUSAL_DELAY_MS_MAX : REFUSAL_DELAY_MS_MAX;
+}
+
+/** The Go client's login before a stream requires a leader if the stream does, and `no leader` would end that stream for good. */
+function isLoginForStream(context: ReadContext, call: ServerCall): boolean {
+  if (call.path !== AUTHENTICATE || !requiresLeader(call) || !isGoClient(call)) return false;
+  return isLeaderless(context) && context.member.turningAway?.isLongCutOff === false;
+}
 
 function refuseAfter({ member }: ReadContext, call: ServerCall, delayMs: number, before?: () => void): void {
   const refusal = member.turningAway!.refusal();
@@ -33,11 +67,10 @@ function refuseAfter({ member }: ReadContext, call: ServerCall, delayMs: number,
 /** Returns true if the unary call, which needs new entries, has been refused or will be. */
 export function isTurnedAway(context: ReadContext, call: ServerCall): boolean {
   const { turningAway } = context.member;
-  if (turningAway?.refuses(call) !== true) return false;
-  // No other member may serve either, and etcd's Go client limits its attempts. Ours only has a deadline.
-  const isDelayed = turningAway.isCutOff && movesOn(call) && !isOwnClient(call);
-  if (turningAway.isCutOff && requiresLeader(call)) refuse(call, Reason.NO_LEADER);
-  else refuseAfter(context, call, isDelayed ? REFUSAL_DELAY_MS_MAX : 0);
+  if (isLoginForStream(context, call)) refuseAfter(context, call, REFUSAL_DELAY_MS_MAX);
+  else if (turningAway?.refuses(call) !== true) return false;
+  else if (turningAway.isCutOff && requiresLeader(call)) refuse(call, Reason.NO_LEADER);
+  else refuseAfter(context, call, turningAway.isCutOff ? cutOffDelayOf(context, call) : 0);
   return true;
 }
 
@@ -51,24 +84,22 @@ export function turnStreamAway(context: ReadContext, call: StreamCall): void {
   const isRepeated = hasLoggedIn === true && movesOn(call);
   if (member.turningAway?.isLongCutOff && requiresLeader(call) && !(isRepeated && call.path === KEEP_ALIVE))
     return refuse(call, Reason.NO_LEADER);
-  const delayMs = movesStreams(call) ? STREAM_REFUSAL_DELAY_MS : REFUSAL_DELAY_MS_MAX;
+  const delayMs = movesWatches(call) ? STREAM_REFUSAL_DELAY_MS : REFUSAL_DELAY_MS_MAX;
   refuseAfter(context, call, delayMs, () => isRepeated && call.markUnprocessed?.());
 }
 
 /** Any other stream stays open, because its client would come back at once, or never. */
 function endsStream({ member: { turningAway } }: ApiContext, call: ServerCall): boolean {
-  if (turningAway.isCutOff && movesStreams(call)) return true;
+  if (turningAway.isCutOff && isResumed(call)) return true;
   return (
-    turningAway.cause === 'disk' && call.path !== KEEP_ALIVE && (movesStreams(call) || requiresLeader(call))
+    turningAway.cause === 'disk' && call.path !== KEEP_ALIVE && (movesWatches(call) || requiresLeader(call))
   );
 }
 
 /** `no leader` would end a stream for good, although the member may be about to find that it is cut off. */
 function refusesStream(context: ApiContext, call: ServerCall): boolean {
-  const { hasLeader, expectsLeader, isLearner, turningAway } = context.member;
-  if (isLearner) return false;
-  const isTooEarly = !hasLeader && !expectsLeader && turningAway.mayBeCutOff;
-  return endsStream(context, call) || (isTooEarly && requiresLeader(call) && movesStreams(call));
+  if (context.member.isLearner) return false;
+  return endsStream(context, call) || (isLeaderless(context) && requiresLeader(call) && isResumed(call));
 }
 
 /** Returns the same services, with the checks before the methods that always need them. */
@@ -106,7 +137,8 @@ export function endCallsWhenTurningAway(
     if (!turningAway.isCutOff) return;
     // A wait for a lock goes on, because nothing could delete its key.
     for (const call of turningAway.waitingCalls() as ServerCall[])
-      if (!call.finished && movesOn(call) && !WAITS.includes(call.path)) refuse(call, refusal());
+      if (!call.finished && movesOn(call) && call.path !== OBSERVE && !WAITS.includes(call.path))
+        refuse(call, refusal());
   });
   turningAway.onStranded = () =>
     open.endEach(

@@ -13,7 +13,7 @@ export function movesOn(call: Requester): boolean {
   return call.metadata?.('client-api-version') !== undefined || isOwnClient(call);
 }
 
-/** jetcd, which names only its gRPC library, resumes its watches and renewals elsewhere. But it repeats no write, and a read only twice. */
-export function movesStreams(call: Requester): boolean {
+/** jetcd, which names only its gRPC library, resumes its watches elsewhere. But it repeats no write, and reports an ended renewal as an error. */
+export function movesWatches(call: Requester): boolean {
   return movesOn(call) || call.metadata?.('user-agent')?.includes('grpc-java') === true;
 }
