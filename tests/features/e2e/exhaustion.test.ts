@@ -50,22 +50,24 @@ test(`${LOGINS} simultaneous logins do not delay other clients`, { skip }, async
   const member = await MemberProcess.launch('quoin', { ...READY, flags: ['--bcrypt-cost=9'] });
   const client = new RawClient(member.endpoint);
   await enableAuth(client);
-  const login = async (): Promise<string> => {
-    const body = AuthenticateRequest.toBytes({ name: 'root', password: 'pw' });
-    const response = await client.unary('/etcdserverpb.Auth/Authenticate', body, {}, 300_000);
-    assert.equal(response.code, 0, response.message);
-    return AuthenticateResponse.decode(response.body!, 0, response.body!.length).token;
+  const login = (password: string) => {
+    const body = AuthenticateRequest.toBytes({ name: 'root', password });
+    return client.unary('/etcdserverpb.Auth/Authenticate', body, {}, 300_000);
   };
-  const token = await login();
+  const issued = (await login('pw')).body!;
+  const { token } = AuthenticateResponse.decode(issued, 0, issued.length);
   let pending = LOGINS;
-  const logins = Promise.all(Array.from({ length: LOGINS }, () => login().finally(() => pending--)));
+  // A correct password is remembered, and would cost no comparison.
+  const logins = Promise.all(
+    Array.from({ length: LOGINS }, (_, i) => login(`wrong ${i}`).finally(() => pending--)),
+  );
   await eventually(() => pending < LOGINS);
   const body = encode('PutRequest', { key: Buffer.from('a'), value: Buffer.from('1') });
   const { code, message } = await client.unary('/etcdserverpb.KV/Put', body, { token }, 300_000);
   assert.equal(code, 0, message);
   // In a queue behind the logins, the put could overtake only those that were already on a thread.
   assert.ok(pending > 2 * POOL_THREADS, `the put has waited for all but ${pending} logins`);
-  assert.equal(new Set(await logins).size, LOGINS);
+  assert.deepEqual(new Set((await logins).map((each) => each.code)), new Set([3]));
   await end(member, client);
 });
 

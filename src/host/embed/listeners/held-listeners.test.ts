@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { createServer as createHttpServer } from 'node:http';
+import { connect as connectHttp2 } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { test } from 'node:test';
-import { eventually, freePort } from '../../../../tests/support/harness/index.js';
+import { eventually, freePort, sleep } from '../../../../tests/support/harness/index.js';
 import { parseMemberUrl } from '../../config/urls.js';
 import { HELD_MAX, HeldListeners } from './held-listeners.js';
 
@@ -28,7 +29,7 @@ class Client {
   }
 }
 
-test('connections wait until the member serves; of too many the oldest go', async () => {
+async function listen() {
   const port = await freePort();
   const listeners = new HeldListeners({
     urls: [parseMemberUrl(`http://127.0.0.1:${port}`)],
@@ -40,6 +41,11 @@ test('connections wait until the member serves; of too many the oldest go', asyn
     keepalive: { minTimeMs: 0, permitWithoutStream: true, intervalMs: 0, timeoutMs: 0 },
   });
   await listeners.bind();
+  return { port, listeners };
+}
+
+test('connections wait until the member serves; of too many the oldest go', async () => {
+  const { port, listeners } = await listen();
   const clients: Client[] = [];
   const begin = async (count: number, first: string | Buffer): Promise<void> => {
     for (let i = 0; i < count; i++) {
@@ -72,6 +78,28 @@ test('connections wait until the member serves; of too many the oldest go', asyn
     assert.equal(rest.filter(({ heard }) => heard.charCodeAt(3) === 4).length, 2);
   } finally {
     for (const { socket } of clients) socket.destroy();
+    await listeners.close(0);
+  }
+});
+
+test('a member that sends clients away asks a new connection later if it has many', async () => {
+  const { port, listeners } = await listen();
+  listeners.serve({
+    options: { services: new Map(), maxRecvMessageBytes: 1000, gunzip: () => undefined },
+    http: createHttpServer(),
+    isSendingAway: () => true,
+  });
+  const sessions = Array.from({ length: 400 }, () =>
+    connectHttp2(`http://127.0.0.1:${port}`).on('error', () => {}),
+  );
+  try {
+    let askedCount = 0;
+    for (const each of sessions) each.once('goaway', () => askedCount++);
+    await eventually(() => askedCount >= 100);
+    await sleep(1000);
+    assert.ok(askedCount < 400, 'all were asked at once');
+  } finally {
+    for (const each of sessions) each.destroy();
     await listeners.close(0);
   }
 });
