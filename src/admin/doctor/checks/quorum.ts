@@ -86,7 +86,7 @@ function evenVoters(facts: Facts, count: number): Finding {
     subjects: [],
     problem: `the cluster has ${count} voting members`,
     reason: `A cluster of ${count} tolerates no more failures than a cluster of ${count - 1}, and has more members that can fail.`,
-    remedy: 'Add or remove one member:',
+    remedy: 'Add or remove one member. With a cluster file, run "quoin join" on a new host. Otherwise run:',
     commands: ['member add NAME --peer-urls=URL'],
     ...(hasAutopilot(facts) && BY_AUTOPILOT),
   };
