@@ -13,24 +13,23 @@ const REREAD_MS = 500;
 const textOf = (list: MemberList): string =>
   [...list].flatMap(([name, urls]) => urls.map((url) => `${name}=${url}`)).join();
 
-/** Returns the same object for as long as the list is the same. A file that is missing or invalid leaves the list as it was. */
+/** Returns the same object for as long as the list is the same. Returns undefined while the file is missing or invalid. */
 export function followList(
   { candidates, listFile }: AutopilotConfig,
   log: LogSink,
-): (() => MemberList) | undefined {
+): (() => MemberList | undefined) | undefined {
   if (listFile === undefined) return undefined;
   let current = candidates;
   let readAt = systemClock.now();
-  let lastBytes = Buffer.alloc(0);
+  let lastBytes: Buffer | undefined;
   let problem = '';
   const reread = async (): Promise<void> => {
     // A pipe can be read only once.
     if (!(await stat(listFile.path)).isFile()) return;
     const bytes = await readFile(listFile.path);
-    if (bytes.equals(lastBytes)) return;
-    lastBytes = bytes;
+    if (problem === '' && lastBytes?.equals(bytes)) return;
     const read = listFile.parse(bytes);
-    problem = '';
+    [lastBytes, problem] = [bytes, ''];
     if (textOf(read) === textOf(current)) return;
     log.log('info', 'the desired members have changed', { from: textOf(current), to: textOf(read) });
     current = textOf(read) === textOf(candidates) ? candidates : read;
@@ -45,14 +44,15 @@ export function followList(
     problem = message;
   };
   return () => {
-    if (systemClock.now() - readAt < REREAD_MS) return current;
-    // The file is read in the background, because its disk may hang.
-    readAt = Number.POSITIVE_INFINITY;
-    void reread()
-      .catch(warn)
-      .then(() => {
-        readAt = systemClock.now();
-      });
-    return current;
+    if (systemClock.now() - readAt >= REREAD_MS) {
+      // The file is read in the background, because its disk may hang.
+      readAt = Number.POSITIVE_INFINITY;
+      void reread()
+        .catch(warn)
+        .then(() => {
+          readAt = systemClock.now();
+        });
+    }
+    return problem === '' ? current : undefined;
   };
 }

@@ -1,6 +1,15 @@
 /** What `quoin init` and `quoin join` refuse, and how they restore. */
 import assert from 'node:assert/strict';
-import { appendFileSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { readClusterFile } from '../../../src/host/cluster-file/index.js';
@@ -38,7 +47,56 @@ test('a mistake gets its cause, and changes nothing', async (t) => {
   const before = readFileSync(a.file, 'utf8');
   assert.match(await output('quoin', a.words('init', backup)), /keeps its data/);
   assert.equal(readFileSync(a.file, 'utf8'), before);
+  assert.match(
+    await a.refusal('init', backup, `--address=${a.address}`, '--address=localhost'),
+    /lacks the address/,
+  );
+  assert.match(
+    await a.refusal('init', backup, `--data-dir=${b.dataDir}`),
+    /already has the data of a member/,
+  );
+  assert.match(await other.refusal('init', backup), /To change that, edit backup-url/);
+  mkdirSync(join(b.folder, 'etc'));
+  writeFileSync(join(b.folder, 'etc/ca.crt'), 'of the operator\n');
+  assert.match(await b.refusal('join', file), /ca.crt is of another authority/);
   await a.voters('a');
+});
+
+test('a repetition tries the backup, and makes the member use credentials that come late', async (t) => {
+  const [a] = (await SetupHost.prepare(t, 'a')) as [SetupHost];
+  const archive = tempDir('archive');
+  const words = a.words('init', `--backup-url=${archive}`);
+  await output('quoin', words);
+  const credentials = join(a.folder, 'aws.env');
+  writeFileSync(credentials, 'AWS_ACCESS_KEY_ID=id\n');
+  await output('quoin', [...words, `--backup-credentials=${credentials}`]);
+  assert.match(readFileSync(join(a.folder, 'etc/quoin.yml'), 'utf8'), /^backup-credentials: .*backup\.env$/m);
+  rmSync(archive, { recursive: true });
+  writeFileSync(archive, '');
+  writeFileSync(credentials, 'AWS_ACCESS_KEY_ID=other\n');
+  assert.equal((await run('quoin', [...words, `--backup-credentials=${credentials}`])).code, 1);
+  assert.equal(readFileSync(join(a.folder, 'etc/backup.env'), 'utf8'), 'AWS_ACCESS_KEY_ID=id\n');
+});
+
+test('an interrupted restore claims no data that it has not created, and blocks no other command', async (t) => {
+  const [a, b] = (await SetupHost.prepare(t, 'ab')) as [SetupHost, SetupHost];
+  await a.init();
+  const snapshot = join(a.folder, 'snapshot.db');
+  await a.ctl('snapshot', 'save', snapshot);
+  await a.kill();
+  const restore = `--restore-from=${snapshot}`;
+  await output('quoin', b.words('init', restore));
+  // The draft of a restore lies beside other data, as if that had been mounted since.
+  const draft = `${b.file}.draft`;
+  copyFileSync(b.file, draft);
+  rmSync(b.file);
+  assert.match(
+    await b.refusal('init', restore, `--data-dir=${a.dataDir}`),
+    /already has the data of a member/,
+  );
+  rmSync(b.dataDir, { recursive: true });
+  mkdirSync(join(b.dataDir, 'member/restore.tmp'), { recursive: true });
+  await b.init();
 });
 
 test('a restore waits for the old cluster to end, keeps or replaces the secret, and continues the backup', async (t) => {

@@ -221,7 +221,9 @@ function down(facts: Facts, member: MemberFacts): Finding {
   if (state === 'refused' || !hasQuorum(facts) || leaderOf(facts) === undefined) return finding;
   if (damagedMembers(facts).includes(member))
     return { ...finding, remedy: 'Follow the steps for the alarm CORRUPT.' };
-  const autopilot = facts.members.some(isQuoin) ? ' With --autopilot, you only need to start it again.' : '';
+  const autopilot = facts.members.some(isQuoin)
+    ? ' With --autopilot or a cluster file, you only need to start it again. With a cluster file, you can also remove it, and run "quoin join" on a new host.'
+    : '';
   const [remove, add] = replacement(facts, [member]) as [string, string];
   const lost = `${REMEDIES[state]} If its disk is lost, it must be replaced.${autopilot}`;
   if (facts.members.every((other) => other === member || isAlive(facts, other))) {

@@ -8,13 +8,13 @@ export class CredentialsError extends Error {
 }
 
 /** Sets its variables in this process, because the AWS SDK and the process that verifies a backup look there. Throws {@link CredentialsError}. */
-export function useBackupCredentials(path: string): Record<string, string> {
+export function useBackupCredentials(path: string, content?: Buffer): Record<string, string> {
   const refuse = (problem: string): never => {
     throw new CredentialsError(`--backup-credentials: ${problem}`);
   };
   let bytes: Buffer;
   try {
-    bytes = readFileSync(path);
+    bytes = content ?? readFileSync(path);
   } catch (error) {
     return refuse((error as Error).message);
   }

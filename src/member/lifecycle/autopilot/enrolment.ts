@@ -228,7 +228,7 @@ export class Enrolment {
     if ((await this.#parts.mark?.read()) === undefined)
       return 'this host is not a member of the cluster. If it has been removed, disable it. To add it, run "quoin join"';
     if (namesake !== undefined)
-      return `member ${labelOf(namesake)} at ${namesake.peerUrls.join()} has the same name; remove it, or give this member another name`;
+      return `member ${labelOf(namesake)} at ${namesake.peerUrls.join()} has the same name. Stop this member and repeat "quoin join", which chooses another`;
     // One more voter beside a dead one tolerates no further failure. A member that replaces itself adds none.
     const silent =
       this.#former === undefined && votersOf(view).find((voter) => isSilent(answers, view, voter));

@@ -34,3 +34,15 @@ test('a list that was read before another size became steady is not confirmed', 
   assert.deepEqual([early.size, intention.isSteady, intention.confirms(early)], [2, true, false]);
   assert.ok(intention.confirms(intention.wanted));
 });
+
+test('a list that an invalid file has interrupted never counts', () => {
+  const listOf = (names) => new Map([...names].map((name) => [name, [name]]));
+  const candidates = listOf('abc');
+  let [now, stated] = [0, candidates];
+  const intention = new Intention({ candidates, reload: () => stated, electionMs: 100 }, { now: () => now });
+  const sizes = [listOf('ab'), undefined, undefined, undefined].map((list) => {
+    [now, stated] = [now + 600, list];
+    return intention.wanted.size;
+  });
+  assert.deepEqual(sizes, [3, 3, 3, 3]);
+});

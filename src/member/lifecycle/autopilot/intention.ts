@@ -25,7 +25,7 @@ export class Intention {
   constructor(settings: AutopilotSettings, clock: Pick<Clock, 'now'>) {
     this.settings = settings;
     this.#clock = clock;
-    this.#held = this.#read();
+    this.#held = this.#read(settings.candidates);
     this.#stated = this.#held;
     this.#statedAt = clock.now();
   }
@@ -54,7 +54,7 @@ export class Intention {
   get isSteady(): boolean {
     const holdMs = HOLD_ELECTIONS * this.settings.electionMs;
     const now = this.#clock.now();
-    const [last, stated] = [this.#stated, this.#read()];
+    const [last, stated] = [this.#stated, this.#read(this.#held.candidates)];
     if (stated.candidates !== last.candidates || stated.wanted.size !== last.wanted.size)
       [this.#stated, this.#statedAt] = [stated, now];
     return now - this.#statedAt >= holdMs;
@@ -99,8 +99,9 @@ export class Intention {
     return lists.length === 0 || lists.some((list) => peerUrls.some((url) => includesUrl(list, url)));
   }
 
-  #read(): Statement {
-    const candidates = this.settings.reload?.() ?? this.settings.candidates;
+  /** An invalid file states the list that is in force, so that one which it has interrupted never counts. */
+  #read(inForce: MemberList): Statement {
+    const candidates = this.settings.reload?.() ?? inForce;
     return { candidates, wanted: new Map([...candidates].slice(0, this.settings.size?.())) };
   }
 }

@@ -12,8 +12,8 @@ export interface AutopilotSettings {
   readonly peerUrls: readonly string[];
   /** The possible members in order, at the start of the process. */
   readonly candidates: MemberList;
-  /** Returns them as they are now, as the same object while they do not change. */
-  readonly reload?: (() => MemberList) | undefined;
+  /** Returns them as they are now, as the same object while they do not change, or undefined if their file is invalid. */
+  readonly reload?: (() => MemberList | undefined) | undefined;
   /** Defined if the cluster has no list. The only candidate is then this member, and these peer URLs may lead to the others. */
   readonly knownUrls?: readonly string[] | undefined;
   /** How many of the candidates are desired members, which may change at any time. Without it, all of them are. */

@@ -11,6 +11,7 @@ export const PEER = 1;
 export const METRICS = 2;
 
 const CONNECT_MS = 3000;
+const LOOPBACK = /^(127\.|::1$)/;
 const ADDRESS = /^(?:https:\/\/)?(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d{1,5}))?\/?$/i;
 
 export interface Address {
@@ -63,16 +64,16 @@ async function ipsOf(host: string): Promise<string[]> {
   const found = await lookup(host, { all: true }).catch((error: Error) => {
     throw new CommandError(`the name ${host} cannot be resolved: ${error.message}`);
   });
-  return found.map(({ address }) => address).filter((ip) => !/^(127\.|::1$)/.test(ip));
+  return found.map(({ address }) => address).filter((ip) => !LOOPBACK.test(ip));
 }
 
-/** Returns the host's own addresses among those given. Behind NAT there are none, and a name may change its address, so it then listens on all. */
+/** Returns the host's own addresses among those given. If the first is a name, which may change its address, or is behind NAT, it listens on all. */
 export async function listeningFor(addresses: readonly Address[]): Promise<Address[]> {
-  const { port } = addresses[0]!;
+  const { host: first, port } = addresses[0]!;
   const ips = [...new Set((await Promise.all(addresses.map(({ host }) => ipsOf(host)))).flat())];
   const areOwn = await Promise.all(ips.map(isOwn));
   const own = ips.filter((_, at) => areOwn[at]);
-  const isFixed = addresses.some(({ host }) => own.includes(host) || host === 'localhost');
+  const isFixed = own.includes(first) || first === 'localhost';
   return (isFixed ? own : [ips.some((ip) => isIP(ip) === 6) ? '::' : '0.0.0.0']).map((host) => ({
     host,
     port,
@@ -93,8 +94,14 @@ export async function refuseUsedPorts(listening: readonly Address[]): Promise<vo
 }
 
 /** The first member has no peer that could try its address, so it connects to itself. */
-export async function refuseForeignAddress(address: Address, listening: readonly Address[]): Promise<void> {
+export async function refuseForeignAddress(
+  addresses: readonly Address[],
+  listening: readonly Address[],
+): Promise<void> {
   if (!['0.0.0.0', '::'].includes(listening[0]!.host)) return;
+  const [address, ...others] = addresses as [Address, ...Address[]];
+  // Not every NAT leads back to the host itself.
+  for (const { host } of others) if (isIP(host) !== 0 && !LOOPBACK.test(host) && (await isOwn(host))) return;
   const server = await listenAt(createServer(), listening[0]!, PEER);
   const socket = connect(address.port + PEER, address.host).on('error', () => {});
   try {

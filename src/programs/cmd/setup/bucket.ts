@@ -40,6 +40,7 @@ export async function tryBackup(file: ClusterFile, { service }: Host): Promise<b
     return (await archive.timelineIds()).length > 0;
   };
   const location = locationOf(file.backupUrl, 'backup-url');
+  if (location.kind === 'folder') service?.refuseHidden(location.path);
   return withArchive(
     location,
     file,

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { homedir, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
-import { stringify } from 'yaml';
+import { parseDocument, stringify } from 'yaml';
 import type { Arguments } from '../../../base/flags/arguments.js';
 import { ToolFlagError } from '../../../base/flags/index.js';
 import { shellWord } from '../../../base/stdx/index.js';
@@ -20,9 +20,12 @@ import {
   backupKeysOf,
   type ClusterFile,
   clusterFileText,
+  isAuthorityOf,
   readClusterFile,
 } from '../../../host/cluster-file/index.js';
 import { parseConfigFile } from '../../../host/config/config-file.js';
+import { clearRestore, removeRestoreFolders, restoreFolder } from '../../../host/data-dir/backup/folders.js';
+import { layoutOf } from '../../../host/data-dir/takeover/layout.js';
 import { useBackupCredentials } from '../../../host/node/backup/credentials-file.js';
 import { publish, publishContent, syncParents } from '../../../host/node/fs/publish.js';
 import { INCARNATION_NAME } from '../../../member/lifecycle/index.js';
@@ -39,15 +42,20 @@ export function hasOrigin(path: string, origin: string): boolean {
   return existsSync(path) && readFileSync(path, 'utf8').startsWith(originLine(origin));
 }
 
-function directoriesOf(given: Arguments): { configDir: string; dataDir: string } {
-  const isRoot = process.getuid?.() === 0;
+function defaultDirectories(): { configDir: string; dataDir: string } {
+  if (process.getuid?.() === 0) return { configDir: CONFIG_DIR, dataDir: DATA_DIR };
   const { XDG_CONFIG_HOME, XDG_DATA_HOME } = process.env;
-  const configDir = isRoot ? CONFIG_DIR : join(XDG_CONFIG_HOME || join(homedir(), '.config'), 'quoin');
-  const dataDir = isRoot ? DATA_DIR : join(XDG_DATA_HOME || join(homedir(), '.local/share'), 'quoin');
   return {
-    configDir: resolve(given.text('config-dir') || configDir),
-    dataDir: resolve(given.text('data-dir') || dataDir),
+    configDir: join(XDG_CONFIG_HOME || join(homedir(), '.config'), 'quoin'),
+    dataDir: join(XDG_DATA_HOME || join(homedir(), '.local/share'), 'quoin'),
   };
+}
+
+/** True if a member has run on the data directory, even if its log is lost. One that has only waited leaves neither file. */
+function holdsData(dataDir: string): boolean {
+  const walDir = join(dataDir, 'member/wal');
+  const hasLog = existsSync(walDir) && readdirSync(walDir).some((name) => name.endsWith('.wal'));
+  return hasLog || existsSync(join(dataDir, 'member', INCARNATION_NAME));
 }
 
 /** True if `later` is the file of the same cluster, or of one that was restored from it. */
@@ -69,6 +77,8 @@ export class Host {
   readonly present: ClusterFile | undefined;
   readonly presentSettings: ReadonlyMap<string, unknown> | undefined;
   name: string;
+  /** The data directory of the member that this host has been running, which a flag may have replaced. */
+  readonly #formerDataDir: string;
   readonly #given: Arguments;
   readonly #credentials: Buffer | undefined;
 
@@ -84,7 +94,8 @@ export class Host {
   }
 
   private constructor(given: Arguments, addresses: readonly Address[], listening: readonly Address[]) {
-    ({ configDir: this.configDir, dataDir: this.dataDir } = directoriesOf(given));
+    const defaults = defaultDirectories();
+    this.configDir = resolve(given.text('config-dir') || defaults.configDir);
     this.#given = given;
     this.addresses = addresses;
     this.listening = listening;
@@ -95,6 +106,11 @@ export class Host {
     this.presentSettings = existsSync(this.configPath)
       ? parseConfigFile(readFileSync(this.configPath, 'utf8'), this.configPath).values
       : undefined;
+    const configured = this.presentSettings?.get('data-dir')?.toString() || this.service?.dataDir;
+    this.dataDir = resolve(given.text('data-dir') || configured || defaults.dataDir);
+    this.#formerDataDir = configured || this.dataDir;
+    this.service?.refuseOtherSettings(this.configPath);
+    this.service?.refuseHidden(this.dataDir);
     this.name =
       given.text('name') ||
       String((this.present && this.presentSettings?.get('name')) ?? hostname().split('.')[0]);
@@ -102,6 +118,13 @@ export class Host {
       throw new CommandError('--name must not contain a space, a comma or "="');
     const credentials = given.text('backup-credentials');
     this.#credentials = credentials === '' ? undefined : readFileSync(credentials);
+    const advertised = String(this.presentSettings?.get('advertise-client-urls'));
+    const added = this.clientUrls.find((url) => !advertised.includes(url));
+    if (this.present !== undefined && this.keepsSettings && added !== undefined) {
+      throw new CommandError(
+        `${this.configPath} lacks the address ${added}. Add it to advertise-client-urls there, and to listen-client-urls if it is the host's own. Then restart the member`,
+      );
+    }
   }
 
   get configPath(): string {
@@ -117,15 +140,21 @@ export class Host {
     return `${this.clusterPath}.draft`;
   }
 
+  get authorityPath(): string {
+    return join(this.configDir, 'ca.crt');
+  }
+
   get #credentialsPath(): string {
     return join(this.configDir, 'backup.env');
   }
 
-  /** True if a member has run on the data directory, even if its log is lost. One that has only waited leaves neither file. */
   get hasData(): boolean {
-    const walDir = join(this.dataDir, 'member/wal');
-    const hasLog = existsSync(walDir) && readdirSync(walDir).some((name) => name.endsWith('.wal'));
-    return hasLog || existsSync(join(this.dataDir, 'member', INCARNATION_NAME));
+    return holdsData(this.dataDir);
+  }
+
+  /** The data directories, new or former, on which a member has run. */
+  get #occupied(): string[] {
+    return [...new Set([this.dataDir, this.#formerDataDir])].filter(holdsData);
   }
 
   /** True if the present settings agree with the flags, so that what the operator has added to them can stay. */
@@ -136,24 +165,32 @@ export class Host {
 
   /** Refuses to replace data, or any files but those of the cluster from which `file` descends. */
   refuseOccupied(file: ClusterFile | undefined): void {
-    if (this.hasData) throw this.setAside(`${this.dataDir} already has the data of a member`, file);
-    if (this.present === undefined && this.presentSettings !== undefined && !existsSync(this.draftPath))
-      throw this.setAside(`${this.configPath} exists already`, file);
+    const problem =
+      this.#occupied.map((path) => `${path} already has the data of a member`)[0] ?? this.#foreignFiles(file);
+    if (problem !== undefined) throw this.setAside(problem, file);
+  }
+
+  /** Returns what in the configuration directory must not be replaced, if anything. */
+  #foreignFiles(file: ClusterFile | undefined): string | undefined {
     if (this.present !== undefined && !(file && descendsFrom(file, this.present)))
-      throw this.setAside(`${this.configDir} has the files of another cluster`, file);
+      return `${this.configDir} has the files of another cluster`;
+    if (existsSync(this.draftPath)) return undefined;
+    if (this.present === undefined && this.presentSettings !== undefined)
+      return `${this.configPath} exists already`;
+    const own = this.present ?? file;
+    const isOwn =
+      !existsSync(this.authorityPath) || (own && isAuthorityOf(own, readFileSync(this.authorityPath)));
+    return isOwn ? undefined : `${this.authorityPath} is of another authority`;
   }
 
   /** Returns an error that names the commands after which this one would work. They delete nothing. */
   setAside(problem: string, file: ClusterFile | undefined): CommandError {
     const sudo = process.getuid?.() === 0 ? 'sudo ' : '';
-    const isOwn =
-      this.present === undefined
-        ? this.presentSettings === undefined
-        : file && descendsFrom(file, this.present);
+    const isOwn = this.#foreignFiles(file) === undefined;
     const stamp = new Date().toISOString().replace(/\D/g, '').slice(0, 14);
     const commands = [
       ...(this.service === undefined ? [] : ['systemctl stop quoin']),
-      ...(this.hasData ? [`quoinutl copies set-aside --data-dir ${shellWord(this.dataDir)}`] : []),
+      ...this.#occupied.map((path) => `quoinutl copies set-aside --data-dir ${shellWord(path)}`),
       ...(isOwn ? [] : [`mv ${shellWord(this.configDir)} ${shellWord(`${this.configDir}.old-${stamp}`)}`]),
     ];
     const stop = this.service === undefined ? ', stop its member, run this' : ', run this';
@@ -166,7 +203,7 @@ export class Host {
   useCredentials(): void {
     if (this.service !== undefined) this.service.useEnvironment();
     const path = this.#given.text('backup-credentials') || this.#credentialsPath;
-    if (existsSync(path)) useBackupCredentials(path);
+    if (existsSync(path)) useBackupCredentials(path, this.#credentials);
   }
 
   /** The settings that do not depend on files of the configuration directory. */
@@ -195,12 +232,13 @@ export class Host {
       syncParents(path);
     }
     this.giveToService(this.dataDir);
+    if (existsSync(this.draftPath)) this.clearUnfinishedRestore();
     await this.#writePrivate(this.draftPath, originLine(origin) + clusterFileText(file));
   }
 
   /** Writes the other files, and then gives the cluster file its name. */
   async commit(file: ClusterFile): Promise<void> {
-    await this.installCredentials();
+    await this.installCredentials(file);
     if (this.present === undefined || !this.keepsSettings || this.present.backupUrl !== file.backupUrl) {
       const text = this.#configText(file);
       if (
@@ -213,7 +251,7 @@ export class Host {
       }
       await this.#writePublic(this.configPath, text);
     }
-    await this.#writePublic(join(this.configDir, 'ca.crt'), await authorityPem(file));
+    await this.#writePublic(this.authorityPath, await authorityPem(file));
     if (this.present !== undefined && !this.present.secret.equals(file.secret))
       await this.#writePrivate(`${this.clusterPath}.old`, clusterFileText(this.present));
     publish(this.draftPath, this.clusterPath);
@@ -223,8 +261,22 @@ export class Host {
     rmSync(this.draftPath, { force: true });
   }
 
-  async installCredentials(): Promise<void> {
-    if (this.#credentials !== undefined) await this.#writePrivate(this.#credentialsPath, this.#credentials);
+  /** Deletes what a restore has built before it failed or was killed. */
+  clearUnfinishedRestore(): void {
+    const folders = layoutOf(this.dataDir, '');
+    if (this.hasData || !existsSync(restoreFolder(folders))) return;
+    clearRestore(folders);
+    removeRestoreFolders(folders);
+  }
+
+  async installCredentials({ backupUrl }: ClusterFile): Promise<void> {
+    if (this.#credentials === undefined) return;
+    await this.#writePrivate(this.#credentialsPath, this.#credentials);
+    if (backupUrl === undefined || this.present === undefined || this.presentSettings === undefined) return;
+    if (this.presentSettings.get('backup-credentials') === this.#credentialsPath) return;
+    const settings = parseDocument(readFileSync(this.configPath, 'utf8'), { version: '1.1' });
+    settings.set('backup-credentials', this.#credentialsPath);
+    await this.#writePublic(this.configPath, settings.toString({ lineWidth: 0 }));
   }
 
   giveToService(path: string): void {

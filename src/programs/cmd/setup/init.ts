@@ -1,6 +1,5 @@
 /** `quoin init` draws the secret, and creates the first member's data by running it once, without clients. */
 import { existsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Arguments } from '../../../base/flags/arguments.js';
 import { ToolFlagError } from '../../../base/flags/index.js';
 import type { LogSink } from '../../../base/platform/index.js';
@@ -14,12 +13,15 @@ import {
 } from '../../../host/cluster-file/index.js';
 import type { RestoreConfig } from '../../../host/config/backup.js';
 import { readServerConfig } from '../../../host/config/server-config.js';
-import { clearRestore, removeRestoreFolders, restoreFolder } from '../../../host/data-dir/backup/folders.js';
+import { layoutOf } from '../../../host/data-dir/takeover/layout.js';
 import { Server } from '../../../host/embed/server.js';
+import { SYSTEM } from '../../../host/embed/supervision.js';
 import { isRunning } from '../../../member/lifecycle/index.js';
+import { computeMemberId } from '../../../store/membership/index.js';
 import { targetOf } from '../../tool/archive-flags.js';
 import { CommandError } from '../../tool/command-error.js';
 import { StepProgress } from '../../tool/step-progress.js';
+import { readIntactLog } from '../../utl/data-dir/stopped-member.js';
 import { refuseForeignAddress, refuseUsedPorts } from './addresses.js';
 import { locationOf, refuseGrowingArchive, tryBackup } from './bucket.js';
 import { descendsFrom, Host, hasOrigin } from './host.js';
@@ -112,12 +114,7 @@ async function createData(
   try {
     await server.start();
   } catch (error) {
-    const { folders } = server;
-    // Only the database of an unfinished restore may be deleted.
-    if (folders !== undefined && !host.hasData && existsSync(restoreFolder(folders))) {
-      clearRestore(folders);
-      removeRestoreFolders(folders);
-    }
+    host.clearUnfinishedRestore();
     throw new CommandError(
       (error as Error).message.replaceAll(/start the members with/g, 'repeat this command with'),
     );
@@ -146,7 +143,17 @@ async function check(
   if (isArchive && old !== undefined) await refuseGrowingArchive(restore.location, file);
   host.service?.stop();
   await refuseUsedPorts(host.listening);
-  await refuseForeignAddress(host.addresses[0]!, host.listening);
+  await refuseForeignAddress(host.addresses, host.listening);
+}
+
+/** Resolves with the file of an interrupted command, if that has created the present data. The member's ID follows from the token. */
+async function draftOfData(host: Host, origin: string): Promise<ClusterFile | undefined> {
+  if (!hasOrigin(host.draftPath, origin)) return undefined;
+  const draft = readClusterFile(host.draftPath);
+  const { intact } = await readIntactLog({ ...layoutOf(host.dataDir, ''), path: host.dataDir });
+  return intact?.metadata?.memberId === computeMemberId(SYSTEM.sha1, [host.peerUrl], draft.token)
+    ? draft
+    : undefined;
 }
 
 /** Resolves with the file of the cluster, whether this command or an earlier one has created it. */
@@ -158,8 +165,7 @@ async function create(given: Arguments, host: Host, old: ClusterFile | undefined
     file.peerUrls.includes(host.peerUrl) &&
     file.backupUrl === fresh.backupUrl &&
     (old === undefined || (file.token !== old.token && descendsFrom(file, old)));
-  const draft =
-    host.hasData && hasOrigin(host.draftPath, origin) ? readClusterFile(host.draftPath) : undefined;
+  const draft = await draftOfData(host, origin);
   if (
     draft === undefined &&
     host.present !== undefined &&
@@ -168,12 +174,25 @@ async function create(given: Arguments, host: Host, old: ClusterFile | undefined
     hasOrigin(host.clusterPath, origin)
   ) {
     if (host.hasData) {
+      await tryBackup(host.present, host);
+      await host.installCredentials(host.present);
       console.log('This host has been set up by the same command, and keeps its data.');
-      await host.installCredentials();
       return host.present;
     }
     throw host.setAside(
       'this host has lost the data of its cluster. Start its member, which heals itself if a majority runs. Otherwise restore the cluster with --restore-from and its present --cluster-file. A new cluster would replace its files',
+      undefined,
+    );
+  }
+  if (
+    host.hasData &&
+    host.keepsSettings &&
+    host.present !== undefined &&
+    source.length === 0 &&
+    host.present.backupUrl !== fresh.backupUrl
+  ) {
+    throw host.setAside(
+      `this host is set up with another backup. To change that, edit backup-url in ${host.configPath} and ${host.clusterPath} on each host. A new cluster would replace its files`,
       undefined,
     );
   }
@@ -222,7 +241,7 @@ export async function init(given: Arguments): Promise<void> {
     [
       `\nThe cluster file is ${shellWord(host.clusterPath)}. Keep a copy in a safe place${file.backupUrl === undefined ? '' : ', because the backup cannot be read without it'}.`,
       'Whoever has that file owns the cluster and its backups, also a host that is removed later.',
-      `Applications need only ${isNewAuthority ? 'the new ' : ''}${shellWord(join(host.configDir, 'ca.crt'))} and a password.`,
+      `Applications need only ${isNewAuthority ? 'the new ' : ''}${shellWord(host.authorityPath)} and a password.`,
       `\nTo add a host, copy the cluster file to it, and run there:\n  quoin join --address ADDRESS --cluster-file cluster.quoin${credentials}`,
     ].join('\n'),
   );

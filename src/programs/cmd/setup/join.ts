@@ -89,16 +89,16 @@ async function prepare(given: Arguments, file: ClusterFile, host: Host): Promise
   host.useCredentials();
   await tryBackup(file, host);
   const markPath = joinPath(host.dataDir, JOIN_MARK_NAME);
-  if (isRepeated && (isListed || existsSync(markPath))) {
-    await host.installCredentials();
+  const isNameTaken = others.some(({ name }) => name === host.name);
+  if (isRepeated && (isListed || (existsSync(markPath) && !isNameTaken))) {
+    await host.installCredentials(file);
     return voters;
   }
   // Cloned machines and containers often have the same name.
-  if (!given.isGiven('name') && others.some(({ name }) => name === host.name))
-    host.name = host.addresses[0]!.host;
+  if (isNameTaken && !given.isGiven('name')) host.name = host.addresses[0]!.host;
   refuseConflicts(found, others, host);
   // A member that was removed may be waiting with these very files. It checks its address itself.
-  if (!isRepeated) {
+  if (!isRepeated || isNameTaken) {
     host.service?.stop();
     await refuseUsedPorts(host.listening);
     if (!(await peers.reach(found.running, host)))

@@ -12,6 +12,8 @@ const VARIABLES = '/etc/default/quoin';
 const DROP_IN = '/etc/systemd/system/quoin.service.d/directories.conf';
 /** The unit lets the service write only below these. */
 const WRITABLE = /^\/var\/(lib|backups)\/quoin(\/|$)/;
+/** The unit hides these from the service. */
+const HIDDEN = /^\/(home|root|run\/user|tmp|var\/tmp)(\/|$)/;
 
 const idOf = (option: string): number =>
   Number.parseInt(spawnSync('id', [option, 'quoin'], { encoding: 'utf8' }).stdout, 10);
@@ -19,6 +21,9 @@ const idOf = (option: string): number =>
 export class Service {
   readonly uid = idOf('-u');
   readonly gid = idOf('-g');
+  readonly #variables = parseEnv(readFileSync(VARIABLES, 'utf8'));
+  /** Undefined once the service has a configuration file. */
+  readonly dataDir = this.#variables['QUOIN_DATA_DIR'] || this.#variables['ETCD_DATA_DIR'];
 
   /** Returns undefined unless root sets up the member that the package's service runs. */
   static find(configDir: string): Service | undefined {
@@ -27,12 +32,26 @@ export class Service {
     return Number.isNaN(service.uid) ? undefined : service;
   }
 
+  refuseOtherSettings(configPath: string): void {
+    const path = this.#variables['QUOIN_CONFIG_FILE'] || this.#variables['ETCD_CONFIG_FILE'];
+    if (path && path !== configPath) {
+      throw new CommandError(
+        `the service already runs with ${path}, and nothing was changed. To replace that member, remove the line from ${VARIABLES}`,
+      );
+    }
+  }
+
+  refuseHidden(directory: string): void {
+    if (HIDDEN.test(directory))
+      throw new CommandError(
+        `the service cannot see ${directory}. Choose one outside home and temporary directories`,
+      );
+  }
+
   /** Replaces root's own access to AWS by what the service has. */
   useEnvironment(): void {
     for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) delete process.env[name];
-    const variables = Object.entries(parseEnv(readFileSync(VARIABLES, 'utf8'))).filter(([name]) =>
-      /^AWS_|_PROXY$/i.test(name),
-    );
+    const variables = Object.entries(this.#variables).filter(([name]) => /^AWS_|_PROXY$/i.test(name));
     Object.assign(process.env, Object.fromEntries(variables));
   }
 
