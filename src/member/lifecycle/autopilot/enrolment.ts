@@ -238,7 +238,12 @@ export class Enrolment {
 
   #observe(responses: PeerResponses, view: RunningResponse): void {
     const { members } = view.cluster;
-    this.#silent.observe(members.filter((member) => isSilent(responses, view, member)));
+    // Without a list, a removed learner stays out, so one that is still starting must keep its turn.
+    const isStarting = ({ peerUrls }: ClusterMember): boolean =>
+      !this.#intention.hasList && responseAt(responses, peerUrls) !== undefined;
+    this.#silent.observe(
+      members.filter((member) => isSilent(responses, view, member) && !isStarting(member)),
+    );
     this.#learning.observe(members.filter(({ isLearner }) => isLearner));
     for (const [removed, text] of this.#removals) {
       if (members.some(({ id }) => id === removed)) continue;
