@@ -19,7 +19,7 @@ test('a correct password is compared once while it is remembered, and a wrong on
     return password === String(stored[0]);
   }, 2);
   const check = (password: string, stored: number) => matches(password, Uint8Array.of(stored));
-  assert.deepEqual([...(await Promise.all([check('1', 1), check('1', 1)])), count], [true, true, 1]);
+  assert.deepEqual([await check('1', 1), count], [true, 1]);
   assert.deepEqual([await check('1', 1), count], [true, 1]);
   assert.deepEqual([await check('2', 1), await check('2', 1), count], [false, false, 3]);
   assert.deepEqual([await check('1', 2), count], [false, 4], 'the password has changed');
@@ -28,18 +28,13 @@ test('a correct password is compared once while it is remembered, and a wrong on
   assert.deepEqual([await check('2', 2), count], [true, 7], 'the least recently used one is forgotten');
 });
 
-test('a shared comparison is dropped only if all its callers have left, and nobody joins it then', async () => {
-  const asks: (() => boolean)[] = [];
-  const matches = remembering((_password, _stored, hasLeft) => new Promise(() => asks.push(hasLeft!)));
-  const stored = Uint8Array.of(1);
-  let hasSecondLeft = false;
-  void matches('a', stored, () => true);
-  void matches('a', stored, () => hasSecondLeft);
-  assert.deepEqual([asks.length, asks[0]!()], [1, false]);
-  hasSecondLeft = true;
-  assert.equal(asks[0]!(), true);
-  void matches('a', stored);
-  assert.equal(asks.length, 2);
+test('a remembered password does not overtake the queue, so a guess costs its turn', async () => {
+  const hasher = bcryptHasher(4);
+  const stored = await hasher.hash('right');
+  await hasher.matches('right', stored);
+  const guesses = Array.from({ length: 64 }, () => hasher.matches('wrong', stored));
+  assert.equal(await hasher.matches('right', stored, () => true), false);
+  await Promise.all(guesses);
 });
 
 test('so much work runs at once, the oldest first and then the newest, whether it succeeds or not', async () => {

@@ -24,57 +24,36 @@ const bytesOf = (password: string): Buffer => Buffer.from(encodeLossless(passwor
 
 export function bcryptHasher(cost: number): PasswordHasher {
   const turns = new Turns(Math.min(availableParallelism(), threadPool.slotsOf('hash')));
-  const run = <T>(work: () => Promise<T>, hasLeft?: () => boolean): Promise<T | undefined> =>
-    turns.run(() => threadPool.run('hash', work), hasLeft);
+  const matches = remembering((password, stored) =>
+    threadPool.run('hash', () => compare(bytesOf(password), new TextDecoder('latin1').decode(stored))),
+  );
   return {
-    hash: async (password) => new TextEncoder().encode(await run(() => hash(bytesOf(password), cost))),
-    matches: remembering(async (password, stored, hasLeft) => {
-      const text = new TextDecoder('latin1').decode(stored);
-      return (await run(() => compare(bytesOf(password), text), hasLeft)) === true;
-    }),
+    hash: async (password) =>
+      new TextEncoder().encode(
+        await turns.run(() => threadPool.run('hash', () => hash(bytesOf(password), cost))),
+      ),
+    // A remembered password waits for its turn too. Otherwise a guess could be judged by whether it is answered at once.
+    matches: async (password, stored, hasLeft) =>
+      (await turns.run(() => matches(password, stored), hasLeft)) === true,
   };
 }
 
-type Matches = PasswordHasher['matches'];
+type Matches = (password: string, stored: Uint8Array) => Promise<boolean>;
 
 /**
- * Remembers correct passwords, and lets concurrent checks of the same one share a comparison. etcd's Go client logs in before each
- * new stream, so after an outage the renewals of all leases would wait for bcrypt. Only a keyed digest is kept. It covers the
- * stored hash, so it is of no use once the password has changed.
+ * Remembers correct passwords. etcd's Go client logs in before each new stream, so after an outage the renewals of all leases
+ * would wait for bcrypt. Only a keyed digest is kept. It covers the stored hash, so it is of no use once the password has changed.
  */
 export function remembering(matches: Matches, rememberedMax = REMEMBERED_MAX): Matches {
   const key = randomBytes(32);
   const correct = new Set<string>();
-  const pending = new Map<string, { callers: (() => boolean)[]; result: Promise<boolean> }>();
-  const remember = (digest: string): true => {
+  return async (password, stored) => {
+    const hmac = createHmac('sha256', key).update(`${stored.length}:`).update(stored);
+    const digest = hmac.update(bytesOf(password)).digest('base64');
+    if (!correct.delete(digest) && !(await matches(password, stored))) return false;
     correct.add(digest);
     if (correct.size > rememberedMax) correct.delete(correct.values().next().value!);
     return true;
-  };
-  return async (password, stored, hasLeft = () => false) => {
-    const hmac = createHmac('sha256', key).update(`${stored.length}:`).update(stored);
-    const digest = hmac.update(bytesOf(password)).digest('base64');
-    if (correct.delete(digest)) return remember(digest);
-    const shared = pending.get(digest);
-    if (shared !== undefined) {
-      shared.callers.push(hasLeft);
-      return shared.result;
-    }
-    const callers = [hasLeft];
-    const close = (): void => {
-      if (pending.get(digest)?.callers === callers) pending.delete(digest);
-    };
-    const haveAllLeft = (): boolean => {
-      if (!callers.every((each) => each())) return false;
-      // A caller that joined a dropped comparison would be told that its password is wrong.
-      close();
-      return true;
-    };
-    const result = matches(password, stored, haveAllLeft)
-      .then((isCorrect) => isCorrect && remember(digest))
-      .finally(close);
-    pending.set(digest, { callers, result });
-    return result;
   };
 }
 

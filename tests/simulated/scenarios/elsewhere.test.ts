@@ -147,9 +147,9 @@ scenario('the login before such a watch is sent away for as long as the watch', 
 });
 
 scenario(
-  '100 attempts of a call last almost until its deadline, and new calls still move on soon',
+  '100 attempts of a read without a deadline last for minutes, and other calls still move on soon',
   async (cluster) => {
-    const { follower, cutOff } = await launch(cluster);
+    const { follower, cutOff, heal } = await launch(cluster);
     cutOff(follower);
     await cluster.sleep(3000);
     const { clock } = follower.process!.member;
@@ -160,11 +160,16 @@ scenario(
       assert.equal(read.state, AWAY);
       return clock.now() - begin;
     };
-    const deadline = clock.now() + 120_000;
-    for (let i = 0; i < 100; i++) await attempt(deadline - clock.now());
-    assert.ok(deadline - clock.now() < 5000, `${deadline - clock.now()} ms are left`);
-    for (const timeoutMs of [120_000, Number.POSITIVE_INFINITY])
-      for (let i = 0; i < 10; i++) assert.ok((await attempt(timeoutMs)) < 600);
+    const begin = clock.now();
+    assert.ok((await attempt(Number.POSITIVE_INFINITY)) < 600);
+    for (let i = 0; i < 45; i++) await attempt(Number.POSITIVE_INFINITY);
+    assert.ok(clock.now() - begin > 100_000, `46 attempts have taken ${clock.now() - begin} ms`);
+    assert.ok((await attempt(60_000)) < 600);
+    const last = send(follower, range(false), GO_CLIENT);
+    heal();
+    await cluster.until(() => follower.process!.member.hasLeader);
+    await cluster.sleep(200);
+    assert.equal(last.state, AWAY, 'the delay ends with the outage');
   },
 );
 

@@ -7,13 +7,14 @@ import { Reason } from '../../../rpc/wire/index.js';
 import { isOwnClient, movesOn, movesWatches } from '../../server/index.js';
 import { type ApiContext, type ReadContext, refuse } from './context.js';
 import {
+  PATIENT_CALL_MS,
+  PATIENT_DELAY_MS_MAX,
+  PATIENT_DELAY_SHARE,
   REFUSAL_DELAY_MS_MAX,
   REFUSAL_DELAY_SHARE,
-  REPEATED_REFUSAL_DELAY_MS_MAX,
   STREAM_REFUSAL_DELAY_MS,
 } from './limits.js';
 import { KEEP_ALIVE, OBSERVE, type OpenEndedCalls, WAITS, WATCH } from './open-ended-calls.js';
-import { RepeatedCalls } from './repeated-calls.js';
 
 /**
  * Every call of these needs new entries. The services for keys and leases, and the list of members, also have calls that go on, and
@@ -38,15 +39,15 @@ const isResumed = (call: ServerCall): boolean =>
 const isLeaderless = ({ member }: ReadContext): boolean =>
   !member.hasLeader && !member.expectsLeader && member.turningAway?.mayBeCutOff === true;
 
-/** The calls that each member has refused. */
-const refusedCalls = new WeakMap<object, RepeatedCalls>();
+/** The calls that the Go client also repeats after a timeout, and that therefore outlast a long outage in etcd. */
+const REPEATABLE = /^\/etcdserverpb\.(KV\/Range|Lease\/)/;
 
 /** No other member may serve either, and etcd's Go client limits its attempts. Ours only has a deadline. */
 function cutOffDelayOf({ member }: ReadContext, call: ServerCall): number {
   if (!isGoClient(call)) return 0;
-  const calls = refusedCalls.get(member) ?? new RepeatedCalls();
-  refusedCalls.set(member, calls);
-  return calls.note(call, member.clock.now()) ? REPEATED_REFUSAL_DELAY_MS_MAX : REFUSAL_DELAY_MS_MAX;
+  if (call.timeoutMs <= PATIENT_CALL_MS || !REPEATABLE.test(call.path)) return REFUSAL_DELAY_MS_MAX;
+  const delayMs = member.turningAway!.silentMs * PATIENT_DELAY_SHARE;
+  return Math.min(Math.max(delayMs, REFUSAL_DELAY_MS_MAX), PATIENT_DELAY_MS_MAX);
 }
 
 /** The Go client's login before a stream requires a leader if the stream does, and `no leader` would end that stream for good. */
@@ -55,13 +56,21 @@ function isLoginForStream(context: ReadContext, call: ServerCall): boolean {
   return isLeaderless(context) && context.member.turningAway?.isLongCutOff === false;
 }
 
+/** The delay ends early once the member serves again, so that the client's next attempt comes soon. */
 function refuseAfter({ member }: ReadContext, call: ServerCall, delayMs: number, before?: () => void): void {
-  const refusal = member.turningAway!.refusal();
+  const turningAway = member.turningAway!;
+  const refusal = turningAway.refusal();
   if (delayMs === 0) return refuse(call, refusal);
-  member.clock.setTimer(Math.ceil(Math.min(delayMs, call.timeoutMs * REFUSAL_DELAY_SHARE)), () => {
-    before?.();
-    refuse(call, refusal);
-  });
+  const wait = (leftMs: number): void => {
+    const stepMs = Math.min(leftMs, STREAM_REFUSAL_DELAY_MS);
+    member.clock.setTimer(stepMs, () => {
+      if (leftMs > stepMs && !call.finished && (turningAway.isOn || !member.hasLeader))
+        return wait(leftMs - stepMs);
+      before?.();
+      refuse(call, refusal);
+    });
+  };
+  wait(Math.ceil(Math.min(delayMs, call.timeoutMs * REFUSAL_DELAY_SHARE)));
 }
 
 /** Returns true if the unary call, which needs new entries, has been refused or will be. */
@@ -92,7 +101,7 @@ export function turnStreamAway(context: ReadContext, call: StreamCall): void {
 function endsStream({ member: { turningAway } }: ApiContext, call: ServerCall): boolean {
   if (turningAway.isCutOff && isResumed(call)) return true;
   return (
-    turningAway.cause === 'disk' && call.path !== KEEP_ALIVE && (movesWatches(call) || requiresLeader(call))
+    turningAway.cause === 'disk' && call.path !== KEEP_ALIVE && (isResumed(call) || requiresLeader(call))
   );
 }
 

@@ -57,9 +57,13 @@ export class LeaderContact {
     return this.#hasNoLeaderFor(NO_LEADER_ELECTIONS);
   }
 
+  /** The election timeouts since the last contact. */
+  get silentElections(): number {
+    return this.#silentTicks / this.#electionTicks;
+  }
+
   #hasNoLeaderFor(elections: number): boolean {
-    const isSilent = this.#silentTicks >= elections * this.#electionTicks;
-    return isSilent && this.isCounting && this.#parts.node.leader === NOBODY;
+    return this.silentElections >= elections && this.isCounting && this.#parts.node.leader === NOBODY;
   }
 
   /** Returns true if new writes must wait, so that they can still be refused safely. They are scheduled when the contact returns. */

@@ -21,7 +21,10 @@ export interface TurningAwayParts {
   readonly stalls: Pick<DiskStalls, 'logMs' | 'backendMs' | 'isLogStalled' | 'isLogHung' | 'isBudgetUsed'>;
   readonly proposals: Pick<Proposals, 'refuseQueued' | 'failSent'>;
   readonly reads: Pick<ReadBarrier, 'failAll' | 'callers'>;
-  readonly contact: Pick<LeaderContact, 'isOverdue' | 'isCutOff' | 'isLongCutOff' | 'isCounting'>;
+  readonly contact: Pick<
+    LeaderContact,
+    'isOverdue' | 'isCutOff' | 'isLongCutOff' | 'isCounting' | 'silentElections'
+  >;
   readonly counters: Pick<MemberCounters, 'refusals'>;
   readonly sink: LogSink;
   /** True while a snapshot or a defragmentation keeps the backend from committing. */
@@ -72,6 +75,11 @@ export class TurningAway {
   /** See {@link LeaderContact.isLongCutOff}. */
   get isLongCutOff(): boolean {
     return this.#parts.contact.isLongCutOff;
+  }
+
+  /** For how long the member has had no contact with a leader. */
+  get silentMs(): number {
+    return this.#parts.contact.silentElections * this.#electionMs;
   }
 
   /** False if the member never sends clients away for lack of a leader. */
