@@ -43,6 +43,22 @@ test('votes are requested after the term is durable, and pre-votes at once', () 
   );
 });
 
+test('after a reconnection, a candidate asks again for a vote that it lacks, and for no other', () => {
+  const bench = new Bench();
+  const askedAgain = () => {
+    for (const peer of [2n, 3n]) bench.node.step({ kind: 'report-reconnected', peer });
+    return (bench.take().append?.responses ?? []).map((each) => each.kind === 'vote' && [each.to, each.term]);
+  };
+  bench.node.step({ kind: 'campaign' });
+  const update = bench.take();
+  bench.grant(2n);
+  assert.deepEqual(askedAgain(), [[3n, bench.node.term]]);
+  bench.persist(update);
+  assert.equal(bench.node.role, 'leader');
+  bench.take();
+  assert.deepEqual(askedAgain(), []);
+});
+
 test('a candidate that learns of its removal or demotion does not become leader', () => {
   for (const type of ['remove', 'add-learner'] as const) {
     const change: ConfChange = {

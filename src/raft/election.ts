@@ -52,29 +52,41 @@ function runCampaign(raft: RaftCore, campaign: Campaign): void {
   if (preVote) becomePreCandidate(raft);
   else becomeCandidate(raft);
   const term = preVote ? raft.term + 1 : raft.term;
-  const last = raft.log.lastPosition();
   for (const to of raft.tracker.voterIds()) {
-    if (to === raft.id) {
-      // The node's own vote counts like any other, once it is durable (thesis 3.8).
-      const kind = preVote ? 'pre-vote-response' : 'vote-response';
-      raft.sendAfterAppend({ kind, from: raft.id, to, term, reject: false, commitIndex: 0, commitTerm: 0 });
+    if (to !== raft.id) {
+      requestVote(raft, to, campaign);
       continue;
     }
-    raft.trace?.({ kind: 'vote-requested', id: raft.id, term: raft.term, preVote, to, last });
-    const request = {
-      from: raft.id,
-      to,
-      term,
-      lastIndex: last.index,
-      lastTerm: last.term,
-      transfer: campaign === 'transfer',
-    };
-    if (preVote) raft.send({ kind: 'pre-vote', ...request });
-    // A vote request must wait for the write too. A node that lost its term and the end of its log in a crash
-    // could ask again in the same term with a shorter log, and count votes given to the longer one. Pre-votes
-    // decide nothing.
-    else raft.sendAfterAppend({ kind: 'vote', ...request });
+    // The node's own vote counts like any other, once it is durable (thesis 3.8).
+    const kind = preVote ? 'pre-vote-response' : 'vote-response';
+    raft.sendAfterAppend({ kind, from: raft.id, to, term, reject: false, commitIndex: 0, commitTerm: 0 });
   }
+}
+
+function requestVote(raft: RaftCore, to: NodeId, campaign: Campaign): void {
+  const preVote = campaign === 'pre-vote';
+  const last = raft.log.lastPosition();
+  raft.trace?.({ kind: 'vote-requested', id: raft.id, term: raft.term, preVote, to, last });
+  const request = {
+    from: raft.id,
+    to,
+    term: preVote ? raft.term + 1 : raft.term,
+    lastIndex: last.index,
+    lastTerm: last.term,
+    transfer: campaign === 'transfer',
+  };
+  if (preVote) raft.send({ kind: 'pre-vote', ...request });
+  // A vote request must wait for the write too. A node that lost its term and the end of its log in a crash
+  // could ask again in the same term with a shorter log, and count votes given to the longer one. Pre-votes
+  // decide nothing.
+  else raft.sendAfterAppend({ kind: 'vote', ...request });
+}
+
+/** Repeats the request to a voter that has not responded. It gives the same response as before. */
+export function requestVoteAgain(raft: RaftCore, peer: NodeId): void {
+  if (!raft.tracker.isVoter(peer) || raft.tracker.votes.has(peer)) return;
+  if (raft.role === 'pre-candidate') requestVote(raft, peer, 'pre-vote');
+  else if (raft.role === 'candidate') requestVote(raft, peer, 'vote');
 }
 
 /** Counts a vote response, and ends the campaign if the result is decided. */

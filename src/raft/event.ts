@@ -26,6 +26,8 @@ export type RaftEvent =
   | { readonly kind: 'propose-conf-change'; readonly change: ConfChange; readonly v1: boolean }
   /** Starts an election (a pre-vote one if configured) as if the election time-out had passed. */
   | { readonly kind: 'campaign' }
+  /** Messages to or from the peer may have been lost with a connection, so a candidate asks for its vote again. */
+  | { readonly kind: 'report-reconnected'; readonly peer: NodeId }
   /**
    * Asks for an index at which a read is linearizable (thesis 6.4). `context` must be above every context this node
    * has used before; begin with a random or time-derived high part, so that it also differs from those of an earlier

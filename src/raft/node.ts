@@ -10,7 +10,7 @@ import type { ConfChange } from './conf-change.js';
 import { encodeConfChange } from './confchange/codec.js';
 import type { RaftConfig } from './config.js';
 import { RaftCore } from './core.js';
-import { startElection } from './election.js';
+import { requestVoteAgain, startElection } from './election.js';
 import type { ConfState, Entry, NodeId } from './entry.js';
 import { EntryKind, NOBODY } from './entry.js';
 import type { RaftEvent, StepResult } from './event.js';
@@ -194,6 +194,9 @@ export class RaftNode {
         return 'ok';
       case 'report-unreachable':
         reportUnreachable(raft, event.peer);
+        return 'ok';
+      case 'report-reconnected':
+        requestVoteAgain(raft, event.peer);
         return 'ok';
       case 'report-snapshot':
         reportSnapshot(raft, event.peer, event.ok);

@@ -93,6 +93,8 @@ export class Failover implements FailoverReceiver {
 
   reopened(peer: bigint, direction: 'to' | 'from'): void {
     const { node, reads, schedule } = this.#parts;
+    if (node.role.endsWith('candidate'))
+      this.#parts.advance(() => node.step({ kind: 'report-reconnected', peer }));
     if (peer !== node.leader) return;
     if (direction === 'to') this.retries.noteLoss();
     reads.askAgain();
