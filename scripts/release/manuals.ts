@@ -20,7 +20,8 @@ const COMPLETIONS = {
 };
 
 const SERVER_FILES = `  /etc/default/quoin  The settings of quoin.service.
-  /var/lib/quoin  The data of that service.
+  /etc/quoin  The settings, the cluster file and the CA certificate that init and join write.
+  /var/lib/quoin  The data of the service.
   /usr/share/doc/quoin  The manual, and a sample configuration.`;
 
 const output = (program: string, ...words: string[]): string =>
@@ -69,6 +70,7 @@ async function pages(): Promise<Record<string, string>> {
   return {
     quoin: pageOf('quoin', 'distributed key-value store that can replace etcd', {
       DESCRIPTION: roffOf(serverHelp()),
+      COMMANDS: ['init', 'join'].map((name) => section([name], output('quoin', name, '--help'))).join('\n'),
       FILES: roffOf(SERVER_FILES),
     }),
     quoinctl: pageOf('quoinctl', 'command-line client for Quoin and etcd', {

@@ -55,7 +55,7 @@ test('a mistake gets its cause, and changes nothing', async (t) => {
     await a.refusal('init', backup, `--data-dir=${b.dataDir}`),
     /already has the data of a member/,
   );
-  assert.match(await other.refusal('init', backup), /To change that, edit backup-url/);
+  assert.match(await other.refusal('init', backup), /is a member already. To change a setting, edit/);
   mkdirSync(join(b.folder, 'etc'));
   writeFileSync(join(b.folder, 'etc/ca.crt'), 'of the operator\n');
   assert.match(await b.refusal('join', file), /ca.crt is of another authority/);
@@ -118,6 +118,7 @@ test('a restore waits for the old cluster to end, keeps or replaces the secret, 
   assert.match(await n.refusal('init', ...restore), /has a leader|still grows/);
   await Promise.all([b.kill(), c.kill()]);
   await n.init(...restore);
+  assert.match(await n.refusal('init', ...restore, '--new-secret'), /is a member already/);
   const asApp = [
     `--endpoints=https://${n.address}`,
     `--cacert=${a.folder}/etc/ca.crt`,

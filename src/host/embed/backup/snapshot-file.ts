@@ -32,7 +32,7 @@ export async function checkSnapshotFile(path: string, { restore, backup }: Serve
   if (own !== undefined) {
     throw new BackupError(
       `nothing is restored, because --backup-url may be newer than ${path}: timeline ${own.id} ends at ${pointText(own.last)}. ` +
-        `To restore that backup, start the members with --restore-from=${backup?.url}. To restore the snapshot, give them a new --backup-url`,
+        `To restore that backup, start the members with --restore-from=${backup?.url}. To restore the snapshot, use a new --backup-url`,
     );
   }
   const source = new FileBoltSource(path);

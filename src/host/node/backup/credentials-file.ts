@@ -21,7 +21,10 @@ export function useBackupCredentials(path: string, content?: Buffer): Record<str
   const text = fileText(bytes) ?? refuse(`${path} ${NOT_TEXT}`);
   if ((text.match(/^\s*\[/gm) ?? []).length > 1) refuse(`${path} has several profiles. Keep only one`);
   const variables = Object.entries(parseEnv(text.replace(/^\s*\[.*/m, '')))
-    .map(([name, value = '']) => [name.toUpperCase(), value] as const)
+    .map(
+      ([name, value = '']) =>
+        [name.toUpperCase().replace(/^(?=(REGION|ENDPOINT_URL)$)/, 'AWS_'), value] as const,
+    )
     .filter(([name]) => /^AWS_\w+$|^(HTTPS?|NO)_PROXY$/.test(name));
   if (variables.length === 0)
     refuse(`${path} must have lines such as AWS_ACCESS_KEY_ID=... and AWS_SECRET_ACCESS_KEY=...`);

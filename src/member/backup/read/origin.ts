@@ -90,7 +90,7 @@ function refuseOlderState(
   if (newer !== undefined) {
     throw new BackupError(
       `nothing is restored, because --backup-url has a newer backup than --restore-from: timeline ${newer.id} ends at ${pointText(newer.last)}. ` +
-        `To restore the newer backup, start the members with --restore-from=${url}. To restore the older state, give them a new --backup-url`,
+        `To restore the newer backup, start the members with --restore-from=${url}. To restore the older state, use a new --backup-url`,
     );
   }
   const isUsed = ({ timeline: { parent }, last }: Summary): boolean => {

@@ -108,7 +108,7 @@ export class Host {
       : undefined;
     const configured = this.presentSettings?.get('data-dir')?.toString() || this.service?.dataDir;
     this.dataDir = resolve(given.text('data-dir') || configured || defaults.dataDir);
-    this.#formerDataDir = configured || this.dataDir;
+    this.#formerDataDir = configured || this.service?.implicitDataDir || this.dataDir;
     this.service?.refuseOtherSettings(this.configPath);
     this.service?.refuseHidden(this.dataDir);
     this.name =
@@ -119,10 +119,10 @@ export class Host {
     const credentials = given.text('backup-credentials');
     this.#credentials = credentials === '' ? undefined : readFileSync(credentials);
     const advertised = String(this.presentSettings?.get('advertise-client-urls'));
-    const added = this.clientUrls.find((url) => !advertised.includes(url));
+    const added = this.clientUrls.slice(1).find((url) => !advertised.includes(url));
     if (this.present !== undefined && this.keepsSettings && added !== undefined) {
       throw new CommandError(
-        `${this.configPath} lacks the address ${added}. Add it to advertise-client-urls there, and to listen-client-urls if it is the host's own. Then restart the member`,
+        `${this.configPath} lacks the address ${added}. Add it to advertise-client-urls there, and to listen-client-urls if it is the host's own. A running member then needs a restart`,
       );
     }
   }
@@ -166,32 +166,34 @@ export class Host {
   /** Refuses to replace data, or any files but those of the cluster from which `file` descends. */
   refuseOccupied(file: ClusterFile | undefined): void {
     const problem =
-      this.#occupied.map((path) => `${path} already has the data of a member`)[0] ?? this.#foreignFiles(file);
+      this.#occupied.map((path) => `${path} already has the data of a member`)[0] ??
+      this.#foreignFiles(file)?.problem;
     if (problem !== undefined) throw this.setAside(problem, file);
   }
 
   /** Returns what in the configuration directory must not be replaced, if anything. */
-  #foreignFiles(file: ClusterFile | undefined): string | undefined {
+  #foreignFiles(file: ClusterFile | undefined): { path: string; problem: string } | undefined {
+    const { configDir, configPath, authorityPath } = this;
     if (this.present !== undefined && !(file && descendsFrom(file, this.present)))
-      return `${this.configDir} has the files of another cluster`;
+      return { path: configDir, problem: `${configDir} has the files of another cluster` };
     if (existsSync(this.draftPath)) return undefined;
     if (this.present === undefined && this.presentSettings !== undefined)
-      return `${this.configPath} exists already`;
+      return { path: configDir, problem: `${configPath} exists already` };
     const own = this.present ?? file;
-    const isOwn =
-      !existsSync(this.authorityPath) || (own && isAuthorityOf(own, readFileSync(this.authorityPath)));
-    return isOwn ? undefined : `${this.authorityPath} is of another authority`;
+    if (!existsSync(authorityPath) || (own && isAuthorityOf(own, readFileSync(authorityPath))))
+      return undefined;
+    return { path: authorityPath, problem: `${authorityPath} is of another authority` };
   }
 
   /** Returns an error that names the commands after which this one would work. They delete nothing. */
   setAside(problem: string, file: ClusterFile | undefined): CommandError {
     const sudo = process.getuid?.() === 0 ? 'sudo ' : '';
-    const isOwn = this.#foreignFiles(file) === undefined;
+    const foreign = this.#foreignFiles(file)?.path;
     const stamp = new Date().toISOString().replace(/\D/g, '').slice(0, 14);
     const commands = [
       ...(this.service === undefined ? [] : ['systemctl stop quoin']),
       ...this.#occupied.map((path) => `quoinutl copies set-aside --data-dir ${shellWord(path)}`),
-      ...(isOwn ? [] : [`mv ${shellWord(this.configDir)} ${shellWord(`${this.configDir}.old-${stamp}`)}`]),
+      ...(foreign === undefined ? [] : [`mv ${shellWord(foreign)} ${shellWord(`${foreign}.old-${stamp}`)}`]),
     ];
     const stop = this.service === undefined ? ', stop its member, run this' : ', run this';
     return new CommandError(
@@ -202,7 +204,8 @@ export class Host {
   /** Gives this process the bucket's credentials that the member will have. */
   useCredentials(): void {
     if (this.service !== undefined) this.service.useEnvironment();
-    const path = this.#given.text('backup-credentials') || this.#credentialsPath;
+    const configured = this.presentSettings?.get('backup-credentials')?.toString();
+    const path = this.#given.text('backup-credentials') || configured || this.#credentialsPath;
     if (existsSync(path)) useBackupCredentials(path, this.#credentials);
   }
 

@@ -160,7 +160,11 @@ async function draftOfData(host: Host, origin: string): Promise<ClusterFile | un
 async function create(given: Arguments, host: Host, old: ClusterFile | undefined): Promise<ClusterFile> {
   const fresh = newFileOf(given, host, old);
   const source = ['restore-from', 'timeline', 'to-time', 'to-revision'].filter((flag) => given.isGiven(flag));
-  const origin = ['quoin init', ...source.map((flag) => `--${flag} ${given.text(flag)}`)].join(' ');
+  const origin = [
+    'quoin init',
+    ...source.map((flag) => `--${flag} ${given.text(flag)}`),
+    ...(given.is('new-secret') ? ['--new-secret'] : []),
+  ].join(' ');
   const isSame = (file: ClusterFile): boolean =>
     file.peerUrls.includes(host.peerUrl) &&
     file.backupUrl === fresh.backupUrl &&
@@ -184,16 +188,10 @@ async function create(given: Arguments, host: Host, old: ClusterFile | undefined
       undefined,
     );
   }
-  if (
-    host.hasData &&
-    host.keepsSettings &&
-    host.present !== undefined &&
-    source.length === 0 &&
-    host.present.backupUrl !== fresh.backupUrl
-  ) {
+  if (draft === undefined && host.hasData && host.keepsSettings && host.present !== undefined) {
     throw host.setAside(
-      `this host is set up with another backup. To change that, edit backup-url in ${host.configPath} and ${host.clusterPath} on each host. A new cluster would replace its files`,
-      undefined,
+      `this host is a member already. To change a setting, edit ${host.configPath}, and for the backup's URL also ${host.clusterPath}. To change the backup's credentials, run "quoin join". This command would replace its data`,
+      old && fresh,
     );
   }
   const file = draft !== undefined && isSame(draft) ? draft : fresh;

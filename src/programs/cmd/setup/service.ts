@@ -1,7 +1,7 @@
 /** The service of the Debian package. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { publishContent } from '../../../host/node/fs/publish.js';
 import { CommandError } from '../../tool/command-error.js';
@@ -22,8 +22,9 @@ export class Service {
   readonly uid = idOf('-u');
   readonly gid = idOf('-g');
   readonly #variables = parseEnv(readFileSync(VARIABLES, 'utf8'));
-  /** Undefined once the service has a configuration file. */
-  readonly dataDir = this.#variables['QUOIN_DATA_DIR'] || this.#variables['ETCD_DATA_DIR'];
+  readonly dataDir = this.#setting('DATA_DIR') && resolve(DATA_DIR, this.#setting('DATA_DIR')!);
+  /** Where a service without that setting keeps its data. */
+  readonly implicitDataDir = resolve(DATA_DIR, `${this.#setting('NAME') || 'default'}.etcd`);
 
   /** Returns undefined unless root sets up the member that the package's service runs. */
   static find(configDir: string): Service | undefined {
@@ -32,8 +33,12 @@ export class Service {
     return Number.isNaN(service.uid) ? undefined : service;
   }
 
+  #setting(name: string): string | undefined {
+    return this.#variables[`QUOIN_${name}`] || this.#variables[`ETCD_${name}`];
+  }
+
   refuseOtherSettings(configPath: string): void {
-    const path = this.#variables['QUOIN_CONFIG_FILE'] || this.#variables['ETCD_CONFIG_FILE'];
+    const path = this.#setting('CONFIG_FILE');
     if (path && path !== configPath) {
       throw new CommandError(
         `the service already runs with ${path}, and nothing was changed. To replace that member, remove the line from ${VARIABLES}`,
