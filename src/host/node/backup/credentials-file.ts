@@ -23,7 +23,7 @@ export function useBackupCredentials(path: string, content?: Buffer): Record<str
   const variables = Object.entries(parseEnv(text.replace(/^\s*\[.*/m, '')))
     .map(
       ([name, value = '']) =>
-        [name.toUpperCase().replace(/^(?=(REGION|ENDPOINT_URL)$)/, 'AWS_'), value] as const,
+        [name.replace(/^(?=(region|endpoint_url)$)/, 'aws_').toUpperCase(), value] as const,
     )
     .filter(([name]) => /^AWS_\w+$|^(HTTPS?|NO)_PROXY$/.test(name));
   if (variables.length === 0)

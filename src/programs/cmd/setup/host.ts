@@ -148,6 +148,13 @@ export class Host {
     return join(this.configDir, 'backup.env');
   }
 
+  /** The file from which the member will take the bucket's credentials, if any. */
+  get #memberCredentials(): string | undefined {
+    if (this.#credentials !== undefined) return this.#credentialsPath;
+    const configured = this.presentSettings?.get('backup-credentials')?.toString();
+    return [configured, this.#credentialsPath].find((path) => path && existsSync(path));
+  }
+
   get hasData(): boolean {
     return holdsData(this.dataDir);
   }
@@ -204,9 +211,8 @@ export class Host {
   /** Gives this process the bucket's credentials that the member will have. */
   useCredentials(): void {
     if (this.service !== undefined) this.service.useEnvironment();
-    const configured = this.presentSettings?.get('backup-credentials')?.toString();
-    const path = this.#given.text('backup-credentials') || configured || this.#credentialsPath;
-    if (existsSync(path)) useBackupCredentials(path, this.#credentials);
+    const path = this.#given.text('backup-credentials') || this.#memberCredentials;
+    if (path !== undefined) useBackupCredentials(path, this.#credentials);
   }
 
   /** The settings that do not depend on files of the configuration directory. */
@@ -289,7 +295,7 @@ export class Host {
   #configText({ backupUrl }: ClusterFile): string {
     const backup = {
       'backup-url': backupUrl,
-      ...(existsSync(this.#credentialsPath) && { 'backup-credentials': this.#credentialsPath }),
+      'backup-credentials': this.#memberCredentials,
       'backup-verify-interval': '24h',
     };
     const sections = [
