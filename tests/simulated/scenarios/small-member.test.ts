@@ -269,7 +269,12 @@ scenario(
     for (const each of learners)
       assert.deepEqual([count(each, 'action=add-member'), count(each, 'applied snapshot')], [1, 0]);
     assert.ok(learners.some(({ report }) => /has removed it/.test(report!.condition().reason)));
-    for (const each of learners) resize(each, LARGE);
+    // No voter lists them, so they return only without their data.
+    for (const each of learners) {
+      resize(each, LARGE);
+      each.loseDisk();
+      each.start();
+    }
     await cluster.settled([...members, ...learners]);
   },
   { snapshotCount: 100 },
