@@ -26,7 +26,7 @@ import {
   Supervisor,
 } from '../../member/lifecycle/index.js';
 import type { AutomaticActions } from '../../member/server/index.js';
-import { type ServiceTable, SlowCalls } from '../../rpc/transport/index.js';
+import { type ServerCall, type ServiceTable, SlowCalls } from '../../rpc/transport/index.js';
 import { API_VERSION } from '../../rpc/wire/index.js';
 import { type DataDir, Wal } from '../../store/storage/index.js';
 import { withAssignedPorts } from '../config/assigned-ports.js';
@@ -133,7 +133,9 @@ function serveClients(
   const isAuthEnabled = (): boolean => context.machine.auth.enabled;
   const { turningAway } = context.member;
   const isSendingAway = (): boolean => turningAway.isOn;
-  turningAway.onBegin.push(() => clients.goAway());
+  const shouldLeave = (call: ServerCall | undefined): boolean => turningAway.shouldLeave(call);
+  // This comes first, because the open calls show who the clients are.
+  turningAway.onBegin.unshift(() => clients.goAwayIf(shouldLeave));
   const http = clientHttp(config, {
     gateway: {
       ...shared,
@@ -158,7 +160,7 @@ function serveClients(
     http: http.server,
     handleShort: http.handleShort,
     onHttpCall: http.onHttpCall,
-    isSendingAway,
+    sendingAway: () => (turningAway.isOn ? shouldLeave : undefined),
   });
 }
 

@@ -27,7 +27,7 @@ export type { ClientOptions } from './grpc/client-options.js';
 export type { HttpCall, HttpCallHandler } from './grpc/http-call.js';
 export { OPEN_ENDED_CALL_BYTES, RECV_MESSAGE_BYTES_DEFAULT, SMALL_REQUEST_BYTES_MAX } from './grpc/limits.js';
 export type { Metadata } from './grpc/metadata.js';
-export { ServerConnection } from './grpc/server-connection.js';
+export { ServerConnection, type ShouldLeave } from './grpc/server-connection.js';
 export type { ServerKeepaliveOptions, ServerOptions } from './grpc/server-options.js';
 export { type SlowCallObserver, SlowCalls, type TimedCall } from './grpc/slow-calls.js';
 export { TIMEOUT_UNIT_MS } from './grpc/timeout.js';

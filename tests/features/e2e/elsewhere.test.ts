@@ -40,6 +40,9 @@ test(
     });
     const old = dial();
     const staying = watch(old.session);
+    watch(old.session, GO_CLIENT);
+    const unknown = dial();
+    watch(unknown.session);
     await client.lock('lock', { ttl: 300 });
     const waiter = connect({ endpoints: [member.endpoint] });
     t.after(() => waiter.close());
@@ -54,7 +57,8 @@ test(
     await t.test('by GOAWAY, which leaves open streams alone, and reaches new connections too', async () => {
       await eventually(() => old.isAsked);
       const fresh = dial();
-      await eventually(() => fresh.isAsked);
+      await eventually(() => fresh.isAsked || !watch(fresh.session, GO_CLIENT));
+      assert.equal(unknown.isAsked, false, 'a client that is not known to move on waits');
       assert.equal(staying.closed, false);
     });
 

@@ -87,7 +87,7 @@ test('a member that sends clients away asks a new connection later if it has man
   listeners.serve({
     options: { services: new Map(), maxRecvMessageBytes: 1000, gunzip: () => undefined },
     http: createHttpServer(),
-    isSendingAway: () => true,
+    sendingAway: () => () => true,
   });
   const sessions = Array.from({ length: 400 }, () =>
     connectHttp2(`http://127.0.0.1:${port}`).on('error', () => {}),

@@ -13,6 +13,7 @@ import {
   refusalFrames,
   ServerConnection,
   type ServerOptions,
+  type ShouldLeave,
 } from '../../../rpc/transport/index.js';
 import { addressOf, isSecure, type MemberUrl } from '../../config/urls.js';
 import { serverClock } from '../../node/clock.js';
@@ -80,8 +81,8 @@ export interface Serving {
   readonly handleShort?: ShortRequestsOwner['handle'] | undefined;
   /** Serves non-gRPC requests over HTTP/2 with TLS. As in etcd, plaintext HTTP/2 is always gRPC. */
   readonly onHttpCall?: HttpCallHandler;
-  /** True while clients should connect to another member. */
-  readonly isSendingAway?: () => boolean;
+  /** Returns which clients should connect to another member, or undefined while the member serves. */
+  readonly sendingAway?: () => ShouldLeave | undefined;
 }
 
 /**
@@ -265,9 +266,9 @@ export class HeldListeners {
     for (const connection of held) connection.begin();
   }
 
-  /** Asks the clients to make new calls on a new connection, which a load balancer may send elsewhere. Open calls go on. */
-  goAway(): void {
-    for (const connection of this.#connections) connection.goAway();
+  /** Asks clients to make new calls on a new connection, which a load balancer may send elsewhere. Open calls go on. */
+  goAwayIf(shouldLeave: ShouldLeave): void {
+    for (const connection of this.#connections) connection.goAwayIf(shouldLeave);
   }
 
   /**
@@ -276,7 +277,7 @@ export class HeldListeners {
    */
   async close(graceMs: number, onGoodbye?: () => void): Promise<void> {
     const closing = this.#listeners.map((listener) => listener.close());
-    this.goAway();
+    this.goAwayIf(() => true);
     onGoodbye?.();
     if (graceMs > 0) await this.#responded(graceMs);
     for (const connection of this.#connections) connection.close();
@@ -316,7 +317,7 @@ export class HeldListeners {
     const { services } = this.#serving.options;
     const { reserve, refusals } = this.#options.connections ?? {};
     const input = clientInputOf(socket);
-    const goAwayTimer = this.#goAwayLater(() => connection.goAwaySoon());
+    const goAwayTimer = this.#goAwayLater((shouldLeave) => connection.goAwaySoonIf(shouldLeave));
     const connection: ServerConnection = new ServerConnection(stream, {
       ...this.#serving.options,
       services: reserve?.has(socket)
@@ -359,11 +360,11 @@ export class HeldListeners {
     stream.resume();
   }
 
-  #goAwayLater(goAway: () => void): Timer | undefined {
-    const isSendingAway = this.#serving?.isSendingAway;
-    if (isSendingAway?.() !== true) return undefined;
+  #goAwayLater(goAway: (shouldLeave: ShouldLeave) => void): Timer | undefined {
+    const shouldLeave = this.#serving?.sendingAway?.();
+    if (shouldLeave === undefined) return undefined;
     const delayMs = Math.max(GO_AWAY_AGAIN_MS, this.#connections.size * GO_AWAY_MS_PER_CONNECTION);
-    return serverClock.setTimer(delayMs, () => isSendingAway() && goAway());
+    return serverClock.setTimer(delayMs, () => goAway(shouldLeave));
   }
 
   #onHttp1(socket: Socket): void {

@@ -14,7 +14,7 @@ import type { DiskStalls } from '../stall/disk-stalls.js';
 import type { Requester } from '../waiter.js';
 import type { LeaderContact } from './leader-contact.js';
 import { RETURN_ELECTIONS } from './limits.js';
-import { movesOn } from './moving-clients.js';
+import { movesOn, movesWatches } from './moving-clients.js';
 
 export interface TurningAwayParts {
   readonly node: Pick<RaftNode, 'role' | 'leader' | 'appliedIndex'>;
@@ -90,6 +90,11 @@ export class TurningAway {
   /** True if a call that needs new entries is refused now. After a cut, the contact may return at any moment, so other clients wait. */
   refuses(call: Requester): boolean {
     return this.#since !== undefined || (this.isCutOff && movesOn(call));
+  }
+
+  /** True if the client of this call should connect again, which moves it behind a load balancer. Without a call, true if all should. */
+  shouldLeave(call: Requester | undefined): boolean {
+    return this.#since !== undefined || (this.isCutOff && call !== undefined && movesWatches(call));
   }
 
   /** Counts a call that is turned away, and returns its error. Nothing of the call may have been proposed. */

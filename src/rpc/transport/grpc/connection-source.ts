@@ -16,7 +16,7 @@ const REPORTED_BYTES_MIN = 16_384;
 
 export class ConnectionSource implements CallSource, Outlet {
   /** Called when a call begins. */
-  onCall: (() => void) | undefined;
+  onCall: ((call: GrpcServerCall) => void) | undefined;
   readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
   readonly #limit: StreamLimit;
   readonly #options: ServerOptions;
@@ -44,7 +44,7 @@ export class ConnectionSource implements CallSource, Outlet {
     this.#connection.addStream(call);
     if (call.head.isOpenEnded) this.markOpenEnded(call);
     this.#backlog?.noteOpened();
-    this.onCall?.();
+    this.onCall?.(call);
   }
 
   /** The call no longer counts towards the stream limit. */

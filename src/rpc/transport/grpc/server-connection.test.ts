@@ -380,11 +380,20 @@ test('streams above the limit are refused, and only they', () => {
 test('a GOAWAY that can wait follows the next call, or else comes soon', () => {
   for (const isIdle of [false, true]) {
     const f = new ServerFixture().open();
-    f.server.goAwaySoon();
+    f.server.goAwaySoonIf(() => true);
     assert.deepEqual(f.frames(), []);
     if (isIdle) f.clock.advance(250);
     const frames = isIdle ? f.frames() : f.send(f.peer.call(1, HELLO));
     assert.deepEqual(goAwayCodes(frames), [0]);
     if (!isIdle) assert.deepEqual(lines(frames, 1), OK);
   }
+});
+
+test('a GOAWAY for some clients waits for a call that shows such a client', () => {
+  const f = new ServerFixture().open();
+  let isKnown = false;
+  f.server.goAwayIf((call) => call !== undefined && isKnown);
+  assert.deepEqual(goAwayCodes(f.send(f.peer.call(1, HELLO))), []);
+  isKnown = true;
+  assert.deepEqual(goAwayCodes(f.send(f.peer.call(3, HELLO))), [0]);
 });

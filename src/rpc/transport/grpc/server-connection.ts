@@ -10,6 +10,7 @@ import { Keepalive } from '../http2/keepalive.js';
 import { WINDOW_BYTES_LIMIT } from '../http2/limits.js';
 import { PingPolicy } from '../http2/ping-policy.js';
 import { StreamLimit } from '../http2/stream-limit.js';
+import type { ServerCall } from './call.js';
 import { GOAWAY_GRACE_MS, GOAWAY_WAIT_MS_MAX, HANDSHAKE_MS_MAX } from './limits.js';
 import type { RequestHead } from './request-head.js';
 import type { GrpcServerCall } from './server-call.js';
@@ -19,6 +20,9 @@ import { type ServerOptions, streamWindowBytesOf } from './server-options.js';
 /** Marks the ping whose ack shows that the client has seen our GOAWAY. */
 const GOAWAY_PING = 0x676f6177;
 const KEEPALIVE_PING = 0x6b656570;
+
+/** True if the client of this call should connect elsewhere. Without a call, true if every client should. */
+export type ShouldLeave = (call: ServerCall | undefined) => boolean;
 
 export class ServerConnection {
   readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
@@ -108,11 +112,17 @@ export class ServerConnection {
     this.#goAwayTimer = this.#options.clock.setTimer(GOAWAY_GRACE_MS, () => this.#settleGoAway());
   }
 
-  /** Calls {@link goAway} when a call has just begun, because the next one is then least likely to cross the GOAWAY. */
-  goAwaySoon(): void {
+  /** Calls {@link goAway} as soon as the client is known to be one that should leave. */
+  goAwayIf(shouldLeave: ShouldLeave): void {
+    if (shouldLeave(undefined) || this.hasCall(shouldLeave)) this.goAway();
+    else this.#host.source.onCall = (call) => shouldLeave(call) && this.goAway();
+  }
+
+  /** The same, but it first waits a moment for a call to begin, because the next one is then least likely to cross the GOAWAY. */
+  goAwaySoonIf(shouldLeave: ShouldLeave): void {
     if (this.#connection.closed) return;
-    this.#host.source.onCall = () => this.goAway();
-    this.#soonTimer ??= this.#options.clock.setTimer(GOAWAY_WAIT_MS_MAX, () => this.goAway());
+    this.#host.source.onCall = (call) => shouldLeave(call) && this.goAway();
+    this.#soonTimer ??= this.#options.clock.setTimer(GOAWAY_WAIT_MS_MAX, () => this.goAwayIf(shouldLeave));
   }
 
   /** Closes at once; running calls are cancelled. */
