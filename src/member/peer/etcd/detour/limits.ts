@@ -9,8 +9,14 @@ export const PROBE_BYTES = 10_000;
 /** A probe on a new connection takes this many round trips, with TLS 1.2. */
 export const PROBE_ROUND_TRIPS = 4;
 
+/** A search waits for further responses this many times as long as for the first, and at most for an election timeout. */
+export const PATIENCE_FACTOR = 3;
+
 /** The pause between searches doubles up to this many election timeouts, because each costs an overloaded member some handshakes. */
 export const SEARCH_PAUSE_ELECTIONS_MAX = 2;
+
+/** The direct link is preferred to a relay only if it passes this many further probes. With a fifth of its packets lost, it passes one in three. */
+export const CONFIRMING_PROBES = 2;
 
 /** A link that fails again within this many election timeouts is given up for a relay. One that loses packets passes a probe now and then. */
 export const RELAPSE_ELECTIONS = 10;

@@ -2,6 +2,7 @@
 import type { EtcdPeerEnvironment } from '../environment.js';
 import type { EtcdLink } from '../etcd-link.js';
 import {
+  CONFIRMING_PROBES,
   PROBE_ROUND_TRIPS,
   RELAPSE_ELECTIONS,
   RETURN_PROBE_ELECTIONS,
@@ -27,7 +28,7 @@ export interface RouteKeeperParts {
 export class RouteKeeper {
   readonly #link: EtcdLink;
   readonly #parts: RouteKeeperParts;
-  #search: Search | undefined;
+  #search: Pick<Search, 'stop'> | undefined;
   #searchAt = Number.NEGATIVE_INFINITY;
   #pauseMs = 0;
   /** When the direct link last got new streams, after a failure or a detour. */
@@ -70,6 +71,10 @@ export class RouteKeeper {
     return Math.min(PROBE_ROUND_TRIPS * this.#link.roundTripMs, this.#parts.env.electionMs / 2);
   }
 
+  get #graceMs(): number {
+    return this.#parts.heartbeatMs + this.#distanceMs;
+  }
+
   #beginSearch(now: number): void {
     const { env, heartbeatMs, isOverdue } = this.#parts;
     const [link, current] = [this.#link, this.#current];
@@ -87,8 +92,7 @@ export class RouteKeeper {
       this.#pauseMs = Math.min(2 * this.#pauseMs + heartbeatMs, SEARCH_PAUSE_ELECTIONS_MAX * env.electionMs);
       if (result !== 'sound') this.#choose(result);
     };
-    const graceMs = heartbeatMs + this.#distanceMs;
-    this.#search = new Search(routes, { env, link, current, graceMs, isOverdue, done });
+    this.#search = new Search(routes, { env, link, current, graceMs: this.#graceMs, isOverdue, done });
   }
 
   #choose(responded: readonly Route[]): void {
@@ -97,10 +101,31 @@ export class RouteKeeper {
     const direct = responded.find(({ relay }) => relay === undefined);
     const relayed = link.isDistrusted ? undefined : responded.find(({ relay }) => relay?.takesPartInDetours);
     const hasRelapsed = clock.now() - this.#triedDirectAt < RELAPSE_ELECTIONS * electionMs;
-    const route = hasRelapsed || link.relay !== undefined ? (relayed ?? direct) : (direct ?? relayed);
-    if (route !== undefined) this.#take(route);
+    const isLeft = hasRelapsed || (link.relay ?? link.peerRelay) !== undefined;
+    const route = relayed ?? direct;
+    if (direct !== undefined && relayed !== undefined && !isLeft) this.#confirm(direct, relayed);
+    else if (route !== undefined) this.#take(route);
     else if (link.relay !== undefined && !link.hasOpenStream)
       this.#take({ ...this.#current, relay: undefined }, false);
+  }
+
+  /** A link that loses packets often passes one probe, and new streams would hang on it. */
+  #confirm(direct: Route, relayed: Route): void {
+    let left = CONFIRMING_PROBES;
+    const note = (isPrompt: boolean): void => {
+      if (isPrompt && --left > 0) return;
+      this.#search?.stop();
+      this.#search = undefined;
+      this.#take(isPrompt || !relayed.relay?.takesPartInDetours ? direct : relayed);
+    };
+    const probes = Array.from({ length: left }, () =>
+      probeRoute(this.#parts.env, this.#link, direct, 2 * this.#graceMs, note),
+    );
+    this.#search = {
+      stop() {
+        for (const giveUp of probes) giveUp();
+      },
+    };
   }
 
   #considerReturn(now: number): void {
@@ -133,8 +158,9 @@ export class RouteKeeper {
     const [link, old, now] = [this.#link, this.#current, env.clock.now()];
     this.stop();
     this.#log(old, route, hasResponded);
-    if (route.relay === undefined && hasResponded) this.#triedDirectAt = now;
     if (route.relay !== undefined && old.relay === undefined) this.#setNeededProbes(now);
+    // The new streams may hang too, so the next search need not pause.
+    if (route.relay === undefined && hasResponded) this.#triedDirectAt = this.#searchAt = now;
     this.#goodProbes = 0;
     this.#probeAt = now + RETURN_PROBE_ELECTIONS * env.electionMs;
     link.reroute(route.url, route.relay);

@@ -13,14 +13,16 @@ interface Situation {
   readonly currentResponds?: boolean;
   readonly isOverdue?: boolean;
   readonly peerRelay?: bigint;
+  readonly delayMs?: number;
 }
 
-/** Returns the result after 200 ms of a search in which both streams have brought something, and another route responds. */
-async function resultOf({ currentResponds = false, isOverdue = false, peerRelay }: Situation) {
+/** Returns the result after 400 ms of a search in which both streams have brought something, and another route responds. */
+async function resultOf({ currentResponds = false, isOverdue = false, peerRelay, delayMs = 0 }: Situation) {
   const http = new HttpWeb(new ManualClock());
   for (const { url } of [CURRENT, OTHER]) {
     http.listen(url, (_request, respond) => {
-      if (currentResponds || url === OTHER.url) respond({ status: 200, headers: {}, body: '' });
+      if (currentResponds || url === OTHER.url)
+        http.clock.setTimer(delayMs, () => respond({ status: 200, headers: {}, body: '' }));
     });
   }
   const self = { clusterId: 7n, memberId: 1n, peerUrls: [] };
@@ -35,7 +37,7 @@ async function resultOf({ currentResponds = false, isOverdue = false, peerRelay 
     isOverdue: () => isOverdue,
     done: (found) => void (result = found),
   });
-  for (let i = 0; i < 4; i++) await http.run(50);
+  for (let i = 0; i < 40; i++) await http.run(10);
   return result;
 }
 
@@ -45,6 +47,10 @@ test('a starved peer that has responded keeps its route, although it is silent a
 });
 
 test('a search waits for a busy peer, unless that peer has given the link up itself', async () => {
-  assert.equal(await resultOf({}), undefined);
-  assert.deepEqual(await resultOf({ peerRelay: 3n }), [OTHER]);
+  assert.equal(await resultOf({ delayMs: 150 }), undefined);
+  assert.deepEqual(await resultOf({ delayMs: 150, peerRelay: 3n }), [OTHER]);
+});
+
+test('a route that lags far behind another is given up, although its streams bring something', async () => {
+  assert.deepEqual(await resultOf({}), [OTHER]);
 });

@@ -7,6 +7,7 @@ import type { EtcdPeerEnvironment } from '../environment.js';
 import type { EtcdLink } from '../etcd-link.js';
 import { probeRequest } from '../prober.js';
 import { Requests } from '../requests.js';
+import { PATIENCE_FACTOR } from './limits.js';
 import { through } from './routes.js';
 
 /** A way to reach a peer. Without a relay, it is the direct link to `url`. */
@@ -53,12 +54,14 @@ export class Search {
   readonly #began: number;
   readonly #responded: Route[] = [];
   readonly #probes: (() => void)[];
+  readonly #hasRelays: boolean;
   #failures = 0;
   #timer: Timer;
 
   constructor(routes: readonly Route[], parts: SearchParts) {
     const { env, link } = parts;
     this.#parts = parts;
+    this.#hasRelays = routes.some(({ relay }) => relay !== undefined);
     this.#began = env.clock.now();
     this.#timer = env.clock.setTimer(env.electionMs, () => this.#finish([]));
     // The search ends its probes itself, so that none times out just before another responds.
@@ -76,10 +79,22 @@ export class Search {
     const { clock, electionMs } = this.#parts.env;
     if (!hasResponded) {
       if (++this.#failures === this.#probes.length) this.#finish([]);
-    } else if (this.#responded.push(route) === 1) {
-      this.#timer.cancel();
-      this.#decideSoon(clock.now() + electionMs);
+      return;
     }
+    if (this.#responded.push(route) === 1) {
+      this.#timer.cancel();
+      // A busy peer is slow on every route, so the first response shows how long the others deserve.
+      const now = clock.now();
+      this.#decideSoon(now + Math.min(PATIENCE_FACTOR * (now - this.#began), electionMs));
+    }
+    if (this.#followsPeer) this.#finish(this.#responded);
+  }
+
+  /** True if the peer has found the direct link broken, and another route responds. A lossy link may still look sound from here. */
+  get #followsPeer(): boolean {
+    const { link, current } = this.#parts;
+    const hasPeerLeft = current.relay === undefined && link.peerRelay !== undefined;
+    return hasPeerLeft && this.#responded.some((route) => !isSameRoute(route, current));
   }
 
   #decideSoon(deadline: number): void {
@@ -88,14 +103,22 @@ export class Search {
 
   #decide(deadline: number): void {
     const { env, link, current, isOverdue } = this.#parts;
-    if (!link.isHeardSince(this.#began)) return this.#finish(this.#responded);
+    if (this.#followsPeer) return this.#finish(this.#responded);
+    if (!link.isHeardSince(this.#began)) return this.#giveUpRoute(deadline);
     // A starved peer may be silent again by now, but it has shown that the route works.
     if (this.#responded.some((route) => isSameRoute(route, current))) return this.#finish('sound');
     if (isOverdue()) return this.#finish(this.#responded);
     if ((link.connectedSince ?? 0) > this.#began) return this.#finish('sound');
-    // The streams work, so the probe may only be waiting for a busy peer. One that has left the link has found it broken.
-    const hasPeerLeft = current.relay === undefined && link.peerRelay !== undefined;
-    if (env.clock.now() < deadline && !hasPeerLeft) this.#decideSoon(deadline);
+    // The streams work, so the probe may only be waiting for a busy peer.
+    if (env.clock.now() < deadline) this.#decideSoon(deadline);
+    else this.#finish(this.#responded);
+  }
+
+  /** A relay needs more time than the direct link, and may be the better choice. */
+  #giveUpRoute(deadline: number): void {
+    const isPending = this.#responded.length + this.#failures < this.#probes.length;
+    const lacksRelay = this.#hasRelays && this.#responded.every(({ relay }) => relay === undefined);
+    if (lacksRelay && isPending && this.#parts.env.clock.now() < deadline) this.#decideSoon(deadline);
     else this.#finish(this.#responded);
   }
 
