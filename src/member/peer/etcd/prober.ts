@@ -2,7 +2,7 @@
 import { type OutgoingRequest, setAlignedTimer, type Timer } from '../../../base/platform/index.js';
 import { EMPTY_BYTES } from '../../../base/stdx/index.js';
 import { PROBE_HEADER, requestHeaders } from './admission.js';
-import { PROBE_BYTES } from './detour/limits.js';
+import { BUSY_LINK_BYTES, PROBE_BYTES } from './detour/limits.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { PROBE_MS } from './limits.js';
 
@@ -33,6 +33,8 @@ export class Prober {
   readonly #env: EtcdPeerEnvironment;
   readonly #link: ProbedLink;
   #timer: Timer;
+  /** What the link had carried at the last periodic probe. */
+  #carriedBytes = 0;
 
   constructor(env: EtcdPeerEnvironment, link: ProbedLink) {
     this.#env = env;
@@ -55,8 +57,15 @@ export class Prober {
         if (hasResponded) roundTrips.noteResponse(now - began, now);
         else roundTrips.noteFailure(now);
         this.#link.onProbed(hasResponded ? now - began : undefined);
-      }, this.#link.knowsDetours);
+      }, this.#wasQuiet() && this.#link.knowsDetours);
     });
+  }
+
+  #wasQuiet(): boolean {
+    const { sentBytes, receivedBytes } = this.#env.counters.of(this.#link.peer);
+    const before = this.#carriedBytes;
+    this.#carriedBytes = sentBytes + receivedBytes;
+    return this.#carriedBytes - before < BUSY_LINK_BYTES;
   }
 
   probe(done: (hasResponded: boolean) => void, isLarge = false): void {

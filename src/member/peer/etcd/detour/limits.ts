@@ -6,6 +6,9 @@ export const OVERDUE_HEARTBEATS = 3;
 /** A probe carries this much in each direction. That is more than a jumbo frame, and less than TCP sends at once on a new connection. */
 export const PROBE_BYTES = 10_000;
 
+/** A link that has carried this much since the last periodic probe gets a small one. Its own packets test it, and it may have no room. */
+export const BUSY_LINK_BYTES = 10 * PROBE_BYTES;
+
 /** A probe on a new connection takes this many round trips, with TLS 1.2. */
 export const PROBE_ROUND_TRIPS = 4;
 
