@@ -125,8 +125,12 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   /**
    * Defined while `quoin init` creates the data. The member then serves no client, uploads no backup, and gives root the
    * configured password. `checkFormerMembers` rejects if a state whose members had these peer URLs must not be restored.
+   * `noteToken` gets the token of a restored cluster, which also depends on its source, before any of its data is written.
    */
-  readonly setup?: { checkFormerMembers(peerUrls: readonly string[]): Promise<void> };
+  readonly setup?: {
+    checkFormerMembers(peerUrls: readonly string[]): Promise<void>;
+    noteToken(token: string): Promise<void>;
+  };
   /** Undefined if the autopilot is off. */
   readonly autopilot: AutopilotConfig | undefined;
   readonly featureGates: FeatureGates['gates'];

@@ -131,7 +131,9 @@ async function withoutAutopilot(
     config.initialClusterState === 'existing' ||
     (await fetchRemoteCluster(others, http, ASK_PEER_MS, undefined)) !== undefined;
   if (exists) return firstStart({ ...config, initialClusterState: 'existing' }, ports);
-  return firstStart({ ...config, initialClusterToken: await source.token() }, ports);
+  const initialClusterToken = await source.token();
+  await config.setup?.noteToken(initialClusterToken);
+  return firstStart({ ...config, initialClusterToken }, ports);
 }
 
 function snapshotSource(

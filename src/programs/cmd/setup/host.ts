@@ -140,6 +140,20 @@ export class Host {
     return `${this.clusterPath}.draft`;
   }
 
+  /** Lies beside the draft of a restore. */
+  get #tokenPath(): string {
+    return `${this.draftPath}.token`;
+  }
+
+  /** The token with which an unfinished command has begun to restore, if any. */
+  get restoredToken(): string | undefined {
+    return existsSync(this.#tokenPath) ? readFileSync(this.#tokenPath, 'utf8') : undefined;
+  }
+
+  noteRestoredToken(token: string): Promise<void> {
+    return this.#writePrivate(this.#tokenPath, token);
+  }
+
   get authorityPath(): string {
     return join(this.configDir, 'ca.crt');
   }
@@ -242,6 +256,7 @@ export class Host {
     }
     this.giveToService(this.dataDir);
     if (existsSync(this.draftPath)) this.clearUnfinishedRestore();
+    rmSync(this.#tokenPath, { force: true });
     await this.#writePrivate(this.draftPath, originLine(origin) + clusterFileText(file));
   }
 
@@ -264,10 +279,11 @@ export class Host {
     if (this.present !== undefined && !this.present.secret.equals(file.secret))
       await this.#writePrivate(`${this.clusterPath}.old`, clusterFileText(this.present));
     publish(this.draftPath, this.clusterPath);
+    rmSync(this.#tokenPath, { force: true });
   }
 
   abandon(): void {
-    rmSync(this.draftPath, { force: true });
+    for (const path of [this.draftPath, this.#tokenPath]) rmSync(path, { force: true });
   }
 
   /** Deletes what a restore has built before it failed or was killed. */

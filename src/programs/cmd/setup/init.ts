@@ -107,7 +107,7 @@ async function createData(
       autopilot: undefined,
       backup: restore && config.backup,
       restore,
-      setup: { checkFormerMembers },
+      setup: { checkFormerMembers, noteToken: (token) => host.noteRestoredToken(token) },
     },
     log: sinkOf(progress),
   });
@@ -151,9 +151,8 @@ async function draftOfData(host: Host, origin: string): Promise<ClusterFile | un
   if (!hasOrigin(host.draftPath, origin)) return undefined;
   const draft = readClusterFile(host.draftPath);
   const { intact } = await readIntactLog({ ...layoutOf(host.dataDir, ''), path: host.dataDir });
-  return intact?.metadata?.memberId === computeMemberId(SYSTEM.sha1, [host.peerUrl], draft.token)
-    ? draft
-    : undefined;
+  const memberId = computeMemberId(SYSTEM.sha1, [host.peerUrl], host.restoredToken ?? draft.token);
+  return intact?.metadata?.memberId === memberId ? draft : undefined;
 }
 
 /** Resolves with the file of the cluster, whether this command or an earlier one has created it. */
