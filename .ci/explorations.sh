@@ -26,6 +26,7 @@ step_long-sim() {
   search 5000 40 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --impatient --light --minutes 0.2
   search 1000 12 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --limits --minutes 0.5
   search 1000 12 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --priorities --minutes 0.5
+  search 1000 12 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --cold --minutes 0.5
   search 200 12 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --slice-keys 2 --minutes 0.5
   search 500 12 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --autopilot --minutes 0.5
   search 10000 100 seeds npm run sim -- --seed {seed} --seeds {count} --workers 2 --mistakes

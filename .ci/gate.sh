@@ -96,6 +96,7 @@ step_sim() {
   sim 10 --impatient --light --minutes 0.3
   sim 6 --limits --minutes 0.3
   sim 5 --slice-keys 2 --minutes 0.5
+  sim 8 --cold --minutes 0.3
   sim 6 --autopilot --minutes 0.5
   sim 60 --mistakes
   sim 40 --backup

@@ -1,21 +1,24 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
  * N] [--users N] [--slice-keys N] [--autopilot] [--mistakes] [--backup] [--failover] [--latency] [--light] [--twice]
- * [--impatient] [--limits] [--priorities] [--regressions]`.
+ * [--impatient] [--limits] [--priorities] [--cold] [--regressions]`.
  *
  * With `--slice-keys`, a
- * request that touches more keys is applied in several slices, with other events in between.
+ * request that touches more keys is applied in several slices, with other events in between. With `--cold`, reads of the
+ * database miss the page cache.
  *
  * Without `--seed` the first seed comes from the clock. `--twice` runs each seed a second time and compares
  * the fingerprints. `--regressions` runs the mutants' recorded seeds without the mutants. At the first
  * violation it exits with 1, and prints a command and a Raft Lab link that reproduce it.
  */
+
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { encodeSimLink } from '../src/simulation/lab/index.js';
 import { type SimulationResult, simulate } from '../src/simulation/sim/index.js';
 import { recordedRuns } from '../tests/simulated/sim/all-mutants.js';
 import { simulateBackup } from '../tests/simulated/sim/backup/backup-run.js';
+import { coldReads } from '../tests/simulated/sim/cold-reads.js';
 import { environment } from '../tests/simulated/sim/environment.js';
 import { simulateFailover } from '../tests/simulated/sim/failover/failover-run.js';
 import { simulateLatency } from '../tests/simulated/sim/latency/latency-run.js';
@@ -38,6 +41,7 @@ interface Job {
   readonly impatient?: boolean | undefined;
   readonly limits?: boolean | undefined;
   readonly priorities?: boolean | undefined;
+  readonly cold?: boolean;
   readonly light?: boolean;
 }
 
@@ -62,9 +66,9 @@ function printReplay(job: Job, hash?: string): void {
   const slices = sliceKeys > 0 ? ` --slice-keys ${sliceKeys}` : '';
   const flag = job.autopilot ? ' --autopilot' : '';
   console.log(
-    `replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}${job.light ? ' --light' : ''}${job.impatient ? ' --impatient' : ''}${job.limits ? ' --limits' : ''}${job.priorities ? ' --priorities' : ''}`,
+    `replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}${job.light ? ' --light' : ''}${job.impatient ? ' --impatient' : ''}${job.limits ? ' --limits' : ''}${job.priorities ? ' --priorities' : ''}${job.cold ? ' --cold' : ''}`,
   );
-  const isForced = job.impatient || job.limits || job.priorities;
+  const isForced = job.impatient || job.limits || job.priorities || job.cold;
   if (sliceKeys > 0 || job.autopilot || job.light || isForced) return;
   const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests, hash });
   console.log(`in the Raft Lab: npm run lab, then open its address with #${link}`);
@@ -73,7 +77,8 @@ function printReplay(job: Job, hash?: string): void {
 function run(job: Job): Promise<SimulationResult> {
   if (job.failover) return simulateFailover(job.seed);
   if (job.latency) return simulateLatency(job.seed);
-  return job.backup ? simulateBackup(job.seed) : simulate({ ...job, ...environment });
+  if (job.backup) return simulateBackup(job.seed);
+  return simulate({ ...job, ...environment, ...(job.cold && { wrappers: coldReads(job.seed) }) });
 }
 
 function printFailure(job: Job, result: SimulationResult): void {
@@ -118,6 +123,7 @@ async function main(): Promise<number> {
         impatient: options.impatient || undefined,
         limits: options.limits || undefined,
         priorities: options.priorities || undefined,
+        cold: options.cold,
         light: options.light,
       }));
   const totals = noTotals();

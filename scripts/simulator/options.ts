@@ -16,6 +16,7 @@ export interface SimOptions {
   readonly impatient: boolean;
   readonly limits: boolean;
   readonly priorities: boolean;
+  readonly cold: boolean;
   readonly light: boolean;
   readonly isTwice: boolean;
   /** Processes that share the seeds. */
@@ -49,6 +50,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     impatient: argv.includes('--impatient'),
     limits: argv.includes('--limits'),
     priorities: argv.includes('--priorities'),
+    cold: argv.includes('--cold'),
     light: argv.includes('--light'),
     isTwice: argv.includes('--twice'),
     workers: Math.min(seeds, Math.floor(numberOf(argv, 'workers', 1))),
@@ -71,6 +73,7 @@ export function partOf(options: SimOptions, first: number, seeds: number): strin
   if (options.impatient) words.push('--impatient');
   if (options.limits) words.push('--limits');
   if (options.priorities) words.push('--priorities');
+  if (options.cold) words.push('--cold');
   if (options.light) words.push('--light');
   if (isTwice) words.push('--twice');
   return words;

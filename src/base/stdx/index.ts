@@ -8,6 +8,7 @@
 export { allocateBytes, listenToActivity, noteActivity } from './activity.js';
 export { areSameUrls, canonicalAddress, canonicalUrl, includesUrl } from './address.js';
 export { AssertionError, assert, must, unreachable } from './assert.js';
+export { attempt, interruptFor, isAttempting, type Loading, whenLoaded } from './attempt.js';
 export {
   badBase64At,
   decodeBase64,

@@ -8,7 +8,7 @@ const GRAIN = 2048;
 export function* mergeSorted(
   numbers: Uint32Array,
   compare: (a: number, b: number) => number,
-): Generator<void, Uint32Array, void> {
+): Generator<undefined, Uint32Array, unknown> {
   const count = numbers.length;
   for (let from = 0; from < count; from += GRAIN) {
     numbers.subarray(from, from + GRAIN).sort(compare);

@@ -132,8 +132,8 @@ test('a flag without effect, and an unwise setting, cause a warning with the rea
   const notes = (...argv: string[]): unknown[] =>
     configOf(['--name=a', ...argv]).notes.map(({ message, fields }) => [message, fields['flag']]);
   assert.deepEqual(notes(), []);
-  assert.deepEqual(notes('--memory-mlock', '--max-request-bytes=20000000'), [
-    ['this flag is accepted but has no effect in this version of Quoin', 'memory-mlock'],
+  assert.deepEqual(notes('--raft-read-timeout=9s', '--max-request-bytes=20000000'), [
+    ['this flag is accepted but has no effect in this version of Quoin', 'raft-read-timeout'],
     ['exceeded recommended request limit', undefined],
   ]);
   assert.deepEqual(

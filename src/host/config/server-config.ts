@@ -73,6 +73,7 @@ export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints
   /** Refuses changes of the membership that could cost the quorum. */
   readonly strictReconfigCheck: boolean;
   readonly maxLearners: number;
+  readonly locksDatabase: boolean;
   readonly snapshotCount: number;
   readonly snapshotCatchupEntries: number;
   readonly backendBatchMs: number;
@@ -255,6 +256,7 @@ function toConfig(flags: ResolvedFlags, file: ClusterFile | undefined): CommonCo
     v2Deprecation: flags.value('v2-deprecation') as string,
     strictReconfigCheck: flags.value('strict-reconfig-check') as boolean,
     maxLearners: number('max-learners'),
+    locksDatabase: flags.value('memory-mlock') as boolean,
     snapshotCount: positiveOr(10_000, 'snapshot-count'),
     snapshotCatchupEntries: number('snapshot-catchup-entries'),
     backendBatchMs: positiveOr(100, 'backend-batch-interval'),

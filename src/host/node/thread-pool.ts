@@ -13,13 +13,13 @@ const SLOW_CALL_MS = 1000;
 
 /**
  * The part of the threads that each use may take. Files outside the data directory can hang for good, so they get less.
- * `compute` is compression, encryption and signatures. `close` frees temporary files.
+ * `load` reads pages of the database. `compute` is compression, encryption and signatures. `close` frees temporary files.
  */
 const SHARES = {
   lookup: 1 / 4,
   'slow-lookup': 1 / 4,
   hash: 1 / 2,
-  prefetch: 1 / 2,
+  load: 1 / 2,
   compute: 1 / 2,
   backup: 1 / 4,
   certificates: 1 / 4,

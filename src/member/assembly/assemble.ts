@@ -26,6 +26,7 @@ import {
   Pacing,
   type PeerNetwork,
   requestTimeoutFor,
+  whenHung,
 } from '../server/index.js';
 import { keepIndexImage, startTasks, type TaskParts } from './background-tasks.js';
 import type { AssemblyPorts, MemberLimits, MemberSettings } from './inputs.js';
@@ -177,6 +178,7 @@ function newMember(
     logBytes: limits.eventLogBytes,
     logBytesNow: () => memory.plan.eventLogBytes,
     background: (slice, isUrgent) => background.run(slice, isUrgent),
+    whenHung: (loading, onHung) => whenHung(clock, store, loading, onHung),
   });
   let member: Member | undefined;
   const openEnded = new OpenEndedCalls(refusals, (bytes) => memory.hasRoomFor('calls', bytes));

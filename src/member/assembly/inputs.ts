@@ -26,6 +26,8 @@ export interface MemberSettings extends BootstrapOptions {
   readonly autoCompaction?: AutoCompaction | undefined;
   /** Without an interval, the scrub chooses one. */
   readonly scrub?: { readonly intervalMs: number | undefined } | undefined;
+  /** Locks the database in memory while it fits. */
+  readonly locksDatabase?: boolean;
   /** A start defragments a backend that has this many free bytes, unless it is 0. */
   readonly defragmentAboveBytes?: number | undefined;
   /** Compares the data with the peers' before serving, as etcd's `InitialCorruptCheck` does. */

@@ -1,7 +1,8 @@
 /**
  * Applies committed entries in order and responds to the local callers that wait for them. A long entry is applied in
  * slices, with a yield to the event loop after each. Later entries wait until it is done. So they do behind an entry that
- * may be applied only once this member's log has it (docs/decisions/0023-a-stalled-disk.md).
+ * may be applied only once this member's log has it (docs/decisions/0023-a-stalled-disk.md), and behind one that needs a
+ * record from the disk.
  */
 import { type Clock, durationText, type LogSink, SlowRequestLines } from '../../base/platform/index.js';
 import {
@@ -9,6 +10,7 @@ import {
   ByteWriter,
   discardPieces,
   joinPieces,
+  type Loading,
   LostPieceError,
   type Piece,
 } from '../../base/stdx/index.js';
@@ -86,6 +88,8 @@ export class Applier {
   /** Queued entries. The first may be partly applied. */
   #rest: Entry[] = [];
   #waitsForLog = false;
+  /** The load that the partly applied entry waits for. */
+  #awaited: Loading;
   readonly #mayRunAhead: () => boolean;
   /** True if a caller waits for the partly applied entry. */
   #isAwaited = false;
@@ -129,6 +133,10 @@ export class Applier {
     return this.#waitsForLog;
   }
 
+  get waitsForRecord(): boolean {
+    return this.#awaited !== undefined;
+  }
+
   /**
    * Applies as many of the entries as fit in one slice, the last possibly in part, and returns those that are fully
    * applied. The caller reports them to Raft. If earlier entries are still queued, these are queued after them.
@@ -144,7 +152,7 @@ export class Applier {
   /** Runs another slice and returns the entries that it completed. */
   resume(): readonly Entry[] {
     assert(this.#rest.length > 0, 'entries are waiting');
-    return this.#work(this.#rest);
+    return this.waitsForRecord ? NO_ENTRIES : this.#work(this.#rest);
   }
 
   /** Completes the partly applied entry before a stop. All later entries are left for the next start. */
@@ -153,7 +161,7 @@ export class Applier {
     this.#hasFinished = entry !== undefined;
     this.abandon();
     if (entry === undefined || !this.#machine.isBusy) return NO_ENTRIES;
-    while (!this.#applyMore(entry));
+    while (!this.#applyMore(entry, false));
     return [entry];
   }
 
@@ -161,6 +169,7 @@ export class Applier {
   abandon(): void {
     this.#rest = [];
     this.#waitsForLog = false;
+    this.#awaited = undefined;
   }
 
   /** Returns whether the membership may have changed since the last call. */
@@ -187,7 +196,8 @@ export class Applier {
       const entry = entries[count]!;
       if (count > 0 && this.#mustWait(entry, stableIndex)) break;
       const isNew = this.#machine.ahead === undefined;
-      const isApplied = count === 0 && this.#machine.isBusy ? this.#applyMore(entry) : this.#apply(entry);
+      const isApplied =
+        count === 0 && this.#machine.isBusy ? this.#applyMore(entry, true) : this.#apply(entry);
       if (!isApplied) break;
       count++;
       if (isNew) this.observer?.applied(entry, store.revision);
@@ -197,7 +207,8 @@ export class Applier {
     assert(count < entries.length || !this.#machine.isBusy, 'an entry with slices left stays in the queue');
     const isAll = count === entries.length;
     if (!isAll || this.#rest.length > 0) this.#rest = entries.slice(count);
-    if (!isAll) this.#schedule();
+    if (this.#machine.loading !== undefined) this.#await(this.#machine.loading);
+    else if (!isAll) this.#schedule();
     if (count === 0) return NO_ENTRIES;
     const applied = isAll ? entries : entries.slice(0, count);
     this.#noteBatch(applied, this.#clock.now() - this.#began);
@@ -207,6 +218,15 @@ export class Applier {
 
   #mustWait({ index, kind }: Entry, stableIndex: number): boolean {
     return index > stableIndex && (kind !== EntryKind.NORMAL || !this.#mayRunAhead());
+  }
+
+  #await(loading: Promise<void>): void {
+    this.#awaited = loading;
+    void loading.then(() => {
+      if (this.#awaited !== loading) return;
+      this.#awaited = undefined;
+      this.#schedule();
+    });
   }
 
   /** Yields to the event loop before the next slice. */
@@ -317,9 +337,9 @@ export class Applier {
   }
 
   /** Runs another slice of the partly applied entry. Returns true if it was the last. */
-  #applyMore(entry: Entry): boolean {
+  #applyMore(entry: Entry, hasWaited: boolean): boolean {
     assert(entry.index === this.#machine.appliedIndex + 1, 'the partly applied entry is resumed');
-    const outcome = this.#machine.resume(this.#isAwaited ? this.#response : undefined);
+    const outcome = this.#machine.resume(this.#isAwaited ? this.#response : undefined, hasWaited);
     if (outcome === undefined) return false;
     const { refusal, pieces } = outcome;
     const request = this.#request;

@@ -313,3 +313,8 @@ export const SAMPLE_REQUESTS_MAX = 3;
 
 /** The authentication requests that may wait for their hash. Each takes about 3 kB, and the last would wait for minutes. */
 export const LOGINS_WAITING_MAX = 8192;
+
+/** How often a locked database is checked for growth. */
+export const DATABASE_LOCK_POLL_MS = 1000;
+/** A database that was too large is locked again at this share of what fits, so that the lock does not come and go. */
+export const DATABASE_RELOCK_SHARE = 0.8;

@@ -176,6 +176,7 @@ export class MemberWiring {
       parts.counters.defragmentsUnderWay > 0 ? requestTimeoutFor(electionMs) / 2 : electionMs;
     const isBlocked = (): boolean =>
       this.applier.waitsForLog ||
+      this.applier.waitsForRecord ||
       this.writer.isDiskFull ||
       this.snapshots.isWaiting ||
       this.maintenance.defragmenter.holdsWrites;

@@ -67,7 +67,7 @@ export class ItemSet implements Iterable<number> {
   }
 
   /** The numbers as they are now, read in slices, between which the set may change. */
-  copy(): Generator<void, Uint32Array, void> {
+  copy(): Generator<undefined, Uint32Array, unknown> {
     const few = Uint32Array.from(this.#few ?? []);
     const pages = [...(this.#pages ?? [])].map(([number, page]): [number, Uint32Array] => [
       number,
@@ -98,7 +98,7 @@ function addTo(pages: Map<number, Uint32Array>, item: number): void {
 function* readPages(
   pages: readonly (readonly [number, Uint32Array])[],
   items: Uint32Array,
-): Generator<void, Uint32Array, void> {
+): Generator<undefined, Uint32Array, unknown> {
   let count = 0;
   let next = READ_AT_ONCE;
   for (const [number, page] of pages) {

@@ -20,14 +20,14 @@ export interface BackendIntegrity {
   revisionCount(): number;
 }
 
-/** Any read may throw DamageError. */
+/** Any read may throw DamageError, and may interrupt an attempt (`base/stdx/attempt.ts`). */
 export interface BackendReader {
   readonly integrity?: BackendIntegrity | undefined;
   /** Returns the value as a view that is valid until the next call on this backend, or undefined if it is absent. */
   get(table: Table, key: Uint8Array): Uint8Array | undefined;
   /**
    * Visits records with `from <= key < to` (no upper bound if undefined) in key order until `visit` returns false.
-   * Views are valid only during the visit.
+   * Views are valid only during the visit, except that the last key stays valid until the next call.
    */
   scan(
     table: Table,
@@ -56,22 +56,20 @@ export interface BackendTransaction {
   delete(table: Table, key: Uint8Array, valueBytesMin?: number): void;
 }
 
-/** A record of the `key` table that will be read soon. */
-export interface WantedRecord {
-  readonly key: Uint8Array;
-  readonly valueBytes: number;
-}
-
 /** What a backend offers whose reads may have to wait for a disk. None of it changes what a read returns. */
 export interface BackendDisk {
   /** The real time in milliseconds. */
   now(): number;
-  /** Changes whenever a read has waited for the disk, and perhaps at other times. */
-  waitCount(): number;
-  /** Brings the records into memory without blocking the thread. The backend may be replaced or closed meanwhile. */
-  prefetch(records: readonly WantedRecord[]): Promise<void>;
-  /** Brings the records of the `key` table from this key on into memory, with large reads. Returns their bytes. */
-  readAhead(from: Uint8Array, bytesMax?: number): number;
+  /** Interrupts an attempt as a `get` would, at less cost. The value has at least `valueBytesMin` bytes. */
+  touch(table: Table, key: Uint8Array, valueBytesMin: number): void;
+  /** How long loads have been in progress without one ending, or 0 if there is none. */
+  loadingMs(): number;
+  /**
+   * Locks a little more of the database in memory, and returns false if all of it is locked. It may be interrupted, and throws if
+   * the system refuses.
+   */
+  lockMore?(): boolean;
+  unlock?(): void;
 }
 
 export interface BackendSize {
@@ -100,14 +98,17 @@ export interface Backend extends BackendReader {
   readonly commitInParts?: ((fill: (tx: BackendTransaction) => boolean) => Promise<void>) | undefined;
   /** Returns a consistent view of the committed data. Hold it for seconds at most, because it keeps old pages alive. */
   snapshot(): BackendSnapshot;
+  /** This never waits for the disk. */
   size(): BackendSize;
   close(): Promise<void>;
 }
 
 /** The leading records of the `key` table whose lengths are known without reading them. */
 export interface KnownRecords {
-  /** Visits the next records and returns the last key, valid until the next call, or undefined if no more are known. */
-  showMore(visit: (key: Uint8Array, valueBytes: number) => void): Uint8Array | undefined;
+  /** Visits the next records, or returns false if no more are known. It may be interrupted. */
+  showMore(visit: (key: Uint8Array, valueBytes: number) => void): boolean;
+  /** A key after all records that were shown, and not after any other. */
+  readonly rest: Uint8Array;
 }
 
 /** Values up to this length, as they are stored, have their real content in an outline. */

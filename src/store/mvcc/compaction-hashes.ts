@@ -42,8 +42,12 @@ export class CompactionHashes {
     const pass = this.#pass ?? this.#begin();
     if (pass === undefined) return true;
     const { work } = pass;
-    const isComplete = pass.step(recordsMax);
-    this.#state.counters.compactionWork += pass.work - work;
+    let isComplete: boolean;
+    try {
+      isComplete = pass.step(recordsMax);
+    } finally {
+      this.#state.counters.compactionWork += pass.work - work;
+    }
     if (!isComplete) return false;
     const { revision, compactRevision, hash } = pass;
     this.#kept.push({ revision, compactRevision, hash });

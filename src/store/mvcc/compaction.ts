@@ -14,7 +14,7 @@
  * in between begins the pass again.
  */
 import { assert, ByteWriter } from '../../base/stdx/index.js';
-import { type BackendTransaction, OUTLINED_BYTES_MAX } from './backend.js';
+import type { BackendTransaction } from './backend.js';
 import {
   HASHED_BYTES_PER_DELETE,
   LARGE_DELETES_MIN,
@@ -24,12 +24,7 @@ import {
   PENDING_DELETES_PER_PUT,
   SCANS_PER_DELETE,
 } from './limits.js';
-import {
-  mainOfRevisionKey,
-  putRevisionKey,
-  subOfRevisionKey,
-  TOMBSTONE_KEY_BYTES,
-} from './records/revision-key.js';
+import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
 import type { StoreState } from './state.js';
 
 export const SCHEDULED_COMPACT_KEY = latin1('scheduledCompactRev');
@@ -136,11 +131,7 @@ export class Compaction {
     for (let i = 0; i < this.#deleteCount; i++) {
       const at = i * TOMBSTONE_KEY_BYTES;
       const key = this.#deletes.buf.subarray(at, at + this.#deleteLengths[i]!);
-      const valueBytes = this.#deleteValueBytes[i]!;
-      // Deleting a short value reads it, because it is stored with its neighbours.
-      if (valueBytes <= OUTLINED_BYTES_MAX)
-        this.#state.cold.willPass(mainOfRevisionKey(key), subOfRevisionKey(key), valueBytes);
-      tx.delete('key', key, valueBytes);
+      tx.delete('key', key, this.#deleteValueBytes[i]!);
     }
     if (this.#deleteCount > 0) this.#deletes = new ByteWriter(TOMBSTONE_KEY_BYTES);
     this.#deleteCount = 0;

@@ -1,5 +1,5 @@
-import { allocateBytes, assert, EMPTY_BYTES, noteActivity } from '../../base/stdx/index.js';
-import type { BackendTransaction, Table } from './backend.js';
+import { allocateBytes, assert, EMPTY_BYTES, type Loading, noteActivity } from '../../base/stdx/index.js';
+import { type BackendTransaction, OUTLINED_BYTES_MAX, type Table } from './backend.js';
 import type { Compaction } from './compaction.js';
 import {
   FLUSHED_AT_ONCE_PER_SLICE_KEY,
@@ -7,12 +7,17 @@ import {
   FLUSHED_PER_SLICE_KEY,
   TOMBSTONE_BUFFER_BYTES,
 } from './limits.js';
+import { Loads } from './loads.js';
 import { keyFieldBytes, putKeyField } from './records/key-value.js';
 import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
 import type { StoreState } from './state.js';
 
-/** Writes a captured flush, and resolves when it is committed. `onPart` is called for each part of a long one. */
-export type CapturedFlush = (onPart?: () => void) => Promise<void>;
+export interface CapturedFlush {
+  /** Starts to load the stored records that {@link write} reads. Ask again after each load. */
+  load(): Loading;
+  /** Resolves when it is committed. `onPart` is called for each part of a long one. */
+  write(onPart?: () => void): Promise<void>;
+}
 
 /** What a flush writes besides its records. An undefined value stands for a deletion. */
 type Change = readonly [
@@ -56,7 +61,7 @@ export function captureFlush(
   state.flushedSeq = capture.end;
   state.pendingRecords = 0;
   state.pendingBytes = 0;
-  return async (onPart) => {
+  const write: CapturedFlush['write'] = async (onPart) => {
     const isInParts = isLong && state.backend.commitInParts !== undefined;
     state.capturedSeq = Number.POSITIVE_INFINITY;
     const committing = isInParts ? commitInParts(state, capture, onPart) : commitAtOnce(state, capture);
@@ -68,6 +73,25 @@ export function captureFlush(
     if (capture.end > state.committedSeq) state.committedSeq = capture.end;
     onCommitted();
     state.releaseSlabs();
+  };
+  return { load: loaderOf(state, changes), write };
+}
+
+/** A commit reads the checksum of each record that it replaces, and the neighbours of a short one that it deletes. */
+function loaderOf({ backend: { disk } }: StoreState, changes: readonly Change[]): () => Loading {
+  let from = 0;
+  return () => {
+    while (disk !== undefined && from < changes.length) {
+      const loads = new Loads();
+      let at = from;
+      for (; at < changes.length && !loads.isFull; at++) {
+        const [table, key, , bytes = 0] = changes[at]!;
+        if (bytes <= OUTLINED_BYTES_MAX) loads.add(() => disk.touch(table, key, bytes));
+      }
+      if (loads.loading !== undefined) return loads.loading;
+      from = at;
+    }
+    return undefined;
   };
 }
 

@@ -72,13 +72,16 @@ export class HashPass {
     for (let i = 0; i < recordsMax && bytes < HASHED_AT_ONCE_BYTES; i++) {
       const seq = log.seekFrom(this.#seq);
       if (seq >= log.end || log.main > this.revision) return true;
+      if (log.main > this.compactRevision || this.#state.seqAt(log.id, this.#liveAt) === seq) {
+        log.seek(seq);
+        const { kvLength } = log;
+        this.#add(seq);
+        bytes += kvLength;
+        this.work += kvLength / HASHED_BYTES_PER_DELETE;
+      }
+      // Only now, because the read may be interrupted.
       this.#seq = seq + 1;
       this.work += 1 / HASHED_PER_DELETE;
-      if (log.main <= this.compactRevision && this.#state.seqAt(log.id, this.#liveAt) !== seq) continue;
-      log.seek(seq);
-      bytes += log.kvLength;
-      this.work += log.kvLength / HASHED_BYTES_PER_DELETE;
-      this.#add(seq);
     }
     return false;
   }

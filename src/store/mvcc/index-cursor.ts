@@ -3,9 +3,11 @@
  * at one key, and for the history also at one of that key's records. Between event-loop iterations only keys and sequence
  * numbers stay valid.
  */
-import { EMPTY_BYTES, type KeySpan, rangeOfSpan } from '../../base/stdx/index.js';
+
+import { EMPTY_BYTES, type KeySpan, type Loading, rangeOfSpan } from '../../base/stdx/index.js';
 import { Interval } from './interval.js';
 import { NO_PAGE } from './key-index/page-pool.js';
+import { Loads } from './loads.js';
 import type { KeyValueCursor } from './records/key-value-cursor.js';
 import { StoredKeyValue } from './records/stored-key-value.js';
 import type { StoreState } from './state.js';
@@ -116,6 +118,14 @@ export class IndexCursor {
     const found = seq < 0 ? -1 : this.#state.log.seekBack(seq);
     if (found >= 0) this.#takeRecord();
     return found;
+  }
+
+  /** Starts to load those of the records that are puts and not cached. */
+  load(...seqs: number[]): Loading {
+    const { log } = this.#state;
+    const loads = new Loads();
+    for (const seq of seqs) if (seq >= 0 && log.seek(seq) && !log.isDelete) this.#state.load(seq, loads);
+    return loads.loading;
   }
 
   /** Fetches the KeyValue of a put. */

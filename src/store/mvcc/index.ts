@@ -22,7 +22,6 @@ export type {
   RunningDefragmentation,
   StagedBackend,
   Table,
-  WantedRecord,
 } from './backend.js';
 export { OUTLINED_BYTES_MAX, TABLES } from './backend.js';
 export type { CommitListener, CommittedRevision, RevisionRecord } from './commit-listener.js';
@@ -34,6 +33,7 @@ export type { IndexCursor } from './index-cursor.js';
 export type { ImageWriter } from './index-image/image-writer.js';
 export type { IndexImages } from './index-image/index-images.js';
 export type { LeaseChangeListener } from './lease-listener.js';
+export { Loads } from './loads.js';
 export { RangePage } from './range/range-page.js';
 export type { RangeStatus, SortOrder, SortTarget } from './range/range-query.js';
 export {
@@ -64,6 +64,7 @@ export { Store } from './store.js';
 export { StoreBuilder } from './store-builder.js';
 export { StoreCounters } from './store-counters.js';
 export type { StoreOptions } from './store-options.js';
+export { TableScan } from './table-scan.js';
 export { revisionHash, Tally } from './tally.js';
 export type {
   EventPieces,

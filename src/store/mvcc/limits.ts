@@ -145,22 +145,13 @@ export const UNIMAGED_BYTES_PER_ENTRY_MAX = 128;
 export const LENGTHS_AT_ONCE = 4096;
 export const LENGTHS_PER_READ = 8;
 
-/** A slice of a range that takes this long is probably waiting for the disk. From memory it takes half a millisecond. */
-export const RANGE_SLICE_MS_MAX = 2;
-/** A slice reads the clock after 1, 2, 4 and 8 records from the backend, and then at this interval. */
-export const FETCHES_PER_CLOCK_READING = 16;
-
-/** The limits of one prefetch. Its pages must stay in a small page cache until they are used, and listing them takes a slice. */
-export const PREFETCH_RECORDS_MAX = 512;
-export const PREFETCH_BYTES_MAX = 4 * 1024 * 1024;
-export const PREFETCH_VISITS_MAX = 4096;
-
-/** A pass in revision order asks after this many bytes whether it has waited for the disk, which takes a system call. */
-export const PASS_CHECK_BYTES = 128 * 1024;
-/** A record of this size is worth a system call to avoid reading it from the disk one page at a time. */
-export const LONG_RECORD_BYTES = 32 * 1024;
-/** What a record takes in the backend besides its value. */
-export const PASS_RECORD_BYTES = 17;
+/**
+ * How far a reader looks ahead of a missing page. Other readers queue behind its loads, their pages must stay in a small page
+ * cache until they are used, and looking takes a slice.
+ */
+export const LOOK_AHEAD_MISSES_MAX = 64;
+export const LOOK_AHEAD_BYTES_MAX = 4 * 1024 * 1024;
+export const LOOK_AHEAD_RECORDS_MAX = 1024;
 
 /**
  * bbolt fits two records of these lengths, with their revision keys, into a page of 4 KiB. With its checksum, each takes a whole page

@@ -1,9 +1,11 @@
 /** The read half of the store: keys, ranges and history. `store.ts` describes the whole store and adds the writes. */
+
 import { assert, type ByteWriter } from '../../base/stdx/index.js';
 import type { RevisionRecord } from './commit-listener.js';
 import { IndexCursor } from './index-cursor.js';
 import { Interval } from './interval.js';
 import { NO_PAGE } from './key-index/page-pool.js';
+import type { Loads } from './loads.js';
 import { RangeReader } from './range/range.js';
 import type { RangePage } from './range/range-page.js';
 import type { RangeQuery } from './range/range-query.js';
@@ -69,6 +71,24 @@ export abstract class ReadableStore {
     return id < 0 ? undefined : this.#show(id, revision);
   }
 
+  /** Adds the KeyValue that {@link find} would return to `loads`. The revision need not be readable. */
+  load(loads: Loads, keyBuf: Uint8Array, keyStart: number, keyEnd: number, revision = 0): void {
+    const state = this.#state;
+    const id = state.index.find(keyBuf, keyStart, keyEnd);
+    if (id < 0 || revision > state.revision || (revision > 0 && revision < state.compactedRevision)) return;
+    if (state.isNewest(revision)) {
+      if (state.index.table.version(id) > 0) state.loadNewest(id, loads);
+      return;
+    }
+    const seq = state.seqAt(id, revision === 0 ? state.revision : revision);
+    if (seq >= 0) state.load(seq, loads);
+  }
+
+  /** How long loads from the disk have been in progress without one ending, or 0 if there is none. */
+  get loadingMs(): number {
+    return this.#state.backend.disk?.loadingMs() ?? 0;
+  }
+
   /** Returns the size of the key's newest KeyValue without reading it, or 0 if the key is not live. */
   lengthOf(keyBuf: Uint8Array, keyStart: number, keyEnd: number): number {
     const { index } = this.#state;
@@ -91,7 +111,8 @@ export abstract class ReadableStore {
 
   /**
    * Starts a {@link range} that may be long, and appends what `page` allows. Returns undefined if that was all or the
-   * query's status is not `ok`. Otherwise the returned run continues the range in steps that `page` limits.
+   * query's status is not `ok`. Otherwise the returned run continues the range in steps that `page` limits. A step also ends before
+   * a record that is not cached, whereas the read of a single key waits for it or is interrupted.
    */
   beginRange(query: RangeQuery, page: RangePage, out: ByteWriter): RangeRun | undefined {
     if (query.rangeEndEnd === query.rangeEndStart) {
@@ -170,7 +191,7 @@ export abstract class ReadableStore {
 
   /**
    * Visits all changes of the revisions `from` to `to`, inclusive, in order. It stops at a revision boundary once
-   * `recordsMax` or `bytesMax` is reached, and with `place` also within a very large revision. Returns the revision to
+   * `recordsMax` or `bytesMax` is reached, and with `place` also within a very large revision or before a record that is not cached. Returns the revision to
    * continue from, which at the end is the one after `to` or after the newest. `from` must be at least
    * `compactedRevision`. `visit` may call only `previous`.
    */

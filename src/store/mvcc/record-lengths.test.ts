@@ -17,12 +17,11 @@ function scanned(view: BackendSnapshot): string[] {
 
 function known(view: BackendSnapshot, between = (): void => {}): string[] {
   const lines: string[] = [];
-  for (;;) {
-    const last = view.known!.showMore((key, valueBytes) => lines.push(lineOf(key, valueBytes)));
-    if (last === undefined) return lines;
-    assert.ok(lines.at(-1)!.startsWith(`${toHex(last)} `));
-    between();
-  }
+  while (view.known!.showMore((key, valueBytes) => lines.push(lineOf(key, valueBytes)))) between();
+  let following = 0;
+  view.scan('key', view.known!.rest, undefined, () => ++following > 0);
+  assert.equal(lines.length + following, scanned(view).length);
+  return lines;
 }
 
 function change(store: Store, prng: Prng, count: number): void {

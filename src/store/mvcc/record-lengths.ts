@@ -4,6 +4,7 @@
  * The log and the view agree on everything that was committed when the view was created, until a compaction removes
  * something. The caller reads the remaining records from the view.
  */
+import { EMPTY_BYTES } from '../../base/stdx/index.js';
 import type { BackendReader, BackendSnapshot, KnownRecords } from './backend.js';
 import type { Compaction } from './compaction.js';
 import { committedRecord } from './corrupt-store.js';
@@ -32,6 +33,9 @@ class RecordLengths implements KnownRecords {
   readonly #tombstoneKey = new Uint8Array(TOMBSTONE_KEY_BYTES);
   readonly #putKey = this.#tombstoneKey.subarray(0, REVISION_KEY_BYTES);
   #next = 0;
+  /** The revision of the last record shown. */
+  #last = 0;
+  #lastSub = 0;
 
   constructor(state: StoreState, compacted: number, view: BackendReader) {
     this.#state = state;
@@ -40,22 +44,29 @@ class RecordLengths implements KnownRecords {
     this.#end = state.committedSeq;
   }
 
-  showMore(visit: (key: Uint8Array, valueBytes: number) => void): Uint8Array | undefined {
+  showMore(visit: (key: Uint8Array, valueBytes: number) => void): boolean {
     const { log, compactedRevision } = this.#state;
-    if (compactedRevision !== this.#compacted) return undefined;
-    let key: Uint8Array | undefined;
+    if (compactedRevision !== this.#compacted) return false;
     for (let work = 0; work < LENGTHS_AT_ONCE; work++) {
       const seq = log.seekFrom(this.#next);
-      if (seq >= this.#end) break;
-      this.#next = seq + 1;
+      if (seq >= this.#end) return work > 0;
       const { isDelete } = log;
       putRevisionKey(this.#tombstoneKey, 0, log.main, log.sub, isDelete);
-      key = isDelete ? this.#tombstoneKey : this.#putKey;
+      const key = isDelete ? this.#tombstoneKey : this.#putKey;
       if (isDelete) work += LENGTHS_PER_READ;
       // The log has the length of a tombstone's event rather than its record, and imported tombstones may have any
       // encoding.
       visit(key, isDelete ? committedRecord(this.#view, key).length : log.kvLength);
+      this.#next = seq + 1;
+      this.#last = log.main;
+      this.#lastSub = log.sub;
     }
-    return key;
+    return true;
+  }
+
+  get rest(): Uint8Array {
+    const key = new Uint8Array(REVISION_KEY_BYTES);
+    putRevisionKey(key, 0, this.#last, this.#lastSub + 1, false);
+    return this.#next === 0 ? EMPTY_BYTES : key;
   }
 }

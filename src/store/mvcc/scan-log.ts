@@ -1,4 +1,5 @@
 /** Scans changes in revision order, for watchers that are catching up. */
+import { attempt, type Loading } from '../../base/stdx/index.js';
 import type { RevisionRecord } from './commit-listener.js';
 import { SCANNED_IN_REVISION_MAX, SKIPPED_RECORD_WEIGHT } from './limits.js';
 import type { LogRecord } from './records/log-record.js';
@@ -7,6 +8,8 @@ import type { StoreState } from './state.js';
 export interface ScanPlace {
   /** The sequence number at which a scan resumes within a revision, or 0 at its beginning. */
   seq: number;
+  /** Set if the scan has stopped before a record that is not cached. */
+  loading?: Loading;
   /** Changes of other keys are passed over without reading their records, and count for {@link SKIPPED_RECORD_WEIGHT}. */
   readonly wants?: ((buf: Uint8Array, keyStart: number, keyEnd: number) => boolean) | undefined;
 }
@@ -27,16 +30,15 @@ export function scanLog(
   place: ScanPlace | undefined,
 ): number {
   const { log } = state;
+  const load = (): void => void record.load(seq);
   const isWithin = place !== undefined && place.seq > 0;
   let records = 0;
   let bytes = 0;
   let inRevision = 0;
   let main = isWithin ? from : 0;
-  for (
-    let seq = log.seekFrom(isWithin ? place.seq : log.firstFrom(from));
-    seq < log.end;
-    seq = log.seekFrom(seq + 1)
-  ) {
+  let seq = log.seekFrom(isWithin ? place.seq : log.firstFrom(from));
+  if (place !== undefined) place.loading = undefined;
+  for (; seq < log.end; seq = log.seekFrom(seq + 1)) {
     if (log.main > to) break;
     // The empty record of a revision bump is not an event.
     if (log.kvLength === 0) continue;
@@ -59,7 +61,13 @@ export function scanLog(
         continue;
       }
     }
-    record.load(seq);
+    if (place === undefined) load();
+    else place.loading = attempt(load);
+    if (place?.loading !== undefined) {
+      place.seq = seq;
+      record.seq = -1;
+      return main;
+    }
     records++;
     inRevision++;
     bytes += record.end - record.start;

@@ -2,11 +2,12 @@
  * Reads every record of the backend once, in slices, so that a backend with checksums finds damage in cold data. The
  * records of the `key` table are looked up as a read would do it, which also tests the path to each of them.
  */
-import { copyOf, EMPTY_BYTES, successorOf } from '../../base/stdx/index.js';
-import { type BackendSnapshot, TABLES, type Table } from './backend.js';
+
+import { type BackendSnapshot, TABLES } from './backend.js';
 import { committedRecord } from './corrupt-store.js';
 import { putRevisionKey, REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
 import type { StoreState } from './state.js';
+import { TableScan } from './table-scan.js';
 
 /** What a record costs besides its bytes, expressed in bytes. */
 const RECORD_COST_BYTES = 512;
@@ -19,10 +20,9 @@ export class Scrub {
   readonly #tombstoneKey = new Uint8Array(TOMBSTONE_KEY_BYTES);
   readonly #putKey = this.#tombstoneKey.subarray(0, REVISION_KEY_BYTES);
   #seq = 0;
-  readonly #tables: Table[] = TABLES.filter((table) => table !== 'key');
+  readonly #tables = TABLES.filter((table) => table !== 'key').map((table) => new TableScan(table));
   /** The other tables are small, and are complete only as of one moment, so one view is kept for all of them. */
   #view: BackendSnapshot | undefined;
-  #from = EMPTY_BYTES;
 
   constructor(currentState: () => StoreState) {
     this.#currentState = currentState;
@@ -35,7 +35,7 @@ export class Scrub {
     return this.#view !== undefined;
   }
 
-  /** Reads about `bytesMax` bytes. Returns true when the pass is over. Throws DamageError. */
+  /** Reads about `bytesMax` bytes. Returns true when the pass is over. Throws DamageError. It may be interrupted. */
   step(bytesMax: number): boolean {
     // A snapshot that has replaced the content was verified when it arrived.
     if (this.#currentState() !== this.#state) return true;
@@ -50,17 +50,14 @@ export class Scrub {
     this.#view = undefined;
   }
 
-  #readTable(table: Table, bytesMax: number): void {
+  #readTable(table: TableScan, bytesMax: number): void {
     this.#view ??= this.#state.backend.snapshot();
     let left = bytesMax;
-    let last: Uint8Array | undefined;
-    this.#view.scan(table, this.#from, undefined, (key, value) => {
+    const isOver = table.resume(this.#view, (_, value) => {
       left -= value.length + RECORD_COST_BYTES;
-      if (left <= 0) last = copyOf(key);
       return left > 0;
     });
-    this.#from = last === undefined ? EMPTY_BYTES : successorOf(last);
-    if (last === undefined) this.#tables.shift();
+    if (isOver) this.#tables.shift();
     if (this.#tables.length === 0) this.close();
   }
 
@@ -71,10 +68,10 @@ export class Scrub {
       for (let left = bytesMax; left > 0; ) {
         const seq = log.seekFrom(this.#seq);
         if (seq >= this.#end) return true;
-        this.#seq = seq + 1;
         putRevisionKey(this.#tombstoneKey, 0, log.main, log.sub, log.isDelete);
         left -= committedRecord(view, log.isDelete ? this.#tombstoneKey : this.#putKey).length;
         left -= RECORD_COST_BYTES;
+        this.#seq = seq + 1;
       }
       return false;
     } finally {

@@ -9,7 +9,7 @@ import {
   SLICE_KEYS,
   SORTING_BYTES_PER_KEY,
 } from './limits.js';
-import { ColdReads } from './records/cold-reads.js';
+import type { Loads } from './loads.js';
 import { keyFieldBytes } from './records/key-value.js';
 import { NARROW_ENTRY_BYTES } from './records/log-chunk.js';
 import { RecordSource } from './records/record-source.js';
@@ -33,7 +33,6 @@ export class StoreState {
   readonly log = new RevisionLog();
   readonly ring: SlabRing;
   readonly source: RecordSource;
-  readonly cold: ColdReads;
   readonly counters: StoreCounters;
   readonly unimagedRecordsMax: number | undefined;
 
@@ -74,7 +73,6 @@ export class StoreState {
     this.#ringBytesNow = options.ringBytesNow;
     this.ring = new SlabRing(this.#ringBytesMax, backend.disk);
     this.source = new RecordSource(this.ring, backend);
-    this.cold = new ColdReads(backend.disk, this.source);
     this.counters = options.counters ?? new StoreCounters();
     this.unimagedRecordsMax = options.unimagedRecordsMax;
     this.slice = new SliceBudget(options.sliceKeys ?? SLICE_KEYS);
@@ -145,6 +143,27 @@ export class StoreState {
     assert(found, 'the entry to begin at is in the log');
     return this.#seqBefore(revision);
   }
+
+  /** Adds the put with this sequence number to `loads`, unless the ring has it. Moves the log's cursor. */
+  load(seq: number, loads: Loads): void {
+    const { log } = this;
+    log.seek(seq);
+    if (this.#staysInRing(seq, log.slab, loads)) loads.pass();
+    else loads.add(this.#touch, log.kvLength);
+  }
+
+  /** Like {@link load}, for the newest put of a live key, which may be in the ring for a second time. */
+  loadNewest(id: number, loads: Loads): void {
+    const { table } = this.index;
+    if (this.#staysInRing(table.seq(id), table.slab(id), loads)) loads.pass();
+    else this.load(table.seq(id), loads);
+  }
+
+  #staysInRing(seq: number, slab: number, { isEarly }: Loads): boolean {
+    return this.ring.has(slab) && !(isEarly && seq < this.committedSeq && this.ring.isNextToGo(slab));
+  }
+
+  readonly #touch = (): void => this.source.touch(this.log.kvLength, this.log.main, this.log.sub);
 
   /** True if any key with an id in `[from, to)` is live at `revision`. */
   hasLiveAmong(from: number, to: number, revision: number): boolean {

@@ -287,11 +287,11 @@ export class Store extends ReadableStore {
    * transaction. A rejection is fatal to the member.
    */
   async flush(extra: (tx: BackendTransaction) => void): Promise<void> {
-    await this.captureFlush(extra)();
+    await this.captureFlush(extra).write();
   }
 
   /**
-   * Like {@link flush}, but writes nothing until the result is called. The store may change meanwhile. No other flush may begin
+   * Like {@link flush}, but writes nothing until the result's `write` is called. The store may change meanwhile. No other flush may begin
    * before that call, and it must not be made after the content has been replaced.
    */
   captureFlush(extra: (tx: BackendTransaction) => void): CapturedFlush {
@@ -316,7 +316,7 @@ export class Store extends ReadableStore {
 
   /**
    * Removes about `recordsMax` compacted records and returns true while more remain. The deletes are written by the
-   * next flush, and the removal waits for a flush after a few thousand of them.
+   * next flush, and the removal waits for a flush after a few thousand of them. It may be interrupted.
    */
   compactSome(recordsMax: number): boolean {
     if (this.isSuspended || this.isFlushingInParts) return true;
@@ -337,6 +337,17 @@ export class Store extends ReadableStore {
   /** A view of what the backend has committed, to be written as a file. */
   snapshot(): BackendSnapshot {
     return knownView(this.#state, this.#compaction);
+  }
+
+  /** Passes such a view to `own`, and closes it if that throws. All of it may be interrupted. */
+  withSnapshot<T>(own: (view: BackendSnapshot) => T): T {
+    const view = this.snapshot();
+    try {
+      return own(view);
+    } catch (error) {
+      view.close();
+      throw error;
+    }
   }
 
   /** Starts a pass over all stored records. The caller closes it. */

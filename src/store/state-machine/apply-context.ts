@@ -1,12 +1,12 @@
 /** What the functions that apply an entry share: the state, buffers for the response, and the rest of a sliced entry. */
 
-import { assert, ByteWriter, type PieceFile, Status } from '../../base/stdx/index.js';
+import { assert, ByteWriter, type Loading, type PieceFile, Status } from '../../base/stdx/index.js';
 import type { Refusal } from '../../rpc/wire/index.js';
 import type { Lessor } from '../lease/index.js';
 import type { Store } from '../mvcc/index.js';
-import type { Slices } from './apply-kv.js';
 import type { HeaderWriter } from './response.js';
 import { type LongOutcome, ResponseBuilder } from './response-builder.js';
+import type { Slices } from './slices.js';
 import type { TxnView } from './txn/choose-path.js';
 
 /** Memory that the scratch buffer may keep after a large response. */
@@ -25,6 +25,8 @@ export class ApplyContext {
   /** Returns the file to which a response moves if it outgrows its memory. */
   newFile: () => PieceFile | undefined = () => undefined;
   #rest: Slices<Refusal | undefined> | undefined;
+  /** The load that the next slice needs, if any. */
+  loading: Loading;
 
   constructor(store: Store, lessor: Lessor, header: HeaderWriter) {
     this.store = store;
@@ -79,15 +81,17 @@ export class ApplyContext {
       return step.value;
     }
     this.#rest = slices;
+    this.loading = step.value;
     this.store.suspend();
     return undefined;
   }
 
   /** Runs the next slice, and returns the outcome if it was the last. */
-  resume(out: ByteWriter | undefined): LongOutcome | undefined {
+  resume(out: ByteWriter | undefined, hasWaited: boolean): LongOutcome | undefined {
     assert(this.#rest !== undefined, 'there is an entry to resume');
     this.store.resume();
-    const step = this.#rest.next();
+    const step = this.#rest.next(hasWaited);
+    this.loading = step.done === true ? undefined : step.value;
     if (step.done !== true) {
       this.store.suspend();
       return undefined;
@@ -103,5 +107,6 @@ export class ApplyContext {
   abandon(): void {
     this.body.resetWithin(SCRATCH_BYTES_KEPT);
     this.#rest = undefined;
+    this.loading = undefined;
   }
 }

@@ -9,6 +9,12 @@ import type { Store } from '../mvcc/index.js';
 import type { LeaseTable } from './apply-kv.js';
 import { type HeaderWriter, writeInnerHeader } from './response.js';
 
+/** True if the compare holds now. */
+export function holdsGuard(store: Store, view: GuardedPutView): boolean {
+  const kv = store.find(view.put.buf, view.keyStart, view.keyEnd);
+  return ((view.isOfCreation ? kv?.createRevision : kv?.modRevision) ?? 0) === view.revision;
+}
+
 export class GuardedPuts {
   readonly #store: Store;
   readonly #leases: LeaseTable;
@@ -29,9 +35,7 @@ export class GuardedPuts {
     const view = this.#view;
     if (!view.decode(txn.buf, txn.requestStart, txn.requestEnd)) return false;
     const { buf, keyStart, keyEnd, valueStart, valueEnd, lease } = view.put;
-    const kv = store.find(buf, view.keyStart, view.keyEnd);
-    const stored = (view.isOfCreation ? kv?.createRevision : kv?.modRevision) ?? 0;
-    if (stored !== view.revision || (lease !== 0n && !this.#leases.has(lease))) return false;
+    if (!holdsGuard(store, view) || (lease !== 0n && !this.#leases.has(lease))) return false;
     store.begin();
     store.put(buf, keyStart, keyEnd, buf, valueStart, valueEnd, lease);
     const revision = store.end();

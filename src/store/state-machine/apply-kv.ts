@@ -16,17 +16,7 @@ import {
 } from '../mvcc/index.js';
 import { sortTargetOf } from './check-request.js';
 import type { ResponseBuilder } from './response-builder.js';
-
-/** Work that yields at the end of each slice and finally returns a result. */
-export type Slices<T> = Generator<void, T, void>;
-
-/** Runs all slices without pausing. */
-export function atOnce<T>(work: Slices<T>): T {
-  for (;;) {
-    const step = work.next();
-    if (step.done === true) return step.value;
-  }
-}
+import type { Slices } from './slices.js';
 
 /** A put, given as offsets into buffers that are not retained. */
 export interface PutFields {
@@ -162,12 +152,14 @@ export function* executeQuery(
   if (run === undefined) return endRange(range, out);
   const pieces = new PieceWriter();
   let isOver = false;
+  let mayPause = true;
   while (!isOver) {
     if (!response.fits(pieces, run.heldBytes)) return undefined;
-    if (store.slice.isOver) yield;
+    if (run.loading !== undefined) mayPause = (yield run.loading) === true;
+    else if (store.slice.isOver) yield;
     const bytesBefore = pieces.bytes;
     nextPage.visits = 0;
-    isOver = run.step(nextPage, pieces.out, pieces);
+    isOver = run.step(nextPage, pieces.out, pieces, mayPause);
     store.slice.spend(nextPage.visits + (pieces.bytes - bytesBefore) / BYTES_PER_VISIT + 1);
   }
   if (run.isOvertaken) return OVERTAKEN;

@@ -24,7 +24,7 @@ import {
 import type { Lease, Lessor } from '../lease/index.js';
 import type { BackendReader, BackendTransaction, Store } from '../mvcc/index.js';
 import type { ApplyContext } from './apply-context.js';
-import type { Slices } from './apply-kv.js';
+import type { Slices } from './slices.js';
 
 /** The keys listed between two yields to the event loop. They take about half a millisecond. */
 const KEYS_LISTED_AT_ONCE = 4096;

@@ -28,9 +28,9 @@ import {
 } from '../../rpc/wire/index.js';
 import { Reason } from '../../rpc/wire/refusal.js';
 import { MemoryBackend } from '../storage/index.js';
-import { atOnce } from './apply-kv.js';
 import { isReadOnlyTxn, isSerializableTxn } from './apply-txn.js';
 import { ResponseBuilder } from './response-builder.js';
+import { atOnce } from './slices.js';
 
 const { EQUAL, GREATER, LESS, NOT_EQUAL } = CompareResult;
 const { VERSION, CREATE, MOD, VALUE, LEASE } = CompareTarget;

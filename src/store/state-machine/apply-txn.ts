@@ -9,15 +9,18 @@
  *
  * 1. `apply-guarded-put.ts` handles Kubernetes' write (one compare, one put) without decoding it into objects.
  * 2. `txn/single-key.ts` handles transactions on single keys without nesting, in one go.
- * 3. `txn/sliced.ts` handles all others, and pauses between slices.
+ * 3. `txn/sliced.ts` handles all others, and pauses between slices and for the disk.
  */
+
 import { assert, type ByteWriter } from '../../base/stdx/index.js';
 import { Reason, type Refusal, type TxnRequest } from '../../rpc/wire/index.js';
 import type { ApplyContext } from './apply-context.js';
-import type { LeaseTable, Slices } from './apply-kv.js';
+import type { LeaseTable } from './apply-kv.js';
+import { loadOperands } from './needed-values.js';
 import type { ResponseBuilder } from './response-builder.js';
+import type { Slices } from './slices.js';
 import { checkRanges, checkTxnPath } from './txn/check-path.js';
-import { choosePlainPath, chooseTxnPath, type TxnView } from './txn/choose-path.js';
+import { chooseCachedPath, chooseTxnPath, type TxnView } from './txn/choose-path.js';
 import { changeByPlainPath, executePlainPath } from './txn/single-key.js';
 import { changeByTxnPath, executeTxnPath } from './txn/sliced.js';
 
@@ -29,8 +32,10 @@ export function applyTxn(
   out: ByteWriter | undefined,
 ): Refusal | undefined {
   const { store, lessor, newest } = context;
-  const path = choosePlainPath(newest, request);
-  if (path === undefined || outlives) return context.run(applySliced(context, request, outlives, out), out);
+  const path = chooseCachedPath(newest, request);
+  const isPlain =
+    path !== undefined && !outlives && loadOperands(store, path.ops, 0, out !== undefined) === undefined;
+  if (!isPlain) return context.run(applySliced(context, request, outlives, out), out);
   const refusal = checkTxnPath(store, lessor, path);
   if (refusal !== undefined) return refusal;
   const body = context.emptyScratch();
@@ -82,7 +87,7 @@ export function* readByTxn(
   response: ResponseBuilder,
   writeHeader: (out: ByteWriter) => void,
 ): Slices<Refusal | undefined> {
-  const path = choosePlainPath(view, request) ?? (yield* chooseTxnPath(view, request));
+  const path = chooseCachedPath(view, request) ?? (yield* chooseTxnPath(view, request));
   const refusal = checkTxnPath(view.store, leases, path);
   if (refusal !== undefined) return refusal;
   writeHeader(response.out);

@@ -1,15 +1,11 @@
 /** Applies stand-alone puts, deletions and compactions, and writes their responses to `out` if a caller waits. */
-import type { ByteWriter } from '../../base/stdx/index.js';
+
+import type { ByteWriter, Loading } from '../../base/stdx/index.js';
 import { DeleteRangeRequestView, PutRequestView, Reason, type Refusal } from '../../rpc/wire/index.js';
 import type { ApplyContext } from './apply-context.js';
-import {
-  checkPutNow,
-  executeDeleteRange,
-  executePut,
-  type KeyInterval,
-  type PutFields,
-  type Slices,
-} from './apply-kv.js';
+import { checkPutNow, executeDeleteRange, executePut, type KeyInterval, type PutFields } from './apply-kv.js';
+import { loadKey } from './needed-values.js';
+import { type Slices, untilLoaded } from './slices.js';
 
 export class KeyWrites {
   readonly #context: ApplyContext;
@@ -25,13 +21,31 @@ export class KeyWrites {
     put.decode(buf, start, end);
     const { keyStart, keyEnd, valueStart, valueEnd, lease } = put;
     const isPlain = lease === 0n && !put.prevKv && !put.ignoreValue && !put.ignoreLease;
-    if (!isPlain) return this.#putWithOptions({ ...put, keyBuf: buf, valueBuf: buf }, out);
+    if (!isPlain) return this.#putWhenLoaded({ ...put, keyBuf: buf, valueBuf: buf }, out);
     const { store } = this.#context;
     store.begin();
     store.put(buf, keyStart, keyEnd, buf, valueStart, valueEnd, lease);
     store.end();
     if (out !== undefined) this.#context.writeHeader(out);
     return undefined;
+  }
+
+  #putWhenLoaded(put: PutFields, out: ByteWriter | undefined): Refusal | undefined {
+    if (this.#loadFor(put, out) === undefined) return this.#putWithOptions(put, out);
+    return this.#context.run(this.#putAfterLoad(put, out), out);
+  }
+
+  #loadFor(put: PutFields, out: ByteWriter | undefined): Loading {
+    const readsValue = put.ignoreValue || (put.prevKv && out !== undefined);
+    return readsValue ? loadKey(this.#context.store, put.keyBuf, put.keyStart, put.keyEnd) : undefined;
+  }
+
+  *#putAfterLoad(put: PutFields, out: ByteWriter | undefined): Slices<Refusal | undefined> {
+    yield* untilLoaded(() => this.#loadFor(put, out));
+    const refusal = this.#putWithOptions(put, out);
+    // The whole response is in `out`.
+    this.#context.emptyScratch();
+    return refusal;
   }
 
   #putWithOptions(put: PutFields, out: ByteWriter | undefined): Refusal | undefined {
@@ -70,6 +84,9 @@ export class KeyWrites {
 
   *#deleteSliced(interval: KeyInterval, prevKv: boolean, out: ByteWriter | undefined): Slices<undefined> {
     const { store, body } = this.#context;
+    const { buf, keyStart, keyEnd, rangeEndStart, rangeEndEnd } = interval;
+    if (prevKv && out !== undefined && rangeEndEnd === rangeEndStart)
+      yield* untilLoaded(() => loadKey(store, buf, keyStart, keyEnd));
     store.begin();
     const deleted = yield* executeDeleteRange(
       store,

@@ -44,7 +44,7 @@ test('a missing member, a missing leader and a refused flag block', () => {
 
 test('flags and gates without an effect are listed, and unknown ones block', () => {
   const flags = new Map([
-    ['memory-mlock', 'true'],
+    ['raft-read-timeout', '9s'],
     ['enable-v2', 'false'],
     ['name', 'true'],
     ['its-value', 'true'],
@@ -57,7 +57,7 @@ test('flags and gates without an effect are listed, and unknown ones block', () 
     ({ message }) => /Quoin ignores (?:the feature gate )?(\S+)/.exec(message)?.[1] ?? [],
   );
   assert.deepEqual(ignored, [
-    '--memory-mlock',
+    '--raft-read-timeout',
     '--enable-v2',
     'PriorityRequest=true',
     'StopGRPCServiceOnDefrag=true',

@@ -81,7 +81,7 @@ const ROWS: readonly Row[] = [
   ['raft-read-timeout', 'duration', '5s', 'accepted', 'Quoin sets its own timeouts for peer connections.'],
   ['raft-write-timeout', 'duration', '5s', 'accepted', 'Quoin sets its own timeouts for peer connections.'],
   ['max-learners', 'int', '1', 'works', 'Maximum number of learners in the cluster.'],
-  ['memory-mlock', 'bool', 'false', 'accepted', 'Node.js cannot lock memory.'],
+  ['memory-mlock', 'bool', 'false', 'works', 'Lock the database in memory while it fits there.'],
   [
     'bootstrap-defrag-threshold-megabytes',
     'uint',

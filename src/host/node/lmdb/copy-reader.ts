@@ -4,17 +4,17 @@
  * turn comes. For any other change only the key is remembered, and its record is read again.
  */
 import {
+  attempt,
   ByteReader,
   ByteWriter,
   compareBytes,
   copyOf,
-  EMPTY_BYTES,
-  successorOf,
+  type Loading,
 } from '../../../base/stdx/index.js';
-import { type BackendReader, TABLES, type Table } from '../../../store/mvcc/index.js';
+import { type BackendReader, TABLES, type Table, TableScan } from '../../../store/mvcc/index.js';
 import type { CommitObserver, LmdbEnvironment } from './environment.js';
 
-/** Reading blocks the main thread, for long if the pages are not in memory. */
+/** Reading blocks the main thread. */
 const SLICE_MS = 4;
 /** What a record costs besides its bytes, in objects here and in lmdb's page. */
 const RECORD_BYTES = 64;
@@ -33,14 +33,15 @@ export interface Slice {
   bytes: number;
   /** True if the new file now has all finished commits. */
   isLast: boolean;
+  /** Set if the slice has ended at a page that is not cached. */
+  loading?: Loading;
 }
 
 export class CopyReader implements CommitObserver {
   readonly #from: LmdbEnvironment;
   readonly #buffer: Uint8Array;
   #filled = 0;
-  /** For each table, the first key that has not been read. */
-  readonly #next = new Map<Table, Uint8Array>(TABLES.map((table) => [table, EMPTY_BYTES]));
+  readonly #scans = new Map<Table, TableScan>(TABLES.map((table) => [table, new TableScan(table)]));
   /** The changed keys of the commit in progress. No view need show it yet. */
   readonly #committing = new ByteWriter();
   /** The changed keys of finished commits. */
@@ -86,24 +87,22 @@ export class CopyReader implements CommitObserver {
       this.#filled += RECORD_BYTES;
       return this.#filled < this.#buffer.length && performance.now() < deadline;
     };
-    const view = this.#from.snapshot();
-    try {
-      slice.isLast =
-        this.#readChanged(view, add) &&
-        TABLES.every((table) => {
-          let hasRoom = true;
-          const count = slice.changes.length;
-          view.scan(table, this.#next.get(table)!, undefined, (key, value) => {
-            slice.bytes += key.length + value.length + RECORD_BYTES;
-            hasRoom = add(table, key, value);
-            return hasRoom;
-          });
-          if (slice.changes.length > count) this.#next.set(table, successorOf(slice.changes.at(-1)!.key));
-          return hasRoom;
-        });
-    } finally {
-      view.close();
-    }
+    const addNew = (table: Table, key: Uint8Array, value: Uint8Array): boolean => {
+      slice.bytes += key.length + value.length + RECORD_BYTES;
+      return add(table, key, value);
+    };
+    slice.loading = attempt(() => {
+      const view = this.#from.snapshot();
+      try {
+        slice.isLast =
+          this.#readChanged(view, add) &&
+          TABLES.every((table) =>
+            this.#scans.get(table)!.resume(view, (key, value) => addNew(table, key, value)),
+          );
+      } finally {
+        view.close();
+      }
+    });
     return slice;
   }
 
@@ -114,9 +113,13 @@ export class CopyReader implements CommitObserver {
   ): boolean {
     for (let keys = this.#changed[0]; keys !== undefined; keys = this.#changed[0]) {
       while (!keys.done) {
-        const [table, key] = [TABLES[keys.byte()]!, keys.bytes()];
-        if (compareBytes(key, this.#next.get(table)!) < 0 && !add(table, key, view.get(table, key)))
-          return false;
+        const next = new ByteReader(keys.buf, keys.pos);
+        const [table, key] = [TABLES[next.byte()]!, next.bytes()];
+        const wasRead = compareBytes(key, this.#scans.get(table)!.from) < 0;
+        const hasRoom = !wasRead || add(table, key, view.get(table, key));
+        // Only now, because the read may be interrupted.
+        keys.pos = next.pos;
+        if (!hasRoom) return false;
       }
       this.#changedBytes -= keys.buf.length;
       this.#changed.shift();

@@ -149,10 +149,11 @@ export class LmdbCopy implements RunningDefragmentation {
     for (let isDone = false; !isDone; ) {
       this.#check();
       const began = performance.now();
-      const { changes, bytes, isLast } = this.#reader.read();
+      const { changes, bytes, isLast, loading } = this.#reader.read();
       const committing = draft.commit((tx) => writeChanges(tx, changes));
       const workedMs = performance.now() - began;
       await committing;
+      await loading;
       this.#copiedBytes += bytes;
       isDone = isLast;
       this.#checkRoom(0);

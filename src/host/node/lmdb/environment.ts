@@ -1,17 +1,17 @@
 /**
  * One lmdb file, as the backend port sees it. The library gathers all writes of one event-loop iteration in
  * one transaction, which a thread of the pool commits with `fdatasync` before the promise resolves; it takes
- * the address of each value, not a copy.
+ * the address of each value, not a copy. Records are read without the library, which would wait for the disk on this thread.
  *
  * Settings that matter, each measured: `overlappingSync` off and `noSync` only for a draft, for power failures; values
- * go through an encoder that does nothing and are read by `getBinaryFast`, or every read would copy twice;
+ * go through an encoder that does nothing;
  * `maxReaders` far above the default of 126, since each snapshot takes a slot. No synchronous transaction may
  * run while asynchronous writes are outstanding: the library would commit the first half of a batch to let it
  * in.
  */
 import { chmodSync, closeSync, constants, existsSync } from 'node:fs';
 import type { Database, DatabaseOptions, RootDatabase, RootDatabaseOptionsWithPath } from 'lmdb';
-import { assert, copyOf, EMPTY_BYTES, encodeUtf8 } from '../../../base/stdx/index.js';
+import { assert, attempt, copyOf } from '../../../base/stdx/index.js';
 import {
   type BackendReader,
   type BackendSize,
@@ -24,18 +24,20 @@ import { openUntimed } from '../fs/open-untimed.js';
 import { createIfMissing } from '../fs/owner.js';
 import { syncDirOf } from '../fs/publish.js';
 import { loadPackage } from '../runtime/load-package.js';
-import { CorruptBackendError, checkLmdbFile } from './check.js';
+import { CachedPages } from './cached-pages.js';
+import { checkLmdbFile } from './check.js';
+import { DatabaseFile } from './database-file.js';
 import { commitFailure, readFailure, toBackendError } from './errors.js';
 import { prepareLmdbFiles, rewriteMetaPages } from './files.js';
 import { withRoomForAnyKey } from './key-buffer.js';
+import { LastCommit, tablesOf } from './last-commit.js';
 import { LastKeys } from './last-keys.js';
-import { TREE_BYTES } from './layout.js';
 import { withLockInMemory } from './lock-in-memory.js';
 import { commitParts, FinishedReader, removeUnfinished } from './parts.js';
-import { KEY_BYTES_MAX, Recorder } from './recorder.js';
+import { Recorder } from './recorder.js';
 import { RootPages } from './root-pages.js';
-import { type HeldTransaction, LmdbSnapshot } from './snapshot.js';
-import { LmdbTrees, treeAt } from './trees.js';
+import { LmdbSnapshot } from './snapshot.js';
+import { LmdbTrees } from './trees.js';
 
 const { open } = loadPackage<typeof import('lmdb')>('lmdb');
 
@@ -45,37 +47,20 @@ const NOTHING = (): void => {};
 const BEHIND_ALL = { append: true };
 
 /** Parts of the library that its typings leave out. */
-type Store = Omit<Database<Uint8Array, Uint8Array>, 'getBinaryFast' | 'put'> & {
+type Store = Omit<Database<Uint8Array, Uint8Array>, 'getBinary' | 'put'> & {
   put(key: Uint8Array, value: Uint8Array, options?: { readonly append: boolean }): Promise<boolean>;
-  getBinaryFast(key: Uint8Array, options?: { transaction: Transaction }): Uint8Array | undefined;
-  readonly lastSize: number;
+  getBinary(key: Uint8Array, options: { transaction: Transaction }): Uint8Array | undefined;
   readKey: (from: Uint8Array, start: number, end: number) => Uint8Array;
 };
 interface Transaction {
   done(): void;
 }
-interface TreeStats {
-  readonly treeBranchPageCount: number;
-  readonly treeLeafPageCount: number;
-  readonly overflowPages: number;
-}
-interface EnvironmentStats extends TreeStats {
-  readonly root: TreeStats & { readonly pageSize: number };
-  readonly free: TreeStats;
-  readonly lastPageNumber: number;
-}
-
-/** Cached, because reading an array's `buffer` calls into V8's runtime and the array rarely changes. */
-let lastRead = { shared: EMPTY_BYTES, buffer: EMPTY_BYTES.buffer, offset: 0 };
-
-/** The library reads into a shared array whose `length` lies, so the size comes separately. */
-function viewOfRead(shared: Uint8Array, size: number): Uint8Array {
-  if (shared !== lastRead.shared) lastRead = { shared, buffer: shared.buffer, offset: shared.byteOffset };
-  return new Uint8Array(lastRead.buffer, lastRead.offset, size);
+interface EnvironmentStats {
+  readonly root: { readonly pageSize: number };
 }
 
 /** Passes values through unchanged. */
-const ENCODER = { encode: (value: Uint8Array): Uint8Array => value, decode: viewOfRead };
+const ENCODER = { encode: (value: Uint8Array) => value, decode: (value: Uint8Array) => value };
 const STORE_OPTIONS = {
   encoding: 'custom',
   encoder: ENCODER,
@@ -88,7 +73,7 @@ const ROOT_OPTIONS = {
   overlappingSync: false,
   // Otherwise the unused parts of pages take freed memory to the disk, which may hold passwords.
   noMemInit: false,
-  // See `disk.ts`.
+  // A commit changes scattered pages, for which the kernel would read a hundred times as much.
   noReadAhead: true,
   // Each commit verifies the free pages that it has loaded, in a time that grows with the square of their number (decision 21).
   maxFreeSpaceToLoad: 10_000,
@@ -120,16 +105,15 @@ export interface CommitObserver {
 
 /** One open lmdb file. It holds either a backend's current content or its staged content. */
 export class LmdbEnvironment {
-  /** Where the file is; it may have been moved since it was opened. */
-  path: string;
+  readonly file: DatabaseFile;
+  readonly cached: CachedPages | undefined;
   observer: CommitObserver | undefined;
   readonly #root: RootDatabase<Uint8Array, Uint8Array>;
   readonly #stores: Record<Table, Store>;
   /**
-   * A descriptor for views, opened early because later the file may be renamed or descriptors may run out.
+   * A descriptor for reads, opened early because later the file may be renamed or descriptors may run out.
    */
   readonly #fd: number;
-  readonly #pageBytes: number;
   readonly #snapshots = new Set<LmdbSnapshot>();
   readonly #recorder = new Recorder();
   readonly #lastKeys: LastKeys;
@@ -142,11 +126,8 @@ export class LmdbEnvironment {
   #closed = false;
   #onUnshown: (() => void) | undefined;
 
-  /** A reader that also sees the written parts of an unfinished commit. */
-  readonly #raw: BackendReader = {
-    get: (table, key) => getFrom(this.#stores[table], key, undefined, this.path),
-    scan: (table, from, to, visit) => scanFrom(this.#stores[table], from, to, visit, this.path),
-  };
+  /** It also sees the written parts of an unfinished commit. */
+  readonly #committed: LastCommit;
 
   private constructor(
     path: string,
@@ -154,14 +135,14 @@ export class LmdbEnvironment {
     stores: Record<Table, Store>,
     fd: number,
   ) {
-    this.path = path;
     this.#fd = fd;
-    this.#pageBytes = (root.getStats() as EnvironmentStats).root.pageSize;
+    this.cached = CachedPages.of(fd);
+    this.file = new DatabaseFile(fd, path, (root.getStats() as EnvironmentStats).root.pageSize, this.cached);
     this.#root = root;
     this.#stores = stores;
     this.#lastKeys = new LastKeys(stores);
-    this.#rootPages = new RootPages(fd, this.#pageBytes);
-    this.#rootPages.remember(path);
+    this.#rootPages = new RootPages(this.file);
+    this.#committed = new LastCommit(this.file, this.#rootPages.remember());
   }
 
   /**
@@ -195,41 +176,25 @@ export class LmdbEnvironment {
     // An existing file may have got its name from a process that was killed before this sync.
     if (mode === 'durable') syncDirOf(path);
     const environment = new LmdbEnvironment(path, root, stores as Record<Table, Store>, fd);
-    await removeUnfinished(environment.#raw, (fill) => environment.#commit(fill));
+    await removeUnfinished(environment.#committed, (fill) => environment.#commit(fill));
     return environment;
   }
 
   get(table: Table, key: Uint8Array): Uint8Array | undefined {
-    const reader = this.#inParts === undefined ? this.#raw : new FinishedReader(this.#raw);
-    return reader.get(table, key);
+    return this.#reader().get(table, key);
   }
 
-  scan(
-    table: Table,
-    from: Uint8Array,
-    to: Uint8Array | undefined,
-    visit: (key: Uint8Array, value: Uint8Array) => boolean,
-  ): void {
-    // During a commit, a new view could be ahead of what the caller has just read.
-    if (table === 'key' && to === undefined && this.#uncommitted === 0)
-      return this.#scanFile(table, from, to, visit);
-    const reader = this.#inParts === undefined ? this.#raw : new FinishedReader(this.#raw);
-    reader.scan(table, from, to, visit);
+  scan(...args: Parameters<BackendReader['scan']>): void {
+    this.#reader().scan(...args);
   }
 
-  /** A scan that may be long reads the file, because the map would load one page at a time. */
-  #scanFile(...args: Parameters<BackendReader['scan']>): void {
-    const view = this.snapshot();
-    try {
-      view.scan(...args);
-    } finally {
-      view.close();
-    }
+  touch(table: Table, key: Uint8Array): void {
+    if (!this.#closed) this.#committed.touch(table, key);
   }
 
-  /** The library uses a read transaction of its own for this, and waits for it when it closes. */
-  async touch(keys: Uint8Array[]): Promise<void> {
-    if (!this.#closed) await this.#stores.key.prefetch(keys);
+  #reader(): BackendReader {
+    assert(!this.#closed, 'read from a closed backend');
+    return this.#inParts === undefined ? this.#committed : new FinishedReader(this.#committed);
   }
 
   commit(fill: (tx: BackendTransaction) => void): Promise<void> {
@@ -276,9 +241,10 @@ export class LmdbEnvironment {
   }
 
   async #commitRecorded(): Promise<void> {
-    this.#rootPages.verify(this.path);
-    await this.#write(this.#recorder)?.catch((error: unknown) => commitFailure(error, this.path));
-    this.#rootPages.remember(this.path);
+    const verify = (): void => this.#rootPages.verify();
+    for (let loading = attempt(verify); loading !== undefined; loading = attempt(verify)) await loading;
+    await this.#write(this.#recorder)?.catch((error: unknown) => commitFailure(error, this.file.path));
+    this.#committed.advance(this.#rootPages.remember());
     this.#uncommitted--;
     this.observer?.noteCommitted();
   }
@@ -320,52 +286,43 @@ export class LmdbEnvironment {
 
   snapshot(): BackendSnapshot {
     assert(!this.#closed, 'snapshot of a closed backend');
-    if (this.#uncommitted === 0) this.#rootPages.verify(this.path);
+    if (this.#uncommitted === 0) this.#rootPages.verify();
+    else this.#rootPages.touch();
     // The shared read transaction may have begun earlier in this event-loop iteration, before the last
     // commit.
     this.#root.resetReadTxn();
     const transaction = this.#reading(() => this.#root.useReadTransaction() as unknown as Transaction);
     const main = this.#root as unknown as Store;
-    const held: HeldTransaction = {
-      // The library keeps the names of tables with their terminating zero.
-      treeOf: (table) => {
-        const tree = getFrom(main, encodeUtf8(`${table}\0`), transaction, this.path);
-        if (tree?.length === TREE_BYTES) return treeAt(tree);
-        throw new CorruptBackendError(this.path, 0, `the ${table} table is missing`);
-      },
-      close: () => {
-        transaction.done();
-        this.#snapshots.delete(snapshot);
-        if (!this.isShown) this.#onUnshown?.();
-      },
-    };
-    const snapshot = new LmdbSnapshot(held, new LmdbTrees(this.#fd, this.#pageBytes, this.path));
-    this.#snapshots.add(snapshot);
-    return snapshot;
+    const trees = new LmdbTrees(this.file);
+    try {
+      const snapshot = new LmdbSnapshot(
+        {
+          tables: tablesOf(this.file, (name) => this.#reading(() => main.getBinary(name, { transaction }))),
+          close: () => {
+            transaction.done();
+            this.#snapshots.delete(snapshot);
+            if (!this.isShown) this.#onUnshown?.();
+          },
+        },
+        trees,
+      );
+      this.#snapshots.add(snapshot);
+      return snapshot;
+    } catch (error) {
+      transaction.done();
+      throw error;
+    }
   }
 
   size(): BackendSize {
-    this.#root.resetReadTxn();
-    const stats = this.#reading(() => this.#root.getStats() as EnvironmentStats);
-    let pages = pagesOf(stats) + pagesOf(stats.free) + 2;
-    let leaves = 0;
-    for (const table of TABLES) {
-      const tree = (this.#stores[table] as unknown as { db: { stat(): TreeStats } }).db.stat();
-      pages += pagesOf(tree);
-      leaves += tree.treeLeafPageCount;
-    }
-    const { pageSize } = stats.root;
-    const allocatedBytes = (stats.lastPageNumber + 1) * pageSize;
-    // No checksum covers the counts, and a few pages are counted twice.
-    const inUseBytes = Math.min(pages * pageSize, allocatedBytes);
-    return { allocatedBytes, inUseBytes, leafBytes: Math.min(leaves * pageSize, inUseBytes) };
+    return this.#committed.size;
   }
 
   #reading<T>(read: () => T): T {
     try {
       return read();
     } catch (error) {
-      throw readFailure(error, this.path);
+      throw readFailure(error, this.file.path);
     }
   }
 
@@ -400,55 +357,10 @@ export class LmdbEnvironment {
     assert(this.#snapshots.size === 0, 'snapshots are closed before their backend');
     this.#closed = true;
     await this.#lastCommit.catch(() => undefined);
-    closeSync(this.#fd);
+    this.#committed.close();
+    const idle = this.cached?.close();
     await this.#root.close();
-  }
-}
-
-function pagesOf(stats: TreeStats): number {
-  return stats.treeBranchPageCount + stats.treeLeafPageCount + stats.overflowPages;
-}
-
-function getFrom(
-  store: Store,
-  key: Uint8Array,
-  transaction: Transaction | undefined,
-  path: string,
-): Uint8Array | undefined {
-  assert(
-    key.length > 0 && key.length <= KEY_BYTES_MAX,
-    'backend keys are neither empty nor longer than lmdb allows',
-  );
-  try {
-    const bytes =
-      transaction === undefined ? store.getBinaryFast(key) : store.getBinaryFast(key, { transaction });
-    return bytes === undefined ? undefined : viewOfRead(bytes, store.lastSize);
-  } catch (error) {
-    throw readFailure(error, path);
-  }
-}
-
-function scanFrom(
-  store: Store,
-  from: Uint8Array,
-  to: Uint8Array | undefined,
-  visit: (key: Uint8Array, value: Uint8Array) => boolean,
-  path: string,
-): void {
-  const options: Record<string, unknown> = {};
-  if (from.length > 0) options['start'] = from;
-  if (to !== undefined) {
-    if (to.length === 0) return;
-    options['end'] = to;
-  }
-  let isVisiting = false;
-  try {
-    for (const { key, value } of store.getRange(options)) {
-      isVisiting = true;
-      if (!visit(key, value)) return;
-      isVisiting = false;
-    }
-  } catch (error) {
-    throw isVisiting ? error : readFailure(error, path);
+    await idle;
+    closeSync(this.#fd);
   }
 }

@@ -19,6 +19,9 @@ export const NodeFlag = { BIG: 1, TREE: 2, DUPLICATES: 4 } as const;
 /** The record that describes a tree. */
 export const TREE_BYTES = 48;
 export const TREE_DEPTH_AT = 6;
+export const TREE_BRANCH_PAGES_AT = 8;
+export const TREE_LEAF_PAGES_AT = 16;
+export const TREE_OVERFLOW_PAGES_AT = 24;
 export const TREE_ROOT_AT = 40;
 
 /** Positions within a meta page. */

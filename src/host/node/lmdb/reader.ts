@@ -1,8 +1,10 @@
 /** Reads the records of a database file without lmdb, which would make and write its lock file. */
+
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { EMPTY_BYTES } from '../../../base/stdx/index.js';
 import type { BackendReader, Table } from '../../../store/mvcc/index.js';
 import { type CheckDepth, checkLmdbFile } from './check.js';
+import { DatabaseFile } from './database-file.js';
 import { MAIN_TREE_AT, META_BYTES, PAGE_BYTES_AT, TRANSACTION_AT } from './layout.js';
 import { FinishedReader } from './parts.js';
 import { type LmdbTree, LmdbTrees, treeAt } from './trees.js';
@@ -28,7 +30,7 @@ export class LmdbFileReader implements BackendReader {
     const second = this.#readMeta(pageBytes);
     const isSecond = second.getBigUint64(TRANSACTION_AT, true) > first.getBigUint64(TRANSACTION_AT, true);
     const main = treeAt(new Uint8Array((isSecond ? second : first).buffer), MAIN_TREE_AT);
-    this.#trees = new LmdbTrees(this.#fd, pageBytes, path);
+    this.#trees = new LmdbTrees(new DatabaseFile(this.#fd, path, pageBytes));
     this.#trees.scan(main, EMPTY_BYTES, undefined, (key, value) => {
       this.#tables.set(String.fromCharCode(...key).replace(/\0$/, ''), treeAt(value));
       return true;

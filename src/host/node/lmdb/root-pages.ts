@@ -3,9 +3,8 @@
  * the main tree. No checksum covers them, and a write that trusts a damaged one can crash, hang, or overwrite live pages.
  * They change only in a commit, so they are compared with what the last commit left.
  */
-import { readSync } from 'node:fs';
 import { readUint64LE } from '../../../base/stdx/index.js';
-import { CorruptBackendError } from './check.js';
+import type { DatabaseFile } from './database-file.js';
 import { FREE_TREE_AT, MAIN_TREE_AT, META_BYTES, TRANSACTION_AT } from './layout.js';
 import { treeAt } from './trees.js';
 
@@ -16,14 +15,13 @@ interface Part {
 }
 
 export class RootPages {
-  readonly #fd: number;
-  readonly #pageBytes: number;
+  readonly #file: DatabaseFile;
   readonly #parts: readonly [Part, Part, Part, Part];
   readonly #scratch: Uint8Array;
 
-  constructor(fd: number, pageBytes: number) {
-    this.#fd = fd;
-    this.#pageBytes = pageBytes;
+  constructor(file: DatabaseFile) {
+    const { pageBytes } = file;
+    this.#file = file;
     const part = (size: number, offset: number): Part => ({ bytes: new Uint8Array(size), offset });
     this.#parts = [
       part(META_BYTES, 0),
@@ -34,44 +32,42 @@ export class RootPages {
     this.#scratch = new Uint8Array(pageBytes);
   }
 
-  /** Call this after each commit. */
-  remember(path: string): void {
+  /** Call this after each commit. Returns the newer meta page, which is valid until the next call. */
+  remember(): Uint8Array {
     const [first, second, free, main] = this.#parts;
-    this.#read(first.bytes, first, path);
-    this.#read(second.bytes, second, path);
+    this.#read(first.bytes, first);
+    this.#read(second.bytes, second);
     const isSecond = readUint64LE(second.bytes, TRANSACTION_AT) > readUint64LE(first.bytes, TRANSACTION_AT);
     const meta = (isSecond ? second : first).bytes;
-    this.#rememberRoot(free, meta, FREE_TREE_AT, path);
-    this.#rememberRoot(main, meta, MAIN_TREE_AT, path);
+    this.#rememberRoot(free, meta, FREE_TREE_AT);
+    this.#rememberRoot(main, meta, MAIN_TREE_AT);
+    return meta;
   }
 
-  /** Call this only between commits. Throws {@link CorruptBackendError}. */
-  verify(path: string): void {
+  /** Interrupts an attempt unless the pages are cached, because lmdb is about to read them. */
+  touch(): void {
+    for (const { offset, bytes } of this.#parts) if (offset >= 0) this.#file.touch(offset, bytes.length);
+  }
+
+  /** Call this only between commits. Throws CorruptBackendError. */
+  verify(): void {
     for (const part of this.#parts) {
       if (part.offset < 0) continue;
       const now = this.#scratch.subarray(0, part.bytes.length);
-      this.#read(now, part, path);
+      this.#read(now, part);
       if (Buffer.compare(now, part.bytes) !== 0)
-        throw new CorruptBackendError(path, part.offset, 'the page has changed since it was written');
+        this.#file.fail(part.offset, 'the page has changed since it was written');
     }
   }
 
-  #rememberRoot(part: Part, meta: Uint8Array, at: number, path: string): void {
+  #rememberRoot(part: Part, meta: Uint8Array, at: number): void {
     const { root, depth } = treeAt(meta, at);
-    part.offset = depth === 0 ? -1 : root * this.#pageBytes;
-    if (!Number.isSafeInteger(part.offset))
-      throw new CorruptBackendError(path, 0, `impossible page number ${root}`);
-    if (depth > 0) this.#read(part.bytes, part, path);
+    part.offset = depth === 0 ? -1 : root * this.#file.pageBytes;
+    if (!Number.isSafeInteger(part.offset)) this.#file.fail(0, `impossible page number ${root}`);
+    if (depth > 0) this.#read(part.bytes, part);
   }
 
-  #read(into: Uint8Array, { offset }: Part, path: string): void {
-    let count: number;
-    try {
-      count = readSync(this.#fd, into, 0, into.length, offset);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EIO') throw error;
-      throw new CorruptBackendError(path, offset, 'the disk cannot read this page');
-    }
-    if (count < into.length) throw new CorruptBackendError(path, offset, 'the file was cut short');
+  #read(into: Uint8Array, { offset }: Part): void {
+    this.#file.read(into, offset, into.length);
   }
 }

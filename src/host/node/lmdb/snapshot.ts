@@ -1,7 +1,4 @@
-/**
- * A read transaction as the port's view. Views serve full scans, so they bypass the library and read the
- * file's pages.
- */
+/** A read transaction as the port's view. The library only keeps its pages, which are read from the file. */
 
 import { assert } from '../../../base/stdx/index.js';
 import {
@@ -10,12 +7,13 @@ import {
   OUTLINED_BYTES_MAX,
   type Table,
 } from '../../../store/mvcc/index.js';
+import type { TableTrees } from './last-commit.js';
 import { FinishedReader } from './parts.js';
 import type { LmdbTree, LmdbTrees } from './trees.js';
 
 /** An open read transaction, whose pages lmdb will not reuse. */
 export interface HeldTransaction {
-  treeOf(table: Table): LmdbTree;
+  readonly tables: TableTrees;
   close(): void;
 }
 
@@ -24,7 +22,6 @@ export class LmdbSnapshot implements BackendSnapshot {
   readonly #reader: BackendReader;
   readonly #transaction: HeldTransaction;
   readonly #trees: LmdbTrees;
-  readonly #tables = new Map<Table, LmdbTree>();
   #isClosed = false;
 
   constructor(transaction: HeldTransaction, trees: LmdbTrees) {
@@ -58,8 +55,6 @@ export class LmdbSnapshot implements BackendSnapshot {
 
   #treeOf(table: Table): LmdbTree {
     assert(!this.#isClosed, 'read from a closed snapshot');
-    const tree = this.#tables.get(table) ?? this.#transaction.treeOf(table);
-    this.#tables.set(table, tree);
-    return tree;
+    return this.#transaction.tables[table];
   }
 }

@@ -103,3 +103,6 @@ export const FILE_POLL_MS = 100;
 /** A request above a rate limit waits for at most this long. A limit allows a burst of as many milliseconds' worth. */
 export const RATE_WAIT_MS_MAX = 1000;
 export const RATE_BURST_MS = 1000;
+
+/** The calls that wait for loads from the disk at a time. They keep the pool's threads busy several times over. */
+export const LOADING_CALLS_MAX = 64;

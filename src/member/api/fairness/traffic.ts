@@ -3,12 +3,14 @@
  * (docs/decisions/0013-fair-shares.md). Raft's messages, lease renewals and health checks bypass all of this admission
  * control.
  */
+
 import { type MemoryPlan, UNLIMITED_PLAN } from '../../../base/memory/index.js';
 import { type Clock, Refusals, type TemporaryFiles } from '../../../base/platform/index.js';
 import type { PieceFile } from '../../../base/stdx/index.js';
 import { Intake, type ServerCall, UnsentBytes } from '../../../rpc/transport/index.js';
 import { overloaded } from '../../server/index.js';
 import { RESPONSE_BYTES_MAX, TXN_ITEM_BYTES, TXN_ITEMS_MIN } from '../v3/limits.js';
+import { DiskQueue } from './disk-queue.js';
 import { COMMON_ROOM_SHARE, FILE_BYTES_MIN } from './limits.js';
 import { ReadQueue } from './read-queue.js';
 import { BURST_FACTOR, ResponseBudget } from './response-budget.js';
@@ -26,6 +28,7 @@ export class Traffic {
   readonly unsent: UnsentBytes = new UnsentBytes(() => this.responses.bytesMax * BURST_FACTOR);
   readonly responses: ResponseBudget;
   readonly reads: ReadQueue;
+  readonly coldCalls: DiskQueue;
   readonly writes: WriteGate;
   /** The transports ask this before they receive a large request. */
   readonly intake: Intake;
@@ -70,6 +73,7 @@ export class Traffic {
       outageWaitMs: () => (member.hasLeader ? undefined : member.requestTimeoutMs),
     });
     this.reads = new ReadQueue({ ...parts, responses: this.responses });
+    this.coldCalls = new DiskQueue({ ...parts, bytesMax: () => plan().queueBytes / 2 });
     this.writes = new WriteGate({
       ...parts,
       waitingBytesMax: () => plan().waitingBytesMax,

@@ -55,6 +55,17 @@ export function* readHistory(
       break;
     }
     last = Math.min(last, revision);
+    const listed = isNew ? 0 : revisions.at(-1)!.changes.length;
+    const isListed =
+      isWanted &&
+      listed < pageLimit(request.changesLimit) &&
+      (listed === 0 || reader.bytes < 2 * PAGE_BYTES_MAX);
+    const loading = isListed ? cursor.load(seq, previous) : undefined;
+    if (loading !== undefined) {
+      yield loading;
+      isLate = scan.isDue(revisions.length > 0);
+      continue;
+    }
     const bytesBefore = reader.workBytes;
     if (isWanted) {
       if (isNew)
@@ -70,9 +81,7 @@ export function* readHistory(
       const entry = revisions.at(-1)!;
       entry[cursor.isDelete ? 'deletes' : 'puts']++;
       entry.commonPrefix = commonPrefix(entry.commonPrefix, cursor.keyBuf, cursor.keyStart, cursor.keyEnd);
-      const hasRoom = entry.changes.length === 0 || reader.bytes < 2 * PAGE_BYTES_MAX;
-      if (hasRoom && entry.changes.length < pageLimit(request.changesLimit))
-        entry.changes.push(reader.read(seq));
+      if (isListed) entry.changes.push(reader.read(seq));
     }
     seq = isOneKey ? previous : seq - 1;
     if (!scan.spend(reader.workBytes - bytesBefore)) continue;

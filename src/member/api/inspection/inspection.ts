@@ -31,6 +31,7 @@ import { identify, refusalOf } from '../v3/auth/credentials.js';
 import { type ApiContext, refuse, refuseOverloaded } from '../v3/context.js';
 import { headerOf } from '../v3/maintenance/maintenance.js';
 import { replyWith, unaryMethod } from '../v3/unary.js';
+import { waitForDisk } from '../v3/wait-for-disk.js';
 import { whenReadable } from '../v3/when-readable.js';
 import { listChildren } from './children.js';
 import { readHistory } from './history.js';
@@ -163,20 +164,30 @@ class Inspection {
     return auth.revision + auth.switchCount + store.compactedRevision;
   }
 
-  #advance<A>(call: ServerCall, type: MessageType<A>, run: Sliced<Page<A>>, more: object): boolean {
+  /** Returns whether work remains, or the load that it needs. */
+  #advance<A>(
+    call: ServerCall,
+    type: MessageType<A>,
+    run: Sliced<Page<A>>,
+    more: object,
+  ): boolean | Promise<void> {
     const { done, value } = run.next();
-    if (done)
-      replyWith(this.#context, call, type, { ...value, ...more, header: headerOf(this.#context) } as A);
-    return !done;
+    if (!done) return value ?? true;
+    replyWith(this.#context, call, type, { ...value, ...more, header: headerOf(this.#context) } as A);
+    return false;
   }
 
-  #run(call: ServerCall, step: () => boolean): void {
+  #run(call: ServerCall, step: () => boolean | Promise<void>): void {
     if (this.#pacer.isFull) return refuseOverloaded(this.#context, call, 'inspection');
     this.#pacer.run(() => {
       // The backend of a stopped member may be closed.
       if (this.#context.member.isStopped) refuse(call, Reason.STOPPED);
       try {
-        return !call.finished && step();
+        const rest = !call.finished && step();
+        if (typeof rest === 'boolean') return rest;
+        const waiting = { call, requestBytes: 0, run: () => this.#run(call, step) };
+        waitForDisk(this.#context, this.#context.traffic.shares.of(call, undefined), waiting, rest);
+        return false;
       } catch (error) {
         this.#fail(call, error as Error);
         return false;

@@ -1,6 +1,6 @@
-/** What the methods that read keys have in common. Each is a generator that yields wherever it may be interrupted. */
+/** What the methods that read keys have in common. Each is a generator that yields wherever it may pause, or the load that it needs. */
 
-import { clipSpans, type KeySpan } from '../../../base/stdx/index.js';
+import { clipSpans, type KeySpan, type Loading } from '../../../base/stdx/index.js';
 import type { IndexCursor } from '../../../store/mvcc/index.js';
 import {
   BUSY_PAGE_MS_MAX,
@@ -12,7 +12,7 @@ import {
   VISIT_BYTES,
 } from './limits.js';
 
-export type Sliced<T> = Generator<void, T>;
+export type Sliced<T> = Generator<Loading, T>;
 
 /** A response without the fields that the service fills in. */
 export type Page<T> = Omit<T, 'header' | 'restricted'>;

@@ -1,5 +1,5 @@
 /** Searches keys, and optionally their values, at one revision. */
-import { copyOf, EMPTY_BYTES, Wildcard } from '../../../base/stdx/index.js';
+import { copyOf, EMPTY_BYTES, type Loading, Wildcard } from '../../../base/stdx/index.js';
 import type { SearchHit, SearchRequest, SearchResponse } from '../../../rpc/wire/index.js';
 import { EXCERPT_BYTES, EXCERPT_LEAD_BYTES, FETCH_BYTES, PAGE_BYTES_MAX } from './limits.js';
 import { type Page, pageLimit, type Scan, type Sliced } from './scan.js';
@@ -12,6 +12,8 @@ export function* search(scan: Scan, request: SearchRequest): Sliced<Page<SearchR
   const hits: SearchHit[] = [];
   let scanned = 0;
   let bytes = 0;
+  /** The key whose value is being loaded. */
+  let cold: { readonly key: Uint8Array; readonly loading: Loading } | undefined;
   const isFull = (): boolean => hits.length === limit || bytes >= PAGE_BYTES_MAX;
   const add = (inKey: boolean, excerpt: Uint8Array): boolean => {
     hits.push({ key: cursor.key(), inKey, excerpt });
@@ -25,6 +27,12 @@ export function* search(scan: Scan, request: SearchRequest): Sliced<Page<SearchR
     const { keyBuf, keyStart, keyEnd } = cursor;
     if (pattern.find(keyBuf, keyStart, keyEnd) >= 0) return add(true, EMPTY_BYTES);
     if (!request.inValues) return !scan.spend(keyEnd - keyStart);
+    const loading = cursor.load(seq);
+    if (loading !== undefined) {
+      scanned--;
+      cold = { key: cursor.key(), loading };
+      return false;
+    }
     const { buf, valueStart, valueEnd } = cursor.read(seq);
     const at = pattern.find(buf, valueStart, valueEnd);
     const isDue = scan.spend(FETCH_BYTES + valueEnd - valueStart);
@@ -35,8 +43,12 @@ export function* search(scan: Scan, request: SearchRequest): Sliced<Page<SearchR
   let span = scan.spanFrom(request.start);
   while (span !== undefined) {
     span = scan.visit(span, visit);
-    if (isFull() || scan.isDue(hits.length > 0)) break;
-    yield;
+    const missing = cold;
+    cold = undefined;
+    if (missing !== undefined) span = scan.spanFrom(missing.key);
+    // A page that has passed no key would be asked for again and again.
+    if (isFull() || (scan.isDue(hits.length > 0) && (missing === undefined || scanned > 0))) break;
+    yield missing?.loading;
   }
   return { hits, next: span?.start ?? EMPTY_BYTES, revision, scanned, total };
 }

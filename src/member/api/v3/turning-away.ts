@@ -100,9 +100,11 @@ export function turnStreamAway(context: ReadContext, call: StreamCall): void {
 /** Any other stream stays open, because its client would come back at once, or never. */
 function endsStream({ member: { turningAway } }: ApiContext, call: ServerCall): boolean {
   if (turningAway.isCutOff && isResumed(call)) return true;
-  return (
-    turningAway.cause === 'disk' && call.path !== KEEP_ALIVE && (isResumed(call) || requiresLeader(call))
-  );
+  return turningAway.cause === 'disk' && leavesStalledDisk(call);
+}
+
+export function leavesStalledDisk(stream: ServerCall): boolean {
+  return stream.path !== KEEP_ALIVE && (isResumed(stream) || requiresLeader(stream));
 }
 
 /** `no leader` would end a stream for good, although the member may be about to find that it is cut off. */

@@ -1,6 +1,7 @@
 /** Reads what a backup needs from a running member, in slices between its requests. */
 
 import type { Clock } from '../../../base/platform/index.js';
+import { attempt, whenLoaded } from '../../../base/stdx/index.js';
 import type { BackendSnapshot } from '../../../store/mvcc/index.js';
 import { readStatePoint } from '../../../store/state-machine/index.js';
 import { BackgroundWork, leaseTtlMin, type Member } from '../../server/index.js';
@@ -87,13 +88,16 @@ export class Source {
     });
   }
 
-  /** Waits for a turn to do a slice of work, and does it. Rejects once the source is stopped. */
+  /** Waits for a turn to do a slice of work, and does it, repeatedly if it is interrupted. Rejects once the source is stopped. */
   slice<T>(work: () => T): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#background.run(() => {
         try {
-          this.#checkRunning();
-          resolve(work());
+          const loading = attempt(() => {
+            this.#checkRunning();
+            resolve(work());
+          });
+          if (loading !== undefined) resolve(loading.then(() => this.slice(work)));
         } catch (error) {
           reject(error);
         }
@@ -107,9 +111,13 @@ export class Source {
     const { contentIndex } = machine;
     maintenance.commitBackend();
     for (;;) {
-      this.#checkRunning();
-      const records = machine.store.snapshot();
-      const index = readStatePoint(records)?.index ?? 0;
+      const { records, index } = await whenLoaded(() => {
+        this.#checkRunning();
+        return machine.store.withSnapshot((view) => ({
+          records: view,
+          index: readStatePoint(view)?.index ?? 0,
+        }));
+      });
       this.collect();
       const point = index >= contentIndex ? this.recorder.pointAt(index) : undefined;
       if (point !== undefined) return { records, point: { ...point, link: this.recorder.linkAt(index) } };

@@ -8,11 +8,19 @@ const TIMEOUT_MS = requestTimeoutFor(1000);
 /** A follower that has applied index 10, and whose log has hung since time 0. */
 function setUp() {
   const node = { role: 'follower', leader: 1n, appliedIndex: 10 };
-  const stalls = { logMs: 0, backendMs: 0, isLogStalled: true, isLogHung: false, isBudgetUsed: false };
+  const stalls = {
+    logMs: 0,
+    backendMs: 0,
+    isLogStalled: true,
+    isLogHung: false,
+    isBackendStalled: false,
+    isBudgetUsed: false,
+  };
+  const applier = { waitsForRecord: false };
   const state = { now: 0, isMaintained: false, refusedQueues: 0, steps: [] as string[] };
   const contact = { isOverdue: false, isCutOff: false };
   const turning = new TurningAway(1000, {
-    ...{ node, stalls, contact, sink: { log() {} }, reads: { failAll() {} } },
+    ...{ node, stalls, applier, contact, sink: { log() {} }, reads: { failAll() {} } },
     proposals: { refuseQueued: () => state.refusedQueues++, failSent: () => state.steps.push('fail') },
     isMaintained: () => state.isMaintained,
   } as unknown as TurningAwayParts);
@@ -26,7 +34,7 @@ function setUp() {
     }
     return turning.isOn;
   };
-  return { node, stalls, contact, state, turning, after };
+  return { node, stalls, applier, contact, state, turning, after };
 }
 
 test('a stalled follower turns clients away once it has not applied a committed entry for the request timeout', () => {
@@ -51,6 +59,16 @@ test('nobody is turned away by a member that is behind for another reason than i
     stalls.isBudgetUsed = state.isMaintained = reason === 'defragmentation';
     turning.noteLeaderCommit(11);
     assert.equal(after(60_000), false, reason);
+  }
+});
+
+test('a follower turns clients away for a record that it cannot apply without, unless its disk is merely slow', () => {
+  for (const isStalled of [true, false]) {
+    const { stalls, applier, turning, after } = setUp();
+    Object.assign(stalls, { isLogStalled: false, isBackendStalled: isStalled });
+    applier.waitsForRecord = true;
+    turning.noteLeaderCommit(11);
+    assert.equal(after(10_000), isStalled);
   }
 });
 

@@ -3,9 +3,11 @@
  * stall of its disk (docs/decisions/0023-a-stalled-disk.md), and when it is cut off (docs/decisions/0025-a-broken-link.md).
  * `api/v3/turning-away.ts` refuses the calls.
  */
+
 import { durationText, type LogSink } from '../../../base/platform/index.js';
 import { NOBODY, type RaftNode } from '../../../raft/index.js';
 import { Reason, type Refusal } from '../../../rpc/wire/index.js';
+import type { Applier } from '../applier.js';
 import { requestTimeoutFor } from '../limits.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { Proposals } from '../proposals.js';
@@ -18,7 +20,11 @@ import { movesOn, movesWatches } from './moving-clients.js';
 
 export interface TurningAwayParts {
   readonly node: Pick<RaftNode, 'role' | 'leader' | 'appliedIndex'>;
-  readonly stalls: Pick<DiskStalls, 'logMs' | 'backendMs' | 'isLogStalled' | 'isLogHung' | 'isBudgetUsed'>;
+  readonly stalls: Pick<
+    DiskStalls,
+    'logMs' | 'backendMs' | 'isLogStalled' | 'isBackendStalled' | 'isLogHung' | 'isBudgetUsed'
+  >;
+  readonly applier: Pick<Applier, 'waitsForRecord'>;
   readonly proposals: Pick<Proposals, 'refuseQueued' | 'failSent'>;
   readonly reads: Pick<ReadBarrier, 'failAll' | 'callers'>;
   readonly contact: Pick<
@@ -171,7 +177,9 @@ export class TurningAway {
       return reads.failAll(Reason.TIMEOUT);
     }
     if (this.#due === undefined) return;
-    const isBlocked = stalls.isLogStalled || (stalls.isBudgetUsed && !this.#parts.isMaintained());
+    const lacksRecord = this.#parts.applier.waitsForRecord && stalls.isBackendStalled;
+    const isBlocked =
+      stalls.isLogStalled || lacksRecord || (stalls.isBudgetUsed && !this.#parts.isMaintained());
     if (!isBlocked || node.role === 'leader') this.#unblockedAt = now;
     if (now - Math.max(this.#due.at, this.#unblockedAt) < requestTimeoutFor(this.#electionMs)) return;
     this.#begin(now);

@@ -17,11 +17,14 @@ class FakeMachine {
     pendingBytes: 0,
     sizeBytes: 2 ** 30,
     needsFlush: false,
-    captureFlush: (): (() => Promise<void>) => {
+    loadingMs: 0,
+    loading: undefined as Promise<void> | undefined,
+    captureFlush: () => {
       const index = this.appliedIndex;
       this.store.pendingCount = 0;
       this.store.pendingBytes = 0;
-      return () => new Promise((done, fail) => void this.commits.push({ index, done, fail }));
+      const write = () => new Promise<void>((done, fail) => void this.commits.push({ index, done, fail }));
+      return { load: () => this.store.loading, write };
     },
   };
 
@@ -54,6 +57,26 @@ function setUp(options: Partial<FlushOptions> = {}) {
 async function turn(): Promise<void> {
   for (let i = 0; i < 5; i++) await Promise.resolve();
 }
+
+test('a commit waits for the records that it reads, but not at a stop', async () => {
+  for (const stops of [false, true]) {
+    const { machine, flusher, apply } = setUp();
+    let load!: () => void;
+    machine.store.loading = new Promise((resolve) => (load = resolve));
+    apply(10);
+    apply(10);
+    await turn();
+    assert.equal(machine.commits.length, 0);
+    if (stops) void flusher.stop();
+    machine.store.loading = undefined;
+    if (!stops) load();
+    await turn();
+    assert.deepEqual(
+      machine.commits.map(({ index }) => index),
+      stops ? [10, 20] : [10],
+    );
+  }
+});
 
 test('a compaction that waits for a commit does not wait for the interval, too', () => {
   const { machine, flusher, apply } = setUp();

@@ -40,7 +40,7 @@ export interface FlushOptions {
 
 interface Commit {
   readonly marker: SnapshotMarker;
-  readonly write: CapturedFlush;
+  readonly flush: CapturedFlush;
   /** The bytes of its records, and of the entries that made them. */
   readonly bytes: number;
   readonly entryBytes: number;
@@ -59,8 +59,9 @@ export class BackendFlusher {
   #paidUntil = Number.NEGATIVE_INFINITY;
   /** True if a commit was due, but could not begin. It is not postponed. */
   #isWanted = false;
-  /** The commit that waits for the log. */
+  /** The commit that waits for the log, and then for the stored records that it reads. */
   #captured: Commit | undefined;
+  #isLoading = false;
   /** The commits that the backend is writing. */
   #outstanding = 0;
   /** The bytes of all these commits. */
@@ -118,9 +119,9 @@ export class BackendFlusher {
     return this.#outstandingBytes + this.#machine.store.pendingBytes;
   }
 
-  /** Returns how long commits have been in progress without one ending, or 0 if there is none. */
+  /** Returns how long commits or loads have been in progress without one ending, or 0 if there is none. */
   stalledMs(now: number): number {
-    return this.#outstanding > 0 ? now - this.#busySince : 0;
+    return Math.max(this.#machine.store.loadingMs, this.#outstanding > 0 ? now - this.#busySince : 0);
   }
 
   get isTrickle(): boolean {
@@ -194,8 +195,24 @@ export class BackendFlusher {
   noteLogged(): void {
     const commit = this.#captured;
     if (commit === undefined || this.#failed || commit.marker.index > this.#options.loggedIndex()) return;
+    if (!this.#stopped && (this.#isLoading || this.#waitsForRecords(commit))) return;
     this.#captured = undefined;
     void this.#write(commit);
+  }
+
+  #waitsForRecords({ flush }: Commit): boolean {
+    try {
+      const loading = flush.load();
+      if (loading === undefined) return false;
+      this.#isLoading = true;
+      void loading.then(() => {
+        this.#isLoading = false;
+        if (!this.#stopped) this.noteLogged();
+      });
+    } catch (error) {
+      this.#fail(error as Error);
+    }
+    return true;
   }
 
   /**
@@ -204,6 +221,7 @@ export class BackendFlusher {
    */
   async stop(): Promise<void> {
     this.#halt();
+    if (this.#isLoading) this.noteLogged();
     if (this.#machine.store.isFlushingInParts) await this.#settled();
     if (this.#failed) return;
     // An entry that was abandoned for a snapshot stays partly applied. It is still in the log.
@@ -260,8 +278,8 @@ export class BackendFlusher {
     this.#outstandingEntryBytes += sizes.entryBytes;
     this.#entryBytes = 0;
     try {
-      const write = store.captureFlush((tx) => this.#machine.persist(tx));
-      this.#captured = { marker: { index, term, confState }, write, ...sizes };
+      const flush = store.captureFlush((tx) => this.#machine.persist(tx));
+      this.#captured = { marker: { index, term, confState }, flush, ...sizes };
     } catch (error) {
       return this.#fail(error as Error);
     }
@@ -274,7 +292,7 @@ export class BackendFlusher {
     if (this.#outstanding++ === 0) this.#busySince = began;
     let failure: Error | undefined;
     try {
-      await commit.write(this.#noteProgress);
+      await commit.flush.write(this.#noteProgress);
     } catch (error) {
       failure = error as Error;
     }

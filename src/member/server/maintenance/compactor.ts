@@ -61,6 +61,8 @@ export class Compactor {
   #waivedWork = 0;
   #heldSince: number | undefined;
   #isCatchingUp = false;
+  /** True while a record that the hash needs is being loaded. */
+  #isLoading = false;
 
   constructor(
     store: Store,
@@ -195,7 +197,7 @@ export class Compactor {
   };
 
   #arm(pauseMs = this.#options.compactionSleepMs ?? 0): void {
-    if (this.#timer !== undefined || this.#stopped || !this.#working) return;
+    if (this.#timer !== undefined || this.#stopped || !this.#working || this.#isLoading) return;
     this.#timer = this.#clock.setTimer(pauseMs, () => {
       this.#timer = undefined;
       if (!this.#working) return;
@@ -208,18 +210,29 @@ export class Compactor {
     });
   }
 
+  /** The wait for the disk replaces the pause. */
+  #await(loading: Promise<void>): void {
+    this.#isLoading = true;
+    void loading.then(() => {
+      this.#isLoading = false;
+      this.#arm(0);
+      this.#catchUpSoon();
+    });
+  }
+
   /** True if records were removed. */
   #work(): boolean {
-    if (this.#options.isHeld?.() === true) return false;
+    if (this.#isLoading || this.#options.isHeld?.() === true) return false;
     const { compactedRecords } = this.#store.counters;
     const began = this.#clock.now();
     this.#beganAt ??= began;
     const { counters } = this.#store;
     const { compactionBatchLimit } = this.#options;
-    workForSlice(this.#clock, compactionBatchLimit, (records) => {
+    const rest = workForSlice(this.#clock, compactionBatchLimit, (records) => {
       this.#working = this.#store.compactSome(records);
       return this.#working && counters.compactedRecords - compactedRecords < compactionBatchLimit;
     });
+    if (typeof rest !== 'boolean') this.#await(rest);
     // Work ahead of the writes counts only a little, or a quiet hour would excuse a flood.
     if (this.#owedBatches < -COMPACTION_OWED_BATCHES_MAX) this.#setOwed(-COMPACTION_OWED_BATCHES_MAX);
     if (!this.isBehind) this.#heldSince = undefined;

@@ -1,6 +1,7 @@
 /** Writes an image of the store's index in the background whenever a start would have to read a lot without one. */
 
 import { type Clock, durationText, type LogSink, type Timer } from '../../../base/platform/index.js';
+import { attempt } from '../../../base/stdx/index.js';
 import type { ImageWriter, Store } from '../../../store/mvcc/index.js';
 import type { IndexImageFile } from '../../../store/storage/index.js';
 import { INDEX_IMAGE_INTERVAL_MS, INDEX_IMAGE_SLICE_ENTRIES } from '../limits.js';
@@ -67,8 +68,9 @@ export class IndexImageKeeper {
   #next(writer: ImageWriter, isWanted: () => boolean): Promise<Uint8Array | undefined> {
     return new Promise((resolve, reject) => {
       this.#parts.background.run(() => {
-        if (this.#stopped || !isWanted()) reject(new GivenUp());
-        else resolve(writer.next(INDEX_IMAGE_SLICE_ENTRIES));
+        if (this.#stopped || !isWanted()) return reject(new GivenUp());
+        const loading = attempt(() => resolve(writer.next(INDEX_IMAGE_SLICE_ENTRIES)));
+        if (loading !== undefined) resolve(loading.then(() => this.#next(writer, isWanted)));
       });
     });
   }

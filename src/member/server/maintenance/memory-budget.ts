@@ -120,6 +120,8 @@ export class MemoryBudget {
   /** The limit of the stored data. If the leases will fill the heap first, it is the size that the data will have then. */
   limitBytes = Number.POSITIVE_INFINITY;
   isDefragmenting = false;
+  /** The size of the database while it is locked in memory. Buffers cannot borrow that, but the data can displace it. */
+  lockedBytes = 0;
   readonly #parts: MemoryBudgetParts;
   readonly #holders: Readonly<Record<HolderName, MemoryHolder>>;
   #foundBytes = 0;
@@ -234,7 +236,8 @@ export class MemoryBudget {
     const reading = this.reading!;
     for (const holder of Object.values(this.#holders)) holder.recount?.();
     const logBytes = this.#parts.logBytes?.() ?? 0;
-    const { usedBytes: heldBytes, usedHeapBytes: heapBytes, isDefragmenting } = this;
+    const { usedHeapBytes: heapBytes, isDefragmenting } = this;
+    const heldBytes = this.usedBytes + this.lockedBytes;
     this.plan = memoryPlan(reading, { heldBytes, heapBytes, logBytes, isDefragmenting });
     if (before !== undefined && before.bytes !== reading.bytes) {
       sink.log('info', 'the memory limit has changed', limitFields(reading));

@@ -5,6 +5,7 @@
  */
 
 import { type Clock, DiskError, type LogSink } from '../../../base/platform/index.js';
+import { attempt, whenLoaded } from '../../../base/stdx/index.js';
 import type { BackendReader, Store } from '../../../store/mvcc/index.js';
 import { readStatePoint } from '../../../store/state-machine/index.js';
 import { CorruptWalError, type SnapshotMarker, type Wal } from '../../../store/storage/index.js';
@@ -90,7 +91,14 @@ export class Scrubber {
   async #scrubDatabase(): Promise<void> {
     const scrub = this.#parts.store.scrub();
     try {
-      while (!scrub.step(SCRUB_SLICE_BYTES)) await this.#rest(!scrub.hasView);
+      let isOver = false;
+      const step = (): void => {
+        isOver = scrub.step(SCRUB_SLICE_BYTES);
+      };
+      for (let loading = attempt(step); !isOver; loading = attempt(step)) {
+        if (loading !== undefined) await loading;
+        await this.#rest(!scrub.hasView);
+      }
     } finally {
       scrub.close();
     }
@@ -117,7 +125,7 @@ export class Scrubber {
     while (wal.segmentNumbers.includes(number)) {
       if (this.#pauses.isStopped) throw new Stopped();
       if (wal.segmentNumbers.at(-1) === number) wal.beginSegment();
-      const point = readStatePoint(backend);
+      const point = await whenLoaded(() => readStatePoint(backend));
       if (point !== undefined) this.#parts.releaseLog(point);
       await this.#wait(SCRUB_POLL_MS);
     }

@@ -13,13 +13,19 @@ export function hashInSlices(
 ): Timer {
   const work = (): void => {
     if (isStopped?.() === true) return done('stopped');
-    if (workForSlice(clock, COMPARISON_RECORDS, (records) => !run.step(records))) {
-      timer = clock.setTimer(pauseMs, work);
-      return;
-    }
+    const rest = workForSlice(clock, COMPARISON_RECORDS, (records) => !run.step(records));
+    if (rest === true) return goOn(pauseMs);
+    if (rest !== false) return void rest.then(() => goOn(0));
     const { status, hashRevision: revision, compactRevision, hash } = run;
     done(status === 'ok' ? { revision, compactRevision, hash } : status);
   };
-  let timer = clock.setTimer(0, work);
-  return { cancel: () => timer.cancel() };
+  let timer: Timer | undefined = clock.setTimer(0, work);
+  const goOn = (ms: number): void => {
+    timer &&= clock.setTimer(ms, work);
+  };
+  const cancel = (): void => {
+    timer?.cancel();
+    timer = undefined;
+  };
+  return { cancel };
 }

@@ -186,7 +186,7 @@ export class StateMaintenance {
     return this.#flusher.backlogShare;
   }
 
-  /** Returns how long the backend has been committing without finishing a commit, or 0 if it is idle. */
+  /** See {@link BackendFlusher.stalledMs}. */
   stalledMs(now: number): number {
     return this.#flusher.stalledMs(now);
   }

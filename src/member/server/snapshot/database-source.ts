@@ -1,7 +1,7 @@
 /** Sends a view of the backend as an etcd database file. */
 
 import type { Clock } from '../../../base/platform/index.js';
-import { ByteWriter } from '../../../base/stdx/index.js';
+import { attempt, ByteWriter, whenLoaded } from '../../../base/stdx/index.js';
 import { SnapshotFileWriter } from '../../../store/formats/index.js';
 import type { BackendSnapshot } from '../../../store/mvcc/index.js';
 import type { Pace } from '../maintenance/pacing.js';
@@ -46,10 +46,12 @@ export class DatabaseSource implements SnapshotSource {
    * Measures all records first, because page positions depend on their sizes and etcd waits at most 5 s for a chunk.
    */
   async prepare(): Promise<void> {
-    do {
-      await new Promise<void>((resolve) => this.#clock.defer(resolve));
+    const measure = (): boolean => {
       this.#assertOpen();
-    } while (!this.#writer.measure(MEASURE_RECORDS, MEASURE_BYTES));
+      return this.#writer.measure(MEASURE_RECORDS, MEASURE_BYTES);
+    };
+    do await new Promise<void>((resolve) => this.#clock.defer(resolve));
+    while (!(await whenLoaded(measure)));
   }
 
   next(): Promise<Uint8Array | undefined> {
@@ -62,15 +64,19 @@ export class DatabaseSource implements SnapshotSource {
     this.#view.close();
   }
 
-  #nextPages(): Uint8Array | undefined {
+  #nextPages(): Uint8Array | Promise<void> | undefined {
     if (this.#isWritten) return undefined;
     this.#assertOpen();
     const pages = this.#pages;
     pages.resetWithin(PAGES_BYTES_KEPT);
-    this.#isWritten = this.#writer.write(SLICE_RECORDS, SLICE_BYTES, (page) => pages.raw(page));
+    const loading = attempt(() => {
+      this.#isWritten = this.#writer.write(SLICE_RECORDS, SLICE_BYTES, this.#take);
+    });
     this.#bytes += pages.len;
-    return pages.view();
+    return pages.len === 0 && loading !== undefined ? loading : pages.view();
   }
+
+  readonly #take = (page: Uint8Array): void => this.#pages.raw(page);
 
   #assertOpen(): void {
     if (this.#isClosed) throw new Error('the snapshot was closed before its end');

@@ -4,10 +4,12 @@ import { EMPTY_BYTES } from '../../../base/stdx/index.js';
 import { SNAPSHOT_CHUNK_BYTES } from '../limits.js';
 import type { Pace } from '../maintenance/pacing.js';
 
+type Read = () => Uint8Array | Promise<void> | undefined;
+
 export class PacedChunks {
   readonly #clock: Clock;
   readonly #pace: Pace;
-  readonly #read: () => Uint8Array | undefined;
+  readonly #read: Read;
   /** The current piece, and how much of it has been returned. */
   #piece: Uint8Array = EMPTY_BYTES;
   #at = 0;
@@ -16,9 +18,9 @@ export class PacedChunks {
 
   /**
    * `read` returns the next piece, which may have any size and is valid until the next call. It returns an empty piece
-   * if it needs more time, and undefined at the end.
+   * if it needs more time, a promise if it needs a load, and undefined at the end.
    */
-  constructor(clock: Clock, pace: Pace, read: () => Uint8Array | undefined) {
+  constructor(clock: Clock, pace: Pace, read: Read) {
     this.#clock = clock;
     this.#pace = pace;
     this.#read = read;
@@ -30,7 +32,8 @@ export class PacedChunks {
         try {
           this.#beganAt ??= this.#clock.now();
           const chunk = this.#next();
-          if (chunk?.length === 0) this.#clock.defer(read);
+          if (chunk instanceof Promise) void chunk.then(read);
+          else if (chunk?.length === 0) this.#clock.defer(read);
           else resolve(chunk);
         } catch (error) {
           reject(error as Error);
@@ -45,10 +48,10 @@ export class PacedChunks {
     });
   }
 
-  #next(): Uint8Array | undefined {
+  #next(): ReturnType<Read> {
     if (this.#at === this.#piece.length) {
       const piece = this.#read();
-      if (piece === undefined) return undefined;
+      if (piece === undefined || piece instanceof Promise) return piece;
       this.#piece = piece;
       this.#at = 0;
     }

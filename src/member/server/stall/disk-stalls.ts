@@ -49,7 +49,7 @@ export class DiskStalls {
     return this.#parts.writer.stalledMs(this.#parts.clock.now());
   }
 
-  /** How long the backend has been committing without progress, or 0 if it is idle. */
+  /** How long the backend has been committing or loading without progress, or 0 if it is idle. */
   get backendMs(): number {
     return this.#parts.maintenance.stalledMs(this.#parts.clock.now());
   }

@@ -33,3 +33,6 @@ export const LAG_RECOVERY_SHARE = 1 / 2;
 
 /** The appends in flight to a follower that hides stalls. The limit on their bytes still applies, and each takes 256 more. */
 export const HIDING_INFLIGHT_MESSAGES_MAX = 32_768;
+
+/** Once no load from the database has ended for this long, the calls that need one are sent to another member. */
+export const HUNG_LOAD_MS = 1000;

@@ -1,6 +1,7 @@
 /**
  * Writes a view of the backend as an etcd snapshot file, sequentially and in slices. The first pass measures the
  * records, without reading them where possible, and the second writes them. The caller appends etcd's SHA-256 trailer.
+ * The constructor and both passes may be interrupted.
  */
 
 import { AssertionError, EMPTY_BYTES } from '../../../base/stdx/index.js';
@@ -22,7 +23,7 @@ export class SnapshotFileWriter {
   readonly #measuring: BucketVisitor = {
     beginBucket: (name) => this.#layout.beginBucket(name),
     add: (key, value) => this.#addLength(key, value.length),
-    addKnown: () => this.#view.known?.showMore(this.#addLength),
+    addKnown: () => this.#view.known?.showMore(this.#addLength) || this.#view.known?.rest,
     endBucket: () => this.#layout.endBucket(),
   };
   #records = 0;

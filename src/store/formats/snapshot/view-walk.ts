@@ -1,8 +1,8 @@
 /** Walks a view of a backend as etcd's buckets, in slices. The walk can be restarted. */
 
-import { compareBytes, copyOf, encodeUtf8, successorOf } from '../../../base/stdx/index.js';
+import { compareBytes, copyOf, encodeUtf8 } from '../../../base/stdx/index.js';
 import { Cluster } from '../../membership/index.js';
-import type { BackendReader } from '../../mvcc/index.js';
+import { type BackendReader, TableScan } from '../../mvcc/index.js';
 import { Downgrade, nameOfRecord, Persisted, unpackRecords } from '../../state-machine/index.js';
 import {
   COPIED_BUCKETS,
@@ -26,10 +26,10 @@ export interface BucketVisitor {
   beginBucket(name: Uint8Array): void;
   add(key: Uint8Array, value: Uint8Array): void;
   /**
-   * Called before more of the `key` bucket is read. It may take a slice of records from elsewhere and return the last
-   * key.
+   * Called before the `key` bucket is read. Returns true while it takes slices of records from elsewhere, and then the key at
+   * which the rest begins.
    */
-  addKnown?(): Uint8Array | undefined;
+  addKnown?(): true | Uint8Array | undefined;
   endBucket(): void;
 }
 
@@ -39,8 +39,9 @@ export class ViewWalk {
   #scanned: BackendReader;
   readonly #buckets: readonly WalkedBucket[];
   #index = 0;
-  /** The table key at which the current copied bucket continues. */
-  #from: Uint8Array | undefined;
+  /** The scan of the current copied bucket, and whether it has read anything yet. */
+  #scan: TableScan | undefined;
+  #isReading = false;
 
   /** The records of copied buckets come from `scanned`, which has those of the view. */
   constructor(view: BackendReader, scanned: BackendReader) {
@@ -52,10 +53,10 @@ export class ViewWalk {
   restart(scanned: BackendReader): void {
     this.#scanned = scanned;
     this.#index = 0;
-    this.#from = undefined;
+    this.#scan = undefined;
   }
 
-  /** Visits records of about `bytesMax` bytes, and `recordsMax` at the most; true when all have been visited. */
+  /** Visits records of about `bytesMax` bytes, and `recordsMax` at the most; true when all have been visited. It may be interrupted. */
   step(recordsMax: number, bytesMax: number, visitor: BucketVisitor): boolean {
     let records = recordsMax;
     let bytes = bytesMax;
@@ -68,34 +69,31 @@ export class ViewWalk {
         this.#index++;
         continue;
       }
-      if (this.#from === undefined) visitor.beginBucket(encodeUtf8(bucket.name));
-      let last = bucket.table === 'key' ? visitor.addKnown?.() : undefined;
-      if (last !== undefined) {
-        this.#from = successorOf(last);
-        return false;
+      const scan = (this.#scan ??= this.#begin(bucket, visitor));
+      if (!this.#isReading && bucket.table === 'key') {
+        const rest = visitor.addKnown?.();
+        if (rest === true) return false;
+        scan.from = rest ?? scan.from;
       }
-      this.#scanned.scan(
-        bucket.table,
-        this.#from ?? encodeUtf8(bucket.prefix),
-        endOf(bucket),
-        (key, value) => {
-          const written = bucket.table === 'lease' ? leaseForFile(value) : value;
-          visitor.add(bucket.prefix === '' ? key : key.subarray(1), written);
-          bytes -= key.length + value.length;
-          if (--records > 0 && bytes > 0) return true;
-          last = copyOf(key);
-          return false;
-        },
-      );
-      if (last === undefined) {
-        visitor.endBucket();
-        this.#index++;
-        this.#from = undefined;
-      } else {
-        this.#from = successorOf(last);
-      }
+      this.#isReading = true;
+      const isOver = scan.resume(this.#scanned, (key, value) => {
+        const written = bucket.table === 'lease' ? leaseForFile(value) : value;
+        visitor.add(bucket.prefix === '' ? key : key.subarray(1), written);
+        bytes -= key.length + value.length;
+        return --records > 0 && bytes > 0;
+      });
+      if (!isOver) continue;
+      visitor.endBucket();
+      this.#index++;
+      this.#scan = undefined;
     }
     return this.#index === this.#buckets.length;
+  }
+
+  #begin(bucket: CopiedBucket, visitor: BucketVisitor): TableScan {
+    visitor.beginBucket(encodeUtf8(bucket.name));
+    this.#isReading = false;
+    return new TableScan(bucket.table, encodeUtf8(bucket.prefix), endOf(bucket));
   }
 }
 

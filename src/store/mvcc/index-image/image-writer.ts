@@ -40,14 +40,14 @@ export class ImageWriter {
     return this.#state.compactedRevision !== this.compactedRevision;
   }
 
-  /** Returns the next chunk of about `entriesMax` entries, valid until the next call, or undefined at the end. */
+  /** Returns the next chunk of about `entriesMax` entries, valid until the next call, or undefined at the end. It may be interrupted. */
   next(entriesMax: number): Uint8Array | undefined {
     assert(!this.isStale, 'a compaction aborts the image');
     const out = this.#out;
     out.reset();
     if (!this.#isBegun) {
-      this.#isBegun = true;
       this.#writeHead();
+      this.#isBegun = true;
       return out.view();
     }
     const { log } = this.#state;

@@ -10,8 +10,6 @@ export class RangePage {
   readonly bytesMax: number;
   /** The most keys to visit, including deleted ones. */
   readonly visitsMax: number;
-  /** True if a step also ends when the disk makes it slow. The caller should then use the run's `prefetch`. */
-  readonly endsByTime: boolean;
 
   /** The keys visited so far. The caller resets it. */
   visits = 0;
@@ -23,8 +21,7 @@ export class RangePage {
   isLast = false;
   readonly nextKey = new ByteWriter(64);
 
-  constructor(bytesMax: number, visitsMax: number, { endsByTime = false } = {}) {
-    this.endsByTime = endsByTime;
+  constructor(bytesMax: number, visitsMax: number) {
     this.bytesMax = bytesMax;
     this.visitsMax = visitsMax;
   }

@@ -3,6 +3,7 @@
  * visible one, so that the key table has its fields. Otherwise it is the record's sequence number, encoded by
  * {@link logReference}. References are valid until the store changes.
  */
+
 import {
   assert,
   type ByteWriter,
@@ -11,6 +12,7 @@ import {
   type PieceWriter,
 } from '../../../base/stdx/index.js';
 import { LENT_BYTES_MIN, REPEATED_RING_SHARE } from '../limits.js';
+import type { Loads } from '../loads.js';
 import {
   appendKeyOnly,
   FRAME_TAG,
@@ -21,7 +23,6 @@ import {
   type Span,
 } from '../records/key-value.js';
 import type { StoreState } from '../state.js';
-import type { PrefetchList } from './prefetch-list.js';
 import type { RangeQuery } from './range-query.js';
 import { RepeatedReads } from './repeated-reads.js';
 
@@ -179,12 +180,11 @@ export class RangeRecords {
     );
   }
 
-  /** Adds the record to the list unless it is in the ring. */
-  want(ref: number, list: PrefetchList): void {
-    const { ring, log } = this.#state;
-    log.seek(this.seqOf(ref));
-    const slab = ref < 0 ? log.slab : this.#state.index.table.slab(ref);
-    if (!ring.has(slab)) list.add(log.main, log.sub, log.kvLength);
+  /** Adds the record to `loads` if appending it reads it. */
+  load(ref: number, query: RangeQuery, loads: Loads): void {
+    if (ref < 0) this.#state.load(logReference(ref), loads);
+    else if (query.keysOnly) loads.pass();
+    else this.#state.loadNewest(ref, loads);
   }
 
   #fetch(ref: number): StoreState['source'] {

@@ -3,8 +3,9 @@
  * replacement of the store's content can invalidate it, and it must then be restarted. Within a transaction that cannot
  * happen, and the range sees the transaction's writes.
  */
-import type { ByteWriter, PieceWriter } from '../../../base/stdx/index.js';
-import { PrefetchList } from './prefetch-list.js';
+
+import { attempt, type ByteWriter, type Loading, type PieceWriter } from '../../../base/stdx/index.js';
+import { Loads } from '../loads.js';
 import type { RangeReader } from './range.js';
 import type { RangePage } from './range-page.js';
 import { needsSelection, type RangeQuery } from './range-query.js';
@@ -24,14 +25,13 @@ export class RangeRun {
   readonly query: RangeQuery;
   /** The revision was compacted, or the store replaced. */
   isOvertaken = false;
+  /** Set if the last step has ended before a record that is not cached. The next step is futile until it resolves. */
+  loading: Loading;
   readonly #parts: () => RangedParts;
   readonly #reader: RangeReader;
   readonly #sorted: SortedRange | undefined;
   #count = 0;
   #remaining: number;
-  #needsPrefetch = false;
-  /** How many of the next records from the backend have been prefetched. */
-  #prefetched = 0;
 
   /** The run takes ownership of `query`, whose revision must be readable now, or 0 within a transaction. */
   constructor(parts: () => RangedParts, query: RangeQuery) {
@@ -49,36 +49,25 @@ export class RangeRun {
 
   /**
    * Appends as many KeyValues to `out` as `page` allows. With `pieces`, `out` must be its buffer. Returns true when the
-   * run is over.
+   * run is over. Without `mayPause`, it waits for the disk on this thread.
    */
-  step(page: RangePage, out: ByteWriter, pieces?: PieceWriter): boolean {
+  step(page: RangePage, out: ByteWriter, pieces?: PieceWriter, mayPause = true): boolean {
+    this.loading = undefined;
     if (!this.#isValid()) {
       this.isOvertaken = true;
       return true;
     }
-    this.#reader.cold.beginSlice(this.#prefetched);
-    if (this.#sorted !== undefined) {
-      const isOver = this.#sorted.step(page, out, pieces);
-      this.#endSlice();
-      return isOver;
-    }
+    const sorted = this.#sorted;
+    let isOver = false;
     page.keysMax = this.#remaining;
-    this.#reader.page(this.query, page, out, pieces);
-    return this.addPage(page);
-  }
-
-  /**
-   * Loads the next records in the background if the last step ended for the disk, and otherwise returns undefined. The
-   * promise tells whether they really had to be read from the disk.
-   */
-  prefetch(): Promise<boolean> | undefined {
-    if (!this.#needsPrefetch || !this.#isValid()) return undefined;
-    this.#needsPrefetch = false;
-    const list = new PrefetchList();
-    if (this.#sorted !== undefined) this.#sorted.listNext(list);
-    else this.#reader.listNext(this.query, this.#remaining, list);
-    this.#prefetched = list.records.length;
-    return this.#prefetched > 0 ? this.#reader.cold.prefetch(list.records) : undefined;
+    const read = (): void => {
+      if (sorted === undefined) this.#reader.page(this.query, page, out, pieces);
+      else isOver = sorted.step(page, out, pieces);
+    };
+    const loading = mayPause ? attempt(read) : void read();
+    if (sorted === undefined) return this.addPage(page, loading);
+    if (loading !== undefined) this.#lookAhead(loading);
+    return isOver;
   }
 
   #isValid(): boolean {
@@ -87,16 +76,9 @@ export class RangeRun {
     return reader === this.#reader && (revision <= 0 || revision >= compactedRevision);
   }
 
-  #endSlice(): void {
-    const { cold } = this.#reader;
-    this.#needsPrefetch = cold.needsPrefetch;
-    this.#prefetched = cold.prefetchedLeft;
-  }
-
-  /** Accounts for a page that was read at the run's revision. Returns true if it was the last. */
-  addPage(page: RangePage): boolean {
+  /** Accounts for a page that was read at the run's revision, perhaps until a load was needed. Returns true if it was the last. */
+  addPage(page: RangePage, loading: Loading): boolean {
     const { query } = this;
-    this.#endSlice();
     this.#count += page.count;
     this.#remaining -= page.appended;
     if (page.isLast) {
@@ -106,7 +88,16 @@ export class RangeRun {
     query.keyBuf = page.nextKey.finish();
     query.keyStart = 0;
     query.keyEnd = query.keyBuf.length;
+    if (loading !== undefined) this.#lookAhead(loading);
     return false;
+  }
+
+  /** Keys that are adjacent are scattered over the file, so the next records are probably missing too. */
+  #lookAhead(loading: Loading): void {
+    const loads = new Loads();
+    if (this.#sorted === undefined) this.#reader.loadNext(this.query, this.#remaining, loads);
+    else this.#sorted.loadNext(loads);
+    this.loading = loads.loading ?? loading;
   }
 }
 
@@ -124,12 +115,12 @@ export function beginRange(
 ): RangeRun | undefined {
   const { reader, revision, isWriting } = parts();
   const isSorted = needsSelection(query);
+  let loading: Loading;
   if (isSorted) {
     if (!reader.isReadable(query)) return undefined;
   } else {
     page.keysMax = query.keysMax;
-    reader.cold.beginSlice(0);
-    reader.page(query, page, out);
+    loading = attempt(() => reader.page(query, page, out));
     if (query.status !== 'ok') return undefined;
     if (page.isLast) {
       endPages(query, page.count);
@@ -140,7 +131,7 @@ export function beginRange(
   if (own.revision <= 0 && !isWriting) own.revision = revision;
   const run = new RangeRun(parts, own);
   if (!isSorted) {
-    run.addPage(page);
+    run.addPage(page, loading);
     return run;
   }
   if (!run.step(page, out)) return run;

@@ -2,19 +2,18 @@
  * Serves range reads. KeyValues are stored in wire format, so a plain range just walks the index and concatenates them.
  * Only filters and sorts collect their records first ({@link SortedRange}).
  */
+
 import type { ByteWriter, PieceWriter } from '../../../base/stdx/index.js';
 import { Interval } from '../interval.js';
 import { NO_PAGE } from '../key-index/page-pool.js';
-import type { ColdReads } from '../records/cold-reads.js';
+import type { Loads } from '../loads.js';
 import type { StoreState } from '../state.js';
-import type { PrefetchList } from './prefetch-list.js';
 import { RangePage } from './range-page.js';
 import { hasFilter, needsSelection, passesFilter, type RangeQuery } from './range-query.js';
 import { NEWEST, NO_RECORD, RangeRecords } from './range-records.js';
 import { SortedRange } from './sorted-range.js';
 
 export class RangeReader {
-  readonly cold: ColdReads;
   readonly #state: StoreState;
   readonly #interval: Interval;
   readonly #records: RangeRecords;
@@ -23,14 +22,17 @@ export class RangeReader {
 
   constructor(state: StoreState) {
     this.#state = state;
-    this.cold = state.cold;
     this.#interval = new Interval(state.index.tree);
     this.#records = new RangeRecords(state);
   }
 
   range(query: RangeQuery, out: ByteWriter): void {
+    if (this.isReadable(query)) this.#read(query, out);
+    // Only now, because the read may be interrupted.
     this.#state.counters.ranges++;
-    if (!this.isReadable(query)) return;
+  }
+
+  #read(query: RangeQuery, out: ByteWriter): void {
     if (query.rangeEndEnd === query.rangeEndStart) {
       this.#single(query, out);
     } else if (needsSelection(query)) {
@@ -44,7 +46,7 @@ export class RangeReader {
     }
   }
 
-  /** Appends a page of the interval in key order, ignoring filters and sorting. */
+  /** Appends a page of the interval in key order, ignoring filters and sorting. If it is interrupted, the page ends there. */
   page(query: RangeQuery, page: RangePage, out: ByteWriter, pieces?: PieceWriter): void {
     page.appended = 0;
     page.count = 0;
@@ -52,19 +54,22 @@ export class RangeReader {
     if (this.isReadable(query)) this.#walk(query, page, out, pieces);
   }
 
-  /** Lists the records that pages with `keysMax` keys in all would fetch next. */
-  listNext(query: RangeQuery, keysMax: number, list: PrefetchList): void {
+  /** Adds the records that pages with `keysMax` keys in all would fetch next. */
+  loadNext(query: RangeQuery, keysMax: number, loads: Loads): void {
     if (!this.isReadable(query)) return;
     const { tree } = this.#state.index;
     const walk = this.#interval;
     let keys = 0;
     for (walk.openQuery(query); walk.page !== NO_PAGE; walk.nextLeaf()) {
       for (let slot = walk.slot; slot < walk.slotEnd; slot++) {
-        if (keys >= keysMax || !list.visit()) return;
+        if (keys >= keysMax || loads.isFull) return;
         const ref = this.#records.visible(tree.idAt(walk.page, slot));
-        if (ref === NO_RECORD) continue;
+        if (ref === NO_RECORD) {
+          loads.pass();
+          continue;
+        }
         keys++;
-        this.#records.want(ref, list);
+        this.#records.load(ref, query, loads);
       }
     }
   }
@@ -75,7 +80,7 @@ export class RangeReader {
     const records = new RangeRecords(this.#state);
     // Pin the revision, because the newest one may change before the next step.
     records.revision = query.revision > 0 ? query.revision : this.#revisionOf(query);
-    return new SortedRange(this.#state.index, records, query, this.cold);
+    return new SortedRange(this.#state.index, records, query);
   }
 
   /** Sets the query's status and the revision to read at. */
@@ -119,15 +124,6 @@ export class RangeReader {
   }
 
   #walk(query: RangeQuery, page: RangePage, out: ByteWriter, pieces?: PieceWriter): void {
-    try {
-      this.#walkInRuns(query, page, out, pieces);
-    } finally {
-      // End the run even after a corrupt record, so that the next range does not begin with it.
-      this.#records.endRun(out, pieces);
-    }
-  }
-
-  #walkInRuns(query: RangeQuery, page: RangePage, out: ByteWriter, pieces?: PieceWriter): void {
     const records = this.#records;
     const { index } = this.#state;
     const { tree } = index;
@@ -139,38 +135,44 @@ export class RangeReader {
     let count = 0;
     let appended = 0;
     let isFull = false;
-    for (; walk.page !== NO_PAGE; walk.nextLeaf()) {
-      if (appended >= page.keysMax && isNewest && walk.isWholeLeaf) {
-        count += tree.liveEntries(walk.page);
-        continue;
-      }
-      for (let slot = walk.slot; slot < walk.slotEnd; slot++) {
-        const id = tree.idAt(walk.page, slot);
-        if (isFull || visits++ >= page.visitsMax) {
-          index.copyKey(id, page.nextKey);
-          page.count = count;
-          page.appended = appended;
-          page.visits += visits;
-          return;
+    let id = -1;
+    page.isLast = false;
+    try {
+      for (; walk.page !== NO_PAGE; walk.nextLeaf()) {
+        if (appended >= page.keysMax && isNewest && walk.isWholeLeaf) {
+          count += tree.liveEntries(walk.page);
+          continue;
         }
-        const ref = records.visible(id);
-        if (ref === NO_RECORD) continue;
-        count++;
-        if (appended >= page.keysMax) continue;
-        appended++;
-        if (!query.keysOnly && records.isWorthKeeping(ref)) {
-          records.endRun(out, pieces);
-          records.keep(ref);
+        for (let slot = walk.slot; slot < walk.slotEnd; slot++) {
+          id = tree.idAt(walk.page, slot);
+          if (isFull || visits++ >= page.visitsMax) return;
+          const ref = records.visible(id);
+          if (ref === NO_RECORD) continue;
+          if (appended < page.keysMax) {
+            this.#append(ref, query, out, pieces);
+            appended++;
+            isFull = (pieces?.bytes ?? out.len) + records.runBytes - bytesBefore >= page.bytesMax;
+          }
+          count++;
         }
-        records.appendToRun(ref, query, out, pieces);
-        isFull =
-          (page.endsByTime && this.cold.endsSlice()) ||
-          (pieces?.bytes ?? out.len) + records.runBytes - bytesBefore >= page.bytesMax;
       }
+      page.isLast = true;
+    } finally {
+      // After an interruption the next page begins with the same key. After damage, the next range must not inherit the run.
+      records.endRun(out, pieces);
+      if (!page.isLast && id >= 0) index.copyKey(id, page.nextKey);
+      page.count = count;
+      page.appended = appended;
+      page.visits += visits;
     }
-    page.count = count;
-    page.appended = appended;
-    page.visits += visits;
-    page.isLast = true;
+  }
+
+  #append(ref: number, query: RangeQuery, out: ByteWriter, pieces?: PieceWriter): void {
+    const records = this.#records;
+    if (!query.keysOnly && records.isWorthKeeping(ref)) {
+      records.endRun(out, pieces);
+      records.keep(ref);
+    }
+    records.appendToRun(ref, query, out, pieces);
   }
 }

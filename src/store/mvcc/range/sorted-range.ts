@@ -6,14 +6,14 @@
  * a filter or an order other than NONE (ascending by key needs no sort). Otherwise only the first limit + 1 in key
  * order are, so a sort target without an order sorts only those.
  */
+
 import { ByteWriter, type PieceWriter } from '../../../base/stdx/index.js';
 import { Interval } from '../interval.js';
 import type { KeyIndex } from '../key-index/key-index.js';
 import { NO_PAGE } from '../key-index/page-pool.js';
-import type { ColdReads } from '../records/cold-reads.js';
+import type { Loads } from '../loads.js';
 import type { KeyValueFields } from '../records/key-value.js';
 import { BestRecords } from './best-records.js';
-import type { PrefetchList } from './prefetch-list.js';
 import type { RangePage } from './range-page.js';
 import {
   hasFilter,
@@ -40,18 +40,15 @@ const BEST_RECORDS_MAX = 10_000;
 export class SortedRange {
   readonly #records: RangeRecords;
   readonly #query: RangeQuery;
-  readonly #cold: ColdReads;
-  /** The limits of the current step. */
-  #bounds: RangePage | undefined;
+  readonly #collector: Collector;
   readonly #selection: Selection | BestRecords;
-  /** Undefined once the selection is complete and sorted. */
-  #preparation: Generator<void, void> | undefined;
+  /** Defined once the selection is complete. */
+  #sorting: Generator<void, void> | undefined;
   #appended = 0;
   #take = 0;
 
   /** The range takes ownership of `records`. The query's bytes must not change while it runs. */
-  constructor(index: KeyIndex, records: RangeRecords, query: RangeQuery, cold: ColdReads) {
-    this.#cold = cold;
+  constructor(index: KeyIndex, records: RangeRecords, query: RangeQuery) {
     this.#records = records;
     this.#query = query;
     const [isDescending, isByKey] = [query.sortOrder === SORT_DESCEND, query.sortTarget === SORT_BY_KEY];
@@ -59,45 +56,44 @@ export class SortedRange {
       query.limit > 0 && query.limit <= BEST_RECORDS_MAX
         ? new BestRecords(query.limit, isDescending, isByKey)
         : new Selection(isDescending, isByKey);
-    this.#preparation = this.#prepare(new Collector(index, records, query, this.#selection));
+    this.#collector = new Collector(index, records, query, this.#selection);
   }
 
   get heldBytes(): number {
     return this.#selection.heldBytes;
   }
 
-  /** Returns true when the range is over, with the outcome in the query. Bytes appended by earlier steps are final. */
+  /** Returns true when the range is over, with the outcome in the query. It may be interrupted, and bytes that it appends are final. */
   step(bounds: RangePage, out: ByteWriter, pieces?: PieceWriter): boolean {
-    this.#bounds = bounds;
-    if (this.#preparation !== undefined) {
-      if (this.#preparation.next().done !== true) return false;
-      this.#preparation = undefined;
-    }
+    if (this.#sorting === undefined && !this.#collector.collect(bounds)) return false;
+    this.#sorting ??= this.#sort();
+    if (this.#sorting.next().done !== true) return false;
     const { bytesMax, visitsMax } = bounds;
     const bytesBefore = pieces?.bytes ?? out.len;
     for (let visits = 0; this.#appended < this.#take; visits += FETCH_VISITS) {
       if (visits >= visitsMax || (pieces?.bytes ?? out.len) - bytesBefore >= bytesMax) return false;
-      const ref = this.#records.refOf(this.#selection.seqAt(this.#appended++));
-      this.#records.append(ref, this.#query, out, pieces);
-      if (bounds.endsByTime && this.#cold.endsSlice()) break;
+      this.#records.append(this.#refAt(this.#appended), this.#query, out, pieces);
+      this.#appended++;
     }
-    return this.#appended === this.#take;
+    return true;
   }
 
-  /** Lists the records that the next steps will fetch. */
-  listNext(list: PrefetchList): void {
-    const records = this.#records;
-    for (let at = this.#appended; at < this.#take && list.visit(); at++)
-      records.want(records.refOf(this.#selection.seqAt(at)), list);
+  /** Adds the records that the next steps will append. */
+  loadNext(loads: Loads): void {
+    for (let at = this.#appended; at < this.#take && !loads.isFull; at++)
+      this.#records.load(this.#refAt(at), this.#query, loads);
   }
 
-  *#prepare(collector: Collector): Generator<void, void> {
+  #refAt(index: number): number {
+    return this.#records.refOf(this.#selection.seqAt(index));
+  }
+
+  *#sort(): Generator<void, void> {
     const query = this.#query;
-    while (!collector.collect(this.#bounds!)) yield;
     yield* this.#selection.sort();
     const { count } = this.#selection;
     this.#take = query.limit > 0 ? Math.min(count, query.limit) : count;
-    query.count = collector.count;
+    query.count = this.#collector.count;
     query.more = this.#take < count;
   }
 }
@@ -133,30 +129,38 @@ class Collector {
   /** Visits as many keys as `bounds` allow. Returns true if they were the last. */
   collect(bounds: RangePage): boolean {
     const { tree } = this.#index;
-    const records = this.#records;
     const walk = this.#walk;
     walk.openQuery(this.#query, this.#nextKey);
     let visits = 0;
-    for (; walk.page !== NO_PAGE; walk.nextLeaf()) {
-      for (let slot = walk.slot; slot < walk.slotEnd; slot++) {
-        const id = tree.idAt(walk.page, slot);
-        if (visits++ >= bounds.visitsMax) {
-          bounds.visits += visits;
-          this.#index.copyKey(id, this.#nextKey);
-          return false;
+    let id = -1;
+    try {
+      for (; walk.page !== NO_PAGE; walk.nextLeaf()) {
+        for (let slot = walk.slot; slot < walk.slotEnd; slot++) {
+          id = tree.idAt(walk.page, slot);
+          if (visits++ >= bounds.visitsMax) return false;
+          const ref = this.#records.visible(id);
+          if (ref === NO_RECORD) continue;
+          if (this.count < this.#fetchMax) visits += this.#consider(ref);
+          this.count++;
         }
-        const ref = records.visible(id);
-        if (ref === NO_RECORD || this.count++ >= this.#fetchMax) continue;
-        if (this.#needsNumbers) records.loadNumbers(ref);
-        if (this.#filters && !passesFilter(this.#query, records.fields)) continue;
-        this.#select(ref);
-        if (this.#query.sortTarget !== SORT_BY_VALUE) continue;
-        const { valueStart, valueEnd } = records.fields;
-        visits += FETCH_VISITS - 1 + Math.floor((valueEnd - valueStart) / VALUE_BYTES_PER_VISIT);
       }
+      return true;
+    } finally {
+      // After an interruption the next step begins with the same key.
+      if (id >= 0) this.#index.copyKey(id, this.#nextKey);
+      bounds.visits += visits;
     }
-    bounds.visits += visits;
-    return true;
+  }
+
+  /** Returns the further visits that the record counts for. */
+  #consider(ref: number): number {
+    const records = this.#records;
+    if (this.#needsNumbers) records.loadNumbers(ref);
+    if (this.#filters && !passesFilter(this.#query, records.fields)) return 0;
+    this.#select(ref);
+    if (this.#query.sortTarget !== SORT_BY_VALUE) return 0;
+    const { valueStart, valueEnd } = records.fields;
+    return FETCH_VISITS - 1 + Math.floor((valueEnd - valueStart) / VALUE_BYTES_PER_VISIT);
   }
 
   #select(ref: number): void {

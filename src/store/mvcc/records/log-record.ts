@@ -46,7 +46,6 @@ export class LogRecord implements RevisionRecord {
       this.#writeTombstone(log.id, keyLength);
     } else {
       const source = state.source;
-      state.cold.willPass(this.main, this.sub, log.kvLength);
       source.fetch(log.slab, log.kvOffset, log.kvLength, this.main, this.sub);
       this.buf = this.#copies ? this.#copyOf(source.buf) : source.buf;
       this.start = 0;

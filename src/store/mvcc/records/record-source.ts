@@ -1,7 +1,6 @@
 import { ByteReader } from '../../../base/stdx/index.js';
 import type { Backend } from '../backend.js';
 import { committedRecord } from '../corrupt-store.js';
-import { LONG_RECORD_BYTES } from '../limits.js';
 import { putRevisionKey, REVISION_KEY_BYTES } from './revision-key.js';
 import type { SlabRing } from './slab-ring.js';
 
@@ -18,9 +17,6 @@ export class RecordSource {
   end = 0;
   /** True if frame bytes precede `start`. */
   isFramed = false;
-  /** The number of records fetched from the backend so far. */
-  fetches = 0;
-  #diskWaits = 0;
 
   constructor(ring: SlabRing, backend: Backend) {
     this.ring = ring;
@@ -36,21 +32,16 @@ export class RecordSource {
       this.isFramed = true;
       return;
     }
-    this.fetches++;
     putRevisionKey(this.#key, 0, main, sub, false);
-    if (kvLength >= LONG_RECORD_BYTES) this.#loadIfCold(kvLength);
     this.buf = committedRecord(this.#backend, this.#key);
     this.start = 0;
     this.end = this.buf.length;
     this.isFramed = false;
   }
 
-  /** Loads the record with one read, if anything has waited for the disk since the last long one. */
-  #loadIfCold(bytes: number): void {
-    const { disk } = this.#backend;
-    const waits = disk?.waitCount() ?? 0;
-    if (waits === this.#diskWaits) return;
-    this.#diskWaits = waits;
-    disk!.readAhead(this.#key, bytes);
+  /** Interrupts an attempt as fetching the put from the backend would. It ends the life of the last result. */
+  touch(kvLength: number, main: number, sub: number): void {
+    putRevisionKey(this.#key, 0, main, sub, false);
+    this.#backend.disk?.touch('key', this.#key, kvLength);
   }
 }

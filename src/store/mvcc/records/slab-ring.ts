@@ -103,6 +103,11 @@ export class SlabRing {
     return slab >= this.#first;
   }
 
+  /** True if the ring will want to release this slab as soon as it needs another. */
+  isNextToGo(slab: number): boolean {
+    return slab === this.#first && this.#bytes + SLAB_BYTES > this.#size();
+  }
+
   bufOf(slab: number): Uint8Array {
     assert(slab >= this.#first && slab <= this.slab, 'the slab is in the ring');
     return this.#slabs[slab - this.#first]!;

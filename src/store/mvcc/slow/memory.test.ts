@@ -117,7 +117,7 @@ test('work that outlasts a postponed replacement finds the old index empty, and 
   store.reload();
   assert.equal(
     view.known!.showMore(() => {}),
-    undefined,
+    false,
   );
   while (!hash.step(1000));
   assert.equal(hash.hash, expected.hash);

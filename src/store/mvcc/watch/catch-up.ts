@@ -7,8 +7,11 @@
  * encoded once and kept, until the batch has as many revisions or bytes as a response should. Each watcher that the
  * batch covers then gets its share, and its cursor moves past the batch. A batch holds only whole
  * revisions. If one of them is too large for that, the watchers that want much of it each read it again by themselves.
+ *
+ * A watcher whose previous values are not cached leaves until they are. A batch that is read from the history waits for its
+ * records, and is given up if the disk hangs.
  */
-import { assert } from '../../../base/stdx/index.js';
+import { assert, type Loading } from '../../../base/stdx/index.js';
 import type { RevisionRecord } from '../commit-listener.js';
 import { SKIPPED_RECORD_WEIGHT } from '../limits.js';
 import type { ScanPlace } from '../scan-log.js';
@@ -54,6 +57,8 @@ export interface CatchUpExits {
   synced(watcher: Watcher): void;
   /** The watcher's reader is congested. It resumes at `watcher.next`. */
   stalled(watcher: Watcher): void;
+  /** The watcher needs a record from the disk. It resumes at `watcher.next`. */
+  cold(watcher: Watcher, loading: Promise<void>): void;
 }
 
 const IDLE = 0;
@@ -107,6 +112,8 @@ export class CatchUp {
   #long: LongDelivery | undefined;
   /** Events handed to readers so far. */
   deliveredEventCount = 0;
+  /** The load that the next slice needs. The caller clears it when that has ended. */
+  loading: Loading;
 
   constructor(
     history: WatchHistory,
@@ -157,6 +164,7 @@ export class CatchUp {
   abandon(): void {
     for (const watcher of this.#queue) watcher.clearPending();
     this.#phase = IDLE;
+    this.loading = undefined;
     this.#isOversized = false;
     this.#scanning.clear();
     this.#serving = [];
@@ -171,6 +179,25 @@ export class CatchUp {
       this.#scratchEnd = this.#scratch;
     }
     this.#segment = this.#scratch;
+  }
+
+  /** Discards the batch that waits for {@link loading}, so that the watchers which do not need it can go on. */
+  giveUp(loading: Promise<void>): void {
+    const long = this.#long;
+    const cold = [...this.#queue].filter((watcher) =>
+      long === undefined
+        ? watcher.cohort === this.#batch && watcher.next <= this.#cursor
+        : watcher === long.watcher,
+    );
+    this.deliveredEventCount += long?.deliveredEventCount ?? 0;
+    this.abandon();
+    for (const watcher of cold) this.#leaveFor(loading, watcher);
+  }
+
+  #leaveFor(loading: Promise<void>, watcher: Watcher): void {
+    if (watcher.state !== WatcherState.LAGGING) return;
+    this.remove(watcher);
+    this.#exits.cold(watcher, loading);
   }
 
   /** Does one slice of work, if there is any. */
@@ -285,7 +312,8 @@ export class CatchUp {
       this.#visit,
       this.#place,
     );
-    if (this.#place.seq > 0) return;
+    this.loading = this.#place.loading;
+    if (this.#place.seq > 0 || this.loading !== undefined) return;
     if (this.#cursor <= this.#to && !this.#full && this.#scannedRecords < SCAN_RECORDS_PER_BATCH_MAX) return;
     this.#to = this.#cursor - 1;
     this.#startServing();
@@ -404,7 +432,10 @@ export class CatchUp {
 
   /** Runs a slice of {@link #serveOne}. Returns false if more remains. */
   #serveLong(long: LongDelivery): boolean {
-    if (!long.step()) return false;
+    if (!long.step()) {
+      this.loading = long.loading;
+      return false;
+    }
     long.close();
     this.#long = undefined;
     this.deliveredEventCount += long.deliveredEventCount;
@@ -433,7 +464,7 @@ export class CatchUp {
 
   /**
    * Sends the pending events, in a response for each revision unless they may be joined, and then in as many as their size needs.
-   * Events that remain pending were not sent because the reader is congested, and they begin at `watcher.next`.
+   * Events that remain pending were not sent because the reader is congested or a record is not cached, and they begin at `watcher.next`.
    */
   #deliver(watcher: Watcher): number {
     let segment = this.#segment;
@@ -469,8 +500,12 @@ export class CatchUp {
         bytesMax = roomOf(reader);
       }
       last = revision;
-      if (watcher.spec.prevKv) this.#previous.push(pieces, segment, place);
-      else pieces.push(segment.buf, segment.starts[place]!, segment.starts[place + 1]!);
+      if (!watcher.spec.prevKv) pieces.push(segment.buf, segment.starts[place]!, segment.starts[place + 1]!);
+      const loading = watcher.spec.prevKv ? this.#previous.push(pieces, segment, place) : undefined;
+      if (loading !== undefined) {
+        this.#leaveFor(this.#previous.lookAhead(watcher, segment, i) ?? loading, watcher);
+        return bytes;
+      }
       if (pieces.bytes > BYTES_AT_ONCE_MAX && watcher.sink.deliverLong !== undefined) {
         this.#long = new LongDelivery(watcher, this.#segment, this.#to, this.#previous, sent);
         return bytes;

@@ -46,6 +46,8 @@ export class NaiveHistory implements WatchHistory {
   readonly records: NaiveRecord[] = [];
   readonly #lives = new Map<string, Life>();
 
+  load(): void {}
+
   listenToCommits(listener: CommitListener): void {
     this.listener = listener;
   }

@@ -5,5 +5,5 @@ import type { Store } from '../store.js';
 
 export type WatchHistory = Pick<
   Store,
-  'revision' | 'compactedRevision' | 'scanRevisions' | 'previous' | 'listenToCommits'
+  'revision' | 'compactedRevision' | 'scanRevisions' | 'previous' | 'load' | 'listenToCommits'
 >;

@@ -5,6 +5,7 @@
  */
 import {
   heldBytesOfPieces,
+  type Loading,
   lengthOfPieces,
   movePieces,
   type Piece,
@@ -28,6 +29,8 @@ export class LongDelivery {
   deliveredEventCount = 0;
   /** True once the watcher has got all its events. */
   isComplete = false;
+  /** The load that the next slice needs, if any. */
+  loading: Loading;
   readonly #scan: WatcherScan | undefined;
   /** The last revision that the pending events cover. */
   readonly #to: number;
@@ -73,12 +76,14 @@ export class LongDelivery {
    */
   step(): boolean {
     const { watcher } = this;
+    this.loading = undefined;
     if (watcher.state !== WatcherState.LAGGING) return true;
     if (this.#scan !== undefined && this.#at === watcher.pendingCount) {
       const segment = this.#scan.next();
       if (segment === undefined) return true;
       this.#segment = segment;
       this.#at = 0;
+      this.loading = this.#scan.loading;
     }
     const { prevKv } = watcher.spec;
     const pieces = this.#pieces;
@@ -103,8 +108,12 @@ export class LongDelivery {
         }
         this.#revision = revision;
       }
-      if (prevKv) this.#previous.push(pieces, segment, place);
-      else pieces.push(segment.buf, segment.starts[place]!, segment.starts[place + 1]!);
+      if (!prevKv) {
+        pieces.push(segment.buf, segment.starts[place]!, segment.starts[place + 1]!);
+      } else if (this.#previous.push(pieces, segment, place) !== undefined) {
+        this.loading = this.#previous.lookAhead(watcher, segment, this.#at);
+        break;
+      }
       this.#at++;
       this.#count++;
     }

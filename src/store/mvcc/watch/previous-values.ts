@@ -2,10 +2,13 @@
  * Events with their previous KeyValue, for watchers that asked for it. They are encoded on demand, once for all the
  * watchers that get the same revision live.
  */
-import { ByteWriter } from '../../../base/stdx/index.js';
+
+import { attempt, ByteWriter, type Loading } from '../../../base/stdx/index.js';
+import { Loads } from '../loads.js';
 import type { EventPieces } from './event-pieces.js';
 import type { EventSegment } from './event-segment.js';
 import type { WatchHistory } from './history.js';
+import type { Watcher } from './watcher.js';
 
 /** A scratch buffer that grew beyond this for one response is released. */
 const SCRATCH_BYTES_KEPT_MAX = 4 * 1024 * 1024;
@@ -48,14 +51,32 @@ export class PreviousValues {
     this.#scratch.reset();
   }
 
-  /** Appends event `index` to `pieces`, with the previous KeyValue if the key had one that is still readable. */
-  push(pieces: EventPieces, segment: EventSegment, index: number): void {
-    let encoded = this.#encoded.get(index);
-    if (encoded === undefined) {
-      encoded = this.#encode(segment, index);
-      if (this.#segment === segment) this.#encoded.set(index, encoded);
+  /**
+   * Appends event `index` to `pieces`, with the previous KeyValue if the key had one that is still readable. If that is not
+   * cached, it appends nothing and returns the load.
+   */
+  push(pieces: EventPieces, segment: EventSegment, index: number): Loading {
+    return attempt(() => {
+      let encoded = this.#encoded.get(index);
+      if (encoded === undefined) {
+        encoded = this.#encode(segment, index);
+        if (this.#segment === segment) this.#encoded.set(index, encoded);
+      }
+      pieces.push(encoded.buf, encoded.start, encoded.end);
+    });
+  }
+
+  /** Starts to load the previous values of a watcher's pending events from number `from` on, which is in `segment`. */
+  lookAhead(watcher: Watcher, segment: EventSegment, from: number): Loading {
+    const loads = new Loads();
+    for (let i = from; i < watcher.pendingCount && !loads.isFull; i++) {
+      const index = watcher.pendingAt(i);
+      while (index >= segment.base + segment.count) segment = segment.next!;
+      const { buf, keyStarts, keyEnds, revisions, base } = segment;
+      const at = index - base;
+      this.#history.load(loads, buf, keyStarts[at]!, keyEnds[at]!, revisions[at]! - 1);
     }
-    pieces.push(encoded.buf, encoded.start, encoded.end);
+    return loads.loading;
   }
 
   #encode(segment: EventSegment, index: number): Encoded {

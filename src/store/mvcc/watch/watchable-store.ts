@@ -46,12 +46,15 @@ export interface WatchableStoreOptions {
   readonly logBytesNow?: () => number;
   /** The memory for the events of a very large revision that watchers share. The default is no limit. */
   readonly batchBytesMax?: () => number;
+  /** Calls `onHung` if the disk hangs, or has hung already, before the load has ended. */
+  readonly whenHung?: (loading: Promise<void>, onHung: () => void) => void;
 }
 
 export class WatchableStore implements CommitListener {
   readonly #history: WatchHistory;
   readonly #defer: (fn: () => void) => void;
   readonly #background: (slice: () => void, isUrgent: boolean) => void;
+  readonly #whenHung: WatchableStoreOptions['whenHung'];
   readonly #logBytes: () => number;
   readonly #log = new EventLog();
   readonly #previous: PreviousValues;
@@ -86,6 +89,7 @@ export class WatchableStore implements CommitListener {
     this.#history = history;
     this.#defer = options.defer;
     this.#background = options.background ?? options.defer;
+    this.#whenHung = options.whenHung;
     const { logBytes = LOG_BYTES_DEFAULT, logBytesNow } = options;
     this.#logBytes = () => Math.min(logBytes, logBytesNow?.() ?? logBytes);
     this.#previous = new PreviousValues(history);
@@ -98,6 +102,7 @@ export class WatchableStore implements CommitListener {
         isLive: (revision) => revision >= this.#nextLive,
         synced: (watcher) => this.#sync(watcher),
         stalled: (watcher) => this.#park(watcher),
+        cold: (watcher, loading) => this.#parkUntil(loading, watcher),
       },
       options.batchBytesMax ?? (() => Number.POSITIVE_INFINITY),
     );
@@ -291,16 +296,44 @@ export class WatchableStore implements CommitListener {
   };
 
   #scheduleCatchUp(): void {
-    if (this.#catchUpScheduled || this.#catchUp.size === 0) return;
+    if (this.#catchUpScheduled || this.#catchUp.size === 0 || this.#catchUp.loading !== undefined) return;
     this.#catchUpScheduled = true;
     this.#background(this.#catchUpTurn, this.#catchUp.isNearFront);
   }
 
   readonly #catchUpTurn = (): void => {
     this.#catchUpScheduled = false;
-    if (this.#catchUp.size > 0) this.#catchUp.step();
+    const catchUp = this.#catchUp;
+    if (catchUp.size > 0 && catchUp.loading === undefined) {
+      catchUp.step();
+      if (catchUp.loading !== undefined) this.#pauseFor(catchUp.loading);
+    }
     this.#scheduleCatchUp();
   };
+
+  #pauseFor(loading: Promise<void>): void {
+    const catchUp = this.#catchUp;
+    const goOn = (prepare: () => void) => (): void => {
+      if (catchUp.loading !== loading) return;
+      prepare();
+      this.#scheduleCatchUp();
+    };
+    void loading.then(goOn(() => (catchUp.loading = undefined)));
+    this.#whenHung?.(
+      loading,
+      goOn(() => catchUp.giveUp(loading)),
+    );
+  }
+
+  #parkUntil(loading: Promise<void>, watcher: Watcher): void {
+    const { sink } = watcher;
+    this.#park(watcher);
+    void loading.then(() => this.resume(sink.reader));
+    // The sink may cancel watchers, which the catch-up must not see in the middle of a slice.
+    this.#whenHung?.(loading, () =>
+      this.#defer(() => watcher.state === WatcherState.PARKED && sink.diskHangs?.()),
+    );
+  }
 
   #sync(watcher: Watcher): void {
     watcher.state = WatcherState.SYNCED;
@@ -426,8 +459,9 @@ export class WatchableStore implements CommitListener {
     if (watcher.spec.prevKv) this.#previous.beginRevision(segment, revision);
     for (let i = 0; i < count; i++) {
       const index = watcher.pendingAt(i);
-      if (watcher.spec.prevKv) this.#previous.push(pieces, segment, index);
-      else pieces.push(segment.buf, segment.starts[index]!, segment.starts[index + 1]!);
+      if (!watcher.spec.prevKv) pieces.push(segment.buf, segment.starts[index]!, segment.starts[index + 1]!);
+      else if (this.#previous.push(pieces, segment, index) !== undefined)
+        return this.#holdBack(watcher, revision);
       if (pieces.bytes > BYTES_AT_ONCE_MAX && sink.deliverLong !== undefined)
         return pieces.bytes + this.#holdBack(watcher, revision);
     }

@@ -1,6 +1,8 @@
 /** Reads the events of one watcher from the history a slice at a time, when there are too many to hold them all. */
-import { compareSlices } from '../../../base/stdx/index.js';
+
+import { compareSlices, type Loading } from '../../../base/stdx/index.js';
 import type { RevisionRecord } from '../commit-listener.js';
+import type { ScanPlace } from '../scan-log.js';
 import { EVENT_DELETE, EVENT_PUT, EventSegment } from './event-segment.js';
 import type { WatchHistory } from './history.js';
 import { SCAN_BYTES_PER_STEP_MAX, SCAN_RECORDS_PER_STEP_MAX } from './limits.js';
@@ -10,7 +12,7 @@ export class WatcherScan {
   readonly #watcher: Watcher;
   readonly #history: WatchHistory;
   readonly #to: number;
-  readonly #place = { seq: 0 };
+  readonly #place: ScanPlace = { seq: 0 };
   #cursor: number;
 
   /** Reads from the watcher's next revision up to and including `to`. */
@@ -19,6 +21,11 @@ export class WatcherScan {
     this.#history = history;
     this.#cursor = watcher.next;
     this.#to = to;
+  }
+
+  /** The load that the next slice needs, if any. */
+  get loading(): Loading {
+    return this.#place.loading;
   }
 
   get isOver(): boolean {

@@ -8,7 +8,7 @@ import type { EventPieces } from './event-pieces.js';
  * - SYNCED: it is up to date. The live distribution delivers each new event; `next` is only a lower bound then
  *   (a start in the future, or what a catch-up already gave it).
  * - LAGGING: the catch-up reads for it.
- * - PARKED: its reader is congested; the cursor stays until the reader drains, then it is LAGGING.
+ * - PARKED: its reader is congested, or it needs a record from the disk. The cursor stays until that is over, then it is LAGGING.
  * - COMPACTED: its next revision is gone. It stays known to its stream until the client cancels it.
  * - CANCELLED: it has ended.
  */
@@ -63,6 +63,8 @@ export interface WatchSink {
   shed?(revision: number): void;
   /** The watcher needs revisions below `compactRevision`, which are compacted. This is the last call. */
   compacted(compactRevision: number): void;
+  /** The watcher needs a record from a disk that hangs. It goes on waiting unless it is cancelled. */
+  diskHangs?(): void;
   /** The watcher has all its events up to `revision`, and the member is about to stop. */
   caughtUp?(revision: number): void;
 }

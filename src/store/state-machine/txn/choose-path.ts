@@ -1,6 +1,6 @@
 /** Evaluates the compares of a transaction, which choose its branches. */
 
-import { compareSlices, EMPTY_BYTES } from '../../../base/stdx/index.js';
+import { attempt, compareSlices, EMPTY_BYTES, type Loading } from '../../../base/stdx/index.js';
 import {
   type Compare,
   CompareResult,
@@ -8,8 +8,9 @@ import {
   type RequestOp,
   type TxnRequest,
 } from '../../../rpc/wire/index.js';
-import type { KeyValueCursor, Store } from '../../mvcc/index.js';
-import type { Slices } from '../apply-kv.js';
+import { type KeyValueCursor, Loads, type Store } from '../../mvcc/index.js';
+import { loadCompared, loadOperands } from '../needed-values.js';
+import { type Slices, untilLoaded } from '../slices.js';
 
 /** Which branch each transaction of the tree takes: the outcome of its compares and of those nested on that branch. */
 export interface TxnPath {
@@ -46,8 +47,26 @@ export function choosePlainPath(view: TxnView, request: TxnRequest): TxnPath | u
   return { succeeded, ops, nested: NO_PATHS };
 }
 
+/** Like {@link choosePlainPath}, but also returns undefined if a compare needs a load. */
+export function chooseCachedPath(view: TxnView, request: TxnRequest): TxnPath | undefined {
+  const isCached = loadCompared(view.store, request.compare, view.revision) === undefined;
+  return isCached ? choosePlainPath(view, request) : undefined;
+}
+
+/** Starts to load the single keys that the transaction will read if this member applies it soon, and responds. */
+export function loadTxn(view: TxnView, request: TxnRequest, loads = new Loads(true)): Loading {
+  const { compare, success, failure } = request;
+  loadCompared(view.store, compare, view.revision, loads);
+  if (loads.loading !== undefined || compare.some(({ rangeEnd }) => rangeEnd.length > 0))
+    return loads.loading;
+  const ops = compare.every((each) => holdsForKey(view, each)) ? success : failure;
+  for (const { requestTxn } of ops) if (requestTxn !== undefined) loadTxn(view, requestTxn, loads);
+  return loadOperands(view.store, ops, view.revision, true, loads);
+}
+
 /** Evaluates all compares on the path that the transaction takes. */
 export function* chooseTxnPath(view: TxnView, request: TxnRequest): Slices<TxnPath> {
+  yield* untilLoaded(() => loadCompared(view.store, request.compare, view.revision));
   let succeeded = true;
   for (let i = 0; i < request.compare.length && succeeded; i++) {
     const compare = request.compare[i]!;
@@ -76,9 +95,14 @@ function* holdsForRange({ store, revision }: TxnView, compare: Compare): Slices<
     return all;
   };
   let from: Uint8Array | undefined = compare.key;
+  // Repeating the compares of a leaf changes nothing, but should not take long.
+  const visitsMax = compare.target === CompareTarget.VALUE ? 1 : COMPARES_AT_ONCE;
+  const visitNext = (): void => {
+    from = store.visitRange(from!, compare.rangeEnd, revision, visitsMax, visit);
+  };
   while (from !== undefined) {
     if (store.slice.isOver) yield;
-    from = store.visitRange(from, compare.rangeEnd, revision, COMPARES_AT_ONCE, visit);
+    if (!(yield* untilLoaded(() => attempt(visitNext)))) visitNext();
   }
   return found ? all : holdsForAbsent(compare);
 }

@@ -10,10 +10,11 @@ import {
   executeQuery,
   fillQuery,
   type KeyInterval,
-  type Slices,
 } from '../apply-kv.js';
+import { loadOperands } from '../needed-values.js';
 import { writeInnerHeader } from '../response.js';
 import { ResponseBuilder } from '../response-builder.js';
+import { type Slices, untilLoaded } from '../slices.js';
 import type { TxnPath, TxnView } from './choose-path.js';
 import { executeKeyOp, putFields } from './single-key.js';
 
@@ -29,6 +30,7 @@ export function* executeTxnPath(
 ): Slices<Refusal | undefined> {
   const { store } = view;
   const { out } = response;
+  yield* untilLoaded(() => loadOperands(store, path.ops, view.revision, true));
   out.boolField(2, path.succeeded);
   for (let i = 0; i < path.ops.length; i++) {
     if (store.slice.isOver) yield;
@@ -60,6 +62,7 @@ export function* executeTxnPath(
  * skips the reads that only the response needs.
  */
 export function* changeByTxnPath(store: Store, path: TxnPath, first = 0): Slices<undefined> {
+  yield* untilLoaded(() => loadOperands(store, path.ops, 0, false));
   for (let i = first; i < path.ops.length; i++) {
     if (store.slice.isOver) yield;
     const { requestPut, requestDeleteRange } = path.ops[i]!;

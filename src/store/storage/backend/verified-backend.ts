@@ -17,7 +17,7 @@ import type {
 import type { IntegrityOptions } from './integrity/record-checksums.js';
 import { VerifiedContent } from './integrity/verified-content.js';
 import { verifiedView } from './integrity/verified-view.js';
-import { packedDisk } from './packs/packed-disk.js';
+import { PACK_BYTES_MAX } from './packs/pack.js';
 
 export class VerifiedBackend implements ReplaceableBackend {
   readonly disk: BackendDisk | undefined;
@@ -33,9 +33,18 @@ export class VerifiedBackend implements ReplaceableBackend {
   constructor(inner: ReplaceableBackend, options: IntegrityOptions, mayPack: () => boolean = () => false) {
     this.#options = options;
     this.#inner = inner;
-    this.disk = inner.disk && packedDisk(inner.disk);
+    this.disk = inner.disk && this.#diskOf(inner.disk);
     this.#mayPack = mayPack;
     this.#content = new VerifiedContent(inner, this.#mayPack, options);
+  }
+
+  /** Only a real lookup finds the pack of a short record. */
+  #diskOf(inner: BackendDisk): BackendDisk {
+    const touch: BackendDisk['touch'] = (table, key, valueBytesMin) => {
+      if (table === 'key' && valueBytesMin <= PACK_BYTES_MAX) this.get(table, key);
+      else this.#content.reporting(() => inner.touch(table, key, valueBytesMin));
+    };
+    return { ...inner, touch };
   }
 
   get integrity(): BackendIntegrity | undefined {

@@ -27,13 +27,14 @@ import {
 } from '../../../../rpc/wire/index.js';
 import type { Credentials } from '../../../../store/auth/index.js';
 import {
-  atOnce,
   authReason,
   checkTxn,
   contestedProposal,
   isReadOnlyTxn,
   ResponseBuilder,
+  unlessLoading,
 } from '../../../../store/state-machine/index.js';
+import { afterLoad } from '../../../server/index.js';
 import { certifiedCaller, tokenOf } from '../auth/credentials.js';
 import { type ApiContext, emptyScratch } from '../context.js';
 import { refusalBefore } from '../propose.js';
@@ -114,7 +115,10 @@ export class CallerKv {
         const authRefusal = machine.permissions.txn(caller, request);
         if (authRefusal !== undefined) return refused(authReason(authRefusal));
         const response = new ResponseBuilder(emptyScratch(this.context));
-        const refusal = atOnce(machine.readTxn(request, response));
+        const refusal = unlessLoading(machine.readTxn(request, response));
+        // The call may have proposed its key, so it waits even for a disk that hangs.
+        if (refusal instanceof Promise)
+          return afterLoad(member.clock, refusal, () => this.#read(request, done, refused));
         // Joining copies the bytes, so the response that is built from them may use the same scratch buffer.
         if (refusal === undefined) done(TxnResponse.decode(joinPieces(response.finish())));
         else refused(refusal);

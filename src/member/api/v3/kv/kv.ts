@@ -22,6 +22,7 @@ import {
   checkTxn,
   costOfPut,
   costOfTxn,
+  holdsGuard,
   isReadOnlyTxn,
 } from '../../../../store/state-machine/index.js';
 import type { Waiter } from '../../../server/index.js';
@@ -32,7 +33,7 @@ import { RangeMethod } from './range.js';
 import { rangeStreamService } from './range-stream.js';
 import { readTxn } from './read-txn.js';
 import { withinQuota } from './within-quota.js';
-import { proposeEstimated } from './write-txn.js';
+import { proposeEstimated, whenCached } from './write-txn.js';
 
 const putView = new PutRequestView();
 const guardedPutView = new GuardedPutView();
@@ -92,9 +93,18 @@ export function decodeTxn(
   return decodeTxnRequestWithin(buf, start, end, traffic.txnItemsMax);
 }
 
+/** True if the compare would fail now, so that the response would have a value, which may have to be loaded. */
+function readsValue({ machine: { store } }: ApiContext, view: GuardedPutView, end: number): boolean {
+  return view.readStart < end && !holdsGuard(store, view);
+}
+
 function txn(context: ApiContext, call: ServerCall, buf: Uint8Array, start: number, end: number): void {
   const guarded = guardedPutView;
-  if (context.options.maxTxnOps > 0 && guarded.decode(buf, start, end)) {
+  if (
+    context.options.maxTxnOps > 0 &&
+    guarded.decode(buf, start, end) &&
+    !readsValue(context, guarded, end)
+  ) {
     // A transaction of this shape passes all static checks.
     if (!admit(context, call) || !withinQuota(context, call, costOfView(guarded.put))) return;
     const responseBytes =
@@ -119,13 +129,15 @@ function proposeWithRanges(
   request: TxnRequest,
   body: Uint8Array,
 ): void {
-  whenReadable(context, call, false, (caller) => {
-    const { machine } = context;
-    // Permissions are checked first, because the other error reveals the outcome of the compares.
-    const refusal = authReason(machine.permissions.txn(caller, request)) ?? machine.checkTxn(request);
-    if (refusal !== undefined) refuse(call, refusal);
-    else proposeEstimated(context, call, RequestKind.TXN, body, request);
-  });
+  const { machine } = context;
+  whenReadable(context, call, false, (caller) =>
+    whenCached(context, call, body.length, request, () => {
+      // Permissions are checked first, because the other error reveals the outcome of the compares.
+      const refusal = authReason(machine.permissions.txn(caller, request)) ?? machine.checkTxn(request);
+      if (refusal !== undefined) refuse(call, refusal);
+      else proposeEstimated(context, call, RequestKind.TXN, body, request);
+    }),
+  );
 }
 
 function compact(context: ApiContext, call: ServerCall, buf: Uint8Array, start: number, end: number): void {

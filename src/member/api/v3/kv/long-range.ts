@@ -5,11 +5,10 @@ import { RangePage, type RangeRun } from '../../../../store/mvcc/index.js';
 import { endRange } from '../../../../store/state-machine/index.js';
 import type { ReadContext } from '../context.js';
 import { RANGE_SLICE_BYTES, RANGE_SLICE_VISITS } from '../limits.js';
-import { waitsForDisk } from './prefetch.js';
 import { type Reading, SlicedRead } from './sliced-read.js';
 
 /** Shared by all slices. */
-const slice = new RangePage(RANGE_SLICE_BYTES, RANGE_SLICE_VISITS, { endsByTime: true });
+const slice = new RangePage(RANGE_SLICE_BYTES, RANGE_SLICE_VISITS);
 
 /** The fields `more` and `count`. */
 const OUTCOME_BYTES_MAX = 16;
@@ -35,6 +34,7 @@ export class LongRange extends SlicedRead {
     super(context, reading, again(false));
     this.file = context.traffic.fileForRead(reading.call);
     this.#run = run;
+    this.loading = run.loading;
     this.#again = again(true);
     this.#pieces.makeRoom(beginning.length);
     this.#pieces.out.raw(beginning);
@@ -45,7 +45,7 @@ export class LongRange extends SlicedRead {
     if (call.finished) return super.step();
     // The range waits while the client reads its earlier responses, unless that would keep other clients waiting.
     this.#hasBegun ||= call.hasRoom || context.traffic.responses.isLargest(call);
-    if (this.#hasBegun) return !waitsForDisk(context, this.#run, this.#resume) && super.step();
+    if (this.#hasBegun) return super.step();
     call.enter?.('send');
     call.whenRoom(this.#resume);
     return false;
@@ -57,7 +57,8 @@ export class LongRange extends SlicedRead {
 
   protected advance(): boolean {
     const run = this.#run;
-    const isOver = run.step(slice, this.#pieces.out, this.#pieces);
+    const isOver = run.step(slice, this.#pieces.out, this.#pieces, this.mayPause);
+    this.loading = run.loading;
     if (run.isOvertaken) {
       this.drop();
       this.#again();

@@ -7,7 +7,7 @@
  * So the range is counted first, which holds no memory, unlike keeping a piece back.
  */
 
-import { assert, type ByteWriter, copyOf } from '../../../../base/stdx/index.js';
+import { assert, type ByteWriter, copyOf, type Loading } from '../../../../base/stdx/index.js';
 import { type MethodHandler, Status, type StreamCall } from '../../../../rpc/transport/index.js';
 import {
   beginLength,
@@ -19,7 +19,13 @@ import {
   SortTarget,
 } from '../../../../rpc/wire/index.js';
 import { RangePage, RangeQuery, type RangeRun } from '../../../../store/mvcc/index.js';
-import { authReason, checkRange, endRange, fillQuery } from '../../../../store/state-machine/index.js';
+import {
+  authReason,
+  checkRange,
+  endRange,
+  fillQuery,
+  loadKey,
+} from '../../../../store/state-machine/index.js';
 import { READ_BYTES_PER_COST, READ_COST, VISITS_PER_COST } from '../../fairness/limits.js';
 import type { Share } from '../../fairness/shares.js';
 import {
@@ -32,8 +38,8 @@ import {
   tooLongFor,
 } from '../context.js';
 import { RANGE_STREAM_CLAIM_BYTES, RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS } from '../limits.js';
+import { waitForDisk } from '../wait-for-disk.js';
 import { whenReadable } from '../when-readable.js';
-import { waitsForDisk } from './prefetch.js';
 
 const CUSTOM_SORT: Refusal = {
   code: Status.UNIMPLEMENTED,
@@ -49,7 +55,7 @@ const TAG_RANGE_RESPONSE = 0x0a;
 
 /** Shared by all pieces. Nothing keeps them across event-loop iterations. */
 const query = new RangeQuery();
-const page = new RangePage(RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS, { endsByTime: true });
+const page = new RangePage(RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS);
 
 /** As etcd 3.7: a sort target without an order passes, and sorts as it does without a stream. */
 function checkRangeStream(request: RangeRequest): Refusal | undefined {
@@ -102,7 +108,9 @@ class RangeStream {
   readonly work = (): void => {
     const call = this.#call;
     if (call.finished) return;
-    if (this.#run !== undefined && waitsForDisk(this.#context, this.#run, this.#schedule)) return;
+    const loading = this.#takeLoad();
+    if (loading !== undefined)
+      return waitForDisk(this.#context, this.#share, { call, requestBytes: 0, run: this.work }, loading);
     const { responses, rangeBytesMax } = this.#context.traffic;
     const heldBytes = this.#run?.heldBytes ?? 0;
     const bytes = heldBytes + RANGE_STREAM_CLAIM_BYTES;
@@ -120,6 +128,19 @@ class RangeStream {
     if (refusal !== undefined) refuse(call, refusal);
     else if (!this.#isCongested && !call.finished) this.#schedule();
   };
+
+  /** Returns the load that the next piece needs, if any. */
+  #takeLoad(): Loading {
+    const run = this.#run;
+    if (run !== undefined) {
+      const { loading } = run;
+      run.loading = undefined;
+      return loading;
+    }
+    const { key, rangeEnd, revision } = this.#request;
+    if (rangeEnd.length > 0) return undefined;
+    return loadKey(this.#context.machine.store, key, 0, key.length, Math.max(0, revision));
+  }
 
   readonly #schedule = (): void => {
     this.#context.traffic.reads.continueLater(this.#call, this.#share, this.work);

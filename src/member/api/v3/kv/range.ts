@@ -3,7 +3,7 @@
  * static checks come first.
  */
 
-import { BLOCK_BYTES, copyOf } from '../../../../base/stdx/index.js';
+import { attempt, BLOCK_BYTES, copyOf } from '../../../../base/stdx/index.js';
 import type { ServerCall } from '../../../../rpc/transport/index.js';
 import { RangeRequestView, Reason, type Refusal } from '../../../../rpc/wire/index.js';
 import type { Credentials } from '../../../../store/auth/index.js';
@@ -29,6 +29,7 @@ import {
   RANGE_START_VISITS,
   SHOWN_KEY_BYTES_MAX,
 } from '../limits.js';
+import { waitForDisk } from '../wait-for-disk.js';
 import { whenReadable } from '../when-readable.js';
 import { LongRange } from './long-range.js';
 import type { Reading } from './sliced-read.js';
@@ -39,7 +40,7 @@ const HEADER_GROWTH_BYTES = 16;
 const view = new RangeRequestView();
 const query = new RangeQuery();
 /** The first piece of any range. */
-const start = new RangePage(RANGE_START_BYTES, RANGE_START_VISITS, { endsByTime: true });
+const start = new RangePage(RANGE_START_BYTES, RANGE_START_VISITS);
 
 /** The state machine's `fillQuery` for a view: one function for both shapes would slow the most frequent request down. */
 function fillQuery(): void {
@@ -145,16 +146,26 @@ export class RangeMethod {
     fillQuery();
     context.member.header.write(scratch, machine.store.revision, machine.appliedTerm);
     start.visits = 0;
-    const run = machine.store.beginRange(query, start, scratch);
+    const isOneKey = view.rangeEndEnd === view.rangeEndStart;
+    const loading = isOneKey ? attempt(this.#get) : undefined;
+    const run = isOneKey ? undefined : machine.store.beginRange(query, start, scratch);
     traffic.reads.spend(
       share,
       READ_COST + scratch.len / READ_BYTES_PER_COST + start.visits / VISITS_PER_COST,
     );
+    if (loading !== undefined) return this.#waitForDisk(asked, loading);
     if (run !== undefined) return this.#continue(asked, attempts, run);
     const refusal = endRange(query, scratch);
     if (refusal !== undefined) refuse(call, refusal);
     else if (traffic.responses.maySend(call, scratch.len)) call.reply(scratch.buf, 0, scratch.len);
     else this.#waitForMemory(asked, attempts, scratch.len, false);
+  }
+
+  readonly #get = (): void => this.#context.machine.store.range(query, this.#context.scratch);
+
+  #waitForDisk(asked: Asked, loading: Promise<void>): void {
+    const { call, share, requestBytes } = asked;
+    waitForDisk(this.#context, share, { call, requestBytes, run: this.#serveLater(asked, 0) }, loading);
   }
 
   /** The beginning of the response is in the scratch buffer. */

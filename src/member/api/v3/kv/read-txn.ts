@@ -7,17 +7,18 @@ import type { ServerCall } from '../../../../rpc/transport/index.js';
 import type { Refusal, TxnRequest } from '../../../../rpc/wire/index.js';
 import type { Credentials } from '../../../../store/auth/index.js';
 import {
-  atOnce,
   authReason,
   isSerializableTxn,
   OVERTAKEN,
   ResponseBuilder,
   type Slices,
+  unlessLoading,
 } from '../../../../store/state-machine/index.js';
 import { READ_BYTES_PER_COST, READ_COST, SMALL_RESPONSE_BYTES } from '../../fairness/limits.js';
 import { TXN_COPIES } from '../../fairness/traffic.js';
 import { emptyScratch, type ReadContext, refuse, tooLongFor } from '../context.js';
 import { RANGE_SLICED_ATTEMPTS, TXN_ITEM_BYTES, TXN_START_BYTES } from '../limits.js';
+import { waitForDisk } from '../wait-for-disk.js';
 import { whenReadable } from '../when-readable.js';
 import { type Reading, SlicedRead } from './sliced-read.js';
 import { estimateTxn } from './txn-estimate.js';
@@ -78,18 +79,21 @@ export function readInTurn(
         requestBytes: reading.requestBytes,
         run: begin,
       });
-    if (isShort) return serveAtOnce(context, reading, request);
+    if (isShort) return serveAtOnce(context, reading, request, begin);
     new LongTxn(context, reading, begin, request, trial).begin();
   };
   if (traffic.reads.admits(share, !hasIntervals)) begin();
   else traffic.reads.postpone(call, share, reading.requestBytes, !hasIntervals, begin);
 }
 
-function serveAtOnce(context: ReadContext, { call, share }: Reading, request: TxnRequest): void {
+function serveAtOnce(context: ReadContext, reading: Reading, request: TxnRequest, again: () => void): void {
+  const { call, share, requestBytes } = reading;
   const scratch = emptyScratch(context);
   const response = newResponse(context, scratch);
-  const refusal = atOnce(context.machine.readTxn(request, response));
+  const refusal = unlessLoading(context.machine.readTxn(request, response));
   context.traffic.reads.spend(share, READ_COST + scratch.len / READ_BYTES_PER_COST);
+  if (refusal instanceof Promise)
+    return waitForDisk(context, share, { call, requestBytes, run: again }, refusal);
   if (refusal !== undefined || !response.fits()) refuse(call, refusal ?? tooLongFor(response.bytesMax));
   else call.reply(scratch.buf, 0, scratch.len);
 }
@@ -140,7 +144,8 @@ class LongTxn extends SlicedRead {
     const { store } = this.context.machine;
     if (store.compactedRevision > this.#neededRevision) return this.#beginAgain();
     store.slice.begin();
-    const step = this.#work.next();
+    const step = this.#work.next(this.mayPause);
+    this.loading = step.done === true ? undefined : step.value;
     // A key of a slice takes about a microsecond.
     this.#cost += store.slice.keys - store.slice.left;
     if (!this.#response.fits()) return this.onTooLong(this.#response.bytesMax);
@@ -166,6 +171,7 @@ class LongTxn extends SlicedRead {
   #reset(): void {
     const { machine, traffic } = this.context;
     this.#response = newResponse(this.context);
+    this.loading = undefined;
     this.file?.close();
     if (this.#trial === undefined) {
       // It moves at half of its limit, and the other half is for the operation during which it does.

@@ -1,5 +1,6 @@
 /** A read that takes several event-loop iterations, and claims memory as its response grows or moves it to a file. */
-import { BLOCK_BYTES, type Piece } from '../../../../base/stdx/index.js';
+
+import { BLOCK_BYTES, type Loading, type Piece } from '../../../../base/stdx/index.js';
 import type { ServerCall } from '../../../../rpc/transport/index.js';
 import { Reason, type Refusal } from '../../../../rpc/wire/index.js';
 import { overloaded } from '../../../server/index.js';
@@ -8,6 +9,7 @@ import type { ResponseFile } from '../../fairness/response-files.js';
 import type { Share } from '../../fairness/shares.js';
 import { authRevisionOf, type ReadContext, refuse, tooLongFor } from '../context.js';
 import { AT_ONCE_MS_MAX } from '../limits.js';
+import { waitForDisk } from '../wait-for-disk.js';
 
 export interface Reading {
   readonly call: ServerCall;
@@ -23,6 +25,10 @@ export abstract class SlicedRead implements LongRead {
   readonly #authRevision: number;
   readonly #restart: () => void;
   protected file: ResponseFile | undefined;
+  /** The load that the next slice needs, if any. */
+  protected loading: Loading;
+  /** False once the rest is read at once, and waits for the disk on this thread. */
+  protected mayPause = true;
 
   /** The caller's permissions must have been checked. `restart` begins the read anew, and must not refer to this object. */
   constructor(context: ReadContext, { call, share, requestBytes }: Reading, restart: () => void) {
@@ -50,9 +56,18 @@ export abstract class SlicedRead implements LongRead {
       files!.whenFlushed(() => reads.add(this));
       return false;
     }
+    if (this.loading !== undefined) return this.#waitForDisk(this.loading);
     if (!this.advance()) return false;
     if (this.fileBytes > 0) responses.lower(call, BLOCK_BYTES + this.#requestBytes + this.heldBytes);
     return responses.claim(call, this.heldBytes, true) || this.#waitForMemory();
+  }
+
+  #waitForDisk(loading: Promise<void>): false {
+    const { call, share, context } = this;
+    this.loading = undefined;
+    const run = (): void => context.traffic.reads.add(this);
+    waitForDisk(context, share, { call, requestBytes: this.#requestBytes, run }, loading);
+    return call.finished && this.drop();
   }
 
   #waitForMemory(): false {
@@ -80,6 +95,7 @@ export abstract class SlicedRead implements LongRead {
     const { responses, fileBytesMax, refusals } = this.context.traffic;
     const { clock } = this.context.member;
     const deadline = clock.now() + AT_ONCE_MS_MAX;
+    this.mayPause = false;
     while (this.advance()) {
       const bytesMax = clock.now() < deadline ? fileBytesMax / 2 : 0;
       if (this.fileBytes > bytesMax || !responses.claim(this.call, this.heldBytes))

@@ -1,21 +1,58 @@
 /**
  * Proposes a transaction that writes. Once it is in the log it cannot be refused, so its cost and the size of its
- * response are determined first. If it reads ranges, that takes a trial of its reads.
+ * response are determined first. If it reads ranges, that takes a trial of its reads. The values that it reads are
+ * loaded first, so that they delay this call alone, and not all later entries.
  */
+
 import type { ServerCall } from '../../../../rpc/transport/index.js';
 import type { RequestKind, TxnRequest } from '../../../../rpc/wire/index.js';
+import type { Credentials } from '../../../../store/auth/index.js';
 import { RANGE_DELETE_COST, WRITE_COST, WRITTEN_BYTES_PER_COST } from '../../fairness/limits.js';
 import { identify } from '../auth/credentials.js';
 import { type ApiContext, refuse, tooLongFor } from '../context.js';
 import { propose } from '../propose.js';
+import { waitForDisk } from '../wait-for-disk.js';
 import { readInTurn } from './read-txn.js';
 import { estimateTxn, readsOf } from './txn-estimate.js';
 
 /** A value that is written again is also copied for the watchers, on every member. */
 const KEPT_VALUE_COPIES = 2;
 
+/**
+ * Continues once the values that the transaction reads are cached. Nothing is loaded for a caller who is not allowed, whose write fails when it is
+ * applied.
+ */
+export function whenCached(
+  context: ApiContext,
+  call: ServerCall,
+  requestBytes: number,
+  request: TxnRequest,
+  next: () => void,
+): void {
+  const { machine, traffic } = context;
+  const loadFor = (caller: Credentials | undefined): void => {
+    const isAllowed = !machine.auth.enabled || machine.permissions.txn(caller, request) === undefined;
+    const loading = isAllowed ? machine.loadTxn(request) : undefined;
+    if (loading === undefined) return next();
+    const run = (): void => whenCached(context, call, requestBytes, request, next);
+    waitForDisk(context, traffic.shares.of(call, caller?.user), { call, requestBytes, run }, loading);
+  };
+  if (machine.auth.enabled) identify(context, call, loadFor);
+  else loadFor(undefined);
+}
+
 /** `body` is the request of that `kind`, and `request` is a transaction with the same effect. */
 export function proposeEstimated(
+  context: ApiContext,
+  call: ServerCall,
+  kind: RequestKind,
+  body: Uint8Array,
+  request: TxnRequest,
+): void {
+  whenCached(context, call, body.length, request, () => proposeCached(context, call, kind, body, request));
+}
+
+function proposeCached(
   context: ApiContext,
   call: ServerCall,
   kind: RequestKind,

@@ -4,14 +4,13 @@
  * view, in slices.
  */
 
-import { crc32c, EMPTY_BYTES, encodeUtf8, successorOf } from '../../../../base/stdx/index.js';
-import { type BackendSnapshot, TABLES } from '../../../../store/mvcc/index.js';
+import { crc32c, encodeUtf8 } from '../../../../base/stdx/index.js';
+import { type BackendSnapshot, TABLES, TableScan } from '../../../../store/mvcc/index.js';
 import { isAppliedRecord, isIdentityRecord } from '../../../../store/state-machine/index.js';
 
 export class BackendHash {
   readonly #view: BackendSnapshot;
-  #tableIndex = 0;
-  #from = EMPTY_BYTES;
+  readonly #scans = TABLES.map((table) => new TableScan(table));
   /** Valid once {@link step} has returned true. */
   hash = 0;
 
@@ -20,27 +19,20 @@ export class BackendHash {
     this.hash = crc32c(encodeUtf8(TABLES[0]));
   }
 
-  /** Processes at most `recordsMax` records. Returns true when the hash is complete. */
+  /** Processes at most `recordsMax` records. Returns true when the hash is complete. It may be interrupted. */
   step(recordsMax: number): boolean {
-    const table = TABLES[this.#tableIndex]!;
+    const scan = this.#scans[0]!;
     let left = recordsMax;
-    let last: Uint8Array | undefined;
-    this.#view.scan(table, this.#from, undefined, (key, value) => {
-      if (!isAppliedRecord(table, key) && !isIdentityRecord(table, key)) {
+    const isOver = scan.resume(this.#view, (key, value) => {
+      if (!isAppliedRecord(scan.table, key) && !isIdentityRecord(scan.table, key)) {
         this.hash = crc32c(value, crc32c(key, this.hash));
       }
-      left--;
-      if (left === 0) last = key.slice();
-      return left > 0;
+      return --left > 0;
     });
-    if (last !== undefined) {
-      this.#from = successorOf(last);
-      return false;
-    }
-    const next = TABLES[++this.#tableIndex];
-    if (next === undefined) return true;
-    this.#from = EMPTY_BYTES;
-    this.hash = crc32c(encodeUtf8(next), this.hash);
-    return false;
+    if (!isOver) return false;
+    this.#scans.shift();
+    const [next] = this.#scans;
+    if (next !== undefined) this.hash = crc32c(encodeUtf8(next.table), this.hash);
+    return next === undefined;
   }
 }

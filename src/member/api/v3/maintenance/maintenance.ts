@@ -1,6 +1,7 @@
 /** etcdserverpb.Maintenance: the state of this member. Needs no leader and no quorum. */
 
 import { databaseSizeFields, defragmentationFields, durationText } from '../../../../base/platform/index.js';
+import { attempt } from '../../../../base/stdx/index.js';
 import { type MethodHandler, type ServerCall, Status } from '../../../../rpc/transport/index.js';
 import {
   AlarmAction,
@@ -20,11 +21,13 @@ import {
   StatusRequest,
   StatusResponse,
 } from '../../../../rpc/wire/index.js';
-import type { Backend } from '../../../../store/mvcc/index.js';
+import type { Backend, BackendSnapshot } from '../../../../store/mvcc/index.js';
 import { alarmName } from '../../../../store/state-machine/index.js';
+import { afterLoad } from '../../../server/index.js';
 import { identify, type Needed, refusalOf } from '../auth/credentials.js';
 import { type ApiContext, refuse } from '../context.js';
 import { replyWith, unaryMethod } from '../unary.js';
+import { waitForDisk } from '../wait-for-disk.js';
 import { BackendHash } from './backend-hash.js';
 import { downgradeMethod } from './downgrade.js';
 import { knownFault } from './readiness.js';
@@ -135,7 +138,18 @@ function hashKvMethod(context: ApiContext): MethodHandler {
     const began = member.clock.now();
     const work = (): void => {
       if (call.finished) return;
-      if (!run.step(HASH_RECORDS_PER_TURN)) return member.clock.defer(work);
+      let isOver = false;
+      const loading = attempt(() => {
+        isOver = run.step(HASH_RECORDS_PER_TURN);
+      });
+      if (loading !== undefined)
+        return waitForDisk(
+          context,
+          context.traffic.shares.of(call, undefined),
+          { call, requestBytes: 0, run: work },
+          loading,
+        );
+      if (!isOver) return member.clock.defer(work);
       if (run.status === 'future') return refuse(call, Reason.FUTURE_REVISION);
       if (run.status === 'compacted') return refuse(call, Reason.COMPACTED);
       member.counters.hashKvSeconds.observe((member.clock.now() - began) / 1000);
@@ -187,13 +201,26 @@ function defragmentMethod(context: ApiContext, backend: MaintainedBackend): Meth
 /** Hashes the backend as committed when the call arrived, in slices between other requests. */
 function hashMethod(context: ApiContext, backend: MaintainedBackend): MethodHandler {
   const hashAll = (call: ServerCall): void => {
-    const view = backend.snapshot();
-    const run = new BackendHash(view);
     const { clock, counters } = context.member;
+    let view!: BackendSnapshot;
+    const opening = attempt(() => {
+      view = backend.snapshot();
+    });
+    if (opening !== undefined) {
+      const waiting = { call, requestBytes: 0, run: () => hashAll(call) };
+      return waitForDisk(context, context.traffic.shares.of(call, undefined), waiting, opening);
+    }
+    const run = new BackendHash(view);
     const began = clock.now();
     const work = (): void => {
       if (call.finished) return view.close();
-      if (!run.step(HASH_RECORDS_PER_TURN)) return clock.defer(work);
+      let isOver = false;
+      const loading = attempt(() => {
+        isOver = run.step(HASH_RECORDS_PER_TURN);
+      });
+      // Only `work` closes the view, so the call is not refused meanwhile.
+      if (loading !== undefined) return afterLoad(clock, loading, work);
+      if (!isOver) return clock.defer(work);
       view.close();
       counters.hashSeconds.observe((clock.now() - began) / 1000);
       replyWith(context, call, HashResponse, { header: headerOf(context), hash: run.hash });

@@ -6,10 +6,12 @@
 
 import type { Clock, Timer } from '../../../../base/platform/index.js';
 import {
+  attempt,
   BLOCK_BYTES,
   ByteWriter,
   copyBytes,
   copyOf,
+  type Loading,
   type MemoryPiece,
   takeBlock,
 } from '../../../../base/stdx/index.js';
@@ -58,7 +60,7 @@ export class SnapshotStream {
   readonly #listener: SnapshotStreamListener;
   readonly #writer: SnapshotFileWriter;
   /** Pages are gathered in blocks, from which they go to the system without another copy. */
-  #block = takeBlock();
+  #block: Uint8Array;
   #blockFill = 0;
   readonly #unsent: MemoryPiece[] = [];
   readonly #envelope = new ByteWriter(32);
@@ -68,7 +70,7 @@ export class SnapshotStream {
   #stallTimer: Timer | undefined;
   #ended = false;
 
-  /** Takes ownership of the view. */
+  /** Takes ownership of the view, unless it throws or is interrupted. */
   constructor(
     call: StreamCall,
     view: BackendSnapshot,
@@ -82,6 +84,7 @@ export class SnapshotStream {
     this.#newDigest = newDigest;
     this.#listener = listener;
     this.#writer = new SnapshotFileWriter(view);
+    this.#block = takeBlock();
     call.onCancel = () => this.end();
     call.onDrain = () => {
       if (!this.#isCongested) return;
@@ -101,8 +104,9 @@ export class SnapshotStream {
     this.#listener.onEnd(this.#sentBytes, isWhole);
   }
 
-  #schedule(): void {
-    this.#clock.defer(() => this.#work());
+  #schedule(loading?: Loading): void {
+    if (loading === undefined) this.#clock.defer(() => this.#work());
+    else void loading.then(() => this.#schedule());
   }
 
   #work(): void {
@@ -110,10 +114,7 @@ export class SnapshotStream {
     const digest = this.#digest;
     if (digest === undefined) return this.#measure();
     if ((digest.backlogBytes ?? 0) > SNAPSHOT_UNHASHED_BYTES_MAX) return this.#awaitDigest();
-    if (!this.#isWritten && this.#unsent.length === 0) {
-      this.#isWritten = this.#writer.write(SNAPSHOT_SLICE_RECORDS, SNAPSHOT_SLICE_BYTES, this.#take);
-      if (this.#isWritten) this.#closeBlock();
-    }
+    const loading = !this.#isWritten && this.#unsent.length === 0 ? attempt(this.#write) : undefined;
     while (!this.#isCongested && this.#unsent.length > 0) {
       const blob = this.#unsent.shift()!;
       this.#sentBytes += blob.bytes.length;
@@ -121,7 +122,7 @@ export class SnapshotStream {
     }
     if (!this.#isWritten || this.#unsent.length > 0) {
       if (this.#isCongested) this.#armStall();
-      else this.#schedule();
+      else this.#schedule(loading);
       return;
     }
     if ((digest.backlogBytes ?? 0) > 0) return this.#awaitDigest();
@@ -130,12 +131,18 @@ export class SnapshotStream {
     this.end(true);
   }
 
+  readonly #write = (): void => {
+    this.#isWritten = this.#writer.write(SNAPSHOT_SLICE_RECORDS, SNAPSHOT_SLICE_BYTES, this.#take);
+    if (this.#isWritten) this.#closeBlock();
+  };
+
   #measure(): void {
-    if (this.#writer.measure(SNAPSHOT_MEASURE_RECORDS, SNAPSHOT_SLICE_BYTES)) {
+    const loading = attempt(() => {
+      if (!this.#writer.measure(SNAPSHOT_MEASURE_RECORDS, SNAPSHOT_SLICE_BYTES)) return;
       this.#digest = this.#newDigest(this.#writer.fileBytes);
       this.#listener.onMeasured(this.#writer.fileBytes);
-    }
-    this.#schedule();
+    });
+    this.#schedule(loading);
   }
 
   #awaitDigest(): void {

@@ -158,7 +158,7 @@ async function service(isRoot: boolean) {
     },
     machine: {
       appliedIndex: 5,
-      store: { snapshot: () => backend.snapshot() },
+      store: { withSnapshot: (own: (view: unknown) => void) => own(backend.snapshot()) },
       auth: { enabled: !isRoot },
       permissions: { admin: () => (isRoot ? undefined : 'permission-denied') },
     },

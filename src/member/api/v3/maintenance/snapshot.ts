@@ -1,11 +1,12 @@
 /** Maintenance.Snapshot: this member's state as a file that etcdctl saves and etcdutl or quoinutl restores. */
 
 import { bytesText, durationText } from '../../../../base/platform/index.js';
-import { DamageError, Status } from '../../../../base/stdx/index.js';
+import { attempt, DamageError, Status } from '../../../../base/stdx/index.js';
 import type { MethodHandler, StreamCall } from '../../../../rpc/transport/index.js';
 import { CONSISTENCY_METADATA, Reason, SnapshotRequest } from '../../../../rpc/wire/index.js';
-import type { Backend } from '../../../../store/mvcc/index.js';
+import type { Backend, BackendSnapshot } from '../../../../store/mvcc/index.js';
 import { readStatePoint } from '../../../../store/state-machine/index.js';
+import { afterLoad } from '../../../server/index.js';
 import { identify, refusalOf } from '../auth/credentials.js';
 import { type ApiContext, refuse, refuseMalformedMessage } from '../context.js';
 import {
@@ -68,7 +69,12 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
       refuse(call, CATCHING_UP);
       return turns.end();
     }
-    const committed = readStatePoint(parts.backend)?.index ?? 0;
+    const again = (): void => begin(call, index, askedAt);
+    let committed = 0;
+    const reading = attempt(() => {
+      committed = readStatePoint(parts.backend)?.index ?? 0;
+    });
+    if (reading !== undefined) return afterLoad(clock, reading, again);
     const isOverdue = clock.now() - askedAt > context.member.requestTimeoutMs;
     if (committed < index && isOverdue && context.member.snapshots.durableIndex >= index) {
       // The disk has lost a write. In a quiet cluster no later commit would end the wait.
@@ -81,11 +87,15 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
       return context.member.fail(error);
     }
     if (committed < index) {
-      clock.setTimer(SNAPSHOT_VIEW_POLL_MS, () => begin(call, index, askedAt));
+      clock.setTimer(SNAPSHOT_VIEW_POLL_MS, again);
       return;
     }
+    const opening = attempt(() => context.machine.store.withSnapshot((view) => stream(call, view)));
+    if (opening !== undefined) afterLoad(clock, opening, again);
+  };
+  const stream = (call: StreamCall, view: BackendSnapshot): void => {
     const began = clock.now();
-    new SnapshotStream(call, context.machine.store.snapshot(), clock, parts.newSha256, {
+    new SnapshotStream(call, view, clock, parts.newSha256, {
       onMeasured: (bytes) =>
         context.log.log('info', 'sending database snapshot to client', sizeFields(bytes)),
       onEnd: (sentBytes, isWhole) => {

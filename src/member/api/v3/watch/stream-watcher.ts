@@ -20,6 +20,7 @@ export interface WatcherStream extends WatchReader {
   sendProgress(watcher: StreamWatcher, revision: number): void;
   sendCompacted(watcher: StreamWatcher, compactRevision: number): void;
   shed(watcher: StreamWatcher, revision: number): void;
+  diskHangs(): void;
   newFile(): ResponseFile | undefined;
   admitsLong(watcher: StreamWatcher, heldBytes: number, revision: number): boolean;
 }
@@ -64,6 +65,10 @@ export class StreamWatcher implements WatchSink {
 
   shed(revision: number): void {
     this.reader.shed(this, revision);
+  }
+
+  diskHangs(): void {
+    this.reader.diskHangs();
   }
 
   newFile(): PieceFile | undefined {

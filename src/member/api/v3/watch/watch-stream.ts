@@ -9,12 +9,13 @@ import type { Clock, LogSink, Random, Timer } from '../../../../base/platform/in
 import { compareBytes, copyOf, EMPTY_BYTES, MalformedError } from '../../../../base/stdx/index.js';
 import type { StreamCall } from '../../../../rpc/transport/index.js';
 import { Status } from '../../../../rpc/transport/index.js';
-import type { Refusal, WatchCreateRequest } from '../../../../rpc/wire/index.js';
 import {
   endIdleWatchStream,
   FilterType,
   missesCancelReason,
+  type Refusal,
   WATCHER_DENIED,
+  type WatchCreateRequest,
 } from '../../../../rpc/wire/index.js';
 import type { AuthStore } from '../../../../store/auth/index.js';
 import type { EventPieces, LongEvents, WatchableStore, WatchSpec } from '../../../../store/mvcc/index.js';
@@ -70,6 +71,8 @@ export interface WatchStreamParts {
   readonly authorizeWatch: (call: StreamCall, key: Uint8Array, rangeEnd: Uint8Array) => string | undefined;
   /** False if the member has no memory for another watcher of this size. By default it always has. */
   readonly hasRoomForWatcher?: (bytes: number) => boolean;
+  /** The error that ends a stream which needs a disk that hangs, if it should be ended. */
+  readonly hungDiskRefusal?: (call: StreamCall) => Refusal | undefined;
 }
 
 export class WatchStream implements WatcherStream, SuspendingStream, LeaderDependent {
@@ -237,6 +240,11 @@ export class WatchStream implements WatcherStream, SuspendingStream, LeaderDepen
 
   shed(watcher: StreamWatcher, revision: number): void {
     this.#drop(watcher, revision, overloaded(this.#parts.traffic.refusals, 'watchers').message);
+  }
+
+  diskHangs(): void {
+    const refusal = this.#parts.hungDiskRefusal?.(this.#call);
+    if (refusal !== undefined) this.#finish(refusal);
   }
 
   /** Clients know one way to learn that they have missed events and must list again: a compaction. */

@@ -6,6 +6,8 @@ import type { WatchableStore } from '../../../../store/mvcc/index.js';
 import { knownUser, tokenOf, watchRefusal, whenTokenKnown } from '../auth/credentials.js';
 import { type ApiContext, admit } from '../context.js';
 import { LeaderMonitor } from '../leader-monitor.js';
+import { leavesStalledDisk } from '../turning-away.js';
+import { hungDiskRefusal, mayRefuseForDisk } from '../wait-for-disk.js';
 import { WatchResponses } from './watch-response.js';
 import { WatchStream, type WatchStreamParts } from './watch-stream.js';
 import type { WatchTimes } from './watch-times.js';
@@ -52,6 +54,8 @@ export function watchService(
     progressNotifyMs: config.watchProgressNotifyMs,
     authorizeWatch: (call, key, rangeEnd) => watchRefusal(context, call, key, rangeEnd),
     hasRoomForWatcher: (bytes) => member.storageChecks.memory.hasRoomFor('watchers', bytes),
+    hungDiskRefusal: (call) =>
+      mayRefuseForDisk(context) && leavesStalledDisk(call) ? hungDiskRefusal(context) : undefined,
   };
   const handle: MethodHandler = {
     kind: 'stream',

@@ -4,7 +4,7 @@
  * than `key` are small, and are scanned before any other use.
  */
 
-import { EMPTY_BYTES, equalBytes, successorOf } from '../../../../base/stdx/index.js';
+import { EMPTY_BYTES, equalBytes } from '../../../../base/stdx/index.js';
 import {
   type BackendIntegrity,
   type BackendReader,
@@ -14,6 +14,7 @@ import {
   revisionHash,
   subOfRevisionKey,
   type Table,
+  TableScan,
   Tally,
 } from '../../../mvcc/index.js';
 import type { Manifest } from './manifest.js';
@@ -22,10 +23,9 @@ import type { RecordChecksums } from './record-checksums.js';
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 
 /** A scan from the beginning of a table. */
-class Pass {
-  readonly tally = new Tally();
-  /** Where the next slice must begin. */
-  next = EMPTY_BYTES;
+interface Pass {
+  readonly scan: TableScan;
+  readonly tally: Tally;
 }
 
 export class TallyReader implements BackendReader {
@@ -59,17 +59,18 @@ export class TallyReader implements BackendReader {
     const pass = to === undefined ? this.#passAt(table, from) : undefined;
     if (pass === undefined && table !== 'key') this.#verify(table);
     const hashOf = table === 'key' ? this.#revisionHasher() : this.#recordHasher(table);
-    let isStopped = false;
-    this.#inner.scan(table, from, to, (key, value) => {
-      const hash = hashOf(key, value);
-      pass?.tally.add(hash);
-      if (visit(key, value)) return true;
-      isStopped = true;
-      if (pass !== undefined) pass.next = successorOf(key);
-      return false;
+    if (pass === undefined) {
+      return this.#inner.scan(table, from, to, (key, value) => {
+        hashOf(key, value);
+        return visit(key, value);
+      });
+    }
+    this.#passes?.set(table, pass);
+    const isOver = pass.scan.resume(this.#inner, (key, value) => {
+      pass.tally.add(hashOf(key, value));
+      return visit(key, value);
     });
-    if (pass === undefined) return;
-    if (isStopped) return void this.#passes?.set(table, pass);
+    if (!isOver) return;
     this.#passes?.delete(table);
     const difference = this.#differenceOf(table, pass.tally);
     if (difference !== undefined) throw this.#checksums.report(difference);
@@ -78,9 +79,9 @@ export class TallyReader implements BackendReader {
   }
 
   #passAt(table: Table, from: Uint8Array): Pass | undefined {
-    if (from.length === 0) return new Pass();
+    if (from.length === 0) return { scan: new TableScan(table), tally: new Tally() };
     const pass = this.#passes?.get(table);
-    return pass !== undefined && equalBytes(pass.next, from) ? pass : undefined;
+    return pass !== undefined && equalBytes(pass.scan.from, from) ? pass : undefined;
   }
 
   #verify(table: Table): void {

@@ -1,0 +1,57 @@
+/** The calls of the C library for a mapped file, which Node.js does not offer. Addresses are plain numbers. */
+import { getSystemErrorName } from 'node:util';
+import { loadPackage } from '../runtime/load-package.js';
+
+const PROT_READ = 1;
+const MAP_SHARED = 1;
+const MADV_RANDOM = 1;
+
+export interface MappingCalls {
+  readonly pageBytes: number;
+  /** Maps a part of the file for reading. Returns its address, or −1. */
+  map(fd: number, offset: number, bytes: number): number;
+  unmap(address: number, bytes: number): void;
+  /** Fills a byte for each page, whose lowest bit is set if the page is cached. Returns false if the system refuses. */
+  askCached(address: number, bytes: number, into: Uint8Array): boolean;
+  copy(into: Uint8Array, address: number, bytes: number): void;
+  /** Throws if the system refuses. */
+  lock(address: number, bytes: number): void;
+  unlock(address: number, bytes: number): void;
+}
+
+function load(): MappingCalls | undefined {
+  if (process.platform !== 'linux') return undefined;
+  try {
+    const koffi = loadPackage<typeof import('koffi')>('koffi');
+    const libc = koffi.load(null);
+    const mmap = libc.func('intptr_t mmap(intptr_t, size_t, int, int, int, int64_t)');
+    const madvise = libc.func('int madvise(intptr_t, size_t, int)');
+    const mincore = libc.func('int mincore(intptr_t, size_t, uint8_t *)');
+    const mlock = libc.func('int mlock(intptr_t, size_t)');
+    return {
+      pageBytes: libc.func('int getpagesize()')(),
+      map(fd, offset, bytes) {
+        const address = Number(mmap(0, bytes, PROT_READ, MAP_SHARED, fd, offset));
+        if (address !== -1) madvise(address, bytes, MADV_RANDOM);
+        return address;
+      },
+      unmap: libc.func('int munmap(intptr_t, size_t)'),
+      askCached: (address, bytes, into) => mincore(address, bytes, into) === 0,
+      copy: libc.func('void memcpy(uint8_t *, intptr_t, size_t)'),
+      lock(address, bytes) {
+        if (mlock(address, bytes) !== 0) throw new Error(`mlock: ${getSystemErrorName(-koffi.errno())}`);
+      },
+      unlock: libc.func('int munlock(intptr_t, size_t)'),
+    };
+  } catch {
+    return undefined;
+  }
+}
+
+let loaded: MappingCalls | undefined;
+
+/** Returns undefined on systems other than Linux, or without koffi's binary. */
+export function mappingCalls(): MappingCalls | undefined {
+  loaded ??= load();
+  return loaded;
+}

@@ -1,0 +1,39 @@
+/** Lets a call wait for a record that is not cached, or sends it to another member if the disk hangs. */
+import { Reason, type Refusal } from '../../../rpc/wire/index.js';
+import { afterLoad, isHung, whenHung } from '../../server/index.js';
+import type { Waiting } from '../fairness/fair-queue.js';
+import type { Share } from '../fairness/shares.js';
+import { type ReadContext, refuse } from './context.js';
+
+/** False for a standby and for the only voter, whose clients have nowhere else to go. */
+export function mayRefuseForDisk({ member, machine }: ReadContext): boolean {
+  return member.turningAway !== undefined && (member.isLearner || machine.confState.voters.length > 1);
+}
+
+export function hungDiskRefusal({ traffic }: ReadContext): Refusal {
+  traffic.refusals.note('stalled-disk', 'sent a client to another member');
+  return Reason.DISK_STALLED;
+}
+
+/** `waiting.run` must repeat the read. Nothing of the call may have been proposed. */
+export function waitForDisk(
+  context: ReadContext,
+  share: Share,
+  waiting: Waiting,
+  loading: Promise<void>,
+): void {
+  const { member, machine, traffic } = context;
+  const mayRefuse = mayRefuseForDisk(context);
+  if (mayRefuse && isHung(machine.store)) return refuse(waiting.call, hungDiskRefusal(context));
+  // Background work competes for the disk, and the latency of writes does not show that.
+  member.maintenance?.pacing.noteDelay();
+  const run = (): void => {
+    // The backend of a stopped member may be closed.
+    if (member.isStopped === true || member.hasFailed) refuse(waiting.call, Reason.STOPPED);
+    else waiting.run();
+  };
+  traffic.coldCalls.wait(share, { ...waiting, run }, (wake) => {
+    afterLoad(member.clock, loading, wake);
+    if (mayRefuse) whenHung(member.clock, machine.store, loading, () => member.clock.defer(wake));
+  });
+}

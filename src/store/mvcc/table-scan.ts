@@ -1,0 +1,32 @@
+/** A scan of a table that can stop or be interrupted at any record, and then be resumed. */
+import { EMPTY_BYTES, successorOf } from '../../base/stdx/index.js';
+import type { BackendReader, Table } from './backend.js';
+
+export class TableScan {
+  /** Where the scan continues. */
+  from: Uint8Array;
+  readonly table: Table;
+  readonly #to: Uint8Array | undefined;
+
+  constructor(table: Table, from: Uint8Array = EMPTY_BYTES, to?: Uint8Array) {
+    this.table = table;
+    this.from = from;
+    this.#to = to;
+  }
+
+  /** Visits the next records until `visit` returns false. Returns true if it has reached the end instead. */
+  resume(reader: BackendReader, visit: (key: Uint8Array, value: Uint8Array) => boolean): boolean {
+    let last: Uint8Array | undefined;
+    let goesOn = true;
+    try {
+      reader.scan(this.table, this.from, this.#to, (key, value) => {
+        last = key;
+        goesOn = visit(key, value);
+        return goesOn;
+      });
+    } finally {
+      if (last !== undefined) this.from = successorOf(last);
+    }
+    return goesOn;
+  }
+}
