@@ -256,14 +256,13 @@ function toConfig(flags: ResolvedFlags, file: ClusterFile | undefined): CommonCo
     v2Deprecation: flags.value('v2-deprecation') as string,
     strictReconfigCheck: flags.value('strict-reconfig-check') as boolean,
     maxLearners: number('max-learners'),
-    locksDatabase: flags.value('memory-mlock') as boolean,
     snapshotCount: positiveOr(10_000, 'snapshot-count'),
     snapshotCatchupEntries: number('snapshot-catchup-entries'),
     backendBatchMs: positiveOr(100, 'backend-batch-interval'),
     backendTrickleMs: number('backend-batch-interval') > 0 ? undefined : SMALL_COMMIT_INTERVAL_MS,
     backendBatchLimit: positiveOr(8000, 'backend-batch-limit'),
     quotaBackendBytes: number('quota-backend-bytes'),
-    memoryLimitBytes: parseMemoryLimit(text('memory-limit')),
+    ...readMemory(flags),
     warningUnaryMs: positiveOr(300, 'warning-unary-request-duration'),
     warningApplyMs: number('warning-apply-duration'),
     maxTxnOps: number('max-txn-ops'),
@@ -426,4 +425,11 @@ function explained(error: ConfigError, file: ConfigFile | undefined, environment
 /** Outside of bcrypt's range etcd takes the default. */
 function bcryptCostOf(cost: number): number {
   return cost >= BCRYPT_COST_MIN && cost <= BCRYPT_COST_MAX ? cost : BCRYPT_COST_DEFAULT;
+}
+
+function readMemory(flags: ResolvedFlags): Pick<ServerConfig, 'memoryLimitBytes' | 'locksDatabase'> {
+  return {
+    memoryLimitBytes: parseMemoryLimit(flags.value('memory-limit') as string),
+    locksDatabase: flags.value('memory-mlock') as boolean,
+  };
 }

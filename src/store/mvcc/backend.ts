@@ -27,7 +27,7 @@ export interface BackendReader {
   get(table: Table, key: Uint8Array): Uint8Array | undefined;
   /**
    * Visits records with `from <= key < to` (no upper bound if undefined) in key order until `visit` returns false.
-   * Views are valid only during the visit, except that the last key stays valid until the next call.
+   * Views are valid only during the visit.
    */
   scan(
     table: Table,

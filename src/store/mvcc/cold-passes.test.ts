@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ColdStore, KEYS, keyOf } from '../../../tests/support/fixtures/mvcc/cold-store.js';
 import { accepted, bytes } from '../../../tests/support/fixtures/state-machine/state-machine-fixture.js';
-import { ByteWriter, EMPTY_BYTES, toHex, whenLoaded } from '../../base/stdx/index.js';
+import { ByteWriter, whenLoaded } from '../../base/stdx/index.js';
 import { SnapshotFileWriter } from '../formats/index.js';
-import { EVENT_DELETE, EVENT_PUT, type Store, TableScan, WatchableStore, type WatchSpec } from './index.js';
+import { EVENT_DELETE, EVENT_PUT, Loads, type Store, WatchableStore, type WatchSpec } from './index.js';
 
 async function repeat(step: () => boolean): Promise<void> {
   while (!(await whenLoaded(step)));
@@ -49,21 +49,11 @@ for (const [name, pass] of Object.entries(PASSES)) {
   });
 }
 
-test('a scan that is interrupted among packs visits each record once, wherever it begins', async () => {
-  const cold = await ColdStore.open();
-  const { store, backend } = cold.state;
-  for (let i = 0; i < 200; i++) {
-    accepted(cold.state.put({ key: 'small', value: 'v' }));
-    if (i % 3 === 0) await store.flush(() => {});
-  }
-  const keys: string[] = [];
-  backend.scan('key', EMPTY_BYTES, undefined, (key) => keys.push(toHex(key)) > 0);
-  cold.cache.evict();
-  for (let first = keys.length - 100; first < keys.length - 20; first += 3) {
-    const [scan, seen] = [new TableScan('key', Buffer.from(keys[first]!, 'hex')), [] as string[]];
-    await cold.finish(whenLoaded(() => scan.resume(backend, (key) => seen.push(toHex(key)) < 5)));
-    assert.deepEqual(seen, keys.slice(first, first + 5));
-  }
+test('a request does not wait for more values than a small page cache may hold', () => {
+  const loads = new Loads();
+  let touched = 0;
+  for (let i = 0; i < 128; i++) loads.add(() => touched++, 1024 * 1024);
+  assert.equal(touched, 16);
 });
 
 function watching(cold: ColdStore) {

@@ -152,6 +152,8 @@ export const LENGTHS_PER_READ = 8;
 export const LOOK_AHEAD_MISSES_MAX = 64;
 export const LOOK_AHEAD_BYTES_MAX = 4 * 1024 * 1024;
 export const LOOK_AHEAD_RECORDS_MAX = 1024;
+/** A request waits until this much of its values is cached at once. More might never be, and is read on the main thread. */
+export const LOADED_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
  * bbolt fits two records of these lengths, with their revision keys, into a page of 4 KiB. With its checksum, each takes a whole page

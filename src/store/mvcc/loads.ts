@@ -1,12 +1,18 @@
 /** Starts the loads for several records together, because a disk serves scattered reads in parallel. */
 import { attempt, type Loading } from '../../base/stdx/index.js';
-import { LOOK_AHEAD_BYTES_MAX, LOOK_AHEAD_MISSES_MAX, LOOK_AHEAD_RECORDS_MAX } from './limits.js';
+import {
+  LOADED_BYTES_MAX,
+  LOOK_AHEAD_BYTES_MAX,
+  LOOK_AHEAD_MISSES_MAX,
+  LOOK_AHEAD_RECORDS_MAX,
+} from './limits.js';
 
 export class Loads {
   /** The newest load. The others usually end before it. */
   loading: Loading;
   readonly isEarly: boolean;
   #records = 0;
+  #bytes = 0;
   #misses = 0;
   #missedBytes = 0;
 
@@ -18,6 +24,8 @@ export class Loads {
   /** `touch` touches a record of this size. */
   add(touch: () => void, bytes = 0): void {
     this.#records++;
+    if (this.#bytes >= LOADED_BYTES_MAX) return;
+    this.#bytes += bytes;
     const loading = attempt(touch);
     if (loading === undefined) return;
     this.loading = loading;

@@ -1,10 +1,12 @@
 /** A cluster on simulated time that a test scripts step by step. Each machine runs the server's own supervisor and peer protocol. */
+
 import assert from 'node:assert/strict';
 import { Prng } from '../../../src/base/stdx/index.js';
 import type { FirstStart, HostParts } from '../../../src/simulation/sim/index.js';
 import { EventHash, EventQueue, noFaults, SimHost, SimNetwork } from '../../../src/simulation/sim/index.js';
 import { lastLogOf } from '../../../src/simulation/sim/last-log.js';
 import { TINY_SEGMENTS } from '../../../src/simulation/sim/options.js';
+import type { PortWrappers } from '../../../src/simulation/sim/port-wrappers.js';
 import { SimWeb } from '../../../src/simulation/sim/web/sim-web.js';
 import { test } from '../../support/fixtures/unhooked-test.js';
 import { environment } from '../sim/environment.js';
@@ -60,6 +62,8 @@ export type Three = [Machine, Machine, Machine];
 export class ScenarioCluster {
   readonly queue = new EventQueue(new EventHash());
   readonly machines: Machine[] = [];
+  /** They apply to the processes that start afterwards. */
+  readonly wrappers: PortWrappers = {};
   failure: Error | undefined;
   /** Runs after every event. */
   onEvent: (() => void) | undefined;
@@ -76,7 +80,7 @@ export class ScenarioCluster {
       ...{
         protocol: 'etcd',
         scrubMs: tuning.scrubMs ?? TUNING.scrubMs,
-        wrappers: {},
+        wrappers: this.wrappers,
       },
       hostAt: (address) => this.machines[address],
       options: { member: { ...TUNING, ...tuning }, writeMsMax: 2 },

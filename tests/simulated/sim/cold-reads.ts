@@ -11,10 +11,10 @@ export function coldReads(seed: number): PortWrappers {
   const readMsMax = prng.pick([0.2, 2, 8]);
   const keptMsMax = prng.pick([0, 1000, 10_000]);
   return {
-    pageCache: (backend, device) =>
+    pageCache: ({ backend, devices, clock }) =>
       new PageCache({
-        now: device.now,
-        read: (complete) => device.read(prng.float() * readMsMax, complete),
+        now: () => clock.now(),
+        read: (complete) => devices.backend.operate(prng.float() * readMsMax, 'load', complete),
         keptMs: () => KEPT_MS_MIN + prng.float() * keptMsMax,
       }).wrap(backend),
   };

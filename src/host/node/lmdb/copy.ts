@@ -101,6 +101,9 @@ export class LmdbCopy implements RunningDefragmentation {
       await this.#write();
       copy = await LmdbEnvironment.open(this.#path, 'finished');
       this.#check();
+      const [copied, expected] = [copy.recordCount, this.#from.recordCount];
+      if (copied !== expected)
+        throw new CopyAbandonedError(`the new file has ${copied} records instead of ${expected}`);
       this.#checkRoom(0);
       this.#from.observer = undefined;
       await takeOver(copy);

@@ -318,6 +318,10 @@ export class LmdbEnvironment {
     return this.#committed.size;
   }
 
+  get recordCount(): number {
+    return this.#committed.recordCount;
+  }
+
   #reading<T>(read: () => T): T {
     try {
       return read();

@@ -13,6 +13,7 @@ import {
   TREE_BYTES,
   TREE_LEAF_PAGES_AT,
   TREE_OVERFLOW_PAGES_AT,
+  TREE_RECORDS_AT,
 } from './layout.js';
 import { type LmdbTree, LmdbTrees, treeAt } from './trees.js';
 
@@ -41,6 +42,8 @@ export function tablesOf(
 
 export class LastCommit implements BackendReader {
   size!: BackendSize;
+  /** The records of all tables. */
+  recordCount = 0;
   readonly #file: DatabaseFile;
   readonly #trees: LmdbTrees;
   #tables!: TableTrees;
@@ -58,9 +61,11 @@ export class LastCommit implements BackendReader {
     const main = treeAt(meta, MAIN_TREE_AT);
     let pages = META_PAGES + pagesOf(meta, MAIN_TREE_AT) + pagesOf(meta, FREE_TREE_AT);
     let leaves = 0;
+    this.recordCount = 0;
     const count = (record: Uint8Array): void => {
       pages += pagesOf(record, 0);
       leaves += readUint64LE(record, TREE_LEAF_PAGES_AT);
+      this.recordCount += readUint64LE(record, TREE_RECORDS_AT);
     };
     this.#tables = tablesOf(this.#file, (name) => trees.get(main, name), count);
     const { pageBytes } = this.#file;

@@ -22,6 +22,7 @@ export const TREE_DEPTH_AT = 6;
 export const TREE_BRANCH_PAGES_AT = 8;
 export const TREE_LEAF_PAGES_AT = 16;
 export const TREE_OVERFLOW_PAGES_AT = 24;
+export const TREE_RECORDS_AT = 32;
 export const TREE_ROOT_AT = 40;
 
 /** Positions within a meta page. */

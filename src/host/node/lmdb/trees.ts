@@ -62,7 +62,7 @@ class ScanMemory {
   /** The tree in which a get has found the first of those pages. */
   foundIn: LmdbTree | undefined;
   value = EMPTY_BYTES;
-  /** By length. The key that was visited last must outlive the scan, so keys are copied. */
+  /** By length. Copying a key is cheaper than making a view. */
   readonly keys: Uint8Array[] = [];
   /** By depth, for the branches that are not kept. */
   readonly branches: (Uint8Array | undefined)[] = [];

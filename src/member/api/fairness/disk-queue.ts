@@ -14,15 +14,12 @@ export class DiskQueue {
     this.#queue = new FairQueue({ ...options, reason: 'read-queue' });
   }
 
-  /** Runs the call again later. `subscribe` gets a function to call, at least once, when that is worthwhile. */
+  /** Runs the call again later. `subscribe` gets a function to call when that is worthwhile. */
   wait(share: Share, waiting: Waiting, subscribe: (wake: () => void) => void): void {
     if (this.#isFull) return this.#queue.add(share, waiting);
     this.#loadingCount++;
     waiting.call.enter?.('read');
-    let isAwake = false;
     subscribe(() => {
-      if (isAwake) return;
-      isAwake = true;
       this.#loadingCount--;
       if (!waiting.call.finished) waiting.run();
       this.#queue.serve(() => !this.#isFull);

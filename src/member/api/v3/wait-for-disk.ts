@@ -15,6 +15,25 @@ export function hungDiskRefusal({ traffic }: ReadContext): Refusal {
   return Reason.DISK_STALLED;
 }
 
+/** True if a call that needs a load should fail instead. */
+export function refusesLoads(context: ReadContext): boolean {
+  return isHung(context.machine.store) && mayRefuseForDisk(context);
+}
+
+/** Calls `next` once, when the load has ended or the disk hangs. */
+export function awaitLoad(context: ReadContext, loading: Promise<void>, next: () => void): void {
+  const { member, machine } = context;
+  let isOver = false;
+  const wake = (): void => {
+    if (isOver) return;
+    isOver = true;
+    next();
+  };
+  afterLoad(member.clock, loading, wake);
+  if (mayRefuseForDisk(context))
+    whenHung(member.clock, machine.store, loading, () => member.clock.defer(wake));
+}
+
 /** `waiting.run` must repeat the read. Nothing of the call may have been proposed. */
 export function waitForDisk(
   context: ReadContext,
@@ -22,9 +41,8 @@ export function waitForDisk(
   waiting: Waiting,
   loading: Promise<void>,
 ): void {
-  const { member, machine, traffic } = context;
-  const mayRefuse = mayRefuseForDisk(context);
-  if (mayRefuse && isHung(machine.store)) return refuse(waiting.call, hungDiskRefusal(context));
+  const { member, traffic } = context;
+  if (refusesLoads(context)) return refuse(waiting.call, hungDiskRefusal(context));
   // Background work competes for the disk, and the latency of writes does not show that.
   member.maintenance?.pacing.noteDelay();
   const run = (): void => {
@@ -32,8 +50,5 @@ export function waitForDisk(
     if (member.isStopped === true || member.hasFailed) refuse(waiting.call, Reason.STOPPED);
     else waiting.run();
   };
-  traffic.coldCalls.wait(share, { ...waiting, run }, (wake) => {
-    afterLoad(member.clock, loading, wake);
-    if (mayRefuse) whenHung(member.clock, machine.store, loading, () => member.clock.defer(wake));
-  });
+  traffic.coldCalls.wait(share, { ...waiting, run }, (wake) => awaitLoad(context, loading, wake));
 }

@@ -16,14 +16,13 @@ import type { RevisionRecord } from '../commit-listener.js';
 import { SKIPPED_RECORD_WEIGHT } from '../limits.js';
 import type { ScanPlace } from '../scan-log.js';
 import { Lanes } from './catch-up-order.js';
+import { Delivery } from './delivery.js';
 import type { EventLog } from './event-log.js';
-import { EventPieces } from './event-pieces.js';
 import { EVENT_DELETE, EVENT_PUT, EventSegment } from './event-segment.js';
 import { isFarBehind } from './far-behind.js';
 import type { WatchHistory } from './history.js';
 import {
   ASSIGNMENTS_PER_STEP_MAX,
-  BYTES_AT_ONCE_MAX,
   DELIVERIES_PER_STEP_MAX,
   DELIVERY_BYTES_PER_STEP_MAX,
   DISMISSALS_PER_STEP_MAX,
@@ -32,9 +31,7 @@ import {
   LOG_EVENTS_PER_STEP_MAX,
   NEAR_WATCHERS_MAX,
   READERS_PER_STEP_MAX,
-  RESPONSE_BYTES_MIN,
   RESPONSE_BYTES_TARGET,
-  RESPONSE_ENVELOPE_BYTES,
   RESPONSE_REVISIONS_MAX,
   SCAN_BYTES_PER_STEP_MAX,
   SCAN_RECORDS_PER_BATCH_MAX,
@@ -77,7 +74,7 @@ export class CatchUp {
   readonly #queue = new Set<Watcher>();
   readonly #index = new WatcherIndex();
   readonly #matched = new Matches();
-  readonly #pieces = new EventPieces();
+  readonly #delivery: Delivery;
 
   #phase: typeof IDLE | typeof READING | typeof READING_LOG | typeof SERVING = IDLE;
   /** Number of the batch, which identifies its cohort. */
@@ -130,6 +127,7 @@ export class CatchUp {
     this.#history = history;
     this.#log = log;
     this.#previous = previous;
+    this.#delivery = new Delivery(previous);
     this.#exits = exits;
     this.#segment = this.#scratch;
   }
@@ -462,68 +460,17 @@ export class CatchUp {
     }
   }
 
-  /**
-   * Sends the pending events, in a response for each revision unless they may be joined, and then in as many as their size needs.
-   * Events that remain pending were not sent because the reader is congested or a record is not cached, and they begin at `watcher.next`.
-   */
   #deliver(watcher: Watcher): number {
-    let segment = this.#segment;
-    const pieces = this.#pieces;
-    const { reader } = watcher.sink;
-    const count = watcher.pendingCount;
-    let bytes = 0;
-    let sent = 0;
-    let last = 0;
-    this.#previous.beginResponse();
-    pieces.clear();
-    if (!reader.ready) return 0;
+    const delivery = this.#delivery;
     const isJoined = watcher.mayJoin || isFarBehind(watcher, this.#serving.length, this.#to, this.#history);
-    let bytesMax = roomOf(reader);
-    for (let i = 0; i < count; i++) {
-      const index = watcher.pendingAt(i);
-      while (index >= segment.base + segment.count) segment = segment.next!;
-      const place = index - segment.base;
-      const revision = segment.revisions[place]!;
-      const size = segment.starts[place + 1]! - segment.starts[place]!;
-      const isFull = !isJoined || pieces.bytes >= RESPONSE_BYTES_TARGET || pieces.bytes + size > bytesMax;
-      if (isFull && i > sent && revision !== last) {
-        if (reader.admits?.(pieces.bytes) === false) return bytes;
-        bytes += pieces.bytes;
-        this.deliveredEventCount += i - sent;
-        sent = i;
-        this.#responseCount++;
-        watcher.sink.deliver(isJoined ? revision - 1 : last, pieces);
-        watcher.next = revision;
-        this.#previous.beginResponse();
-        pieces.clear();
-        if (!reader.ready || watcher.state !== WatcherState.LAGGING) return bytes;
-        bytesMax = roomOf(reader);
-      }
-      last = revision;
-      if (!watcher.spec.prevKv) pieces.push(segment.buf, segment.starts[place]!, segment.starts[place + 1]!);
-      const loading = watcher.spec.prevKv ? this.#previous.push(pieces, segment, place) : undefined;
-      if (loading !== undefined) {
-        this.#leaveFor(this.#previous.lookAhead(watcher, segment, i) ?? loading, watcher);
-        return bytes;
-      }
-      if (pieces.bytes > BYTES_AT_ONCE_MAX && watcher.sink.deliverLong !== undefined) {
-        this.#long = new LongDelivery(watcher, this.#segment, this.#to, this.#previous, sent);
-        return bytes;
-      }
-    }
-    if (reader.admits?.(pieces.bytes) === false) return bytes;
-    watcher.clearPending();
-    bytes += pieces.bytes;
-    this.deliveredEventCount += count - sent;
-    watcher.sink.deliver(isJoined ? this.#to : last, pieces);
+    const bytes = delivery.send(watcher, this.#segment, this.#to, isJoined);
+    this.deliveredEventCount += delivery.eventCount;
+    this.#responseCount += delivery.splitCount;
+    if (delivery.loading !== undefined) this.#leaveFor(delivery.loading, watcher);
+    if (delivery.isTooLong)
+      this.#long = new LongDelivery(watcher, this.#segment, this.#to, this.#previous, delivery.eventCount);
     return bytes;
   }
-}
-
-/** Returns how many bytes of events to send: what the reader can transmit immediately, but at least a small minimum. */
-function roomOf(reader: WatchReader): number {
-  const room = (reader.roomBytes ?? Number.POSITIVE_INFINITY) - RESPONSE_ENVELOPE_BYTES;
-  return Math.max(RESPONSE_BYTES_MIN, room);
 }
 
 function first(queue: ReadonlySet<Watcher>): Watcher | undefined {

@@ -11,9 +11,11 @@
  * Each watcher sees every matching event from its start revision on, in order and once, with all events of a revision
  * in one response.
  */
+
 import { assert } from '../../../base/stdx/index.js';
 import type { CommitListener, CommittedRevision } from '../commit-listener.js';
 import { CatchUp } from './catch-up.js';
+import { ColdWatchers } from './cold-watchers.js';
 import { EventLog } from './event-log.js';
 import { EventPieces } from './event-pieces.js';
 import type { EventSegment } from './event-segment.js';
@@ -62,6 +64,8 @@ export class WatchableStore implements CommitListener {
   readonly #synced = new WatcherIndex();
   readonly #watchers = new Set<Watcher>();
   readonly #parked = new Map<WatchReader, Set<Watcher>>();
+  /** The parked watchers that need a record from the disk. */
+  readonly #cold = new ColdWatchers(({ sink }) => this.resume(sink.reader));
   #parkedCount = 0;
   /** An estimate of the memory of all watchers. */
   watcherBytes = 0;
@@ -210,7 +214,10 @@ export class WatchableStore implements CommitListener {
     if (parked === undefined) return;
     this.#parked.delete(reader);
     this.#parkedCount -= parked.size;
-    for (const watcher of parked) this.#catchUp.add(watcher);
+    for (const watcher of parked) {
+      this.#cold.delete(watcher);
+      this.#catchUp.add(watcher);
+    }
     this.#scheduleCatchUp();
   }
 
@@ -318,21 +325,18 @@ export class WatchableStore implements CommitListener {
       prepare();
       this.#scheduleCatchUp();
     };
-    void loading.then(goOn(() => (catchUp.loading = undefined)));
     this.#whenHung?.(
       loading,
       goOn(() => catchUp.giveUp(loading)),
     );
+    if (catchUp.loading === loading) void loading.then(goOn(() => (catchUp.loading = undefined)));
   }
 
   #parkUntil(loading: Promise<void>, watcher: Watcher): void {
-    const { sink } = watcher;
     this.#park(watcher);
-    void loading.then(() => this.resume(sink.reader));
+    this.#cold.add(watcher, loading);
     // The sink may cancel watchers, which the catch-up must not see in the middle of a slice.
-    this.#whenHung?.(loading, () =>
-      this.#defer(() => watcher.state === WatcherState.PARKED && sink.diskHangs?.()),
-    );
+    this.#whenHung?.(loading, () => this.#defer(() => this.#cold.has(watcher) && watcher.sink.diskHangs?.()));
   }
 
   #sync(watcher: Watcher): void {
@@ -354,6 +358,7 @@ export class WatchableStore implements CommitListener {
     const { reader } = watcher.sink;
     const parked = this.#parked.get(reader)!;
     parked.delete(watcher);
+    this.#cold.delete(watcher);
     if (parked.size === 0) this.#parked.delete(reader);
     this.#parkedCount--;
   }

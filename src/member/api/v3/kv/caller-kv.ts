@@ -34,10 +34,10 @@ import {
   ResponseBuilder,
   unlessLoading,
 } from '../../../../store/state-machine/index.js';
-import { afterLoad } from '../../../server/index.js';
 import { certifiedCaller, tokenOf } from '../auth/credentials.js';
 import { type ApiContext, emptyScratch } from '../context.js';
 import { refusalBefore } from '../propose.js';
+import { awaitLoad, refusesLoads } from '../wait-for-disk.js';
 
 export type TxnContinuation = (response: TxnResponse) => void;
 export type RefusalContinuation = (refusal: Refusal) => void;
@@ -116,9 +116,10 @@ export class CallerKv {
         if (authRefusal !== undefined) return refused(authReason(authRefusal));
         const response = new ResponseBuilder(emptyScratch(this.context));
         const refusal = unlessLoading(machine.readTxn(request, response));
-        // The call may have proposed its key, so it waits even for a disk that hangs.
+        // The call may have proposed its key, so it must not get the error after which clients repeat it.
+        if (refusal instanceof Promise && refusesLoads(this.context)) return refused(Reason.TIMEOUT);
         if (refusal instanceof Promise)
-          return afterLoad(member.clock, refusal, () => this.#read(request, done, refused));
+          return awaitLoad(this.context, refusal, () => this.#read(request, done, refused));
         // Joining copies the bytes, so the response that is built from them may use the same scratch buffer.
         if (refusal === undefined) done(TxnResponse.decode(joinPieces(response.finish())));
         else refused(refusal);

@@ -23,11 +23,10 @@ import {
 } from '../../../../rpc/wire/index.js';
 import type { Backend, BackendSnapshot } from '../../../../store/mvcc/index.js';
 import { alarmName } from '../../../../store/state-machine/index.js';
-import { afterLoad } from '../../../server/index.js';
 import { identify, type Needed, refusalOf } from '../auth/credentials.js';
 import { type ApiContext, refuse } from '../context.js';
 import { replyWith, unaryMethod } from '../unary.js';
-import { waitForDisk } from '../wait-for-disk.js';
+import { awaitLoad, hungDiskRefusal, refusesLoads, waitForDisk } from '../wait-for-disk.js';
 import { BackendHash } from './backend-hash.js';
 import { downgradeMethod } from './downgrade.js';
 import { knownFault } from './readiness.js';
@@ -218,8 +217,12 @@ function hashMethod(context: ApiContext, backend: MaintainedBackend): MethodHand
       const loading = attempt(() => {
         isOver = run.step(HASH_RECORDS_PER_TURN);
       });
-      // Only `work` closes the view, so the call is not refused meanwhile.
-      if (loading !== undefined) return afterLoad(clock, loading, work);
+      if (loading !== undefined && refusesLoads(context)) {
+        view.close();
+        return refuse(call, hungDiskRefusal(context));
+      }
+      // The queue of `waitForDisk` might drop the call without closing the view.
+      if (loading !== undefined) return awaitLoad(context, loading, work);
       if (!isOver) return clock.defer(work);
       view.close();
       counters.hashSeconds.observe((clock.now() - began) / 1000);

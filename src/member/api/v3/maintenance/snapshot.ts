@@ -59,8 +59,29 @@ function whenCurrent({ member }: ApiContext, call: StreamCall, next: () => void)
   ask();
 }
 
+function stream(
+  { member: { clock, counters }, log }: ApiContext,
+  { newSha256 }: SnapshotServiceParts,
+  call: StreamCall,
+  view: BackendSnapshot,
+  onEnd: () => void,
+): void {
+  const began = clock.now();
+  new SnapshotStream(call, view, clock, newSha256, {
+    onMeasured: (bytes) => log.log('info', 'sending database snapshot to client', sizeFields(bytes)),
+    onEnd: (sentBytes, isWhole) => {
+      const tookMs = clock.now() - began;
+      counters.snapshotSeconds.observe(tookMs / 1000);
+      const fields = { ...sizeFields(sentBytes), took: durationText(tookMs) };
+      if (isWhole) log.log('info', 'successfully sent database snapshot to client', fields);
+      else log.log('warn', 'failed to send database snapshot to client', fields);
+      onEnd();
+    },
+  });
+}
+
 export function snapshotService(context: ApiContext, parts: SnapshotServiceParts): [string, MethodHandler][] {
-  const { clock, counters } = context.member;
+  const { clock } = context.member;
   const turns = new SnapshotTurns(clock, () => snapshotStreamsFor(context.traffic.responses.bytesMax));
   /** Waits until the backend has committed the entry `index`. */
   const begin = (call: StreamCall, index: number, askedAt = clock.now()): void => {
@@ -90,23 +111,10 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
       clock.setTimer(SNAPSHOT_VIEW_POLL_MS, again);
       return;
     }
-    const opening = attempt(() => context.machine.store.withSnapshot((view) => stream(call, view)));
+    const opening = attempt(() =>
+      context.machine.store.withSnapshot((view) => stream(context, parts, call, view, () => turns.end())),
+    );
     if (opening !== undefined) afterLoad(clock, opening, again);
-  };
-  const stream = (call: StreamCall, view: BackendSnapshot): void => {
-    const began = clock.now();
-    new SnapshotStream(call, view, clock, parts.newSha256, {
-      onMeasured: (bytes) =>
-        context.log.log('info', 'sending database snapshot to client', sizeFields(bytes)),
-      onEnd: (sentBytes, isWhole) => {
-        const tookMs = clock.now() - began;
-        counters.snapshotSeconds.observe(tookMs / 1000);
-        const fields = { ...sizeFields(sentBytes), took: durationText(tookMs) };
-        if (isWhole) context.log.log('info', 'successfully sent database snapshot to client', fields);
-        else context.log.log('warn', 'failed to send database snapshot to client', fields);
-        turns.end();
-      },
-    });
   };
   const send = (call: StreamCall): void =>
     turns.wait(call, () => {

@@ -105,26 +105,14 @@ export class PackedReader implements BackendReader {
   }
 }
 
-class RecordKey {
-  readonly #tombstoneKey = new Uint8Array(TOMBSTONE_KEY_BYTES);
-  readonly #putKey = this.#tombstoneKey.subarray(0, REVISION_KEY_BYTES);
-
-  /** Returns the key of the cursor's record, which is valid until the next call. */
-  of({ main, sub, isDelete }: PackCursor): Uint8Array {
-    putRevisionKey(this.#tombstoneKey, 0, main, sub, isDelete);
-    return isDelete ? this.#tombstoneKey : this.#putKey;
-  }
-}
-
 /** The records of packs within a range. */
 class PackRange {
   readonly from: Uint8Array;
   readonly #to: Uint8Array | undefined;
   readonly #visit: Visit;
   readonly #cursor = new PackCursor();
-  /** The key that was visited last must stay valid, so those that may be outside the range are tried in another buffer. */
-  readonly #visited = new RecordKey();
-  readonly #tried = new RecordKey();
+  readonly #tombstoneKey = new Uint8Array(TOMBSTONE_KEY_BYTES);
+  readonly #key = this.#tombstoneKey.subarray(0, REVISION_KEY_BYTES);
 
   constructor(from: Uint8Array, to: Uint8Array | undefined, visit: Visit) {
     this.from = from;
@@ -139,9 +127,12 @@ class PackRange {
     const { from } = this;
     const mayBeBefore = from.length > 0 && compareBytes(packKey.subarray(0, REVISION_KEY_BYTES), from) < 0;
     while (this.#next(packKey)) {
-      if (mayBeBefore && compareBytes(this.#tried.of(cursor), from) < 0) continue;
-      if (this.#to !== undefined && compareBytes(this.#tried.of(cursor), this.#to) >= 0) return false;
-      if (!this.#visit(this.#visited.of(cursor), pack.subarray(cursor.start, cursor.end))) return false;
+      const { main, sub, isDelete, start, end } = cursor;
+      putRevisionKey(this.#tombstoneKey, 0, main, sub, isDelete);
+      const key = isDelete ? this.#tombstoneKey : this.#key;
+      if (mayBeBefore && compareBytes(key, from) < 0) continue;
+      if (this.#to !== undefined && compareBytes(key, this.#to) >= 0) return false;
+      if (!this.#visit(key, pack.subarray(start, end))) return false;
     }
     return true;
   }
