@@ -103,7 +103,9 @@ export class LmdbCopy implements RunningDefragmentation {
       this.#check();
       const [copied, expected] = [copy.recordCount, this.#from.recordCount];
       if (copied !== expected)
-        throw new CopyAbandonedError(`the new file has ${copied} records instead of ${expected}`);
+        throw new CopyAbandonedError(
+          `the new file has ${copied} records instead of ${expected}; if that happens again, replace this member`,
+        );
       this.#checkRoom(0);
       this.#from.observer = undefined;
       await takeOver(copy);

@@ -362,9 +362,8 @@ export class LmdbEnvironment {
     this.#closed = true;
     await this.#lastCommit.catch(() => undefined);
     this.#committed.close();
-    const idle = this.cached?.close();
+    // A load may hang, and keeps the descriptor until it ends.
+    void Promise.resolve(this.cached?.close()).then(() => closeSync(this.#fd));
     await this.#root.close();
-    await idle;
-    closeSync(this.#fd);
   }
 }

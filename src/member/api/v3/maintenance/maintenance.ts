@@ -209,6 +209,8 @@ function hashMethod(context: ApiContext, backend: MaintainedBackend): MethodHand
       const waiting = { call, requestBytes: 0, run: () => hashAll(call) };
       return waitForDisk(context, context.traffic.shares.of(call, undefined), waiting, opening);
     }
+    // A stop closes the backend without waiting for a load.
+    call.onCancel = () => view.close();
     const run = new BackendHash(view);
     const began = clock.now();
     const work = (): void => {
