@@ -3,6 +3,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, truncateSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { eventually } from '../../../../tests/support/harness/index.js';
 import { attempt, EMPTY_BYTES, whenLoaded } from '../../../base/stdx/index.js';
 import { TableScan } from '../../../store/mvcc/index.js';
 import { loadPackage } from '../runtime/load-package.js';
@@ -63,7 +64,8 @@ coldTest('a get is interrupted until its pages are loaded', async (backend) => {
     );
     assert.ok(backend.disk.loadingMs() > 0);
     assert.deepEqual(await whenLoaded(() => backend.get('key', key)!.slice()), value);
-    assert.equal(backend.disk.loadingMs(), 0);
+    // The kernel's read-ahead may have overtaken a load.
+    await eventually(() => backend.disk.loadingMs() === 0);
   }
 });
 
