@@ -30,7 +30,7 @@ let running: Promise<unknown> | undefined;
 
 /** After each overview with a new revision, the pane beside the search asks for the number of keys and the latest changes. */
 async function poll(): Promise<void> {
-  for (let after = 0; isOn; ) {
+  for (let after = 0; isOn;) {
     await call('overview', { sinceMs: Date.now(), waitMs: WAIT_MS });
     await sleep(PANE_MS);
     const [, history] = await Promise.all([
@@ -43,7 +43,7 @@ async function poll(): Promise<void> {
 }
 
 async function search(): Promise<void> {
-  for (let start = ''; isOn; )
+  for (let start = ''; isOn;)
     start = (await call('search', { pattern: 'absent', inValues: true, start, revision: 0 })).next;
 }
 

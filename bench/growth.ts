@@ -219,7 +219,7 @@ class Growth {
     const joiner = await this.#cluster.add(this.#member, { isLearner: true });
     useProgram(joiner);
     joiner.spawn();
-    for (const beganMs = performance.now(); ; ) {
+    for (const beganMs = performance.now(); ;) {
       try {
         return await this.#cluster.promote(this.#member, joiner, PROMOTION_MS);
       } catch (error) {

@@ -127,7 +127,7 @@ async function disk(valueBytes: number, quotaBytes: number): Promise<void> {
   const [writer, client] = [new RawClient(leader.endpoint), new RawClient(member.endpoint)];
   const value = Buffer.alloc(valueBytes, 'v');
   const full = await peakDuring(member, async () => {
-    for (let at = 0; !/space exceeded/.test(await putAll(writer, range(at, 128), value)); ) at += 128;
+    for (let at = 0; !/space exceeded/.test(await putAll(writer, range(at, 128), value));) at += 128;
     await cluster.agree(600_000);
   });
   const defragment = () =>

@@ -55,7 +55,7 @@ export class Objects {
   async update(): Promise<void> {
     const index = this.#pick();
     const [key, value, space] = [this.#keyOf(index), this.#valueOf(index), this.#space];
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const result = await this.#client.txn({
         if: [space.key(key).modRevision('=', this.#revisions[index]!)],
         do: [space.ops.put(key, value)],

@@ -36,12 +36,8 @@ test('our scenario scripts replay to the byte', () => {
 });
 
 const SHARED = process.env['QUOIN_RAFT_TESTDATA'];
-test(
-  'the scripts of etcd-io/raft replay to the byte',
-  {
-    skip: SHARED === undefined && 'QUOIN_RAFT_TESTDATA names no folder with them',
-  },
-  () => {
-    assert.ok(replayAll(SHARED!, 'exact') > 0);
-  },
-);
+test('the scripts of etcd-io/raft replay to the byte', {
+  skip: SHARED === undefined && 'QUOIN_RAFT_TESTDATA names no folder with them',
+}, () => {
+  assert.ok(replayAll(SHARED!, 'exact') > 0);
+});

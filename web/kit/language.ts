@@ -18,6 +18,7 @@ function remembered(): Language {
 }
 
 const [language, setLanguageSignal] = createSignal<Language>(remembered());
+
 export { language };
 
 export function setLanguage(next: Language): void {

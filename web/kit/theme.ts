@@ -15,6 +15,7 @@ function remembered(): Theme {
 }
 
 const [theme, setThemeSignal] = createSignal<Theme>(remembered());
+
 export { theme };
 
 export function setTheme(next: Theme): void {
@@ -38,6 +39,7 @@ darkQuery.addEventListener('change', () => setSystemDark(darkQuery.matches));
 const motionQuery = matchMedia('(prefers-reduced-motion: reduce)');
 const [reducedMotion, setReducedMotion] = createSignal(motionQuery.matches);
 motionQuery.addEventListener('change', () => setReducedMotion(motionQuery.matches));
+
 export { reducedMotion };
 
 /** Keeps the root element's attribute equal to the choice. */

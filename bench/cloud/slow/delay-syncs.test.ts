@@ -21,16 +21,14 @@ const SCRIPT = `
     return performance.now() - beganMs;
   }));`;
 
-test(
-  'syncs and O_DSYNC writes are delayed, and other writes to the same file are not',
-  { skip: seccompObstacle() ?? false },
-  () => {
-    const launcher = [DELAY_SYNCS, `${DELAY_MS}`, 'syncs-and-writes'];
-    const output = execFileSync(process.execPath, [...launcher, process.execPath, '-p', SCRIPT], {
-      cwd: tempDir('delay-syncs'),
-      encoding: 'utf8',
-    });
-    const [plainMs, ...syncsMs] = JSON.parse(output) as [number, ...number[]];
-    assert.ok(plainMs < PLAIN_WRITES * DELAY_MS && syncsMs.every((ms) => ms >= DELAY_MS), output);
-  },
-);
+test('syncs and O_DSYNC writes are delayed, and other writes to the same file are not', {
+  skip: seccompObstacle() ?? false,
+}, () => {
+  const launcher = [DELAY_SYNCS, `${DELAY_MS}`, 'syncs-and-writes'];
+  const output = execFileSync(process.execPath, [...launcher, process.execPath, '-p', SCRIPT], {
+    cwd: tempDir('delay-syncs'),
+    encoding: 'utf8',
+  });
+  const [plainMs, ...syncsMs] = JSON.parse(output) as [number, ...number[]];
+  assert.ok(plainMs < PLAIN_WRITES * DELAY_MS && syncsMs.every((ms) => ms >= DELAY_MS), output);
+});

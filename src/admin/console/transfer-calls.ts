@@ -111,7 +111,7 @@ export const TRANSFER_READS: Handlers<'export' | 'compare' | 'planMove' | 'right
   async undoable(context, request) {
     const leastBytes = plannedBytesOf(EMPTY_BYTES, 0);
     let scan = scanOf(context, spanOfPrefix(request.bytes('prefix')));
-    for (let bytes = 0; ; ) {
+    for (let bytes = 0; ;) {
       const { kvs, next, revision, limit, remaining } = await readPage(context.rpc, scan, context.options);
       for (const { key, value } of kvs) bytes += plannedBytesOf(key, value.length);
       if (bytes + remaining * leastBytes > UNDO_SHARE_PROMISED * UNDO_BYTES_MAX) return { fits: false };

@@ -123,7 +123,7 @@ export async function childrenByRanges(
 ): Promise<Page<ChildrenResponse>> {
   const total = await reader.count();
   const children: Sum[] = [];
-  for (let start: Uint8Array | undefined = request.start; start !== undefined; ) {
+  for (let start: Uint8Array | undefined = request.start; start !== undefined;) {
     const { kvs, next } = await reader.page(start, ITEMS_MAX, true);
     for (const { key, modRevision } of kvs) {
       const group = groupOf(key, request);

@@ -130,7 +130,7 @@ async function followKey(ports: WatchPorts, span: KeySpan, page: PageSoFar): Pro
     }
   };
   let kv = page.isComplete ? undefined : await valueAt(page.last);
-  for (let bytes = 0; kv !== undefined && !page.isFull && bytes < CHAIN_BYTES_MAX; ) {
+  for (let bytes = 0; kv !== undefined && !page.isFull && bytes < CHAIN_BYTES_MAX;) {
     page.last = kv.modRevision - 1;
     if (kv.modRevision <= after) return;
     const prevKv = await valueAt(page.last);

@@ -74,7 +74,7 @@ async function commit(
   progress: Progress,
 ): Promise<Uint8Array[] | undefined> {
   let changes = planned;
-  for (let unexplained = 0; changes.length > 0; ) {
+  for (let unexplained = 0; changes.length > 0;) {
     const result = await commitWrites(client, changes.map(writeOf));
     if (result.outcome === 'done') {
       progress.applied += changes.length;

@@ -34,7 +34,7 @@ export async function storedHistory(
   range: KeyRange,
 ): Promise<StoredHistory> {
   const { revision } = (await client.kv.range({ ...range, countOnly: true })).header!;
-  for (let compactRevision = 0; ; ) {
+  for (let compactRevision = 0; ;) {
     const watched = await watchUpTo(client, clock, range, Math.max(compactRevision, 1), revision);
     if (typeof watched === 'number') {
       compactRevision = watched;

@@ -24,7 +24,7 @@ export function storedPast(client: { readonly kv: Pick<Rpcs['kv'], 'range'> }, r
   return {
     revision,
     async *keys({ key, rangeEnd }) {
-      for (let from = key, limit = PAGE_KEYS; ; ) {
+      for (let from = key, limit = PAGE_KEYS; ;) {
         const page = await client.kv.range({ key: from, rangeEnd, revision, limit });
         yield* page.kvs;
         if (!page.more) return;

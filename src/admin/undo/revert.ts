@@ -28,7 +28,7 @@ export function planRevert(
 ): Promise<RevertPlan> {
   return planRevertOf(client, [range], mistake, options, async (onDeleted, currentRevision) => {
     let isComplete = true;
-    for (let from = mistake.after.revision + 1; from <= currentRevision; ) {
+    for (let from = mistake.after.revision + 1; from <= currentRevision;) {
       const end = await watchDeletions(client, clock, range, [from, currentRevision], onDeleted);
       isComplete &&= end === 'complete';
       if (typeof end !== 'number' || end <= from) break;

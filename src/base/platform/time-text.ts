@@ -65,7 +65,7 @@ export function parseTime(given: string, now: number | undefined): number {
 
 function ageOf(text: string): number | undefined {
   let age: number | undefined;
-  for (let rest = text; rest !== ''; ) {
+  for (let rest = text; rest !== '';) {
     const [whole, count, unit] = AMOUNT.exec(rest) ?? [];
     if (whole === undefined) return undefined;
     age = (age ?? 0) + Number(count) * UNIT_MS[unit === 'ms' ? unit : unit![0]!]!;

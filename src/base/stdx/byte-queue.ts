@@ -18,7 +18,7 @@ export class ByteQueue {
   }
 
   push(bytes: Uint8Array): void {
-    for (let from = 0; from < bytes.length; ) {
+    for (let from = 0; from < bytes.length;) {
       const at = this.#end % BLOCK_BYTES;
       if (at === 0) this.#blocks.push(takeBlock());
       const count = Math.min(bytes.length - from, BLOCK_BYTES - at);
@@ -36,7 +36,7 @@ export class ByteQueue {
   copyInto(bytes: Uint8Array, position: number): Uint8Array {
     const { length } = bytes;
     assert(position >= this.#start && position + length <= this.#end, 'the bytes are in the queue');
-    for (let to = 0; to < length; ) {
+    for (let to = 0; to < length;) {
       const offset = position + to - this.#start;
       const at = offset % BLOCK_BYTES;
       const count = Math.min(length - to, BLOCK_BYTES - at);

@@ -1,7 +1,7 @@
 /** Returns how many items at the start of a sorted list satisfy `isBefore`, by binary search. */
 export function partitionPoint<T>(items: ArrayLike<T>, isBefore: (item: T) => boolean): number {
   let low = 0;
-  for (let high = items.length; low < high; ) {
+  for (let high = items.length; low < high;) {
     const middle = (low + high) >>> 1;
     if (isBefore(items[middle]!)) low = middle + 1;
     else high = middle;

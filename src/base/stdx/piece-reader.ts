@@ -57,7 +57,7 @@ export class PieceReader {
     if (reader.end - reader.pos >= count) return reader;
     const { position } = this;
     const joined = new Uint8Array(count);
-    for (let at = 0; at < count; ) {
+    for (let at = 0; at < count;) {
       if (reader.pos === reader.end) this.#openNext();
       const part = reader.buf.subarray(reader.pos, Math.min(reader.end, reader.pos + count - at));
       joined.set(part, at);

@@ -75,7 +75,7 @@ export function decodeText(bytes: Uint8Array, start: number, end: number, isLoss
   let out = '';
   // Appending single characters would cost some 30 bytes each until the string is used.
   const units: number[] = [];
-  for (let i = start; i < end; ) {
+  for (let i = start; i < end;) {
     let count = 0;
     while (i < end && count < RUN_MAX) {
       const r = decodeAt(bytes, i, end);
@@ -94,7 +94,7 @@ export function decodeText(bytes: Uint8Array, start: number, end: number, isLoss
 }
 
 export function isUtf8(bytes: Uint8Array, start = 0, end = bytes.length): boolean {
-  for (let i = start; i < end; ) {
+  for (let i = start; i < end;) {
     const r = decodeAt(bytes, i, end);
     if (r < 0) return false;
     i += r & 7;

@@ -64,7 +64,7 @@ export class Wildcard {
     const fold = this.#fold;
     const last = bytes.length - 1;
     let length = 0;
-    for (let at = start; at + last - length < end; ) {
+    for (let at = start; at + last - length < end;) {
       const skipped = length === 0 ? shift[fold[buf[at + last]!]!]! : 0;
       if (skipped > 0) {
         at += skipped;

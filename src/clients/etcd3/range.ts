@@ -21,11 +21,7 @@ export function endOfPrefix(prefix: Buffer): Buffer {
 }
 
 export type Rangable =
-  | Range
-  | string
-  | Buffer
-  | { start: string | Buffer; end: string | Buffer }
-  | { prefix: string | Buffer };
+  Range | string | Buffer | { start: string | Buffer; end: string | Buffer } | { prefix: string | Buffer };
 
 /** The keys from `start` up to but excluding `end`. An empty end means the single key `start`; a zero byte means no end. */
 export class Range {

@@ -93,24 +93,22 @@ test('clients could join if the peers trust their CA or its issuer, and allow an
     assert.ok(!(await admits(root.ca, root.ca, flag)), flag);
 });
 
-test(
-  'while a listing hangs, the facts have the previous size, and no further listing begins',
-  { timeout: 10_000 },
-  async (t) => {
-    const memberDir = tempDir('unused');
-    mkdirSync(join(memberDir, 'replaced'));
-    writeFileSync(join(memberDir, 'replaced', 'db'), 'seven b');
-    const files = { folders: { ...folders, memberDir }, copies: {} as CopyStore };
-    const facts = new HostFactsReader(files, await tlsOf());
-    while (facts.read().unusedDatabaseBytes !== 7) await setTimeout(5);
-    const listing = t.mock.method(promises, 'readdir', () => new Promise(() => {}));
+test('while a listing hangs, the facts have the previous size, and no further listing begins', {
+  timeout: 10_000,
+}, async (t) => {
+  const memberDir = tempDir('unused');
+  mkdirSync(join(memberDir, 'replaced'));
+  writeFileSync(join(memberDir, 'replaced', 'db'), 'seven b');
+  const files = { folders: { ...folders, memberDir }, copies: {} as CopyStore };
+  const facts = new HostFactsReader(files, await tlsOf());
+  while (facts.read().unusedDatabaseBytes !== 7) await setTimeout(5);
+  const listing = t.mock.method(promises, 'readdir', () => new Promise(() => {}));
+  syncBuiltinESMExports();
+  t.after(() => {
+    listing.mock.restore();
     syncBuiltinESMExports();
-    t.after(() => {
-      listing.mock.restore();
-      syncBuiltinESMExports();
-    });
-    while (listing.mock.callCount() === 0) await setTimeout(5, facts.refresh());
-    for (let i = 0; i < 5; i++) await facts.refresh();
-    assert.deepEqual([facts.read().unusedDatabaseBytes, listing.mock.callCount()], [7, 1]);
-  },
-);
+  });
+  while (listing.mock.callCount() === 0) await setTimeout(5, facts.refresh());
+  for (let i = 0; i < 5; i++) await facts.refresh();
+  assert.deepEqual([facts.read().unusedDatabaseBytes, listing.mock.callCount()], [7, 1]);
+});

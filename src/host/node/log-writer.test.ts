@@ -12,34 +12,32 @@ const OPTIONS = { queueBytesMax: 100_000, droppedLine: (count: number) => `dropp
 
 for (const isNonBlocking of [true, false]) {
   const kind = isNonBlocking ? 'a pipe' : 'a destination that blocks';
-  test(
-    `${kind} that nobody reads gets whole lines in order, and the count of the others`,
-    { skip },
-    async () => {
-      const path = join(tempDir('log'), 'pipe');
-      execFileSync('mkfifo', [path]);
-      const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
-      const blocking = openSync(path, 'w');
-      const destination = isNonBlocking
-        ? openLogFile(path)
-        : { descriptor: blocking, isNonBlocking, close() {} };
-      const writer = new LogWriter(destination, OPTIONS);
-      // The first line is longer than the pipe, so it is written in parts.
-      const lineOf = (i: number): string => `${i} ${'x'.repeat(i === 0 ? 90_000 : 5000)}`;
-      for (let i = 0; i < 100; i++) writer.write(`${lineOf(i)}\n`);
-      let text = '';
-      const chunk = Buffer.alloc(65_536);
-      await eventually(() => {
-        text += chunk.toString('utf8', 0, readSync(reader, chunk));
-        return text.endsWith(`${lineOf(99)}\n`);
-      });
-      const kept = Array.from({ length: 19 }, (_, i) => lineOf(81 + i));
-      await writer.close(0);
-      for (const descriptor of [reader, blocking]) closeSync(descriptor);
-      assert.ok(text === `${[lineOf(0), 'dropped 80', ...kept].join('\n')}\n`);
-      assert.equal(writer.droppedCount, 80);
-    },
-  );
+  test(`${kind} that nobody reads gets whole lines in order, and the count of the others`, {
+    skip,
+  }, async () => {
+    const path = join(tempDir('log'), 'pipe');
+    execFileSync('mkfifo', [path]);
+    const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const blocking = openSync(path, 'w');
+    const destination = isNonBlocking
+      ? openLogFile(path)
+      : { descriptor: blocking, isNonBlocking, close() {} };
+    const writer = new LogWriter(destination, OPTIONS);
+    // The first line is longer than the pipe, so it is written in parts.
+    const lineOf = (i: number): string => `${i} ${'x'.repeat(i === 0 ? 90_000 : 5000)}`;
+    for (let i = 0; i < 100; i++) writer.write(`${lineOf(i)}\n`);
+    let text = '';
+    const chunk = Buffer.alloc(65_536);
+    await eventually(() => {
+      text += chunk.toString('utf8', 0, readSync(reader, chunk));
+      return text.endsWith(`${lineOf(99)}\n`);
+    });
+    const kept = Array.from({ length: 19 }, (_, i) => lineOf(81 + i));
+    await writer.close(0);
+    for (const descriptor of [reader, blocking]) closeSync(descriptor);
+    assert.ok(text === `${[lineOf(0), 'dropped 80', ...kept].join('\n')}\n`);
+    assert.equal(writer.droppedCount, 80);
+  });
 }
 
 test('while it may block, a line is in the file at once', async () => {

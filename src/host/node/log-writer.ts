@@ -145,7 +145,7 @@ export class LogWriter {
   #take(bytesMax: number): Buffer {
     let text = this.#unreportedCount > 0 ? this.#options.droppedLine(this.#unreportedCount) : '';
     this.#unreportedCount = 0;
-    for (let bytes = Buffer.byteLength(text); this.#queue.length > 0; ) {
+    for (let bytes = Buffer.byteLength(text); this.#queue.length > 0;) {
       const lineBytes = Buffer.byteLength(this.#queue[0]!);
       if (bytes > 0 && bytes + lineBytes > bytesMax) break;
       text += this.#queue.shift();

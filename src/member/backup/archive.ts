@@ -130,7 +130,7 @@ export class Archive {
   async allTimelineIds(): Promise<string[]> {
     const ids = new Set(await this.timelineIds());
     // IDs begin with the year, and `0` follows `/`.
-    for (let after = '1'; ; ) {
+    for (let after = '1'; ;) {
       const first = await this.store.list('', after)[Symbol.asyncIterator]().next();
       const id = first.done === true ? '' : first.value.split('/')[0]!;
       if (!TIMELINE_ID.test(id) || id < after) return [...ids].sort();

@@ -17,7 +17,7 @@ const SHORT: Readonly<Record<string, string>> = {
 export function goQuoted(value: Uint8Array | string): string {
   const bytes = Buffer.from(value as Uint8Array);
   let quoted = '"';
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const character = characterAt(bytes, at);
     if (character === undefined) {
       quoted += `\\x${hexByte(bytes[at]!)}`;

@@ -34,7 +34,7 @@ function feed(
   answered: () => void,
 ): void {
   const small = prng.chance(0.2);
-  for (let at = 0; at < bytes.length && !end.closed; ) {
+  for (let at = 0; at < bytes.length && !end.closed;) {
     const n = small ? prng.between(1, 30) : prng.between(1, bytes.length);
     end.handlers.onData(bytes.slice(at, at + n));
     at += n;

@@ -62,7 +62,7 @@ class GoQuicksort<T> {
     const isInFront = (at: number): boolean => this.#order(at, from) < (withEqual ? 1 : 0);
     let end = from + 1;
     let hasMoved = false;
-    for (let last = to - 1; end <= last; ) {
+    for (let last = to - 1; end <= last;) {
       if (isInFront(end)) end++;
       else if (!isInFront(last)) last--;
       else {

@@ -45,7 +45,7 @@ function contentOf(file: BoltFile, arrived: string[] = []): string[][] {
   for (const _ of file.check());
   return NAMES.map((name) => {
     const records = name === KEY ? arrived : [];
-    for (const at = file.bucket(name); at?.next(); )
+    for (const at = file.bucket(name); at?.next();)
       records.push(
         `${toHex(copyOf(at.buf, at.keyStart, at.keyEnd))}=${toHex(copyOf(at.buf, at.keyEnd, at.valueEnd))}`,
       );

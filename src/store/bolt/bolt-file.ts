@@ -74,7 +74,7 @@ export class BoltFile {
 
   /** True if no bucket has a record. */
   get isEmpty(): boolean {
-    for (const cursor = this.buckets(); cursor.next(); ) {
+    for (const cursor = this.buckets(); cursor.next();) {
       if (!isBucket(cursor) || this.bucketAt(cursor).next()) return false;
     }
     return true;

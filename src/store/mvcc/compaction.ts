@@ -110,7 +110,7 @@ export class Compaction {
   step(recordsMax: number, target: number): boolean {
     if (this.isIdle) return false;
     if (this.isBetweenPasses) this.#start(target);
-    for (let budget = recordsMax * SCANS_PER_DELETE; budget > 0 && !this.isBetweenPasses; ) {
+    for (let budget = recordsMax * SCANS_PER_DELETE; budget > 0 && !this.isBetweenPasses;) {
       const scans = this.#advance(budget);
       if (scans === 0) break;
       budget -= scans;

@@ -65,7 +65,7 @@ export class Scrub {
     const { log, backend } = this.#state;
     const view = backend.snapshot();
     try {
-      for (let left = bytesMax; left > 0; ) {
+      for (let left = bytesMax; left > 0;) {
         const seq = log.seekFrom(this.#seq);
         if (seq >= this.#end) return true;
         putRevisionKey(this.#tombstoneKey, 0, log.main, log.sub, log.isDelete);

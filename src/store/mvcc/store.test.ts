@@ -70,7 +70,7 @@ function range(store: Store, key: string, rangeEnd: string, options: Partial<Ran
 }
 
 function compactFully(store: Store, backend: MapBackend): void {
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     more = store.compactSome(100);
     void store.flush(() => {});
     backend.settle(backend.outstanding);

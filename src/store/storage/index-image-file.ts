@@ -50,7 +50,7 @@ export class IndexImageFile {
   async #writeFrames(file: DiskFile, next: () => Promise<Uint8Array | undefined>): Promise<void> {
     const out = new ByteWriter(WRITE_BYTES);
     let offset = 0;
-    for (let isMore = true; isMore; ) {
+    for (let isMore = true; isMore;) {
       const chunk = await next();
       isMore = chunk !== undefined;
       this.#addFrame(out, chunk ?? EMPTY_BYTES);
@@ -93,7 +93,7 @@ export class IndexImageFile {
     const size = await file.size();
     let buf = new Uint8Array(Math.min(size, READ_BYTES));
     let length = 0;
-    for (let offset = 0; offset < size; ) {
+    for (let offset = 0; offset < size;) {
       const count = await file.read(buf.subarray(length), offset);
       if (count === 0) break;
       offset += count;

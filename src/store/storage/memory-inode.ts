@@ -125,7 +125,7 @@ function outside(older: PendingWrite, newer: PendingWrite): PendingWrite[] {
 
 function writeSomeSectors(content: PagedBytes, write: PendingWrite, prng: Prng): void {
   const end = write.offset + write.bytes.length;
-  for (let from = write.offset; from < end; ) {
+  for (let from = write.offset; from < end;) {
     const to = Math.min(end, from - (from % SECTOR_BYTES) + SECTOR_BYTES);
     if (prng.chance(0.5)) content.write(write.bytes.subarray(from - write.offset, to - write.offset), from);
     from = to;

@@ -17,7 +17,7 @@ export class PagedBytes {
 
   write(bytes: Uint8Array, offset: number): void {
     this.resize(Math.max(this.#size, offset + bytes.length));
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const at = offset + done;
       const inPage = at % PAGE_BYTES;
       const count = Math.min(bytes.length - done, PAGE_BYTES - inPage);
@@ -40,7 +40,7 @@ export class PagedBytes {
   /** Fills `into` from `offset` on, as far as there are bytes; returns how many. */
   read(into: Uint8Array, offset: number): number {
     const total = Math.max(0, Math.min(into.length, this.#size - offset));
-    for (let done = 0; done < total; ) {
+    for (let done = 0; done < total;) {
       const at = offset + done;
       const inPage = at % PAGE_BYTES;
       const count = Math.min(total - done, PAGE_BYTES - inPage);

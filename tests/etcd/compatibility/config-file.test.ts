@@ -125,38 +125,36 @@ function secureGet(url: string): Promise<number | undefined> {
   });
 }
 
-describe(
-  'a file as it is found in tutorials',
-  { skip: onlyQuoin || skipWithoutServer(program) || (hasTls ? false : 'there is no TLS yet') },
-  () => {
-    for (const indent of ['', '  ']) {
-      test(`its keys ${indent === '' ? 'beside' : 'below'} "etcd", with https and a log inside the data directory`, async () => {
-        const dataDir = join(tempDir('tutorial'), 'etcd.data');
-        const url = `https://127.0.0.1:${await freePort()}`;
-        const lines = [
-          'name: s2',
-          `data-dir: ${dataDir}`,
-          `wal-dir: ${dataDir}/member/wal`,
-          'heartbeat-interval: 100',
-          'election-timeout: 1000',
-          `listen-client-urls: ["${url}"]`,
-          `advertise-client-urls: ["${url}"]`,
-          'auto-tls: true',
-          'client-cert-auth: false',
-          'cert-file: ""',
-          'key-file: ""',
-          'trusted-ca-file: ""',
-          `listen-peer-urls: ["https://127.0.0.1:${await freePort()}"]`,
-          'peer-auto-tls: true',
-        ];
-        const path = fileOf(`etcd:\n\n${lines.map((line) => `${indent}${line}\n`).join('\n')}`);
-        const member = await MemberProcess.prepare(program, { flags: [`--config-file=${path}`] });
-        member.spawn();
-        await eventually(async () => (await secureGet(`${url}/health`)) === 200, {
-          details: () => member.log,
-        });
-        await member.stop();
+describe('a file as it is found in tutorials', {
+  skip: onlyQuoin || skipWithoutServer(program) || (hasTls ? false : 'there is no TLS yet'),
+}, () => {
+  for (const indent of ['', '  ']) {
+    test(`its keys ${indent === '' ? 'beside' : 'below'} "etcd", with https and a log inside the data directory`, async () => {
+      const dataDir = join(tempDir('tutorial'), 'etcd.data');
+      const url = `https://127.0.0.1:${await freePort()}`;
+      const lines = [
+        'name: s2',
+        `data-dir: ${dataDir}`,
+        `wal-dir: ${dataDir}/member/wal`,
+        'heartbeat-interval: 100',
+        'election-timeout: 1000',
+        `listen-client-urls: ["${url}"]`,
+        `advertise-client-urls: ["${url}"]`,
+        'auto-tls: true',
+        'client-cert-auth: false',
+        'cert-file: ""',
+        'key-file: ""',
+        'trusted-ca-file: ""',
+        `listen-peer-urls: ["https://127.0.0.1:${await freePort()}"]`,
+        'peer-auto-tls: true',
+      ];
+      const path = fileOf(`etcd:\n\n${lines.map((line) => `${indent}${line}\n`).join('\n')}`);
+      const member = await MemberProcess.prepare(program, { flags: [`--config-file=${path}`] });
+      member.spawn();
+      await eventually(async () => (await secureGet(`${url}/health`)) === 200, {
+        details: () => member.log,
       });
-    }
-  },
-);
+      await member.stop();
+    });
+  }
+});

@@ -258,36 +258,32 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
     assert.match(stdout, /version/i);
   });
 
-  test(
-    'the same flags give the same cluster id and member id as in etcd',
-    {
-      skip: skipUnless(
-        findEtcdProgram('etcd') !== undefined,
-        'there is no etcd (set QUOIN_ETCD to its folder)',
-      ),
-    },
-    async () => {
-      const ids: unknown[] = [];
-      for (const each of ['etcd', program] as const) {
-        // The ids come from the peer URLs and the token alone.
-        const member = await MemberProcess.prepare(each, {
-          flags: [
-            '--name=n',
-            '--initial-advertise-peer-urls=http://127.0.0.1:31498,http://127.0.0.1:31499',
-            '--initial-cluster=n=http://127.0.0.1:31498,n=http://127.0.0.1:31499',
-            '--initial-cluster-token=tkn',
-          ],
-        });
-        await member.start();
-        const client = connect(member.endpoint);
-        const { header } = await client.cluster.memberList();
-        ids.push([header?.clusterId, header?.memberId]);
-        client.close();
-        await member.stop();
-      }
-      assert.deepEqual(ids[1], ids[0]);
-    },
-  );
+  test('the same flags give the same cluster id and member id as in etcd', {
+    skip: skipUnless(
+      findEtcdProgram('etcd') !== undefined,
+      'there is no etcd (set QUOIN_ETCD to its folder)',
+    ),
+  }, async () => {
+    const ids: unknown[] = [];
+    for (const each of ['etcd', program] as const) {
+      // The ids come from the peer URLs and the token alone.
+      const member = await MemberProcess.prepare(each, {
+        flags: [
+          '--name=n',
+          '--initial-advertise-peer-urls=http://127.0.0.1:31498,http://127.0.0.1:31499',
+          '--initial-cluster=n=http://127.0.0.1:31498,n=http://127.0.0.1:31499',
+          '--initial-cluster-token=tkn',
+        ],
+      });
+      await member.start();
+      const client = connect(member.endpoint);
+      const { header } = await client.cluster.memberList();
+      ids.push([header?.clusterId, header?.memberId]);
+      client.close();
+      await member.stop();
+    }
+    assert.deepEqual(ids[1], ids[0]);
+  });
 
   test('listen-client-urls: several, each served', async () => {
     const flags: string[] = [];

@@ -16,7 +16,7 @@ export async function shrink(
   const last = operations.slice(-1);
   let runs = 0;
   for (let size = Math.ceil(kept.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let start = 0; start < kept.length; ) {
+    for (let start = 0; start < kept.length;) {
       const candidate = [...kept.slice(0, start), ...kept.slice(start + size)];
       runs++;
       if (await fails([...candidate, ...last])) kept = candidate;

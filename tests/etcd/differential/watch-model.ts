@@ -59,7 +59,7 @@ export function dropSuperseded(
   const revision = model.compactedAtCreation;
   if (model.startRevision !== revision) return 0;
   const before = events.length;
-  for (let i = 0; i < events.length && events[i]!.modRevision === revision; ) {
+  for (let i = 0; i < events.length && events[i]!.modRevision === revision;) {
     const { key, isDelete } = events[i]!;
     const last = log.findLast((event) => event.modRevision === revision && event.key.equals(key));
     if (last !== undefined && last.isDelete !== isDelete) events.splice(i, 1);

@@ -16,14 +16,12 @@ async function responsesOf(program: Program): Promise<readonly string[]> {
   }
 }
 
-test(
-  'auth responds as in etcd',
-  { skip: skipWithoutServer('etcd') || skipWithoutServer('quoin') },
-  async () => {
-    const [etcd, quoin] = [await responsesOf('etcd'), await responsesOf('quoin')];
-    assert.deepEqual(
-      quoin.filter((_line, i) => etcd[i] !== LEAK_OF_ETCD),
-      etcd.filter((line) => line !== LEAK_OF_ETCD),
-    );
-  },
-);
+test('auth responds as in etcd', {
+  skip: skipWithoutServer('etcd') || skipWithoutServer('quoin'),
+}, async () => {
+  const [etcd, quoin] = [await responsesOf('etcd'), await responsesOf('quoin')];
+  assert.deepEqual(
+    quoin.filter((_line, i) => etcd[i] !== LEAK_OF_ETCD),
+    etcd.filter((line) => line !== LEAK_OF_ETCD),
+  );
+});

@@ -16,18 +16,14 @@ import {
 const program = programUnderTest();
 const clients = installedEtcdctls();
 
-test(
-  'both etcdctl 3.4 and 3.5 are there',
-  {
-    skip: skipUnless(
-      clients.length >= 2,
-      `only ${clients.map((c) => c.version).join(', ') || 'no etcdctl'} installed`,
-    ),
-  },
-  () => {
-    assert.match(clients.map((client) => client.version).join(' '), /3\.4.*3\.5/);
-  },
-);
+test('both etcdctl 3.4 and 3.5 are there', {
+  skip: skipUnless(
+    clients.length >= 2,
+    `only ${clients.map((c) => c.version).join(', ') || 'no etcdctl'} installed`,
+  ),
+}, () => {
+  assert.match(clients.map((client) => client.version).join(' '), /3\.4.*3\.5/);
+});
 
 for (const { path, version } of clients) {
   describe(version, { skip: skipWithoutServer(program) }, () => {

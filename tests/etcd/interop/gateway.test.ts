@@ -37,12 +37,10 @@ async function errorsOf(url: string): Promise<Record<string, unknown>[]> {
   return errors;
 }
 
-test(
-  'errors of calls and of streams have every field of etcd 3.5',
-  { skip: skipWithout('3.5') },
-  async () => {
-    const [etcd, quoin] = await playBoth('3.5', errorsOf);
-    assert.ok('error' in etcd[0]! && 'http_code' in etcd.at(-1)!, "this is not upstream's build of etcd 3.5");
-    for (const [i, error] of etcd.entries()) assert.deepEqual(quoin[i], { ...quoin[i], ...error });
-  },
-);
+test('errors of calls and of streams have every field of etcd 3.5', {
+  skip: skipWithout('3.5'),
+}, async () => {
+  const [etcd, quoin] = await playBoth('3.5', errorsOf);
+  assert.ok('error' in etcd[0]! && 'http_code' in etcd.at(-1)!, "this is not upstream's build of etcd 3.5");
+  for (const [i, error] of etcd.entries()) assert.deepEqual(quoin[i], { ...quoin[i], ...error });
+});

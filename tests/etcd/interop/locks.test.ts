@@ -13,11 +13,9 @@ async function responsesOf(program: Program): Promise<readonly string[]> {
   }
 }
 
-test(
-  'locks and elections respond as in etcd',
-  { skip: skipWithoutServer('etcd') || skipWithoutServer('quoin') },
-  async () => {
-    const [etcd, quoin] = await Promise.all([responsesOf('etcd'), responsesOf('quoin')]);
-    assert.deepEqual(quoin, etcd);
-  },
-);
+test('locks and elections respond as in etcd', {
+  skip: skipWithoutServer('etcd') || skipWithoutServer('quoin'),
+}, async () => {
+  const [etcd, quoin] = await Promise.all([responsesOf('etcd'), responsesOf('quoin')]);
+  assert.deepEqual(quoin, etcd);
+});

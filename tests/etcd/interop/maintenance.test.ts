@@ -13,11 +13,9 @@ async function responsesOf(program: Program): Promise<readonly string[]> {
   }
 }
 
-test(
-  'alarms and maintenance calls respond as in etcd',
-  { skip: skipWithoutServer('etcd') || skipWithoutServer('quoin') },
-  async () => {
-    const [etcd, quoin] = [await responsesOf('etcd'), await responsesOf('quoin')];
-    assert.deepEqual(quoin, etcd);
-  },
-);
+test('alarms and maintenance calls respond as in etcd', {
+  skip: skipWithoutServer('etcd') || skipWithoutServer('quoin'),
+}, async () => {
+  const [etcd, quoin] = [await responsesOf('etcd'), await responsesOf('quoin')];
+  assert.deepEqual(quoin, etcd);
+});

@@ -95,13 +95,11 @@ test('two etcd members and one Quoin member each lead', { skip }, async (t) => {
   await workInTurn(await MixedCluster.launch(t, ['etcd', 'quoin']));
 });
 
-test(
-  'one etcd member and two Quoin members each lead, and one of each kind is stopped',
-  { skip },
-  async (t) => {
-    const cluster = await MixedCluster.launch(t, ['quoin', 'quoin']);
-    await workInTurn(cluster);
-    await stopUnderLoad(cluster, cluster.first('quoin'));
-    await stopUnderLoad(cluster, cluster.first('etcd'));
-  },
-);
+test('one etcd member and two Quoin members each lead, and one of each kind is stopped', {
+  skip,
+}, async (t) => {
+  const cluster = await MixedCluster.launch(t, ['quoin', 'quoin']);
+  await workInTurn(cluster);
+  await stopUnderLoad(cluster, cluster.first('quoin'));
+  await stopUnderLoad(cluster, cluster.first('etcd'));
+});

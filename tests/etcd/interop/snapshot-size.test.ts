@@ -38,7 +38,7 @@ for (const [turn, release] of releases.entries()) {
     };
     await Promise.all([etcd.start(), quoin.start()]);
     const prng = new Prng(1);
-    for (let written = 0; written < DATA_BYTES; ) {
+    for (let written = 0; written < DATA_BYTES;) {
       const success = Array.from({ length: 100 }, (_, i) => {
         const value = new Uint8Array(prng.pick(sizes)).fill(i);
         written += value.length + 1;

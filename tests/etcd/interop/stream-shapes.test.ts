@@ -125,36 +125,34 @@ test('every streaming RPC is compared', () => {
 });
 
 for (const [transport, options] of TRANSPORTS)
-  describe(
-    `the messages of streams, ${transport}`,
-    { skip: skipUnless(reference !== undefined, 'QUOIN_ETCD names no folder with etcd 3.7') },
-    () => {
-      const members: MemberProcess[] = [];
-      const clients: TestClient[] = [];
+  describe(`the messages of streams, ${transport}`, {
+    skip: skipUnless(reference !== undefined, 'QUOIN_ETCD names no folder with etcd 3.7'),
+  }, () => {
+    const members: MemberProcess[] = [];
+    const clients: TestClient[] = [];
 
-      before(async () => {
-        members.push(await MemberProcess.launch('etcd', { ...options, path: reference! }));
-        members.push(await MemberProcess.launch('quoin', options));
-        clients.push(
-          ...members.map((member) =>
-            connect(`localhost:${member.clientPort}`, { credentials: channelCredentials(member.tls) }),
-          ),
+    before(async () => {
+      members.push(await MemberProcess.launch('etcd', { ...options, path: reference! }));
+      members.push(await MemberProcess.launch('quoin', options));
+      clients.push(
+        ...members.map((member) =>
+          connect(`localhost:${member.clientPort}`, { credentials: channelCredentials(member.tls) }),
+        ),
+      );
+      for (let i = 0; i < KEYS; i++)
+        await Promise.all(
+          clients.map(({ kv }) => kv.put({ key: `k/${1000 + i}`, value: 'v'.repeat(20_000) })),
         );
-        for (let i = 0; i < KEYS; i++)
-          await Promise.all(
-            clients.map(({ kv }) => kv.put({ key: `k/${1000 + i}`, value: 'v'.repeat(20_000) })),
-          );
-      });
-      after(async () => {
-        for (const client of clients) client.close();
-        await Promise.all(members.map((member) => member.kill9()));
-      });
+    });
+    after(async () => {
+      for (const client of clients) client.close();
+      await Promise.all(members.map((member) => member.kill9()));
+    });
 
-      for (const [path, play] of Object.entries(SCENARIOS)) {
-        test(path, async () => {
-          const expected = await play(clients[0]!);
-          assert.deepEqual(await play(clients[1]!), expected);
-        });
-      }
-    },
-  );
+    for (const [path, play] of Object.entries(SCENARIOS)) {
+      test(path, async () => {
+        const expected = await play(clients[0]!);
+        assert.deepEqual(await play(clients[1]!), expected);
+      });
+    }
+  });

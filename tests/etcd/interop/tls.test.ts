@@ -142,19 +142,17 @@ describe('clients by TLS', { skip: skipWithoutServer('quoin') }, () => {
     });
   }
 
-  test(
-    'curl, by HTTP/1.1 and with HTTP/2 offered',
-    { skip: skipUnless(curl !== undefined, 'no curl') },
-    async () => {
-      const member = await launch('quoin');
-      const { ca, cert, key } = accesses.alice;
-      for (const version of ['--http1.1', '--http2']) {
-        const flags = ['-sS', '--max-time', '20', version, '--cacert', ca!, '--cert', cert!, '--key', key!];
-        const { stdout, stderr } = await runCommand(curl!, [...flags, `${member.clientUrl}/health`]);
-        assert.equal(stdout, '{"health":"true","reason":""}', stderr);
-      }
-    },
-  );
+  test('curl, by HTTP/1.1 and with HTTP/2 offered', {
+    skip: skipUnless(curl !== undefined, 'no curl'),
+  }, async () => {
+    const member = await launch('quoin');
+    const { ca, cert, key } = accesses.alice;
+    for (const version of ['--http1.1', '--http2']) {
+      const flags = ['-sS', '--max-time', '20', version, '--cacert', ca!, '--cert', cert!, '--key', key!];
+      const { stdout, stderr } = await runCommand(curl!, [...flags, `${member.clientUrl}/health`]);
+      assert.equal(stdout, '{"health":"true","reason":""}', stderr);
+    }
+  });
 
   const python = [
     'import sys, etcd3',

@@ -137,7 +137,7 @@ for (const [direction, prepare] of Object.entries(DIRECTIONS)) {
     test('with the disk full from each file operation on, says so and loses nothing', async () => {
       const { site, run } = await prepare(APART);
       const firsts = new Set<string>();
-      for (let isFull = true; isFull; ) {
+      for (let isFull = true; isFull;) {
         isFull = false;
         const copy = site.copy();
         const fill = ({ kind, path }: FileOperation): void => {

@@ -194,7 +194,7 @@ export async function runEpisode(
   const episode = new Episode(prng, cluster);
   try {
     await episode.prepare();
-    for (let done = 0; done < trials; ) {
+    for (let done = 0; done < trials;) {
       const trial = await episode.trial(places);
       if (trial === undefined) continue;
       onTrial(trial);

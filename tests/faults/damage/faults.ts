@@ -79,7 +79,7 @@ function framesOf(files: Files): Span[] {
   for (const [path, bytes] of files) {
     if (!path.endsWith('.wal')) continue;
     const number = Number.parseInt(path.slice(-20, -4), 16);
-    for (let at = 0; at + 32 <= bytes.length && bytes.readUInt32LE(at + 12) === number; ) {
+    for (let at = 0; at + 32 <= bytes.length && bytes.readUInt32LE(at + 12) === number;) {
       const to = at + 32 + bytes.readUInt32LE(at + 4);
       frames.push({ path, from: at, to });
       at = to;

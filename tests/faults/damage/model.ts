@@ -198,7 +198,7 @@ export class Model {
     });
     const state = new Map<string, Uint8Array>();
     let revision = 1;
-    for (const cursor = file.bucket(Buffer.from('key'))!; cursor.next(); ) {
+    for (const cursor = file.bucket(Buffer.from('key'))!; cursor.next();) {
       const place = cursor.buf.subarray(cursor.keyStart, cursor.keyEnd);
       revision = mainOfRevisionKey(place);
       const [key, value] = this.#revisions[revision - 2]![subOfRevisionKey(place)]!;

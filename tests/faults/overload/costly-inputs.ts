@@ -55,7 +55,7 @@ function field(number: number, content: Uint8Array): Uint8Array {
 }
 
 function* forever(first: Uint8Array, next: Uint8Array): Iterable<Uint8Array> {
-  for (yield first; ; ) yield next;
+  for (yield first; ;) yield next;
 }
 
 function callFields(path: string, more: Fields = [], method = 'POST'): Fields {

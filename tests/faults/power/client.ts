@@ -41,7 +41,7 @@ export class Client {
   /** Logs in when it must, and retries what times out on a busy machine. Each change below is safe to send twice. */
   async call(path: string, body: object = {}): Promise<Response> {
     const signal = AbortSignal.timeout(2 * WAIT_TIMEOUT_MS);
-    for (let isRetry = false; ; ) {
+    for (let isRetry = false; ;) {
       const headers = this.#token === undefined ? {} : { authorization: this.#token };
       const sent = request(`${this.#url}/v3/${path}`, {
         method: 'POST',

@@ -245,7 +245,7 @@ export class Load {
       if (!this.#connections.has(key)) this.#connections.set(key, new RawClient(endpoint));
       return this.#connections.get(key)!;
     };
-    for (let client = connect(id); this.#isRunning; ) {
+    for (let client = connect(id); this.#isRunning;) {
       if ((await this.#send(client, this.#nextRequest())).kind === 'lost') {
         await sleep(RETRY_MS);
         if (prng.chance(0.5)) client = connect(prng.below(64));

@@ -257,39 +257,37 @@ test('the files stay within their size, and one that vanishes is created again',
   assert.equal(await metricOf(member, 'lines_dropped_total'), 0);
 });
 
-test(
-  'a pipe that nobody reads delays no write, and the gap is marked and counted',
-  { skip: options.skip || (process.platform !== 'linux' && 'needs Linux') },
-  async (t) => {
-    const path = join(tempDir('audit'), 'pipe');
-    execFileSync('mkfifo', [path]);
-    const pipe = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
-    t.after(() => closeSync(pipe));
-    const member = await launch(t, path);
-    await putMany(member, 6000);
-    await eventually(async () => assert.ok((await metricOf(member, 'lines_dropped_total')) > 0));
-    let text = '';
-    const buffer = Buffer.alloc(1 << 20);
-    for (
-      const endsAt = Date.now() + 60_000;
-      !/"seq":6000,.*\n$/.test(text.slice(-2000));
-      await new Promise((resolve) => setTimeout(resolve, 1))
-    ) {
-      assert.ok(Date.now() < endsAt, 'the last line arrives');
-      try {
-        text += buffer.toString('latin1', 0, readSync(pipe, buffer));
-      } catch (error) {
-        assert.equal((error as NodeJS.ErrnoException).code, 'EAGAIN');
-      }
+test('a pipe that nobody reads delays no write, and the gap is marked and counted', {
+  skip: options.skip || (process.platform !== 'linux' && 'needs Linux'),
+}, async (t) => {
+  const path = join(tempDir('audit'), 'pipe');
+  execFileSync('mkfifo', [path]);
+  const pipe = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  t.after(() => closeSync(pipe));
+  const member = await launch(t, path);
+  await putMany(member, 6000);
+  await eventually(async () => assert.ok((await metricOf(member, 'lines_dropped_total')) > 0));
+  let text = '';
+  const buffer = Buffer.alloc(1 << 20);
+  for (
+    const endsAt = Date.now() + 60_000;
+    !/"seq":6000,.*\n$/.test(text.slice(-2000));
+    await new Promise((resolve) => setTimeout(resolve, 1))
+  ) {
+    assert.ok(Date.now() < endsAt, 'the last line arrives');
+    try {
+      text += buffer.toString('latin1', 0, readSync(pipe, buffer));
+    } catch (error) {
+      assert.equal((error as NodeJS.ErrnoException).code, 'EAGAIN');
     }
-    let [next, lost] = [1, 0];
-    for (const line of text
-      .trim()
-      .split('\n')
-      .map((each) => JSON.parse(each) as Line)) {
-      if (line.operation !== 'gap') assert.equal(line.seq, next++);
-      else [next, lost] = [next + Number(line['count']), lost + Number(line['count'])];
-    }
-    assert.equal(await metricOf(member, 'lines_dropped_total'), lost);
-  },
-);
+  }
+  let [next, lost] = [1, 0];
+  for (const line of text
+    .trim()
+    .split('\n')
+    .map((each) => JSON.parse(each) as Line)) {
+    if (line.operation !== 'gap') assert.equal(line.seq, next++);
+    else [next, lost] = [next + Number(line['count']), lost + Number(line['count'])];
+  }
+  assert.equal(await metricOf(member, 'lines_dropped_total'), lost);
+});

@@ -75,89 +75,87 @@ async function waysOf(member: MemberProcess, user: string, stack: AsyncDisposabl
   ];
 }
 
-test(
-  `each acknowledged write has one line, and no committed one is called failed (seed ${SEED})`,
-  { skip: skipWithoutServer('quoin') },
-  async (t) => {
-    const [prng, folder] = [new Prng(SEED), tempDir('audit')];
-    const flags = ['--bcrypt-cost=4', CONSOLE_FLAG, '--console-write'];
-    const cluster = await ClusterProcess.prepare('quoin', { flags });
-    t.after(() => cluster.stop());
-    for (const member of cluster.members) member.addFlags(`--audit-log=${join(folder, member.name)}`);
-    await cluster.start();
-    const ctl = (line: string) => run(...line.split(' '), `--endpoints=${cluster.endpoints}`);
-    for (const line of [
-      ...USERS.map((user) => `user add ${user}:secret`),
-      'role add writer',
-      'role grant-permission writer readwrite k --prefix',
-      'user grant-role ann writer',
-      'user grant-role bob writer',
-      'auth enable',
-    ])
-      assert.equal((await ctl(line)).code, 0, line);
+test(`each acknowledged write has one line, and no committed one is called failed (seed ${SEED})`, {
+  skip: skipWithoutServer('quoin'),
+}, async (t) => {
+  const [prng, folder] = [new Prng(SEED), tempDir('audit')];
+  const flags = ['--bcrypt-cost=4', CONSOLE_FLAG, '--console-write'];
+  const cluster = await ClusterProcess.prepare('quoin', { flags });
+  t.after(() => cluster.stop());
+  for (const member of cluster.members) member.addFlags(`--audit-log=${join(folder, member.name)}`);
+  await cluster.start();
+  const ctl = (line: string) => run(...line.split(' '), `--endpoints=${cluster.endpoints}`);
+  for (const line of [
+    ...USERS.map((user) => `user add ${user}:secret`),
+    'role add writer',
+    'role grant-permission writer readwrite k --prefix',
+    'user grant-role ann writer',
+    'user grant-role bob writer',
+    'auth enable',
+  ])
+    assert.equal((await ctl(line)).code, 0, line);
 
-    const clients: AsyncDisposable[] = [];
-    const acknowledged = new Map<string, { user: string; way: number; revision: number | true }>();
-    let [count, isOver] = [0, false];
-    const all = await Promise.all(
-      cluster.members.flatMap((member) =>
-        USERS.map(async (user) => ({ user, ways: await waysOf(member, user, clients) })),
-      ),
-    );
-    t.after(() => void (isOver = true));
-    const writers = all.map(async ({ user, ways }) => {
-      while (!isOver) {
-        const [key, way] = [`${prng.chance(0.1) ? 'x' : 'k'}${count++}`, prng.below(ways.length)];
-        const revision = await ways[way]!(key).catch(() => undefined);
-        if (revision !== undefined) acknowledged.set(key, { user, way, revision });
-        await sleep(prng.below(40));
-      }
-    });
-    for (let round = 0; round < ROUNDS * 3; round++) {
-      // Each member is frozen in turn, so the leader is too. Two at once leave writes that time out and commit later.
-      const frozen = cluster.members.filter((_, i) => i === round % 3 || (round === 1 && i === 2));
-      const before = acknowledged.size;
-      await eventually(() => assert.ok(acknowledged.size > before + 30));
-      for (const member of frozen) member.pause();
-      await sleep(2200);
-      for (const member of frozen) member.resume();
+  const clients: AsyncDisposable[] = [];
+  const acknowledged = new Map<string, { user: string; way: number; revision: number | true }>();
+  let [count, isOver] = [0, false];
+  const all = await Promise.all(
+    cluster.members.flatMap((member) =>
+      USERS.map(async (user) => ({ user, ways: await waysOf(member, user, clients) })),
+    ),
+  );
+  t.after(() => void (isOver = true));
+  const writers = all.map(async ({ user, ways }) => {
+    while (!isOver) {
+      const [key, way] = [`${prng.chance(0.1) ? 'x' : 'k'}${count++}`, prng.below(ways.length)];
+      const revision = await ways[way]!(key).catch(() => undefined);
+      if (revision !== undefined) acknowledged.set(key, { user, way, revision });
+      await sleep(prng.below(40));
     }
-    await eventually(() => assert.equal(new Set([...acknowledged.values()].map(({ way }) => way)).size, 6));
-    isOver = true;
-    await Promise.all(writers);
-    for (const client of clients) await client[Symbol.asyncDispose]();
-    const stored = await eventually(async () => {
-      const { code, output } = await ctl('--user=root:secret get k --from-key --keys-only');
-      assert.equal(code, 0);
-      return output
-        .split(/\s+/)
-        .filter(Boolean)
-        .map((key) => key.replace(/\/.*/, ''));
-    });
-    await cluster.stop('SIGTERM');
+  });
+  for (let round = 0; round < ROUNDS * 3; round++) {
+    // Each member is frozen in turn, so the leader is too. Two at once leave writes that time out and commit later.
+    const frozen = cluster.members.filter((_, i) => i === round % 3 || (round === 1 && i === 2));
+    const before = acknowledged.size;
+    await eventually(() => assert.ok(acknowledged.size > before + 30));
+    for (const member of frozen) member.pause();
+    await sleep(2200);
+    for (const member of frozen) member.resume();
+  }
+  await eventually(() => assert.equal(new Set([...acknowledged.values()].map(({ way }) => way)).size, 6));
+  isOver = true;
+  await Promise.all(writers);
+  for (const client of clients) await client[Symbol.asyncDispose]();
+  const stored = await eventually(async () => {
+    const { code, output } = await ctl('--user=root:secret get k --from-key --keys-only');
+    assert.equal(code, 0);
+    return output
+      .split(/\s+/)
+      .filter(Boolean)
+      .map((key) => key.replace(/\/.*/, ''));
+  });
+  await cluster.stop('SIGTERM');
 
-    const lines = cluster.members.flatMap(({ name }) => linesOf(join(folder, name)));
-    const keyOf = ({ keys = [] }: Line): string => {
-      const { key, prefix } = keys.find(({ op }) => op === 'put') ?? {};
-      return String(key ?? prefix).replace('/', '');
-    };
-    const outcomesOf = (key: string, ...outcomes: string[]): Line[] =>
-      lines.filter((line) => keyOf(line) === key && outcomes.includes(line.outcome));
-    for (const [key, { user, revision }] of acknowledged) {
-      const found = outcomesOf(key, 'ok');
-      assert.deepEqual(
-        found.map((line) => [line['user'], revision === true || line['revision']]),
-        [[user, revision]],
-        key,
-      );
-    }
-    for (const key of stored) assert.ok(outcomesOf(key, 'ok', 'unknown').length > 0, key);
-    const counts = ['ok', 'denied', 'unknown'].map(
-      (each) => lines.filter(({ outcome }) => outcome === each).length,
+  const lines = cluster.members.flatMap(({ name }) => linesOf(join(folder, name)));
+  const keyOf = ({ keys = [] }: Line): string => {
+    const { key, prefix } = keys.find(({ op }) => op === 'put') ?? {};
+    return String(key ?? prefix).replace('/', '');
+  };
+  const outcomesOf = (key: string, ...outcomes: string[]): Line[] =>
+    lines.filter((line) => keyOf(line) === key && outcomes.includes(line.outcome));
+  for (const [key, { user, revision }] of acknowledged) {
+    const found = outcomesOf(key, 'ok');
+    assert.deepEqual(
+      found.map((line) => [line['user'], revision === true || line['revision']]),
+      [[user, revision]],
+      key,
     );
-    t.diagnostic(
-      `${acknowledged.size} acknowledged of ${stored.length} stored; ok, denied and unknown: ${counts}`,
-    );
-    assert.ok(!counts.includes(0), `${counts}`);
-  },
-);
+  }
+  for (const key of stored) assert.ok(outcomesOf(key, 'ok', 'unknown').length > 0, key);
+  const counts = ['ok', 'denied', 'unknown'].map(
+    (each) => lines.filter(({ outcome }) => outcome === each).length,
+  );
+  t.diagnostic(
+    `${acknowledged.size} acknowledged of ${stored.length} stored; ok, denied and unknown: ${counts}`,
+  );
+  assert.ok(!counts.includes(0), `${counts}`);
+});

@@ -265,7 +265,7 @@ test('a disk that is rolled back twice makes no fork, and neither does a prune t
   assert.doesNotMatch(standby.member.log, /loaded the backup/);
   const { id } = all.find(({ timeline }) => timeline.parent === undefined)!;
   const remove = archive.store.delete.bind(archive.store);
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     let allowed = 1;
     // Deleting what is gone succeeds, and makes no progress.
     archive.store.delete = async (name) => {

@@ -37,7 +37,7 @@ export class MemoryStore implements ObjectStore {
   }
 
   async *list(folder: string, after = ''): AsyncGenerator<string> {
-    for (let page: string[] = []; ; ) {
+    for (let page: string[] = []; ;) {
       this.requests++;
       page = this.page(folder, page.at(-1) ?? after, PAGE_NAMES);
       yield* page;
@@ -63,7 +63,7 @@ export class MemoryStore implements ObjectStore {
 
 function firstAfter(names: readonly string[], name: string): number {
   let low = 0;
-  for (let high = names.length; low < high; ) {
+  for (let high = names.length; low < high;) {
     const middle = (low + high) >> 1;
     if (names[middle]! > name) high = middle;
     else low = middle + 1;

@@ -32,7 +32,7 @@ async function stage(t: TestContext) {
     const child = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] });
     t.after(() => child.kill('SIGKILL'));
     const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-    return { child, line: async (): Promise<string> => (await lines.next()).value };
+    return { child, line: async (): Promise<string> => (await lines.next()).value! };
   };
   return { client, endpoint: server.endpoints[0]!, start };
 }

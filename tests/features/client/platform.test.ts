@@ -42,53 +42,51 @@ test('an import loads no package, and nothing of the server', async () => {
   assert.deepEqual(unwanted, []);
 });
 
-test(
-  'by TLS, with a certificate that is renewed in place',
-  { skip: skipWithoutServer('quoin') },
-  async () => {
-    const authority = await TestAuthority.make('authority');
-    const server = await authority.issue();
-    const [first, second] = [
-      await authority.issue({ commonName: 'one' }),
-      await authority.issue({ commonName: 'two' }),
-    ];
-    const strangers = await (await TestAuthority.make('authority')).issue();
-    const certFile = join(authority.folder, 'client.pem');
-    const keyFile = join(authority.folder, 'client-key.pem');
-    const use = (files: { cert: string; key: string }): void => {
-      copyFileSync(files.cert, certFile);
-      copyFileSync(files.key, keyFile);
-    };
-    use(first);
-    const member = await MemberProcess.launch('quoin', {
-      tls: { clients: { ca: authority.ca, cert: first.cert, key: first.key } },
-      flags: [
-        `--cert-file=${server.cert}`,
-        `--key-file=${server.key}`,
-        `--trusted-ca-file=${authority.ca}`,
-        '--client-cert-auth',
-      ],
-    });
-    const tls = { caFile: authority.ca, certFile, keyFile };
-    const client = connect({ endpoints: member.endpoint, tls, offlineMs: 1000 });
-    try {
-      await client.put('a', '1');
-      use(strangers);
-      await member.stop();
-      await member.start();
-      assert.equal((await failureOf(client.get('a')))['reason'], 'UNREACHABLE');
-      use(second);
-      assert.equal((await client.get('a', { timeoutMs: 20_000 }).catch(() => client.get('a')))?.value, '1');
-      const careless = connect({ endpoints: member.endpoint, offlineMs: 500 });
-      assert.equal((await failureOf(careless.get('a')))['reason'], 'UNREACHABLE');
-      careless.close();
-    } finally {
-      client.close();
-      await member.stop('SIGKILL');
-      removeDir(member.dataDir);
-    }
-  },
-);
+test('by TLS, with a certificate that is renewed in place', {
+  skip: skipWithoutServer('quoin'),
+}, async () => {
+  const authority = await TestAuthority.make('authority');
+  const server = await authority.issue();
+  const [first, second] = [
+    await authority.issue({ commonName: 'one' }),
+    await authority.issue({ commonName: 'two' }),
+  ];
+  const strangers = await (await TestAuthority.make('authority')).issue();
+  const certFile = join(authority.folder, 'client.pem');
+  const keyFile = join(authority.folder, 'client-key.pem');
+  const use = (files: { cert: string; key: string }): void => {
+    copyFileSync(files.cert, certFile);
+    copyFileSync(files.key, keyFile);
+  };
+  use(first);
+  const member = await MemberProcess.launch('quoin', {
+    tls: { clients: { ca: authority.ca, cert: first.cert, key: first.key } },
+    flags: [
+      `--cert-file=${server.cert}`,
+      `--key-file=${server.key}`,
+      `--trusted-ca-file=${authority.ca}`,
+      '--client-cert-auth',
+    ],
+  });
+  const tls = { caFile: authority.ca, certFile, keyFile };
+  const client = connect({ endpoints: member.endpoint, tls, offlineMs: 1000 });
+  try {
+    await client.put('a', '1');
+    use(strangers);
+    await member.stop();
+    await member.start();
+    assert.equal((await failureOf(client.get('a')))['reason'], 'UNREACHABLE');
+    use(second);
+    assert.equal((await client.get('a', { timeoutMs: 20_000 }).catch(() => client.get('a')))?.value, '1');
+    const careless = connect({ endpoints: member.endpoint, offlineMs: 500 });
+    assert.equal((await failureOf(careless.get('a')))['reason'], 'UNREACHABLE');
+    careless.close();
+  } finally {
+    client.close();
+    await member.stop('SIGKILL');
+    removeDir(member.dataDir);
+  }
+});
 
 test('endpoints by DNS', async () => {
   const server = await ScriptedServer.start();

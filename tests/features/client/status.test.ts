@@ -51,42 +51,40 @@ test('a client that follows the member list outlives the member it was given', a
   assert.equal((await client.get('a'))?.value, '1');
 });
 
-test(
-  'TLS takes PEM from memory, and wrong settings fail without a deadline',
-  { timeout: 60_000 },
-  async (t) => {
-    const authority = await TestAuthority.make('one');
-    t.after(() => removeDir(authority.folder));
-    const { cert, key } = await authority.issue();
-    const own = await authority.issue({ commonName: 'ada' });
-    await using server = await startServer({
-      memory: true,
-      listen: ['https://127.0.0.1:0', 'http://localhost:0'],
-      flags: {
-        'cert-file': cert,
-        'key-file': key,
-        'client-cert-auth': true,
-        'trusted-ca-file': authority.ca,
-      },
-    });
-    const web = createServer().listen(0, '127.0.0.1');
-    t.after(() => web.close());
-    await once(web, 'listening');
-    const [plain, secure] = server.endpoints.toSorted().map((url) => `127.0.0.1:${new URL(url).port}`);
-    const put = async (endpoints: string, tls?: ClientOptions['tls']): Promise<void> => {
-      await using client = connect({ endpoints, timeoutMs: 0, ...(tls && { tls }) });
-      await client.put('a', '1');
-    };
-    const pair = { cert: readFileSync(own.cert), key: readFileSync(own.key, 'utf8') };
-    await put(secure!, { ca: [readFileSync(authority.ca, 'utf8')], ...pair });
-    await put(secure!, { caFile: authority.ca, ...pair });
-    await assert.rejects(put(secure!), /the server uses TLS/);
-    await assert.rejects(put(plain!, { caFile: authority.ca }), /the server does not use TLS/);
-    await assert.rejects(put(`127.0.0.1:${(web.address() as AddressInfo).port}`), /only HTTP\/1.1/);
-    await assert.rejects(put(secure!, { caFile: `${authority.ca}.missing` }), /missing: no such file/);
-    await assert.rejects(put(secure!, pair), /x509: certificate signed by unknown authority/);
-  },
-);
+test('TLS takes PEM from memory, and wrong settings fail without a deadline', {
+  timeout: 60_000,
+}, async (t) => {
+  const authority = await TestAuthority.make('one');
+  t.after(() => removeDir(authority.folder));
+  const { cert, key } = await authority.issue();
+  const own = await authority.issue({ commonName: 'ada' });
+  await using server = await startServer({
+    memory: true,
+    listen: ['https://127.0.0.1:0', 'http://localhost:0'],
+    flags: {
+      'cert-file': cert,
+      'key-file': key,
+      'client-cert-auth': true,
+      'trusted-ca-file': authority.ca,
+    },
+  });
+  const web = createServer().listen(0, '127.0.0.1');
+  t.after(() => web.close());
+  await once(web, 'listening');
+  const [plain, secure] = server.endpoints.toSorted().map((url) => `127.0.0.1:${new URL(url).port}`);
+  const put = async (endpoints: string, tls?: ClientOptions['tls']): Promise<void> => {
+    await using client = connect({ endpoints, timeoutMs: 0, ...(tls && { tls }) });
+    await client.put('a', '1');
+  };
+  const pair = { cert: readFileSync(own.cert), key: readFileSync(own.key, 'utf8') };
+  await put(secure!, { ca: [readFileSync(authority.ca, 'utf8')], ...pair });
+  await put(secure!, { caFile: authority.ca, ...pair });
+  await assert.rejects(put(secure!), /the server uses TLS/);
+  await assert.rejects(put(plain!, { caFile: authority.ca }), /the server does not use TLS/);
+  await assert.rejects(put(`127.0.0.1:${(web.address() as AddressInfo).port}`), /only HTTP\/1.1/);
+  await assert.rejects(put(secure!, { caFile: `${authority.ca}.missing` }), /missing: no such file/);
+  await assert.rejects(put(secure!, pair), /x509: certificate signed by unknown authority/);
+});
 
 test('a gRPC channel follows the instances of a service', { timeout: 60_000 }, async (t) => {
   await using server = await startServer({ memory: true });

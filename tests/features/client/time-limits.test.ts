@@ -67,18 +67,16 @@ test('offlineMs wins over a longer timeoutMs, and a call without a limit waits a
   }
 });
 
-test(
-  "a tool's long call waits for a connection only for --command-timeout",
-  { timeout: 10_000 },
-  async (t) => {
-    const client = connectRpc({ endpoints: `127.0.0.1:${await freePort()}`, timeoutMs: 200 });
-    t.after(() => client.close());
-    await assert.rejects(
-      client.rpc.maintenance.defragment({}, { timeoutMs: 60_000 }),
-      /--command-timeout ended/,
-    );
-  },
-);
+test("a tool's long call waits for a connection only for --command-timeout", {
+  timeout: 10_000,
+}, async (t) => {
+  const client = connectRpc({ endpoints: `127.0.0.1:${await freePort()}`, timeoutMs: 200 });
+  t.after(() => client.close());
+  await assert.rejects(
+    client.rpc.maintenance.defragment({}, { timeoutMs: 60_000 }),
+    /--command-timeout ended/,
+  );
+});
 
 for (const downMs of [0, 30_000]) {
   test(`disposing of everything takes under 5 seconds, ${downMs} ms into an outage`, async () => {

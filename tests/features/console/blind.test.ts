@@ -97,32 +97,30 @@ describe('a console that cannot see', { skip: skipWithoutBrowser }, () => {
   });
 
   for (const program of ['etcd', 'quoin'] as const) {
-    test(
-      `${program}: a missing, wrong or changed password`,
-      { skip: skipWithoutServer(program) },
-      async (t) => {
-        const member = await launch(t, program, '--bcrypt-cost=4');
-        const endpoints = `--endpoints=${member.endpoint}`;
-        const ctl = (line: string) => run(...line.split(' '), endpoints);
-        const anonymous = await openTool(t, endpoints);
-        await sees(anonymous, 'is the only voting member');
-        for (const line of ['user add root:old', 'auth enable']) await ctl(line);
-        await sees(anonymous, "The cluster rejects this console's credentials.");
-        await doesNotStart(/user name is empty.*--user/, endpoints);
-        await doesNotStart(/invalid user ID or password/, endpoints, '--user=root:wrong');
-        const page = await openTool(t, endpoints, '--user=root:old');
-        await sees(page, 'is the only voting member');
-        await using client = connect({
-          endpoints: [member.endpoint],
-          user: { name: 'root', password: 'old' },
-        });
-        await client.rpc.auth.userChangePassword({ name: 'root', password: 'new' });
-        await sees(page, "The cluster rejects this console's credentials.");
-        await sees(page, 'invalid user ID or password');
-        await claimsNoOutage(page);
-        await inspect(page, `${program}-rejected`);
-      },
-    );
+    test(`${program}: a missing, wrong or changed password`, {
+      skip: skipWithoutServer(program),
+    }, async (t) => {
+      const member = await launch(t, program, '--bcrypt-cost=4');
+      const endpoints = `--endpoints=${member.endpoint}`;
+      const ctl = (line: string) => run(...line.split(' '), endpoints);
+      const anonymous = await openTool(t, endpoints);
+      await sees(anonymous, 'is the only voting member');
+      for (const line of ['user add root:old', 'auth enable']) await ctl(line);
+      await sees(anonymous, "The cluster rejects this console's credentials.");
+      await doesNotStart(/user name is empty.*--user/, endpoints);
+      await doesNotStart(/invalid user ID or password/, endpoints, '--user=root:wrong');
+      const page = await openTool(t, endpoints, '--user=root:old');
+      await sees(page, 'is the only voting member');
+      await using client = connect({
+        endpoints: [member.endpoint],
+        user: { name: 'root', password: 'old' },
+      });
+      await client.rpc.auth.userChangePassword({ name: 'root', password: 'new' });
+      await sees(page, "The cluster rejects this console's credentials.");
+      await sees(page, 'invalid user ID or password');
+      await claimsNoOutage(page);
+      await inspect(page, `${program}-rejected`);
+    });
   }
 
   test('quoinctl console whose packets are dropped says that it may be cut off', async (t) => {

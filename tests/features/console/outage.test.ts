@@ -108,27 +108,25 @@ describe('an outage', { skip: skipWithoutBrowser }, () => {
   });
 
   for (const program of ['etcd', 'quoin'] as const) {
-    test(
-      `through quoinctl console, with ${program} members`,
-      { skip: skipWithoutServer(program) },
-      async (t) => {
-        const cluster = await launch(t, program);
-        const { link, process } = await serveConsole(`--endpoints=${cluster.endpoints}`, '--write');
-        t.after(() => process.kill());
-        const page = await browser.open(link);
-        await play(cluster, page, program);
-        await visit(page, '#/usage');
-        await sees(page, program === 'etcd' ? 'History: not reported by etcd' : /History: \d+ B/);
-        await visit(page, '#/keys?find=limit&in=values');
-        await sees(page, '1 found in all 1');
-        await visit(page, '#/overview');
-        await cluster.stop();
-        await sees(page, 'No member responds.');
-        assert.equal(await page.getByTestId('backup').count(), 0);
-        if (program === 'quoin') await inspect(page, 'unreachable');
-        await page.close();
-      },
-    );
+    test(`through quoinctl console, with ${program} members`, {
+      skip: skipWithoutServer(program),
+    }, async (t) => {
+      const cluster = await launch(t, program);
+      const { link, process } = await serveConsole(`--endpoints=${cluster.endpoints}`, '--write');
+      t.after(() => process.kill());
+      const page = await browser.open(link);
+      await play(cluster, page, program);
+      await visit(page, '#/usage');
+      await sees(page, program === 'etcd' ? 'History: not reported by etcd' : /History: \d+ B/);
+      await visit(page, '#/keys?find=limit&in=values');
+      await sees(page, '1 found in all 1');
+      await visit(page, '#/overview');
+      await cluster.stop();
+      await sees(page, 'No member responds.');
+      assert.equal(await page.getByTestId('backup').count(), 0);
+      if (program === 'quoin') await inspect(page, 'unreachable');
+      await page.close();
+    });
   }
 
   test('a broken link is drawn, and its relay must not be stopped', async (t) => {

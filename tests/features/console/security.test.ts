@@ -278,33 +278,31 @@ test('users keep their rights, and a login without a majority opens only the ove
   assert.equal((await root.call('get', { key: 'k' })).entry.value.text, 'secret');
 });
 
-test(
-  'a page of another origin can neither call nor frame the console',
-  { skip: skipWithoutBrowser },
-  async (t) => {
-    const member = await launch(t, CONSOLE_FLAG, '--console-write');
-    const { token, link } = await new Visitor(await linkOf(member)).logIn();
-    const other = createServer((_, response) =>
-      response.setHeader('content-type', 'text/html').end(`<iframe src="${link.origin}/"></iframe>`),
-    );
-    await once(other.listen(0, '127.0.0.1'), 'listening');
-    const browser = await ConsoleBrowser.start();
-    t.after(() => browser.close().then(() => void other.close()));
-    const page = await browser.open(`http://127.0.0.1:${(other.address() as AddressInfo).port}/`);
-    const outcomes = await page.evaluate(
-      async ({ url, body, token }) => {
-        const headers = { 'content-type': 'application/json', 'x-quoin-session': token };
-        const send = (mode: 'cors' | 'no-cors') =>
-          fetch(url, { method: 'POST', mode, headers, body }).then(
-            ({ type }) => type,
-            () => 'blocked',
-          );
-        return [await send('cors'), await send('no-cors')];
-      },
-      { url: `${link.origin}/api/put`, body: JSON.stringify(PUT), token },
-    );
-    assert.deepEqual(outcomes, ['blocked', 'blocked']);
-    assert.equal(await page.frameLocator('iframe').locator('#console').count(), 0);
-    assert.equal((await ctl(member, 'get k')).output, '');
-  },
-);
+test('a page of another origin can neither call nor frame the console', {
+  skip: skipWithoutBrowser,
+}, async (t) => {
+  const member = await launch(t, CONSOLE_FLAG, '--console-write');
+  const { token, link } = await new Visitor(await linkOf(member)).logIn();
+  const other = createServer((_, response) =>
+    response.setHeader('content-type', 'text/html').end(`<iframe src="${link.origin}/"></iframe>`),
+  );
+  await once(other.listen(0, '127.0.0.1'), 'listening');
+  const browser = await ConsoleBrowser.start();
+  t.after(() => browser.close().then(() => void other.close()));
+  const page = await browser.open(`http://127.0.0.1:${(other.address() as AddressInfo).port}/`);
+  const outcomes = await page.evaluate(
+    async ({ url, body, token }) => {
+      const headers = { 'content-type': 'application/json', 'x-quoin-session': token };
+      const send = (mode: 'cors' | 'no-cors') =>
+        fetch(url, { method: 'POST', mode, headers, body }).then(
+          ({ type }) => type,
+          () => 'blocked',
+        );
+      return [await send('cors'), await send('no-cors')];
+    },
+    { url: `${link.origin}/api/put`, body: JSON.stringify(PUT), token },
+  );
+  assert.deepEqual(outcomes, ['blocked', 'blocked']);
+  assert.equal(await page.frameLocator('iframe').locator('#console').count(), 0);
+  assert.equal((await ctl(member, 'get k')).output, '');
+});

@@ -89,32 +89,30 @@ describe('quoinctl with one member', { skip }, () => {
   });
 });
 
-test(
-  'certificates may come from pipes',
-  { skip: skip || (findInPath('bash') === undefined && 'needs bash') },
-  async (t) => {
-    const authority = await TestAuthority.make('pipes');
-    const { cert, key } = await authority.issue();
-    const secure = `https://127.0.0.1:${await freePort()}`;
-    const clientPort = await freePort();
-    const flags = [
-      `--listen-client-urls=http://127.0.0.1:${clientPort},${secure}`,
-      `--cert-file=${cert}`,
-      `--key-file=${key}`,
-      `--trusted-ca-file=${authority.ca}`,
-    ];
-    const server = await MemberProcess.launch('quoin', { clientPort, flags });
-    t.after(() => server.stop());
-    const script =
-      '"$0" --endpoints="$1" --cacert <(cat "$2") --cert <(cat "$3") --key <(cat "$4") --dial-timeout=0 --command-timeout=30s put a 1';
-    const { stdout, stderr } = await runCommand(
-      'bash',
-      ['-c', script, QUOINCTL, secure, authority.ca, cert, key],
-      { timeoutMs: TIMEOUT_MS },
-    );
-    assert.equal(stdout, 'OK\n', stderr);
-  },
-);
+test('certificates may come from pipes', {
+  skip: skip || (findInPath('bash') === undefined && 'needs bash'),
+}, async (t) => {
+  const authority = await TestAuthority.make('pipes');
+  const { cert, key } = await authority.issue();
+  const secure = `https://127.0.0.1:${await freePort()}`;
+  const clientPort = await freePort();
+  const flags = [
+    `--listen-client-urls=http://127.0.0.1:${clientPort},${secure}`,
+    `--cert-file=${cert}`,
+    `--key-file=${key}`,
+    `--trusted-ca-file=${authority.ca}`,
+  ];
+  const server = await MemberProcess.launch('quoin', { clientPort, flags });
+  t.after(() => server.stop());
+  const script =
+    '"$0" --endpoints="$1" --cacert <(cat "$2") --cert <(cat "$3") --key <(cat "$4") --dial-timeout=0 --command-timeout=30s put a 1';
+  const { stdout, stderr } = await runCommand(
+    'bash',
+    ['-c', script, QUOINCTL, secure, authority.ca, cert, key],
+    { timeoutMs: TIMEOUT_MS },
+  );
+  assert.equal(stdout, 'OK\n', stderr);
+});
 
 test('without a leader, quoinctl still reads what one member knows', { skip }, async (t) => {
   const cluster = await ClusterProcess.launch('quoin');

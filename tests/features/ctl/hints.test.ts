@@ -60,23 +60,21 @@ const SHELLS = {
 // biome-ignore-end lint/suspicious/noTemplateCurlyInString: see above
 
 for (const [shell, [before, after]] of Object.entries(SHELLS)) {
-  test(
-    `${shell} completes keys and formats`,
-    { skip: !findInPath(shell) && `there is no ${shell}` },
-    async () => {
-      await using server = await startServer({ memory: true });
-      await using client = connect(server.endpoints[0]!);
-      for (const key of ['/app/db/url', '/app/x $(y)', '/app/z\x1b', '/other', 'user:1'])
-        await client.put(key, '');
-      const script = [before, (await ctl(`completion ${shell}`)).stdout, after].join('\n');
-      const complete = async (words: string) => {
-        const line = `${QUOINCTL} --endpoints ${server.endpoints[0]} ${words}`;
-        return (await runCommand(findInPath(shell)!, ['-c', script, shell, line], OPTIONS)).stdout.trim();
-      };
-      assert.equal(await complete('get -w j'), 'json');
-      assert.equal(await complete('get /a'), '/app/');
-      assert.equal(await complete('del --prefix /app/'), '/app/db/ /app/x\\ \\$\\(y\\)');
-      assert.equal(await complete('get user:'), shell === 'bash' ? '1' : 'user:1');
-    },
-  );
+  test(`${shell} completes keys and formats`, {
+    skip: !findInPath(shell) && `there is no ${shell}`,
+  }, async () => {
+    await using server = await startServer({ memory: true });
+    await using client = connect(server.endpoints[0]!);
+    for (const key of ['/app/db/url', '/app/x $(y)', '/app/z\x1b', '/other', 'user:1'])
+      await client.put(key, '');
+    const script = [before, (await ctl(`completion ${shell}`)).stdout, after].join('\n');
+    const complete = async (words: string) => {
+      const line = `${QUOINCTL} --endpoints ${server.endpoints[0]} ${words}`;
+      return (await runCommand(findInPath(shell)!, ['-c', script, shell, line], OPTIONS)).stdout.trim();
+    };
+    assert.equal(await complete('get -w j'), 'json');
+    assert.equal(await complete('get /a'), '/app/');
+    assert.equal(await complete('del --prefix /app/'), '/app/db/ /app/x\\ \\$\\(y\\)');
+    assert.equal(await complete('get user:'), shell === 'bash' ? '1' : 'user:1');
+  });
 }

@@ -105,29 +105,27 @@ test('a program can wait for a daemon that it has stopped', { skip }, async (t) 
   assert.equal(await job.code, 0, job.output);
 });
 
-test(
-  'the program reads the terminal, and gets Ctrl-C while the lock is kept',
-  { skip: skip || (findInPath('script') === undefined && 'needs script') },
-  async (t) => {
-    const ctl = `${QUOINCTL} --endpoints=${(await launch(t)).endpoint}`;
-    const program = `trap '${ctl} get --prefix l/; exit 7' INT; echo ready; read a </dev/tty; echo "got $a"; read a </dev/tty`;
-    const env = { ...process.env, SHELL: '/bin/sh', PROGRAM: program };
-    const terminal = spawn('script', ['-qec', `exec ${ctl} lock l -- sh -c "$PROGRAM"`, '/dev/null'], {
-      env,
-    });
-    t.after(() => terminal.kill('SIGKILL'));
-    let shown = '';
-    terminal.stdout.on('data', (piece: Buffer) => {
-      shown += piece;
-    });
-    for (const [awaited, typed] of [
-      ['ready', 'word\n'],
-      ['got word', '\x03'],
-    ] as const) {
-      await eventually(() => shown.includes(awaited), { details: () => shown });
-      terminal.stdin.write(typed);
-    }
-    assert.equal((await once(terminal, 'close'))[0], 7, shown);
-    assert.match(shown, /l\/[0-9a-f]+/);
-  },
-);
+test('the program reads the terminal, and gets Ctrl-C while the lock is kept', {
+  skip: skip || (findInPath('script') === undefined && 'needs script'),
+}, async (t) => {
+  const ctl = `${QUOINCTL} --endpoints=${(await launch(t)).endpoint}`;
+  const program = `trap '${ctl} get --prefix l/; exit 7' INT; echo ready; read a </dev/tty; echo "got $a"; read a </dev/tty`;
+  const env = { ...process.env, SHELL: '/bin/sh', PROGRAM: program };
+  const terminal = spawn('script', ['-qec', `exec ${ctl} lock l -- sh -c "$PROGRAM"`, '/dev/null'], {
+    env,
+  });
+  t.after(() => terminal.kill('SIGKILL'));
+  let shown = '';
+  terminal.stdout.on('data', (piece: Buffer) => {
+    shown += piece;
+  });
+  for (const [awaited, typed] of [
+    ['ready', 'word\n'],
+    ['got word', '\x03'],
+  ] as const) {
+    await eventually(() => shown.includes(awaited), { details: () => shown });
+    terminal.stdin.write(typed);
+  }
+  assert.equal((await once(terminal, 'close'))[0], 7, shown);
+  assert.match(shown, /l\/[0-9a-f]+/);
+});

@@ -79,35 +79,33 @@ test('the server, the proxies and the other tools show none of it either', async
   }
 });
 
-test(
-  'the process list has no password',
-  { skip: process.platform !== 'linux' && 'needs Linux' },
-  async (t) => {
-    const silent = createServer((socket) => socket.on('error', () => {}).resume()).listen(
-      await freePort(),
-      '127.0.0.1',
-    );
-    t.after(() => silent.close());
-    await once(silent, 'listening');
-    const at = `127.0.0.1:${(silent.address() as { port: number }).port}`;
-    for (const line of [
-      'quoinctl get a --user root:Xk9',
-      'quoinctl get a --user=root --password Xk9',
-      'quoinctl user add ann:Xk9 --auth-jwt-token=Xk9',
-      'quoinctl user add ann --new-user-password=Xk9',
-      `quoinctl make-mirror --dest-user=root:Xk9 ${at}`,
-      'quoin-bench put --user=root:Xk9',
-    ]) {
-      const [program, ...words] = line.split(' ');
-      const child = spawn(join(REPOSITORY_ROOT, 'bin', program!), [...words, `--endpoints=${at}`], {
-        stdio: 'ignore',
-      });
-      t.after(() => child.kill('SIGKILL'));
-      await once(silent, 'connection');
-      const listed = readFileSync(`/proc/${child.pid}/cmdline`, 'utf8');
-      assert.ok(listed.includes(words[0]!) && !listed.includes('Xk9'), listed);
-      child.kill('SIGKILL');
-      await once(child, 'close');
-    }
-  },
-);
+test('the process list has no password', {
+  skip: process.platform !== 'linux' && 'needs Linux',
+}, async (t) => {
+  const silent = createServer((socket) => socket.on('error', () => {}).resume()).listen(
+    await freePort(),
+    '127.0.0.1',
+  );
+  t.after(() => silent.close());
+  await once(silent, 'listening');
+  const at = `127.0.0.1:${(silent.address() as { port: number }).port}`;
+  for (const line of [
+    'quoinctl get a --user root:Xk9',
+    'quoinctl get a --user=root --password Xk9',
+    'quoinctl user add ann:Xk9 --auth-jwt-token=Xk9',
+    'quoinctl user add ann --new-user-password=Xk9',
+    `quoinctl make-mirror --dest-user=root:Xk9 ${at}`,
+    'quoin-bench put --user=root:Xk9',
+  ]) {
+    const [program, ...words] = line.split(' ');
+    const child = spawn(join(REPOSITORY_ROOT, 'bin', program!), [...words, `--endpoints=${at}`], {
+      stdio: 'ignore',
+    });
+    t.after(() => child.kill('SIGKILL'));
+    await once(silent, 'connection');
+    const listed = readFileSync(`/proc/${child.pid}/cmdline`, 'utf8');
+    assert.ok(listed.includes(words[0]!) && !listed.includes('Xk9'), listed);
+    child.kill('SIGKILL');
+    await once(child, 'close');
+  }
+});

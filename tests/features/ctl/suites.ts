@@ -26,26 +26,24 @@ function play(
   const recorded = readRecorded();
   const pair = `${client} with ${server}`;
   for (const script of scripts) {
-    describe(
-      `${pair}: ${Object.keys(script.commands).join(', ')}`,
-      { skip: skipWithoutServer(server) },
-      () => {
-        let session: Session;
-        before(async () => {
-          session = await Session.begin(server, run, script);
-        });
-        after(() => session.end());
+    describe(`${pair}: ${Object.keys(script.commands).join(', ')}`, {
+      skip: skipWithoutServer(server),
+    }, () => {
+      let session: Session;
+      before(async () => {
+        session = await Session.begin(server, run, script);
+      });
+      after(() => session.end());
 
-        for (const [command, lines] of Object.entries(script.commands)) {
-          test(command, async () => {
-            const actual: Outcome[] = [];
-            for (const line of lines) actual.push(await session.run(line));
-            if (records) writeRecorded({ ...readRecorded(), [command]: actual });
-            else compare(lines, recorded[command]!, actual, pair);
-          });
-        }
-      },
-    );
+      for (const [command, lines] of Object.entries(script.commands)) {
+        test(command, async () => {
+          const actual: Outcome[] = [];
+          for (const line of lines) actual.push(await session.run(line));
+          if (records) writeRecorded({ ...readRecorded(), [command]: actual });
+          else compare(lines, recorded[command]!, actual, pair);
+        });
+      }
+    });
   }
 }
 

@@ -20,7 +20,7 @@ type Fields = Map<number, (Uint8Array | bigint)[]>;
 function fieldsOf(bytes: Uint8Array | bigint | undefined): Fields {
   const fields: Fields = new Map();
   const buffer = Buffer.from(bytes instanceof Uint8Array ? bytes : []);
-  for (const reader = new ByteReader(buffer, 0, buffer.length); !reader.done; ) {
+  for (const reader = new ByteReader(buffer, 0, buffer.length); !reader.done;) {
     const tag = reader.tag();
     let value: Uint8Array | bigint;
     if ((tag & 7) === 0) value = BigInt.asIntN(64, reader.varint64());

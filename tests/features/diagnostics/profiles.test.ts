@@ -43,7 +43,7 @@ async function underLoad<T>(member: MemberProcess, work: Promise<T>): Promise<T>
   await using client = connect(member.endpoint);
   let isDone = false;
   const done = work.finally(() => (isDone = true));
-  for (let n = 0; !isDone; )
+  for (let n = 0; !isDone;)
     await Promise.all(Array.from({ length: 200 }, () => client.put(`${SECRET}/${n++}`, SECRET)));
   return await done;
 }
@@ -90,26 +90,24 @@ describe('profiles', { skip: skipWithoutServer('quoin') }, () => {
     assert.ok(!bytes.includes(SECRET));
   });
 
-  test(
-    'go tool pprof reads both, and prints the errors',
-    { skip: findInPath('go') === undefined && 'Go is not installed' },
-    async () => {
-      const top = async (name: string): Promise<string> => {
-        const options = { timeoutMs: 300_000, env: { PPROF_TMPDIR: tempDir('pprof') } };
-        const { stdout, stderr } = await runCommand(
-          'go',
-          ['tool', 'pprof', '-top', `${member.clientUrl}/debug/pprof/${name}`],
-          options,
-        );
-        return stdout + stderr;
-      };
-      assert.match(await top('goroutine'), /exists only in Go programs/);
-      await eventually(async () => assert.match(await top('heap'), /Type: inuse_space.*lease/s));
-      await eventually(async () =>
-        assert.match(await underLoad(member, top('profile?seconds=1')), /Type: cpu.*server\/applier\./s),
+  test('go tool pprof reads both, and prints the errors', {
+    skip: findInPath('go') === undefined && 'Go is not installed',
+  }, async () => {
+    const top = async (name: string): Promise<string> => {
+      const options = { timeoutMs: 300_000, env: { PPROF_TMPDIR: tempDir('pprof') } };
+      const { stdout, stderr } = await runCommand(
+        'go',
+        ['tool', 'pprof', '-top', `${member.clientUrl}/debug/pprof/${name}`],
+        options,
       );
-    },
-  );
+      return stdout + stderr;
+    };
+    assert.match(await top('goroutine'), /exists only in Go programs/);
+    await eventually(async () => assert.match(await top('heap'), /Type: inuse_space.*lease/s));
+    await eventually(async () =>
+      assert.match(await underLoad(member, top('profile?seconds=1')), /Type: cpu.*server\/applier\./s),
+    );
+  });
 
   test('bad requests get clear errors, and the command line has no secret', async () => {
     for (const [name, status, text] of [

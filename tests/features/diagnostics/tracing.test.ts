@@ -147,13 +147,11 @@ async function checkOperations(
 const etcd37 = findEtcdServers().find((path) => versionOf(path, ['--version']).includes(' 3.7.'));
 
 describe('tracing', { skip: skipWithoutServer('quoin') }, () => {
-  test(
-    'etcd 3.7 has the spans that these tests expect',
-    { skip: etcd37 === undefined && 'QUOIN_ETCD names no etcd 3.7' },
-    async (t) => {
-      await checkOperations(t, 'etcd', etcd37);
-    },
-  );
+  test('etcd 3.7 has the spans that these tests expect', {
+    skip: etcd37 === undefined && 'QUOIN_ETCD names no etcd 3.7',
+  }, async (t) => {
+    await checkOperations(t, 'etcd', etcd37);
+  });
 
   test("spans have etcd's names and attributes, steps below them, and no values", async (t) => {
     const { spans, collector } = await checkOperations(t, 'quoin');

@@ -56,64 +56,60 @@ async function withMembers(
 }
 
 for (const [order, hosts] of Object.entries(HOSTS)) {
-  test(
-    `members named localhost are found at 127.0.0.1 and by one another, ${order}`,
-    { skip: skipHosts },
-    async () => {
-      const ports = [await freePort(), await freePort(), await freePort(), await freePort()] as const;
-      const cluster = `a=http://localhost:${ports[1]},b=http://localhost:${ports[3]}`;
-      const optionsOf = (name: string, client: number, peer: number): MemberOptions => ({
-        name,
-        clientPort: client,
-        initialCluster: cluster,
-        launcher: withHosts(hosts),
-        readyTimeoutMs: 60_000,
-        flags: [
-          `--listen-client-urls=http://localhost:${client}`,
-          `--listen-peer-urls=http://localhost:${peer}`,
-          `--initial-advertise-peer-urls=http://localhost:${peer}`,
-        ],
-      });
-      await withMembers(
-        [optionsOf('a', ports[0], ports[1]), optionsOf('b', ports[2], ports[3])],
-        async (a, b) => {
-          // A member is ready when it answers at 127.0.0.1, once there is a leader.
-          await Promise.all([a!.start(), b!.start()]);
-        },
-      );
-    },
-  );
-}
-
-test(
-  'members have names of their own network, and one certificate for all',
-  { skip: skipHosts },
-  async () => {
-    const authority = await TestAuthority.make('authority');
-    const { cert, key } = await authority.issue({ hosts: ['*.etcd'] });
-    const launcher = withHosts('127.0.0.1 localhost\n127.0.0.1 a.etcd\n127.0.0.1 b_2.etcd\n');
-    const ports = [await freePort(), await freePort()] as const;
-    // A dot at the end says that a name is whole; an underscore is what Docker Compose gives.
-    const urls = [`https://a.etcd.:${ports[0]}`, `https://b_2.etcd:${ports[1]}`] as const;
-    const options = urls.map((url, i) => ({
-      name: `m${i}`,
-      initialCluster: `m0=${urls[0]},m1=${urls[1]}`,
-      launcher,
+  test(`members named localhost are found at 127.0.0.1 and by one another, ${order}`, {
+    skip: skipHosts,
+  }, async () => {
+    const ports = [await freePort(), await freePort(), await freePort(), await freePort()] as const;
+    const cluster = `a=http://localhost:${ports[1]},b=http://localhost:${ports[3]}`;
+    const optionsOf = (name: string, client: number, peer: number): MemberOptions => ({
+      name,
+      clientPort: client,
+      initialCluster: cluster,
+      launcher: withHosts(hosts),
       readyTimeoutMs: 60_000,
       flags: [
-        `--listen-peer-urls=https://127.0.0.1:${ports[i]}`,
-        `--initial-advertise-peer-urls=${url}`,
-        `--peer-cert-file=${cert}`,
-        `--peer-key-file=${key}`,
-        `--peer-trusted-ca-file=${authority.ca}`,
-        '--peer-client-cert-auth',
+        `--listen-client-urls=http://localhost:${client}`,
+        `--listen-peer-urls=http://localhost:${peer}`,
+        `--initial-advertise-peer-urls=http://localhost:${peer}`,
       ],
-    }));
-    await withMembers(options, async (...members) => {
-      await Promise.all(members.map((member) => member.start()));
     });
-  },
-);
+    await withMembers(
+      [optionsOf('a', ports[0], ports[1]), optionsOf('b', ports[2], ports[3])],
+      async (a, b) => {
+        // A member is ready when it answers at 127.0.0.1, once there is a leader.
+        await Promise.all([a!.start(), b!.start()]);
+      },
+    );
+  });
+}
+
+test('members have names of their own network, and one certificate for all', {
+  skip: skipHosts,
+}, async () => {
+  const authority = await TestAuthority.make('authority');
+  const { cert, key } = await authority.issue({ hosts: ['*.etcd'] });
+  const launcher = withHosts('127.0.0.1 localhost\n127.0.0.1 a.etcd\n127.0.0.1 b_2.etcd\n');
+  const ports = [await freePort(), await freePort()] as const;
+  // A dot at the end says that a name is whole; an underscore is what Docker Compose gives.
+  const urls = [`https://a.etcd.:${ports[0]}`, `https://b_2.etcd:${ports[1]}`] as const;
+  const options = urls.map((url, i) => ({
+    name: `m${i}`,
+    initialCluster: `m0=${urls[0]},m1=${urls[1]}`,
+    launcher,
+    readyTimeoutMs: 60_000,
+    flags: [
+      `--listen-peer-urls=https://127.0.0.1:${ports[i]}`,
+      `--initial-advertise-peer-urls=${url}`,
+      `--peer-cert-file=${cert}`,
+      `--peer-key-file=${key}`,
+      `--peer-trusted-ca-file=${authority.ca}`,
+      '--peer-client-cert-auth',
+    ],
+  }));
+  await withMembers(options, async (...members) => {
+    await Promise.all(members.map((member) => member.start()));
+  });
+});
 
 for (const any of ['0.0.0.0', '[::]']) {
   test(`http://${any} is for both families`, { skip: skipIpv6 }, async () => {

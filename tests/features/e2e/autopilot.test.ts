@@ -86,24 +86,22 @@ test('with auth and TLS, a member gets a new id after a lost disk, and keeps its
   ]);
 });
 
-test(
-  'the only Quoin member heals beside etcd members with auth',
-  { skip: skipWithoutServer('etcd') },
-  async (t) => {
-    const cluster = await prepare(t, { flags: ['--bcrypt-cost=4'] });
-    const [a, b, c] = cluster.members as Three;
-    for (const member of [a, b]) member.replaceProgram(findServer('etcd')!);
-    c.addFlags(...flags);
-    await cluster.start();
-    const before = await settled(cluster.members);
-    await enableAuth(a);
-    await ctl(a, ROOT, 'put', 'key', 'kept');
-    await loseDisk(c);
-    c.spawn();
-    assert.notEqual((await settled(cluster.members))[2], before[2]);
-    assert.equal(await ctl(c, ROOT, 'get', 'key', '--print-value-only'), 'kept');
-  },
-);
+test('the only Quoin member heals beside etcd members with auth', {
+  skip: skipWithoutServer('etcd'),
+}, async (t) => {
+  const cluster = await prepare(t, { flags: ['--bcrypt-cost=4'] });
+  const [a, b, c] = cluster.members as Three;
+  for (const member of [a, b]) member.replaceProgram(findServer('etcd')!);
+  c.addFlags(...flags);
+  await cluster.start();
+  const before = await settled(cluster.members);
+  await enableAuth(a);
+  await ctl(a, ROOT, 'put', 'key', 'kept');
+  await loseDisk(c);
+  c.spawn();
+  assert.notEqual((await settled(cluster.members))[2], before[2]);
+  assert.equal(await ctl(c, ROOT, 'get', 'key', '--print-value-only'), 'kept');
+});
 
 test('a change of the size file adds and removes members, whose processes exit', async (t) => {
   const file = join(tempDir('size'), 'size');

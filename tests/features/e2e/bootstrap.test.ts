@@ -86,27 +86,25 @@ describe('settings of a first start', { skip }, () => {
   });
 });
 
-test(
-  'a member that waits for the others stops on a signal, and starts with them later',
-  { skip },
-  async () => {
-    const cluster = await ClusterProcess.prepare(program);
-    const [alone] = cluster.members;
-    try {
-      alone!.spawn();
-      const isUp = (): boolean =>
-        /"(starting local member|raft\.node: .*)"|became follower|waiting for its peers/.test(alone!.log);
-      await eventually(isUp, { details: () => alone!.log });
-      assert.equal(await alone!.isHealthy(), false);
-      const exit = await alone!.stop('SIGTERM');
-      assert.equal(describeExit(exit), 'signal SIGTERM');
-      await cluster.start();
-      await cluster.agree();
-    } finally {
-      await cluster.stop();
-    }
-  },
-);
+test('a member that waits for the others stops on a signal, and starts with them later', {
+  skip,
+}, async () => {
+  const cluster = await ClusterProcess.prepare(program);
+  const [alone] = cluster.members;
+  try {
+    alone!.spawn();
+    const isUp = (): boolean =>
+      /"(starting local member|raft\.node: .*)"|became follower|waiting for its peers/.test(alone!.log);
+    await eventually(isUp, { details: () => alone!.log });
+    assert.equal(await alone!.isHealthy(), false);
+    const exit = await alone!.stop('SIGTERM');
+    assert.equal(describeExit(exit), 'signal SIGTERM');
+    await cluster.start();
+    await cluster.agree();
+  } finally {
+    await cluster.stop();
+  }
+});
 
 test('a member that waits for a silent peer stops on a signal', { skip }, async () => {
   let asked = 0;

@@ -54,48 +54,44 @@ test('a write that failed for want of a leader is not carried out later', { skip
   }
 });
 
-test(
-  'a graceful stop of the leader fails almost no writes',
-  {
-    // etcd's followers wait in vain for what they have forwarded, and tell their clients after 7 s.
-    skip: skip || (program === 'etcd' ? 'etcd loses what was forwarded' : false),
-  },
-  async (t) => {
-    const cluster = await ClusterProcess.launch(program, { size: 3 });
-    const leader = await cluster.leader();
-    const followers = cluster.members.filter((member) => member !== leader);
-    const clients: TestClient[] = [];
-    try {
-      let isOver = false;
-      let slowestMs = 0;
-      let writes = 0;
-      const failures: unknown[] = [];
-      const write = async (client: TestClient, key: string): Promise<void> => {
-        while (!isOver) {
-          const began = performance.now();
-          await client.kv.put({ key, value: String(writes) }).catch((error: unknown) => failures.push(error));
-          slowestMs = Math.max(slowestMs, performance.now() - began);
-          writes++;
-        }
-      };
-      const writers = followers.flatMap(({ endpoint }, at) =>
-        Array.from({ length: 8 }, (_, i) => {
-          const client = connect(endpoint);
-          clients.push(client);
-          return write(client, `${at}/${i}`);
-        }),
-      );
-      await eventually(() => writes > 200, { details: () => 'the writers write' });
-      await leader.stop('SIGTERM');
-      const atStop = writes;
-      await eventually(() => writes > atStop + 200, { details: () => 'and go on' });
-      isOver = true;
-      await Promise.all(writers);
-      t.diagnostic(`${writes} writes, the slowest took ${slowestMs.toFixed(0)} ms`);
-      assert.ok(failures.length <= LOST_MAX, `${failures.length} writes were lost: ${failures[0]}`);
-    } finally {
-      for (const client of clients) client.close();
-      await cluster.stop();
-    }
-  },
-);
+test('a graceful stop of the leader fails almost no writes', {
+  // etcd's followers wait in vain for what they have forwarded, and tell their clients after 7 s.
+  skip: skip || (program === 'etcd' ? 'etcd loses what was forwarded' : false),
+}, async (t) => {
+  const cluster = await ClusterProcess.launch(program, { size: 3 });
+  const leader = await cluster.leader();
+  const followers = cluster.members.filter((member) => member !== leader);
+  const clients: TestClient[] = [];
+  try {
+    let isOver = false;
+    let slowestMs = 0;
+    let writes = 0;
+    const failures: unknown[] = [];
+    const write = async (client: TestClient, key: string): Promise<void> => {
+      while (!isOver) {
+        const began = performance.now();
+        await client.kv.put({ key, value: String(writes) }).catch((error: unknown) => failures.push(error));
+        slowestMs = Math.max(slowestMs, performance.now() - began);
+        writes++;
+      }
+    };
+    const writers = followers.flatMap(({ endpoint }, at) =>
+      Array.from({ length: 8 }, (_, i) => {
+        const client = connect(endpoint);
+        clients.push(client);
+        return write(client, `${at}/${i}`);
+      }),
+    );
+    await eventually(() => writes > 200, { details: () => 'the writers write' });
+    await leader.stop('SIGTERM');
+    const atStop = writes;
+    await eventually(() => writes > atStop + 200, { details: () => 'and go on' });
+    isOver = true;
+    await Promise.all(writers);
+    t.diagnostic(`${writes} writes, the slowest took ${slowestMs.toFixed(0)} ms`);
+    assert.ok(failures.length <= LOST_MAX, `${failures.length} writes were lost: ${failures[0]}`);
+  } finally {
+    for (const client of clients) client.close();
+    await cluster.stop();
+  }
+});

@@ -36,7 +36,7 @@ describe('consistency under concurrency', { skip: skipWithoutServer(program) }, 
     const revisions: number[] = [];
     let conflicts = 0;
     const worker = async (number: number): Promise<void> => {
-      for (let done = 0; done < 40; ) {
+      for (let done = 0; done < 40;) {
         const response = await call(clientOf(number), 'Range', 'Range', { key: key('counter') });
         const [kv] = response['kvs'] as Message[];
         const next = Number(String(kv!['value'])) + 1;

@@ -55,26 +55,24 @@ function assertAtMost(t: TestContext, what: string, bytes: number, bound: number
   assert.ok(bytes <= bound, text);
 }
 
-test(
-  'a large put, a large get and their backup allocate few buffers',
-  { skip: process.platform === 'win32' && 'needs signals' },
-  async (t) => {
-    const plain = await meteredMember(t);
-    const putBytes = await plain.perByte(() => put(plain.client, 'key', VALUE));
-    const getBytes = await plain.perByte(() =>
-      call(plain.client, 'Range', 'Range', { key: Buffer.from('key') }),
-    );
-    const [url, keyFile] = [tempDir('archive'), join(tempDir('key'), 'key')];
-    writeFileSync(keyFile, randomBytes(32).toString('hex'));
-    const { client, perByte } = await meteredMember(t, [
-      `--backup-url=${url}`,
-      `--backup-key-file=${keyFile}`,
-      '--backup-interval=100ms',
-    ]);
-    const archive = await archiveAt(url, keyFile);
-    const backedUpBytes = await perByte(async () => archived(archive, await put(client, 'key', VALUE)));
-    assertAtMost(t, 'a put', putBytes, 2.3);
-    assertAtMost(t, 'a get', getBytes, 0.1);
-    assertAtMost(t, 'the backup', backedUpBytes - putBytes, 1.4);
-  },
-);
+test('a large put, a large get and their backup allocate few buffers', {
+  skip: process.platform === 'win32' && 'needs signals',
+}, async (t) => {
+  const plain = await meteredMember(t);
+  const putBytes = await plain.perByte(() => put(plain.client, 'key', VALUE));
+  const getBytes = await plain.perByte(() =>
+    call(plain.client, 'Range', 'Range', { key: Buffer.from('key') }),
+  );
+  const [url, keyFile] = [tempDir('archive'), join(tempDir('key'), 'key')];
+  writeFileSync(keyFile, randomBytes(32).toString('hex'));
+  const { client, perByte } = await meteredMember(t, [
+    `--backup-url=${url}`,
+    `--backup-key-file=${keyFile}`,
+    '--backup-interval=100ms',
+  ]);
+  const archive = await archiveAt(url, keyFile);
+  const backedUpBytes = await perByte(async () => archived(archive, await put(client, 'key', VALUE)));
+  assertAtMost(t, 'a put', putBytes, 2.3);
+  assertAtMost(t, 'a get', getBytes, 0.1);
+  assertAtMost(t, 'the backup', backedUpBytes - putBytes, 1.4);
+});

@@ -27,7 +27,7 @@ class RawWatch {
 
   constructor(t: TestContext, member: MemberProcess, requests: string) {
     this.socket = connect(Number(new URL(member.clientUrl).port), '127.0.0.1');
-    this.socket.on('data', (bytes) => this.#received.push(bytes)).on('error', () => {});
+    this.socket.on('data', (bytes: Buffer) => this.#received.push(bytes)).on('error', () => {});
     this.socket.write(requests);
     t.after(() => this.socket.destroy());
   }

@@ -160,48 +160,44 @@ describe('locks and elections of one member', { skip }, () => {
     }
   });
 
-  test(
-    'a candidate whose lease expired while it waited does not lead',
-    { skip: program === 'etcd' ? 'etcd tells it that it leads' : false },
-    async () => {
-      const member = await MemberProcess.launch(program);
-      const client = connect(member.endpoint);
-      try {
-        for (const id of [1n, 2n]) await client.lease.grant({ id, ttl: 60 });
-        const { leader } = await client.election.campaign({ name: 'n', lease: 1n });
-        const waiting = failure(client.election.campaign({ name: 'n', lease: 2n }));
-        await untilKeys(client, 'n', ['n/1', 'n/2']);
-        await client.lease.revoke({ id: 2n });
-        await client.election.resign({ leader: leader! });
-        assert.equal(await waiting, '2 election: not leader');
-      } finally {
-        client.close();
-        await member.stop('SIGKILL');
-      }
-    },
-  );
+  test('a candidate whose lease expired while it waited does not lead', {
+    skip: program === 'etcd' ? 'etcd tells it that it leads' : false,
+  }, async () => {
+    const member = await MemberProcess.launch(program);
+    const client = connect(member.endpoint);
+    try {
+      for (const id of [1n, 2n]) await client.lease.grant({ id, ttl: 60 });
+      const { leader } = await client.election.campaign({ name: 'n', lease: 1n });
+      const waiting = failure(client.election.campaign({ name: 'n', lease: 2n }));
+      await untilKeys(client, 'n', ['n/1', 'n/2']);
+      await client.lease.revoke({ id: 2n });
+      await client.election.resign({ leader: leader! });
+      assert.equal(await waiting, '2 election: not leader');
+    } finally {
+      client.close();
+      await member.stop('SIGKILL');
+    }
+  });
 
-  test(
-    'with auth enabled, a waiter that cancels leaves no key behind',
-    { skip: program === 'etcd' ? 'etcd clears up without rights, and so does not' : false },
-    async () => {
-      const member = await MemberProcess.launch(program, { flags });
-      const client = connect(member.endpoint);
-      try {
-        await client.auth.userAdd({ name: 'root', password: 'secret' });
-        await client.auth.userGrantRole({ user: 'root', role: 'root' });
-        await client.auth.enable();
-        client.token = (await client.auth.authenticate({ name: 'root', password: 'secret' })).token;
-        for (const id of [1n, 2n]) await client.lease.grant({ id, ttl: 60 });
-        await client.lock.lock({ name: 'l', lease: 1n });
-        const waiting = failure(client.lock.lock({ name: 'l', lease: 2n }, { timeoutMs: 4000 }));
-        await untilKeys(client, 'l', ['l/1', 'l/2']);
-        assert.match(await waiting, /^4 /);
-        await untilKeys(client, 'l', ['l/1']);
-      } finally {
-        client.close();
-        await member.stop('SIGKILL');
-      }
-    },
-  );
+  test('with auth enabled, a waiter that cancels leaves no key behind', {
+    skip: program === 'etcd' ? 'etcd clears up without rights, and so does not' : false,
+  }, async () => {
+    const member = await MemberProcess.launch(program, { flags });
+    const client = connect(member.endpoint);
+    try {
+      await client.auth.userAdd({ name: 'root', password: 'secret' });
+      await client.auth.userGrantRole({ user: 'root', role: 'root' });
+      await client.auth.enable();
+      client.token = (await client.auth.authenticate({ name: 'root', password: 'secret' })).token;
+      for (const id of [1n, 2n]) await client.lease.grant({ id, ttl: 60 });
+      await client.lock.lock({ name: 'l', lease: 1n });
+      const waiting = failure(client.lock.lock({ name: 'l', lease: 2n }, { timeoutMs: 4000 }));
+      await untilKeys(client, 'l', ['l/1', 'l/2']);
+      assert.match(await waiting, /^4 /);
+      await untilKeys(client, 'l', ['l/1']);
+    } finally {
+      client.close();
+      await member.stop('SIGKILL');
+    }
+  });
 });

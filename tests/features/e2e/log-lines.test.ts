@@ -159,16 +159,14 @@ test('members log leader changes, additions and removals', { skip: skipWithoutSe
   }
 });
 
-test(
-  "a member's log shows names as they are, also if they look like a URL with a password",
-  { skip: skipWithoutServer('quoin') },
-  async (t) => {
-    const name = 'https://idp.example:8443/teams/ops@corp';
-    const member = await MemberProcess.launch('quoin');
-    t.after(() => member.stop());
-    const client = connect(member.endpoint);
-    t.after(() => client.close());
-    await client.auth.roleAdd({ name });
-    await eventually(() => member.log.includes(name), { details: () => member.log });
-  },
-);
+test("a member's log shows names as they are, also if they look like a URL with a password", {
+  skip: skipWithoutServer('quoin'),
+}, async (t) => {
+  const name = 'https://idp.example:8443/teams/ops@corp';
+  const member = await MemberProcess.launch('quoin');
+  t.after(() => member.stop());
+  const client = connect(member.endpoint);
+  t.after(() => client.close());
+  await client.auth.roleAdd({ name });
+  await eventually(() => member.log.includes(name), { details: () => member.log });
+});

@@ -47,35 +47,31 @@ test('three of five members form a new cluster, and the others follow', async (t
   await settled(members);
 });
 
-test(
-  'members on Unix sockets find each other',
-  { skip: process.platform === 'win32' && 'needs Unix sockets' },
-  async (t) => {
-    const folder = tempDir('sockets');
-    const urlOf = (name: string): string => `unix://${folder}/${name}`;
-    const starts = ['a', 'b'].map(async (name) => {
-      const flags = [`--listen-peer-urls=${urlOf(name)}`, `--initial-advertise-peer-urls=${urlOf(name)}`];
-      const member = await MemberProcess.prepare('quoin', {
-        name,
-        initialCluster: `a=${urlOf('a')},b=${urlOf('b')}`,
-        flags,
-      });
-      t.after(() => member.kill9());
-      await member.start();
+test('members on Unix sockets find each other', {
+  skip: process.platform === 'win32' && 'needs Unix sockets',
+}, async (t) => {
+  const folder = tempDir('sockets');
+  const urlOf = (name: string): string => `unix://${folder}/${name}`;
+  const starts = ['a', 'b'].map(async (name) => {
+    const flags = [`--listen-peer-urls=${urlOf(name)}`, `--initial-advertise-peer-urls=${urlOf(name)}`];
+    const member = await MemberProcess.prepare('quoin', {
+      name,
+      initialCluster: `a=${urlOf('a')},b=${urlOf('b')}`,
+      flags,
     });
-    await Promise.all(starts);
-  },
-);
+    t.after(() => member.kill9());
+    await member.start();
+  });
+  await Promise.all(starts);
+});
 
-test(
-  'one member and one fresh etcd member form a cluster of three',
-  { skip: skipWithoutServer('etcd') },
-  async (t) => {
-    const [a, b] = (await prepare(t)).members as [MemberProcess, MemberProcess];
-    a.spawn();
-    await logs(a, /waiting for its peers/);
-    b.replaceProgram(findServer('etcd')!);
-    await Promise.all([b.start(), a.waitReady()]);
-    await ctl(a, 'put', 'key', 'value');
-  },
-);
+test('one member and one fresh etcd member form a cluster of three', {
+  skip: skipWithoutServer('etcd'),
+}, async (t) => {
+  const [a, b] = (await prepare(t)).members as [MemberProcess, MemberProcess];
+  a.spawn();
+  await logs(a, /waiting for its peers/);
+  b.replaceProgram(findServer('etcd')!);
+  await Promise.all([b.start(), a.waitReady()]);
+  await ctl(a, 'put', 'key', 'value');
+});

@@ -20,22 +20,20 @@ process.on('SIGUSR2', () => {
   libc.func('void *memset(void *, int, size_t)')(libc.func('void *malloc(size_t)')(200 << 20), 1, 200 << 20);
 });`;
 
-test(
-  'doctor finds a native leak',
-  { skip: skipUnless(process.platform === 'linux', 'it needs /proc') },
-  async (t) => {
-    const preload = join(tempDir('leak'), 'leak.cjs');
-    writeFileSync(preload, PRELOAD);
-    const env = { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
-    const member = await MemberProcess.launch('quoin', { env, flags: ['--memory-limit=256MiB'] });
-    t.after(() => member.kill9());
-    await eventually(async () => (await metricOf(member, SUSTAINED)) !== undefined);
-    assert.ok(!codesOf(await doctor([member.endpoint])).includes('memory-stays-high'));
+test('doctor finds a native leak', {
+  skip: skipUnless(process.platform === 'linux', 'it needs /proc'),
+}, async (t) => {
+  const preload = join(tempDir('leak'), 'leak.cjs');
+  writeFileSync(preload, PRELOAD);
+  const env = { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
+  const member = await MemberProcess.launch('quoin', { env, flags: ['--memory-limit=256MiB'] });
+  t.after(() => member.kill9());
+  await eventually(async () => (await metricOf(member, SUSTAINED)) !== undefined);
+  assert.ok(!codesOf(await doctor([member.endpoint])).includes('memory-stays-high'));
 
-    process.kill(member.pid, 'SIGUSR2');
-    assert.deepEqual(await untilFound([member.endpoint], 'memory-stays-high'), [member.name]);
-    await using client = connect(member.endpoint);
-    const { members } = await eventually(() => client.rpc.inspection.cluster());
-    assert.ok(members[0].report?.metrics.includes(SUSTAINED), 'the console reads this report');
-  },
-);
+  process.kill(member.pid, 'SIGUSR2');
+  assert.deepEqual(await untilFound([member.endpoint], 'memory-stays-high'), [member.name]);
+  await using client = connect(member.endpoint);
+  const { members } = await eventually(() => client.rpc.inspection.cluster());
+  assert.ok(members[0].report?.metrics.includes(SUSTAINED), 'the console reads this report');
+});

@@ -63,46 +63,44 @@ async function scrape(member: MemberProcess): Promise<ReadonlyMap<string, Metric
   return parseMetrics((await httpGet(`${member.clientUrl}/metrics`)).body);
 }
 
-test(
-  'every metric is there by its name, and those of 3.7 count',
-  { skip: skipWithoutServer('quoin') },
-  async () => {
-    const member = await MemberProcess.launch('quoin');
-    const client = connect(member.endpoint);
-    try {
-      const watch = client.watch();
-      watch.send({ createRequest: { key: 'k' } });
-      await watch.must();
-      for (let i = 0; i < 5; i++) await client.kv.put({ key: 'k', value: String(i) });
-      for (let i = 0; i < 5; i++) await watch.must();
-      for (let i = 0; i < 7; i++) await client.kv.range({ key: 'k' });
-      await assert.rejects(client.kv.range({ key: 'k', revision: 999 }));
-      const { header } = await client.maintenance.status({});
-      await client.maintenance.alarm({ action: 1, memberId: header!.memberId, alarm: 1 });
-      // Some are counted at the end of a turn.
-      const counts = async (): Promise<unknown> => {
-        const metrics = await scrape(member);
-        const of = (name: string, labels = {}): number => metricSum(metrics, `etcd_${name}`, labels);
-        return {
-          puts: of('server_request_duration_seconds_count', { type: 'Put', success: 'true' }),
-          ranges: of('server_range_duration_seconds_count', { success: 'true' }),
-          refused: of('server_range_duration_seconds_count', { success: 'false' }),
-          alarms: of('debugging_server_alarms', { alarm_type: 'NOSPACE' }),
-          events: of('debugging_server_watch_send_loop_watch_stream_duration_seconds_count'),
-          control: of('debugging_server_watch_send_loop_control_stream_duration_seconds_count'),
-        };
+test('every metric is there by its name, and those of 3.7 count', {
+  skip: skipWithoutServer('quoin'),
+}, async () => {
+  const member = await MemberProcess.launch('quoin');
+  const client = connect(member.endpoint);
+  try {
+    const watch = client.watch();
+    watch.send({ createRequest: { key: 'k' } });
+    await watch.must();
+    for (let i = 0; i < 5; i++) await client.kv.put({ key: 'k', value: String(i) });
+    for (let i = 0; i < 5; i++) await watch.must();
+    for (let i = 0; i < 7; i++) await client.kv.range({ key: 'k' });
+    await assert.rejects(client.kv.range({ key: 'k', revision: 999 }));
+    const { header } = await client.maintenance.status({});
+    await client.maintenance.alarm({ action: 1, memberId: header!.memberId, alarm: 1 });
+    // Some are counted at the end of a turn.
+    const counts = async (): Promise<unknown> => {
+      const metrics = await scrape(member);
+      const of = (name: string, labels = {}): number => metricSum(metrics, `etcd_${name}`, labels);
+      return {
+        puts: of('server_request_duration_seconds_count', { type: 'Put', success: 'true' }),
+        ranges: of('server_range_duration_seconds_count', { success: 'true' }),
+        refused: of('server_range_duration_seconds_count', { success: 'false' }),
+        alarms: of('debugging_server_alarms', { alarm_type: 'NOSPACE' }),
+        events: of('debugging_server_watch_send_loop_watch_stream_duration_seconds_count'),
+        control: of('debugging_server_watch_send_loop_control_stream_duration_seconds_count'),
       };
-      const expected = { puts: 5, ranges: 7, refused: 1, alarms: 1, events: 5, control: 1 };
-      await eventually(async () => assert.deepEqual(await counts(), expected));
-      const names = NAMES.trim().split(/\s+/).flatMap(expand);
-      const there = await scrape(member);
-      const missing = [...names.map((name) => `etcd_${name}`), ...OTHERS].filter((name) => !there.has(name));
-      assert.deepEqual(missing, []);
-      watch.cancel();
-    } finally {
-      client.close();
-      await member.stop();
-      removeDir(member.dataDir);
-    }
-  },
-);
+    };
+    const expected = { puts: 5, ranges: 7, refused: 1, alarms: 1, events: 5, control: 1 };
+    await eventually(async () => assert.deepEqual(await counts(), expected));
+    const names = NAMES.trim().split(/\s+/).flatMap(expand);
+    const there = await scrape(member);
+    const missing = [...names.map((name) => `etcd_${name}`), ...OTHERS].filter((name) => !there.has(name));
+    assert.deepEqual(missing, []);
+    watch.cancel();
+  } finally {
+    client.close();
+    await member.stop();
+    removeDir(member.dataDir);
+  }
+});

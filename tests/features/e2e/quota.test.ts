@@ -94,27 +94,25 @@ describe('quota', { skip: skipWithoutServer(program) }, () => {
     }
   });
 
-  test(
-    'the autopilot lifts NOSPACE while the data fits, although its pages exceed the quota',
-    { skip: program === 'etcd' },
-    async (t) => {
-      const flags = [`--quota-backend-bytes=${QUOTA_BYTES}`, '--autopilot'];
-      const member = await MemberProcess.launch(program, { flags });
-      t.after(() => member.stop('SIGKILL'));
-      const client = connect(member.endpoint);
-      t.after(() => client.close());
-      // Each value takes two pages.
-      for (let txn = 0; txn < 9; txn++) {
-        const puts = Array.from({ length: 32 }, (_, i) => ({ key: `k${txn}/${i}`, value: 'v'.repeat(4200) }));
-        await client.kv.txn({ success: puts.map((requestPut) => ({ requestPut })) });
-      }
-      await eventually(async () => (await client.maintenance.status({})).dbSizeInUse > QUOTA_BYTES);
-      const { header } = await client.kv.put({ key: 'small' });
-      await client.maintenance.alarm({ action: 1, memberId: header!.memberId, alarm: 1 });
-      await eventually(() => member.log.includes('"action":"disarm-nospace"'));
-      await client.kv.put({ key: 'small' });
-    },
-  );
+  test('the autopilot lifts NOSPACE while the data fits, although its pages exceed the quota', {
+    skip: program === 'etcd',
+  }, async (t) => {
+    const flags = [`--quota-backend-bytes=${QUOTA_BYTES}`, '--autopilot'];
+    const member = await MemberProcess.launch(program, { flags });
+    t.after(() => member.stop('SIGKILL'));
+    const client = connect(member.endpoint);
+    t.after(() => client.close());
+    // Each value takes two pages.
+    for (let txn = 0; txn < 9; txn++) {
+      const puts = Array.from({ length: 32 }, (_, i) => ({ key: `k${txn}/${i}`, value: 'v'.repeat(4200) }));
+      await client.kv.txn({ success: puts.map((requestPut) => ({ requestPut })) });
+    }
+    await eventually(async () => (await client.maintenance.status({})).dbSizeInUse > QUOTA_BYTES);
+    const { header } = await client.kv.put({ key: 'small' });
+    await client.maintenance.alarm({ action: 1, memberId: header!.memberId, alarm: 1 });
+    await eventually(() => member.log.includes('"action":"disarm-nospace"'));
+    await client.kv.put({ key: 'small' });
+  });
 
   test('a full member holds the whole cluster back', async () => {
     const flags = [`--quota-backend-bytes=${QUOTA_BYTES}`];

@@ -76,21 +76,19 @@ test('a stop ends open-ended calls, and clients continue at other members', { sk
   }
 });
 
-test(
-  'a stop tells a quiet watcher how far it has got, if it asked',
-  { skip: skip || program === 'etcd' },
-  async (t) => {
-    const member = await MemberProcess.launch(program);
-    const client = connect(member.endpoint);
-    t.after(() => client.close());
-    const [asking, other] = [client.watch(), client.watch()];
-    asking.send({ createRequest: { key: 'quiet', progressNotify: true } });
-    other.send({ createRequest: { key: 'quiet' } });
-    await Promise.all([asking.must(), other.must()]);
-    const { header } = await client.kv.put({ key: 'busy', value: 'a' });
-    await member.stop('SIGTERM');
-    const progress = await asking.must();
-    assert.deepEqual([progress.header!.revision, progress.events], [header!.revision, []]);
-    assert.equal(await codeOf(other.next(15_000)), Status.UNAVAILABLE);
-  },
-);
+test('a stop tells a quiet watcher how far it has got, if it asked', {
+  skip: skip || program === 'etcd',
+}, async (t) => {
+  const member = await MemberProcess.launch(program);
+  const client = connect(member.endpoint);
+  t.after(() => client.close());
+  const [asking, other] = [client.watch(), client.watch()];
+  asking.send({ createRequest: { key: 'quiet', progressNotify: true } });
+  other.send({ createRequest: { key: 'quiet' } });
+  await Promise.all([asking.must(), other.must()]);
+  const { header } = await client.kv.put({ key: 'busy', value: 'a' });
+  await member.stop('SIGTERM');
+  const progress = await asking.must();
+  assert.deepEqual([progress.header!.revision, progress.events], [header!.revision, []]);
+  assert.equal(await codeOf(other.next(15_000)), Status.UNAVAILABLE);
+});

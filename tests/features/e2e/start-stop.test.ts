@@ -37,35 +37,33 @@ test('the first start serves, and says so', { skip }, (t) =>
   }),
 );
 
-test(
-  'a client that connects during the start gets its response when the member is ready',
-  { skip },
-  async () => {
-    const member = await MemberProcess.prepare(program);
-    const client = new RawClient(member.endpoint);
-    try {
-      member.spawn();
-      const early: Promise<number>[] = [];
-      // A refused connection came before the port was open. Each accepted one must get a response.
-      await eventually(() => {
-        early.push(
-          httpGet(`${member.clientUrl}/health`, WAIT_TIMEOUT_MS).then(({ status }) => status, refusedOrThrow),
-        );
-        return member.log.includes('ready to serve client requests');
-      });
-      const statuses = await Promise.all(early);
-      assert.deepEqual(
-        [...new Set(statuses)].filter((status) => ![REFUSED, 200, 503].includes(status)),
-        [],
+test('a client that connects during the start gets its response when the member is ready', {
+  skip,
+}, async () => {
+  const member = await MemberProcess.prepare(program);
+  const client = new RawClient(member.endpoint);
+  try {
+    member.spawn();
+    const early: Promise<number>[] = [];
+    // A refused connection came before the port was open. Each accepted one must get a response.
+    await eventually(() => {
+      early.push(
+        httpGet(`${member.clientUrl}/health`, WAIT_TIMEOUT_MS).then(({ status }) => status, refusedOrThrow),
       );
-      await eventually(() => member.log.includes('ready to serve'), { details: () => member.log });
-      assert.equal(await put(client, 'a', '1'), 2);
-    } finally {
-      client.close();
-      await member.stop('SIGKILL');
-    }
-  },
-);
+      return member.log.includes('ready to serve client requests');
+    });
+    const statuses = await Promise.all(early);
+    assert.deepEqual(
+      [...new Set(statuses)].filter((status) => ![REFUSED, 200, 503].includes(status)),
+      [],
+    );
+    await eventually(() => member.log.includes('ready to serve'), { details: () => member.log });
+    assert.equal(await put(client, 'a', '1'), 2);
+  } finally {
+    client.close();
+    await member.stop('SIGKILL');
+  }
+});
 
 const REFUSED = -1;
 

@@ -75,16 +75,14 @@ describe('etcd3 and quoin/etcd3 by TLS', () => {
       assert.equal(await read(etcd3, WAIT_TIMEOUT_MS, authority, own), '1');
     });
 
-    test(
-      `${name} trusts no other CA, and is rejected without a certificate`,
-      { timeout: WAIT_TIMEOUT_MS },
-      async () => {
-        for (const end of [await read(etcd3, 200, stranger, own), await read(etcd3, 200, authority)]) {
-          const { error, isRecoverable } = end as Record<string, unknown>;
-          assert.deepEqual([error, isRecoverable], ['GRPCUnavailableError', true]);
-        }
-      },
-    );
+    test(`${name} trusts no other CA, and is rejected without a certificate`, {
+      timeout: WAIT_TIMEOUT_MS,
+    }, async () => {
+      for (const end of [await read(etcd3, 200, stranger, own), await read(etcd3, 200, authority)]) {
+        const { error, isRecoverable } = end as Record<string, unknown>;
+        assert.deepEqual([error, isRecoverable], ['GRPCUnavailableError', true]);
+      }
+    });
 
     test(`${name} refuses a key that is none`, () => {
       const credentials = {

@@ -115,27 +115,25 @@ for (const program of ['quoin', 'etcd'] as const) {
   });
 }
 
-test(
-  'the cluster view names dead and hung members without a leader',
-  { skip: skipWithoutServer('quoin') },
-  async (t) => {
-    const cluster = await ClusterProcess.launch('quoin');
-    t.after(() => cluster.stop());
-    const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
-    await using client = connect(first.endpoint);
-    const expect = (pattern: RegExp) =>
-      eventually(async () => {
-        const { members } = await client.rpc.inspection.cluster();
-        const lines = members.map(
-          ({ member, problem, report }) => `${member!.name} ${problem || report?.serving}`,
-        );
-        assert.match(lines.sort().join(', '), pattern);
-      });
-    await expect(/^m1 true, m2 true, m3 true$/);
-    second.pause();
-    await third.kill9();
-    await expect(/^m1 true, m2 no response in 1000 ms, m3 .*ECONNREFUSED/);
-    second.resume();
-    await expect(/^m1 true, m2 true, m3 .*ECONNREFUSED/);
-  },
-);
+test('the cluster view names dead and hung members without a leader', {
+  skip: skipWithoutServer('quoin'),
+}, async (t) => {
+  const cluster = await ClusterProcess.launch('quoin');
+  t.after(() => cluster.stop());
+  const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
+  await using client = connect(first.endpoint);
+  const expect = (pattern: RegExp) =>
+    eventually(async () => {
+      const { members } = await client.rpc.inspection.cluster();
+      const lines = members.map(
+        ({ member, problem, report }) => `${member!.name} ${problem || report?.serving}`,
+      );
+      assert.match(lines.sort().join(', '), pattern);
+    });
+  await expect(/^m1 true, m2 true, m3 true$/);
+  second.pause();
+  await third.kill9();
+  await expect(/^m1 true, m2 no response in 1000 ms, m3 .*ECONNREFUSED/);
+  second.resume();
+  await expect(/^m1 true, m2 true, m3 .*ECONNREFUSED/);
+});

@@ -56,31 +56,29 @@ test(name, { skip }, async () => {
   await lab.close();
 });
 
-test(
-  'a link plays from its moment to the event at which it was made, under its title; a damaged one says so',
-  { skip },
-  async () => {
-    const lab = await browser.open({ hash: '#gallery=hasty' });
-    await lab.fast();
-    await lab.until('caption-bar', 'data-ended', 'true');
-    const shown = await lab.foot();
-    await lab.click('open-share');
-    await lab.page.getByTestId('share-what').selectOption('run');
-    await lab.page.getByTestId('share-title').fill(TITLE);
-    await lab.page.getByTestId('share-from').selectOption({ index: 2 });
-    const from = Number(await lab.page.getByTestId('share-from').inputValue());
-    const { hash } = new URL(await lab.page.getByTestId('share-link').inputValue());
-    assert.match(hash, /^#lab=/);
-    const again = await browser.open({ hash });
-    await again.until('caption-bar', 'data-kind', 'shared');
-    assert.equal(await again.text('caption'), TITLE);
-    const { event } = await again.foot();
-    assert.ok(event >= from && event < shown.event, `it plays at event ${event} from ${from}`);
-    await again.fast();
-    await again.until('caption-bar', 'data-ended', 'true');
-    assert.deepEqual(await again.foot(), shown);
-    const damaged = await browser.open({ hash: `${hash.slice(0, -7)}zzzzzzz` });
-    await damaged.page.getByTestId('story-notice').waitFor();
-    for (const page of [lab, again, damaged]) await page.close();
-  },
-);
+test('a link plays from its moment to the event at which it was made, under its title; a damaged one says so', {
+  skip,
+}, async () => {
+  const lab = await browser.open({ hash: '#gallery=hasty' });
+  await lab.fast();
+  await lab.until('caption-bar', 'data-ended', 'true');
+  const shown = await lab.foot();
+  await lab.click('open-share');
+  await lab.page.getByTestId('share-what').selectOption('run');
+  await lab.page.getByTestId('share-title').fill(TITLE);
+  await lab.page.getByTestId('share-from').selectOption({ index: 2 });
+  const from = Number(await lab.page.getByTestId('share-from').inputValue());
+  const { hash } = new URL(await lab.page.getByTestId('share-link').inputValue());
+  assert.match(hash, /^#lab=/);
+  const again = await browser.open({ hash });
+  await again.until('caption-bar', 'data-kind', 'shared');
+  assert.equal(await again.text('caption'), TITLE);
+  const { event } = await again.foot();
+  assert.ok(event >= from && event < shown.event, `it plays at event ${event} from ${from}`);
+  await again.fast();
+  await again.until('caption-bar', 'data-ended', 'true');
+  assert.deepEqual(await again.foot(), shown);
+  const damaged = await browser.open({ hash: `${hash.slice(0, -7)}zzzzzzz` });
+  await damaged.page.getByTestId('story-notice').waitFor();
+  for (const page of [lab, again, damaged]) await page.close();
+});

@@ -85,29 +85,27 @@ for (const language of ['en', 'zh-CN'] as const) {
 }
 
 for (const language of ['en', 'zh-CN'] as const) {
-  test(
-    `the failover scenario says in ${language} that the write is proposed again, and why the election is early`,
-    { skip },
-    async () => {
-      const lab = await browser.open({ language, hash: '#gallery=failover' });
-      await lab.until('caption-bar', 'data-scenario', 'failover');
-      await playToTheEnd(lab, 0, 'failover');
-      assert.equal(await lab.page.getByTestId('client-state').textContent(), 'OK');
-      await lab.click('open-lab');
-      await lab.click('client');
-      await lab.page.locator('[data-step="repeated"] button').click();
-      const texts = {
-        en: { ...eventsEnglish, ...interfaceEnglish },
-        'zh-CN': { ...eventsChinese, ...interfaceChinese },
-      }[language];
-      await lab.page.getByTestId('client-state').getByText(texts['client.repeated']).waitFor();
-      const told = (await lab.page.getByTestId('event').allInnerTexts()).join('\n');
-      assert.ok(told.includes(texts['trace.election-started-early']), told);
-      assert.ok(told.includes(texts['trace.proposal-repeated'].replace('{lostTerm}', '2')), told);
-      await lab.screenshot(`failover-${language}`);
-      await lab.close();
-    },
-  );
+  test(`the failover scenario says in ${language} that the write is proposed again, and why the election is early`, {
+    skip,
+  }, async () => {
+    const lab = await browser.open({ language, hash: '#gallery=failover' });
+    await lab.until('caption-bar', 'data-scenario', 'failover');
+    await playToTheEnd(lab, 0, 'failover');
+    assert.equal(await lab.page.getByTestId('client-state').textContent(), 'OK');
+    await lab.click('open-lab');
+    await lab.click('client');
+    await lab.page.locator('[data-step="repeated"] button').click();
+    const texts = {
+      en: { ...eventsEnglish, ...interfaceEnglish },
+      'zh-CN': { ...eventsChinese, ...interfaceChinese },
+    }[language];
+    await lab.page.getByTestId('client-state').getByText(texts['client.repeated']).waitFor();
+    const told = (await lab.page.getByTestId('event').allInnerTexts()).join('\n');
+    assert.ok(told.includes(texts['trace.election-started-early']), told);
+    assert.ok(told.includes(texts['trace.proposal-repeated'].replace('{lostTerm}', '2')), told);
+    await lab.screenshot(`failover-${language}`);
+    await lab.close();
+  });
 }
 
 test('a new cluster ends the scenario', { skip }, async () => {

@@ -49,56 +49,54 @@ test('the bundle is small', { skip }, () => {
   assert.ok(bytes < BUNDLE_BYTES_MAX);
 });
 
-test(
-  'there are no accessibility violations, on desktop or phone, in light or dark mode',
-  { skip },
-  async () => {
-    const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-    const problems: string[] = [];
-    for (const width of [1440, 390]) {
-      for (const theme of ['light', 'dark'] as const) {
-        const lab = await browser.open({ width, height: 844, theme });
-        const look = async (what: string): Promise<void> => {
-          const found = (await lab.page.evaluate(
-            `axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'] }).then(({ violations }) =>
+test('there are no accessibility violations, on desktop or phone, in light or dark mode', {
+  skip,
+}, async () => {
+  const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+  const problems: string[] = [];
+  for (const width of [1440, 390]) {
+    for (const theme of ['light', 'dark'] as const) {
+      const lab = await browser.open({ width, height: 844, theme });
+      const look = async (what: string): Promise<void> => {
+        const found = (await lab.page.evaluate(
+          `axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'] }).then(({ violations }) =>
             violations.map(({ id, impact, nodes }) => impact + ' ' + id + ': ' + nodes[0].html.slice(0, 200)))`,
-          )) as string[];
-          problems.push(...found.map((line) => `${width} ${theme} ${what}: ${line}`));
-        };
-        await lab.page.evaluate(axe);
-        await lab.until('caption-bar', 'data-kind', 'first-minute');
-        await look('the first minute');
-        await lab.click('begin-write');
-        await lab.until('caption-bar', 'data-phase', 'ready');
-        await lab.page.keyboard.press('ArrowRight');
-        await lab.settled();
-        await lab.click('more');
-        await look('a lesson with more');
-        await lab.click('open-share');
-        await look('what to take away');
-        await lab.page.keyboard.press('Escape');
-        await lab.openLab();
-        if (width < 800) await lab.click('drawer-time');
-        await makeTrouble(lab);
-        await look('a member selected');
-        await lab.page.keyboard.press('Escape');
-        await look('nothing selected');
-        await lab.page.keyboard.press('?');
-        await lab.page.getByTestId('help').waitFor();
-        await look('help');
-        await lab.page.keyboard.press('Escape');
-        await lab.click('open-new');
-        await look('a new cluster');
-        await lab.page.keyboard.press('Escape');
-        await lab.click('open-gallery');
-        await look('the gallery');
-        await lab.page.keyboard.press('Escape');
-        await lab.close();
-      }
+        )) as string[];
+        problems.push(...found.map((line) => `${width} ${theme} ${what}: ${line}`));
+      };
+      await lab.page.evaluate(axe);
+      await lab.until('caption-bar', 'data-kind', 'first-minute');
+      await look('the first minute');
+      await lab.click('begin-write');
+      await lab.until('caption-bar', 'data-phase', 'ready');
+      await lab.page.keyboard.press('ArrowRight');
+      await lab.settled();
+      await lab.click('more');
+      await look('a lesson with more');
+      await lab.click('open-share');
+      await look('what to take away');
+      await lab.page.keyboard.press('Escape');
+      await lab.openLab();
+      if (width < 800) await lab.click('drawer-time');
+      await makeTrouble(lab);
+      await look('a member selected');
+      await lab.page.keyboard.press('Escape');
+      await look('nothing selected');
+      await lab.page.keyboard.press('?');
+      await lab.page.getByTestId('help').waitFor();
+      await look('help');
+      await lab.page.keyboard.press('Escape');
+      await lab.click('open-new');
+      await look('a new cluster');
+      await lab.page.keyboard.press('Escape');
+      await lab.click('open-gallery');
+      await look('the gallery');
+      await lab.page.keyboard.press('Escape');
+      await lab.close();
     }
-    assert.deepEqual(problems, []);
-  },
-);
+  }
+  assert.deepEqual(problems, []);
+});
 
 test('390 pixels are wide enough: nothing scrolls sideways, and the sheets open', { skip }, async () => {
   const lab = await browser.open({ width: 390, height: 844 });
@@ -150,43 +148,41 @@ test('keys step, play, select, crash, restart and cut off', { skip }, async () =
   await lab.close();
 });
 
-test(
-  'a click cuts a link, the inspector cuts one direction, and a lasso partitions the cluster',
-  { skip },
-  async () => {
-    const lab = await browser.open();
-    await lab.openLab();
-    const link = lab.page.locator('[data-testid="link"][data-from="1"][data-to="2"]');
-    const isCut = (cut: string): Promise<void> =>
-      lab.page.locator(`[data-testid="link"][data-from="1"][data-to="2"][data-cut="${cut}"]`).waitFor();
-    await link.click();
-    await isCut('both');
-    await lab.click('heal-link');
-    await isCut('none');
-    await lab.click('cut-backward');
-    await isCut('backward');
-    await lab.click('heal');
-    await isCut('none');
-    const member = (await lab.page.locator('[data-testid="member"][data-member="1"]').boundingBox())!;
-    const [left, right] = [member.x - 15, member.x + member.width + 15];
-    const [top, bottom] = [Math.max(member.y - 2, 52), member.y + member.height + 15];
-    const { mouse } = lab.page;
-    await mouse.move(left, top);
-    await mouse.down();
-    for (const [x, y] of [
-      [right, top],
-      [right, bottom],
-      [left, bottom],
-      [left, top],
-    ] as const) {
-      await mouse.move(x, y, { steps: 4 });
-    }
-    await mouse.up();
-    await isCut('both');
-    assert.equal(await lab.page.locator('[data-testid="link"][data-cut="both"]').count(), 4);
-    await lab.close();
-  },
-);
+test('a click cuts a link, the inspector cuts one direction, and a lasso partitions the cluster', {
+  skip,
+}, async () => {
+  const lab = await browser.open();
+  await lab.openLab();
+  const link = lab.page.locator('[data-testid="link"][data-from="1"][data-to="2"]');
+  const isCut = (cut: string): Promise<void> =>
+    lab.page.locator(`[data-testid="link"][data-from="1"][data-to="2"][data-cut="${cut}"]`).waitFor();
+  await link.click();
+  await isCut('both');
+  await lab.click('heal-link');
+  await isCut('none');
+  await lab.click('cut-backward');
+  await isCut('backward');
+  await lab.click('heal');
+  await isCut('none');
+  const member = (await lab.page.locator('[data-testid="member"][data-member="1"]').boundingBox())!;
+  const [left, right] = [member.x - 15, member.x + member.width + 15];
+  const [top, bottom] = [Math.max(member.y - 2, 52), member.y + member.height + 15];
+  const { mouse } = lab.page;
+  await mouse.move(left, top);
+  await mouse.down();
+  for (const [x, y] of [
+    [right, top],
+    [right, bottom],
+    [left, bottom],
+    [left, top],
+  ] as const) {
+    await mouse.move(x, y, { steps: 4 });
+  }
+  await mouse.up();
+  await isCut('both');
+  assert.equal(await lab.page.locator('[data-testid="link"][data-cut="both"]').count(), 4);
+  await lab.close();
+});
 
 test('acting in the past forks, and the old branch stays', { skip }, async () => {
   const lab = await browser.open();

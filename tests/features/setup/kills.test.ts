@@ -51,36 +51,34 @@ async function killAtEachStep(
   }
 }
 
-test(
-  'init, a restore and join can be repeated after a kill at each step',
-  { timeout: 900_000 },
-  async (t) => {
-    const [a, b] = (await SetupHost.prepare(t, 'ab')) as [SetupHost, SetupHost];
-    const isClosed = async (host: SetupHost): Promise<void> => {
-      await host.start().voters(host.name);
-      const anonymous = [
-        `--endpoints=https://${host.address}`,
-        `--cacert=${host.folder}/etc/ca.crt`,
-        'get',
-        'key',
-      ];
-      assert.match((await run('quoinctl', anonymous)).stderr, /user name is empty/);
-    };
-    await killAtEachStep(a, a.words('init'), () => isClosed(a).finally(() => a.kill()));
-    await a.start().voters('a');
-    await a.ctl('put', 'key', 'kept');
-    const snapshot = join(tempDir('snapshot'), 'snapshot.db');
-    await a.ctl('snapshot', 'save', snapshot);
-    await killAtEachStep(b, b.words('init', `--restore-from=${snapshot}`), async () => {
-      await isClosed(b);
-      assert.match(await b.ctl('get', 'key'), /kept/);
-      await b.kill();
-    });
-    for (const name of readdirSync(b.folder)) rmSync(join(b.folder, name), { recursive: true });
-    await killAtEachStep(b, b.words('join', `--cluster-file=${a.file}`), async () => {
-      assert.deepEqual(readdirSync(join(b.folder, 'etc')).sort(), ['ca.crt', 'cluster.quoin', 'quoin.yml']);
-      assert.deepEqual(readdirSync(b.dataDir), ['joining']);
-    });
-    await b.start().voters('ab');
-  },
-);
+test('init, a restore and join can be repeated after a kill at each step', {
+  timeout: 900_000,
+}, async (t) => {
+  const [a, b] = (await SetupHost.prepare(t, 'ab')) as [SetupHost, SetupHost];
+  const isClosed = async (host: SetupHost): Promise<void> => {
+    await host.start().voters(host.name);
+    const anonymous = [
+      `--endpoints=https://${host.address}`,
+      `--cacert=${host.folder}/etc/ca.crt`,
+      'get',
+      'key',
+    ];
+    assert.match((await run('quoinctl', anonymous)).stderr, /user name is empty/);
+  };
+  await killAtEachStep(a, a.words('init'), () => isClosed(a).finally(() => a.kill()));
+  await a.start().voters('a');
+  await a.ctl('put', 'key', 'kept');
+  const snapshot = join(tempDir('snapshot'), 'snapshot.db');
+  await a.ctl('snapshot', 'save', snapshot);
+  await killAtEachStep(b, b.words('init', `--restore-from=${snapshot}`), async () => {
+    await isClosed(b);
+    assert.match(await b.ctl('get', 'key'), /kept/);
+    await b.kill();
+  });
+  for (const name of readdirSync(b.folder)) rmSync(join(b.folder, name), { recursive: true });
+  await killAtEachStep(b, b.words('join', `--cluster-file=${a.file}`), async () => {
+    assert.deepEqual(readdirSync(join(b.folder, 'etc')).sort(), ['ca.crt', 'cluster.quoin', 'quoin.yml']);
+    assert.deepEqual(readdirSync(b.dataDir), ['joining']);
+  });
+  await b.start().voters('ab');
+});

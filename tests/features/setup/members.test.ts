@@ -42,61 +42,56 @@ function keepWriting(hosts: readonly SetupHost[]): () => Promise<string[]> {
 
 const skip = skipUnless(etcdctl !== undefined, 'etcdctl is not installed');
 
-test(
-  'under writes, a cluster grows to five, replaces its first host, heals a disk and shrinks',
-  { skip },
-  async (t) => {
-    const hosts = await SetupHost.prepare(t, 'abcdef');
-    const [a, b, c, d, e, f] = hosts as [SetupHost, SetupHost, SetupHost, SetupHost, SetupHost, SetupHost];
-    await a.init();
-    const stop = keepWriting(hosts);
-    t.after(stop);
-    await Promise.all([b.join(a), c.join(a)]);
-    await a.voters('abc');
-    await Promise.all([d.join(a), e.join(b)]);
-    await a.voters('abcde');
-    const untouched = [b.process, c.process];
+test('under writes, a cluster grows to five, replaces its first host, heals a disk and shrinks', {
+  skip,
+}, async (t) => {
+  const hosts = await SetupHost.prepare(t, 'abcdef');
+  const [a, b, c, d, e, f] = hosts as [SetupHost, SetupHost, SetupHost, SetupHost, SetupHost, SetupHost];
+  await a.init();
+  const stop = keepWriting(hosts);
+  t.after(stop);
+  await Promise.all([b.join(a), c.join(a)]);
+  await a.voters('abc');
+  await Promise.all([d.join(a), e.join(b)]);
+  await a.voters('abcde');
+  const untouched = [b.process, c.process];
 
-    await a.kill();
-    const named = `--endpoints=${b.address}`;
-    assert.match(
-      await f.refusal('join', `--cluster-file=${a.file}`),
-      /no member can be reached:\n.*nothing listens/,
-    );
-    // The name is taken, so that no attempt succeeds before the others have missed the first host.
-    await eventually(async () =>
-      assert.match(
-        await f.refusal('join', `--cluster-file=${a.file}`, named, '--name=b'),
-        /member remove a"/,
-      ),
-    );
-    await eventually(() => b.ctl('member', 'remove', 'a'));
-    await f.join(a, named);
-    await f.voters('bcdef');
+  await a.kill();
+  const named = `--endpoints=${b.address}`;
+  assert.match(
+    await f.refusal('join', `--cluster-file=${a.file}`),
+    /no member can be reached:\n.*nothing listens/,
+  );
+  // The name is taken, so that no attempt succeeds before the others have missed the first host.
+  await eventually(async () =>
+    assert.match(await f.refusal('join', `--cluster-file=${a.file}`, named, '--name=b'), /member remove a"/),
+  );
+  await eventually(() => b.ctl('member', 'remove', 'a'));
+  await f.join(a, named);
+  await f.voters('bcdef');
 
-    await d.kill();
-    rmSync(d.dataDir, { recursive: true });
-    await d.start().voters('bcdef');
-    for (const host of [d, e]) {
-      await eventually(() => b.ctl('member', 'remove', host.name));
-      await eventually(() => assert.equal(host.process!.exitCode, 0));
-    }
-    await b.voters('bcf');
+  await d.kill();
+  rmSync(d.dataDir, { recursive: true });
+  await d.start().voters('bcdef');
+  for (const host of [d, e]) {
+    await eventually(() => b.ctl('member', 'remove', host.name));
+    await eventually(() => assert.equal(host.process!.exitCode, 0));
+  }
+  await b.voters('bcf');
 
-    const acknowledged = await stop();
-    const stored = (await f.ctl('get', '--prefix', 'key/', '--keys-only')).split('\n');
-    assert.ok(acknowledged.length > 10);
-    assert.deepEqual(
-      acknowledged.filter((key) => !stored.includes(key)),
-      [],
-    );
-    assert.deepEqual(
-      untouched.map((each) => each!.exitCode),
-      [null, null],
-    );
-    for (const host of [b, c]) assert.equal(host.log.match(/ready to serve client requests/g)!.length, 1);
-  },
-);
+  const acknowledged = await stop();
+  const stored = (await f.ctl('get', '--prefix', 'key/', '--keys-only')).split('\n');
+  assert.ok(acknowledged.length > 10);
+  assert.deepEqual(
+    acknowledged.filter((key) => !stored.includes(key)),
+    [],
+  );
+  assert.deepEqual(
+    untouched.map((each) => each!.exitCode),
+    [null, null],
+  );
+  for (const host of [b, c]) assert.equal(host.log.match(/ready to serve client requests/g)!.length, 1);
+});
 
 test('the first host heals a lost disk and a missed mount, and stays out once it is removed', async (t) => {
   const [a, b, c] = (await SetupHost.prepare(t, 'abc')) as [SetupHost, SetupHost, SetupHost];

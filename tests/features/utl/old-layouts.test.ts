@@ -176,26 +176,24 @@ test('member/snap/quoin never exists without its link', async () => {
 
 const hasSecondDisk = existsSync('/dev/shm') && statSync('/dev/shm').dev !== statSync(source).dev;
 
-test(
-  'the database follows member/snap to another disk, and preserved ones stay together',
-  { skip: skipUnless(hasSecondDisk, '/dev/shm is not another file system') },
-  async (t) => {
-    const disk = mkdtempSync('/dev/shm/quoin-test-');
-    t.after(() => rmSync(disk, { recursive: true }));
-    const dir = directoryAfter('true');
-    const older = await new FileCopies(await settle(dir)).setAside(NOTE);
-    sh(
-      `cp -a ${source}/member/. . && rm -r snap && ln -s ${disk} snap && ln -s "$PWD/db" snap/db`,
-      `${dir}/member`,
-    );
-    await assertSettles(dir);
-    assert.ok(lstatSync(`${disk}/db`).isFile());
-    const newer = await new FileCopies(await settle(dir)).restore(older, NOTE);
-    await assertSettles(dir);
-    assert.ok(readdirSync(`${dir}/member/copies/${newer}`).includes('db'));
-    assert.ok(!existsSync(`${disk}/quoin`));
-    await new FileCopies(await settle(dir)).remove(newer!);
-    const newest = await new FileCopies(await settle(dir)).setAside(NOTE);
-    assert.ok(readdirSync(`${disk}/quoin/copies/${newest}`).includes('db'));
-  },
-);
+test('the database follows member/snap to another disk, and preserved ones stay together', {
+  skip: skipUnless(hasSecondDisk, '/dev/shm is not another file system'),
+}, async (t) => {
+  const disk = mkdtempSync('/dev/shm/quoin-test-');
+  t.after(() => rmSync(disk, { recursive: true }));
+  const dir = directoryAfter('true');
+  const older = await new FileCopies(await settle(dir)).setAside(NOTE);
+  sh(
+    `cp -a ${source}/member/. . && rm -r snap && ln -s ${disk} snap && ln -s "$PWD/db" snap/db`,
+    `${dir}/member`,
+  );
+  await assertSettles(dir);
+  assert.ok(lstatSync(`${disk}/db`).isFile());
+  const newer = await new FileCopies(await settle(dir)).restore(older, NOTE);
+  await assertSettles(dir);
+  assert.ok(readdirSync(`${dir}/member/copies/${newer}`).includes('db'));
+  assert.ok(!existsSync(`${disk}/quoin`));
+  await new FileCopies(await settle(dir)).remove(newer!);
+  const newest = await new FileCopies(await settle(dir)).setAside(NOTE);
+  assert.ok(readdirSync(`${disk}/quoin/copies/${newest}`).includes('db'));
+});

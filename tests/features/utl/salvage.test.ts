@@ -58,7 +58,7 @@ const everywhere =
   (text: string, change: (content: Buffer, at: number) => void): Damage =>
   (content) => {
     assert.ok(content.includes(text), text);
-    for (let at = -1; (at = content.indexOf(text, at + 1)) >= 0; ) change(content, at);
+    for (let at = -1; (at = content.indexOf(text, at + 1)) >= 0;) change(content, at);
     return content;
   };
 const flip = (content: Buffer, at: number, bit = 0): Buffer =>

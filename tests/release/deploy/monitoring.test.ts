@@ -101,20 +101,18 @@ function unitTestOf({ alert, labels, annotations }: Rule): object {
   };
 }
 
-test(
-  'each alert fires only when it should, and with its text',
-  { skip: skipWithout('promtool') },
-  async () => {
-    assert.deepEqual(Object.keys(CASES).sort(), rules.map(({ alert }) => alert).sort());
-    const tests = rules.map(unitTestOf);
-    const file = join(tempDir('rules'), 'test.yaml');
-    writeFileSync(file, JSON.stringify({ rule_files: [RULES], tests }));
-    const { code, stdout, stderr } = await runCommand('promtool', ['test', 'rules', file], {
-      timeoutMs: PROMETHEUS_TIMEOUT_MS,
-    });
-    assert.equal(code, 0, stdout + stderr);
-  },
-);
+test('each alert fires only when it should, and with its text', {
+  skip: skipWithout('promtool'),
+}, async () => {
+  assert.deepEqual(Object.keys(CASES).sort(), rules.map(({ alert }) => alert).sort());
+  const tests = rules.map(unitTestOf);
+  const file = join(tempDir('rules'), 'test.yaml');
+  writeFileSync(file, JSON.stringify({ rule_files: [RULES], tests }));
+  const { code, stdout, stderr } = await runCommand('promtool', ['test', 'rules', file], {
+    timeoutMs: PROMETHEUS_TIMEOUT_MS,
+  });
+  assert.equal(code, 0, stdout + stderr);
+});
 
 /** Returns a function that waits until a query has a result, and resolves with the labels of its series. */
 async function startPrometheus(t: TestContext, targets: readonly string[]): Promise<Query> {

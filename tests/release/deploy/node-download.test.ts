@@ -37,43 +37,41 @@ function archiveWith(program: string): Buffer {
   return readFileSync(join(folder, 'archive'));
 }
 
-test(
-  'only a release with signed checksums is accepted',
-  { skip: skipWithout('gpg', 'gpgv', 'gpg-agent') },
-  async (t) => {
-    const [maker, stranger] = [newSigner(t), newSigner(t)];
-    const [genuine, other] = [archiveWith('genuine'), archiveWith('other')];
-    const sumsOf = (archive: Buffer, name = NAME): string => `${sha256(archive)}  ${name}.tar.gz\n`;
-    let files: Record<string, string | Buffer> = {};
-    const server = createServer(({ url = '' }, response) => {
-      const content = files[url.replace('/v24.0.0/', '')];
-      response.writeHead(content === undefined ? 404 : 200, { connection: 'close' }).end(content);
-    });
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    t.after(() => server.close());
-    const mirror = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const download = (
-      archive: Buffer,
-      sums: string,
-      signature: Buffer,
-      version = '24.0.0',
-    ): Promise<string> => {
-      files = {
-        '/keys': maker.keyring,
-        [`${NAME}.tar.gz`]: archive,
-        'SHASUMS256.txt': sums,
-        'SHASUMS256.txt.sig': signature,
-      };
-      return downloadNode({ version, mirror, keyring: `${mirror}/keys` }, 'arm64', tempDir('download'));
+test('only a release with signed checksums is accepted', {
+  skip: skipWithout('gpg', 'gpgv', 'gpg-agent'),
+}, async (t) => {
+  const [maker, stranger] = [newSigner(t), newSigner(t)];
+  const [genuine, other] = [archiveWith('genuine'), archiveWith('other')];
+  const sumsOf = (archive: Buffer, name = NAME): string => `${sha256(archive)}  ${name}.tar.gz\n`;
+  let files: Record<string, string | Buffer> = {};
+  const server = createServer(({ url = '' }, response) => {
+    const content = files[url.replace('/v24.0.0/', '')];
+    response.writeHead(content === undefined ? 404 : 200, { connection: 'close' }).end(content);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const mirror = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const download = (
+    archive: Buffer,
+    sums: string,
+    signature: Buffer,
+    version = '24.0.0',
+  ): Promise<string> => {
+    files = {
+      '/keys': maker.keyring,
+      [`${NAME}.tar.gz`]: archive,
+      'SHASUMS256.txt': sums,
+      'SHASUMS256.txt.sig': signature,
     };
-    const sums = sumsOf(genuine);
-    const signature = maker.sign(sums);
-    assert.equal(readFileSync(await download(genuine, sums, signature), 'utf8'), 'genuine');
-    await assert.rejects(download(other, sums, signature), /does not match the signed checksums/);
-    await assert.rejects(download(other, sumsOf(other), signature), /BAD signature/);
-    await assert.rejects(download(other, sumsOf(other), stranger.sign(sumsOf(other))), /No public key/);
-    const older = sumsOf(other, 'node-v22.0.0-linux-arm64');
-    await assert.rejects(download(other, older, maker.sign(older)), /does not match the signed checksums/);
-    await assert.rejects(download(genuine, sums, signature, '24.0.1'), /status 404/);
-  },
-);
+    return downloadNode({ version, mirror, keyring: `${mirror}/keys` }, 'arm64', tempDir('download'));
+  };
+  const sums = sumsOf(genuine);
+  const signature = maker.sign(sums);
+  assert.equal(readFileSync(await download(genuine, sums, signature), 'utf8'), 'genuine');
+  await assert.rejects(download(other, sums, signature), /does not match the signed checksums/);
+  await assert.rejects(download(other, sumsOf(other), signature), /BAD signature/);
+  await assert.rejects(download(other, sumsOf(other), stranger.sign(sumsOf(other))), /No public key/);
+  const older = sumsOf(other, 'node-v22.0.0-linux-arm64');
+  await assert.rejects(download(other, older, maker.sign(older)), /does not match the signed checksums/);
+  await assert.rejects(download(genuine, sums, signature, '24.0.1'), /status 404/);
+});

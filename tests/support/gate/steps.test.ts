@@ -69,21 +69,19 @@ test('the first failed command fails a step in any lane, and each step runs once
   assert.equal(output.match(/^\w +\S+ FAILED/gm)?.length, 7, output);
 });
 
-test(
-  'a step that has skipped its work is reported, and fails if it was asked for by name',
-  { skip },
-  async () => {
-    const script = `step_lacks() { echo 'skipped: no privilege'; true; }; GATE=(lacks)`;
-    for (const [words, expected] of [
-      ['lacks', 1],
-      ['', 0],
-    ] as const) {
-      const { code, output } = await startGate(`${script}; main ${words}`).ended;
-      assert.equal(code, expected, output);
-      assert.match(output, /^lacks +\S+ SKIPPED/m);
-    }
-  },
-);
+test('a step that has skipped its work is reported, and fails if it was asked for by name', {
+  skip,
+}, async () => {
+  const script = `step_lacks() { echo 'skipped: no privilege'; true; }; GATE=(lacks)`;
+  for (const [words, expected] of [
+    ['lacks', 1],
+    ['', 0],
+  ] as const) {
+    const { code, output } = await startGate(`${script}; main ${words}`).ended;
+    assert.equal(code, expected, output);
+    assert.match(output, /^lacks +\S+ SKIPPED/m);
+  }
+});
 
 const list = (words: string): string[] =>
   execFileSync(process.execPath, ['scripts/test.mjs', '--list', ...words.split(' ').filter(Boolean)], {

@@ -35,11 +35,7 @@ export interface CertificateOptions {
 }
 
 export type KeyUsage =
-  | 'digitalSignature'
-  | 'keyEncipherment'
-  | 'dataEncipherment'
-  | 'keyCertSign'
-  | 'cRLSign';
+  'digitalSignature' | 'keyEncipherment' | 'dataEncipherment' | 'keyCertSign' | 'cRLSign';
 export type ExtendedUsage = 'serverAuth' | 'clientAuth' | 'codeSigning' | 'any';
 
 export interface AuthorityOptions {

@@ -92,7 +92,7 @@ export class Tree {
 
   /** Opens the levels above a key. A level with many children begins at the one that leads to the key. */
   async reveal(key: string, isPrefix: boolean): Promise<void> {
-    for (let prefix = ''; prefix !== key; ) {
+    for (let prefix = ''; prefix !== key;) {
       const at = this.#separator === '' ? -1 : key.indexOf(this.#separator, prefix.length);
       const child = at < 0 ? key : key.slice(0, at + this.#separator.length);
       if (!this.#levels.has(prefix)) await this.open(prefix);
@@ -197,7 +197,7 @@ export class Tree {
 /** The index of the first node that is not before `key`. */
 function firstFrom(nodes: readonly Node[], key: string): number {
   let low = 0;
-  for (let high = nodes.length; low < high; ) {
+  for (let high = nodes.length; low < high;) {
     const middle = (low + high) >>> 1;
     if (isBefore(nodes[middle]!.key, key)) low = middle + 1;
     else high = middle;

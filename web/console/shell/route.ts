@@ -31,6 +31,7 @@ function current(): { screen: Screen; parameters: Parameters } {
 
 const [route, setRoute] = createSignal(current());
 addEventListener('hashchange', () => setRoute(current()));
+
 export { route };
 
 export function parameter(name: string): string | undefined {

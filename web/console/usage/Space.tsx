@@ -13,7 +13,7 @@ import { Compact, Defragment, Disarm } from './space-dialogs.js';
 
 /** Levels with one child say nothing, so the screen begins at the first level that branches. */
 async function firstBranching(signal: AbortSignal): Promise<string> {
-  for (let prefix = ''; ; ) {
+  for (let prefix = ''; ;) {
     const { children } = await call('children', { prefix, separator: '/', start: '', limit: 2 }, signal);
     if (children.length !== 1 || !children[0]!.isPrefix) return prefix;
     prefix = children[0]!.key;

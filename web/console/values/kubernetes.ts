@@ -34,7 +34,7 @@ function tableOf(text: string): Table {
 
 function rawFields(bytes: Uint8Array): [number, Raw][] {
   const fields: [number, Raw][] = [];
-  for (const reader = new ByteReader(bytes); !reader.done; ) {
+  for (const reader = new ByteReader(bytes); !reader.done;) {
     const tag = reader.tag();
     if ((tag & 7) === VARINT) fields.push([tag >>> 3, reader.varint64()]);
     else if ((tag & 7) === LENGTH_DELIMITED) fields.push([tag >>> 3, reader.bytes()]);

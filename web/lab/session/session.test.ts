@@ -85,28 +85,26 @@ test('marks are found before and after the current event, and in events not yet 
   assert.equal(session.run().history().marks.length, marks + 2);
 });
 
-test(
-  'playing stops at the very event that was waited for, in the present and in the past',
-  { timeout: 60_000 },
-  async () => {
-    giveFrames();
-    const session = await withLeader();
-    const end = session.view().event;
-    session.setSpeed(20);
-    session.setPauseWhen((view) => view.event === end + 37);
-    const stopped = async (): Promise<void> => {
-      session.play();
-      while (session.playing()) await new Promise((frame) => setImmediate(frame));
-    };
-    await stopped();
-    assert.equal(session.view().event, end + 37);
-    session.seek(end - 20);
-    session.setPauseWhen((view) => view.event === end + 3);
-    await stopped();
-    assert.equal(session.view().event, end + 3);
-    assert.equal(session.run().eventCount, end + 37);
-  },
-);
+test('playing stops at the very event that was waited for, in the present and in the past', {
+  timeout: 60_000,
+}, async () => {
+  giveFrames();
+  const session = await withLeader();
+  const end = session.view().event;
+  session.setSpeed(20);
+  session.setPauseWhen((view) => view.event === end + 37);
+  const stopped = async (): Promise<void> => {
+    session.play();
+    while (session.playing()) await new Promise((frame) => setImmediate(frame));
+  };
+  await stopped();
+  assert.equal(session.view().event, end + 37);
+  session.seek(end - 20);
+  session.setPauseWhen((view) => view.event === end + 3);
+  await stopped();
+  assert.equal(session.view().event, end + 3);
+  assert.equal(session.run().eventCount, end + 37);
+});
 
 test('a simulation is replayed, and takes no actions', async () => {
   const session = await withLeader();

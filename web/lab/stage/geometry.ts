@@ -35,6 +35,7 @@ export const TEXT_SIZE = 13;
 const TEXT_PIXELS_MIN = 11;
 /** Larger texts do not fit into a member. */
 const TEXT_SCALE_MAX = TEXT_PIXELS_MIN / (TEXT_SIZE * SCALE_MIN);
+
 export { MEMBER_RADIUS };
 /** The election timer runs around the member at this distance. */
 export const TIMER_RADIUS = 43;

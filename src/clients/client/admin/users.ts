@@ -51,9 +51,7 @@ export type Access = 'read' | 'write' | 'readwrite';
 
 /** One key, all keys with a prefix, or the keys from `from` up to but excluding `to`. */
 export type KeySelection =
-  | { readonly key: Key }
-  | { readonly prefix: Key }
-  | { readonly from: Key; readonly to?: Key | undefined };
+  { readonly key: Key } | { readonly prefix: Key } | { readonly from: Key; readonly to?: Key | undefined };
 
 export interface RolePermission {
   readonly access: Access;

@@ -82,7 +82,7 @@ class Slot {
     this.#isPatrolling = true;
     const { engine, rpc } = this.#context;
     const { signal } = this.#lease;
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       try {
         await this.sweeping;
         const { header, kvs } = await rpc.kv.range({ key: this.#key }, { signal });

@@ -116,7 +116,7 @@ export class Queue<Out, In = Out> {
     const { clock } = context.engine.ports;
     CALL_OPTIONS.check('dequeue', options, context.engine.ports.warn);
     return await this.#run(options, isPatient, async (deadline) => {
-      for (let wasIdle = false; ; ) {
+      for (let wasIdle = false; ;) {
         const [startedAt, window] = [clock.now(), this.#contention.windowOf(name)];
         const { item, revision } = await this.#items.oldest(deadline);
         if (item !== undefined) {

@@ -41,7 +41,7 @@ export async function writeLog(
     },
   );
   try {
-    for (let from = 0; from < entries.length; ) {
+    for (let from = 0; from < entries.length;) {
       let to = from;
       for (let bytes = 0; to < entries.length && bytes < APPEND_BYTES; to++)
         bytes += entries[to]!.data.length;

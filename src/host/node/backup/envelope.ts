@@ -45,7 +45,7 @@ function idOf(key: Buffer): Buffer {
     .subarray(0, ID_END - MAGIC.length);
 }
 
-function secretsOf(key: Buffer, header: Buffer): [key: Buffer, nonce: Buffer] {
+function secretsOf(key: Buffer, header: Buffer): [key: Buffer<ArrayBuffer>, nonce: Buffer<ArrayBuffer>] {
   const derived = Buffer.from(hkdfSync('sha256', key, header.subarray(ID_END), 'quoin backup object', 44));
   return [derived.subarray(0, 32), derived.subarray(32)];
 }
@@ -54,7 +54,9 @@ async function decrypt(key: Buffer, header: Buffer, name: string, input: Uint8Ar
   const [secret, iv] = secretsOf(key, header);
   const aes = await subtle.importKey('raw', secret, 'AES-GCM', false, ['decrypt']);
   const algorithm = { name: 'AES-GCM', iv, additionalData: Buffer.from(name) };
-  return Buffer.from(await threadPool.run('compute', () => subtle.decrypt(algorithm, aes, input)));
+  return Buffer.from(
+    await threadPool.run('compute', () => subtle.decrypt(algorithm, aes, input as Uint8Array<ArrayBuffer>)),
+  );
 }
 
 export class NodeEnvelope implements Envelope {

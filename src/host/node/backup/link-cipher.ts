@@ -2,7 +2,7 @@
  * Encrypts the links in a segment's name. The two links and the segment's index fill exactly one AES block, so no nonce
  * is needed, and a retry uses the same name. The index shows whether a key is the right one.
  */
-import { type Cipher, createCipheriv, createDecipheriv, type Decipher, hkdfSync } from 'node:crypto';
+import { type Cipheriv, createCipheriv, createDecipheriv, type Decipheriv, hkdfSync } from 'node:crypto';
 import type { LinkCipher } from '../../../member/backup/index.js';
 
 const BLOCK_DIGITS = 32;
@@ -11,8 +11,8 @@ const ALGORITHM = 'aes-256-ecb';
 const digitsOf = (index: number): string => index.toString(16).padStart(BLOCK_DIGITS / 2, '0');
 
 export class NodeLinkCipher implements LinkCipher {
-  readonly #cipher: Cipher;
-  readonly #deciphers: readonly Decipher[];
+  readonly #cipher: Cipheriv;
+  readonly #deciphers: readonly Decipheriv[];
 
   /** The first key encrypts. */
   constructor(keys: readonly Buffer[]) {

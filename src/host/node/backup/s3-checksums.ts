@@ -15,7 +15,9 @@ export interface Checksums {
 }
 
 export async function checksumsOf(body: Uint8Array): Promise<Checksums> {
-  const sha256 = Buffer.from(await threadPool.run('compute', () => subtle.digest('SHA-256', body)));
+  const sha256 = Buffer.from(
+    await threadPool.run('compute', () => subtle.digest('SHA-256', body as Uint8Array<ArrayBuffer>)),
+  );
   const md5 = await md5Of(body);
   // Every server knows Content-MD5, but not every one knows the newer header.
   const input = md5 ? { ContentMD5: md5 } : { ChecksumSHA256: sha256.toString('base64') };

@@ -10,14 +10,7 @@ import type { HttpResponse } from './s3-network.js';
  * `cold`: the object is in a storage class or tier that cannot be read at once.
  */
 export type FailureKind =
-  | 'missing'
-  | 'cold'
-  | 'transient'
-  | 'expired'
-  | 'full'
-  | 'refused'
-  | 'misdirected'
-  | 'final';
+  'missing' | 'cold' | 'transient' | 'expired' | 'full' | 'refused' | 'misdirected' | 'final';
 
 export interface Failure {
   readonly kind: FailureKind;

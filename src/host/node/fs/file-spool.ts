@@ -29,7 +29,7 @@ export class FileSpool implements BoltSource {
   }
 
   async write(chunk: Uint8Array): Promise<void> {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const { bytesWritten } = await this.#handle.write(chunk, at, chunk.length - at, this.sizeBytes);
       at += bytesWritten;
       this.sizeBytes += bytesWritten;

@@ -28,10 +28,8 @@ test('a folder that cannot be created gives an error', () => {
   }
 });
 
-test(
-  'a file system that takes no folders',
-  { skip: !existsSync('/proc/self') && 'there is no /proc' },
-  () => {
-    assert.throws(() => makeFolder('/proc/quoin/member'), /ENOENT.*\/proc\/quoin'/);
-  },
-);
+test('a file system that takes no folders', {
+  skip: !existsSync('/proc/self') && 'there is no /proc',
+}, () => {
+  assert.throws(() => makeFolder('/proc/quoin/member'), /ENOENT.*\/proc\/quoin'/);
+});

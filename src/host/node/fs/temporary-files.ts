@@ -46,7 +46,7 @@ class NodeTemporaryFile implements TemporaryFile {
 
   #transfer(bytes: Uint8Array, transfer: (at: number) => number): boolean {
     try {
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const count = transfer(at);
         if (count === 0) throw new Error('unexpected end of file');
         at += count;

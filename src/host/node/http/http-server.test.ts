@@ -302,18 +302,16 @@ describe('offers to speak something else', () => {
     });
   });
 
-  test(
-    'never leave a pipelined request without a response on an open connection',
-    { timeout: 30_000 },
-    async () => {
-      await served(async (port) => {
-        const post =
-          'POST / HTTP/1.1\r\nHost: h\r\nConnection: Upgrade\r\nUpgrade: h2c\r\nContent-Length: 1\r\n\r\nx';
-        const text = await textOf(port, `${post}GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n`);
-        assert.match(text, /Connection: close/);
-      });
-    },
-  );
+  test('never leave a pipelined request without a response on an open connection', {
+    timeout: 30_000,
+  }, async () => {
+    await served(async (port) => {
+      const post =
+        'POST / HTTP/1.1\r\nHost: h\r\nConnection: Upgrade\r\nUpgrade: h2c\r\nContent-Length: 1\r\n\r\nx';
+      const text = await textOf(port, `${post}GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n`);
+      assert.match(text, /Connection: close/);
+    });
+  });
 
   test('close the connection only if Node.js has dropped later requests', { timeout: 30_000 }, async () => {
     const next = 'GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n';

@@ -217,7 +217,7 @@ class FileCheck {
     const below: Child[] = [];
     const buffer = new Uint8Array(READ_PAGES_MAX * this.#pageBytes);
     const view = new DataView(buffer.buffer);
-    for (let i = 0; i < pages.length; ) {
+    for (let i = 0; i < pages.length;) {
       const first = pages[i]!.page;
       let count = 1;
       while (count < READ_PAGES_MAX && pages[i + count]?.page === first + count) count++;

@@ -10,7 +10,7 @@ test('a slice that is read during a commit in parts skips none of its records', 
   const reader = new CopyReader(environment, 1 << 20);
   const copied: number[] = [];
   const readAll = (): void => {
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const slice = reader.read();
       for (const { table, key } of slice.changes) if (table === 'key') copied.push(key[0]!);
       isLast = slice.isLast;

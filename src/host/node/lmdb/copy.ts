@@ -151,7 +151,7 @@ export class LmdbCopy implements RunningDefragmentation {
   }
 
   async #catchUp(draft: LmdbEnvironment, file: FileHandle): Promise<void> {
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       this.#check();
       const began = performance.now();
       const { changes, bytes, isLast, loading } = this.#reader.read();

@@ -35,7 +35,7 @@ export class DatabaseFile {
   read(into: Uint8Array, offset: number, bytes: number, isScan = false): void {
     const cached = isScan && !isAttempting() ? undefined : this.#cached;
     if (cached?.need(offset, bytes) === true) return cached.copy(into, offset, bytes);
-    for (let at = 0; at < bytes; ) {
+    for (let at = 0; at < bytes;) {
       let count: number;
       try {
         count = readSync(this.#fd, into, at, bytes - at, offset + at);

@@ -90,42 +90,40 @@ if (childPath !== undefined) {
     });
   }
 
-  test(
-    'a commit that fails is reported and leaves nothing behind',
-    { skip: process.platform === 'win32' },
-    async () => {
-      const dir = mkdtempSync(join(tmpdir(), 'quoin-lmdb-full-'));
-      const path = join(dir, 'db');
-      try {
-        const command = `ulimit -f 4000; exec "${process.execPath}" "${fileURLToPath(import.meta.url)}"`;
-        const child = spawn('sh', ['-c', command], {
-          env: { ...process.env, QUOIN_LMDB_FULL_PATH: path },
-          stdio: ['ignore', 'pipe', 'ignore'],
-        });
-        let output = '';
-        child.stdout.on('data', (text: Buffer) => {
-          output += text.toString();
-        });
-        const code = await new Promise((resolve) => child.on('close', resolve));
-        assert.equal(code, 0, output);
-        const seen = JSON.parse(output) as {
-          committed: number;
-          code: string;
-          unhandled: number;
-          message: string;
-        };
-        assert.equal(seen.code, 'EIO');
-        assert.equal(seen.unhandled, 0);
-        assert.ok(seen.message.includes(path), seen.message);
-        const backend = await LmdbBackend.open(path);
-        let records = 0;
-        backend.scan('key', new Uint8Array(0), undefined, () => ++records > 0);
-        assert.equal(records, seen.committed * PUTS);
-        assert.deepEqual([...backend.get('meta', Uint8Array.of(1))!], [seen.committed]);
-        await backend.close();
-      } finally {
-        rmSync(dir, { recursive: true });
-      }
-    },
-  );
+  test('a commit that fails is reported and leaves nothing behind', {
+    skip: process.platform === 'win32',
+  }, async () => {
+    const dir = mkdtempSync(join(tmpdir(), 'quoin-lmdb-full-'));
+    const path = join(dir, 'db');
+    try {
+      const command = `ulimit -f 4000; exec "${process.execPath}" "${fileURLToPath(import.meta.url)}"`;
+      const child = spawn('sh', ['-c', command], {
+        env: { ...process.env, QUOIN_LMDB_FULL_PATH: path },
+        stdio: ['ignore', 'pipe', 'ignore'],
+      });
+      let output = '';
+      child.stdout.on('data', (text: Buffer) => {
+        output += text.toString();
+      });
+      const code = await new Promise((resolve) => child.on('close', resolve));
+      assert.equal(code, 0, output);
+      const seen = JSON.parse(output) as {
+        committed: number;
+        code: string;
+        unhandled: number;
+        message: string;
+      };
+      assert.equal(seen.code, 'EIO');
+      assert.equal(seen.unhandled, 0);
+      assert.ok(seen.message.includes(path), seen.message);
+      const backend = await LmdbBackend.open(path);
+      let records = 0;
+      backend.scan('key', new Uint8Array(0), undefined, () => ++records > 0);
+      assert.equal(records, seen.committed * PUTS);
+      assert.deepEqual([...backend.get('meta', Uint8Array.of(1))!], [seen.committed]);
+      await backend.close();
+    } finally {
+      rmSync(dir, { recursive: true });
+    }
+  });
 }

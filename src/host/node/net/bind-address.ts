@@ -8,8 +8,7 @@ import { resolveHost } from './host-resolver.js';
 
 /** `reusePort` is for Node.js 22.12 and later. */
 export type ListenTarget =
-  | { readonly host: string; readonly port: number; readonly reusePort?: boolean }
-  | { readonly path: string };
+  { readonly host: string; readonly port: number; readonly reusePort?: boolean } | { readonly path: string };
 
 const ANY_IPV4 = '0.0.0.0';
 const ANY = '::';

@@ -31,7 +31,7 @@ test('bytes arrive once and in order, whether the system takes all of them, some
   const piece = (): Uint8Array => source.subarray(prng.below(source.length), prng.below(source.length));
   for (let round = 0; round < 6; round++) {
     far.pause();
-    for (let refusals = 0; refusals < 3; ) {
+    for (let refusals = 0; refusals < 3;) {
       const pieces = Array.from({ length: round % 2 === 0 ? 1 : prng.below(6) }, piece);
       sent.push(...pieces);
       if (!(round % 2 === 0 ? writer.write(pieces[0]!) : writer.writeAll(pieces))) refusals++;

@@ -42,15 +42,13 @@ const PROGRAM = `
   const trimmed = systemAllocator() !== undefined;
   console.log(JSON.stringify({ trimmed, given: before - anonymous(), kept: kept.length }));`;
 
-test(
-  'an idle process collects garbage and returns free memory to the system',
-  { skip: process.platform !== 'linux' },
-  (t) => {
-    const flags = ['--input-type=module', '--eval', PROGRAM];
-    const { stdout, stderr } = spawnSync(process.execPath, flags, { encoding: 'utf8', timeout: 60_000 });
-    assert.equal(stderr, '');
-    const { trimmed, given } = JSON.parse(stdout) as { trimmed: boolean; given: number };
-    if (!trimmed) return t.skip('another C library than glibc');
-    assert.ok(given > 64 * MIB, `${given} bytes of 120 MiB`);
-  },
-);
+test('an idle process collects garbage and returns free memory to the system', {
+  skip: process.platform !== 'linux',
+}, (t) => {
+  const flags = ['--input-type=module', '--eval', PROGRAM];
+  const { stdout, stderr } = spawnSync(process.execPath, flags, { encoding: 'utf8', timeout: 60_000 });
+  assert.equal(stderr, '');
+  const { trimmed, given } = JSON.parse(stdout) as { trimmed: boolean; given: number };
+  if (!trimmed) return t.skip('another C library than glibc');
+  assert.ok(given > 64 * MIB, `${given} bytes of 120 MiB`);
+});

@@ -33,7 +33,7 @@ export function certificatesIn({ bytes, secret }: HandshakeInput, suiteName: str
   const isTls13 = secret !== undefined;
   if (isTls13 && suite === undefined) return undefined;
   const messages = Buffer.concat([...(isTls13 ? decrypted(records, secret, suite!) : plain(records))]);
-  for (let at = 0; at + MESSAGE_HEADER_BYTES <= messages.length; ) {
+  for (let at = 0; at + MESSAGE_HEADER_BYTES <= messages.length;) {
     const end = at + MESSAGE_HEADER_BYTES + messages.readUIntBE(at + 1, 3);
     if (messages[at] === CERTIFICATE && end <= messages.length)
       return entriesOf(messages.subarray(at + MESSAGE_HEADER_BYTES, end), isTls13);
@@ -45,7 +45,7 @@ export function certificatesIn({ bytes, secret }: HandshakeInput, suiteName: str
 /** TLS 1.3 adds a context before the list, and extensions after each certificate. */
 function entriesOf(body: Buffer, isTls13: boolean): Buffer[] {
   const entries: Buffer[] = [];
-  for (let at = (isTls13 ? 1 + body[0]! : 0) + 3; at < body.length; ) {
+  for (let at = (isTls13 ? 1 + body[0]! : 0) + 3; at < body.length;) {
     const end = at + 3 + body.readUIntBE(at, 3);
     entries.push(body.subarray(at + 3, end));
     at = isTls13 ? end + 2 + body.readUInt16BE(end) : end;
@@ -54,7 +54,7 @@ function entriesOf(body: Buffer, isTls13: boolean): Buffer[] {
 }
 
 function* recordsIn(bytes: Buffer): Generator<Buffer> {
-  for (let at = 0; at + RECORD_HEADER_BYTES <= bytes.length; ) {
+  for (let at = 0; at + RECORD_HEADER_BYTES <= bytes.length;) {
     // A greeting in the format of SSL 2 has a header of its own (RFC 5246, E.2).
     const isOldHello = at === 0 && bytes[0]! >= 0x80;
     const length = isOldHello

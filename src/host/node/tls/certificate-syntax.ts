@@ -26,7 +26,7 @@ const STRING_CHECKS: Readonly<Record<number, (bytes: Buffer) => boolean>> = {
 
 /** An issuer or a subject. */
 export function checkName(name: Buffer): void {
-  for (const sets = DerReader.ofSequence(name); !sets.isAtEnd; ) {
+  for (const sets = DerReader.ofSequence(name); !sets.isAtEnd;) {
     for (const attribute of new DerReader(sets.take(DerTag.SET)).sequences()) {
       attribute.takeIdentifier();
       const { tag, content } = attribute.next();
@@ -60,7 +60,7 @@ export function checkRevocationPoints(value: Buffer): void {
   for (const point of DerReader.ofSequence(value).sequences()) {
     const name = point.takeIf(explicitTag(0));
     if (name === undefined) continue;
-    for (const names = new DerReader(new DerReader(name).take(explicitTag(0))); names.tag === URI; )
+    for (const names = new DerReader(new DerReader(name).take(explicitTag(0))); names.tag === URI;)
       names.next();
   }
 }

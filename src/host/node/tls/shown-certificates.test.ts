@@ -59,22 +59,20 @@ const SETTINGS: Readonly<Record<string, SecureContextOptions>> = {
 };
 
 for (const [name, settings] of Object.entries(SETTINGS)) {
-  test(
-    `unordered, cross-signed and unrelated certificates are all seen with ${name}`,
-    { skip },
-    async (t) => {
-      const [root, oldRoot] = [await TestAuthority.make('root'), await TestAuthority.make('old root')];
-      const issuer = await TestAuthority.make('issuer', { issuer: root });
-      const crossSigned = await TestAuthority.make('issuer', { issuer: oldRoot, keys: issuer.keys });
-      const leaf = await issuer.issue();
-      const others = [root, await TestAuthority.make('unrelated'), crossSigned, issuer];
-      const pems = [readFileSync(leaf.cert, 'utf8'), ...others.map(({ pem }) => pem)];
-      const options = { ...settings, cert: pems.join('\n'), key: readFileSync(leaf.key) };
-      const sent = pems.map(fingerprintOf);
-      for (const readsEarly of [false, true])
-        assert.deepEqual(await shakeHands(t, options, readsEarly), [sent, sent]);
-    },
-  );
+  test(`unordered, cross-signed and unrelated certificates are all seen with ${name}`, {
+    skip,
+  }, async (t) => {
+    const [root, oldRoot] = [await TestAuthority.make('root'), await TestAuthority.make('old root')];
+    const issuer = await TestAuthority.make('issuer', { issuer: root });
+    const crossSigned = await TestAuthority.make('issuer', { issuer: oldRoot, keys: issuer.keys });
+    const leaf = await issuer.issue();
+    const others = [root, await TestAuthority.make('unrelated'), crossSigned, issuer];
+    const pems = [readFileSync(leaf.cert, 'utf8'), ...others.map(({ pem }) => pem)];
+    const options = { ...settings, cert: pems.join('\n'), key: readFileSync(leaf.key) };
+    const sent = pems.map(fingerprintOf);
+    for (const readsEarly of [false, true])
+      assert.deepEqual(await shakeHands(t, options, readsEarly), [sent, sent]);
+  });
 }
 
 test('a certificate that contains another in PEM is not taken for that one', { skip }, async (t) => {

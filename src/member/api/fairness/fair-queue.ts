@@ -111,7 +111,7 @@ export class FairQueue<T extends Waiting = Waiting> {
    * are added meanwhile may have to wait for the next call.
    */
   serve(mayRun: (item: T) => boolean, mayPass = false): void {
-    for (let left = this.#count, leftBefore = left + 1; left < leftBefore && this.#count > 0; ) {
+    for (let left = this.#count, leftBefore = left + 1; left < leftBefore && this.#count > 0;) {
       leftBefore = left;
       const lines = [...this.#lines.values()].sort(
         (a, b) => leadOf(a.share, b.share) || a.share.usage - b.share.usage,

@@ -145,7 +145,7 @@ export class ReadQueue {
     const keysCost = this.#cost;
     this.#ranges.serve(() => this.#cost - keysCost < this.#costMax);
     // A long read frees its memory only when it is finished, so it hurries while others wait for that.
-    for (let cost = this.#slice(); this.#responses.waitingCount > 0 && cost < URGENT_TURN_COST_MAX; )
+    for (let cost = this.#slice(); this.#responses.waitingCount > 0 && cost < URGENT_TURN_COST_MAX;)
       cost += this.#slice();
     if (this.waitingCount > 0 || this.#running !== undefined || this.#long.length > 0) this.#schedule();
   };

@@ -95,11 +95,11 @@ function restyled(type: AnyType, json: Rec): Rec {
 /** Measures and converts a message that is cut at random places, a few bytes at a time. */
 function writeInSteps(type: AnyType, message: Uint8Array, prng: Prng): string {
   const pieces = [];
-  for (let at = 0; at < message.length; )
+  for (let at = 0; at < message.length;)
     pieces.push({ bytes: message.slice(at, (at += prng.below(24))), block: undefined });
   const measurer = new JsonWriter(type, pieces, true);
   let measuredBytes = 0;
-  for (let isComplete = false; !isComplete; ) {
+  for (let isComplete = false; !isComplete;) {
     const part = new ByteWriter();
     isComplete = measurer.write(part, 1);
     measuredBytes += part.len + measurer.omittedBytes;
@@ -140,7 +140,7 @@ test('a large value is converted in parts, so that a stalled reader does not hol
       pieces.push({ bytes: message.slice(at, at + 65_536), block: undefined });
     const writer = new JsonWriter(type, pieces);
     let written = '';
-    for (let isComplete = false; !isComplete; ) {
+    for (let isComplete = false; !isComplete;) {
       const part = new ByteWriter();
       isComplete = writer.write(part, 100_000);
       assert.ok(part.len < 200_000, `a part has ${part.len} bytes`);

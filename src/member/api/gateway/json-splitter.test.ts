@@ -141,7 +141,7 @@ test(`${BODIES} bodies, damaged or not, are JSON here exactly if they are elsewh
     const text = randomBody(prng);
     const bytes = encodeUtf8(text);
     const pieces: Uint8Array[] = [];
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const size = 1 + prng.below(5);
       pieces.push(bytes.subarray(at, at + size));
       at += size;

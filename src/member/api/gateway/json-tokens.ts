@@ -212,7 +212,7 @@ export class JsonTokens {
   #unescape(out: Uint8Array | undefined): number {
     const bytes = this.#bytes;
     let length = 0;
-    for (let at = this.start + 1, end = this.end - 1; at < end; ) {
+    for (let at = this.start + 1, end = this.end - 1; at < end;) {
       if (bytes[at] !== BACKSLASH) {
         if (out !== undefined) out[length++] = bytes[at]!;
         at++;

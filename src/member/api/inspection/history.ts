@@ -41,7 +41,7 @@ export function* readHistory(
   let seq = isOneKey ? cursor.newestSeq(request.key) : cursor.seqOfRevision(before) - 1;
   let next = 0;
   let isLate = false;
-  for (let last = before; spans.length > 0; ) {
+  for (let last = before; spans.length > 0;) {
     seq = isOneKey ? (cursor.seek(seq) ? seq : -1) : cursor.seekBack(seq);
     const { revision, previous } = cursor;
     if (seq < 0 || revision < oldest) break;
@@ -94,7 +94,7 @@ export function* readHistory(
 
 function contains(spans: readonly KeySpan[], { keyBuf, keyStart, keyEnd }: IndexCursor): boolean {
   let low = 0;
-  for (let high = spans.length; low < high; ) {
+  for (let high = spans.length; low < high;) {
     const middle = (low + high) >>> 1;
     const { start } = spans[middle]!;
     if (compareSlices(start, 0, start.length, keyBuf, keyStart, keyEnd) <= 0) low = middle + 1;

@@ -68,7 +68,7 @@ export class Scan {
   *count(within?: KeySpan): Sliced<number> {
     let total = 0;
     for (const { start, end } of within === undefined ? this.spans : clipSpans(this.spans, within)) {
-      for (let from: Uint8Array | undefined = start; from !== undefined; ) {
+      for (let from: Uint8Array | undefined = start; from !== undefined;) {
         const { count, next } = this.cursor.countKeys({ start: from, end }, STEP_LEAVES);
         total += count;
         from = next;

@@ -22,7 +22,7 @@ export function fingerprintAt(blocks: readonly Block[], index: number): Fingerpr
 export function lastFingerprint(blocks: readonly Block[]): Fingerprint | undefined {
   for (const block of blocks.toReversed()) {
     let index: number | undefined;
-    for (const entry = new BlockCursor(block); entry.next(); ) {
+    for (const entry = new BlockCursor(block); entry.next();) {
       if (isRequest(entry)) index = entry.index;
     }
     if (index !== undefined) return fingerprintAt([block], index);

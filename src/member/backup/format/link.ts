@@ -22,7 +22,7 @@ export function linkAt(blocks: readonly Block[], index: number, linkBefore: stri
   for (const block of blocks.toReversed()) {
     if (block.firstIndex > index) continue;
     let last: Parameters<typeof linkOf> | undefined;
-    for (const entry = new BlockCursor(block); entry.index < index && entry.next(); ) {
+    for (const entry = new BlockCursor(block); entry.index < index && entry.next();) {
       if (isRequest(entry)) last = [entry.index, entry.term, entry.data];
     }
     if (last !== undefined) return linkOf(...last);

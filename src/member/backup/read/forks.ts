@@ -63,7 +63,7 @@ export function seniorOf(
     each.timeline.isCold === true && each.id !== own && summaries.some((later) => replaces(later, each));
   const all = summaries.filter((each) => each.id === each.timeline.id && !isForgotten(each));
   let senior = rootOf(all, own);
-  for (const seen = new Set<Summary>(); senior !== undefined && !seen.has(senior); ) {
+  for (const seen = new Set<Summary>(); senior !== undefined && !seen.has(senior);) {
     const earlier: Summary = senior;
     seen.add(earlier);
     const displaced = all.filter(
@@ -104,7 +104,7 @@ function rootOf(all: readonly Summary[], own: string | undefined): Summary | und
     );
     return roots.length === 1 ? roots[0] : undefined;
   }
-  for (const seen = new Set<Summary>(); !seen.has(root); ) {
+  for (const seen = new Set<Summary>(); !seen.has(root);) {
     seen.add(root);
     root = predecessorOf(root) ?? root;
   }

@@ -32,7 +32,7 @@ export interface ArchivedChange {
 /** Yields the current keys of a range in key order. */
 export function* keysOf(store: Store, { key, rangeEnd }: KeyRange): Generator<KeyValue> {
   const end = rangeEnd.length > 0 ? rangeEnd : Uint8Array.from([...key, 0]);
-  for (let from: Uint8Array | undefined = key; from !== undefined; ) {
+  for (let from: Uint8Array | undefined = key; from !== undefined;) {
     const page: KeyValue[] = [];
     from = store.visitRange(from, end, 0, PAGE_KEYS, (kv) => {
       page.push(KeyValue.decode(copyOf(kv.buf, kv.start, kv.end)));

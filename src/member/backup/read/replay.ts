@@ -99,7 +99,7 @@ export async function locate(parts: ReadParts, summary: Summary, target: Target)
     if (damage instanceof ColdObjectError) cold = damage;
     if (segment.firstIndex > point.index + 1) break;
     for (const block of blocks ?? []) {
-      for (const entry = new BlockCursor(block); entry.next(); ) {
+      for (const entry = new BlockCursor(block); entry.next();) {
         if (entry.index <= point.index) continue;
         if (isBeyond(entry, block)) return point;
         if (entry.revision !== undefined)

@@ -158,7 +158,7 @@ export class Replica {
     assert(block.firstIndex <= machine.appliedIndex + 1, 'a replay skips no entry');
     const entries = this.#entriesFor(block);
     try {
-      for (const entry = new BlockCursor(block); entry.next(); ) {
+      for (const entry = new BlockCursor(block); entry.next();) {
         if (entry.index <= machine.appliedIndex) continue;
         if (isBeyond(entry, block)) return true;
         this.time = entry.time;

@@ -127,7 +127,7 @@ function joinPauses(jumps: readonly ClockJump[], nextWriter: string | undefined)
 
 /** Marks the periods between a jump and the jumps that take it back. */
 function markExcursions(periods: readonly Period[], direction: 1 | -1): void {
-  for (let i = direction > 0 ? 0 : periods.length - 1; periods[i] !== undefined; ) {
+  for (let i = direction > 0 ? 0 : periods.length - 1; periods[i] !== undefined;) {
     let offset = 0;
     let isMeasured = true;
     let j = i + direction;

@@ -119,7 +119,7 @@ async function entryIn(
     damage ??= read.damage;
     if (read.segment.firstIndex > index + 1) break;
     for (const block of read.blocks ?? []) {
-      for (const entry = new BlockCursor(block); entry.next(); ) {
+      for (const entry = new BlockCursor(block); entry.next();) {
         if (entry.index <= index) continue;
         if (isBefore(entry)) {
           index = entry.index;

@@ -248,7 +248,7 @@ export class ArchiveMonitor {
   async #search(state: Searching): Promise<void> {
     const { archive, source, local, log } = this.#parts;
     const known = local.lineage;
-    for (const done: SearchAction[] = []; state.result?.kind !== 'found'; ) {
+    for (const done: SearchAction[] = []; state.result?.kind !== 'found';) {
       const action = nextSearchAction(this.#observeSearch(state), done);
       if (action === undefined) return;
       done.push(action);
@@ -299,7 +299,7 @@ export class ArchiveMonitor {
       (state.name === 'uploading' && this.isHeartbeatDue);
     // The poll of an uploader counts only once it has succeeded.
     if (isPollDue && state.name === 'watching') state.polledAt = this.#now();
-    for (const done: PollAction[] = []; this.#state === state; ) {
+    for (const done: PollAction[] = []; this.#state === state;) {
       const action = nextPollAction(this.#observeTimeline(state, isPollDue), done);
       if (action === undefined) return;
       assert(

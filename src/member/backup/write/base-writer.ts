@@ -27,7 +27,7 @@ export async function writeParts(
   let parts = 0;
   let bytes = 0;
   try {
-    for (let isWritten = false; !isWritten; ) {
+    for (let isWritten = false; !isWritten;) {
       isWritten = await source.slice(() => file.write(SLICE_RECORDS, SLICE_BYTES, take));
       if (isWritten) part.raw(digest.digest());
       else if (part.len < PART_BYTES) continue;

@@ -21,7 +21,7 @@ function open(index: number, revision: number, bytesMax = 1e6) {
 function linesOf(blocks: readonly Block[]): string[] {
   const lines: string[] = [];
   for (const block of decodeSegment(encodeSegment(blocks))) {
-    for (const entry = new BlockCursor(block); entry.next(); ) {
+    for (const entry = new BlockCursor(block); entry.next();) {
       assert.deepEqual([entry.term, entry.data], [2, entryAt(entry.index).data]);
       lines.push(`${entry.index} ${entry.revision} ${entry.time}`);
     }

@@ -90,7 +90,7 @@ export class SegmentWriter {
   async upload(tail: Tail): Promise<void> {
     const { archive, source } = this.#parts;
     source.collect();
-    for (const { index } = source.recorder; ; ) {
+    for (const { index } = source.recorder; ;) {
       const next = tail.index < index ? this.#nextSegment(tail) : undefined;
       const stint = this.#stintOf(tail) ?? (await this.#begin(tail, next?.blocks[0]));
       if (stint === undefined) return;

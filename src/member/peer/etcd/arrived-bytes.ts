@@ -88,7 +88,7 @@ export class ArrivedBytes {
 
   #takeFromSeveral(count: number): Uint8Array {
     const bytes = new Uint8Array(count);
-    for (let at = 0; at < count; ) {
+    for (let at = 0; at < count;) {
       const chunk = this.#chunks[0]!;
       const end = Math.min(chunk.length, this.#taken + count - at);
       copyBytes(bytes, at, chunk, this.#taken, end);

@@ -26,7 +26,7 @@ interface HttpMessage {
 /** Parses the messages of one direction of a connection. The last one may be truncated. */
 function httpMessages(bytes: Buffer): HttpMessage[] {
   const messages: HttpMessage[] = [];
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const end = bytes.indexOf('\r\n\r\n', at);
     if (end < 0) return messages;
     const head = bytes.toString('latin1', at, end);
@@ -40,7 +40,7 @@ function httpMessages(bytes: Buffer): HttpMessage[] {
 }
 
 function readChunks(bytes: Buffer, from: number, chunks: Uint8Array[]): number {
-  for (let at = from; ; ) {
+  for (let at = from; ;) {
     const end = bytes.indexOf('\r\n', at);
     if (end < 0) return bytes.length;
     const length = Number.parseInt(bytes.toString('latin1', at, end), 16);
@@ -84,35 +84,33 @@ function readMessages(bytes: Uint8Array): Message[] {
 
 const versions = SKIPPED === false ? readdirSync(RECORDED).filter((name) => /^[\d.]+$/.test(name)) : [''];
 for (const version of versions) {
-  test(
-    `recorded messages of etcd ${version} are decoded, and re-encode to the same content`,
-    { skip: SKIPPED },
-    () => {
-      const counts = { appends: 0, messages: 0, posts: 0 };
-      for (const { request, answer } of exchanges(join(RECORDED, version))) {
-        const stream = /^GET \/raft\/stream\/(msgapp|message)\//.exec(request.start)?.[1];
-        if (stream === 'msgapp' && answer?.start.includes(' 200 ') === true) {
-          const appends = readAppends(answer.body);
-          const writer = new AppendStreamWriter();
-          const again = bytesOf((pieces) => {
-            for (const append of appends) writer.write(pieces, append as AppendMessage);
-          });
-          assert.deepEqual(readAppends(again), appends);
-          counts.appends += appends.length;
-        } else if (stream === 'message' && answer?.start.includes(' 200 ') === true) {
-          const messages = readMessages(answer.body);
-          const again = bytesOf((pieces) => {
-            for (const message of messages) writeMessage(pieces, message, true);
-          });
-          assert.deepEqual(readMessages(again), messages);
-          counts.messages += messages.length;
-        } else if (request.start.startsWith('POST /raft ')) {
-          const message = decode(request.body)!;
-          assert.deepEqual(decode(bytesOf((pieces) => writeMessage(pieces, message, false))), message);
-          counts.posts++;
-        }
+  test(`recorded messages of etcd ${version} are decoded, and re-encode to the same content`, {
+    skip: SKIPPED,
+  }, () => {
+    const counts = { appends: 0, messages: 0, posts: 0 };
+    for (const { request, answer } of exchanges(join(RECORDED, version))) {
+      const stream = /^GET \/raft\/stream\/(msgapp|message)\//.exec(request.start)?.[1];
+      if (stream === 'msgapp' && answer?.start.includes(' 200 ') === true) {
+        const appends = readAppends(answer.body);
+        const writer = new AppendStreamWriter();
+        const again = bytesOf((pieces) => {
+          for (const append of appends) writer.write(pieces, append as AppendMessage);
+        });
+        assert.deepEqual(readAppends(again), appends);
+        counts.appends += appends.length;
+      } else if (stream === 'message' && answer?.start.includes(' 200 ') === true) {
+        const messages = readMessages(answer.body);
+        const again = bytesOf((pieces) => {
+          for (const message of messages) writeMessage(pieces, message, true);
+        });
+        assert.deepEqual(readMessages(again), messages);
+        counts.messages += messages.length;
+      } else if (request.start.startsWith('POST /raft ')) {
+        const message = decode(request.body)!;
+        assert.deepEqual(decode(bytesOf((pieces) => writeMessage(pieces, message, false))), message);
+        counts.posts++;
       }
-      assert.ok(counts.appends > 0 && counts.messages > 0, JSON.stringify(counts));
-    },
-  );
+    }
+    assert.ok(counts.appends > 0 && counts.messages > 0, JSON.stringify(counts));
+  });
 }

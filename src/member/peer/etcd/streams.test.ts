@@ -18,7 +18,7 @@ interface Reader {
 /** Feeds the bytes in chunks of any size, many of them tiny. */
 function pushCut(prng: Prng, reader: Reader, bytes: Uint8Array): void {
   const most = prng.pick([3, 50, 5000, 200_000]);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = Math.min(bytes.length, at + prng.between(1, most));
     reader.push(bytes.slice(at, end));
     at = end;

@@ -26,7 +26,7 @@ function setUp() {
   } as unknown as TurningAwayParts);
   /** Ticks for that long, and returns whether the member then turns clients away. */
   const after = (ms: number): boolean => {
-    for (const end = state.now + ms; state.now < end; ) {
+    for (const end = state.now + ms; state.now < end;) {
       state.now += 100;
       stalls.logMs = stalls.isLogStalled ? state.now : 0;
       stalls.isLogHung = stalls.logMs >= 7000;

@@ -17,7 +17,7 @@ export function outlineOf(node: Pick<RaftNode, 'appliedIndex' | 'firstIndex' | '
   const applied = node.appliedIndex;
   const first = node.firstIndex - 1;
   const terms: LogPoint[] = [];
-  for (let last = applied; last >= first && terms.length < OUTLINE_TERMS_MAX; ) {
+  for (let last = applied; last >= first && terms.length < OUTLINE_TERMS_MAX;) {
     const term = node.termAt(last)!;
     let [low, high] = [first, last];
     while (low < high) {

@@ -36,7 +36,7 @@ async function setUp() {
   });
   /** Runs `count` slices. */
   const run = async (count: number): Promise<void> => {
-    for (let i = 0; i < count; ) {
+    for (let i = 0; i < count;) {
       await new Promise((resolve) => setImmediate(resolve));
       const slice = slices.shift();
       if (slice === undefined) continue;

@@ -65,7 +65,7 @@ export class Scrubber {
 
   async #run(): Promise<void> {
     const { intervalMs, wal } = this.#parts;
-    for (let ms = Math.min(intervalMs ?? SCRUB_FIRST_MS, SCRUB_FIRST_MS); ; ) {
+    for (let ms = Math.min(intervalMs ?? SCRUB_FIRST_MS, SCRUB_FIRST_MS); ;) {
       await this.#wait(ms);
       this.#workedMs = 0;
       await this.#scrubDatabase();

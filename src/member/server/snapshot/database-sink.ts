@@ -71,7 +71,7 @@ export class DatabaseSink implements SnapshotSink {
   async write(chunk: Uint8Array): Promise<void> {
     await this.#staging.attempt(async () => {
       this.#bytes += chunk.length;
-      for (let rest = chunk; rest.length > 0; ) {
+      for (let rest = chunk; rest.length > 0;) {
         const slice = this.#file.isStreamed ? rest.subarray(0, SLICE_BYTES) : rest;
         rest = rest.subarray(slice.length);
         for (const part of this.#file.push(slice)) {
@@ -129,7 +129,7 @@ export class DatabaseSink implements SnapshotSink {
   /** Reads from the staged backend, where the records are sorted and include substitutes for those that etcd omits. */
   async #fillBuilder(staged: StagedBackend): Promise<void> {
     const { builder } = this.#parts;
-    for (let from: Uint8Array | undefined = EMPTY_BYTES; from !== undefined; ) {
+    for (let from: Uint8Array | undefined = EMPTY_BYTES; from !== undefined;) {
       await this.#staging.nextTurn();
       let left = SLICE_RECORDS;
       let next: Uint8Array | undefined;

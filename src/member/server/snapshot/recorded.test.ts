@@ -21,7 +21,7 @@ function snapshotBody(sent: Buffer): Buffer | undefined {
   const start = sent.indexOf('POST /raft/snapshot ');
   if (start < 0) return undefined;
   const chunks: Buffer[] = [];
-  for (let at = sent.indexOf('\r\n\r\n', start) + 4; ; ) {
+  for (let at = sent.indexOf('\r\n\r\n', start) + 4; ;) {
     const lineEnd = sent.indexOf('\r\n', at);
     const length = Number.parseInt(sent.toString('latin1', at, lineEnd), 16);
     if (length === 0) return Buffer.concat(chunks);
@@ -32,7 +32,7 @@ function snapshotBody(sent: Buffer): Buffer | undefined {
 
 /** Returns a field that is itself a message. */
 function fieldOf(message: Uint8Array, field: number): Uint8Array {
-  for (const reader = new ByteReader(message); !reader.done; ) {
+  for (const reader = new ByteReader(message); !reader.done;) {
     const tag = reader.tag();
     if (tag === field * 8 + 2) return reader.bytes();
     reader.skip(tag);
@@ -42,7 +42,7 @@ function fieldOf(message: Uint8Array, field: number): Uint8Array {
 
 function numbersOf(message: Uint8Array, field: number): bigint[] {
   const numbers: bigint[] = [];
-  for (const reader = new ByteReader(message); !reader.done; ) {
+  for (const reader = new ByteReader(message); !reader.done;) {
     const tag = reader.tag();
     if (tag === field * 8) numbers.push(reader.uvarint64());
     else reader.skip(tag);

@@ -102,7 +102,7 @@ export class StateStaging {
   /** Loads the index in slices, once the builder has all records. */
   async load(): Promise<void> {
     const { builder, clock } = this.#parts;
-    for (let isMore = true; isMore; ) {
+    for (let isMore = true; isMore;) {
       await this.nextTurn();
       const began = clock.now();
       do isMore = builder.load();

@@ -37,7 +37,7 @@ export const find: Command = {
     };
     const limit = call.number('limit');
     let found = 0;
-    for (let page = await inspector.search({ ...request, limit }); ; ) {
+    for (let page = await inspector.search({ ...request, limit }); ;) {
       for (const hit of page.hits) call.output.line(lineOf(hit));
       call.output.flush();
       found += page.hits.length;

@@ -37,7 +37,7 @@ export const ls: Command = {
       return `${call.is('long') ? `${count.padStart(COUNT_WIDTH)}  ` : ''}${shown(call, child.key)}`;
     };
     let left = call.number('limit') || Number.POSITIVE_INFINITY;
-    for (let start: Uint8Array = new Uint8Array(); ; ) {
+    for (let start: Uint8Array = new Uint8Array(); ;) {
       const page = await inspector.children({ ...request, start, limit: Number.isFinite(left) ? left : 0 });
       for (const child of page.children) call.output.line(lineOf(child));
       call.output.flush();

@@ -45,5 +45,5 @@ export function writeSnapshotFile(view: BackendReader, path: string, isHashed = 
 }
 
 function writeWhole(fd: number, bytes: Uint8Array): void {
-  for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at);
+  for (let at = 0; at < bytes.length;) at += writeSync(fd, bytes, at);
 }

@@ -32,7 +32,7 @@ test('compressed messages wait for memory and for their turn, and count with the
   assert.equal(log.later.length, 1);
   for (let answered = 0; answered < 20; log.later[answered++]!.finish(0, '')) {
     while (clock.runDeferred());
-    const keptCount = log.later.length - answered;
+    const keptCount: number = log.later.length - answered;
     assert.ok(keptCount >= 1 && keptCount <= 6 && intake.heldBytes >= keptCount * MB);
   }
   assert.equal(intake.heldBytes, 0);

@@ -21,7 +21,7 @@ test('messages come out as they went in, however they are cut and whenever they 
     const bytes = concatBytes(messages.map((m) => grpcMessage(m)));
     const assembler = new MessageAssembler(1 << 20);
     const got: string[] = [];
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const n = prng.chance(0.2) ? prng.between(1, 6) : prng.between(1, 40_000);
       assembler.feed(bytes.slice(at, at + n), 0, Math.min(n, bytes.length - at));
       at += n;

@@ -55,7 +55,7 @@ export class ChunkedBody {
    * MalformedError.
    */
   read(bytes: Uint8Array, start: number, onData: (from: number, to: number) => void): void {
-    for (let at = start; at < bytes.length && this.#next !== Next.NONE; ) {
+    for (let at = start; at < bytes.length && this.#next !== Next.NONE;) {
       if (this.#next !== Next.DATA) {
         this.#take(bytes[at++]!);
         continue;

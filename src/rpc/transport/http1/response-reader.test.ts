@@ -18,7 +18,7 @@ function read(response: string, sizes: () => number = () => response.length): st
     },
   });
   const bytes = Buffer.from(response, 'latin1');
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + sizes();
     reader.push(bytes.subarray(at, end));
     at = end;

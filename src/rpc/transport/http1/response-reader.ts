@@ -97,7 +97,7 @@ export class ResponseReader {
 
   /** Where the body begins in `bytes`; undefined if its head is not there yet. */
   #readHeads(bytes: Uint8Array): number | undefined {
-    for (let start = 0; ; ) {
+    for (let start = 0; ;) {
       const before = this.#head.length;
       const head = concatBytes([this.#head, bytes.subarray(start, start + HEAD_BYTES_MAX)]);
       const end = endOfHead(head, Math.max(0, before - 3));

@@ -46,7 +46,7 @@ test('frames are the same however the bytes are cut', () => {
     const whole = recorder();
     whole.reader.read(bytes, 0);
     const pieces = recorder();
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const n = prng.between(1, prng.chance(0.5) ? 3 : 40);
       pieces.reader.read(bytes.slice(at, at + n), 0);
       at += n;

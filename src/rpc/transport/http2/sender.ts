@@ -281,7 +281,7 @@ export class Sender implements PieceHolder {
     let prefixBytes = MESSAGE_PREFIX_BYTES;
     let at = start;
     if (stream.queuedBytes === 0 && this.#sendable.first === undefined) {
-      for (let count = this.#sendableBytes(stream, prefixBytes + end - at); count >= prefixBytes; ) {
+      for (let count = this.#sendableBytes(stream, prefixBytes + end - at); count >= prefixBytes;) {
         if (count <= 0 || this.out.congested) break;
         const n = Math.min(count, this.frameBytesMax);
         const isLast = n === prefixBytes + end - at;

@@ -2,14 +2,7 @@
 import type { LabActionKind } from './action.js';
 
 export type FieldType =
-  | 'member'
-  | 'boolean'
-  | 'milliseconds'
-  | 'text'
-  | 'message'
-  | 'rate'
-  | 'groups'
-  | 'joint-change';
+  'member' | 'boolean' | 'milliseconds' | 'text' | 'message' | 'rate' | 'groups' | 'joint-change';
 
 type Fields = readonly (readonly [name: string, type: FieldType])[];
 

@@ -1,14 +1,7 @@
 import type { LabTraceEvent } from './failover-event.js';
 
 export type LabEventCause =
-  | 'start'
-  | 'message'
-  | 'timer'
-  | 'disk'
-  | 'client'
-  | 'snapshot'
-  | 'action'
-  | 'member';
+  'start' | 'message' | 'timer' | 'disk' | 'client' | 'snapshot' | 'action' | 'member';
 
 /** One line of the core's trace: what a member decided, and why. */
 export interface TraceLine {

@@ -10,7 +10,7 @@ import type { Truth } from './truth.js';
 export function checkSnapshot(truth: Truth, { file, floor }: SnapshotSample): void {
   const keys = new Map<string, KeyValue>();
   let revision = 1;
-  for (const records = new BoltFile(bytesSource(file)).bucket(encodeUtf8('key'))!; records.next(); ) {
+  for (const records = new BoltFile(bytesSource(file)).bucket(encodeUtf8('key'))!; records.next();) {
     const { buf, keyStart, keyEnd, valueEnd } = records;
     revision = Number(new DataView(buf.buffer, buf.byteOffset + keyStart).getBigUint64(0));
     const kv = KeyValue.decode(copyOf(buf, keyEnd, valueEnd));

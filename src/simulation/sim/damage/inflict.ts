@@ -48,7 +48,7 @@ export function damageDatabase(
 /** Returns where each frame of a segment begins, and where the last one ends. */
 function frameBounds(content: Uint8Array, number: number): number[] {
   const bounds = [0];
-  for (let at = 0; at + FRAME_HEADER_BYTES <= content.length && readUint32LE(content, at + 12) === number; ) {
+  for (let at = 0; at + FRAME_HEADER_BYTES <= content.length && readUint32LE(content, at + 12) === number;) {
     at += FRAME_HEADER_BYTES + readUint32LE(content, at + 4);
     if (at <= content.length) bounds.push(at);
   }

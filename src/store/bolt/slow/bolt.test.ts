@@ -37,11 +37,11 @@ function dump(bytes: Uint8Array): string[] {
   const file = new BoltFile(bytesSource(bytes));
   for (const _ of file.check());
   const lines: string[] = [];
-  for (const buckets = file.buckets(); buckets.next(); ) {
+  for (const buckets = file.buckets(); buckets.next();) {
     assert.ok(isBucket(buckets));
     const name = new TextDecoder().decode(buckets.buf.subarray(buckets.keyStart, buckets.keyEnd));
     lines.push(name);
-    for (const at = file.bucketAt(buckets); at.next(); ) {
+    for (const at = file.bucketAt(buckets); at.next();) {
       lines.push(`${name}/${hex(at.buf, at.keyStart, at.keyEnd)}=${hex(at.buf, at.keyEnd, at.valueEnd)}`);
     }
   }

@@ -29,6 +29,6 @@ export function countContents(file: BoltFile): StoreCounts {
     counts.keys++;
     counts.keyBytes += fields.keyEnd - fields.keyStart;
   }
-  for (const cursor = file.bucket(encodeUtf8('lease')); cursor?.next() === true; ) counts.leases++;
+  for (const cursor = file.bucket(encodeUtf8('lease')); cursor?.next() === true;) counts.leases++;
   return counts;
 }

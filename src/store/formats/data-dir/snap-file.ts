@@ -50,7 +50,7 @@ function decodeSnapFile(bytes: Uint8Array): SnapFile {
 }
 
 function bytesField(message: Uint8Array, field: number): Uint8Array {
-  for (const reader = new ByteReader(message); !reader.done; ) {
+  for (const reader = new ByteReader(message); !reader.done;) {
     const tag = reader.tag();
     if (tag === ((field << 3) | 2)) return reader.bytes();
     reader.skip(tag);

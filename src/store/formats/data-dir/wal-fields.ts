@@ -80,7 +80,7 @@ export function decodeConfState(data: Uint8Array): ConfState {
     const list = lists[tag >>> 3];
     if (list === undefined) reader.skip(tag);
     else if ((tag & 7) === 0) list.push(reader.uvarint64());
-    else for (const packed = new ByteReader(reader.bytes()); !packed.done; ) list.push(packed.uvarint64());
+    else for (const packed = new ByteReader(reader.bytes()); !packed.done;) list.push(packed.uvarint64());
   }
   return { ...EMPTY_CONF_STATE, voters: lists[1]!, learners: lists[2]! };
 }

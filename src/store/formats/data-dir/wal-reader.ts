@@ -77,7 +77,7 @@ class LogReader {
   }
 
   readFile(path: string, bytes: Uint8Array, isLast: boolean): void {
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const frame = frameAt(bytes, at);
       if (frame === undefined) {
         if (!isLast || !hasRecordsAfter(bytes, at)) return;

@@ -39,7 +39,7 @@ export function frameAt(bytes: Uint8Array, at: number): Frame | undefined {
 /** True if the frame is the result of a torn write rather than corruption. */
 export function isTorn(bytes: Uint8Array, { start, end }: Frame): boolean {
   if (end > bytes.length) return true;
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const sectorEnd = Math.min(end, (Math.floor(at / SECTOR_BYTES) + 1) * SECTOR_BYTES);
     if (bytes.subarray(at, sectorEnd).every((byte) => byte === 0)) return true;
     at = sectorEnd;

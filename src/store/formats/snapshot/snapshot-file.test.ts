@@ -126,7 +126,7 @@ test('users with long names are stored in order, and are read back', async () =>
   });
   const file = open(fileOf(backend, 100, 10_000));
   const found: string[] = [];
-  for (const cursor = file.bucket(encodeUtf8('authUsers'))!; cursor.next(); ) {
+  for (const cursor = file.bucket(encodeUtf8('authUsers'))!; cursor.next();) {
     found.push(decodeUtf8(cursor.buf, cursor.keyStart, cursor.keyEnd));
   }
   assert.deepEqual(found, names);

@@ -104,7 +104,7 @@ export async function copyRecords(
   };
   const marks = new Map<string, number>();
   const unknownBuckets: string[] = [];
-  for (const buckets = file.buckets(); buckets.next(); ) {
+  for (const buckets = file.buckets(); buckets.next();) {
     const name = decodeUtf8(buckets.buf, buckets.keyStart, buckets.keyEnd);
     if (!isBucket(buckets)) throw new SnapshotError(`${JSON.stringify(name)} is not a bucket`);
     const copied = COPIED_BUCKETS.find((bucket) => bucket.name === name);

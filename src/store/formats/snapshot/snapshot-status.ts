@@ -25,7 +25,7 @@ export function* readSnapshotStatus(file: BoltFile): Generator<void, SnapshotSta
   let revision = 0;
   let totalKeys = 0;
   let version = '';
-  for (const buckets = file.buckets(); buckets.next(); ) {
+  for (const buckets = file.buckets(); buckets.next();) {
     const name = decodeUtf8(buckets.buf, buckets.keyStart, buckets.keyEnd);
     if (!isBucket(buckets)) throw new SnapshotError(`cannot get hash of bucket "${name}"`);
     hash = crc32c(buckets.buf, hash, buckets.keyStart, buckets.keyEnd);

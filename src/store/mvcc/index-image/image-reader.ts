@@ -48,7 +48,7 @@ export class ImageReader {
     const reader = this.#reader;
     // All keys are known by now.
     this.#order ??= new Uint32Array(this.#state.index.table.idBound);
-    for (reader.byte(); !reader.done; ) this.#order[this.#ordered++] = reader.uvarint();
+    for (reader.byte(); !reader.done;) this.#order[this.#ordered++] = reader.uvarint();
   }
 
   /** The ids of the image's keys, in key order. */

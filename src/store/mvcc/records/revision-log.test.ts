@@ -104,7 +104,7 @@ test('random drops and purges match a plain list, also beyond 32 bits', () => {
           log.drop(entry.seq);
         }
       }
-      for (let seq = log.seekFrom(0); seq < log.end; ) {
+      for (let seq = log.seekFrom(0); seq < log.end;) {
         const next = log.chunkEnd(seq);
         log.purge(seq);
         seq = log.seekFrom(next);
@@ -122,7 +122,7 @@ test('a log that is emptied repeatedly frees its chunks and continues its number
     assert.equal(seq, i);
     if (i % 2048 !== 2047) continue;
     for (let s = log.seekFrom(0); s < i; s = log.seekFrom(s + 1)) log.drop(s);
-    for (let s = log.seekFrom(0); s < log.end; ) {
+    for (let s = log.seekFrom(0); s < log.end;) {
       const next = log.chunkEnd(s);
       log.purge(s);
       s = log.seekFrom(next);

@@ -53,7 +53,7 @@ export class EventPieces {
 
   /** Appends the events `from` to `to` (exclusive) to `out`; neighbours in memory go as one copy. */
   writeTo(out: ByteWriter, from = 0, to = this.#count): void {
-    for (let i = from; i < to; ) {
+    for (let i = from; i < to;) {
       const next = this.#neighboursEnd(i, to);
       out.raw(this.#bufs[i]!, this.#starts[i]!, this.#ends[next - 1]!);
       i = next;
@@ -62,7 +62,7 @@ export class EventPieces {
 
   /** Like {@link writeTo}, but in pieces. With `lasting` the bytes never change and need not be copied. */
   writePieces(out: PieceWriter, from: number, to: number, lasting: boolean): void {
-    for (let i = from; i < to; ) {
+    for (let i = from; i < to;) {
       const next = this.#neighboursEnd(i, to);
       const buf = this.#bufs[i]!;
       const start = this.#starts[i]!;

@@ -123,7 +123,7 @@ export class NaiveHistory implements WatchHistory {
     let records = 0;
     let bytes = 0;
     let low = 0;
-    for (let high = this.records.length; low < high; ) {
+    for (let high = this.records.length; low < high;) {
       const middle = (low + high) >>> 1;
       if (this.records[middle]!.main < from) low = middle + 1;
       else high = middle;

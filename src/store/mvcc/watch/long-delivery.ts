@@ -154,7 +154,7 @@ export class LongDelivery {
   #append(pieces: EventPieces): void {
     const { sink, spec } = this.watcher;
     const partBytes = sink.partBytes ?? Number.POSITIVE_INFINITY;
-    for (let from = 0; from < pieces.count; ) {
+    for (let from = 0; from < pieces.count;) {
       let to = from;
       let bytes = this.#writer.bytes;
       while (to < pieces.count && bytes + pieces.bytesAt(to) < partBytes) bytes += pieces.bytesAt(to++);

@@ -51,7 +51,7 @@ export async function createFirstSegment(
   encodeRecords(writer, options.hardState ?? EMPTY_HARD_STATE, options.marker ?? EMPTY_MARKER, []);
   sealFrame(writer.buf, writer.len, { chain: 0, segment: 1, sequence: 1 }, FIRST_FRAME_TAG, options.checksum);
   await publishFile(disk, { dir, draft: PREPARING_NAME, name: segmentName(1) }, async (file) => {
-    for (let at = 0; at < segmentBytes; ) at = await fillSlice(file, at, segmentBytes, filler);
+    for (let at = 0; at < segmentBytes;) at = await fillSlice(file, at, segmentBytes, filler);
     await writeAll(file, writer.view());
   });
   await syncAncestors(disk, dir);

@@ -61,7 +61,7 @@ export class LogTrail {
   matches(database: StampedState, markerIndex: number): boolean {
     if (database.stamp === undefined || this.isNewLogOf(database)) return true;
     // After `truncate-log`, a database has the stamps of both logs until its next commit.
-    for (const reader = new ByteReader(database.stamp); !reader.done; ) {
+    for (const reader = new ByteReader(database.stamp); !reader.done;) {
       const [salt, sequence, crc, frameLastIndex] = [0, 0, 0, 0].map(() => reader.uvarint());
       if (salt !== this.#salt) continue;
       // A segment is released only when the marker has passed its entries.

@@ -33,7 +33,7 @@ export async function markUnwritten(disk: Disk, dir: string, recovery: Recovery)
     const slice = new UnwrittenPattern(replay.salt, active.number).slice(active.bytes);
     const file = await disk.open(active.path, 'buffered');
     try {
-      for (let at = active.endOffset; at < lastWord; ) at = await fillSlice(file, at, lastWord, slice);
+      for (let at = active.endOffset; at < lastWord;) at = await fillSlice(file, at, lastWord, slice);
       // The last word vouches for the others.
       await file.sync();
       await fillSlice(file, lastWord, lastWord + PATTERN_BYTES, slice);

@@ -202,7 +202,7 @@ export class SegmentPool {
     const file = await this.#disk.open(segment.path, 'buffered');
     try {
       const filler = this.#fillerOf(segment.number, bytes);
-      for (let at = segment.bytes; at < bytes; ) at = await fillSlice(file, at, bytes, filler);
+      for (let at = segment.bytes; at < bytes;) at = await fillSlice(file, at, bytes, filler);
       await file.sync();
     } catch (error) {
       // The next start would take the added part, which may exist only in the cache, for prepared.

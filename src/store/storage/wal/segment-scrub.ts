@@ -26,7 +26,7 @@ export async function scrubSegment(
       await reader.load(at, length);
     };
     let chain: number | undefined;
-    for (let at = 0; at < endOffset; ) {
+    for (let at = 0; at < endOffset;) {
       if (!reader.has(at, FRAME_HEADER_BYTES)) await load(at, FRAME_HEADER_BYTES);
       const header = readFrameHeader(reader.bytes, at - reader.base, reader.filled);
       const frameBytes = FRAME_HEADER_BYTES + (header?.payloadBytes ?? 0);

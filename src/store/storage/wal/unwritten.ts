@@ -43,7 +43,7 @@ export class UnwrittenPattern {
     const end = Math.min(to, reader.size);
     const low = this.#low | 0;
     const high = this.#high | 0;
-    for (let at = from; at + PATTERN_BYTES <= end; ) {
+    for (let at = from; at + PATTERN_BYTES <= end;) {
       if (!reader.has(at, PATTERN_BYTES)) await reader.load(at, PATTERN_BYTES);
       const { bytes, base } = reader;
       const count = Math.floor((Math.min(reader.filled, end - base) - (at - base)) / PATTERN_BYTES);

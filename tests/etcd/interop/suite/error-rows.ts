@@ -19,8 +19,7 @@ const NEWER = 'etcd 3.5 does not have it; what Quoin does is in its own tests';
 const RACE = 'a matter of milliseconds between elections, or of an overloaded disk; the simulator meets it';
 
 type Row =
-  | readonly [code: number, message: string, by: string]
-  | readonly [number, string, undefined, string];
+  readonly [code: number, message: string, by: string] | readonly [number, string, undefined, string];
 
 function table(number: number, rows: readonly Row[]): ErrorRow[] {
   return rows.map(([code, message, by, unprovoked], i) => ({

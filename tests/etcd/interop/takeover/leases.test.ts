@@ -28,28 +28,27 @@ async function migrate(cluster: ClusterProcess, program: Program, leadsEarly: bo
   }
 }
 
-test(
-  'renewed leases outlive migrations in both directions, and the changes of leader after them',
-  { skip, timeout: MIGRATIONS * 120_000 },
-  async (t) => {
-    const cluster = await ClusterProcess.launch('etcd');
-    t.after(() => cluster.stop());
-    const client = connect({ endpoints: cluster.members.map(({ endpoint }) => endpoint) });
-    t.after(() => client.close());
-    await Promise.all(Array.from({ length: LEASES }, () => client.lease(TTL_SECONDS)));
-    for (let done = 0; done < MIGRATIONS; done++) {
-      await migrate(cluster, done % 2 === 0 ? 'quoin' : 'etcd', done % 4 < 2);
-      // A member that counted from its start would now take every lease for expired.
-      await sleep((TTL_SECONDS + 2) * 1000);
-      for (const member of cluster.members.toReversed()) {
-        await cluster.lead(member);
-        await sleep(1500);
-        const { leases } = await eventually(() => client.rpc.lease.leases({}));
-        assert.equal(leases.length, LEASES, `after migration ${done + 1}, with ${member.name} as the leader`);
-      }
+test('renewed leases outlive migrations in both directions, and the changes of leader after them', {
+  skip,
+  timeout: MIGRATIONS * 120_000,
+}, async (t) => {
+  const cluster = await ClusterProcess.launch('etcd');
+  t.after(() => cluster.stop());
+  const client = connect({ endpoints: cluster.members.map(({ endpoint }) => endpoint) });
+  t.after(() => client.close());
+  await Promise.all(Array.from({ length: LEASES }, () => client.lease(TTL_SECONDS)));
+  for (let done = 0; done < MIGRATIONS; done++) {
+    await migrate(cluster, done % 2 === 0 ? 'quoin' : 'etcd', done % 4 < 2);
+    // A member that counted from its start would now take every lease for expired.
+    await sleep((TTL_SECONDS + 2) * 1000);
+    for (const member of cluster.members.toReversed()) {
+      await cluster.lead(member);
+      await sleep(1500);
+      const { leases } = await eventually(() => client.rpc.lease.leases({}));
+      assert.equal(leases.length, LEASES, `after migration ${done + 1}, with ${member.name} as the leader`);
     }
-  },
-);
+  }
+});
 
 test('a renewed lease outlives a migration that is given up before etcd has run', { skip }, async (t) => {
   const cluster = await ClusterProcess.launch('quoin');

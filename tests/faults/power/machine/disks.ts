@@ -130,7 +130,7 @@ export class Disks {
   }
 
   #store(disk: number, offset: number, bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const place = disk * DISK_BYTES + offset + at;
       const [number, within] = [Math.floor(place / BLOCK_BYTES), place % BLOCK_BYTES];
       const part = bytes.subarray(at, at + BLOCK_BYTES - within);

@@ -95,7 +95,7 @@ export class Machine {
   #summaryOf(path: string): string {
     const file = fs.openSync(path, 'r');
     try {
-      for (let size = 0, checksum = 0; ; ) {
+      for (let size = 0, checksum = 0; ;) {
         const length = fs.readSync(file, this.#buffer);
         if (length === 0) return `${size} ${checksum}`;
         size += length;

@@ -91,7 +91,7 @@ export class SoakLoad {
     const { signal } = this.#stopping;
     const tally = this.tallies.get(name) ?? { runs: 0, failures: 0, lastError: 'none' };
     this.tallies.set(name, tally);
-    for (let round = 0, dueAt = 0; !signal.aborted; ) {
+    for (let round = 0, dueAt = 0; !signal.aborted;) {
       const waitMs = dueAt - performance.now();
       if (waitMs > 0) {
         await sleep(Math.min(waitMs, 500));

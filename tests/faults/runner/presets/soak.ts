@@ -166,7 +166,7 @@ export const soak = preset({
       defragmentations.set(name, defragmentations.get(name)! + text.split('shrank the database').length - 1);
     };
     try {
-      for (let restarts = 0; minute() < flags.minutes && load.problems.length === 0; ) {
+      for (let restarts = 0; minute() < flags.minutes && load.problems.length === 0;) {
         const { updates } = load;
         await sleep(SAMPLE_MS);
         assert.ok(load.updates > updates, `no update succeeded for ${SAMPLE_MS} ms`);

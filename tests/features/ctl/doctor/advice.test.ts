@@ -111,17 +111,15 @@ test('members that only this machine cannot reach do not count as a lost majorit
   );
 });
 
-test(
-  'a shell reads a quoted name back unchanged',
-  { skip: process.platform !== 'linux' && 'needs bash' },
-  () => {
-    const names = ['plain', 'two words', "it's", '$HOME; "x" `y`', "\u001b[2J\n\\'", '名字', ''];
-    const words = names.map(shellWord).join(' ');
-    assert.doesNotMatch(words, /\p{Cc}/u);
-    const echoed = execFileSync('bash', ['-c', `printf '%s\\0' ${words}`], { encoding: 'utf8' });
-    assert.deepEqual(echoed.split('\0').slice(0, -1), names);
-  },
-);
+test('a shell reads a quoted name back unchanged', {
+  skip: process.platform !== 'linux' && 'needs bash',
+}, () => {
+  const names = ['plain', 'two words', "it's", '$HOME; "x" `y`', "\u001b[2J\n\\'", '名字', ''];
+  const words = names.map(shellWord).join(' ');
+  assert.doesNotMatch(words, /\p{Cc}/u);
+  const echoed = execFileSync('bash', ['-c', `printf '%s\\0' ${words}`], { encoding: 'utf8' });
+  assert.deepEqual(echoed.split('\0').slice(0, -1), names);
+});
 
 test('a name that looks like a flag comes after "--"', () => {
   const { commands } = diagnose(factsOf([a, b, { ...silentMember(3), name: '--c d' }]))[1]!;

@@ -213,32 +213,30 @@ test('a leader with other data has blamed its followers', { skip }, async (t) =>
   await patient.expectHealthy();
 });
 
-test(
-  'a member is never started, a learner is never promoted, and the majority is lost',
-  { skip },
-  async (t) => {
-    const patient = await Patient.start(t, 'quoin', 2);
-    const { cluster } = patient;
-    await cluster.add(cluster.members[0]!, { isLearner: true });
-    cluster.members.pop();
-    await patient.follow(await patient.diagnose('member-unstarted'));
-    await (await cluster.add(cluster.members[0]!, { isLearner: true })).start();
-    await patient.follow(await patient.diagnose('learner-not-promoted'));
-    await patient.expectHealthy();
-    const [survivor] = cluster.members as [MemberProcess];
-    await Promise.all(cluster.members.splice(1).map((member) => member.kill9()));
-    await eventually(async () => {
-      const top = await patient.shell('quoinctl top --once --interval=100ms --command-timeout=1s');
-      assert.match(top, /no majority: 2 of 3 are needed; missing: m2, m4/);
-    });
-    assert.match(await patient.shell('quoinctl doctor', false), /start m1 once with --force-new-cluster/);
-    await survivor.stop();
-    survivor.addFlags('--force-new-cluster');
-    await survivor.start();
-    await patient.diagnose('force-new-cluster-set');
-    await survivor.stop();
-    survivor.addFlags('--force-new-cluster=false');
-    await survivor.start();
-    await patient.expectHealthy();
-  },
-);
+test('a member is never started, a learner is never promoted, and the majority is lost', {
+  skip,
+}, async (t) => {
+  const patient = await Patient.start(t, 'quoin', 2);
+  const { cluster } = patient;
+  await cluster.add(cluster.members[0]!, { isLearner: true });
+  cluster.members.pop();
+  await patient.follow(await patient.diagnose('member-unstarted'));
+  await (await cluster.add(cluster.members[0]!, { isLearner: true })).start();
+  await patient.follow(await patient.diagnose('learner-not-promoted'));
+  await patient.expectHealthy();
+  const [survivor] = cluster.members as [MemberProcess];
+  await Promise.all(cluster.members.splice(1).map((member) => member.kill9()));
+  await eventually(async () => {
+    const top = await patient.shell('quoinctl top --once --interval=100ms --command-timeout=1s');
+    assert.match(top, /no majority: 2 of 3 are needed; missing: m2, m4/);
+  });
+  assert.match(await patient.shell('quoinctl doctor', false), /start m1 once with --force-new-cluster/);
+  await survivor.stop();
+  survivor.addFlags('--force-new-cluster');
+  await survivor.start();
+  await patient.diagnose('force-new-cluster-set');
+  await survivor.stop();
+  survivor.addFlags('--force-new-cluster=false');
+  await survivor.start();
+  await patient.expectHealthy();
+});

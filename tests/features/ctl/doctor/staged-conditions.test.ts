@@ -33,19 +33,17 @@ test('a member that waits gives its reason, directly and through its peers', { s
   assert.match(output, /ERROR .* is running, but is waiting: \w/);
 });
 
-test(
-  'a member that has split off is seen from the others, and nothing is advised against them',
-  { skip },
-  async (t) => {
-    const cluster = await prepare(t, { flags: ['--autopilot'] });
-    const [first, second] = cluster.members;
-    await cluster.start();
-    await first.stop();
-    first.addFlags('--force-new-cluster');
-    await first.start();
-    assert.equal((await untilFound([second.endpoint], 'histories-differ')).length, 3);
-    const { output } = await run('doctor', `--endpoints=${second.endpoint}`);
-    assert.match(output, new RegExp(`ERROR  ${first.name}: was started with --force-new-cluster`));
-    assert.doesNotMatch(output, /member remove/);
-  },
-);
+test('a member that has split off is seen from the others, and nothing is advised against them', {
+  skip,
+}, async (t) => {
+  const cluster = await prepare(t, { flags: ['--autopilot'] });
+  const [first, second] = cluster.members;
+  await cluster.start();
+  await first.stop();
+  first.addFlags('--force-new-cluster');
+  await first.start();
+  assert.equal((await untilFound([second.endpoint], 'histories-differ')).length, 3);
+  const { output } = await run('doctor', `--endpoints=${second.endpoint}`);
+  assert.match(output, new RegExp(`ERROR  ${first.name}: was started with --force-new-cluster`));
+  assert.doesNotMatch(output, /member remove/);
+});

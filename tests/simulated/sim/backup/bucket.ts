@@ -116,7 +116,7 @@ export class Bucket {
     const sizeMax = this.faults.pageSize;
     async function* sizes(folder: string, after = '', pageSize = sizeMax): AsyncGenerator<StoredObject> {
       const size = Math.min(pageSize, sizeMax);
-      for (let last = after; ; ) {
+      for (let last = after; ;) {
         const objects = await request(() => page(folder, last, size + 1));
         yield* objects.slice(0, size);
         if (objects.length <= size) return;

@@ -151,7 +151,7 @@ export class SnapshotStream {
   }
 
   readonly #take = (pages: Uint8Array): void => {
-    for (let at = 0; at < pages.length; ) {
+    for (let at = 0; at < pages.length;) {
       if (this.#blockFill === BLOCK_BYTES) {
         this.#closeBlock();
         this.#block = takeBlock();

@@ -140,7 +140,7 @@ export class WatchResponses {
   #sendFragments(call: ServerCall, watchId: WatchId, revision: number, events: EventPieces): boolean {
     const prefixBytes = this.#out.len + FRAGMENT_FIELD_BYTES;
     let hasRoom = true;
-    for (let from = 0; from < events.count; ) {
+    for (let from = 0; from < events.count;) {
       let to = from + 1;
       let bytes = prefixBytes + events.bytesAt(from);
       while (to < events.count && bytes + events.bytesAt(to) < this.#fragmentBytes) {

@@ -147,7 +147,7 @@ test('a view that is read in slices notices a missing record at the end', async 
   const { inner } = await aged(3);
   const readInSlices = (backend: MemoryBackend): void => {
     const view = open(backend).snapshot();
-    for (let from: Uint8Array | undefined = EMPTY_BYTES; from !== undefined; ) {
+    for (let from: Uint8Array | undefined = EMPTY_BYTES; from !== undefined;) {
       const start: Uint8Array = from;
       from = undefined;
       view.scan('key', start, undefined, (key) => {

@@ -126,7 +126,7 @@ export class RecordPacker {
   /** Writes records that all belong to one revision. */
   #writeChanges(from: number, to: number): void {
     const span = CHANGES_SPAN;
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       const start = this.#subs[at]! - (this.#subs[at]! % span);
       let end = at;
       while (end < to && this.#subs[end]! < start + span) end++;

@@ -313,7 +313,7 @@ async function large(t: Conversation, fragment: boolean): Promise<void> {
   stream.send({ create_request: { ...ALL, prev_kv: true, fragment } });
   await stream.next('created');
   await t.do('KV/Txn', { success });
-  for (let events = 0; events < 4; ) {
+  for (let events = 0; events < 4;) {
     const response = await stream.take();
     if (response === undefined) break;
     const found = eventsOf(response);

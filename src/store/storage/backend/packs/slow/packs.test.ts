@@ -139,7 +139,7 @@ for (const bytesMax of [30, 400, 3000]) {
     }
     assert.ok(packsMax > 10, `${packsMax} packs`);
     const sliced: string[] = [];
-    for (let from: Uint8Array | undefined = EMPTY; from !== undefined; ) {
+    for (let from: Uint8Array | undefined = EMPTY; from !== undefined;) {
       const start: Uint8Array = from;
       from = undefined;
       backend.scan('key', start, undefined, (key, value) => {
