@@ -2,13 +2,10 @@
 # The long randomized tests, which take new seeds in each run. `search` and `once` are in explore.sh.
 
 EXPLORATIONS=(
-  long-sim long-scenarios long-raft long-differential long-node20 long-kill9 long-power long-damage long-mistakes
+  long-sim long-scenarios long-raft long-differential long-kill9 long-power long-damage long-mistakes
   long-overload limits long-chaos soak long-slopes long-netns long-aged long-backup long-client long-consumers
   long-mixed long-proxy leases distance long-lab long-fuzz long-cost arm64 reproducible kubernetes
 )
-
-# Without etcd and Go, more tests are skipped than the gate allows.
-step_long-node20() { QUOIN_LISTED_SKIPS_ONLY=0 test_on_oldest_node --all --quick --slow tests/features/smoke/ tests/simulated/; }
 
 # The image for arm64, under emulation.
 step_arm64() {
@@ -143,9 +140,6 @@ step_long-consumers() {
   long consumers
   use_plain_node
   long consumers --latest
-  # Node.js 26 frames HTTP responses differently, which a consumer notices only by chance.
-  PATH=$(from_conda node-26 node nodejs=26):$PATH
-  npm test -- src/host/node/http/
 }
 
 step_long-mixed() {
@@ -193,7 +187,7 @@ step_reproducible() {
   trap 'rm -rf "$builds"' EXIT
   build() {
     git -c safe.directory='*' clone --quiet . "$builds/$1"
-    (cd "$builds/$1" && run release --node "$(command -v node)" --out "$builds/$2")
+    (cd "$builds/$1" && run release --node "$(release_node)" --out "$builds/$2")
   }
   build first a &
   (sleep 5 && umask 077 && TZ=Asia/Tokyo build second/clone b)
@@ -213,6 +207,6 @@ step_kubernetes() {
   need_packages binutils busybox-static containerd containernetworking-plugins nftables runc strace
   PATH=$PATH:$(from_conda helm helm kubernetes-helm=4.2.0)
   PATH=$PATH:$(from_conda kubernetes kubelet kubernetes=1.34.3 coredns=1.8.4)
-  run release image --node "$(command -v node)"
+  run release image --node "$(release_node)"
   long kubernetes
 }

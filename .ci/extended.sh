@@ -3,7 +3,7 @@
 
 EXTENDED=(
   extended-tests extended-interop consumers extended-console extended-package extended-mixed rpcs
-  deploy extended-node20 other-nodes aged netns extended-backup slopes diagnostics extended-chaos mistakes
+  deploy aged netns extended-backup slopes diagnostics extended-chaos mistakes
   extended-power cost bounds
 )
 
@@ -120,22 +120,12 @@ step_netns() {
   long netns --quoin-members 2 --leader etcd --only 'black hole'
 }
 
-step_extended-node20() {
-  test_on_oldest_node src/programs/ tests/features/embed/ client/{kv,platform}.test import.test ctl/start \
-    e2e/{data-dir-locks,seen-as-etcd,start-stop,tls}.test
-}
-
 # The images, the packages, the chart and the monitoring. Tests that need a privilege which this machine lacks are skipped.
 step_deploy() {
   use_plain_node
   need_packages binutils gpg gpg-agent gpgv iproute2 prometheus runc systemd
   PATH=$PATH:$(from_conda helm helm kubernetes-helm=4.2.0)
   export QUOIN_RELEASE=$work/release QUOIN_REQUIRE_ALL=1
-  run release image archive deb npm chart --node "$(command -v node)" --out "$QUOIN_RELEASE"
+  run release image archive deb npm chart --node "$(release_node)" --out "$QUOIN_RELEASE"
   npm test -- tests/release/deploy/
-}
-
-# The same tests as on the oldest release. docs/contributing/node-releases.md says what they are for.
-step_other-nodes() {
-  for release in "${OTHER_NODES[@]}"; do (test_on_node "$release" "${RUNTIME_TESTS[@]}"); done
 }

@@ -3,7 +3,7 @@
 
 # The steps start in this order. The long ones come first, so that the short ones fill the gaps at the end.
 GATE=(
-  slow-tests test interop package upgrade console lab mixed node20 backup damage chaos power kill9 mutants sim style
+  slow-tests test interop package upgrade console lab mixed backup damage chaos power kill9 mutants sim style
   fuzz overload
 )
 
@@ -111,5 +111,3 @@ step_fuzz() {
   long fuzz --count 20000 --seed 1000
   long fuzz:permissions --count 300000 --seed 1000
 }
-
-step_node20() { test_on_oldest_node "${RUNTIME_TESTS[@]}"; }

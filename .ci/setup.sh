@@ -1,12 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # What the steps share: the versions, the installation of what they need, and the build.
 
-# conda-forge's newest release of the Node.js line that the images and packages contain, and the oldest that is supported.
-NODE=24.16.0
-OLDEST_NODE=20.20.2
-# The other major releases that users run, each in conda-forge's newest build.
-OTHER_NODES=(22 26)
-
 temporary=${TMPDIR:-/tmp}
 # The data-driven test files of etcd-io/raft and recorded traffic of etcd members are not part of this repository.
 testdata=${QUOIN_RAFT_TESTDATA:-$PWD/../shared/raft-testdata}
@@ -31,24 +25,6 @@ apt_install() {
 # Each release has its own lock, so that no step waits for the build of one that it does not need.
 get_etcd() { flock "$temporary/quoin-etcd-$1.lock" .ci/get-etcd "$1" "$temporary/quoin-etcd-$1"; }
 
-# Puts that release of Node.js first in the PATH.
-use_node() {
-  [ "$(node --version 2>/dev/null)" != "v$1" ] || return 0
-  PATH=$(from_conda "node-$1" node "nodejs=$1"):$PATH
-}
-
-# conda-forge builds Node.js without the startup snapshot that the official build has, which costs each of thousands of
-# processes 0.1 s. This makes one as a file.
-use_startup_snapshot() {
-  [ "$(node -p process.config.variables.node_use_node_snapshot)" != true ] || return 0
-  mkdir "$work/node"
-  node --snapshot-blob "$work/node/snapshot" --build-snapshot node:generate_default_snapshot
-  export NODE_OPTIONS="--snapshot-blob=\"$work/node/snapshot\""
-  # V8 accepts the build's code caches only with the snapshot that they were made with, so the next command must build again.
-  rm -f dist/.built
-  trap 'rm -rf "$work"/*/ dist/.built' EXIT
-}
-
 # Thousands of short processes compile the same modules, and each starts more threads for V8 than there are CPUs. Programs
 # in Go, which include etcd and the TypeScript compiler, collect their garbage less often.
 use_less_cpu() {
@@ -58,8 +34,11 @@ use_less_cpu() {
 # A buffer that is used after it was given back to the pool then has wrong bytes. Benchmarks do without.
 use_poison() { export NODE_OPTIONS="${NODE_OPTIONS-} --require=\"$PWD/tests/support/poison.cjs\""; }
 
-# For steps that build a release or run another Node.js.
+# For steps that build a release.
 use_plain_node() { unset NODE_OPTIONS NODE_COMPILE_CACHE; }
+
+# Prints the path of a Node.js that a release can contain. It needs its licence, which not every installation has.
+release_node() { echo "$(from_conda node-26 node nodejs=26.10.0)/node"; }
 
 # Installs the system packages and etcd 3.5. From here on, a missing program fails a test instead of skipping it.
 need_system() {
@@ -133,20 +112,3 @@ need_older_etcds() {
   QUOIN_ETCD+=:$(get_etcd trixie)
   QUOIN_ETCD+=:$(get_etcd bookworm)
 }
-
-# Runs tests as a newcomer does, without etcd and without built pages. The build depends on the runtime, so it needs a copy of the tree.
-test_on_node() {
-  use_plain_node
-  use_node "$1"
-  node --version
-  local copy
-  copy=$(mktemp -d "$work/node.XXXXXX")
-  cp -a . "$copy"
-  cd "$copy"
-  rm -rf dist/lab dist/console
-  env -u QUOIN_ETCD -u QUOIN_REQUIRE_ALL node scripts/test.mjs "${@:2}"
-}
-test_on_oldest_node() { test_on_node "$OLDEST_NODE" "$@"; }
-
-# What depends on the runtime: sockets, TLS, files, native modules and module loading. The compiler keeps the pure code within ES2023.
-RUNTIME_TESTS=(src/{base,host}/ tests/features/transport/ smoke/{failover,import}.test)

@@ -22,6 +22,7 @@ try {
   // A sandbox may have no /proc, or a read-only one.
 }
 
+require('./check-node.cjs');
 const built = require('node:path').join(__dirname, '../dist/package');
 if (!require('node:fs').existsSync(`${built}/quoin.cjs`)) {
   console.error('quoin is not built yet: run "npm start" or "npm run build" in its folder first.');

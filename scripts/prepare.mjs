@@ -12,10 +12,9 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import '../bin/check-node.cjs';
 
 export const root = dirname(dirname(fileURLToPath(import.meta.url)));
-
-const NODE_OLDEST = [20, 19];
 
 /** Runs a command in the repository, its output shown; exits with its code if it fails. */
 export function run(command, args, options = {}) {
@@ -33,16 +32,8 @@ function runNpm(args, options) {
   else run('npm', args, options);
 }
 
-function requireNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major > NODE_OLDEST[0] || (major === NODE_OLDEST[0] && minor >= NODE_OLDEST[1])) return;
-  console.error(`Quoin needs Node.js ${NODE_OLDEST.join('.')} or newer; this is ${process.versions.node}.`);
-  process.exit(1);
-}
-
 /** Installs the packages of the lock file unless exactly they are installed. */
 export function ensureInstalled() {
-  requireNode();
   const lock = readFileSync(join(root, 'package-lock.json'), 'utf8');
   const mark = join(root, 'node_modules', '.quoin-lock');
   if (existsSync(mark) && readFileSync(mark, 'utf8') === lock) return;

@@ -1,6 +1,5 @@
 // Installs and builds what the selected tests need, then runs them. tests/README.md describes the tiers.
 import { spawnSync } from 'node:child_process';
-import module from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -62,9 +61,7 @@ function prepare(files, flags) {
     process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --require=${JSON.stringify(join(root, path))}`;
   };
   preload('tests/support/poison.cjs');
-  const readsTypeScript =
-    Number.parseInt(process.versions.node, 10) >= 24 && process.features.typescript && module.registerHooks;
-  if (readsTypeScript && !flags.all && files.every(isUnitTest)) {
+  if (!flags.all && files.every(isUnitTest)) {
     // The variables also reach the processes and threads that a test starts. The cache keeps the sources without their types.
     preload('scripts/test-source.mjs');
     process.env.NODE_COMPILE_CACHE ??= join(root, 'dist/.compile-cache');

@@ -45,6 +45,9 @@ jobs:
         with:
           # The upgrade tests build the last release.
           fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - uses: actions/setup-go@v5
         with:
           go-version-file: .ci/etcd/3.7/go.mod
@@ -65,7 +68,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       # The programs bundle development dependencies.
       - run: npm audit --include=dev --package-lock-only
 
@@ -77,6 +80,6 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - run: npm test
       - run: npm test -- --all --slow

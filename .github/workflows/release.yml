@@ -29,7 +29,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 24.24.0
+          node-version: 26.15.1
       - name: Install the tools
         run: |
           sudo apt-get update -q
@@ -74,7 +74,7 @@ jobs:
           path: release
       - uses: actions/setup-node@v4
         with:
-          node-version: 24.24.0
+          node-version: 26.15.1
       - uses: sigstore/cosign-installer@v3
       - uses: azure/setup-helm@v4
       - name: Read the publisher

@@ -5,9 +5,6 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Node.js 24 has this, but the types are those of the oldest supported release. */
-const { execve } = process as unknown as { execve(path: string, words: string[], env: object): never };
-
 function isProgram(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);
@@ -22,7 +19,7 @@ const isForServer = given.length === 0 || /^(-|gateway$|grpc-proxy$)/.test(given
 const words = isForServer ? ['/usr/local/bin/quoin', ...given] : given;
 const folders = words[0]!.includes('/') ? [''] : (process.env['PATH'] ?? '').split(':');
 const program = folders.map((folder) => join(folder, words[0]!)).find(isProgram);
-if (program !== undefined) execve(program, words, process.env);
+if (program !== undefined) process.execve!(program, words, process.env);
 console.error(
   `This image has no program "${words[0]}". Pass flags for the server, or run quoinctl or quoinutl.`,
 );

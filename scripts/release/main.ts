@@ -21,7 +21,7 @@ const OPTIONS = {
   registry: { type: 'string', default: 'localhost' },
   node: { type: 'string', multiple: true },
   arch: { type: 'string' },
-  'node-version': { type: 'string', default: '24.24.0' },
+  'node-version': { type: 'string', default: '26.15.1' },
   'node-mirror': { type: 'string', default: 'https://nodejs.org/dist' },
   'node-keyring': {
     type: 'string',

@@ -11,7 +11,7 @@ export const ARCHITECTURES = {
 
 export type Architecture = keyof typeof ARCHITECTURES;
 
-const NODE_MAJOR_MIN = 24;
+const NODE_MAJOR_MIN = 26;
 
 /** Paths by the name under which a library is loaded. */
 export type Libraries = ReadonlyMap<string, string>;

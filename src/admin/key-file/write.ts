@@ -2,7 +2,7 @@
  * Writes an export, one key to a line. `text` has keys and values as strings, and base64 only for those that are not
  * text. `base64` has the form of `get --write-out=json`.
  */
-import { encodeBase64, encodeLossless } from '../../base/stdx/index.js';
+import { encodeLossless } from '../../base/stdx/index.js';
 
 export const FILE_FORMATS = ['text', 'base64'] as const;
 export type FileFormat = (typeof FILE_FORMATS)[number];
@@ -20,7 +20,7 @@ export const BINARY = /\p{Cs}|[^\P{Cc}\t\n\r]/u;
 /** JSON allows these unescaped, but an editor would hide or change them. */
 const INVISIBLE = /[\p{Cf}\u2028\u2029]/gu;
 
-const base64 = (text: string): string => `"${encodeBase64(encodeLossless(text))}"`;
+const base64 = (text: string): string => `"${encodeLossless(text).toBase64()}"`;
 
 function textField(name: string, text: string): string {
   if (BINARY.test(text)) return `"${name}Base64": ${base64(text)}`;

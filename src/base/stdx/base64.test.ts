@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeBase64, encodeBase64 } from './base64.js';
+import { decodeBase64 } from './base64.js';
 import { Prng } from './prng.js';
 
 test('equals the system library in both directions', () => {
@@ -8,7 +8,7 @@ test('equals the system library in both directions', () => {
   for (let i = 0; i < 500; i++) {
     const bytes = prng.bytes(prng.below(50));
     const text = Buffer.from(bytes).toString('base64');
-    assert.equal(encodeBase64(bytes), text);
+    assert.equal(bytes.toBase64(), text);
     assert.deepEqual(decodeBase64(text), bytes);
   }
 });

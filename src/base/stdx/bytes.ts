@@ -91,15 +91,6 @@ export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   return out;
 }
 
-const HEX = '0123456789abcdef';
-
-/** Lower-case hexadecimal, two digits a byte. */
-export function toHex(bytes: Uint8Array): string {
-  let out = '';
-  for (const b of bytes) out += HEX[b >> 4]! + HEX[b & 15]!;
-  return out;
-}
-
 /** V8 copies a string below this length when it appends to it. A longer one would become a list of its parts. */
 const FLAT_CHARACTERS_MAX = 12;
 const ARGUMENTS_MAX = 4096;

@@ -13,7 +13,6 @@ export {
   badBase64At,
   decodeBase64,
   decodeRawBase64,
-  encodeBase64,
   encodeRawBase64,
   writeBase64,
 } from './base64.js';
@@ -41,7 +40,6 @@ export {
   EMPTY_BYTES,
   equalBytes,
   successorOf,
-  toHex,
   viewOf,
 } from './bytes.js';
 export { crc32c, type NativeCrc, useNativeCrc32c } from './crc32c.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EMPTY_BYTES, toHex } from '../../base/stdx/index.js';
+import { EMPTY_BYTES } from '../../base/stdx/index.js';
 import { Event, KeyValue, PutRequest, WatchRequest, WatchResponse } from '../../rpc/wire/index.js';
 import type { LoadConnection, LoadStream, UnaryDone } from './rpc.js';
 import { runBench } from './run.js';
@@ -37,7 +37,7 @@ class WatchServer {
     setImmediate(() => {
       const event = Event.create({ kv: KeyValue.create({ key, value, modRevision: this.puts }) });
       for (const watcher of this.watchers) {
-        if (watcher.key !== toHex(key)) continue;
+        if (watcher.key !== key.toHex()) continue;
         this.#send(watcher.stream, { watchId: watcher.watchId, events: [event] });
         if (++this.#events === this.#faults.endStreamsAfter) {
           const streams = new Set(this.watchers.splice(0).map(({ stream }) => stream));
@@ -62,7 +62,7 @@ class WatchServer {
             return;
           }
           const watchId = this.watchers.length;
-          this.watchers.push({ key: toHex(createRequest!.key), watchId, stream });
+          this.watchers.push({ key: createRequest!.key.toHex(), watchId, stream });
           this.#send(stream, { created: true, watchId });
         });
       },

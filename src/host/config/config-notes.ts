@@ -1,5 +1,4 @@
 /** Notes on the configuration at start: flags without effect, and settings that are allowed but not wise. */
-import { CAN_REUSE_PORT } from '../node/net/listener.js';
 import type { Endpoints } from './endpoints.js';
 import { SERVER_FLAGS } from './flags/server-flags.js';
 import type { ConfigNote, ResolvedFlags } from './resolved-flags.js';
@@ -37,13 +36,6 @@ export function notesOf(flags: ResolvedFlags, { detectedHost }: Endpoints): Conf
         'max-request-bytes': String(requestBytes),
         'recommended-request-bytes': String(REQUEST_BYTES_RECOMMENDED),
       },
-    });
-  }
-  if (flags.value('socket-reuse-port') === true && !CAN_REUSE_PORT) {
-    notes.push({
-      level: 'warn',
-      message: 'this version of Node.js cannot share ports',
-      fields: { flag: 'socket-reuse-port', 'node-version': process.version },
     });
   }
   if (flags.value('name') === 'default') {

@@ -4,7 +4,6 @@
  */
 
 import type { LogSink, PasswordHasher } from '../../base/platform/index.js';
-import { encodeBase64 } from '../../base/stdx/index.js';
 import type { Closing } from '../../member/lifecycle/index.js';
 import type { Member } from '../../member/server/index.js';
 import {
@@ -45,7 +44,7 @@ async function nextRequest(auth: AuthStore, password: string, hasher: PasswordHa
   if (auth.role(ROOT) === undefined)
     return requestOf(RequestKind.AUTH_ROLE_ADD, AuthRoleAddRequest, { name });
   if (!(await hasPassword(auth, password, hasher))) {
-    const hashedPassword = encodeBase64(await hasher.hash(password));
+    const hashedPassword = (await hasher.hash(password)).toBase64();
     const root = auth.user(ROOT);
     if (root === undefined)
       return requestOf(RequestKind.AUTH_USER_ADD, AuthUserAddRequest, { name, hashedPassword });
@@ -129,7 +128,7 @@ export async function requireRootPassword(
     await new Promise<void>((resolve) => void systemClock.setTimer(RETRY_MS, resolve));
   }
   if (resetRootPasswordAt === machine.auth.revision)
-    await resetPassword(member, encodeBase64(await hasher.hash(password)), resetRootPasswordAt, log);
+    await resetPassword(member, (await hasher.hash(password)).toBase64(), resetRootPasswordAt, log);
   if (await hasPassword(machine.auth, password, hasher)) {
     log.log('info', 'authentication is on, with the configured root password', {});
   } else {

@@ -1,5 +1,5 @@
 /** Writes the fields of a line as JSON. Each begins with a comma. */
-import { decodeLossless, encodeBase64 } from '../../base/stdx/index.js';
+import { decodeLossless } from '../../base/stdx/index.js';
 import { TEXT_BYTES_MAX } from './limits.js';
 
 const PLAIN = /^[ !#-[\]-~]*$/;
@@ -35,7 +35,7 @@ export function bytesField(name: string, whole: Uint8Array): string {
   if (PLAIN.test(plain)) return `,"${name}":"${plain}"${cut}`;
   const text = decodeLossless(bytes);
   return NOT_UTF8.test(text)
-    ? `,"${name}_base64":"${encodeBase64(bytes)}"${cut}`
+    ? `,"${name}_base64":"${bytes.toBase64()}"${cut}`
     : `,"${name}":${quoted(text)}${cut}`;
 }
 

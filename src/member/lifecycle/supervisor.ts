@@ -3,7 +3,7 @@
  * with the cause, and opens it again. The server and the simulator both run it.
  */
 
-import { assert, DamageError, includesUrl, toHex } from '../../base/stdx/index.js';
+import { assert, DamageError, includesUrl } from '../../base/stdx/index.js';
 import { AutomaticActions, ContradictionError, WithdrawalError } from '../server/index.js';
 import { Intention } from './autopilot/intention.js';
 import { type AutopilotSettings, type MemberList, urlsOf } from './autopilot/settings.js';
@@ -93,7 +93,7 @@ export class Supervisor<Files extends MemberFiles> {
     this.#waits = new Backoff(clock, settings.electionMs, RETRY_PAUSE_MS_MAX);
     this.actions = new AutomaticActions(clock, sink);
     this.report = new OwnReport({
-      instance: toHex(random.bytes(12)),
+      instance: random.bytes(12).toHex(),
       name: settings.name,
       token: tokenHash(sha1, settings.token),
       isForced: settings.forceNewCluster,
@@ -103,11 +103,7 @@ export class Supervisor<Files extends MemberFiles> {
         settings.authenticatesPeers ? undefined : urlsOf(intention?.wanted ?? settings.initialCluster),
       recoveries: () => this.#recoveries.count,
     });
-    let end: (end: ServerEnd) => void;
-    this.ended = new Promise((resolve) => {
-      end = resolve;
-    });
-    this.#end = end!;
+    ({ promise: this.ended, resolve: this.#end } = Promise.withResolvers<ServerEnd>());
   }
 
   /** False while the member starts, waits or repairs its files, and if it was closed meanwhile. */

@@ -14,13 +14,7 @@ import type {
   Timer,
   TokenSigner,
 } from '../../base/platform/index.js';
-import {
-  decodeLossless,
-  decodeUtf8,
-  encodeBase64,
-  encodeLossless,
-  encodeUtf8,
-} from '../../base/stdx/index.js';
+import { decodeLossless, decodeUtf8, encodeLossless, encodeUtf8 } from '../../base/stdx/index.js';
 import { AuthenticateResponse, Reason, type Refusal, RequestKind, TokenIssue } from '../../rpc/wire/index.js';
 import type { AuthStore, Credentials } from '../../store/auth/index.js';
 import { randomTokenPart, SIMPLE_TOKEN_BYTES, SimpleTokens, tokenIndex } from '../../store/auth/index.js';
@@ -265,7 +259,7 @@ export class Logins implements LoginListener {
     if (encodeLossless(password).length > PASSWORD_BYTES_MAX) return Reason.PASSWORD_TOO_LONG;
     const { hasher } = this.#options;
     const isUnchanged = storedHash !== undefined && (await hasher.matches(password, storedHash));
-    return encodeBase64(isUnchanged ? storedHash : await hasher.hash(password));
+    return (isUnchanged ? storedHash : await hasher.hash(password)).toBase64();
   }
 
   #armSweep(): void {

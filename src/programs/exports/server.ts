@@ -125,10 +125,7 @@ export async function startServer(options: ServerOptions = {}): Promise<Embedded
   let server = new Server({ config, log: sink, openStorage });
   await startUnlessAborted(server, options);
   const endpoints = server.clientUrls;
-  let end: (cause: ServerEnd) => void;
-  const ended = new Promise<ServerEnd>((resolve) => {
-    end = resolve;
-  });
+  const { promise: ended, resolve: end } = Promise.withResolvers<ServerEnd>();
   const follow = (one: Server): void => void one.ended.then((cause) => one === server && end(cause));
   follow(server);
   let resetting: Promise<unknown> = Promise.resolve();

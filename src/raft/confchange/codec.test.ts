@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AssertionError, EMPTY_BYTES, MalformedError, toHex } from '../../base/stdx/index.js';
+import { AssertionError, EMPTY_BYTES, MalformedError } from '../../base/stdx/index.js';
 import type { ConfChange } from '../conf-change.js';
 import { EntryKind } from '../entry.js';
 import { decodeConfChange, encodeConfChange } from './codec.js';
@@ -34,7 +34,7 @@ test('V1 changes have raftpb’s bytes', () => {
     context: Uint8Array.of(0x61),
   };
   const bytes = encodeConfChange(change, true);
-  assert.equal(toHex(bytes), '10031802220161');
+  assert.equal(bytes.toHex(), '10031802220161');
   assert.deepEqual(decodeConfChange(EntryKind.CONF_CHANGE, bytes), change);
   assert.throws(() => encodeConfChange(CHANGES[2]!, true), AssertionError);
 });

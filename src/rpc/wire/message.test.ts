@@ -9,7 +9,6 @@ import { LeaseGrantRequest } from './rpc-lease.js';
 import { WatchCreateRequest, WatchRequest } from './rpc-watch.js';
 
 const hex = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text.replaceAll(' ', ''), 'hex'));
-const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 /** Messages inside each other: a transaction whose only operation is a transaction, and so on. */
 function nestedTxn(levels: number): Uint8Array {
@@ -26,26 +25,26 @@ function nestedTxn(levels: number): Uint8Array {
 
 describe('encoding', () => {
   test('defaults are not written, in field order', () => {
-    assert.equal(toHex(PutRequest.toBytes(PutRequest.create({}))), '');
+    assert.equal(PutRequest.toBytes(PutRequest.create({})).toHex(), '');
     const put = PutRequest.create({ prevKv: true, lease: -1n, key: hex('61'), value: hex('6262') });
-    assert.equal(toHex(PutRequest.toBytes(put)), '0a01611202626218ffffffffffffffffff012001');
+    assert.equal(PutRequest.toBytes(put).toHex(), '0a01611202626218ffffffffffffffffff012001');
   });
 
   test('a member of a oneof is written even at its default', () => {
-    assert.equal(toHex(Compare.toBytes(Compare.create({ version: 0 }))), '2000');
-    assert.equal(toHex(WatchRequest.toBytes(WatchRequest.create({ progressRequest: {} }))), '1a00');
+    assert.equal(Compare.toBytes(Compare.create({ version: 0 })).toHex(), '2000');
+    assert.equal(WatchRequest.toBytes(WatchRequest.create({ progressRequest: {} })).toHex(), '1a00');
   });
 
   test('a nested message longer than 127 bytes gets a longer length', () => {
     const value = new Uint8Array(300).fill(7);
     const bytes = RequestOp.toBytes(RequestOp.create({ requestPut: PutRequest.create({ value }) }));
-    assert.equal(toHex(bytes.subarray(0, 6)), '12af0212ac02');
+    assert.equal(bytes.subarray(0, 6).toHex(), '12af0212ac02');
     assert.deepEqual(RequestOp.decode(bytes).requestPut?.value, value);
   });
 
   test('repeated enums are packed', () => {
     assert.equal(
-      toHex(WatchCreateRequest.toBytes(WatchCreateRequest.create({ filters: [0, 1] }))),
+      WatchCreateRequest.toBytes(WatchCreateRequest.create({ filters: [0, 1] })).toHex(),
       '2a020001',
     );
   });

@@ -8,9 +8,6 @@ const PAGE_BYTES = 512;
 const NAMES = ['before', 'key', 'later'].map(encodeUtf8);
 const KEY = NAMES[1]!;
 
-/** The portable `toHex` of stdx is too slow for this many records. */
-const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
-
 function fileOf(
   prng: Prng,
   keyCount: number,
@@ -47,7 +44,7 @@ function contentOf(file: BoltFile, arrived: string[] = []): string[][] {
     const records = name === KEY ? arrived : [];
     for (const at = file.bucket(name); at?.next();)
       records.push(
-        `${toHex(copyOf(at.buf, at.keyStart, at.keyEnd))}=${toHex(copyOf(at.buf, at.keyEnd, at.valueEnd))}`,
+        `${copyOf(at.buf, at.keyStart, at.keyEnd).toHex()}=${copyOf(at.buf, at.keyEnd, at.valueEnd).toHex()}`,
       );
     return records;
   });
@@ -55,7 +52,7 @@ function contentOf(file: BoltFile, arrived: string[] = []): string[][] {
 
 function receive(bytes: Uint8Array, chunkBytes: () => number) {
   const arrived: string[] = [];
-  const arriving = new ArrivingFile((key, value) => arrived.push(`${toHex(key)}=${toHex(value)}`));
+  const arriving = new ArrivingFile((key, value) => arrived.push(`${key.toHex()}=${value.toHex()}`));
   const parts: Uint8Array[] = [];
   for (let at = 0, end = 0; at < bytes.length; at = end) {
     end = at + chunkBytes();

@@ -2,7 +2,7 @@
  * Iterates over a tree's records in key order. Keys must ascend strictly and agree with the branches above
  * them, so the iteration terminates however a damaged file is linked.
  */
-import { compareSlices, copyOf, toHex } from '../../base/stdx/index.js';
+import { compareSlices, copyOf } from '../../base/stdx/index.js';
 import { TREE_DEPTH_MAX } from './limits.js';
 import { type Page, PageElement } from './page.js';
 import type { PageReader } from './page-reader.js';
@@ -112,7 +112,9 @@ export class BoltCursor {
       element.keyEnd,
     );
     if (order >= 0)
-      page.fail(`key ${toHex(copyOf(page.buf, element.keyStart, element.keyEnd))} is not in ascending order`);
+      page.fail(
+        `key ${copyOf(page.buf, element.keyStart, element.keyEnd).toHex()} is not in ascending order`,
+      );
   }
 
   /** A branch's key is never above the first one of its child. */

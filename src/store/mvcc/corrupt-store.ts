@@ -1,4 +1,4 @@
-import { DamageError, toHex } from '../../base/stdx/index.js';
+import { DamageError } from '../../base/stdx/index.js';
 import type { BackendReader, Table } from './backend.js';
 import { isRevisionKey, mainOfRevisionKey } from './records/revision-key.js';
 
@@ -16,7 +16,7 @@ export function describeRecord(table: Table, key: Uint8Array): string {
   if (table === 'key' && key.length >= 17 && isRevisionKey(key.subarray(0, 17))) {
     return `the record at revision ${mainOfRevisionKey(key)}`;
   }
-  return `record ${toHex(key.subarray(0, 32))} of the ${table} table`;
+  return `record ${key.subarray(0, 32).toHex()} of the ${table} table`;
 }
 
 /** Returns a record of the `key` table that was committed, as a view like that of `get`. */

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MapBackend } from '../../../tests/support/fixtures/mvcc/map-backend.js';
-import { concatBytes, EMPTY_BYTES, Prng, toHex } from '../../base/stdx/index.js';
+import { concatBytes, EMPTY_BYTES, Prng } from '../../base/stdx/index.js';
 import type { BackendSnapshot } from './backend.js';
 import { LENGTHS_AT_ONCE } from './limits.js';
 import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
 import { Store } from './store.js';
 
-const lineOf = (key: Uint8Array, valueBytes: number): string => `${toHex(key)} ${valueBytes}`;
+const lineOf = (key: Uint8Array, valueBytes: number): string => `${key.toHex()} ${valueBytes}`;
 
 function scanned(view: BackendSnapshot): string[] {
   const lines: string[] = [];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MapBackend } from '../../../tests/support/fixtures/mvcc/map-backend.js';
-import { AssertionError, encodeUtf8, Prng, toHex } from '../../base/stdx/index.js';
+import { AssertionError, encodeUtf8, Prng } from '../../base/stdx/index.js';
 import { CorruptStoreError } from './corrupt-store.js';
 import { Store } from './store.js';
 import type { StoreBuilder } from './store-builder.js';
@@ -37,7 +37,7 @@ function fill(builder: StoreBuilder, backend: MapBackend): void {
 function digest(store: Store): string[] {
   const lines: string[] = [`revision ${store.revision}, ${store.keyCount} keys, ${store.sizeBytes} bytes`];
   store.scanRevisions(Math.max(store.compactedRevision, 1), store.revision, Infinity, Infinity, (record) => {
-    lines.push(`${record.main}/${record.sub} ${toHex(record.buf.subarray(record.start, record.end))}`);
+    lines.push(`${record.main}/${record.sub} ${record.buf.subarray(record.start, record.end).toHex()}`);
   });
   const run = store.hashKv(0);
   while (!run.step(100));

@@ -3,7 +3,7 @@
  * arrive in revision order, which is the log's order. Keys are added to the hash as they appear, and are sorted and
  * bulk-loaded into the tree at the end, which is far cheaper than inserting them one by one.
  */
-import { assert, ByteReader, copyOf, EMPTY_BYTES, MalformedError, toHex } from '../../base/stdx/index.js';
+import { assert, ByteReader, copyOf, EMPTY_BYTES, MalformedError } from '../../base/stdx/index.js';
 import type { Backend, BackendReader } from './backend.js';
 import { Compaction, FINISHED_COMPACT_KEY, SCHEDULED_COMPACT_KEY } from './compaction.js';
 import { CorruptStoreError, committedRecord } from './corrupt-store.js';
@@ -124,7 +124,7 @@ export class StoreBuilder {
       this.#add(key, value);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
-      throw new CorruptStoreError(`record ${toHex(key)} of the key table: ${error.message}`);
+      throw new CorruptStoreError(`record ${key.toHex()} of the key table: ${error.message}`);
     }
   }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeBase64, encodeUtf8 } from '../../base/stdx/index.js';
+import { encodeUtf8 } from '../../base/stdx/index.js';
 import {
   AuthEnableRequest,
   AuthRoleAddRequest,
@@ -18,7 +18,7 @@ import { applyAuth } from './apply-auth.js';
 import { PersistedAuth } from './persisted-auth.js';
 
 const HASH = encodeUtf8('$2b$04$hash');
-const hashedPassword = encodeBase64(HASH);
+const hashedPassword = HASH.toBase64();
 
 class Applied {
   readonly auth = new AuthStore();

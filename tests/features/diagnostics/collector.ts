@@ -1,6 +1,6 @@
 /** An OTLP collector on loopback, which decodes spans with its own description of the few fields that the tests read. */
 import * as grpc from '@grpc/grpc-js';
-import { ByteReader, decodeUtf8, toHex } from '../../../src/base/stdx/index.js';
+import { ByteReader, decodeUtf8 } from '../../../src/base/stdx/index.js';
 
 export interface Span {
   readonly traceId: string;
@@ -61,9 +61,9 @@ function spansOf(request: Uint8Array): Span[] {
     messagesAt(group, 2)
       .flatMap((scope) => messagesAt(scope, 2))
       .map((span) => ({
-        traceId: toHex(bytesAt(span, 1)),
-        spanId: toHex(bytesAt(span, 2)),
-        parentId: toHex(bytesAt(span, 4)),
+        traceId: bytesAt(span, 1).toHex(),
+        spanId: bytesAt(span, 2).toHex(),
+        parentId: bytesAt(span, 4).toHex(),
         name: decodeUtf8(bytesAt(span, 5)),
         kind: Number(numberAt(span, 6)),
         ms: Number(numberAt(span, 8) - numberAt(span, 7)) / 1e6,

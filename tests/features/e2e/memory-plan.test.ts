@@ -25,7 +25,7 @@ import { succeeds } from '../backup/support.js';
 import { run } from '../ctl/doctor/diagnosis.js';
 
 const ENDLESS = Number.POSITIVE_INFINITY;
-const CAN_EXECUTE = process.platform === 'linux' && 'execve' in process;
+const CAN_EXECUTE = process.platform === 'linux';
 /** This makes Node.js choose a small heap, as it does in a container. It is not an option for the heap's size. */
 const SMALL_HEAP = `require('node:v8').getHeapStatistics = ((real) => () =>
   /old-space/.test(process.execArgv.join()) ? real() : { ...real(), heap_size_limit: 2 ** 28 })(require('node:v8').getHeapStatistics);
@@ -84,10 +84,9 @@ test('a member sizes its heap in the same process, where Node.js can do that', a
     planOf(member).includes(`"heap-limit":"${heapWantedFor(2 ** 30) / 2 ** 20} MiB"`),
     CAN_EXECUTE,
   );
-  // The member's code is loaded once. Node.js 22 does not take the cache when the heap has another size.
+  // The member's code is loaded once.
   const loads = member.log.match(/code cache rejected: \w+/g);
-  assert.equal(loads?.length, 1);
-  if (!process.version.startsWith('v22.')) assert.deepEqual(loads, ['code cache rejected: false']);
+  assert.deepEqual(loads, ['code cache rejected: false']);
   assert.match((await run('doctor', `--endpoints=${member.endpoint}`)).output, /│ +1024 MiB \(flag\) +│/);
   assert.deepEqual(await member.stop('SIGTERM'), { code: null, signal: 'SIGTERM' });
 });

@@ -107,20 +107,16 @@ test('JSON, WebSocket, shared watches and observers give a deleted user nothing'
   const request = { create_request: { key: btoa('k/1'), start_revision: 1 } };
   post('watch', request).catch(() => {});
   post('election/observe', { name: btoa('k') }).catch(() => {});
-  // Node.js 20 has no WebSocket.
-  const hasWebSocket = 'WebSocket' in globalThis;
-  if (hasWebSocket) {
-    const socket = new WebSocket(`${url.replace('http', 'ws')}/v3/watch`, ['Bearer', token]);
-    t.after(() => socket.close());
-    socket.onopen = () => socket.send(JSON.stringify(request));
-    socket.onmessage = ({ data }) => add('socket', String(data));
-  }
+  const socket = new WebSocket(`${url.replace('http', 'ws')}/v3/watch`, ['Bearer', token]);
+  t.after(() => socket.close());
+  socket.onopen = () => socket.send(JSON.stringify(request));
+  socket.onmessage = ({ data }) => add('socket', String(data));
   const shared = await Promise.all([1, 2].map(() => watched(open(proxy.endpoint, { token }))));
   await root.put('k', 'first');
   await become(shared, ['first']);
   const allHave = (part: string) =>
     eventually(() => {
-      assert.equal(texts.size, hasWebSocket ? 3 : 2);
+      assert.equal(texts.size, 3);
       for (const text of texts.values()) assert.ok(text.includes(part), text);
     });
   await allHave(btoa('first'));

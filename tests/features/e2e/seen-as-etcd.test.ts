@@ -29,7 +29,7 @@ test('a server that is started as etcd has that name, and its member/snap/db res
   const { member, client } = await launch(join(folder, 'data'));
   if (process.platform === 'linux') {
     assert.equal(readFileSync(`/proc/${member.pid}/comm`, 'utf8'), 'etcd\n');
-    const words = readFileSync(`/proc/${member.pid}/cmdline`, 'utf8').split('execve' in process ? '\0' : ' ');
+    const words = readFileSync(`/proc/${member.pid}/cmdline`, 'utf8').split('\0');
     assert.ok(words[0] === program && words.some((word) => word.startsWith('--data-dir')), `${words}`);
   }
   await put(client, 'a', '1');

@@ -11,7 +11,7 @@ import { run, sha256, tar, writeFile } from '../../../scripts/release/tools.js';
 import { tempDir } from '../../support/harness/index.js';
 import { skipWithout } from './release-files.js';
 
-const NAME = 'node-v24.0.0-linux-arm64';
+const NAME = 'node-v26.0.0-linux-arm64';
 
 function newSigner(t: TestContext): { keyring: Buffer; sign(text: string): Buffer } {
   const home = tempDir('gpg');
@@ -45,7 +45,7 @@ test('only a release with signed checksums is accepted', {
   const sumsOf = (archive: Buffer, name = NAME): string => `${sha256(archive)}  ${name}.tar.gz\n`;
   let files: Record<string, string | Buffer> = {};
   const server = createServer(({ url = '' }, response) => {
-    const content = files[url.replace('/v24.0.0/', '')];
+    const content = files[url.replace('/v26.0.0/', '')];
     response.writeHead(content === undefined ? 404 : 200, { connection: 'close' }).end(content);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -55,7 +55,7 @@ test('only a release with signed checksums is accepted', {
     archive: Buffer,
     sums: string,
     signature: Buffer,
-    version = '24.0.0',
+    version = '26.0.0',
   ): Promise<string> => {
     files = {
       '/keys': maker.keyring,
@@ -73,5 +73,5 @@ test('only a release with signed checksums is accepted', {
   await assert.rejects(download(other, sumsOf(other), stranger.sign(sumsOf(other))), /No public key/);
   const older = sumsOf(other, 'node-v22.0.0-linux-arm64');
   await assert.rejects(download(other, older, maker.sign(older)), /does not match the signed checksums/);
-  await assert.rejects(download(genuine, sums, signature, '24.0.1'), /status 404/);
+  await assert.rejects(download(genuine, sums, signature, '26.0.1'), /status 404/);
 });

@@ -33,7 +33,7 @@ const FILLED: Publisher = {
 };
 
 const runtimeIn = (prefix: string): Runtime => ({
-  ...{ path: join(prefix, 'bin/node'), prefix, architecture: 'amd64', version: '24.0.0' },
+  ...{ path: join(prefix, 'bin/node'), prefix, architecture: 'amd64', version: '26.0.0' },
   ...{ ownLibraries: new Map(), systemScripts: new Map() },
 });
 

@@ -64,7 +64,7 @@ test('a test that awaits an event or a timer gets an error that time is stopped'
   assert.match(String(mock.calls[0]?.arguments[0]), /time stands still.*seed 6.*an event/);
   await assert.rejects(cluster.until(cluster.leader as never), /a function or a promise/);
 
-  // The test runner of Node.js 24 keeps a process with a pending test alive, so the script exits after the warning.
+  // The test runner of Node.js keeps a process with a pending test alive, so the script exits after the warning.
   const script = `import { simulate } from 'quoin/testing';
     import { test } from 'node:test';
     process.on('warning', ({ name }) => name === 'QuoinWarning' && process.exit());

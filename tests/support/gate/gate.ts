@@ -8,7 +8,7 @@ export const skip = skipUnless(
   'the gate needs Linux with bash, ps and flock',
 );
 
-const WITHOUT_SETUP = 'use_node() { :; }; use_startup_snapshot() { :; }; step_build() { :; }';
+const WITHOUT_SETUP = 'step_build() { :; }';
 
 /** The script finds `folder` in `$TMPDIR`. */
 export function startGate(script: string, variables: Record<string, string> = {}) {

@@ -6,7 +6,6 @@ import {
   ByteReader,
   decodeLossless,
   decodeUtf8,
-  encodeBase64,
   isUtf8,
   MalformedError,
 } from '../../../src/base/stdx/index.js';
@@ -77,7 +76,7 @@ const SCALARS: Readonly<Record<string, (raw: Raw) => unknown>> = {
   s: textOf,
   b: (raw) => raw !== 0n,
   i: (raw) => raw,
-  y: (raw) => encodeBase64(raw as Uint8Array),
+  y: (raw) => (raw as Uint8Array).toBase64(),
   Time: (raw) => timeOf(raw, 0),
   MicroTime: (raw) => timeOf(raw, 6),
   Duration: (raw) => `${Number(fieldOf(raw, 1) ?? 0) / 1e9}s`,
@@ -96,7 +95,7 @@ function guess(raw: Raw, depth: number): unknown {
   } catch (error) {
     if (!(error instanceof MalformedError)) throw error;
   }
-  return encodeBase64(raw);
+  return raw.toBase64();
 }
 
 class Decoder {

@@ -86,12 +86,7 @@ export class Watch<V> implements AsyncIterableIterator<Change<V>, undefined> {
     this.#reader = reader;
     const name = spec.key.length === 1 && spec.key[0] === 0 ? 'any key' : JSON.stringify(decodeKey(spec.key));
     this.#what = observer === undefined ? `a change of ${name} (watch)` : undefined;
-    let onStart: (revision: number) => void = () => {};
-    let onFailure: (error: EtcdError) => void = () => {};
-    const started = new Promise<number>((resolve, reject) => {
-      onStart = resolve;
-      onFailure = reject;
-    });
+    const { promise: started, resolve: onStart, reject: onFailure } = Promise.withResolvers<number>();
     this.started =
       observer === undefined ? context.engine.busy(`the start of the watch of ${name}`, started) : started;
     // The iterator gets the error.

@@ -1,7 +1,7 @@
 /** The console's source inside a member. Its calls go straight to the member's services. */
 
 import { factsOfViews, offeredLine, type Source, type Users } from '../../../admin/console/index.js';
-import { Status, toHex } from '../../../base/stdx/index.js';
+import { Status } from '../../../base/stdx/index.js';
 import {
   AUTH_METHODS,
   type CallOptions,
@@ -113,7 +113,7 @@ function usersOf({ member, machine: { auth }, logins }: ApiContext): Users {
     hasPassword: async (name, password) => (await logins.checkPassword(name, password)) === undefined,
     stampOf(name) {
       const user = auth.user(name);
-      return user && toHex(user.passwordHash);
+      return user?.passwordHash.toHex();
     },
     isRoot: (name) => auth.isRoot(name),
   };

@@ -58,7 +58,7 @@ type Release = () => Promise<void>;
 const O_EXLOCK = 0x20;
 const FILE_NAME = 'lock';
 const RETRY_MS = 50;
-/** Node.js 20 pads a socket's name with zeros to this size, and later versions do not, so only a full name is the same in all. */
+/** Runtimes differ in how they pad a socket's name, so only a name of the full size is the same in all of them. */
 const SOCKET_NAME_BYTES = 108;
 
 export class DataDirLock {

@@ -17,11 +17,10 @@ function on<T>(stats: object, work: () => T): T {
   }
 }
 
-test('blocks are counted in frsize, or in bsize where Node.js has no other', () => {
+test('blocks are counted in frsize', () => {
   const stats = { type: 1, bsize: 2 ** 20, blocks: 10, bavail: 3 };
   const space = on({ ...stats, frsize: 4096 }, () => diskSpaceOf('.'));
   assert.deepEqual(space, { freeBytes: 3 * 4096, sizeBytes: 10 * 4096, isInMemory: false });
-  assert.equal(on(stats, () => diskSpaceOf('.')).freeBytes, 3 * 2 ** 20);
 });
 
 test('a file system without a size is not full, but an exceeded quota is', () => {

@@ -1,5 +1,5 @@
 /** Measures a file system. */
-import { type StatsFs, statfsSync } from 'node:fs';
+import { statfsSync } from 'node:fs';
 
 /** Linux's tmpfs and ramfs. */
 const MEMORY_FILE_SYSTEMS = [0x01021994, 0x858458f6];
@@ -14,10 +14,10 @@ export interface DiskSpace {
 
 /** Throws the system's error. */
 export function diskSpaceOf(path: string): DiskSpace {
-  const stats: StatsFs & { frsize?: number } = statfsSync(path);
-  // Blocks are counted in `frsize`, which is 256 times less than `bsize` on virtiofs. An older Node.js lacks it.
+  const stats = statfsSync(path);
+  // Blocks are counted in `frsize`, which is 256 times less than `bsize` on virtiofs.
   const bytesOf = (blocks: number): number =>
-    stats.blocks === 0 ? Number.POSITIVE_INFINITY : blocks * (stats.frsize || stats.bsize);
+    stats.blocks === 0 ? Number.POSITIVE_INFINITY : blocks * stats.frsize;
   return {
     freeBytes: bytesOf(stats.bavail),
     sizeBytes: bytesOf(stats.blocks),

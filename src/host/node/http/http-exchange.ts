@@ -93,25 +93,13 @@ export class HttpExchange implements HttpRequest {
       reader.onChunk(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length));
     });
     request.on('end', () => reader.onEnd());
-    return { pause: () => pauseBody(request), resume: () => void request.resume() };
+    return { pause: () => void request.pause(), resume: () => void request.resume() };
   }
 
   /** Called after the handler has seen the request. An unread body would block the next request. */
   dropBodyUnlessTaken(): void {
     if (!this.#isTaken) this.#request.resume();
   }
-}
-
-const ignoreChunk = (): void => {};
-
-/**
- * In Node.js 20 the parser goes on reading a paused socket into which bytes were put back. With a listener for data, it
- * reads through the socket's stream instead, which does stop.
- */
-function pauseBody(request: IncomingMessage): void {
-  const { socket } = request;
-  request.pause();
-  if (!socket.listeners('data').includes(ignoreChunk)) socket.on('data', ignoreChunk);
 }
 
 function isTls(socket: Socket): boolean {
@@ -133,8 +121,8 @@ class ResponseWriter implements HttpBodyWriter {
   }
 
   /**
-   * Writes one chunk, because some clients of the JSON gateway parse each chunk as one message. Node.js 26 joins the writes of
-   * a tick unless the socket is corked already. Earlier releases cork it in the same way by themselves.
+   * Writes one chunk, because some clients of the JSON gateway parse each chunk as one message. Node.js joins the writes of
+   * a tick unless the socket is corked already.
    */
   write(content: string | Uint8Array): boolean {
     const { socket, destroyed } = this.#response;

@@ -4,12 +4,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { describe, test } from 'node:test';
 import { WebSocket } from 'ws';
 import type { HttpRequest, HttpResponse } from '../../../base/platform/index.js';
-import {
-  createHttpServer,
-  type HttpHandler,
-  PARSES_OFFERED_BODY,
-  type UpgradeHandler,
-} from './http-server.js';
+import { createHttpServer, type HttpHandler, type UpgradeHandler } from './http-server.js';
 
 /** Sends bytes to a server that is given its sockets, and reads until it closes the connection. */
 async function exchange(handler: HttpHandler, request: string): Promise<string> {
@@ -290,12 +285,11 @@ describe('offers to speak something else', () => {
         'Transfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n0\r\n\r\n',
       ])
         assert.match(await textOf(port, head + rest), /POST \w+ hello$/);
-      const body = PARSES_OFFERED_BODY ? '' : 'hello';
       const text = await textOf(
         port,
-        `POST / HTTP/1.1\r\nHost: h\r\n${offer}Content-Length: ${body.length}\r\n\r\n${body}GET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n`,
+        `POST / HTTP/1.1\r\nHost: h\r\n${offer}Content-Length: 0\r\n\r\nGET / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n`,
       );
-      assert.match(text, new RegExp(`POST undefined ${body}`));
+      assert.match(text, /POST undefined /);
       assert.match(text, /GET undefined $/);
       const socketOffer = 'Connection: Upgrade, close\r\nUpgrade: websocket\r\n';
       assert.match(await textOf(port, `GET / HTTP/1.1\r\nHost: h\r\n${socketOffer}\r\n`), /GET undefined $/);

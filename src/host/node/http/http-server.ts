@@ -25,9 +25,6 @@ export type HttpHandler = (request: HttpRequest, respond: (response: HttpReply) 
 /** A request's head must have arrived after this long (etcd's ReadHeaderTimeout). */
 export const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
 
-/** Node.js 26 and later consume the body of a request that offers an upgrade before they hand over the socket. */
-export const PARSES_OFFERED_BODY = Number.parseInt(process.versions.node, 10) >= 26;
-
 /**
  * Closes connections whose request headers take too long. A listening server does this itself, but this one
  * is given its sockets.
@@ -141,8 +138,8 @@ function takeUpgrades(
   { handler, messageBytesMax }: NonNullable<HttpServerOptions['upgrade']>,
 ): void {
   const acceptor = new WebSocketAcceptor(messageBytesMax);
-  // A consumed body cannot be handed back, so Node.js itself declines the upgrade of a request that has one.
-  if (PARSES_OFFERED_BODY) Object.assign(server, { shouldUpgradeCallback: hasNoBody });
+  // Node.js consumes the body before it hands over the socket, so it has to decline the upgrade of a request with one itself.
+  Object.assign(server, { shouldUpgradeCallback: hasNoBody });
   server.on('upgrade', (request: IncomingMessage, socket: Socket, rest: Buffer) => {
     const head = Buffer.concat([rest, ...openRequests.get(socket)!.detach(request)]);
     openRequests.delete(socket);

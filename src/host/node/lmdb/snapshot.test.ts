@@ -3,7 +3,7 @@ import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { tempDir } from '../../../../tests/support/harness/index.js';
-import { crc32c, EMPTY_BYTES, encodeUtf8, Prng, toHex } from '../../../base/stdx/index.js';
+import { crc32c, EMPTY_BYTES, encodeUtf8, Prng } from '../../../base/stdx/index.js';
 import { type BackendReader, OUTLINED_BYTES_MAX } from '../../../store/mvcc/index.js';
 import { LmdbBackend } from './backend.js';
 import { CorruptBackendError } from './check.js';
@@ -24,7 +24,7 @@ const keyOf = (i: number): Uint8Array =>
 function shown(reader: BackendReader, from = EMPTY_BYTES, to?: Uint8Array, bytesMax = Infinity): string[] {
   const lines: string[] = [];
   reader.scan('key', from, to, (key, value) => {
-    lines.push(`${toHex(key)} ${value.length} ${value.length <= bytesMax ? crc32c(value) : ''}`);
+    lines.push(`${key.toHex()} ${value.length} ${value.length <= bytesMax ? crc32c(value) : ''}`);
     return true;
   });
   return lines;

@@ -6,7 +6,6 @@ import { rmSync, statSync } from 'node:fs';
 import { connect, type ListenOptions, type Server } from 'node:net';
 import { resolveHost } from './host-resolver.js';
 
-/** `reusePort` is for Node.js 22.12 and later. */
 export type ListenTarget =
   { readonly host: string; readonly port: number; readonly reusePort?: boolean } | { readonly path: string };
 

@@ -8,16 +8,7 @@ import { noteIdle } from './idle-connections.js';
 import { inputTurns } from './input-turns.js';
 import type { ConnectionSide } from './open-connections.js';
 import { hostPort } from './socket-address.js';
-import { loadTcpKeepalive } from './tcp-keepalive.js';
-
-/** True if this Node.js can share a port with other processes. */
-export const CAN_REUSE_PORT = canReusePort(process.versions.node);
-
-/** `net` has had the option since 22.12 and 23.1. */
-export function canReusePort(version: string): boolean {
-  const [major, minor] = version.split('.').map(Number) as [number, number];
-  return major > 23 || (major === 23 && minor >= 1) || (major === 22 && minor >= 12);
-}
+import { CLIENT_KEEPALIVE } from './tcp-keepalive.js';
 
 export interface Listener {
   /** The port in use (0 for a Unix socket). */
@@ -32,8 +23,8 @@ export interface SecureHandlers extends ConnectionHandlers {
   readonly tls: TlsAcceptorOptions;
 }
 
-/** Peers reconnect by themselves, so a silent one is given up sooner than a client: after this, and ten probes a second apart. */
-const PEER_KEEPALIVE_MS = 30_000;
+/** Peers reconnect by themselves, so a silent one is given up sooner than a client. */
+const PEER_KEEPALIVE = { enable: true, initialDelay: 30_000, interval: 1000, count: 10 };
 /** A peer that connects and sends nothing for this long is disconnected. A client only counts as idle, because its pool may connect early. */
 const FIRST_BYTES_MS = 60_000;
 /** etcd waits no longer after a TLS handshake. */
@@ -51,8 +42,7 @@ export async function listenClient(
   side: ConnectionSide = 'client',
 ): Promise<Listener> {
   const silenceMs = side === 'peer' ? FIRST_BYTES_MS : 0;
-  const keepAlive =
-    side === 'peer' ? (socket: Socket) => socket.setKeepAlive(true, PEER_KEEPALIVE_MS) : loadTcpKeepalive();
+  const keepAlive = side === 'peer' ? PEER_KEEPALIVE : CLIENT_KEEPALIVE;
   const undecided = new Set<Socket>();
   /** Returns the function to call when the connection has sent something, or has ended. */
   const awaitBytes = (socket: Socket): (() => void) => {
@@ -89,7 +79,7 @@ export async function listenClient(
   };
   // A connection that waits must buffer nothing, and TLS reads the socket itself.
   const server = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
-    keepAlive(socket);
+    socket.setKeepAlive(keepAlive);
     inputTurns.noteAccepted();
     if (admit(socket, () => serve(socket))) serve(socket);
     else if (!socket.destroyed) undecided.add(socket.once('close', () => undecided.delete(socket)));

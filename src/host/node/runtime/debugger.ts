@@ -1,6 +1,6 @@
 /**
  * Node.js opens its debugger, by which any user of the machine can run code as this process, when it is sent SIGUSR1
- * before the program has a handler for that. (Later releases can be started with `--disable-sigusr1`.) This file runs before
+ * before the program has a handler for that. (`--disable-sigusr1` prevents it, but npm's launchers cannot pass that.) This file runs before
  * the program is loaded, so it imports nothing of it.
  */
 type Inspector = Pick<typeof import('node:inspector'), 'url' | 'close'>;

@@ -9,12 +9,9 @@ import { isHeapSizeGiven } from './heap-limit.js';
 
 const O_CLOEXEC = 0o2000000;
 
-/** Node.js has this since 22.15, but the types are those of the oldest supported release. */
-const { execve } = process as { execve?: (path: string, words: string[], env: object) => never };
-
 /** False where the process cannot execute itself, and where the operator has chosen the size. */
 export function mayEnlargeHeap(): boolean {
-  return process.platform === 'linux' && execve !== undefined && !isHeapSizeGiven();
+  return process.platform === 'linux' && !isHeapSizeGiven();
 }
 
 /**
@@ -48,7 +45,7 @@ function executeAgain(...options: string[]): void {
   try {
     // If Node.js was started through the dynamic loader, its own path is unknown.
     if (/^ld[-.]/.test(basename(process.execPath)) || wouldLoseDescriptors()) return;
-    execve?.(
+    process.execve!(
       process.execPath,
       [firstWord(), ...process.execArgv, ...options, ...process.argv.slice(1)],
       process.env,

@@ -23,8 +23,7 @@ test('the optimizer is due at a high request rate, however little CPU time the p
 test('this V8 optimizes nothing after the call, and does again under load', () => {
   const program = `
     import { postponeOptimizer } from '${new URL('./optimizer.js', import.meta.url).href}';
-    // V8 14 has dropped a lower bit of the status.
-    const OPTIMIZED = parseInt(process.versions.v8) < 14 ? 16 : 8;
+    const OPTIMIZED = 8;
     const becomesOptimized = (step) => {
       let sum = 0;
       for (let i = 0; i < 200_000; i++) sum = step(sum, i);

@@ -3,7 +3,7 @@
  * free space between live buffers (docs/decisions/0006-memory-of-a-member.md).
  */
 import { Buffer } from 'node:buffer';
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapStatistics } from 'node:v8';
 import { dropUnusedBlocks } from '../../../base/stdx/index.js';
 import { systemAllocator } from './allocator.js';
 
@@ -62,8 +62,6 @@ export function promptCollection(): void {
 
 /** Runs for the life of the process, without keeping it alive. */
 export function returnSpareMemory(): void {
-  // Node.js 20 would collect three times in a row when the load ends. The second and third time free nothing.
-  if (process.versions.v8.startsWith('11.')) setFlagsFromString('--memory-reducer-single-gc');
   const allocator = systemAllocator();
   const { MALLOC_ARENA_MAX, MALLOC_MMAP_THRESHOLD_, GLIBC_TUNABLES } = process.env;
   if (!MALLOC_ARENA_MAX && !GLIBC_TUNABLES?.includes('arena_max')) allocator?.limitArenas(ARENAS_MAX);

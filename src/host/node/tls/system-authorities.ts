@@ -1,11 +1,11 @@
 /**
  * The authorities that the machine trusts, found where Go looks for them: `SSL_CERT_FILE` and `SSL_CERT_DIR`, or the places
- * of the common distributions. Elsewhere than on Unix the system is asked, or, where this Node.js cannot, its own list.
+ * of the common distributions. Elsewhere than on Unix the system is asked.
  */
 import { X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import * as tls from 'node:tls';
+import { getCACertificates } from 'node:tls';
 import { AuthorityPool } from './authority-pool.js';
 import { parseCertificate } from './parsed-certificate.js';
 import { certificateBlocks } from './pem.js';
@@ -54,18 +54,12 @@ function* blocksOfUnix(env: NodeJS.ProcessEnv): Generator<string> {
   }
 }
 
-function blocksOfSystem(): readonly string[] {
-  // There since Node.js 22.15.
-  const { getCACertificates } = tls as { getCACertificates?: (type: 'system') => string[] };
-  return getCACertificates?.('system') ?? tls.rootCertificates;
-}
-
 /** The system's authorities in PEM. The same one may come more than once. */
 export function systemBlocks(
   env: NodeJS.ProcessEnv = process.env,
   platform: NodeJS.Platform = process.platform,
 ): Iterable<string> {
-  return platform === 'win32' || platform === 'darwin' ? blocksOfSystem() : blocksOfUnix(env);
+  return platform === 'win32' || platform === 'darwin' ? getCACertificates('system') : blocksOfUnix(env);
 }
 
 export function readSystemAuthorities(

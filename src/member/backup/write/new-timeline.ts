@@ -1,6 +1,5 @@
 /** Begins a timeline. Its record says whose place it takes, and how far those timelines had been written. */
 import { type LogSink, type Random, timeText } from '../../../base/platform/index.js';
-import { toHex } from '../../../base/stdx/index.js';
 import { lastFingerprint } from '../format/fingerprint.js';
 import { TIMELINES } from '../format/names.js';
 import { type End, FORMAT_VERSION, type Parent, type Timeline } from '../format/records.js';
@@ -51,7 +50,7 @@ export async function createTimeline(parts: TimelineParts, beginning: Beginning)
   const follows = await predecessorsOf(parts, beginning);
   source.collect();
   const createdAt = source.recorder.clockMonitor.read();
-  const id = `${timeText(createdAt).replace(/[-:]|\.\d+/g, '')}-${toHex(random.bytes(4))}`;
+  const id = `${timeText(createdAt).replace(/[-:]|\.\d+/g, '')}-${random.bytes(4).toHex()}`;
   const timeline: Timeline = {
     format: FORMAT_VERSION,
     id,

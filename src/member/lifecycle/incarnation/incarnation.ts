@@ -6,7 +6,7 @@
  */
 
 import type { Clock, Disk, LogSink, Timer } from '../../../base/platform/index.js';
-import { assert, concatBytes, encodeUtf8, must, toHex } from '../../../base/stdx/index.js';
+import { assert, concatBytes, encodeUtf8, must } from '../../../base/stdx/index.js';
 import type { Entry } from '../../../raft/index.js';
 import type { Sha1 } from '../../../store/membership/index.js';
 import type { Identity } from '../../../store/state-machine/index.js';
@@ -202,7 +202,7 @@ export class Incarnation implements MemberIncarnation {
 
   #fingerprintOf({ index, term, data }: Entry, revision = 0): string {
     const digest = this.#ports.sha1(concatBytes([encodeUtf8(`${index} ${term} ${revision} `), data]));
-    return toHex(digest.subarray(0, ID_BYTES));
+    return digest.subarray(0, ID_BYTES).toHex();
   }
 
   #save(change: Partial<IncarnationRecord>): Promise<void> {

@@ -47,10 +47,8 @@ export class RepairIntake {
   begin({ snapshot, from, term }: RepairSnapshotMessage): SnapshotWriter | undefined {
     if (this.#current !== undefined || this.received !== undefined) return undefined;
     const { identity, backend, clock, sink, openSpool, onEnd } = this.#parts;
-    let ended = (): void => {};
-    this.#ended = new Promise((resolve) => {
-      ended = resolve;
-    });
+    const { promise, resolve: ended } = Promise.withResolvers<void>();
+    this.#ended = promise;
     const end = (): void => {
       this.#current = undefined;
       ended();

@@ -2,7 +2,7 @@
  * What a Quoin member says about itself in a header of its response to `GET /members`, even before it has started.
  * etcd members neither send nor read the header.
  */
-import { encodeUtf8, toHex } from '../../../base/stdx/index.js';
+import { encodeUtf8 } from '../../../base/stdx/index.js';
 import type { Sha1 } from '../../../store/membership/index.js';
 import { isLogOutline, type LogOutline, type Member } from '../../server/index.js';
 import type { Condition } from '../condition.js';
@@ -67,7 +67,9 @@ const DIALERS_MAX = 32;
 
 /** Returns {@link MemberReport.token}. */
 export function tokenHash(sha1: Sha1, token: string): string {
-  return toHex(sha1(encodeUtf8(`token ${token}`)).subarray(0, 8));
+  return sha1(encodeUtf8(`token ${token}`))
+    .subarray(0, 8)
+    .toHex();
 }
 
 export interface ReportSettings {

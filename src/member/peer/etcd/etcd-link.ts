@@ -2,7 +2,6 @@
  * The connections to one peer. The reader of a stream opens it, so this member opens two streams to read and writes to
  * the two that the peer opens. Until then, and for guests, each message is posted separately.
  */
-import { toHex } from '../../../base/stdx/index.js';
 import type { Message, MessageKind } from '../../../raft/index.js';
 import type { FailoverReceiver, PeerNotice, ProposalRoute } from '../../server/index.js';
 import {
@@ -90,7 +89,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner, ProbedLink {
     this.#env = env;
     this.#owner = owner;
     this.#posts = new PostLane(env, this);
-    this.ownKey = toHex(env.random.bytes(KEY_BYTES));
+    this.ownKey = env.random.bytes(KEY_BYTES).toHex();
   }
 
   /** Opens the peer's streams. This is done for members, but not for guests. */

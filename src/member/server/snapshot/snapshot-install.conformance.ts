@@ -5,7 +5,7 @@ import {
   FollowerFixture,
   type FollowerFormats,
 } from '../../../../tests/support/fixtures/server/follower-fixture.js';
-import { ByteWriter, encodeUtf8, Prng, toHex } from '../../../base/stdx/index.js';
+import { ByteWriter, encodeUtf8, Prng } from '../../../base/stdx/index.js';
 import { EVENT_DELETE, EVENT_PUT, WatchableStore, type WatchSink } from '../../../store/mvcc/index.js';
 import { readIdentity } from '../../../store/state-machine/index.js';
 
@@ -234,7 +234,7 @@ export function testSnapshotInstall(formats: FollowerFormats): void {
       for (let i = 0; i < events.count; i++) {
         const out = new ByteWriter(64);
         events.writeTo(out, i, i + 1);
-        seen.push(toHex(out.finish()));
+        seen.push(out.finish().toHex());
       }
     };
   }

@@ -86,10 +86,8 @@ export class SnapshotReceiver {
       'incoming-snapshot-term': snapshot.term,
     };
     sink.log('info', 'receiving database snapshot', fields);
-    let ended = (): void => {};
-    this.#ending = new Promise((resolve) => {
-      ended = resolve;
-    });
+    const { promise, resolve: ended } = Promise.withResolvers<void>();
+    this.#ending = promise;
     const intake = snapshots.sink({
       snapshot,
       identity,

@@ -10,7 +10,7 @@ import { dial } from '../../../host/node/net/dial.js';
 import { addressesOf } from '../../../host/node/net/host-resolver.js';
 import { OpenConnections } from '../../../host/node/net/open-connections.js';
 import { SocketStream } from '../../../host/node/net/socket-stream.js';
-import { loadTcpKeepalive } from '../../../host/node/net/tcp-keepalive.js';
+import { CLIENT_KEEPALIVE } from '../../../host/node/net/tcp-keepalive.js';
 import { systemRandom } from '../../../host/node/random.js';
 import { followPlan } from '../../../host/node/runtime/memory-limit.js';
 import { fileDescriptorLimit } from '../../../host/node/runtime/runtime-metrics.js';
@@ -42,11 +42,10 @@ export async function runGateway(settings: Settings, log: LogSink): Promise<() =
   if (listen === undefined) throw new CommandLineError(`failed to validate listen address: ${address}`);
   await checkNotItself(listen, targets, address);
   // The client loses its connection with either of the two.
-  const keepAlive = loadTcpKeepalive();
   const connections = new OpenConnections(fileDescriptorLimit() / 2, log, followPlan());
   const streamOf = (socket: Socket): SocketStream => {
     connections.meter(socket).measure = () => (socket.isPaused() ? UNRELAYED_BYTES : 0);
-    return new SocketStream(keepAlive(socket));
+    return new SocketStream(socket.setKeepAlive(CLIENT_KEEPALIVE));
   };
   const gateway = new Gateway(
     { targets, retryMs: settings.number('retry-delay') },

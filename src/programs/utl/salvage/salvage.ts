@@ -1,6 +1,6 @@
 /** Builds the best state that a damaged member's database and log allow, and says where it may be wrong. Changes no file. */
 
-import { decodeLatin1, EMPTY_BYTES, encodeUtf8, toHex } from '../../../base/stdx/index.js';
+import { decodeLatin1, EMPTY_BYTES, encodeUtf8 } from '../../../base/stdx/index.js';
 import { isPresent } from '../../../host/data-dir/takeover/layout.js';
 import { type Entry, EntryKind } from '../../../raft/index.js';
 import { LeaseRecord } from '../../../rpc/wire/index.js';
@@ -193,7 +193,7 @@ async function replaceLostLeases(database: SalvagedDatabase, base: OverlayBacken
         key,
         LeaseRecord.toBytes({ id, ttl: LOST_LEASE_TTL_SECONDS, remainingTtl: 0, keptAlive: false }),
       );
-      added.push(toHex(key));
+      added.push(key.toHex());
     }
   });
   return added;

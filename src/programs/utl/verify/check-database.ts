@@ -11,7 +11,6 @@ import {
   EMPTY_BYTES,
   equalBytes,
   MalformedError,
-  toHex,
 } from '../../../base/stdx/index.js';
 import { CorruptBackendError } from '../../../host/node/lmdb/check.js';
 import { LmdbFileReader } from '../../../host/node/lmdb/reader.js';
@@ -145,7 +144,7 @@ class DatabaseCheck {
     const isAhead = persisted.ahead?.includesMembers === true;
     const members = new Set<string>();
     reader.scan('members', EMPTY_BYTES, undefined, (key, value) => {
-      if (value.length > 0 || isAhead) members.add(BigInt(`0x${toHex(key)}`).toString(16));
+      if (value.length > 0 || isAhead) members.add(BigInt(`0x${key.toHex()}`).toString(16));
       return true;
     });
     for (const id of [...point.confState.voters, ...point.confState.learners]) {
@@ -242,10 +241,10 @@ function must(condition: boolean, problem: string): void {
 }
 
 function numberOf(key: Uint8Array): bigint {
-  return BigInt(`0x${toHex(key)}`);
+  return BigInt(`0x${key.toHex()}`);
 }
 
 function nameOf(key: Uint8Array): string {
   const text = decodeUtf8(key, 0, key.length);
-  return /^[\x20-\x7e]+$/.test(text) ? text : toHex(key);
+  return /^[\x20-\x7e]+$/.test(text) ? text : key.toHex();
 }

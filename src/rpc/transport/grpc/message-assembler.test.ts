@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { grpcMessage } from '../../../../tests/support/fixtures/transport/raw-peer.js';
-import { concatBytes, Prng, toHex } from '../../../base/stdx/index.js';
+import { concatBytes, Prng } from '../../../base/stdx/index.js';
 import { Assembly, MessageAssembler } from './message-assembler.js';
 
 function drain(assembler: MessageAssembler, into: string[]): number {
   for (;;) {
     const result = assembler.next();
     if (result !== Assembly.MESSAGE) return result;
-    into.push(`${assembler.flag} ${toHex(assembler.message.slice(assembler.start, assembler.end))}`);
+    into.push(`${assembler.flag} ${assembler.message.slice(assembler.start, assembler.end).toHex()}`);
   }
 }
 
@@ -31,7 +31,7 @@ test('messages come out as they went in, however they are cut and whenever they 
     drain(assembler, got);
     assert.deepEqual(
       got,
-      messages.map((m) => `0 ${toHex(m)}`),
+      messages.map((m) => `0 ${m.toHex()}`),
       `seed ${seed}`,
     );
     assert.equal(assembler.midMessage, false);

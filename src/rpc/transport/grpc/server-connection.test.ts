@@ -12,7 +12,7 @@ import {
   resets,
   ServerFixture,
 } from '../../../../tests/support/fixtures/transport/server-fixture.js';
-import { concatBytes, MalformedError, toHex } from '../../../base/stdx/index.js';
+import { concatBytes, MalformedError } from '../../../base/stdx/index.js';
 import { Flag, FrameType } from '../http2/frame.js';
 import { RESET_WAIT_MS } from './limits.js';
 
@@ -25,8 +25,8 @@ function lines(frames: readonly RawFrame[], streamId: number): string[] {
     .map((f) => {
       const end = (f.flags & Flag.END_STREAM) !== 0 && f.type <= FrameType.HEADERS ? ' END' : '';
       if (f.type === FrameType.HEADERS) return `HEADERS ${f.fields.join(', ')}${end}`;
-      if (f.type === FrameType.DATA) return `DATA ${toHex(f.payload)}${end}`;
-      return `${f.type} ${toHex(f.payload)}`;
+      if (f.type === FrameType.DATA) return `DATA ${f.payload.toHex()}${end}`;
+      return `${f.type} ${f.payload.toHex()}`;
     });
 }
 

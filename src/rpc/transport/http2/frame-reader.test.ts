@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { frame } from '../../../../tests/support/fixtures/transport/raw-peer.js';
-import { concatBytes, Prng, toHex } from '../../../base/stdx/index.js';
+import { concatBytes, Prng } from '../../../base/stdx/index.js';
 import { FrameReader } from './frame-reader.js';
 
 interface Recorder {
@@ -17,7 +17,7 @@ function recorder(stopAfter = Number.POSITIVE_INFINITY): Recorder {
     oversized: 0,
     reader: new FrameReader({
       onFrame(type, flags, streamId, buf, start, end) {
-        lines.push(`${type}/${flags}/${streamId} ${toHex(buf.slice(start, end))}`);
+        lines.push(`${type}/${flags}/${streamId} ${buf.slice(start, end).toHex()}`);
         return lines.length < stopAfter;
       },
       onOversizedFrame() {
@@ -60,7 +60,7 @@ test('bytes handed on do not change afterwards', () => {
   const reader = new FrameReader({
     onFrame(_type, _flags, _id, buf, start, end) {
       const bytes = buf.subarray(start, end);
-      kept.push({ bytes, copy: toHex(bytes) });
+      kept.push({ bytes, copy: bytes.toHex() });
       return true;
     },
     onOversizedFrame() {},
@@ -69,7 +69,7 @@ test('bytes handed on do not change afterwards', () => {
   const bytes = concatBytes(Array.from({ length: 20 }, () => frame(0, 0, 1, prng.bytes(30))));
   for (let at = 0; at < bytes.length; at += 7) reader.read(bytes.slice(at, at + 7), 0);
   assert.equal(kept.length, 20);
-  for (const { bytes: b, copy } of kept) assert.equal(toHex(b), copy);
+  for (const { bytes: b, copy } of kept) assert.equal(b.toHex(), copy);
 });
 
 test('a frame above the limit is reported from its header alone, once, and nothing follows', () => {

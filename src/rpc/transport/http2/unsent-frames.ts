@@ -1,6 +1,6 @@
 /**
  * Takes the frames of reset streams out of a connection's output before it is written. A client may count them as an
- * attack: Node.js 24 gives up its connection after about a thousand. It provokes them itself, because it cancels a call
+ * attack: Node.js gives up its connection after about a thousand. It provokes them itself, because it cancels a call
  * by ending it and then resetting it, and the end is answered before the reset is parsed.
  */
 import { Flag, FRAME_HEADER_BYTES, FrameType, readUint31 } from './frame.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareBytes, concatBytes, copyOf, encodeUtf8, Prng, toHex } from '../../../base/stdx/index.js';
+import { compareBytes, concatBytes, copyOf, encodeUtf8, Prng } from '../../../base/stdx/index.js';
 import { BoltFile, isBucket } from '../bolt-file.js';
 import { BoltLayout } from '../bolt-layout.js';
 import { BoltWriter } from '../bolt-writer.js';
@@ -48,13 +48,13 @@ function dump(bytes: Uint8Array): string[] {
   return lines;
 }
 
-const hex = (buf: Uint8Array, start: number, end: number): string => toHex(buf.subarray(start, end));
+const hex = (buf: Uint8Array, start: number, end: number): string => buf.subarray(start, end).toHex();
 
 function expected(buckets: Buckets): string[] {
   const lines: string[] = [];
   for (const [name, records] of buckets) {
     lines.push(name);
-    for (const [key, value] of records) lines.push(`${name}/${toHex(key)}=${toHex(value)}`);
+    for (const [key, value] of records) lines.push(`${name}/${key.toHex()}=${value.toHex()}`);
   }
   return lines;
 }
@@ -63,7 +63,7 @@ function sortedRecords(prng: Prng, count: number, keyBytesMax: number, valueByte
   const records = new Map<string, [Uint8Array, Uint8Array]>();
   for (let i = 0; i < count; i++) {
     const key = prng.bytes(prng.between(1, keyBytesMax));
-    records.set(toHex(key), [key, prng.bytes(prng.between(0, valueBytesMax))]);
+    records.set(key.toHex(), [key, prng.bytes(prng.between(0, valueBytesMax))]);
   }
   return [...records.values()].sort((a, b) => compareBytes(a[0], b[0]));
 }

@@ -9,7 +9,6 @@ import {
   copyOf,
   decodeLossless,
   EMPTY_BYTES,
-  encodeBase64,
   encodeUtf8,
   equalBytes,
   Slab,
@@ -166,7 +165,7 @@ export class EtcdEntries {
     const { hashPassword } = this.#options;
     if (request.password === '' || request.hashedPassword !== '' || hashPassword === undefined) return body;
     const hash = hashPassword(request.password);
-    return type.toBytes({ ...request, password: '', hashedPassword: encodeBase64(hash) });
+    return type.toBytes({ ...request, password: '', hashedPassword: hash.toBase64() });
   }
 
   #effectOf({ data, term }: Entry): Effect | undefined {

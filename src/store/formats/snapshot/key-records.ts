@@ -9,7 +9,7 @@
  * lives.
  */
 
-import { ByteReader, ByteWriter, EMPTY_BYTES, MalformedError, toHex } from '../../../base/stdx/index.js';
+import { ByteReader, ByteWriter, EMPTY_BYTES, MalformedError } from '../../../base/stdx/index.js';
 import {
   isRevisionKey,
   mainOfRevisionKey,
@@ -54,7 +54,7 @@ export class KeyRecords {
   /** Throws SnapshotError if etcd would not write such a record. */
   check(key: Uint8Array, value: Uint8Array): void {
     const main = mainRevisionOf(key);
-    if (main === undefined) throw new SnapshotError(`bucket key: ${toHex(key)} is not a revision`);
+    if (main === undefined) throw new SnapshotError(`bucket key: ${key.toHex()} is not a revision`);
     this.revision = main;
     this.#newestRecord = main;
     if (value.length === 0 && key.length === REVISION_KEY_BYTES) return;

@@ -9,7 +9,6 @@ import {
   EMPTY_BYTES,
   encodeUtf8,
   Prng,
-  toHex,
 } from '../../../base/stdx/index.js';
 import { User } from '../../../rpc/wire/index.js';
 import { BoltFile, bytesSource } from '../../bolt/index.js';
@@ -60,7 +59,7 @@ function content(backend: Backend): string[] {
     if (table === 'members') continue;
     backend.scan(table, EMPTY_BYTES, undefined, (key, value) => {
       const isOwn = table === 'meta' && !new TextDecoder().decode(key).endsWith('CompactRev');
-      if (!isOwn) lines.push(`${table}/${toHex(key)}=${toHex(value)}`);
+      if (!isOwn) lines.push(`${table}/${key.toHex()}=${value.toHex()}`);
       return true;
     });
   }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MapBackend } from '../../../../tests/support/fixtures/mvcc/map-backend.js';
-import { copyOf, encodeUtf8, MalformedError, Prng, toHex } from '../../../base/stdx/index.js';
+import { copyOf, encodeUtf8, MalformedError, Prng } from '../../../base/stdx/index.js';
 import { Store } from '../store.js';
 import { isWorthwhile } from './index-images.js';
 
@@ -56,17 +56,17 @@ function digest(store: Store): string[] {
   const lines = [`revision ${store.revision}, ${store.keyCount} keys, ${store.sizeBytes} bytes`];
   const from = Math.max(store.compactedRevision, 1);
   store.scanRevisions(from, store.revision, Infinity, Infinity, (record) => {
-    lines.push(`${record.main}/${record.sub} ${toHex(record.buf.subarray(record.start, record.end))}`);
+    lines.push(`${record.main}/${record.sub} ${record.buf.subarray(record.start, record.end).toHex()}`);
   });
   for (const revision of [0, from, Math.floor((from + store.revision) / 2)]) {
     store.visitRange(Uint8Array.of(0), Uint8Array.of(0), revision, Infinity, (kv) => {
       lines.push(
-        `${revision}: ${toHex(kv.buf.subarray(kv.start, kv.end))} ${kv.version} ${kv.createRevision} ${kv.lease}`,
+        `${revision}: ${kv.buf.subarray(kv.start, kv.end).toHex()} ${kv.version} ${kv.createRevision} ${kv.lease}`,
       );
       return true;
     });
   }
-  store.forEachLeased((id, lease) => lines.push(`${toHex(store.copyKey(id))} has ${lease}`));
+  store.forEachLeased((id, lease) => lines.push(`${store.copyKey(id).toHex()} has ${lease}`));
   return lines;
 }
 

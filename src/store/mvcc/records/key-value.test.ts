@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteReader, ByteWriter, Prng, toHex } from '../../../base/stdx/index.js';
+import { ByteReader, ByteWriter, Prng } from '../../../base/stdx/index.js';
 import {
   appendKeyOnly,
   frameBytes,
@@ -63,11 +63,11 @@ test('a KeyValue is encoded as protobuf does and read back, at every edge of its
     const buf = new Uint8Array(max + 20).fill(0xaa);
     writeKeyValue(buf, 10, key, 0, key.length, create, mod, version, value, 0, value.length, low, high, span);
     const expected = reference(key, create, mod, version, value, lease);
-    assert.equal(toHex(buf.subarray(span.start, span.end)), toHex(expected));
+    assert.equal(buf.subarray(span.start, span.end).toHex(), expected.toHex());
     const frame = new ByteWriter();
     frame.bytesFieldAlways(2, expected);
     const framed = buf.subarray(span.start - frameBytes(expected.length), span.end);
-    assert.equal(toHex(framed), toHex(frame.finish()));
+    assert.equal(framed.toHex(), frame.finish().toHex());
     assert.equal(
       buf.subarray(0, 10).every((b) => b === 0xaa),
       true,
@@ -92,11 +92,11 @@ test('a tombstone shows key and revision, and begins with the key field', () => 
     const span = { start: 0, end: 0 };
     writeTombstone(buf, 0, key, 0, length, 300, span);
     assert.equal(
-      toHex(buf.subarray(span.start, span.end)),
-      toHex(reference(key, 0, 300, 0, new Uint8Array(0), 0n)),
+      buf.subarray(span.start, span.end).toHex(),
+      reference(key, 0, 300, 0, new Uint8Array(0), 0n).toHex(),
     );
     const record = buf.subarray(span.start, span.start + keyFieldBytes(length));
-    assert.equal(toHex(record), toHex(reference(key, 0, 0, 0, new Uint8Array(0), 0n)));
+    assert.equal(record.toHex(), reference(key, 0, 0, 0, new Uint8Array(0), 0n).toHex());
   }
 });
 
@@ -109,5 +109,5 @@ test('a response without values grows its writer as needed', () => {
     appendKeyOnly(out, key, 0, i, i, i * 1000, 1, i % 3, 0, span);
     expected.bytesFieldAlways(2, reference(key, i, i * 1000, 1, new Uint8Array(0), BigInt(i % 3)));
   }
-  assert.equal(toHex(out.view()), toHex(expected.view()));
+  assert.equal(out.view().toHex(), expected.view().toHex());
 });

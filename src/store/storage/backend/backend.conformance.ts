@@ -1,7 +1,7 @@
 /** The contract of the backend port; each implementation runs this suite from its own test file. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareBytes, concatBytes, encodeUtf8, Prng, toHex } from '../../../base/stdx/index.js';
+import { compareBytes, concatBytes, encodeUtf8, Prng } from '../../../base/stdx/index.js';
 import { type BackendReader, type ReplaceableBackend, TABLES, type Table } from '../../mvcc/index.js';
 
 export interface BackendUnderTest {
@@ -17,13 +17,13 @@ const EMPTY = new Uint8Array(0);
 function dump(reader: BackendReader, table: Table, from = EMPTY, to?: Uint8Array): string[] {
   const out: string[] = [];
   reader.scan(table, from, to, (key, value) => {
-    out.push(`${toHex(key)}=${toHex(value)}`);
+    out.push(`${key.toHex()}=${value.toHex()}`);
     return true;
   });
   return out;
 }
 
-const pair = (key: Uint8Array, value: Uint8Array): string => `${toHex(key)}=${toHex(value)}`;
+const pair = (key: Uint8Array, value: Uint8Array): string => `${key.toHex()}=${value.toHex()}`;
 
 export function backendConformance(name: string, make: () => Promise<BackendUnderTest>): void {
   const check = (title: string, body: (under: BackendUnderTest) => Promise<void>): void => {
@@ -343,11 +343,11 @@ function randomTransaction(
     ]);
     if (prng.chance(0.3)) {
       tx.delete(table, key);
-      model.delete(`${table}/${toHex(key)}`);
+      model.delete(`${table}/${key.toHex()}`);
     } else {
       const value = prng.bytes(prng.between(0, 300));
       tx.put(table, key, value);
-      model.set(`${table}/${toHex(key)}`, toHex(value));
+      model.set(`${table}/${key.toHex()}`, value.toHex());
     }
   }
 }

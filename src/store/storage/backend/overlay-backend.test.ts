@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EMPTY_BYTES, Prng, toHex } from '../../../base/stdx/index.js';
+import { EMPTY_BYTES, Prng } from '../../../base/stdx/index.js';
 import type { Backend } from '../../mvcc/index.js';
 import { MemoryBackend } from './memory-backend.js';
 import { OverlayBackend } from './overlay-backend.js';
@@ -8,7 +8,7 @@ import { OverlayBackend } from './overlay-backend.js';
 /** The records from `from` on, `limit` of them at the most. */
 function shown(backend: Backend, from: Uint8Array, to: Uint8Array | undefined, limit: number): string[] {
   const lines: string[] = [];
-  backend.scan('key', from, to, (key, value) => lines.push(`${toHex(key)}=${toHex(value)}`) < limit);
+  backend.scan('key', from, to, (key, value) => lines.push(`${key.toHex()}=${value.toHex()}`) < limit);
   return lines;
 }
 

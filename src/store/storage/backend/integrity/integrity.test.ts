@@ -1,13 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  DamageError,
-  EMPTY_BYTES,
-  encodeUtf8,
-  Prng,
-  successorOf,
-  toHex,
-} from '../../../../base/stdx/index.js';
+import { DamageError, EMPTY_BYTES, encodeUtf8, Prng, successorOf } from '../../../../base/stdx/index.js';
 import { type BackendReader, Store, TABLES, type Table } from '../../../mvcc/index.js';
 import { CRC32C } from '../../wal/checksum.js';
 import { MemoryBackend } from '../memory-backend.js';
@@ -34,7 +27,7 @@ function recordsOf(reader: BackendReader): Stored[] {
 }
 
 const linesOf = (reader: BackendReader): string[] =>
-  recordsOf(reader).map(([table, key, value]) => `${table} ${toHex(key)} ${toHex(value)}`);
+  recordsOf(reader).map(([table, key, value]) => `${table} ${key.toHex()} ${value.toHex()}`);
 
 function storeOn(backend: VerifiedBackend): Store {
   const store = new Store(backend, { ringBytes: 0 });
@@ -103,14 +96,14 @@ test('every changed, missing, misplaced or outdated record is found by a scan, a
     },
   );
   const outdated = earlier.filter(
-    ([table, key, value]) => !now.has(`${table} ${toHex(key)} ${toHex(value)}`),
+    ([table, key, value]) => !now.has(`${table} ${key.toHex()} ${value.toHex()}`),
   );
   assert.ok(outdated.some(([table]) => table === 'key') && outdated.some(([table]) => table === 'auth'));
   for (const [table, key, value] of [...damages, ...outdated]) {
     let reports = 0;
     const read = (): unknown =>
       recordsOf(open(damaged(inner, table, key, value), { onDamage: () => reports++ }));
-    assert.throws(read, /^CorruptStoreError: database is damaged: db: /, `${table} ${toHex(key)}`);
+    assert.throws(read, /^CorruptStoreError: database is damaged: db: /, `${table} ${key.toHex()}`);
     assert.equal(reports, 1);
   }
 });
@@ -180,7 +173,7 @@ test('the scrub of a running store finds each changed or missing record', async 
   for (const [table, key, value] of recordsOf(inner)) {
     for (const wrong of [undefined, value.map((byte, i) => (i === 0 ? byte ^ 1 : byte))]) {
       inner.tamper(table, key, wrong);
-      assert.throws(scrub, DamageError, `${table} ${toHex(key)}`);
+      assert.throws(scrub, DamageError, `${table} ${key.toHex()}`);
     }
     inner.tamper(table, key, value);
   }

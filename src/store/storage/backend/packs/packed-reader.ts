@@ -6,7 +6,6 @@ import {
   EMPTY_BYTES,
   equalBytes,
   MalformedError,
-  toHex,
 } from '../../../../base/stdx/index.js';
 import {
   type BackendReader,
@@ -148,5 +147,5 @@ class PackRange {
 
 function damageOf(key: Uint8Array, error: unknown): unknown {
   if (!(error instanceof MalformedError)) return error;
-  return new CorruptStoreError(`record ${toHex(key)} of the key table: ${error.message}`);
+  return new CorruptStoreError(`record ${key.toHex()} of the key table: ${error.message}`);
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compareBytes, crc32c, Prng, toHex } from '../../../../../base/stdx/index.js';
+import { compareBytes, crc32c, Prng } from '../../../../../base/stdx/index.js';
 import {
   type BackendReader,
   type BackendTransaction,
@@ -33,7 +33,7 @@ function keyOf(main: number, sub: number, isDelete = false): Uint8Array {
 }
 
 function lineOf(key: Uint8Array, value: Uint8Array): string {
-  return `${toHex(key)} ${value.length} ${crc32c(value)}`;
+  return `${key.toHex()} ${value.length} ${crc32c(value)}`;
 }
 
 function linesOf(
@@ -130,10 +130,10 @@ for (const bytesMax of [30, 400, 3000]) {
       assertSame(linesOf(backend), model.lines(), `round ${round}`);
       for (let i = 0; i < 4 && model.records.length > 0; i++) {
         const { key, value } = prng.pick(model.records);
-        assert.deepEqual(backend.get('key', key)?.slice(), value, toHex(key));
+        assert.deepEqual(backend.get('key', key)?.slice(), value, key.toHex());
         const from = prng.chance(0.5) ? key : Uint8Array.of(...key, 0);
         const to = prng.chance(0.5) ? undefined : prng.pick(model.records).key;
-        assertSame(linesOf(backend, from, to), model.lines(from, to), `from ${toHex(from)}`);
+        assertSame(linesOf(backend, from, to), model.lines(from, to), `from ${from.toHex()}`);
         assert.equal(linesOf(backend, from, undefined, 2).length, Math.min(2, model.lines(from).length));
       }
     }
