@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { type ChannelCredentials, credentials, Metadata } from '@grpc/grpc-js';
 import type { LogSink } from '../../base/platform/index.js';
 import { routeTo } from '../node/net/proxy-route.js';
+import { allowingAddresses } from './server-name.js';
 
 /** The environment variable for traces comes first, and takes precedence. */
 const namesOf = (setting: string): string[] => [
@@ -31,9 +32,11 @@ export function collectorCredentials(): ChannelCredentials {
   const files = ['CERTIFICATE', 'CLIENT_KEY', 'CLIENT_CERTIFICATE'].map(fileOf);
   if (files.every((file) => file === undefined)) return credentials.createInsecure();
   const [authority, key, certificate] = files;
-  return key && certificate
-    ? credentials.createSsl(authority, key, certificate)
-    : credentials.createSsl(authority);
+  return allowingAddresses(
+    key && certificate
+      ? credentials.createSsl(authority, key, certificate)
+      : credentials.createSsl(authority),
+  );
 }
 
 /** Reads `key=value,...`, and skips an entry that is malformed or that `take` rejects. The log omits its text, which may be a token. */

@@ -1,6 +1,7 @@
 /** How tests reach a member by TLS. */
 import { readFileSync } from 'node:fs';
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
+import { allowingAddresses } from '../../../src/host/tracing/server-name.js';
 
 /** Paths of PEM files. */
 export interface TlsAccess {
@@ -34,7 +35,9 @@ export function tlsOptions({ ca, cert, key }: TlsAccess): {
 export function channelCredentials(access: TlsAccess | undefined): ChannelCredentials {
   if (access === undefined) return credentials.createInsecure();
   const { ca, cert, key, rejectUnauthorized } = tlsOptions(access);
-  return credentials.createSsl(ca ?? null, key ?? null, cert ?? null, { rejectUnauthorized });
+  return allowingAddresses(
+    credentials.createSsl(ca ?? null, key ?? null, cert ?? null, { rejectUnauthorized }),
+  );
 }
 
 /** The flags of etcdctl. */

@@ -171,7 +171,7 @@ test('a copy gives up when the disk lacks its spare room, at the start or later'
 test("beside a view, an automatic copy also needs room for the old file's free pages", async (t) => {
   const { backend, assertWhole } = await open(t, 100);
   const { bsize } = statfsSync(backend.path);
-  const statfs = t.mock.method(fs, 'statfsSync', () => ({ bsize, bavail: MIB / bsize }));
+  const statfs = t.mock.method(fs, 'statfsSync', () => ({ frsize: bsize, bavail: MIB / bsize }));
   syncBuiltinESMExports();
   t.after(() => {
     statfs.mock.restore();
