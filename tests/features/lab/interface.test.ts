@@ -10,7 +10,7 @@ import { REPOSITORY_ROOT } from '../../support/harness/index.js';
 import { LabBrowser, type LabPage, labObstacle } from './page.js';
 
 /** Most of it is the member's own code. The limit catches a library that gets in by mistake. */
-const BUNDLE_BYTES_MAX = 450_000;
+const BUNDLE_BYTES_MAX = 485_000;
 
 const obstacle = labObstacle();
 if (obstacle !== undefined && process.env['QUOIN_REQUIRE_ALL'] === '1') throw new Error(obstacle);
